@@ -201,8 +201,12 @@ var stories = [][3]string{
 	{"{format: debezium, " + products + "}", change("u", `{"no":"a","b":"__debezium_unavailable_value"}`), `mapping_failed…REPLICA IDENTITY`},
 	{"{format: debezium, " + products + "}", change("t", `null`), `deletion_unsupported`},
 	{"{format: debezium, " + products + "}", `{"ts_ms":1}`, `ignored`},
-	{"{format: debezium, " + products + "}", ``, `ignored`},
-	{"{format: debezium, " + products + "}", `{"schema":null,"payload":null}`, `ignored`},
+	{"{format: debezium, " + products + "}", ``, `"sku":"cap"…"deleted":true`},
+	{"{format: debezium, " + products + "}", `{"schema":null,"payload":null}`, `"sku":"cap"…"deleted":true`},
+	{"{format: debezium, type: product, fields: {sku: [$.code, $.no]}}", ``, `ignored`},
+	{"{format: debezium, rules: [{when: {$op: d}, ignore: true}, {" + products + "}]}", ``, `ignored`},
+	{"{format: debezium, rules: [{when: {$.c: fees}, ignore: true}, {" + products + "}]}", ``, `ignored`},
+	{"{format: debezium, rules: [{when: {$op: d}, continue: true, " + cancels + "}, {when: {$op: u}, " + products + "}]}", ``, `ignored`},
 	{"{format: debezium, tombstones: delete, " + products + "}", ``, `"sku":"cap"…"deleted":true`},
 	{"{format: debezium, type: stock.counted}", change("c", `{"sku":1,"location":2,"quantity":{"scale":1,"value":"Hg=="}}`), `"quantity":3`},
 	{"{format: debezium, " + cancels + "}", change("d", `{"no":"a"}`), `ignored`},
@@ -222,8 +226,8 @@ func TestStories(t *testing.T) {
 func TestTombstoneIsNotIgnoredIfNothingElseDeletes(t *testing.T) {
 	for _, c := range [][3]string{ // a setting, the row before the tombstone, and the result
 		{"", `{"no":"cap"}`, "deletion_unsupported…tombstones: delete"},
-		{"", `{"no":"cap","__deleted":"true"}`, "ignored"},
-		{"", change("d", `{"no":"cap"}`), "ignored"},
+		{"", `{"no":"cap","__deleted":"true"}`, `"deleted":true`},
+		{"", change("d", `{"no":"cap"}`), `"deleted":true`},
 		{"tombstones: ignore, ", `{"no":"cap"}`, "ignored"},
 	} {
 		d := compile("{format: debezium, " + c[0] + products + "}")

@@ -125,7 +125,7 @@ func (tx *txn) addEvent(r *rule, match int) {
 	if tx.repeatsDeletion && (keys == nil || slices.ContainsFunc(keys, func(key string) bool { return tx.lacksColumn(r.origins[key]) })) {
 		return
 	}
-	if t.isOrderRow() && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.repeatsDeletion {
+	if t.isOrderRow() && tx.decoder.format == formatDebezium && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.repeatsDeletion {
 		tx.setFault(wire.CodeMappingFailed, "the change names no transaction; give the connector provide.transaction.metadata=true, "+outboxHint)
 		return
 	}

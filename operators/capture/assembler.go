@@ -40,11 +40,26 @@ const (
 
 // Order is what is known of an order besides its lines and its buyer.
 type Order struct {
-	Header *event.OrderHeader `v:"header"` // nil if the order is to have no goods
-	Source string             `v:"source"` // of its first header; only that source may edit the order
-	Time   state.Time         `v:"time"`   // of the last version
+	Header *Header    `v:"header"` // nil if the order is to have no goods
+	Source string     `v:"source"` // of its first header; only that source may edit the order
+	Time   state.Time `v:"time"`   // of the last version
 
 	IsPlaced bool `v:"placed"` // the last version was an order.placed
+}
+
+// Header is the part of an [event.OrderHeader] that names nobody.
+type Header struct {
+	Channel       string             `v:"channel"`
+	Location      string             `v:"location"`
+	Staff         string             `v:"staff"`
+	Currency      string             `v:"currency"`
+	Destination   *event.Destination `v:"destination"`
+	PromisedBy    state.Time         `v:"promised_by"`
+	Backorder     bool               `v:"backorder"`
+	Pickup        *event.Pickup      `v:"pickup"`
+	Service       string             `v:"service"`
+	Reservation   string             `v:"reservation"`
+	LocationGroup string             `v:"location_group"`
 }
 
 // Buyer is the part of a header that names a person.
@@ -61,8 +76,8 @@ func (a *Assembler) storeHeader(c operators.Context, e *event.OrderHeader) error
 		if err := cmp.Or(event.CheckChannel(e.Channel), event.CheckCurrency(e.Currency)); err != nil {
 			return err
 		}
-		order.Header = new(*e)
-		order.Header.Customer, order.Header.PaymentToken = nil, ""
+		order.Header = &Header{Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency, Destination: e.Destination,
+			PromisedBy: e.PromisedBy, Backorder: e.Backorder, Pickup: e.Pickup, Service: e.Service, Reservation: e.Reservation, LocationGroup: e.LocationGroup}
 		if len(e.Customer) > 0 || e.PaymentToken != "" {
 			a.buyers.Set(c, "", Buyer{e.Customer, e.PaymentToken})
 		}
@@ -136,7 +151,7 @@ func (a *Assembler) assembleOrder(c operators.Context, order *Order) *event.Orde
 	h := order.Header
 	buyer, _ := a.buyers.Get(c, "")
 	a.buyers.Delete(c, "") // an edit keeps the order's buyer
-	e := &event.OrderPlaced{Order: h.Order, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency,
+	e := &event.OrderPlaced{Order: c.Key(), Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency,
 		Customer: buyer.Customer, PaymentToken: buyer.PaymentToken, Destination: h.Destination, PromisedBy: h.PromisedBy, Backorder: h.Backorder,
 		Pickup: h.Pickup, Service: h.Service, Reservation: h.Reservation, LocationGroup: h.LocationGroup, Reopen: true}
 	a.lines.Each(c, "", func(_ string, l *event.Line) { e.Lines = append(e.Lines, *l) })

@@ -72,6 +72,34 @@ func (x *Order) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Header) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).Optional(e, x.Destination != nil, x.Destination).
+			Int(int64(x.PromisedBy)).Bool(x.Backorder).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).String(x.LocationGroup))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		d.Fields(3).String(&x.Service).String(&x.Reservation).String(&x.LocationGroup)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Service)+len(x.Reservation)+len(x.LocationGroup)).
+			AddStruct(x.Destination != nil, x.Destination).AddStruct(x.Pickup != nil, x.Pickup)
+	} else {
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("currency", &x.Currency)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		v.Bool("backorder", &x.Backorder)
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		v.String("service", &x.Service)
+		v.String("reservation", &x.Reservation)
+		v.String("location_group", &x.LocationGroup)
+	}
+}
+
 func (x *Buyer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken))

@@ -37,6 +37,7 @@ const (
 var remnants = []remnant{
 	{text: "Each identifier's pseudonym", kind: pseudonym, keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
 	{text: "Ids of the events", kind: pseudonym, keys: []string{"!cell/seen", "!cell/register"}},
+	{text: "The same in an `order.header`", kind: pseudonym, content: []string{"order_rows/buyers", "transactions/events"}},
 	{text: "Alert ids", kind: customerID, content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
 	{text: "updates of the customer's value", kind: customerID, keys: []string{"directory/entries"}},
 	{text: "its merges and splits", kind: customerID, keys: []string{"action/heads"}, content: []string{"action/others"}},

@@ -1,0 +1,96 @@
+package mapping_test
+
+import (
+	"strings"
+	"testing"
+
+	"anabranch.dev/connectors/mapping"
+	"anabranch.dev/operators"
+)
+
+func TestFaultsAboutDatabasesAreNamed(t *testing.T) {
+	const lines = "type: order.line, fields: {order: $.no, line: $.line}"
+	for text, want := range map[string]string{
+		"{format: debezium, " + lines + "}":                                `without "transactions"`,
+		"{transactions: t, " + lines + "}":                                 "it needs format: debezium",
+		"{format: debezium, grace: 30, " + products + "}":                  "write a time such as 30s",
+		"{format: debezium, grace: 2h, " + products + "}":                  "at most 1h",
+		"{format: debezium, grace: 1s, transactions: t, " + products + "}": "needs none",
+		"{format: debezium, tables: []}":                                   "write a list of the tables",
+		"{format: debezium, tables: [a], " + products + "}":                `takes only "format" and "tables"`,
+	} {
+		if _, err := mapping.New(parseTopic(text), retailEvents(), nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("New(%s) = %v; want %s", text, err, want)
+		}
+	}
+}
+
+func TestRowPerLineIsRefusedOnlyIfNew(t *testing.T) {
+	const rest = "sku: $.sku, quantity: 1, unit_price: 1"
+	for lines, isRefused := range map[string]bool{
+		"[{line: $.line, " + rest + "}]":                          true,
+		"{each: $, fields: {line: $item.line, " + rest + "}}":     true,
+		"[{line: 1, " + rest + "}]":                               false,
+		"{each: $.items, fields: {line: $item.no, " + rest + "}}": false,
+	} {
+		d := compile("{format: debezium, type: order.placed, fields: {order: $.no, channel: own_online, currency: EUR, lines: " + lines + "}}")
+		if err := d.CheckNew(); (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "outbox") {
+			t.Errorf("CheckNew with the lines %s = %v", lines, err)
+		}
+	}
+}
+
+// Each connector's second place is later than its first.
+func TestPlacesInLogsNameAndOrderChanges(t *testing.T) {
+	d := compile("{format: debezium, " + products + "}")
+	for _, places := range [][2]string{
+		{`"lsn": 99`, `"lsn": 100`},
+		{`"file": "binlog.000009", "pos": 900, "row": 3`, `"file": "binlog.000010", "pos": 4, "row": 0`},
+		{`"commit_lsn": "00:0a", "change_lsn": "00:09", "event_serial_no": 2`, `"commit_lsn": "00:0b", "change_lsn": "00:08", "event_serial_no": 1`},
+		{`"commit_lsn": "00:0a", "change_lsn": "00:08"`, `"commit_lsn": "00:0a", "change_lsn": "00:09"`},
+		{`"scn": "999", "rs_id": "0x01", "ssn": 0`, `"scn": "999", "rs_id": "0x01", "ssn": 1`},
+		{`"scn": "999"`, `"scn": "1000"`},
+		{`"ts_ms": 1795158000000, "ord": 9`, `"ts_ms": 1795158000000, "ord": 10`},
+	} {
+		var events []operators.Event
+		for offset, place := range []string{places[0], places[0], places[1]} {
+			r := makeRecord(`{"op": "u", "after": {"no": "cap"}, "source": {` + place + `}}`)
+			r.Offset = int64(offset)
+			d.Decode("", r, func(e operators.Event) { events = append(events, e) })
+		}
+		if first, again, next := events[0], events[1], events[2]; first.ID != again.ID || first.ID == next.ID || first.Change.Position >= next.Change.Position {
+			t.Errorf("%s: ids %s, %s and %s at %q and %q", places, first.ID, again.ID, next.ID, first.Change.Position, next.Change.Position)
+		}
+	}
+}
+
+func TestDocumentKeysLoseTheirQuotes(t *testing.T) {
+	for _, path := range []string{"$._id", "$.id", "$key.id"} {
+		d := compile("{format: debezium, type: product, fields: {sku: " + path + "}}")
+		for key, sku := range map[string]string{`"\"cap\""`: "cap", `"{\"$oid\": \"5f0c\"}"`: "5f0c", `"007"`: "007"} {
+			for _, value := range []string{`{"op": "d", "before": null, "source": {"connector": "mongodb"}}`, ""} {
+				r := makeRecord(value)
+				r.Key = []byte(`{"id": ` + key + `}`)
+				expect(t, d, r, `"sku":"`+sku+`"…"deleted":true`)
+			}
+		}
+	}
+}
+
+func TestEventsOfRowShareIt(t *testing.T) {
+	d := compile("{format: debezium, transactions: t, each: $.items, type: product, fields: {sku: $item.no}}")
+	for _, value := range []string{
+		`{"op": "c", "after": {"items": [{"no": "a"}, {}, {"no": "c"}]}, "source": {}, "transaction": {"id": "7:90", "total_order": 2}}`,
+		`{"items": [], "__deleted": "false", "__transaction_id": "7:90", "__transaction_total_order": 2}`,
+	} {
+		var shares int64
+		d.Decode("", makeRecord(value), func(e operators.Event) {
+			if tx := e.Change.Transaction; tx.Database == "t" && tx.ID == "7" && tx.Number == 2 {
+				shares += tx.Share
+			}
+		})
+		if shares != operators.WholeRow {
+			t.Errorf("the events of %s have %d shares; want %d", value, shares, operators.WholeRow)
+		}
+	}
+}
