@@ -15,6 +15,11 @@ type Change struct {
 	IsDeletion  bool `v:"deletion"`
 	IsTombstone bool `v:"tombstone"` // it usually repeats a deletion
 	IsSnapshot  bool `v:"snapshot"`
+	IsDated     bool `v:"dated"`     // its event time is a column of the row
+	IsOvertaken bool `v:"overtaken"` // its transaction has changed the row again
+
+	// FollowsChange is set by the core, if it knows an earlier change of the item. It is not stored.
+	FollowsChange bool
 
 	Grace       state.Time   `v:"grace_us"`    // how long the rest of its transaction may still take
 	Transaction *Transaction `v:"transaction"` // set if the event is to be held until that is whole

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -138,13 +139,52 @@ func (tx *txn) readEnd() {
 	tx.decodeEvent(&rule{}, envelopeEnd)
 }
 
-// canReadTombstone reports whether the key alone says what the deletion before it has said: it has all that the rules test.
-func (tx *txn) canReadTombstone() bool {
+// canImplyDeletion reports whether a key or an old row can be read as a deletion: it has all that the rules test.
+func (tx *txn) canImplyDeletion() bool {
 	return !slices.ContainsFunc(tx.decoder.rules, func(r *rule) bool { return tx.lacksColumn(r.tested) })
 }
 
 func (tx *txn) lacksColumn(paths []*path) bool {
 	return slices.ContainsFunc(paths, func(p *path) bool { return p.rootName != "$headers" && p.findValue(tx).Kind == wire.Absent })
+}
+
+// deleteFormerItem follows an update that has changed what its row is about, as when a line moves to another order. What the row
+// was about before is deleted, provided that the database has sent the old row.
+func (tx *txn) deleteFormerItem() {
+	if tx.change.Op != "u" || tx.change.Before == nil || tx.decoder.keyPaths == nil {
+		return
+	}
+	row, before, id := tx.root, tx.parseOnce(&tx.before, tx.change.Before), tx.makeRecordID()
+	hasMoved := slices.ContainsFunc(tx.decoder.keyPaths, func(p *path) bool {
+		tx.root = row
+		is := p.findValue(tx)
+		tx.root = before
+		return !bytes.Equal(is.Bytes(), p.findValue(tx).Bytes())
+	})
+	kept := len(tx.events)
+	tx.change.Op, tx.isImplied, tx.id = "d", true, makeText(string(id.Bytes())+"/before")
+	if hasMoved && tx.canImplyDeletion() {
+		tx.applyRules()
+	}
+	tx.root, tx.change.Op, tx.isImplied, tx.id, tx.fault = row, "u", false, id, nil // a fault of the old row was reported when that was new
+	deletions := slices.DeleteFunc(tx.events[kept:], func(gone operators.Event) bool {
+		return gone.Change == nil || slices.ContainsFunc(tx.events[:kept], func(e operators.Event) bool { return e.Change != nil && e.Change.Item == gone.Change.Item })
+	})
+	tx.events = tx.events[:kept+len(deletions)]
+}
+
+// listKeyPaths returns the columns that say what a row is about.
+func listKeyPaths(rules []*rule) (paths []*path) {
+	for _, r := range rules {
+		if !r.canDelete() || r.each != nil {
+			continue
+		}
+		keys, _ := r.target.describeDeletion()
+		for _, key := range keys {
+			paths = append(paths, r.origins[key]...)
+		}
+	}
+	return paths
 }
 
 // describeChange returns what all events of the record have in common.
@@ -153,7 +193,7 @@ func (tx *txn) describeChange() operators.Change {
 }
 
 // markState says that an event states what its row now is. keys are the fields that name the row.
-func (tx *txn) markState(e *operators.Event, keys []string) {
+func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 	if e.Reject != nil {
 		return
 	}
@@ -162,7 +202,7 @@ func (tx *txn) markState(e *operators.Event, keys []string) {
 	change := tx.describeChange()
 	change.Item = operators.RowNumber(event.HashContent(nil, name.parts...))
 	change.Row, change.Position = tx.change.HashKey(), tx.change.Order
-	change.IsDeletion, change.IsTombstone = tx.isDeletion(), tx.repeatsDeletion
+	change.IsDeletion, change.IsTombstone, change.IsDated = tx.isDeletion(), tx.isImplied && tx.change.Before == nil, r.time != nil && !tx.isDeletion()
 	e.Change = &change
 }
 

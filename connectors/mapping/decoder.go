@@ -30,7 +30,8 @@ type Decoder struct {
 	format           string
 	rules            []*rule
 	paths            []*path
-	isEmpty          bool // the mapping says nothing, so the records may have any form that events have
+	keyPaths         []*path // see [listKeyPaths]
+	isEmpty          bool    // the mapping says nothing, so the records may have any form that events have
 	readsKey         bool
 	tombstonesDelete bool
 	findsDeletions   bool // it has no format, and does not read Debezium's marks itself
@@ -88,6 +89,9 @@ func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (
 		return nil, err
 	}
 	d.keys, d.values = registry.NewSubjects(t.Name)
+	if c.format == formatDebezium {
+		d.keyPaths = listKeyPaths(d.rules)
+	}
 	d.refusedIfNew = c.refusedIfNew
 	d.paths, d.readsKey = c.paths, c.format == formatDebezium || hasRoot(c.paths, "$key")
 	d.checksTombstones = c.format == formatDebezium && spec["tombstones"] == nil && slices.ContainsFunc(d.rules, (*rule).canDelete)
@@ -125,8 +129,11 @@ func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operat
 		tx.readEnd()
 	default:
 		tx.applyRules()
+		if tx.fault == nil {
+			tx.deleteFormerItem()
+		}
 	}
-	if tx.repeatsDeletion && (tx.fault != nil || slices.ContainsFunc(tx.events, isRejected)) { // the deletion has had that fault
+	if tx.isImplied && (tx.fault != nil || slices.ContainsFunc(tx.events, isRejected)) { // the deletion has had that fault
 		tx.fault = nil
 		tx.setFault(operators.CodeIgnored, ignoredTombstone)
 	}

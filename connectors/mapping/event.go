@@ -122,10 +122,10 @@ func (tx *txn) addEvent(r *rule, match int) {
 	if tx.isDeletion() && keys == nil && t != textTarget && !hasRoot(r.tested, "$op") {
 		return
 	}
-	if tx.repeatsDeletion && (keys == nil || slices.ContainsFunc(keys, func(key string) bool { return tx.lacksColumn(r.origins[key]) })) {
+	if tx.isImplied && (keys == nil || slices.ContainsFunc(keys, func(key string) bool { return tx.lacksColumn(r.origins[key]) })) {
 		return
 	}
-	if t.isOrderRow() && tx.decoder.format == formatDebezium && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.repeatsDeletion {
+	if t.isOrderRow() && tx.decoder.format == formatDebezium && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.isImplied {
 		tx.setFault(wire.CodeMappingFailed, "the change names no transaction; give the connector provide.transaction.metadata=true, "+outboxHint)
 		return
 	}
@@ -147,7 +147,7 @@ func (tx *txn) addEvent(r *rule, match int) {
 	first := len(tx.events)
 	tx.decodeEvent(r, envelopeEnd)
 	if keys != nil && tx.decoder.format == formatDebezium && len(tx.events) > first {
-		tx.markState(&tx.events[first], keys)
+		tx.markState(&tx.events[first], r, keys)
 	}
 }
 

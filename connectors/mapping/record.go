@@ -35,7 +35,8 @@ type record struct {
 
 	schemaName string // of the value
 
-	repeatsDeletion bool // it is Debezium's tombstone, read as the deletion that compaction may have removed
+	// The deletion at hand is implied by Debezium's tombstone, or by an update of what its row is about. It only deletes state.
+	isImplied bool
 
 	root, key, row, before, source wire.Value
 	id                             wire.Value // the default, once it is known
@@ -167,8 +168,8 @@ func (tx *txn) readChange() {
 		}
 	case d.checksTombstones && d.needsTombstone.Load():
 		tx.setFault(wire.CodeDeletion, `the rows are flattened without __deleted, so only this tombstone tells of the deletion; set "tombstones: delete"`)
-	case d.checksTombstones && tx.canReadTombstone():
-		tx.change.Op, tx.repeatsDeletion = "d", true
+	case d.checksTombstones && tx.canImplyDeletion():
+		tx.change.Op, tx.isImplied = "d", true
 	case !d.tombstonesDelete:
 		tx.setFault(operators.CodeIgnored, ignoredTombstone)
 	}

@@ -17,7 +17,7 @@ type changeOrder struct {
 }
 
 // It is kept as long as ids are, because only a change that was sent again or redriven can come so late.
-var tabLastChange = newTable[lastChange](cellStageName, "last_change", operators.Lifetime(seenLifetime)) // row key: the item
+var tabLastChange = newTable[lastChange](cellStageName, "last_change", operators.Lifetime(seenLifetime)) // row key: the item, or a [resentRow]
 
 // lastChange is the change that stands for an item.
 type lastChange struct {
@@ -26,6 +26,7 @@ type lastChange struct {
 	Position   string     `v:"position"`
 	Written    state.Time `v:"written"`
 	Time       state.Time `v:"time"`
+	Dated      state.Time `v:"dated"` // the time in its row, if it has one
 	IsDeletion bool       `v:"deletion"`
 	IsSnapshot bool       `v:"snapshot"`
 }
@@ -35,14 +36,17 @@ type lastChange struct {
 const maxDisorder = state.Minute
 
 // overtakes reports whether a change has no effect after this one.
-func (last *lastChange) overtakes(ch *operators.Change, offset int64) bool {
+func (last *lastChange) overtakes(m *Message) bool {
+	ch := m.Change
 	hasKeys := ch.Row != 0 && last.Row != 0
 	switch {
 	case ch.IsDeletion && last.IsDeletion && ch.IsTombstone:
 		return true
 	case hasKeys && ch.Row == last.Row: // a topic that was created again has lower offsets, but later records
-		return offset < last.Offset && ch.Written <= last.Written
+		return m.Cause.Offset < last.Offset && ch.Written <= last.Written
 	case hasKeys && ch.IsDeletion: // its row was replaced under another key
+		return true
+	case ch.IsDated && m.Time < last.Dated: // the table is a history, and has a row for each time
 		return true
 	case ch.Position == "" || last.Position == "" || max(ch.Written-last.Written, last.Written-ch.Written) > maxDisorder:
 		return ch.Written < last.Written
@@ -57,11 +61,16 @@ func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 	ch := m.Change
 	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Position: ch.Position, Written: ch.Written,
 		IsDeletion: ch.IsDeletion, IsSnapshot: ch.IsSnapshot}
-	if last, ok := co.store.Cell(id).Get(tabLastChange, ch.Item).(*lastChange); ok {
-		if last.overtakes(ch, m.Cause.Offset) {
-			return nil
-		}
-		m.Time = max(m.Time, last.Time+1)
+	if ch.IsDated {
+		next.Dated = m.Time
+	}
+	last, isKnown := co.store.Cell(id).Get(tabLastChange, ch.Item).(*lastChange)
+	if ch.IsOvertaken || isKnown && last.overtakes(m) {
+		return nil
+	}
+	if isKnown {
+		m.Time, m.Change = max(m.Time, last.Time+1), new(*ch)
+		m.Change.FollowsChange = true
 		if ch.IsDeletion && ch.Row == last.Row && ch.Row != 0 { // the row that replaces it may have been inserted first
 			next.Position, next.IsSnapshot = last.Position, last.IsSnapshot
 		}
@@ -76,6 +85,30 @@ func (co *changeOrder) rememberChange(id state.CellID, item string, last *lastCh
 	co.timers.scheduleExpiry(id, cell, seenLifetime)
 }
 
+// A deletion that is sent again is known by its id. Its tombstone follows it, but has no position to be known by, and would delete
+// a row that was inserted again since. So the deletion leaves a mark for it.
+
+func resentRow(ch *operators.Change) string {
+	return ch.Item + "/resent/" + operators.RowNumber(ch.Row)
+}
+
+// noteResent is for a message that has turned out to be a duplicate.
+func (co *changeOrder) noteResent(id state.CellID, m *Message) {
+	if m.isRowState() && m.Change.IsDeletion && !m.Change.IsTombstone {
+		co.rememberChange(id, resentRow(m.Change), &lastChange{})
+	}
+}
+
+// takeResent reports whether a change is the tombstone of a deletion that was sent again, and then removes the mark.
+func (co *changeOrder) takeResent(id state.CellID, ch *operators.Change) bool {
+	cell := co.store.Cell(id)
+	if !ch.IsTombstone || cell.Get(tabLastChange, resentRow(ch)) == nil {
+		return false
+	}
+	cell.Delete(tabLastChange, resentRow(ch))
+	return true
+}
+
 // The rest of this file is the half of [dispatcher] that hands changes to the stage that holds them until
 // their transaction is whole, and takes them back.
 
@@ -84,12 +117,27 @@ var portHeld = state.IDOf(operators.StageTransactions + ">" + operators.TypeHeld
 // heldSource keeps the ids of held changes apart from those of events.
 const heldSource = "\x00held"
 
+// screenChange reports whether it has dropped or held a change, which must then not be applied.
+func (d *dispatcher) screenChange(input *topology.Input, id state.CellID, m *Message) (isTaken bool) {
+	isResent := d.changeOrder.takeResent(id, m.Change)
+	switch {
+	case isResent:
+		d.reportDuplicate(m, "")
+	case m.Change.Transaction != nil:
+		d.holdChange(input, id, m)
+	default:
+		return false
+	}
+	return true
+}
+
 // holdChange sends an event to wait for its transaction. One that was sent again must not count for that twice,
 // and is recognised here, because the holding stage has only one key for each database.
 func (d *dispatcher) holdChange(input *topology.Input, id state.CellID, m *Message) {
 	change := operators.Cause{Topic: m.Cause.Topic, Source: heldSource, ID: m.Change.Transaction.Record + "/" + strconv.FormatInt(m.Cause.Index, 10)}
 	slot, seen := d.dedup.findEvent(id, &change)
 	if seen != nil {
+		d.changeOrder.noteResent(id, m)
 		d.reportDuplicate(m, "")
 		return
 	}

@@ -124,9 +124,11 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 	stage := d.lastStage
 	d.meter.nameMessage(stage.Name, input.Type)
 	id := state.CellID{Shard: shard, Stage: stage.ID, Key: m.Key}
-	if m.Change != nil && m.Change.Transaction != nil {
-		d.holdChange(input, id, m)
-		return
+	if m.Change != nil {
+		isTaken := d.screenChange(input, id, m)
+		if isTaken {
+			return
+		}
 	}
 	deduplicate := !input.Idempotent || !m.isFromTopic() // a repeated command needs its stored answer
 	var slot seenSlot
@@ -134,6 +136,7 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 		var seen *seenRow
 		slot, seen = d.dedup.findEvent(id, &m.Cause)
 		if seen != nil && !planted.Is("core: duplicate not recognised") {
+			d.changeOrder.noteResent(id, m)
 			d.reportDuplicate(m, seen.Answer)
 			return
 		}

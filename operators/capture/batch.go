@@ -37,8 +37,9 @@ const (
 	settleTime = 5 * state.Second
 	// maxSpan is less than a restart of the connector takes.
 	maxSpan = 2 * state.Second
-	// Limit (retention): How long a transaction waits for missing records once the connector has gone on to later ones.
-	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
+	// Limit (retention): How long a transaction waits for missing records once the connector has gone on to later ones. The wait
+	// goes on while older records are being read.
+	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete` unless it was over 15 minutes old when it was read.
 	patience = 30 * state.Second
 	// Limit (retention): How long a transaction waits for missing records while the connector sends no later one.
 	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
@@ -71,3 +72,27 @@ func (b *Batch) shouldBeWhole(reached, now state.Time) bool {
 
 // countRows turns shares into rows.
 func countRows(shares int64) int64 { return shares / operators.WholeRow }
+
+// Reading is how far the slowest of a database's topics is read, as far as the last seconds show. A history is not read
+// equally fast in all topics, and a record that is not read yet is not lost.
+type Reading struct {
+	Oldest   state.Time `v:"oldest"`   // when the oldest record was written that has come in this period
+	Previous state.Time `v:"previous"` // the same for the period before
+	Until    state.Time `v:"until"`    // log time at which this period ends
+}
+
+func (r *Reading) noteRecord(written, now state.Time) {
+	if now >= r.Until {
+		r.Previous = written
+		if now < r.Until+settleTime {
+			r.Previous = r.Oldest
+		}
+		r.Oldest, r.Until = written, now+settleTime
+	}
+	r.Oldest = min(r.Oldest, written)
+}
+
+// isBefore reports whether records are still coming that were written by a time.
+func (r *Reading) isBefore(written, now state.Time) bool {
+	return now < r.Until+settleTime && min(r.Oldest, r.Previous) <= written
+}

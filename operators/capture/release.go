@@ -37,7 +37,7 @@ const (
 )
 
 // eventRow is the key of an event within its batch. Of a primary key, the states of rows come first and the latest
-// of them leads, so that the core drops the earlier ones as overtaken. Other events follow as they happened.
+// of them leads, so that a row which is replaced under another key is never missing. Other events follow as they happened.
 //
 //	phase | hash of the primary key | s | number in the transaction, descending | arrival, descending
 //	phase | hash of the primary key | t | number in the transaction | arrival
@@ -126,10 +126,10 @@ func (db *database) listStep(number, cursor string) (rows []string, next string)
 func (db *database) releaseEvent(row string, isCut bool) {
 	h, _ := db.events.Get(db.c, row)
 	db.events.Delete(db.c, row)
-	if last, _ := db.waiting.Get(db.c, waitingRow(&h)); last.Number == row[:numberBytes] {
+	if last, _ := db.waiting.Get(db.c, waitingRow(&h)); last.Row == row {
 		db.waiting.Delete(db.c, waitingRow(&h))
 	}
-	if db.head.Snapshot != "" && row[numberBytes] == phaseOrders {
+	if db.head.Snapshot != "" && row[numberBytes] == phaseOrders && !h.Change.IsOvertaken {
 		db.joinBatch(db.head.Snapshot, &h)
 		return
 	}

@@ -1,8 +1,10 @@
 package capture_test
 
 import (
+	"slices"
 	"testing"
 
+	"anabranch.dev/internal/testing/shopdb"
 	"anabranch.dev/state"
 )
 
@@ -39,6 +41,7 @@ func TestLastChangeOfRowWins(t *testing.T) {
 		"the database was restored":                       {[]change{row("c", 1, 50, 900, -600, -600), row("c", 2, 3, 5, 0, 0)}, 3},
 		"only the tombstone is left":                      {[]change{keyed(row("c", 1, 50, 1, -9, -9)), tombstone}, 0},
 		"a row is inserted behind its tombstone":          {[]change{keyed(row("d", 1, 50, 1, -9, 0)), tombstone, keyed(row("c", 1, 3, 2, -9, 0))}, 3},
+		"a reload is sent again":                          {slices.Repeat([]change{keyed(row("d", 1, 50, 1, -9, 0)), tombstone, keyed(row("c", 1, 3, 2, -9, 0))}, 2), 3},
 		"a tombstone's key does not name the place":       {[]change{row("c", 1, 3, 1, 0, 0), {table: "stock", key: `{"id": 1}`}}, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -66,9 +69,39 @@ func TestOrdersLoseUnitsOnlyAfterGrace(t *testing.T) {
 
 		c.sendChange(countCaps("u", 2, "north", 1, 4, 0))
 		c.passTime(grace - state.Second)
-		c.sendChange(countCaps("u", 2, "north", 0, 5, 0))
+		c.sendChange(countCaps("d", 2, "north", 1, 5, 0)) // a reload has its own grace
+		c.passTime(grace - state.Second)
 		c.expectOutcomes("")
-		c.passTime(state.Second)
+		c.sendChange(countCaps("c", 3, "north", 1, 6, 0)) // but does not renew the shortfall's
 		c.expectOutcomes("W-1 shortfall, W-1 failed 1")
 	}
+}
+
+func TestOldChangeLeavesLaterCount(t *testing.T) {
+	c := newStockTable(t, "")
+	c.sendChange(countCaps("u", 1, "north", 3, 2, 0))
+	c.passTime(3 * state.Day)
+	redriven := countCaps("u", 1, "north", 50, 1, 0)
+	redriven.committed, redriven.written = -5*state.Day, -5*state.Day
+	c.sendChange(redriven)
+	c.expectStock("cap", "north", 3)
+}
+
+func TestHistoryGoesByItsOwnTimes(t *testing.T) {
+	c := newStockTable(t, ", time: $.at")
+	for id, at := range []string{"06:00", "06:30", "06:10"} {
+		ch := countCaps("c", id, "north", id, 1+id, 0)
+		ch.row = ch.row[:len(ch.row)-1] + `, "at": "2026-11-20T` + at + `:00Z"}`
+		c.sendChange(ch)
+	}
+	c.expectStock("cap", "north", 1)
+}
+
+func TestRowThatMovesLeavesItsPlace(t *testing.T) {
+	c := newStockTable(t, "")
+	c.sendChange(countCaps("c", 1, "north", 5, 1, 0))
+	c.readRecord(shopdb.Record{Topic: "erp.public.stock", Key: `{"id": 1}`, Written: int64(c.Now() / state.Millisecond), Value: `{"op": "u", "source": {"lsn": 2},
+		"before": {"sku": "cap", "site": "north", "units": 5}, "after": {"sku": "cap", "site": "south", "units": 5}}`})
+	c.expectStock("cap", "north", 0)
+	c.expectStock("cap", "south", 5)
 }

@@ -27,7 +27,7 @@ type Sequencer struct {
 	batches operators.Table[Batch]          `name:"batches" lifetime:"rowLifetime" opts:"piecemeal"` // by number
 	open    operators.Table[BatchRef]       `name:"open" lifetime:"rowLifetime" opts:"piecemeal"`    // by name, until the batch is sealed
 	queue   operators.Table[BatchRef]       `name:"queue" lifetime:"rowLifetime" opts:"piecemeal"`   // by turn
-	waiting operators.Table[BatchRef]       `name:"waiting" lifetime:"rowLifetime" opts:"piecemeal"` // the batch with a row's last change; see [waitingRow]
+	waiting operators.Table[EventRef]       `name:"waiting" lifetime:"rowLifetime" opts:"piecemeal"` // a row's last change; see [waitingRow]
 	events  operators.Table[operators.Held] `name:"events" lifetime:"rowLifetime" opts:"piecemeal"`  // see [eventRow]
 
 	checkTimer operators.Timer `name:"check" call:"checkBatch"` // id: the batch's number
@@ -54,7 +54,8 @@ type Head struct {
 
 	Reached   state.Time `v:"reached"`   // when the latest end of a transaction was written
 	Committed state.Time `v:"committed"` // when the latest transaction was committed, by the database's clock
-	Heard     state.Time `v:"heard"`     // log time at which the last record of a batch came
+	Reading   Reading    `v:"reading"`
+	Heard     state.Time `v:"heard"` // log time at which the last record of a batch came
 
 	IsStepping bool `v:"stepping"` // the step timer is set
 }
@@ -62,6 +63,11 @@ type Head struct {
 // BatchRef names a batch.
 type BatchRef struct {
 	Number string `v:"number"`
+}
+
+// EventRef names a held event by its key, which begins with the number of its batch.
+type EventRef struct {
+	Row string `v:"row"`
 }
 
 // EndKey is the key at which the core recognises an end that is sent again. The ends of a minute share one, so that they keep
@@ -144,6 +150,7 @@ func (db *database) openBatch(name string, written state.Time) (number string, b
 		db.checkTimer.Set(db.c, ref.Number, db.c.LogTime()+settleTime)
 	}
 	db.head.Heard = db.c.LogTime()
+	db.head.Reading.noteRecord(written, db.head.Heard)
 	b.noteRecord(written, db.head.Heard)
 	return ref.Number, b
 }
@@ -154,10 +161,25 @@ func (db *database) storeEvent(number string, b *Batch, h *operators.Held) {
 	}
 	db.head.Arrivals++
 	b.HasEvents, b.HasOrders = true, b.HasOrders || findPhase(h) == phaseOrders
-	db.events.Put(db.c, number+eventRow(h, db.head.Arrivals), h)
-	if h.Change.Item != "" && h.Change.Row != 0 {
-		db.waiting.Set(db.c, waitingRow(h), BatchRef{number})
+	row, stored := number+eventRow(h, db.head.Arrivals), *h
+	if h.Change.Item != "" && h.Change.Row != 0 && !h.Change.IsOvertaken {
+		db.overtakeEarlier(row, &stored)
 	}
+	db.events.Set(db.c, row, stored)
+}
+
+// overtakeEarlier leaves a batch one effective change of each row. A tombstone adds nothing to its deletion.
+func (db *database) overtakeEarlier(row string, h *operators.Held) {
+	if ref, isWaiting := db.waiting.Get(db.c, waitingRow(h)); isWaiting && ref.Row[:numberBytes] == row[:numberBytes] {
+		earlier, _ := db.events.Get(db.c, ref.Row)
+		if h.Change.IsTombstone && earlier.Change.IsDeletion || h.Cause.Offset < earlier.Cause.Offset {
+			h.Change.IsOvertaken = true
+			return
+		}
+		earlier.Change.IsOvertaken = true
+		db.events.Set(db.c, ref.Row, earlier)
+	}
+	db.waiting.Set(db.c, waitingRow(h), EventRef{row})
 }
 
 // storeBatch seals a transaction that has become whole.
@@ -194,6 +216,8 @@ func (s *Sequencer) checkBatch(c operators.Context, number string) error {
 	case b.isWhole(), b.Name == firstSnapshot && db.isSnapshotOver(&b, now):
 		db.sealBatch(number, &b)
 	case !b.shouldBeWhole(db.head.Reached, now):
+		s.checkTimer.Set(c, number, now+settleTime)
+	case b.IsOverdue && db.head.Reading.isBefore(b.Last, now):
 		s.checkTimer.Set(c, number, now+settleTime)
 	case !b.IsOverdue:
 		b.IsOverdue = true

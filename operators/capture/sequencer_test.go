@@ -148,3 +148,32 @@ func TestEndWithoutRowsKeepsItsTurn(t *testing.T) {
 	c.expectOutcomes("W-1 shortfall, W-1 allocated 1")
 	c.expectNothingHeld()
 }
+
+func TestRowThatCameAndWentLeavesNothing(t *testing.T) {
+	c := newShop(t)
+	c.commitChanges(2, countCaps("c", 2, "south", 1, 20, 2))
+	c.commitChanges(3, countCaps("d", 2, "south", 1, 30, 3), countCaps("c", 3, "south", 7, 31, 3), countCaps("d", 3, "south", 7, 32, 3))
+	c.expectStock("cap", "south", 0)
+	c.expectNothingHeld()
+}
+
+// The ends of a history are read at once, and its rows over minutes.
+func TestSlowTopicIsNotGivenUp(t *testing.T) {
+	const transactions = 100
+	c := newShop(t)
+	for n := range transactions {
+		c.endTransaction(2+n, 2)
+	}
+	c.passTime(10 * state.Second)
+	c.endTransaction(999, 0)
+	for n := range transactions {
+		for i, units := range []int{0, 10} {
+			ch := countCaps("u", 1, "north", units, 100+2*n+i, 2+n)
+			ch.written = start - c.Now()
+			c.sendChange(ch)
+			c.passTime(state.Second)
+		}
+	}
+	c.expectOutcomes("")
+	c.expectNothingHeld()
+}

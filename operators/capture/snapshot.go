@@ -27,7 +27,7 @@ func (db *database) takeLooseChange(h *operators.Held) {
 	}
 	switch earlier, isWaiting := db.waiting.Get(db.c, waitingRow(h)); {
 	case isWaiting:
-		db.joinBatch(earlier.Number, h)
+		db.joinBatch(earlier.Row[:numberBytes], h)
 	case h.Change.IsSnapshot && (findPhase(h) == phaseOrders || findPhase(h) == phaseMovements):
 		number, b := db.openBatch(name, h.Change.Written)
 		db.storeEvent(number, &b, h)

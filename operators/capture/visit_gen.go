@@ -50,7 +50,7 @@ func (o *Sequencer) Declare(d *operators.Declaration) {
 	o.batches = operators.Keeps[Batch](d, "batches", operators.Piecemeal(), operators.Lifetime(rowLifetime))
 	o.open = operators.Keeps[BatchRef](d, "open", operators.Piecemeal(), operators.Lifetime(rowLifetime))
 	o.queue = operators.Keeps[BatchRef](d, "queue", operators.Piecemeal(), operators.Lifetime(rowLifetime))
-	o.waiting = operators.Keeps[BatchRef](d, "waiting", operators.Piecemeal(), operators.Lifetime(rowLifetime))
+	o.waiting = operators.Keeps[EventRef](d, "waiting", operators.Piecemeal(), operators.Lifetime(rowLifetime))
 	o.events = operators.Keeps[operators.Held](d, "events", operators.Piecemeal(), operators.Lifetime(rowLifetime))
 	o.checkTimer = operators.OnTimer(d, "check", operators.LogClock, o.checkBatch)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueRelease)
@@ -141,15 +141,30 @@ func (x *Batch) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Reading) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Oldest)).Int(int64(x.Previous)).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Oldest)).Int((*int64)(&x.Previous)).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Time("oldest", &x.Oldest)
+		v.Time("previous", &x.Previous)
+		v.Time("until", &x.Until)
+	}
+}
+
 func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).Uint(x.Arrivals).Uint(x.Queued).Uint(x.Released).String(x.Snapshot).Int(int64(x.Reached)).Int(int64(x.Committed)).Int(int64(x.Heard)).
-			Bool(x.IsStepping))
+		e.End(e.Fields(9).Uint(x.Arrivals).Uint(x.Queued).Uint(x.Released).String(x.Snapshot).Int(int64(x.Reached)).Int(int64(x.Committed)).Struct(e, &x.Reading).
+			Int(int64(x.Heard)).Bool(x.IsStepping))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(8).Uint(&x.Arrivals).Uint(&x.Queued).Uint(&x.Released).String(&x.Snapshot).Int((*int64)(&x.Reached)).Int((*int64)(&x.Committed)).
-			Int((*int64)(&x.Heard)).Bool(&x.IsStepping)
+		d.Fields(6).Uint(&x.Arrivals).Uint(&x.Queued).Uint(&x.Released).String(&x.Snapshot).Int((*int64)(&x.Reached)).Int((*int64)(&x.Committed))
+		state.VisitStruct(v, "reading", &x.Reading)
+		d.Fields(2).Int((*int64)(&x.Heard)).Bool(&x.IsStepping)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(60 + len(x.Snapshot))
+		b.Add(65+len(x.Snapshot)).AddStruct(true, &x.Reading)
 	} else {
 		v.Uint("arrivals", &x.Arrivals)
 		v.Uint("queued", &x.Queued)
@@ -157,6 +172,7 @@ func (x *Head) Visit(v state.Visitor) {
 		v.String("snapshot", &x.Snapshot)
 		v.Time("reached", &x.Reached)
 		v.Time("committed", &x.Committed)
+		state.VisitStruct(v, "reading", &x.Reading)
 		v.Time("heard", &x.Heard)
 		v.Bool("stepping", &x.IsStepping)
 	}
@@ -171,5 +187,17 @@ func (x *BatchRef) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Number))
 	} else {
 		v.String("number", &x.Number)
+	}
+}
+
+func (x *EventRef) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Row))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Row)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Row))
+	} else {
+		v.String("row", &x.Row)
 	}
 }

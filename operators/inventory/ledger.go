@@ -132,7 +132,7 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	sh := tx.resolveShelf(e.Location, e.Pool)
 	at, change := c.EventTime(), operators.ChangeOf(c)
 	if change != nil {
-		at = dateTableCount(c)
+		at = dateTableCount(c, sh, change)
 	}
 	last := &sh.row
 	if last.Counted != 0 && (at < last.Counted || at == last.Counted && e.Document < last.CountDocument) {

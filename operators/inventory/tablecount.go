@@ -8,13 +8,17 @@ import (
 // A count may be a row of a database's table. It differs from one that somebody has made in two ways. It is true until the row
 // changes, however old it is. And it may be a step within a transaction, which no reader of the database ever saw.
 
-// dateTableCount returns the time as of which a row applies. That is no earlier than the movements that are kept.
-func dateTableCount(c operators.Context) state.Time {
+// dateTableCount returns the time as of which a row applies. That is no earlier than the movements that are kept, unless the shelf has
+// a later count which is not known to be this row's.
+func dateTableCount(c operators.Context, sh *shelf, change *operators.Change) state.Time {
+	if c.EventTime() < sh.row.Counted && !change.FollowsChange {
+		return c.EventTime()
+	}
 	return max(c.EventTime(), c.LogTime()-MovementsKept+clockSlack)
 }
 
 // beginTableCount is [counter.beginCount] for a row. A row that would take reserved units waits until it has settled, and gives
-// way to any later one. Further rows of that kind don't extend the wait.
+// way to any later one. Further rows of that kind don't extend the wait, except one that empties the shelf: that may begin a reload.
 func (ct *counter) beginTableCount(sh *shelf, k PendingCount, settles state.Time) {
 	key := sh.at.Key()
 	earlier, isPending := ct.o.pendingCounts.Get(ct.c, key)
@@ -34,5 +38,10 @@ func (ct *counter) beginTableCount(sh *shelf, k PendingCount, settles state.Time
 		k.Settles = min(settles, earlier.Settles)
 	}
 	ct.o.pendingCounts.Set(ct.c, key, k)
-	ct.o.countTimer.Set(ct.c, key, k.Settles)
+	switch {
+	case k.Quantity > 0 || earlier.Settles == 0:
+		ct.o.countTimer.Set(ct.c, key, k.Settles)
+	case earlier.Quantity > 0:
+		ct.o.countTimer.Set(ct.c, key, settles)
+	}
 }

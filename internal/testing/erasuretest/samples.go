@@ -143,6 +143,9 @@ var activities = []Sample{
 	{"order.placed", `"order":"O2-$round","channel":"own_store","location":"S1","currency":"EUR","customer":$customer,"payment_token":"$others","lines":$lines`},
 	{"order.placed", `"order":"O3-$round","channel":"own_online","currency":"EUR","customer":$customer,"backorder":true,"lines":[{"line":1,"sku":"jug","quantity":1,"unit_price":"5.00"}]`},
 	{"order.placed", `"order":"O4-$round","channel":"own_online","currency":"EUR","payment_token":"$others","lines":$lines`},
+	{"order.header", `"order":"O5-$round","channel":"own_online","currency":"EUR","customer":$customer`}, // it waits for its lines
+	{"order.header", `"order":"O6-$round","channel":"own_online","currency":"EUR","customer":$customer`},
+	{"order.line", `"order":"O6-$round","line":"1","sku":"jug","quantity":1,"unit_price":"5.00"`},
 	{"feedback.given", `"customer":$customer,"order":"O-$round","location":"S1","kind":"complaint"`},
 	{"identity.described", `"identifiers":$customer,"fields":[{"field":"surname","text":"Wang"}]`},
 	{"traits.changed", `"identifiers":$customer,"traits":[{"trait":"life_stage","value":"parent"}]`},

@@ -192,7 +192,7 @@ func (s *shop) changeSomething() {
 		s.runSQL("DELETE FROM products WHERE sku = '%s'", sku)
 		delete(s.prices, sku)
 	case n < 12:
-		s.moveStock(sku)
+		s.moveStock(SKUs()[s.random.IntN(skuCount/3)]) // so that rows move back before a reload
 	case n < 16:
 		s.replaceStock(Place{sku, pickOne(s, sites)})
 	case n < 20:
@@ -285,20 +285,32 @@ func (s *shop) deleteStock(at Place) (units int64) {
 	return units
 }
 
-// replaceStock takes a row's units away and gives them back: under its key, or under a new one.
+// replaceStock takes a row's units away and gives them back: under its key, or under a new one. It may then delete the row.
 func (s *shop) replaceStock(at Place) {
 	units := s.stock[at].units
-	if s.random.IntN(2) == 0 {
-		s.setStock(at, 0)
-	} else {
+	for range 1 + s.random.IntN(2) {
+		if s.random.IntN(2) == 0 {
+			s.setStock(at, 0)
+		} else {
+			s.deleteStock(at)
+		}
+		s.setStock(at, units+s.random.Int64N(2))
+	}
+	if s.countSpare(at.SKU) >= s.stock[at].units && s.random.IntN(2) == 0 {
 		s.deleteStock(at)
 	}
-	s.setStock(at, units+s.random.Int64N(2))
 }
 
 func (s *shop) moveStock(sku string) {
 	n := s.random.IntN(2)
 	from, to := Place{sku, sites[n]}, Place{sku, sites[1-n]}
+	_, hasRow := s.stock[to]
+	if row, canMove := s.stock[from]; canMove && !hasRow {
+		s.runSQL("UPDATE stock SET site = '%s' WHERE id = %d", to.Site, row.id)
+		s.stock[to] = row
+		delete(s.stock, from)
+		return
+	}
 	s.setStock(to, s.deleteStock(from)+s.stock[to].units)
 }
 

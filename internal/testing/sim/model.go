@@ -125,7 +125,7 @@ func (m *model) splitRange(r *core.Range, next map[core.Partition]int64) (parts 
 	}
 	next[r.Partition] = r.To
 	for n := 0; n < len(r.Events); {
-		one := &core.Range{Partition: r.Partition, From: at, Time: r.Time}
+		one := &core.Range{Partition: r.Partition, From: at, Time: r.Time, IsDelayed: r.IsDelayed}
 		end := n
 		for end < len(r.Events) && r.Events[end].Offset == r.Events[n].Offset {
 			end++
