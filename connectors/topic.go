@@ -40,8 +40,8 @@ type Preparer interface {
 
 // NewChecker is a [Decoder] of a mapping that goes on working where it is stored, but may be refused where it is new.
 type NewChecker interface {
-	// CheckNew returns why the mapping must not be stored, or nil.
-	CheckNew() error
+	// CheckNew returns why the mapping must not be stored at a feature level, beside the topics that were put, or nil.
+	CheckNew(level uint64, others []Topic) error
 }
 
 // ErrUnprepared is the error of a [Fetch] whose next record waits for its [Preparer].

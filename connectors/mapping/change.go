@@ -3,12 +3,16 @@ package mapping
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"time"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -97,6 +101,21 @@ func (c *compiler) checkOrderRows(rules []*rule, db *capture) {
 
 func (t *target) isOrderRow() bool {
 	return t != nil && (t.name == "order.header" || t.name == "order.line")
+}
+
+// CheckNew implements [connectors.NewChecker].
+func (d *Decoder) CheckNew(level uint64, others []connectors.Topic) error {
+	hasEnds := slices.ContainsFunc(others, func(t connectors.Topic) bool {
+		var spec struct{ Tables []string }
+		return t.Name == d.transactions && json.Unmarshal([]byte(t.Mapping), &spec) == nil && spec.Tables != nil
+	})
+	switch {
+	case level < feature.TableChanges && (d.transactions != "" || d.tables != nil || d.grace != defaultGrace):
+		return fmt.Errorf("mapping: transactions, tables and grace need feature level %d: run 'anabranch cluster upgrade' first", feature.TableChanges)
+	case d.transactions != "" && !hasEnds:
+		return fmt.Errorf(`mapping.transactions: no topic %q is read with "tables" in its mapping: apply that first`, d.transactions)
+	}
+	return d.refusedIfNew
 }
 
 // isRowPerLine reports whether the lines of a rule are one line, whose number is in the row.

@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/mapping"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 )
 
@@ -34,8 +36,21 @@ func TestRowPerLineIsRefusedOnlyIfNew(t *testing.T) {
 		"{each: $.items, fields: {line: $item.no, " + rest + "}}": false,
 	} {
 		d := compile("{format: debezium, type: order.placed, fields: {order: $.no, channel: own_online, currency: EUR, lines: " + lines + "}}")
-		if err := d.CheckNew(); (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "outbox") {
+		if err := d.CheckNew(feature.Newest, nil); (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "outbox") {
 			t.Errorf("CheckNew with the lines %s = %v", lines, err)
+		}
+	}
+}
+
+func TestNewTableNeedsItsTransactions(t *testing.T) {
+	d := compile("{format: debezium, transactions: shop, " + products + "}")
+	ends, rows := []connectors.Topic{parseTopic("{format: debezium, tables: [a]}")}, []connectors.Topic{parseTopic("{" + products + "}")}
+	if err := d.CheckNew(feature.TableChanges, ends); err != nil {
+		t.Error(err)
+	}
+	for want, err := range map[string]error{"cluster upgrade": d.CheckNew(feature.TableChanges-1, ends), "apply that first": d.CheckNew(feature.TableChanges, rows)} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("CheckNew = %v; want %s", err, want)
 		}
 	}
 }

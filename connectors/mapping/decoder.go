@@ -100,9 +100,6 @@ func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (
 	return d, nil
 }
 
-// CheckNew implements [connectors.NewChecker].
-func (d *Decoder) CheckNew() error { return d.refusedIfNew }
-
 func hasRoot(paths []*path, name string) bool {
 	return slices.ContainsFunc(paths, func(p *path) bool { return p.rootName == name })
 }

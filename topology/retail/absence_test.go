@@ -244,6 +244,10 @@ func TestRaiseDeletesActivityOfErasedPerson(t *testing.T) {
 	if _, faults := s.auditState(0); len(faults) == 0 {
 		t.Fatal("the released level has stored nothing, so its replay has changed")
 	}
+	s.records = slices.DeleteFunc(s.records, func(r *operators.Record) bool { // that level does not know every sample's type
+		l := operatortest.DeadLetterOf(r)
+		return l != nil && s.plan.Input(l.Type) != nil && s.plan.Input(l.Type).Since == core.Level
+	})
 	s.must(nil, s.rig.Raise(core.Level))
 	s.sendRound(erasuretest.Cast{Round: "raised", Customer: "loyalty:gone", Referrer: "loyalty:friend", Others: erasuretest.Gone})
 	s.wait(state.Hour)

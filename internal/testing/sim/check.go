@@ -151,7 +151,7 @@ func (w *world) idleHorizon() state.Time {
 	if w.cfg.Lossy {
 		return state.Minute
 	}
-	return state.Second
+	return 6 * state.Second // a delayed order waits for five
 }
 
 // checkOutput checks that a group's records are on Kafka exactly once and in order (V5).

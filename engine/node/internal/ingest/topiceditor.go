@@ -67,8 +67,8 @@ func (te *TopicEditor) PutTopic(ctx context.Context, asked connectors.Topic) (co
 		return asked, err
 	}
 	err := te.editList(ctx, t.Name, func(old *core.Topic) (*core.Topic, error) {
-		if err := te.checkMapping(t, old); err != nil {
-			return nil, refuseTopic("%w", err)
+		if err := te.checkNewMapping(ctx, t, old); err != nil {
+			return nil, err
 		}
 		switch {
 		case old == nil, old.Start == "" && te.cfg.Topics[old.Input] != t.Name: // or it has left the configuration
@@ -116,13 +116,21 @@ func (te *TopicEditor) checkTopic(t core.Topic) error {
 	return nil
 }
 
-// checkMapping refuses what only a mapping may do that is stored already.
-func (te *TopicEditor) checkMapping(t core.Topic, old *core.Topic) error {
+// checkNewMapping refuses what only a mapping may do that is stored already.
+func (te *TopicEditor) checkNewMapping(ctx context.Context, t core.Topic, old *core.Topic) error {
 	decoder, err := newDecoder(te.cfg, t)
-	if checker, ok := decoder.(connectors.NewChecker); ok && err == nil && (old == nil || old.Mapping != t.Mapping) {
-		return checker.CheckNew()
+	checker, hasChecks := decoder.(connectors.NewChecker)
+	if err != nil || !hasChecks || old != nil && old.Mapping == t.Mapping {
+		return err
 	}
-	return err
+	others, err := te.ListTopics(ctx)
+	if err != nil {
+		return err
+	}
+	if err := checker.CheckNew(te.replicas.HighestLevel(), others); err != nil {
+		return refuseTopic("%w", err)
+	}
+	return nil
 }
 
 // fixStart completes a new topic with a start that means the same whenever it is looked up.
