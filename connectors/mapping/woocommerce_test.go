@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
@@ -39,7 +40,7 @@ func TestWooCommerceExample(t *testing.T) {
 
 func TestWooCommerceMappingOfAReleaseIsAccepted(t *testing.T) {
 	d := compile(string(must(os.ReadFile("testdata/woocommerce-0.3.0.yaml"))))
-	must(0, d.CheckNew())
+	must(0, d.CheckNew(feature.GoingLive, nil))
 	expect(t, d, makeRecord(string(must(os.ReadFile("../../docs/mappings/woocommerce-order.json")))), `order.placed…"sku":"woo-18"`)
 }
 

@@ -100,13 +100,15 @@ func (c *cluster) readRecord(r shopdb.Record) {
 	}
 	c.offset++
 	raw := &connectors.RawRecord{Offset: c.offset, Time: state.Time(r.Written) * state.Millisecond, Key: []byte(r.Key), Value: append([]byte(nil), r.Value...)}
+	index := int64(-1)
 	decoder.Decode("", raw, func(e operators.Event) {
 		eventType, payload := e.Type, e.Payload.Value
 		if e.Reject != nil { // the rig needs a type to choose a topic
 			eventType, payload = "stock.counted", new(event.StockCounted)
 		}
+		index++
 		c.Through = func(told *operators.Event) error {
-			told.Change, told.Reject = e.Change, e.Reject
+			told.Index, told.Change, told.Reject = index, e.Change, e.Reject
 			return nil
 		}
 		_, err := c.Tell(eventType, payload, operatortest.Envelope{Source: e.Source, ID: e.ID, Time: e.Time})
