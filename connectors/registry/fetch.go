@@ -152,19 +152,33 @@ func (d *download) findRoot(ctx context.Context) (schema, error) {
 	}
 	isInContext, err := d.explainMissing(ctx, err)
 	// A producer may name its subjects otherwise. Confluent's registry then turns to the default context by itself,
-	// and others have to be asked. That comes last, since a replica that lags may have the id only there.
-	isSettled := d.isLast || !errors.Is(err, ErrSchemaUnknown)
-	if d.id.kind != plainID || !isSettled || isInContext {
+	// and others have to be asked. If there may be other contexts, that comes last, since a replica that lags may have the id only there.
+	if d.id.kind != plainID || isInContext {
 		return schema{}, err
 	}
-	var contexts []string
-	if !errors.Is(err, ErrSchemaUnknown) && d.fetchJSON(ctx, "/contexts", &contexts) == nil && len(contexts) > 1 {
+	switch isUnknown := errors.Is(err, ErrSchemaUnknown); {
+	case isUnknown && !d.isLast && d.countContexts(ctx) != 1:
+		return schema{}, err
+	case !isUnknown && d.countContexts(ctx) > 1:
 		return schema{}, err // The subject that the login may not read can be in any of them.
 	}
 	if s, bareErr := d.fetchRoot(ctx, d.id, ""); bareErr == nil {
 		return s, nil
 	}
 	return schema{}, err
+}
+
+// countContexts returns 0 if the registry does not tell. One that lacks the route has only the default context.
+func (d *download) countContexts(ctx context.Context) int {
+	var contexts []string
+	err := d.fetchJSON(ctx, "/contexts", &contexts)
+	if readStatus(err) == http.StatusNotFound && !saysMissing(err) {
+		return 1
+	}
+	if len(contexts) == 1 && contexts[0] != "." { // the default one may be left out
+		return 2
+	}
+	return len(contexts)
 }
 
 // fetchRoot asks for an id. The subject may be empty.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -92,17 +93,17 @@ func (d *download) explainMissing(ctx context.Context, refusal error) (isInConte
 	var latest struct{ Subject, Schema string }
 	err := d.fetchJSON(ctx, "/subjects/"+url.PathEscape(d.id.subject)+"/versions/latest", &latest)
 	isDenied := readStatus(err) == http.StatusForbidden || readStatus(err) == http.StatusUnauthorized
-	if saysMissing(err) && d.hasLogin { // A registry may hide what a login may not read.
-		var subjects []string
+	var subjects []string
+	if isDenied || saysMissing(err) && d.hasLogin { // A registry may hide what a login may not read.
 		listErr := d.fetchJSON(ctx, "/subjects", &subjects)
-		isDenied = listErr == nil && len(subjects) == 0
+		isDenied = isDenied || listErr == nil && len(subjects) == 0
 		if isTransient(listErr) {
 			err = listErr
 		}
 	}
 	mayRead := !isDenied && (latest.Schema != "" || saysMissing(err))
 	// With other names of subjects than the default, the login needs no right to this one.
-	mayRead = mayRead || d.isStillDelivered(ctx)
+	mayRead = mayRead || hasOtherNames(subjects, d.id.subject) || d.isStillDelivered(ctx)
 	isInContext = findContext(latest.Subject) != ""
 	switch {
 	case !mayRead && isDenied:
@@ -117,6 +118,13 @@ func (d *download) explainMissing(ctx context.Context, refusal error) (isInConte
 		return isInContext, fmt.Errorf("%w, or hides it from this login: status %d", ErrSchemaUnknown, readStatus(refusal))
 	}
 	return isInContext, ErrSchemaUnknown
+}
+
+// hasOtherNames reports whether a login sees subjects, and none ends in -value or -key as the topic's own does. One that
+// sees those of other topics is valid too, but probably lacks a right to this one.
+func hasOtherNames(subjects []string, own string) bool {
+	ending := own[max(0, strings.LastIndexByte(own, '-')):]
+	return len(subjects) > 0 && !slices.ContainsFunc(subjects, func(s string) bool { return strings.HasSuffix(s, ending) })
 }
 
 // isStillDelivered reports whether the registry hands out a schema that the subject's records have used before.

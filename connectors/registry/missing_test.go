@@ -75,6 +75,9 @@ func TestUnknownIDIsToldFromAMissingRight(t *testing.T) {
 		"404 from a failing server":          {routes{"": "40403", latest: "503"}, "waits: "},
 		"404 and all subjects hidden":        {routes{"": "40403", latest: "40401", "/subjects": `[]`}, noRight},
 		"404 while another id is served":     {routes{"": "40403", latest: "403", "/schemas/ids/1": intAnswer}, unknown},
+		"404 with rights to records' names":  {routes{"": "40403", latest: "403", "/subjects": `["shop.Order","t-key"]`}, unknown},
+		"403 with rights to records' names":  {routes{"": "403", "/subjects": `["shop.Order"]`}, unknown},
+		"404 with rights to another topic":   {routes{"": "40403", latest: "403", "/subjects": `["common.proto","u-value"]`}, noRight},
 		"id under another subject":           {routes{"": "40403", "/schemas/ids/2?": intAnswer}, "7"},
 		"id under another permitted subject": {routes{"": "403", "/schemas/ids/2?": intAnswer}, "7"},
 		"id only in another context":         {routes{"": "40403", "/schemas/ids/2?": intAnswer, latest: `{"subject":":.wms:t-value","schema":"x"}`}, unknown},
@@ -117,11 +120,38 @@ func TestReplicaGetsTimeToLearnOfASchema(t *testing.T) {
 }
 
 func TestWaitOutlastsACallersDeadline(t *testing.T) {
+	const deadline = 50 * time.Millisecond
+	fetchBriefly := func(r *registry.Registry) error {
+		ctx, cancel := context.WithTimeout(t.Context(), deadline)
+		defer cancel()
+		return r.FetchSchema(ctx, frame(1, ""))
+	}
 	r := newWithLogin(t, time.Hour, routes{"": "40403"}.ServeHTTP)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-	defer cancel()
-	if err := r.FetchSchema(ctx, frame(1, "")); err == nil || r.HasSchema(frame(1, "")) {
+	if err := fetchBriefly(r); err == nil || r.HasSchema(frame(1, "")) {
 		t.Errorf("FetchSchema = %v; want an error, and no verdict", err)
+	}
+	r = newWithLogin(t, 4*deadline, routes{"": "40403"}.ServeHTTP)
+	for calls := 1; fetchBriefly(r) != nil; calls++ {
+		if calls == 200 {
+			t.Fatalf("no verdict after %d calls; want their waits to add up", calls)
+		}
+	}
+}
+
+func TestOtherSubjectNameWaitsOnlyIfThereMayBeContexts(t *testing.T) {
+	const own = `"h"`
+	for contexts, want := range map[string]string{`["."]`: "7", "404": "7", `[".",".wms"]`: own, `[".wms"]`: own, "403": own} {
+		var requests atomic.Int32
+		r := newWithLogin(t, time.Hour, func(w http.ResponseWriter, r *http.Request) {
+			answers := routes{"": "40403", "/contexts": contexts, "/schemas/ids/1?": intAnswer}
+			if r.URL.Query().Has("subject") && requests.Add(1) > 1 { // the replica has learnt of the subject's own schema
+				answers[""] = `{"schema":"{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[\"a\",\"b\",\"c\",\"d\",\"e\",\"f\",\"g\",\"h\"]}"}`
+			}
+			answers.ServeHTTP(w, r)
+		})
+		if got := readOutcome(t, r, frame(1, "\x0e")); got != want {
+			t.Errorf("with the contexts %s: got %s; want %s", contexts, got, want)
+		}
 	}
 }
 
