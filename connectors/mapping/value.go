@@ -49,7 +49,7 @@ func (c *compiler) compileValue(at string, spec any, t *target) getter {
 // Texts that are no fields, and have rules of their own for false.
 var (
 	testedTarget = newTarget("", wire.Text) // it is compared or converted, so false is a value like any other
-	idTarget     = newTarget("", wire.Text) // a flag may be one of several parts that tell messages apart
+	idTarget     = newTarget("", wire.Text)
 )
 
 // isFalseAbsent reports whether a record's false means that it has no value for the target. Odoo and PHP write it for
@@ -58,6 +58,9 @@ func (t *target) isFalseAbsent() bool {
 	isProperty := t.name == "value" && (t.rules.Class == eventtag.Kept || t.rules.Class == eventtag.Reason)
 	return t.kind == wire.Text && t != testedTarget && !isProperty
 }
+
+// joinsFlags reports whether the target only tells messages apart, so that a flag may be one of its several parts.
+func (t *target) joinsFlags() bool { return t == idTarget || t.name == "document" }
 
 func isFalse(v wire.Value) bool { return v.Kind == wire.Bool && string(v.Bytes()) == "false" }
 
@@ -123,7 +126,7 @@ func (c *compiler) compileJoin(at, text string, t *target) getter {
 		}
 		paths, pieces[i+1] = append(paths, c.compilePath(at, "$"+inside)), after
 	}
-	skipsFalse := t.isFalseAbsent() && (t != idTarget || len(paths) == 1)
+	skipsFalse := t.isFalseAbsent() && (!t.joinsFlags() || len(paths) == 1)
 	return func(tx *txn) wire.Value {
 		joined := append(make([]byte, 0, 48), pieces[0]...)
 		for i, p := range paths {
@@ -159,7 +162,7 @@ func (c *compiler) compileConversion(at string, spec object, t *target) getter {
 	case len(steps) == 0:
 	case spec["table"] != nil || !t.isFalseAbsent():
 		source = testedTarget
-	case t != idTarget:
+	case !t.joinsFlags():
 		source = textTarget
 	}
 	from, fallback := c.compileValue(at+".from", spec["from"], source), c.compileValue(at+".default", spec["default"], t)

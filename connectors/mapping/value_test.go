@@ -33,6 +33,10 @@ func TestFalseIsNoName(t *testing.T) {
 		product(`without_stock: [$.no, $.yes]`):                        `"decimals":0}`,
 		product(`attributes: [{name: vegan, value: $.no}]`):            `"value":"false"`,
 		`{id: "{$.ean}-{$.no}", type: product, fields: {sku: a}}`:      `"id":"31-false"`,
+
+		`{type: order.cancelled, fields: {order: o, document: "{$.ean}-{$.no}"}}`:                      `"document":"31-false"`,
+		`{type: order.cancelled, fields: {order: o, document: {from: "{$.ean}-{$.no}", case: upper}}}`: `"document":"31-FALSE"`,
+		`{type: order.cancelled, fields: {order: o, document: [$.no, "x{$.no}", b]}}`:                  `"document":"b"`,
 	} {
 		t.Run(spec, func(t *testing.T) { expect(t, compile(spec), makeRecord(record), want) })
 	}
