@@ -142,6 +142,10 @@ func (s *wooShop) sendWebhook(w webhook, at state.Time) {
 	}
 	r := makeRecord(fmt.Sprintf(`{"id":%d,"number":"%[1]d","status":%q,"currency":"EUR","date_modified_gmt":%q,"line_items":[%s]}`,
 		s.orders, w.Status, at.Wall().UTC().Format("2006-01-02T15:04:05"), strings.Join(items, ",")))
+	if w.Status == "deleted" { // only Kafka tells its time
+		r = makeRecord(fmt.Sprintf(`{"id":%d}`, s.orders))
+		r.Time = at
+	}
 	s.offset++
 	r.Offset = s.offset
 	for _, e := range decode(wooMapping(), r) {
@@ -282,5 +286,105 @@ func TestWooCommerceCompletionWithoutStock(t *testing.T) {
 	_, shipped := s.playOrder(basket{}, []webhook{{"completed", basket{wooStock + 1, 1}, 1}, {"completed", basket{wooStock + 1, 1}, 2}})
 	if shipped[1] != 1 || s.deadLetters != nil {
 		t.Errorf("shipped = %v, dead letters %v; want the cap and none", shipped, s.deadLetters)
+	}
+}
+
+// tell sends an event of another system than the shop, some seconds ago.
+func (s *wooShop) tell(name string, e state.Visitable, secondsAgo state.Time) {
+	must(s.rig.Tell(name, e, operatortest.Envelope{Source: "wms", Time: s.rig.Now() - secondsAgo*state.Second}))
+}
+
+func (s *wooShop) makeLine(i int, units int64) event.Line {
+	return event.Line{Line: int64(i + 1), SKU: s.nameSKU(i), Quantity: units, UnitPrice: 5 * state.One}
+}
+
+func (s *wooShop) expectStock(t *testing.T, wantReserved, wantShipped basket) {
+	t.Helper()
+	if reserved, shipped := s.readStock(); reserved != wantReserved || shipped != wantShipped || s.deadLetters != nil {
+		t.Errorf("reserved, shipped = %v, %v, dead letters %v; want %v, %v and none", reserved, shipped, s.deadLetters, wantReserved, wantShipped)
+	}
+}
+
+func TestWooCommerceKeepsAShortPickCancelled(t *testing.T) {
+	for _, warehouseShips := range []bool{true, false} {
+		s, both := newWooShop(false), basket{1, 1}
+		s.playOrder(basket{}, []webhook{{"pending", both, 1}, {"processing", both, 2}})
+		s.tell("order.cancelled", &event.OrderCancelled{Order: "1", Lines: []event.Line{s.makeLine(1, 1)}}, 30)
+		if warehouseShips {
+			s.tell("order.shipped", &event.OrderShipped{Order: "1", Location: "depot"}, 20)
+		}
+		s.sendWebhook(webhook{Status: "completed", Goods: both}, s.rig.Now()-10*state.Second)
+		s.sendWebhook(webhook{Status: "completed", Goods: both}, s.rig.Now()-5*state.Second)
+		s.expectStock(t, basket{}, basket{1, 0})
+	}
+}
+
+func TestWooCommerceKeepsAnImportedLineCancelled(t *testing.T) {
+	s := newWooShop(false)
+	s.playOrder(basket{}, nil)
+	lines := []event.Line{s.makeLine(0, 1), s.makeLine(1, 1)}
+	for i, e := range []*event.OrderImported{
+		{Order: "1", Placed: &event.OrderPlaced{Order: "1", Channel: "own_online", Currency: "EUR", Lines: lines}},
+		{Order: "1", Cancelled: &event.OrderCancelled{Order: "1", Lines: lines[1:]}},
+		{Order: "1", Shipped: &event.OrderShipped{Order: "1", Location: "depot", Lines: lines[:1]}},
+	} {
+		must(s.rig.Tell("order.imported", e, operatortest.Envelope{Source: operators.ImportSource, Time: s.rig.Now() - state.Day + state.Time(i)*state.Hour}))
+	}
+	s.sendWebhook(webhook{Status: "completed", Goods: basket{1, 1}}, s.rig.Now())
+	s.expectStock(t, basket{}, basket{})
+}
+
+func TestExplicitReopenOrdersTheRestAgain(t *testing.T) {
+	s := newWooShop(false)
+	s.playOrder(basket{}, nil)
+	placed := event.OrderPlaced{Order: "1", Channel: "own_online", Currency: "EUR", Lines: []event.Line{s.makeLine(0, 1), s.makeLine(1, 1)}}
+	s.tell("order.placed", new(placed), 40)
+	s.tell("order.shipped", &event.OrderShipped{Order: "1", Lines: placed.Lines[:1]}, 30)
+	s.tell("order.cancelled", &event.OrderCancelled{Order: "1"}, 20)
+	placed.Reopen = true
+	s.tell("order.placed", &placed, 10)
+	s.expectStock(t, basket{0, 1}, basket{1, 0})
+}
+
+func TestWooCommerceDeletionCountsAtKafkasTime(t *testing.T) {
+	one := basket{1, 0}
+	for name, c := range map[string]struct {
+		webhooks []webhook
+		want     basket
+	}{
+		"deleted":             {[]webhook{{"deleted", one, 2}}, basket{}},
+		"restored":            {[]webhook{{"deleted", one, 2}, {"processing", one, 3}}, one},
+		"overtaken":           {[]webhook{{"processing", one, 3}, {"deleted", one, 2}}, one},
+		"written late":        {[]webhook{{"deleted", one, 30}, {"processing", one, 3}}, basket{}},
+		"saved again by hand": {[]webhook{{"deleted", one, 30}, {"processing", one, 3}, {"processing", one, 40}}, one},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newWooShop(false)
+			s.playOrder(basket{}, append([]webhook{{"processing", one, 1}}, c.webhooks...))
+			s.expectStock(t, c.want, basket{})
+		})
+	}
+}
+
+func TestWooCommerceCompletesADownloadTwice(t *testing.T) {
+	s := newWooShop(false)
+	s.tell("product", &event.Product{SKU: "mug1", WithoutStock: true}, 3600)
+	s.orders = 1
+	for _, ago := range []state.Time{20, 10} {
+		s.sendWebhook(webhook{Status: "completed", Goods: basket{1, 0}}, s.rig.Now()-ago*state.Second)
+	}
+	if s.deadLetters != nil {
+		t.Errorf("dead letters %v; want none", s.deadLetters)
+	}
+}
+
+func TestCumulativeShipmentRefusesWhatWasNotOrdered(t *testing.T) {
+	for want, stranger := range map[string]event.Line{"line_unknown": {Line: 3, SKU: "hat", Quantity: 1}, event.CodeDecimals: {Line: 2, SKU: "cap1", Quantity: 10, Decimals: 1}} {
+		s := newWooShop(false)
+		s.playOrder(basket{}, []webhook{{"processing", basket{1, 1}, 1}})
+		s.tell("order.shipped", &event.OrderShipped{Order: "1", Location: "depot", Cumulative: true, Lines: []event.Line{s.makeLine(0, 1), stranger}}, 1)
+		if _, shipped := s.readStock(); shipped != (basket{}) || !strings.Contains(fmt.Sprint(s.deadLetters), want) {
+			t.Errorf("shipped = %v, dead letters %v; want nothing and %s", shipped, s.deadLetters, want)
+		}
 	}
 }

@@ -16,6 +16,7 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 	case !known && e.Edit:
 		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", c.Key())
 	case !known:
+		o.documentLog.NotePlacement(c, e.Reopen)
 		return order.placeFirst(e)
 	case order.head.isReservation():
 		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())

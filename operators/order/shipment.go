@@ -100,7 +100,8 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 // applyCumulative books those goods of a shipment that earlier ones have not.
 func (sh *shipping) applyCumulative(p *Parked) error {
 	var tally trade.ShipmentTally
-	for _, l := range sh.rows.listLines(nil) {
+	lines, followsCancellation := sh.rows.listLines(nil), sh.documentLog.LatestCancellation(sh.c) < p.Time
+	for _, l := range lines {
 		tally.AddLine(event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}, l.Shipped, l.Reserved()+l.Unshipped)
 		for _, part := range l.Parts {
 			tally.AddPlace(part.Location, 0)
@@ -108,13 +109,16 @@ func (sh *shipping) applyCumulative(p *Parked) error {
 		for _, part := range l.Former {
 			tally.AddPlace(part.Location, part.Quantity)
 		}
+		if followsCancellation {
+			tally.DropFormer(l.Cancelled)
+		}
 	}
 	rest := *p
 	rest.Lines, rest.Location = tally.ListUnbooked(sh.matcher.expandBundles(p.Lines), p.Location)
 	switch {
 	case len(rest.Lines)+len(rest.Substitutes) > 0:
 		return sh.applyShipment(&rest)
-	case sh.rows.hasShipped():
+	case slices.ContainsFunc(lines, func(l *Line) bool { return l.Shipped > 0 }):
 		return nil
 	}
 	return sh.applyShipment(p) // it says why none of the goods can be booked

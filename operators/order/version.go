@@ -93,6 +93,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	r.KnownGoods = r.sent.Goods == r.newest.Goods || vl.hasSeen(kindVersionGoods, r.sent.Goods)
 	r.KnownContent = vl.hasSeen(kindVersionContent, r.sent.Content)
 	r.Unchanged = r.sent.Content == r.newest.Content && !vl.changesUnhashed(&r)
+	r.SaysReopen = r.SaysReopen && !vl.documentLog.KeepsCancellation(vl.c, r.Repeat, h.extras().Imported == ImportedPast)
 	return r
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -30,6 +31,26 @@ func (dl *DocumentLog) LatestClosing(c operators.Context) state.Time {
 	}
 	closed, _ := dl.Rows.Get(c, rowClosed)
 	return closed.Time
+}
+
+// rowPlacedAsState marks an order whose first version said reopen, when there was nothing to reopen.
+const rowPlacedAsState = "placed as state/"
+
+// NotePlacement remembers whether an order's first version says reopen.
+func (dl *DocumentLog) NotePlacement(c operators.Context, saysReopen bool) {
+	if saysReopen && c.Level() >= feature.TableChanges {
+		dl.Rows.Set(c, rowPlacedAsState, trade.Document{Time: c.EventTime()})
+	}
+}
+
+// KeepsCancellation reports whether reopen must not undo what another system, such as a warehouse, has cancelled of a
+// partly shipped order. A sender of states says reopen each time, and means only its own closings.
+func (dl *DocumentLog) KeepsCancellation(c operators.Context, r terms.Repeat, isImportedPast bool) bool {
+	if c.Level() < feature.TableChanges || !r.Cancelled || !r.PartlyShipped || r.SaysEdit || r.Awaited {
+		return false
+	}
+	isClosed := r.WasClosed && dl.LatestClosing(c) >= dl.LatestCancellation(c)
+	return !isClosed && (isImportedPast || r.Unchanged && dl.Rows.Stored(c, rowPlacedAsState) != nil)
 }
 
 func (dl *DocumentLog) recordClosing(c operators.Context, p *Parked) {

@@ -29,10 +29,16 @@ func (t *ShipmentTally) AddPlace(location string, former int64) {
 	t.place, t.isSplit = location, t.isSplit || t.place != "" && t.place != location
 }
 
+// DropFormer takes out units of the last line that were cancelled before the shipment, and so were not where it left.
+func (t *ShipmentTally) DropFormer(units int64) { t.lines[len(t.lines)-1].former -= units }
+
 // ListUnbooked returns the reported units that have not shipped yet, by the order's lines, and the location to book them
 // at. Without a location it leaves out those whose origin is unknown. It is known for reserved units, and for those that
 // were reserved if the order has only ever had one location: a shipment may come after the cancellation that followed it.
 func (t *ShipmentTally) ListUnbooked(reported []event.Line, location string) (unbooked []event.Line, from string) {
+	if unordered := t.listUnordered(reported); location != "" && len(unordered) > 0 {
+		return unordered, location // They get the whole shipment refused, as they would any other.
+	}
 	type goods struct {
 		sku        string
 		decimals   int64
@@ -69,4 +75,17 @@ func (t *ShipmentTally) ListUnbooked(reported []event.Line, location string) (un
 		}
 	}
 	return slices.DeleteFunc(unbooked, func(l event.Line) bool { return l.Quantity == 0 }), from
+}
+
+// listUnordered returns the reported lines whose SKU the order lacks, or has with other decimals.
+func (t *ShipmentTally) listUnordered(reported []event.Line) []event.Line {
+	type unit struct {
+		sku      string
+		decimals int64
+	}
+	ordered := map[unit]bool{}
+	for _, l := range t.lines {
+		ordered[unit{l.line.SKU, l.line.Decimals}] = true
+	}
+	return slices.DeleteFunc(slices.Clone(reported), func(l event.Line) bool { return ordered[unit{l.SKU, l.Decimals}] })
 }
