@@ -1,6 +1,7 @@
 package debezium
 
 import (
+	"bytes"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -67,7 +68,12 @@ func AppendUnscaled(dst, unscaled []byte, scale int) ([]byte, error) {
 type TimeType struct {
 	unit        time.Duration
 	isTimeOfDay bool
+	isLocal     bool // it counts the time of a zone that the schema does not name
 }
+
+// LocalMark ends the JSON of a time that has no zone. It is a Z, so the text is that of a time in UTC. But it is
+// escaped, so a mapping that is told the zone can see that it applies.
+const LocalMark = `\u005a`
 
 const day = 24 * time.Hour
 
@@ -76,20 +82,21 @@ func FindTimeType(name string) (t TimeType, ok bool) {
 	const debezium, connect = "io.debezium.time.", "org.apache.kafka.connect.data."
 	switch name {
 	case debezium + "Date", connect + "Date", "date":
-		t = TimeType{day, false}
+		t = TimeType{unit: day}
 	case debezium + "Timestamp", connect + "Timestamp", "timestamp-millis", "local-timestamp-millis":
-		t = TimeType{time.Millisecond, false}
+		t = TimeType{unit: time.Millisecond}
 	case debezium + "MicroTimestamp", "timestamp-micros", "local-timestamp-micros":
-		t = TimeType{time.Microsecond, false}
+		t = TimeType{unit: time.Microsecond}
 	case debezium + "NanoTimestamp", "timestamp-nanos", "local-timestamp-nanos":
-		t = TimeType{time.Nanosecond, false}
+		t = TimeType{unit: time.Nanosecond}
 	case debezium + "Time", connect + "Time", "time-millis":
-		t = TimeType{time.Millisecond, true}
+		t = TimeType{unit: time.Millisecond, isTimeOfDay: true}
 	case debezium + "MicroTime", "time-micros":
-		t = TimeType{time.Microsecond, true}
+		t = TimeType{unit: time.Microsecond, isTimeOfDay: true}
 	case debezium + "NanoTime":
-		t = TimeType{time.Nanosecond, true}
+		t = TimeType{unit: time.Nanosecond, isTimeOfDay: true}
 	}
+	t.isLocal = strings.HasPrefix(name, "local-") || strings.HasPrefix(name, debezium) && strings.HasSuffix(name, "Timestamp")
 	return t, t.unit != 0
 }
 
@@ -101,7 +108,11 @@ func (t TimeType) AppendJSON(dst []byte, n int64) []byte {
 	perSecond := int64(time.Second / t.unit)
 	seconds, nanos := n/perSecond, n%perSecond*int64(t.unit)
 	if !t.isTimeOfDay {
-		return AppendTime(dst, seconds, nanos, time.RFC3339Nano)
+		dst = AppendTime(dst, seconds, nanos, time.RFC3339Nano)
+		if begun, hasZone := bytes.CutSuffix(dst, []byte(`Z"`)); hasZone && t.isLocal {
+			return append(begun, LocalMark+`"`...)
+		}
+		return dst
 	}
 	// PostgreSQL has 24:00:00, and MySQL has more hours and negative ones.
 	sign := ""

@@ -48,7 +48,7 @@ func (p *logPlace) hashChange(c *Change, source object) string {
 			parts = append(parts, value)
 		}
 	}
-	sum := sha256.Sum256(bytes.Join(parts, []byte{0}))
+	sum := sha256.Sum256(bytes.ReplaceAll(bytes.Join(parts, []byte{0}), []byte(LocalMark), []byte("Z"))) // earlier releases made ids without the mark
 	return hex.EncodeToString(sum[:12])
 }
 

@@ -29,7 +29,7 @@ const (
 
 // modes are settings of the connector, each with how the row of its snapshot must begin.
 var modes = map[string]struct{ settings, row string }{
-	"standard": {"", plainDecimals + plainTimes},
+	"standard": {"", plainDecimals + strings.Replace(plainTimes, "123Z", "123"+debezium.LocalMark, 1)},
 	"bare":     {noSchemas, `{"id":1,"price":"+Do=","weight":0.005,` + rawTimes},
 	"connect":  {flatten + " transforms.f.add.fields=op,lsn,source.ts_ms time.precision.mode=connect decimal.handling.mode=double", `{"id":1,"price":-19.9,"weight":0.005,` + plainTimes},
 	"iso":      {flatten + " transforms.f.add.headers=op,source.lsn,source.ts_us time.precision.mode=isostring", plainDecimals + strings.Replace(plainTimes, ".25", ".25Z", 1)},

@@ -109,3 +109,18 @@ func TestEventsOfRowShareIt(t *testing.T) {
 		}
 	}
 }
+
+func TestZoneAppliesToColumnsWithoutOne(t *testing.T) {
+	const record = `{"schema": {"type": "struct", "fields": [{"field": "local", "type": "int64", "name": "io.debezium.time.MicroTimestamp"},
+		{"field": "zoned", "type": "string", "name": "io.debezium.time.ZonedTimestamp"}]},
+		"payload": {"no": "cap", "local": 1795168800000000, "zoned": "2026-11-20T10:00:00Z"}}`
+	for time, want := range map[string]string{
+		"$.local":                              "10:00:00Z",
+		"{from: $.local, zone: Asia/Shanghai}": "02:00:00Z",
+		"{from: $.local, zone: Asia/Shanghai, unit: microseconds}": "02:00:00Z",
+		"{from: $.zoned, zone: Asia/Shanghai}":                     "10:00:00Z",
+	} {
+		expect(t, compile(`{format: debezium, time: `+time+`, type: product, fields: {sku: $.no, brand: $.local}}`), makeRecord(record),
+			`"time":"2026-11-20T`+want+`"…"brand":"2026-11-20T10:00:00Z"`)
+	}
+}

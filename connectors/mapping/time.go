@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"anabranch.dev/connectors/debezium"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/timezone"
 	"anabranch.dev/state"
@@ -43,6 +44,9 @@ func (c *compiler) compileTime(at string, spec object, t *target) converter {
 	}
 	return func(tx *txn, v wire.Value) wire.Value {
 		text := strings.TrimSpace(string(tx.readText(v)))
+		if !hasLayout && v.IsWrittenWithEnd(debezium.LocalMark) {
+			text = strings.TrimSuffix(text, "Z")
+		}
 		instant, ok := parseLocalTime(text, unit, layouts)
 		if !ok && !hasLayout && unit == 0 && t.isTime && numberPattern.MatchString(text) {
 			instant, ok = wire.ParseTime(text) // its size tells the unit, and it counts the zone's time as it would with one

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/mapping"
-	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"

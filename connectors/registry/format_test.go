@@ -66,7 +66,7 @@ var formats = []struct {
 	{avroSchema(`{"type":"map","values":{"type":"enum","name":"E","symbols":["A","B"]}}`), "\x04\x02y\x02\x02x\x00\x00", `{"x":"A","y":"B"}`},
 	{avroSchema(`{"type":"long","logicalType":"timestamp-millis"}`), long(-1), `"1969-12-31T23:59:59.999Z"`},
 	{avroSchema(`{"type":"long","logicalType":"time-micros"}`), long(3661_500_000), `"01:01:01.5"`},
-	{avroSchema(`["null",{"type":"long","connect.name":"io.debezium.time.MicroTimestamp"}]`), "\x02\x02", `"1970-01-01T00:00:00.000001Z"`},
+	{avroSchema(`["null",{"type":"long","connect.name":"io.debezium.time.MicroTimestamp"}]`), "\x02\x02", `"1970-01-01T00:00:00.000001\u005a"`},
 	{avroSchema(`[{"type":"bytes","logicalType":"big-decimal"}]`), "\x00\x06\x02\x7b\x02", `12.3`},
 	{avroSchema(`{"type":"fixed","name":"U","size":16,"logicalType":"uuid"}`), "0123456789abcdef", `"30313233-3435-3637-3839-616263646566"`},
 	{avroSchema(`{"type":"record","name":"my-db.R","fields":[{"name":"a","default":null,"type":{"type":"record","name":"V","connect.name":"io.debezium.data.VariableScaleDecimal",

@@ -69,6 +69,11 @@ func (v Value) IsText(text string) bool {
 	return v.doc != nil && v.Kind == Text && string(v.doc.Source[v.doc.Nodes[v.node].From:v.doc.Nodes[v.node].To]) == text
 }
 
+// IsWrittenWithEnd reports whether a record has a string that ends in these bytes, before its escapes are read.
+func (v Value) IsWrittenWithEnd(end string) bool {
+	return v.doc != nil && v.Kind == Text && bytes.HasSuffix(v.doc.Source[v.doc.Nodes[v.node].From:v.doc.Nodes[v.node].To], []byte(end))
+}
+
 // AppendQuoted appends a scalar as a JSON string.
 func (v Value) AppendQuoted(b []byte) []byte { return document.AppendQuotedBytes(b, v.Bytes()) }
 
