@@ -158,8 +158,11 @@ func (tx *txn) readEnd() {
 	tx.decodeEvent(&rule{}, envelopeEnd)
 }
 
-// canImplyDeletion reports whether a key or an old row can be read as a deletion: it has all that the rules test.
-func (tx *txn) canImplyDeletion() bool {
+// isImpliedByKey reports whether the deletion at hand is a tombstone's, which has only the columns of the key.
+func (tx *txn) isImpliedByKey() bool { return tx.isImplied && tx.change.Before == nil }
+
+// canReadTombstone reports whether the key has all that the rules test.
+func (tx *txn) canReadTombstone() bool {
 	return !slices.ContainsFunc(tx.decoder.rules, func(r *rule) bool { return tx.lacksColumn(r.tested) })
 }
 
@@ -170,7 +173,7 @@ func (tx *txn) lacksColumn(paths []*path) bool {
 // deleteFormerItem follows an update that has changed what its row is about, as when a line moves to another order. What the row
 // was about before is deleted, provided that the database has sent the old row.
 func (tx *txn) deleteFormerItem() {
-	if tx.change.Op != "u" || tx.change.Before == nil || tx.decoder.keyPaths == nil {
+	if tx.change.Op != "u" || tx.change.Before == nil || tx.decoder.keyPaths == nil || tx.fault != nil && tx.fault.Code != operators.CodeIgnored {
 		return
 	}
 	row, before, id := tx.root, tx.parseOnce(&tx.before, tx.change.Before), tx.makeRecordID()
@@ -180,9 +183,9 @@ func (tx *txn) deleteFormerItem() {
 		tx.root = before
 		return !bytes.Equal(is.Bytes(), p.findValue(tx).Bytes())
 	})
-	kept := len(tx.events)
-	tx.change.Op, tx.isImplied, tx.id = "d", true, makeText(string(id.Bytes())+"/before")
-	if hasMoved && tx.canImplyDeletion() {
+	kept, ignored := len(tx.events), tx.fault
+	tx.change.Op, tx.isImplied, tx.id, tx.fault = "d", true, makeText(string(id.Bytes())+"/before"), nil
+	if hasMoved {
 		tx.applyRules()
 	}
 	tx.root, tx.change.Op, tx.isImplied, tx.id, tx.fault = row, "u", false, id, nil // a fault of the old row was reported when that was new
@@ -190,6 +193,9 @@ func (tx *txn) deleteFormerItem() {
 		return gone.Change == nil || slices.ContainsFunc(tx.events[:kept], func(e operators.Event) bool { return e.Change != nil && e.Change.Item == gone.Change.Item })
 	})
 	tx.events = tx.events[:kept+len(deletions)]
+	if len(deletions) == 0 {
+		tx.fault = ignored
+	}
 }
 
 // listKeyPaths returns the columns that say what a row is about.
@@ -221,7 +227,8 @@ func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 	change := tx.describeChange()
 	change.Item = operators.RowNumber(event.HashContent(nil, name.parts...))
 	change.Row, change.Position = tx.change.HashKey(), tx.change.Order
-	change.IsDeletion, change.IsTombstone, change.IsDated = tx.isDeletion(), tx.isImplied && tx.change.Before == nil, r.time != nil && !tx.isDeletion()
+	change.IsDeletion, change.IsTombstone = tx.isDeletion(), tx.isImpliedByKey()
+	change.IsDated = r.time != nil && !tx.isDeletion() && tx.decoder.transactions == "" // a reload may bring an earlier time
 	e.Change = &change
 }
 

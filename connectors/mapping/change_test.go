@@ -124,3 +124,13 @@ func TestZoneAppliesToColumnsWithoutOne(t *testing.T) {
 			`"time":"2026-11-20T`+want+`"…"brand":"2026-11-20T10:00:00Z"`)
 	}
 }
+
+func TestRowThatMovesOutOfSightLeavesItsPlace(t *testing.T) {
+	d := compile(`{format: debezium, rules: [{when: {$.site: returns}, ignore: true},
+		{type: stock.counted, fields: {sku: $.no, location: $.site, pool: $.pool, quantity: $.n}}]}`)
+	update := func(from string) string {
+		return `{"op": "u", "source": {}, "before": {"no": "cap", "site": "` + from + `", "pool": null, "n": 4}, "after": {"no": "cap", "site": "returns", "n": 4}}`
+	}
+	expect(t, d, makeRecord(update("north")), `"location":"north"…"quantity":0`)
+	expect(t, d, makeRecord(update("returns")), "ignored")
+}

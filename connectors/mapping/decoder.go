@@ -126,9 +126,7 @@ func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operat
 		tx.readEnd()
 	default:
 		tx.applyRules()
-		if tx.fault == nil {
-			tx.deleteFormerItem()
-		}
+		tx.deleteFormerItem()
 	}
 	if tx.isImplied && (tx.fault != nil || slices.ContainsFunc(tx.events, isRejected)) { // the deletion has had that fault
 		tx.fault = nil

@@ -122,7 +122,7 @@ func (tx *txn) addEvent(r *rule, match int) {
 	if tx.isDeletion() && keys == nil && t != textTarget && !hasRoot(r.tested, "$op") {
 		return
 	}
-	if tx.isImplied && (keys == nil || slices.ContainsFunc(keys, func(key string) bool { return tx.lacksColumn(r.origins[key]) })) {
+	if tx.isImplied && keys == nil || tx.isImpliedByKey() && slices.ContainsFunc(keys, func(key string) bool { return tx.lacksColumn(r.origins[key]) }) {
 		return
 	}
 	if t.isOrderRow() && tx.decoder.format == formatDebezium && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.isImplied {

@@ -168,7 +168,7 @@ func (tx *txn) readChange() {
 		}
 	case d.checksTombstones && d.needsTombstone.Load():
 		tx.setFault(wire.CodeDeletion, `the rows are flattened without __deleted, so only this tombstone tells of the deletion; set "tombstones: delete"`)
-	case d.checksTombstones && tx.canImplyDeletion():
+	case d.checksTombstones && tx.canReadTombstone():
 		tx.change.Op, tx.isImplied = "d", true
 	case !d.tombstonesDelete:
 		tx.setFault(operators.CodeIgnored, ignoredTombstone)

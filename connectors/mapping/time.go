@@ -44,7 +44,7 @@ func (c *compiler) compileTime(at string, spec object, t *target) converter {
 	}
 	return func(tx *txn, v wire.Value) wire.Value {
 		text := strings.TrimSpace(string(tx.readText(v)))
-		if !hasLayout && v.IsWrittenWithEnd(debezium.LocalMark) {
+		if !hasLayout && t.isTime && v.IsWrittenWithEnd(debezium.LocalMark) {
 			text = strings.TrimSuffix(text, "Z")
 		}
 		instant, ok := parseLocalTime(text, unit, layouts)

@@ -23,57 +23,79 @@ var tabLastChange = newTable[lastChange](cellStageName, "last_change", operators
 type lastChange struct {
 	Row        uint64     `v:"row"`
 	Offset     int64      `v:"offset"`
-	Position   string     `v:"position"`
 	Written    state.Time `v:"written"`
 	Time       state.Time `v:"time"`
-	Dated      state.Time `v:"dated"` // the time in its row, if it has one
 	IsDeletion bool       `v:"deletion"`
+	// Version is what changes under other keys are compared with. A deletion leaves that of its row, or none if the row
+	// is not known, because the row that replaces it may have been inserted first.
+	Version rowVersion `v:"version"`
+}
+
+// rowVersion says when a row was last written.
+type rowVersion struct {
+	Position   string     `v:"position"`
+	Written    state.Time `v:"written"`
+	Dated      state.Time `v:"dated"` // the time in the row, if it has one
 	IsSnapshot bool       `v:"snapshot"`
+}
+
+func describeVersion(m *Message) rowVersion {
+	v := rowVersion{Position: m.Change.Position, Written: m.Change.Written, IsSnapshot: m.Change.IsSnapshot}
+	if m.Change.IsDated {
+		v.Dated = m.Time
+	}
+	return v
 }
 
 // maxDisorder is how far apart two records may have been written for their positions to count. Positions begin
 // anew when a database is restored or replaced.
 const maxDisorder = state.Minute
 
+// isBefore compares the versions of two rows.
+func (v rowVersion) isBefore(last rowVersion) bool {
+	switch {
+	case v.Dated != 0 && v.Dated < last.Dated: // the table is a history, and has a row for each time
+		return true
+	case v.Position == "" || last.Position == "" || max(v.Written-last.Written, last.Written-v.Written) > maxDisorder:
+		return v.Written < last.Written
+	case last.IsSnapshot && v.Written >= last.Written: // a transaction that was open during the snapshot has lower positions
+		return false
+	}
+	return v.Position < last.Position
+}
+
 // overtakes reports whether a change has no effect after this one.
 func (last *lastChange) overtakes(m *Message) bool {
 	ch := m.Change
 	hasKeys := ch.Row != 0 && last.Row != 0
 	switch {
-	case ch.IsDeletion && last.IsDeletion && ch.IsTombstone:
+	case ch.IsTombstone && last.IsDeletion:
 		return true
 	case hasKeys && ch.Row == last.Row: // a topic that was created again has lower offsets, but later records
 		return m.Cause.Offset < last.Offset && ch.Written <= last.Written
 	case hasKeys && ch.IsDeletion: // its row was replaced under another key
 		return true
-	case ch.IsDated && m.Time < last.Dated: // the table is a history, and has a row for each time
-		return true
-	case ch.Position == "" || last.Position == "" || max(ch.Written-last.Written, last.Written-ch.Written) > maxDisorder:
-		return ch.Written < last.Written
-	case last.IsSnapshot && ch.Written >= last.Written: // a transaction that was open during the snapshot has lower positions
-		return false
 	}
-	return ch.Position < last.Position
+	return describeVersion(m).isBefore(last.Version)
 }
 
 // orderChange sets the time of a change, and returns what to remember of it. That is nil if it has been overtaken.
 func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 	ch := m.Change
-	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Position: ch.Position, Written: ch.Written,
-		IsDeletion: ch.IsDeletion, IsSnapshot: ch.IsSnapshot}
-	if ch.IsDated {
-		next.Dated = m.Time
-	}
 	last, isKnown := co.store.Cell(id).Get(tabLastChange, ch.Item).(*lastChange)
 	if ch.IsOvertaken || isKnown && last.overtakes(m) {
 		return nil
 	}
+	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Written: ch.Written, IsDeletion: ch.IsDeletion}
+	switch {
+	case !ch.IsDeletion || ch.Row == 0:
+		next.Version = describeVersion(m)
+	case isKnown:
+		next.Version = last.Version
+	}
 	if isKnown {
 		m.Time, m.Change = max(m.Time, last.Time+1), new(*ch)
 		m.Change.FollowsChange = true
-		if ch.IsDeletion && ch.Row == last.Row && ch.Row != 0 { // the row that replaces it may have been inserted first
-			next.Position, next.IsSnapshot = last.Position, last.IsSnapshot
-		}
 	}
 	next.Time = m.Time
 	return next

@@ -23,21 +23,33 @@ func (x *broadcastPosition) Visit(v state.Visitor) {
 
 func (x *lastChange) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).Uint(x.Row).Int(x.Offset).String(x.Position).Int(int64(x.Written)).Int(int64(x.Time)).Int(int64(x.Dated)).Bool(x.IsDeletion).
-			Bool(x.IsSnapshot))
+		e.End(e.Fields(6).Uint(x.Row).Int(x.Offset).Int(int64(x.Written)).Int(int64(x.Time)).Bool(x.IsDeletion).Struct(e, &x.Version))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(8).Uint(&x.Row).Int(&x.Offset).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Time)).Int((*int64)(&x.Dated)).Bool(&x.IsDeletion).
-			Bool(&x.IsSnapshot)
+		d.Fields(5).Uint(&x.Row).Int(&x.Offset).Int((*int64)(&x.Written)).Int((*int64)(&x.Time)).Bool(&x.IsDeletion)
+		state.VisitStruct(v, "version", &x.Version)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(52 + len(x.Position))
+		b.Add(42).AddStruct(true, &x.Version)
 	} else {
 		v.Uint("row", &x.Row)
 		v.Int("offset", &x.Offset)
-		v.String("position", &x.Position)
 		v.Time("written", &x.Written)
 		v.Time("time", &x.Time)
-		v.Time("dated", &x.Dated)
 		v.Bool("deletion", &x.IsDeletion)
+		state.VisitStruct(v, "version", &x.Version)
+	}
+}
+
+func (x *rowVersion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Position).Int(int64(x.Written)).Int(int64(x.Dated)).Bool(x.IsSnapshot))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Dated)).Bool(&x.IsSnapshot)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Position))
+	} else {
+		v.String("position", &x.Position)
+		v.Time("written", &x.Written)
+		v.Time("dated", &x.Dated)
 		v.Bool("snapshot", &x.IsSnapshot)
 	}
 }

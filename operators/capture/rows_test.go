@@ -37,6 +37,8 @@ func TestLastChangeOfRowWins(t *testing.T) {
 		"the new key comes before the old one's end":      {[]change{row("c", 2, 3, 9, 0, 0), row("u", 1, 50, 7, 0, 0), row("d", 1, 50, 8, 0, 0)}, 3},
 		"the new key comes before the old one's snapshot": {[]change{row("c", 2, 3, 9, -9, -1), row("r", 1, 50, 0, -2, -2), row("d", 1, 50, 8, -9, -1)}, 3},
 		"the new row is inserted before the old one goes": {[]change{row("c", 1, 50, 1, 0, 0), row("d", 1, 50, 9, 0, 0), row("c", 2, 3, 8, 0, 0)}, 3},
+		"the same, and the old one is not known":          {[]change{row("d", 1, 50, 9, 0, 0), row("c", 2, 3, 8, -1, -1)}, 3},
+		"the same, minutes apart":                         {[]change{row("r", 1, 50, 0, -900, -900), row("d", 1, 50, 9, 0, 0), row("c", 2, 3, 8, -300, -300)}, 3},
 		"a transaction was open during the snapshot":      {[]change{row("r", 1, 50, 10, 0, -1), row("c", 2, 3, 9, 0, 0), row("d", 1, 50, 8, 0, 0)}, 3},
 		"the database was restored":                       {[]change{row("c", 1, 50, 900, -600, -600), row("c", 2, 3, 5, 0, 0)}, 3},
 		"only the tombstone is left":                      {[]change{keyed(row("c", 1, 50, 1, -9, -9)), tombstone}, 0},
@@ -79,11 +81,13 @@ func TestOrdersLoseUnitsOnlyAfterGrace(t *testing.T) {
 
 func TestOldChangeLeavesLaterCount(t *testing.T) {
 	c := newStockTable(t, "")
-	c.sendChange(countCaps("u", 1, "north", 3, 2, 0))
+	c.sendChange(countCaps("u", 1, "north", 3, 3, 0))
 	c.passTime(3 * state.Day)
-	redriven := countCaps("u", 1, "north", 50, 1, 0)
-	redriven.committed, redriven.written = -5*state.Day, -5*state.Day
-	c.sendChange(redriven)
+	for _, lsn := range []int{1, 2} {
+		redriven := countCaps("u", 1, "north", 50, lsn, 0)
+		redriven.committed, redriven.written = -5*state.Day, -5*state.Day
+		c.sendChange(redriven)
+	}
 	c.expectStock("cap", "north", 3)
 }
 

@@ -217,7 +217,7 @@ func (s *Sequencer) checkBatch(c operators.Context, number string) error {
 		db.sealBatch(number, &b)
 	case !b.shouldBeWhole(db.head.Reached, now):
 		s.checkTimer.Set(c, number, now+settleTime)
-	case b.IsOverdue && db.head.Reading.isBefore(b.Last, now):
+	case b.IsOverdue && db.head.Reading.isBefore(min(b.Last, b.Heard), now):
 		s.checkTimer.Set(c, number, now+settleTime)
 	case !b.IsOverdue:
 		b.IsOverdue = true

@@ -136,6 +136,9 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	}
 	last := &sh.row
 	if last.Counted != 0 && (at < last.Counted || at == last.Counted && e.Document < last.CountDocument) {
+		if change != nil { // so that the core does not let the row's next old change follow it
+			return operators.ErrDuplicate
+		}
 		return tx.commit()
 	}
 	if err := tx.checkCountTime(sh, at); err != nil {
