@@ -72,7 +72,8 @@ func newApache(tb testing.TB) *testBroker {
 	apachekafka.Require(tb)
 	shared.once.Do(func() {
 		shared.cluster, shared.err = apachekafka.Start(context.Background(), apachekafka.Config{
-			Secure: true, Properties: map[string]string{"log.cleaner.backoff.ms": "100", "broker.session.timeout.ms": "1500"}})
+			Secure: true, Properties: map[string]string{"log.cleaner.backoff.ms": "100", "broker.session.timeout.ms": "1500",
+				"log.message.timestamp.after.max.ms": "9223372036854775807"}}) // the default before Kafka 4
 	})
 	if shared.err != nil {
 		tb.Fatal(shared.err)

@@ -139,7 +139,7 @@ func (g *group) pendingWork() string {
 	if n := l.machines.Proposer.InFlight(); n > 0 {
 		return fmt.Sprintf("%d entries in flight", n)
 	}
-	if due := l.r.core.NextTimer(); due != 0 && due < l.now()+g.w.idleHorizon() && g.w.cfg.Clock == core.ClockWall {
+	if due := l.r.core.NextTimer(); due != 0 && due < max(l.now(), l.r.core.LogTime())+g.w.idleHorizon() && g.w.cfg.Clock == core.ClockWall {
 		return fmt.Sprintf("a timer is due at %v", due)
 	}
 	return ""
