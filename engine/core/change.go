@@ -92,6 +92,7 @@ func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 		next.Version = describeVersion(m)
 	case isKnown:
 		next.Version = last.Version
+		next.Version.Dated = 0 // a row that is gone is no longer part of a history
 	}
 	if isKnown {
 		m.Time, m.Change = max(m.Time, last.Time+1), new(*ch)
@@ -114,7 +115,7 @@ func resentRow(ch *operators.Change) string {
 	return ch.Item + "/resent/" + operators.RowNumber(ch.Row)
 }
 
-// noteResent is for a message that has turned out to be a duplicate.
+// noteResent is for a message that has turned out to be a duplicate, by its id or because its handler knows better.
 func (co *changeOrder) noteResent(id state.CellID, m *Message) {
 	if m.isRowState() && m.Change.IsDeletion && !m.Change.IsTombstone {
 		co.rememberChange(id, resentRow(m.Change), &lastChange{})

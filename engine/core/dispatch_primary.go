@@ -171,6 +171,7 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 	}
 	switch {
 	case errors.Is(err, operators.ErrDuplicate):
+		d.changeOrder.noteResent(id, m)
 		d.reportDuplicate(m, "")
 		return
 	case err != nil:

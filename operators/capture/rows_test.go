@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/shopdb"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
@@ -91,6 +93,19 @@ func TestOldChangeLeavesLaterCount(t *testing.T) {
 	c.expectStock("cap", "north", 3)
 }
 
+func TestTombstoneOfOldDeletionLeavesLaterCount(t *testing.T) {
+	const place = `{"sku": "cap", "site": "north"}`
+	c := newStockTable(t, "")
+	_, err := c.Tell("stock.counted", &event.StockCounted{SKU: "cap", Location: "north", Quantity: 7}, operatortest.Envelope{})
+	c.must(err)
+	c.passTime(5 * state.Minute)
+	deletion := countCaps("d", 1, "north", 50, 1, 0)
+	deletion.key, deletion.committed = place, -10*state.Minute
+	c.sendChange(deletion)
+	c.sendChange(change{table: "stock", key: place})
+	c.expectStock("cap", "north", 7)
+}
+
 func TestHistoryGoesByItsOwnTimes(t *testing.T) {
 	c := newStockTable(t, ", time: $.at")
 	for id, at := range []string{"06:00", "06:30", "06:10"} {
@@ -99,6 +114,18 @@ func TestHistoryGoesByItsOwnTimes(t *testing.T) {
 		c.sendChange(ch)
 	}
 	c.expectStock("cap", "north", 1)
+}
+
+func TestDeletedRowsTimeDoesNotCount(t *testing.T) {
+	c := newStockTable(t, ", time: $.at")
+	dated := func(ch change, at string) change {
+		ch.row = ch.row[:len(ch.row)-1] + `, "at": "2026-11-20T` + at + `:00Z"}`
+		return ch
+	}
+	c.sendChange(dated(countCaps("c", 1, "north", 50, 1, 0), "06:30"))
+	c.sendChange(dated(countCaps("d", 1, "north", 50, 2, 0), "06:30"))
+	c.sendChange(dated(countCaps("c", 2, "north", 3, 3, 0), "06:10"))
+	c.expectStock("cap", "north", 3)
 }
 
 func TestRowThatMovesLeavesItsPlace(t *testing.T) {
