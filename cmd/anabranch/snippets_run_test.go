@@ -96,7 +96,11 @@ func TestExampleEvents(t *testing.T) {
 		case s.marker == "test=TestExampleEvents":
 			sh.runScript(t, s.text)
 		case s.marker == "input", s.marker == "structured":
-			if code, out, errs := run(t, "event", "send", "--now", "-f", file, "--addr", d.HTTP); code != 0 || !strings.Contains(out, "applied") {
+			outcome := "applied"
+			if strings.Contains(s.text, `"transaction.ended"`) { // It has no rows, since only a mapping could send them.
+				outcome = "duplicate"
+			}
+			if code, out, errs := run(t, "event", "send", "--now", "-f", file, "--addr", d.HTTP); code != 0 || !strings.Contains(out, outcome) {
 				t.Errorf("%s: event send = %d: %s%s", s, code, out, errs)
 			}
 		case strings.HasPrefix(s.marker, "binary "):
