@@ -248,7 +248,8 @@ func (tx *txn) markTransaction() {
 			e.Change = new(tx.describeChange())
 		}
 		e.Change.Transaction = new(all)
-		if e.Change.Transaction.Share = share; i == 0 {
+		e.Change.Transaction.Share = share
+		if i == 0 {
 			e.Change.Transaction.Share += int64(operators.WholeRow % len(tx.events))
 		}
 	}

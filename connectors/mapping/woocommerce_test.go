@@ -290,8 +290,8 @@ func TestWooCommerceCompletionWithoutStock(t *testing.T) {
 	}
 }
 
-// tell sends an event of another system than the shop, some seconds ago.
-func (s *wooShop) tell(name string, e state.Visitable, secondsAgo state.Time) {
+// sendEvent sends an event of another system than the shop, some seconds ago.
+func (s *wooShop) sendEvent(name string, e state.Visitable, secondsAgo state.Time) {
 	must(s.rig.Tell(name, e, operatortest.Envelope{Source: "wms", Time: s.rig.Now() - secondsAgo*state.Second}))
 }
 
@@ -310,9 +310,9 @@ func TestWooCommerceKeepsAShortPickCancelled(t *testing.T) {
 	for _, warehouseShips := range []bool{true, false} {
 		s, both := newWooShop(false), basket{1, 1}
 		s.playOrder(basket{}, []webhook{{"pending", both, 1}, {"processing", both, 2}})
-		s.tell("order.cancelled", &event.OrderCancelled{Order: "1", Lines: []event.Line{s.makeLine(1, 1)}}, 30)
+		s.sendEvent("order.cancelled", &event.OrderCancelled{Order: "1", Lines: []event.Line{s.makeLine(1, 1)}}, 30)
 		if warehouseShips {
-			s.tell("order.shipped", &event.OrderShipped{Order: "1", Location: "depot"}, 20)
+			s.sendEvent("order.shipped", &event.OrderShipped{Order: "1", Location: "depot"}, 20)
 		}
 		s.sendWebhook(webhook{Status: "completed", Goods: both}, s.rig.Now()-10*state.Second)
 		s.sendWebhook(webhook{Status: "completed", Goods: both}, s.rig.Now()-5*state.Second)
@@ -339,11 +339,11 @@ func TestExplicitReopenOrdersTheRestAgain(t *testing.T) {
 	s := newWooShop(false)
 	s.playOrder(basket{}, nil)
 	placed := event.OrderPlaced{Order: "1", Channel: "own_online", Currency: "EUR", Lines: []event.Line{s.makeLine(0, 1), s.makeLine(1, 1)}}
-	s.tell("order.placed", new(placed), 40)
-	s.tell("order.shipped", &event.OrderShipped{Order: "1", Lines: placed.Lines[:1]}, 30)
-	s.tell("order.cancelled", &event.OrderCancelled{Order: "1"}, 20)
+	s.sendEvent("order.placed", new(placed), 40)
+	s.sendEvent("order.shipped", &event.OrderShipped{Order: "1", Lines: placed.Lines[:1]}, 30)
+	s.sendEvent("order.cancelled", &event.OrderCancelled{Order: "1"}, 20)
 	placed.Reopen = true
-	s.tell("order.placed", &placed, 10)
+	s.sendEvent("order.placed", &placed, 10)
 	s.expectStock(t, basket{0, 1}, basket{1, 0})
 }
 
@@ -369,7 +369,7 @@ func TestWooCommerceDeletionCountsAtKafkasTime(t *testing.T) {
 
 func TestWooCommerceCompletesADownloadTwice(t *testing.T) {
 	s := newWooShop(false)
-	s.tell("product", &event.Product{SKU: "mug1", WithoutStock: true}, 3600)
+	s.sendEvent("product", &event.Product{SKU: "mug1", WithoutStock: true}, 3600)
 	s.orders = 1
 	for _, ago := range []state.Time{20, 10} {
 		s.sendWebhook(webhook{Status: "completed", Goods: basket{1, 0}}, s.rig.Now()-ago*state.Second)
@@ -383,7 +383,7 @@ func TestCumulativeShipmentRefusesWhatWasNotOrdered(t *testing.T) {
 	for want, stranger := range map[string]event.Line{"line_unknown": {Line: 3, SKU: "hat", Quantity: 1}, event.CodeDecimals: {Line: 2, SKU: "cap1", Quantity: 10, Decimals: 1}} {
 		s := newWooShop(false)
 		s.playOrder(basket{}, []webhook{{"processing", basket{1, 1}, 1}})
-		s.tell("order.shipped", &event.OrderShipped{Order: "1", Location: "depot", Cumulative: true, Lines: []event.Line{s.makeLine(0, 1), stranger}}, 1)
+		s.sendEvent("order.shipped", &event.OrderShipped{Order: "1", Location: "depot", Cumulative: true, Lines: []event.Line{s.makeLine(0, 1), stranger}}, 1)
 		if _, shipped := s.readStock(); shipped != (basket{}) || !strings.Contains(fmt.Sprint(s.deadLetters), want) {
 			t.Errorf("shipped = %v, dead letters %v; want nothing and %s", shipped, s.deadLetters, want)
 		}
