@@ -110,6 +110,15 @@ func TestEventsOfRowShareIt(t *testing.T) {
 	}
 }
 
+func TestRowsTimeOrdersChangesOnlyWithoutTransactions(t *testing.T) {
+	for more, want := range map[string]bool{"": false, "time: $.at, ": true, "time: $.at, transactions: t, ": false} {
+		events := decode(compile("{format: debezium, "+more+products+"}"), makeRecord(`{"op": "c", "source": {}, "after": {"no": "cap", "at": "2026-11-20T06:00:00Z"}}`))
+		if got := events[0].Change.IsDated; got != want {
+			t.Errorf("IsDated with {%s} = %v; want %v", more, got, want)
+		}
+	}
+}
+
 func TestZoneAppliesToColumnsWithoutOne(t *testing.T) {
 	const record = `{"schema": {"type": "struct", "fields": [{"field": "local", "type": "int64", "name": "io.debezium.time.MicroTimestamp"},
 		{"field": "zoned", "type": "string", "name": "io.debezium.time.ZonedTimestamp"}]},

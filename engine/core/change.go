@@ -118,18 +118,24 @@ func resentRow(ch *operators.Change) string {
 // noteResent is for a message that has turned out to be a duplicate, by its id or because its handler knows better.
 func (co *changeOrder) noteResent(id state.CellID, m *Message) {
 	if m.isRowState() && m.Change.IsDeletion && !m.Change.IsTombstone {
-		co.rememberChange(id, resentRow(m.Change), &lastChange{})
+		co.rememberChange(id, resentRow(m.Change), &lastChange{Offset: m.Cause.Offset})
 	}
 }
 
 // takeResent reports whether a change is the tombstone of a deletion that was sent again, and then removes the mark.
 func (co *changeOrder) takeResent(id state.CellID, ch *operators.Change) bool {
 	cell := co.store.Cell(id)
-	if !ch.IsTombstone || cell.Get(tabLastChange, resentRow(ch)) == nil {
+	if !ch.IsTombstone {
 		return false
 	}
+	mark, isMarked := cell.Get(tabLastChange, resentRow(ch)).(*lastChange)
+	if !isMarked {
+		return false
+	}
+	last, isKnown := cell.Get(tabLastChange, ch.Item).(*lastChange)
+	hasChangedSince := isKnown && last.Row == ch.Row && last.Offset > mark.Offset // so the marked deletion had no tombstone
 	cell.Delete(tabLastChange, resentRow(ch))
-	return true
+	return !hasChangedSince
 }
 
 // The rest of this file is the half of [dispatcher] that hands changes to the stage that holds them until

@@ -46,6 +46,7 @@ func TestLastChangeOfRowWins(t *testing.T) {
 		"only the tombstone is left":                      {[]change{keyed(row("c", 1, 50, 1, -9, -9)), tombstone}, 0},
 		"a row is inserted behind its tombstone":          {[]change{keyed(row("d", 1, 50, 1, -9, 0)), tombstone, keyed(row("c", 1, 3, 2, -9, 0))}, 3},
 		"a reload is sent again":                          {slices.Repeat([]change{keyed(row("d", 1, 50, 1, -9, 0)), tombstone, keyed(row("c", 1, 3, 2, -9, 0))}, 2), 3},
+		"a deletion is sent again without its tombstone":  {[]change{keyed(row("d", 1, 50, 1, -9, -9)), keyed(row("d", 1, 50, 1, -9, -8)), keyed(row("c", 1, 3, 2, -7, -7)), tombstone}, 0},
 		"a tombstone's key does not name the place":       {[]change{row("c", 1, 3, 1, 0, 0), {table: "stock", key: `{"id": 1}`}}, 3},
 	} {
 		t.Run(name, func(t *testing.T) {

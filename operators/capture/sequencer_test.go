@@ -92,6 +92,21 @@ func TestLostRecordsAreGivenUp(t *testing.T) {
 	}
 }
 
+// Records keep coming that were written before the incomplete transaction's, but only by its own wrong timestamp.
+func TestTimestampFarAheadHoldsNoTransaction(t *testing.T) {
+	c := newShop(t)
+	ahead := countCaps("u", 1, "north", 7, 20, 2)
+	ahead.written = 365 * state.Day
+	c.sendChange(ahead)
+	c.passTime(15 * state.Minute)
+	for n := range 60 {
+		c.commitChanges(3+n, countCaps("u", 2, "south", n, 30+n, 3+n))
+		c.passTime(state.Second)
+	}
+	c.expectStock("cap", "north", 7)
+	c.expectOutcomes("transaction_incomplete")
+}
+
 func TestOldRowsNeedNoEnd(t *testing.T) {
 	c := newShop(t)
 	old := countCaps("u", 2, "south", 7, 5, 9)
