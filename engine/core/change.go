@@ -118,7 +118,7 @@ func resentRow(ch *operators.Change) string {
 // noteResent is for a message that has turned out to be a duplicate, by its id or because its handler knows better.
 func (co *changeOrder) noteResent(id state.CellID, m *Message) {
 	if m.isRowState() && m.Change.IsDeletion && !m.Change.IsTombstone {
-		co.rememberChange(id, resentRow(m.Change), &lastChange{Offset: m.Cause.Offset})
+		co.rememberChange(id, resentRow(m.Change), &lastChange{Offset: m.Cause.Offset, Written: m.Change.Written})
 	}
 }
 
@@ -133,7 +133,8 @@ func (co *changeOrder) takeResent(id state.CellID, ch *operators.Change) bool {
 		return false
 	}
 	last, isKnown := cell.Get(tabLastChange, ch.Item).(*lastChange)
-	hasChangedSince := isKnown && last.Row == ch.Row && last.Offset > mark.Offset // so the marked deletion had no tombstone
+	// If the row has changed since, the marked deletion had no tombstone. Offsets alone don't tell, as the topic may have been created again.
+	hasChangedSince := isKnown && last.Row == ch.Row && last.Offset > mark.Offset && last.Written >= mark.Written
 	cell.Delete(tabLastChange, resentRow(ch))
 	return !hasChangedSince
 }

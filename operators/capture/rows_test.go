@@ -60,6 +60,21 @@ func TestLastChangeOfRowWins(t *testing.T) {
 	}
 }
 
+func TestReloadIsSentAgainToNewTopic(t *testing.T) {
+	const place = `{"sku": "cap", "site": "north"}`
+	deletion, insert := countCaps("d", 1, "north", 50, 1, 0), countCaps("c", 1, "north", 3, 2, 0)
+	deletion.key, insert.key = place, place
+	c := newStockTable(t, "")
+	for _, first := range []int64{100, 0} {
+		c.offset = first
+		for _, ch := range []change{deletion, {table: "stock", key: place}, insert} {
+			c.sendChange(ch)
+		}
+		c.passTime(state.Minute)
+	}
+	c.expectStock("cap", "north", 3)
+}
+
 func TestOrdersLoseUnitsOnlyAfterGrace(t *testing.T) {
 	for more, grace := range map[string]state.Time{"": 10 * state.Second, ", grace: 5m": 5 * state.Minute} {
 		c := newStockTable(t, more)
