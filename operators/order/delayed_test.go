@@ -2,6 +2,7 @@ package order_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -54,5 +55,58 @@ func TestDelayedOrderWaitsForStock(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("decisions in %d groups = %q; want %q", groups, got, want)
 		}
+	}
+}
+
+// One unit is left when the orders come, and the delivery follows a second later.
+func TestDelayedOrdersOfEveryKindWaitForStock(t *testing.T) {
+	placed := func(number string, units int64, reservation string) *event.OrderPlaced {
+		e := orderOf("A", units, state.One)
+		e.Order, e.Reservation = number, reservation
+		return e
+	}
+	plan := suite(t).Plan
+	for name, orders := range map[string][]*event.OrderPlaced{
+		"race for the last unit": {placed("O1", 1, ""), placed("O2", 1, ""), placed("O3", 1, ""), placed("O4", 1, "")},
+		"edit":                   {placed("O1", 1, ""), placed("O1", 4, "")},
+		"edit during the wait":   {placed("O1", 2, ""), placed("O1", 4, "")},
+		"lost reservation":       {placed("O1", 4, "unknown")},
+		"small reservation":      {placed("O1", 4, "basket")},
+		"bundle":                 {orderOf("set", 1, state.One)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(12) {
+				rig, err := operatortest.NewRigOf(1+int(seed%4), plan, start)
+				if err != nil {
+					t.Fatal(err)
+				}
+				must := func(_ *operatortest.Effects, err error) {
+					if err != nil {
+						t.Fatal(err)
+					}
+				}
+				tell(t, rig, "stock.received", &event.StockReceived{SKU: "A", Location: "dc", Quantity: 1})
+				tell(t, rig, "product", &event.Product{SKU: "set", Parts: []event.BundlePart{{SKU: "A", Quantity: 4}}})
+				if orders[0].Reservation == "basket" {
+					tell(t, rig, "reservation.placed", &event.ReservationPlaced{Reservation: "basket", Owner: "shop", Channel: "own_online", Expires: start + state.Hour, Lines: orderOf("A", 1, 0).Lines})
+				}
+				rig.Slow(name != "edit") // That one has to find its order decided.
+				for _, e := range orders {
+					must(rig.Tell("order.placed", e, operatortest.Envelope{IsDelayed: true}))
+				}
+				r := rand.New(rand.NewPCG(seed, 0))
+				for delivered := true; delivered; {
+					_, delivered, err = rig.Deliver(r.IntN)
+					must(nil, err)
+				}
+				rig.Slow(false)
+				must(rig.Step(state.Second))
+				tell(t, rig, "stock.received", &event.StockReceived{SKU: "A", Location: "dc", Quantity: 9})
+				must(rig.Step(6 * state.Second))
+				if got, want := describeStock(t, rig, "A"), "places=(on_hand=10 reserved=4)"; got != want {
+					t.Errorf("seed %d: stock = %s; want %s", seed, got, want)
+				}
+			}
+		})
 	}
 }

@@ -102,6 +102,9 @@ func (ed *editor) applyEdit(p *Parked) error {
 	if waits && ed.level >= feature.FittingWakes { // its SKUs must hear of the new terms
 		ed.saga.Resume.Emit(ed.c, ed.c.Key(), &Resumed{Row: resumeRest})
 	}
+	if operators.IsDelayed(ed.c) && ed.rows.hasDemand() {
+		ed.head.markDelayed()
+	}
 	switch takes := t.Reservation; {
 	case takes != "" && (takes != ed.head.extras().Reservation || p.Edit.Reopen) && ed.rows.countDemands() > 0:
 		err = ed.handover.requestHandover(takes)

@@ -64,10 +64,10 @@ func (pc *placer) recordOrder(e *event.OrderPlaced) error {
 	pc.saga.beginFirstCall(Buyer{Customer: t.Customer, PaymentToken: t.PaymentToken, Source: cause.Source, ID: cause.ID}, t.Reservation == "")
 	pc.addLines(t.Lines, resolved)
 
+	if operators.IsDelayed(c) {
+		pc.head.markDelayed()
+	}
 	if t.Reservation == "" {
-		if operators.IsDelayed(c) && !pc.head.isReservation() {
-			pc.head.editExtras().IsDelayed = true
-		}
 		pc.saga.beginAttempt()
 	} else if err := pc.handover.requestHandover(t.Reservation); err != nil {
 		return err

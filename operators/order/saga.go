@@ -104,7 +104,7 @@ func (sg *saga) comparesShadow() bool {
 
 // claimPlan is startRound once the plan is chosen.
 func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
-	if result.Best.Filled < a.market.Wanted && sg.head.extras().IsDelayed && sg.head.Round == 0 {
+	if result.Best.Filled < a.market.Wanted && sg.head.extras().IsDelayed {
 		sg.postponeAttempt()
 		return
 	}
@@ -253,7 +253,7 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 	case !known || order.head.Pending > 0:
 		return nil
 	case order.head.isPostponed():
-		order.saga.beginAttempt()
+		order.saga.resumeAttempt()
 	case order.head.State == Asking && order.rows.search != nil:
 		order.saga.resumeSearch()
 	case order.head.State == Holding && order.head.Round >= 2:

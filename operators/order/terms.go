@@ -36,7 +36,7 @@ type Extras struct {
 	// All shipments after its first [maxInferredAttempts] attempts have entered the history. An order that was beyond it below the level lacks this.
 	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
 
-	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its first attempt may be postponed; see delayed.go
+	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see delayed.go
 }
 
 // storeTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
