@@ -10,10 +10,9 @@ import (
 // Subject stands for the keys or the values of one topic. An id is unique only within one of a registry's
 // contexts, which the registry finds by the subject's name.
 type Subject struct {
-	name  string
-	isKey bool
+	name string
 	// These are names of headers.
-	confluentID, globalID, contentID, encoding string
+	confluentID, globalID, contentID, encoding, message string
 }
 
 // NewSubjects returns the subjects of a topic, named as Confluent's serializers do by default.
@@ -22,8 +21,11 @@ func NewSubjects(topic string) (key, value *Subject) {
 }
 
 func newSubject(topic, part string) *Subject {
-	apicurio := "apicurio." + part
-	return &Subject{name: topic + "-" + part, isKey: part == "key", confluentID: "__" + part + "_schema_id",
+	apicurio, message := "apicurio."+part, "apicurio.protobuf.type"
+	if part == "key" {
+		message += ".key"
+	}
+	return &Subject{name: topic + "-" + part, message: message, confluentID: "__" + part + "_schema_id",
 		globalID: apicurio + ".globalId", contentID: apicurio + ".contentId", encoding: apicurio + ".encoding"}
 }
 
@@ -137,10 +139,10 @@ func (s *Subject) FindFrame(data []byte, headers []connectors.Header) Frame {
 	return f
 }
 
-// findMessageName reads a header that Apicurio adds first for the key, and then again for the value.
+// findMessageName reads the last header in which Apicurio names a Protobuf message.
 func (s *Subject) findMessageName(headers []connectors.Header) (name []byte) {
 	for _, h := range headers {
-		if h.Key == "apicurio.protobuf.type" && (name == nil || !s.isKey) {
+		if h.Key == s.message {
 			name = h.Value
 		}
 	}

@@ -79,8 +79,8 @@ func TestIDsInHeaders(t *testing.T) {
 		{value, []string{"apicurio.value.globalId", id + "\x01"}, "\x00", `"A"`},
 		{value, []string{"apicurio.value.globalId", "1"}, "\x00", "refused: the header apicurio.value.globalId"},
 		{value, []string{"apicurio.value.globalId", id + "\x01", "apicurio.value.encoding", "JSON"}, `{}`, "no frame"},
-		{value, []string{"apicurio.protobuf.type", "A", "apicurio.value.contentId", id + "\x01", "apicurio.protobuf.type", "B"}, "\x08\x07", `{"b":7}`},
-		{key, []string{"apicurio.key.contentId", id + "\x01", "apicurio.protobuf.type", "A", "apicurio.protobuf.type", "B"}, "\x08\x07", `{"a":7}`},
+		{value, []string{"apicurio.protobuf.type.key", "A", "apicurio.value.contentId", id + "\x01", "apicurio.protobuf.type", "B"}, "\x08\x07", `{"b":7}`},
+		{key, []string{"apicurio.key.contentId", id + "\x01", "apicurio.protobuf.type.key", "A", "apicurio.protobuf.type", "B"}, "\x08\x07", `{"a":7}`},
 		{value, []string{"apicurio.value.contentId", id + "\x01"}, "\x08\x07", "refused"},
 	} {
 		var headers []connectors.Header
