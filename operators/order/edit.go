@@ -129,7 +129,7 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 	case cancelled:
 		return nil, operators.Rejectf(CodeOrderCancelled, "nothing is left to edit")
 	}
-	wanted := keepLines(p.Lines)
+	wanted := trade.ListResolved(nil, p.Lines)
 	if ed.level >= feature.Bundles {
 		resolved, err := event.ResolveLines(ed.c, ed.Products, p.Lines)
 		if err != nil {

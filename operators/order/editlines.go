@@ -13,15 +13,6 @@ type lineEdit struct {
 	want event.ResolvedLine // zero if the line is removed
 }
 
-// keepLines returns lines as they are, unresolved.
-func keepLines(lines []event.Line) []event.ResolvedLine {
-	kept := make([]event.ResolvedLine, len(lines))
-	for i, l := range lines {
-		kept[i].Line = l
-	}
-	return kept
-}
-
 // pairLines pairs lines by number and SKU, then by SKU alone: many shops renumber the lines after
 // a removed one.
 func pairLines(lines []Line, wanted []event.ResolvedLine) []lineEdit {

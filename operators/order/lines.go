@@ -266,7 +266,7 @@ func ListOrdered(lines []Line) (ordered []event.Line) {
 // count differently by now. A number with another SKU, or of a removed line, means the SKU's
 // first line that the event does not name.
 func (lm *lineMatcher) resolveLines(given []event.Line) {
-	for _, e := range pairLines(lm.rows.copyLines(), keepLines(given)) {
+	for _, e := range pairLines(lm.rows.copyLines(), trade.ListResolved(nil, given)) {
 		if e.want.SKU != "" {
 			given[0] = e.want.Line
 			given[0].Line = e.line.Line // 0, which no line has, if there is none

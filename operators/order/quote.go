@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -130,7 +131,7 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 	case *event.HoldRequested:
 		return o.takeAnswer(run, answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
 	case *event.HandoverRequested:
-		reply, wanted := &event.HandedOver{Reservation: sent.Key}, sumBySKU(e.Lines)
+		reply, wanted := &event.HandedOver{Reservation: sent.Key}, trade.SumBySKU(e.Lines)
 		for _, l := range q.Reserved {
 			for _, p := range l.Parts {
 				part := event.HoldPart{Location: p.Location, Pool: p.Pool, Quantity: min(p.Quantity, wanted[l.SKU])}

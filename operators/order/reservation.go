@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -173,7 +174,7 @@ func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverReques
 
 // applyHandover gives an order up to the units that it asks for, and keeps the rest.
 func (hv *handover) applyHandover(p *Parked) {
-	answer, u, wanted := &event.HandedOver{Reservation: hv.c.Key(), Because: "holds none of its goods"}, hv.releaser.newReleaseBatch(), sumBySKU(p.Lines)
+	answer, u, wanted := &event.HandedOver{Reservation: hv.c.Key(), Because: "holds none of its goods"}, hv.releaser.newReleaseBatch(), trade.SumBySKU(p.Lines)
 	if hv.head.Reserved == 0 {
 		answer.Because = "holds nothing: " + hv.rows.describeFate(reasonTakenOver)
 	}
@@ -196,14 +197,6 @@ func (hv *handover) applyHandover(p *Parked) {
 	hv.recordEnd(p.Time)
 	u.publishReservationRelease(reasonTakenOver, p.Document)
 	hv.HandOver.Emit(hv.c, p.Document, answer)
-}
-
-func sumBySKU(lines []event.Line) map[string]int64 {
-	units := map[string]int64{}
-	for _, l := range lines {
-		units[l.SKU] += l.Quantity
-	}
-	return units
 }
 
 // takeHandover makes the units that a reservation has handed over the order's, and begins its attempt. If the

@@ -169,3 +169,12 @@ func LineEPCs(c operators.Context, epcs event.LineEPCs, index int) []string {
 func IsRecentDemand(c operators.Context, policies operators.Broadcast[event.Policy], at state.Time) bool {
 	return at > c.LogTime()-3*policy.Stock(c, policies).Stock.Proposals.PaceWindow
 }
+
+// SumBySKU returns the units of each SKU.
+func SumBySKU(lines []event.Line) map[string]int64 {
+	units := map[string]int64{}
+	for _, l := range lines {
+		units[l.SKU] += l.Quantity
+	}
+	return units
+}
