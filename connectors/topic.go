@@ -38,6 +38,12 @@ type Preparer interface {
 	Prepare(ctx context.Context, r *RawRecord) error
 }
 
+// Compiler is a [Preparer] that compiles what it has fetched, which can take seconds and can't be interrupted.
+type Compiler interface {
+	// IsCompiling reports whether a call of Prepare is compiling what the record needs. It does no I/O.
+	IsCompiling(r *RawRecord) bool
+}
+
 // NewChecker is a [Decoder] of a mapping that goes on working where it is stored, but may be refused where it is new.
 type NewChecker interface {
 	// CheckNew returns why the mapping must not be stored at a feature level, beside the topics that were put, or nil.

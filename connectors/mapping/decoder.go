@@ -46,6 +46,7 @@ type Decoder struct {
 var (
 	_ connectors.Decoder    = (*Decoder)(nil)
 	_ connectors.Preparer   = (*Decoder)(nil)
+	_ connectors.Compiler   = (*Decoder)(nil)
 	_ connectors.NewChecker = (*Decoder)(nil)
 )
 
@@ -188,6 +189,12 @@ func (d *Decoder) Prepare(ctx context.Context, r *connectors.RawRecord) (err err
 		err = d.schemas.FetchSchema(ctx, d.keys.FindFrame(r.Key, r.Headers))
 	}
 	return err
+}
+
+// IsCompiling implements [connectors.Compiler].
+func (d *Decoder) IsCompiling(r *connectors.RawRecord) bool {
+	return d.isValueFramed(r) && d.schemas.IsCompiling(d.values.FindFrame(r.Value, r.Headers)) ||
+		d.isKeyFramed(r) && d.schemas.IsCompiling(d.keys.FindFrame(r.Key, r.Headers))
 }
 
 // ListEmptyPaths returns the paths that were followed but have not led to a value in any record so far.

@@ -348,6 +348,41 @@ func TestRecordsWithSchemas(t *testing.T) {
 	}
 }
 
+// Other topics wait longer for a schema that is fetched than for one that is compiled, so the two must be told apart.
+func TestDecoderTellsCompilingFromFetching(t *testing.T) {
+	var fields strings.Builder
+	for i := range 1000 {
+		fmt.Fprintf(&fields, "optional string f%d = %[1]d;", i+1)
+	}
+	asked, mayAnswer := make(chan struct{}), make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		asked <- struct{}{}
+		<-mayAnswer
+		must(fmt.Fprintf(w, `{"schemaType":"PROTOBUF","schema":%q}`, `syntax = "proto3"; message Row {`+fields.String()+"}"))
+	}))
+	defer server.Close()
+	d := must(mapping.New(parseTopic("{}"), retailEvents(), must(registry.New(registry.Config{URLs: []string{server.URL}}))))
+	sawCompiling := false
+	for id := byte(1); id <= 100 && !sawCompiling; id++ { // a busy machine may miss the moment
+		r, prepared := makeRecord(string([]byte{0, 0, 0, 0, id, 0})), make(chan error, 1)
+		go func() { prepared <- d.Prepare(t.Context(), r) }()
+		<-asked
+		if d.IsCompiling(r) {
+			t.Error("IsCompiling = true while the schema is fetched")
+		}
+		mayAnswer <- struct{}{}
+		for !sawCompiling && len(prepared) == 0 {
+			sawCompiling = d.IsCompiling(r)
+		}
+		if err := <-prepared; err != nil || d.IsCompiling(r) {
+			t.Fatalf("Prepare = %v, and then IsCompiling = %t; want nil and false", err, d.IsCompiling(r))
+		}
+	}
+	if !sawCompiling {
+		t.Error("IsCompiling was never true")
+	}
+}
+
 // Whatever the mapping and the record, there is an outcome, and the same each time.
 func FuzzDecode(f *testing.F) {
 	for _, s := range stories {

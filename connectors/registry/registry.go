@@ -18,6 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -47,6 +48,8 @@ type Registry struct {
 type attempt struct {
 	done chan struct{}
 	err  error // set before done is closed
+
+	isCompiling atomic.Bool
 }
 
 // decodeFunc appends the JSON of a payload, and returns the full name of its type.
@@ -86,6 +89,14 @@ func (r *Registry) HasSchema(f Frame) bool {
 	return e != nil && (e.expires.IsZero() || time.Now().Before(e.expires))
 }
 
+// IsCompiling reports whether a record's schema has been fetched, and is being compiled.
+func (r *Registry) IsCompiling(f Frame) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	a := r.attempts[f.id]
+	return a != nil && a.isCompiling.Load()
+}
+
 // FetchSchema fetches and compiles a record's schema, unless it is cached. It also returns nil
 // if the schema is unknown or can't be compiled, and asks again for such a schema at each call.
 // It may wait for [Config.MaxLag] before it takes a schema for unknown.
@@ -96,7 +107,7 @@ func (r *Registry) FetchSchema(ctx context.Context, f Frame) error {
 	for {
 		a, isNew := r.joinAttempt(f.id)
 		if isNew {
-			a.err = r.loadSchema(ctx, f.id)
+			a.err = r.loadSchema(ctx, f.id, a)
 			r.endAttempt(f.id, a)
 			return a.err
 		}
@@ -130,7 +141,7 @@ func (r *Registry) endAttempt(id schemaID, a *attempt) {
 }
 
 // loadSchema caches a schema or its fault. No lock is held while it is fetched and compiled.
-func (r *Registry) loadSchema(ctx context.Context, id schemaID) error {
+func (r *Registry) loadSchema(ctx context.Context, id schemaID, a *attempt) error {
 	r.mu.Lock()
 	cached, wasMissing := r.schemas.findEntry(id) != nil, r.faults.findEntry(id) != nil
 	r.mu.Unlock()
@@ -143,6 +154,7 @@ func (r *Registry) loadSchema(ctx context.Context, id schemaID) error {
 		return fmt.Errorf("fetch schema %s: %w", e.id, err)
 	}
 	if err == nil {
+		a.isCompiling.Store(true)
 		if e.decode, err = compileSchema(files); err != nil {
 			err = fmt.Errorf("%w: %.300s", ErrSchemaInvalid, err)
 		}

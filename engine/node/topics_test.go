@@ -199,6 +199,42 @@ func TestUnpreparedRecordPausesOnlyItsTopic(t *testing.T) {
 	r.awaitSum("a", 9)
 }
 
+// slowCompiler is a renamer whose schema is compiled once a context has ended. Like a real one, it ignores its deadline.
+type slowCompiler struct {
+	renamer
+	compiling context.Context
+}
+
+func (m slowCompiler) IsCompiling(*connectors.RawRecord) bool { return m.compiling.Err() == nil }
+
+func (m slowCompiler) Prepare(ctx context.Context, r *connectors.RawRecord) error {
+	<-m.compiling.Done()
+	return m.renamer.Prepare(ctx, r)
+}
+
+func TestSchemaIsCompiledBesideOtherTopics(t *testing.T) {
+	t.Parallel()
+	compiling, endCompiling := context.WithCancel(t.Context())
+	defer endCompiling()
+	r := newRig(t, 1, func(_ int, cfg *Config) {
+		cfg.NewDecoder = func(t connectors.Topic) (connectors.Decoder, error) {
+			return slowCompiler{renamer{t.Mapping, new(atomic.Bool), new(atomic.Bool)}, compiling}, nil
+		}
+	})
+	r.startAll()
+	r.ready()
+	r.produceTo("shop", "new", time.Now())
+	r.putTopic(0, "shop", "earliest", "a")
+	eventually(t, "the wait for the compiler", func() bool {
+		_, ok := r.nodes[0].inputState("waiting: a record can't be decoded yet: its schema is still being compiled")
+		return ok
+	})
+	r.produceTo("t.numbers", "b", time.Now())
+	r.awaitSum("b", 3)
+	endCompiling()
+	r.awaitSum("a", 3)
+}
+
 func TestReplayGoesLiveOnOtherTopics(t *testing.T) {
 	t.Parallel()
 	r, past := newRig(t, 1, func(_ int, cfg *Config) { cfg.Groups, cfg.Clock = 2, ClockReplay }), time.Now().AddDate(-2, 0, 0)

@@ -13,7 +13,7 @@ import (
 
 // This file is how the [Poller] waits for what a record needs, such as its schema. The partition is taken
 // from the fetcher meanwhile, and is fetched again from that record. Its group keeps the order of arrival, and so waits for
-// it until an attempt has failed.
+// it until an attempt has failed, or has been compiling for long.
 
 // preparation is the wait of one partition.
 type preparation struct {
@@ -22,7 +22,7 @@ type preparation struct {
 	cancel    context.CancelFunc
 }
 
-// prepareResult is the outcome of one attempt.
+// prepareResult is the outcome of one attempt, or [errCompiling] before that.
 type prepareResult struct {
 	*preparation
 	err error
@@ -31,7 +31,11 @@ type prepareResult struct {
 const (
 	prepareTimeout    = 5 * time.Second
 	prepareRetryEvery = time.Second
+	// compilePatience is far more than an ordinary schema takes, so that such a topic keeps its place in the order of arrival.
+	compilePatience = 200 * time.Millisecond
 )
+
+var errCompiling = fmt.Errorf("%w: its schema is still being compiled", connectors.ErrUnprepared)
 
 // cutUnprepared ends a fetch before the first record that can't be decoded yet, and begins to prepare that.
 func (po *Poller) cutUnprepared(ctx context.Context, fetcher connectors.Fetcher, decoder connectors.Decoder, f *connectors.Fetch) {
@@ -47,6 +51,9 @@ func (po *Poller) cutUnprepared(ctx context.Context, fetcher connectors.Fetcher,
 		f.Records, f.Position, po.preparing[f.Partition] = f.Records[:i], r.Offset, p
 		fetcher.Remove(f.Partition)
 		po.preparers.Go(func() { po.prepareRecord(ctx, p) })
+		if compiler, ok := decoder.(connectors.Compiler); ok {
+			po.preparers.Go(func() { po.watchCompiler(ctx, compiler, p) })
+		}
 		return
 	}
 }
@@ -66,14 +73,31 @@ func (po *Poller) prepareRecord(ctx context.Context, p *preparation) {
 		if t := po.topics.table.Load().findTopic(p.partition.Topic); t != nil {
 			err = t.prepareRecord(ctx, &p.record)
 		}
-		po.mu.Lock()
-		po.prepared = append(po.prepared, prepareResult{p, err})
-		po.wake()
-		po.mu.Unlock()
+		po.reportPreparation(p, err)
 		if err == nil || !wait.Sleep(ctx, prepareRetryEvery) {
 			return
 		}
 	}
+}
+
+// watchCompiler lets the other partitions go on once two looks in a row have found the record's schema being compiled.
+func (po *Poller) watchCompiler(ctx context.Context, compiler connectors.Compiler, p *preparation) {
+	wasCompiling := false
+	for wait.Sleep(ctx, compilePatience) {
+		isCompiling := compiler.IsCompiling(&p.record)
+		if wasCompiling && isCompiling {
+			po.reportPreparation(p, errCompiling)
+			return
+		}
+		wasCompiling = isCompiling
+	}
+}
+
+func (po *Poller) reportPreparation(p *preparation, err error) {
+	po.mu.Lock()
+	defer po.mu.Unlock()
+	po.prepared = append(po.prepared, prepareResult{p, err})
+	po.wake()
 }
 
 func (t *inputTopic) prepareRecord(ctx context.Context, r *connectors.RawRecord) error {
