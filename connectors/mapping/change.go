@@ -222,6 +222,7 @@ func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 	if e.Reject != nil {
 		return
 	}
+	tx.checkOldRow(r, keys)
 	name := itemName{keys: keys, parts: []string{e.Type}}
 	e.Payload.Value.Visit(&name)
 	change := tx.describeChange()
@@ -230,6 +231,27 @@ func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 	change.IsDeletion, change.IsTombstone = tx.isDeletion(), tx.isImpliedByKey()
 	change.IsDated = r.time != nil && !tx.isDeletion() && tx.decoder.transactions == "" // a reload may bring an earlier time
 	e.Change = &change
+}
+
+// checkOldRow refuses a deletion that names its order or SKU by a filler. By default PostgreSQL logs only a deleted row's key, and Debezium
+// writes 0 for other numbers that can't be null. Tables without transactions are not checked, as earlier feature levels read them too.
+func (tx *txn) checkOldRow(r *rule, keys []string) {
+	if tx.change.Op != "d" || tx.decoder.transactions == "" || tx.key.Kind != wire.Object {
+		return
+	}
+	isPostgreSQL := tx.parseOnce(&tx.source, tx.change.Source).Member("lsn").Kind != wire.Absent
+	for _, key := range keys {
+		paths := r.origins[key]
+		if isPostgreSQL && (key == "order" || key == "sku") && len(paths) == 1 && tx.isFiller(paths[0]) {
+			tx.failValue(paths[0].text, "it is 0, since the deletion holds only the row's key; "+replicaIdentityHint)
+		}
+	}
+}
+
+// isFiller reports whether a path names a column that is 0 and no part of the key.
+func (tx *txn) isFiller(p *path) bool {
+	v := p.findValue(tx)
+	return v.Kind == wire.Number && string(v.Bytes()) == "0" && len(p.steps) == 1 && tx.key.Member(p.steps[0].name).Kind == wire.Absent
 }
 
 // markTransaction has the record's events wait for their transaction. Those that are refused or ignored count for it too.

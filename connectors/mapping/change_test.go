@@ -143,3 +143,17 @@ func TestRowThatMovesOutOfSightLeavesItsPlace(t *testing.T) {
 	expect(t, d, makeRecord(update("north")), `"location":"north"…"quantity":0`)
 	expect(t, d, makeRecord(update("returns")), "ignored")
 }
+
+func TestDeletedLineMustNameItsOrder(t *testing.T) {
+	d := compile("{format: debezium, transactions: t, type: order.line, fields: {order: $.no, line: $.id}}")
+	for _, test := range []struct{ key, order, source, want string }{
+		{`{"id": 5}`, "0", `{"lsn": 9}`, "mapping_failed…REPLICA IDENTITY"},
+		{`{"id": 5}`, "71", `{"lsn": 9}`, `"order":"71"`},
+		{`{"no": 0, "id": 5}`, "0", `{"lsn": 9}`, `"order":"0"`},
+		{`{"id": 5}`, "0", `{"scn": "9"}`, `"order":"0"`},
+	} {
+		r := makeRecord(`{"op": "d", "before": {"id": 5, "no": ` + test.order + `}, "source": ` + test.source + `, "transaction": {"id": "7"}}`)
+		r.Key = []byte(test.key)
+		expect(t, d, r, test.want)
+	}
+}
