@@ -45,6 +45,8 @@ type Change struct {
 	End *End
 	// NeedsTombstone is set for a flattened row without __deleted. Only a tombstone will tell of its deletion.
 	NeedsTombstone bool
+
+	sentKey []byte // before [unquoteDocumentKey], which must not change the ids of earlier releases
 }
 
 // ReadChange reads a record whose value is JSON, or nil for a tombstone.
@@ -53,7 +55,7 @@ func ReadChange(key, value []byte, headers []connectors.Header) (c Change, err e
 	if c.Key, err = readJSONOrText(key); err != nil {
 		return Change{}, fmt.Errorf("key: %w", err)
 	}
-	c.Key = unquoteDocumentKey(c.Key)
+	c.sentKey, c.Key = c.Key, unquoteDocumentKey(c.Key)
 	if value != nil && !json.Valid(value) {
 		return Change{}, errors.New("the value is not JSON")
 	}

@@ -91,3 +91,11 @@ func FuzzReadChange(f *testing.F) {
 		}
 	})
 }
+
+// A change that is sent again after an upgrade must keep the id that release 0.3.0 gave it.
+func TestKeyThatLooksLikeDocumentsKeepsPosition(t *testing.T) {
+	c, err := debezium.ReadChange([]byte(`{"id":"12"}`), []byte(`{"op":"c","after":{"id":"12"},"source":{"lsn":7}}`), nil)
+	if want := "b50baad8e7c97e17964caa86"; err != nil || c.Position != want {
+		t.Errorf("Position = %s, %v; want %s", c.Position, err, want)
+	}
+}

@@ -39,7 +39,7 @@ func findLogPlace(source object) *logPlace {
 // hashChange includes the row, because one place in a log can hold several changes: the
 // rows of a COPY, or the deletion and creation that a changed key becomes.
 func (p *logPlace) hashChange(c *Change, source object) string {
-	parts := [][]byte{[]byte(c.Op), source.get("schema"), source.get("table"), c.Key}
+	parts := [][]byte{[]byte(c.Op), source.get("schema"), source.get("table"), c.sentKey}
 	for _, name := range slices.Concat(p.required, p.optional) {
 		parts = append(parts, source.get(name))
 	}
