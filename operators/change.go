@@ -7,10 +7,11 @@ import "anabranch.dev/state"
 type Change struct {
 	// Item is set if the event states what a row now is, as reference data and counts do. It tells apart the
 	// things that share a primary key, such as an SKU's shelves. Of an item's changes the last one stands.
-	Item     string     `v:"item"`
-	Row      uint64     `v:"row"`      // hash of the record's key; 0 if it has none
-	Position string     `v:"position"` // in the database's log, sorting as the changes were made; may be empty
-	Written  state.Time `v:"written"`  // the record's timestamp
+	Item      string     `v:"item"`
+	Row       uint64     `v:"row"`       // hash of the record's key; 0 if it has none
+	Position  string     `v:"position"`  // in the database's log, sorting as the changes were made; may be empty
+	Written   state.Time `v:"written"`   // the record's timestamp
+	Committed state.Time `v:"committed"` // by the database's clock, or else Written; set with Item
 
 	IsDeletion  bool `v:"deletion"`
 	IsTombstone bool `v:"tombstone"` // it usually repeats a deletion

@@ -35,31 +35,49 @@ type lastChange struct {
 type rowVersion struct {
 	Position   string     `v:"position"`
 	Written    state.Time `v:"written"`
+	Committed  state.Time `v:"committed"`
 	Dated      state.Time `v:"dated"` // the time in the row, if it has one
 	IsSnapshot bool       `v:"snapshot"`
 }
 
 func describeVersion(m *Message) rowVersion {
-	v := rowVersion{Position: m.Change.Position, Written: m.Change.Written, IsSnapshot: m.Change.IsSnapshot}
+	v := rowVersion{Position: m.Change.Position, Written: m.Change.Written, Committed: m.Change.Committed, IsSnapshot: m.Change.IsSnapshot}
 	if m.Change.IsDated {
 		v.Dated = m.Time
 	}
 	return v
 }
 
-// maxDisorder is how far apart two records may have been written for their positions to count. Positions begin
+// maxDisorder is how far apart two records may have been written for their positions to count by themselves. Positions begin
 // anew when a database is restored or replaced.
 const maxDisorder = state.Minute
+
+// sharesLog reports whether the positions of two versions can be compared.
+func (v rowVersion) sharesLog(last rowVersion) bool {
+	if v.Position == "" || last.Position == "" {
+		return false
+	}
+	if max(v.Written-last.Written, last.Written-v.Written) <= maxDisorder {
+		return true
+	}
+	// A connector that was down writes old changes late. Unlike those of a restored database, their times agree with their positions.
+	timesAgree := v.Committed == last.Committed || (v.Committed < last.Committed) == (v.Position < last.Position)
+	return timesAgree && !v.IsSnapshot && !last.IsSnapshot
+}
 
 // isBefore compares the versions of two rows.
 func (v rowVersion) isBefore(last rowVersion) bool {
 	switch {
 	case v.Dated != 0 && v.Dated < last.Dated: // the table is a history, and has a row for each time
 		return true
-	case v.Position == "" || last.Position == "" || max(v.Written-last.Written, last.Written-v.Written) > maxDisorder:
+	case !v.sharesLog(last) && v.Written == last.Written: // a row that is newer than a change has been streamed too
+		return v.IsSnapshot && !last.IsSnapshot
+	case !v.sharesLog(last):
 		return v.Written < last.Written
 	case last.IsSnapshot && v.Written >= last.Written: // a transaction that was open during the snapshot has lower positions
 		return false
+	case v.IsSnapshot && v.Written < last.Written: // the same two, read in the other order
+		return true
 	}
 	return v.Position < last.Position
 }

@@ -41,14 +41,15 @@ func (x *lastChange) Visit(v state.Visitor) {
 
 func (x *rowVersion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Position).Int(int64(x.Written)).Int(int64(x.Dated)).Bool(x.IsSnapshot))
+		e.End(e.Fields(5).String(x.Position).Int(int64(x.Written)).Int(int64(x.Committed)).Int(int64(x.Dated)).Bool(x.IsSnapshot))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Dated)).Bool(&x.IsSnapshot)
+		d.Fields(5).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Committed)).Int((*int64)(&x.Dated)).Bool(&x.IsSnapshot)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(24 + len(x.Position))
+		b.Add(33 + len(x.Position))
 	} else {
 		v.String("position", &x.Position)
 		v.Time("written", &x.Written)
+		v.Time("committed", &x.Committed)
 		v.Time("dated", &x.Dated)
 		v.Bool("snapshot", &x.IsSnapshot)
 	}
