@@ -18,3 +18,5 @@
 // Start at [Operator], [Declaration] and [Context]; operators/inventory is the
 // example to read.
 package operators
+
+//go:generate go run anabranch.dev/internal/visitgen .

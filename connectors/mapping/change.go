@@ -229,6 +229,7 @@ func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 	change.Item = operators.RowNumber(event.HashContent(nil, name.parts...))
 	change.Row, change.Position = tx.change.HashKey(), tx.change.Order
 	change.Committed = cmp.Or(tx.change.Time, change.Written)
+	change.IsInsert = tx.change.Op == "c"
 	change.IsDeletion, change.IsTombstone = tx.isDeletion(), tx.isImpliedByKey()
 	change.IsDated = r.time != nil && !tx.isDeletion() && tx.decoder.transactions == "" // a reload may bring an earlier time
 	e.Change = &change

@@ -64,6 +64,33 @@ func TestLastChangeOfRowWins(t *testing.T) {
 	}
 }
 
+// A count that repeats its document is a duplicate, but not if it replaces a row whose deletion empties the shelf.
+func TestReloadedRowMayRepeatItsDocument(t *testing.T) {
+	const stock = "{topic: erp.public.stock, mapping: {format: debezium, type: stock.counted, fields: {sku: $.sku, location: $.site, quantity: $.units, document: $.site}"
+	const transactions = ", transactions: " + shopdb.TransactionTopic + "}}\n---\n{topic: " + shopdb.TransactionTopic + ", mapping: {format: debezium, tables: [public.stock]"
+	row := func(op string, id, lsn int) change { return countCaps(op, id, "north", 5, lsn, 7) }
+	for name, reload := range map[string][]change{
+		"same key":                   {row("d", 1, 2), row("c", 1, 3)},
+		"the insert is not marked":   {row("d", 1, 2), row("u", 1, 3)},
+		"the new key comes first":    {row("c", 2, 3), row("d", 1, 2)},
+		"the new row is updated too": {row("d", 1, 2), row("c", 2, 3), row("u", 2, 4)},
+	} {
+		for mode, more := range map[string]string{"grace": "", "transactions": transactions} {
+			t.Run(name+"/"+mode, func(t *testing.T) {
+				c := newCluster(t, 1, start, stock+more+"}}")
+				c.sendChange(countCaps("c", 1, "north", 5, 1, 6))
+				c.endTransaction(6, 1)
+				for _, ch := range reload {
+					c.sendChange(ch)
+				}
+				c.endTransaction(7, len(reload))
+				c.expectStock("cap", "north", 5)
+				c.expectOutcomes("")
+			})
+		}
+	}
+}
+
 func TestReloadIsSentAgainToNewTopic(t *testing.T) {
 	const place = `{"sku": "cap", "site": "north"}`
 	deletion, insert := countCaps("d", 1, "north", 50, 1, 0), countCaps("c", 1, "north", 3, 2, 0)

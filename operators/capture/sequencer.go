@@ -177,6 +177,7 @@ func (db *database) overtakeEarlier(row string, h *operators.Held) {
 			return
 		}
 		earlier.Change.IsOvertaken = true
+		h.Change.IsInsert = h.Change.IsInsert || earlier.Change.IsInsert && !h.Change.IsDeletion
 		db.events.Set(db.c, ref.Row, earlier)
 	}
 	db.waiting.Set(db.c, waitingRow(h), EventRef{row})

@@ -122,15 +122,17 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if e.Quantity < 0 || e.Quantity > MaxQuantity {
 		return quantityInvalid(e.Quantity)
 	}
-	tx := o.beginTxn(c)
-	if !tx.recordCount(e) {
+	tx, change := o.beginTxn(c), operators.ChangeOf(c)
+	// A row that is reloaded repeats its document, and yet has to undo the deletion of the old one.
+	isNew := tx.recordCount(e) || change != nil && change.IsInsert
+	if !isNew {
 		return operators.ErrDuplicate
 	}
 	if tx.scoresOn {
 		o.PlaceObserved.Emit(c, e.Location, &event.PlaceObserved{Kind: event.ObservedCount})
 	}
 	sh := tx.resolveShelf(e.Location, e.Pool)
-	at, change := c.EventTime(), operators.ChangeOf(c)
+	at := c.EventTime()
 	if change != nil {
 		at = dateTableCount(c, sh, change)
 	}
