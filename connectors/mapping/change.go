@@ -236,9 +236,9 @@ func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 }
 
 // checkOldRow refuses a deletion that names its order or SKU by a filler. By default PostgreSQL logs only a deleted row's key, and Debezium
-// writes 0 for other numbers that can't be null. Tables without transactions are not checked, as earlier feature levels read them too.
+// writes 0 for other numbers that can't be null.
 func (tx *txn) checkOldRow(r *rule, keys []string) {
-	if tx.change.Op != "d" || tx.decoder.transactions == "" || tx.key.Kind != wire.Object {
+	if tx.change.Op != "d" || tx.key.Kind != wire.Object {
 		return
 	}
 	isPostgreSQL := tx.parseOnce(&tx.source, tx.change.Source).Member("lsn").Kind != wire.Absent

@@ -157,3 +157,9 @@ func TestDeletedLineMustNameItsOrder(t *testing.T) {
 		expect(t, d, r, test.want)
 	}
 }
+
+func TestDeletedCountMustNameItsSKU(t *testing.T) {
+	r := makeRecord(`{"op": "d", "before": {"id": 5, "no": 0, "site": 0, "units": 0}, "source": {"lsn": 9}}`)
+	r.Key = []byte(`{"id": 5}`)
+	expect(t, compile("{format: debezium, type: stock.counted, fields: {sku: $.no, location: $.site, quantity: $.units}}"), r, "mapping_failed…REPLICA IDENTITY")
+}
