@@ -13,7 +13,7 @@ type Change struct {
 	Written   state.Time `v:"written"`   // the record's timestamp
 	Committed state.Time `v:"committed"` // by the database's clock, or else Written; set with Item
 
-	IsInsert    bool `v:"insert"` // the row is new, or back after its deletion
+	IsInsert    bool `v:"insert"` // or its transaction has inserted the row before
 	IsDeletion  bool `v:"deletion"`
 	IsTombstone bool `v:"tombstone"` // it usually repeats a deletion
 	IsSnapshot  bool `v:"snapshot"`

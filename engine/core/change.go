@@ -115,7 +115,6 @@ func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 	if isKnown {
 		m.Time, m.Change = max(m.Time, last.Time+1), new(*ch)
 		m.Change.FollowsChange = true
-		m.Change.IsInsert = ch.IsInsert || last.IsDeletion && !ch.IsDeletion // a flattened row need not say so
 	}
 	next.Time = m.Time
 	return next

@@ -91,6 +91,21 @@ func TestReloadedRowMayRepeatItsDocument(t *testing.T) {
 	}
 }
 
+func TestRowMayReturnToEarlierDocument(t *testing.T) {
+	c := newCluster(t, 1, start, "{topic: erp.public.stock, mapping: {format: debezium, type: stock.counted, fields: {sku: $.sku, location: $.site, quantity: $.units, document: $.units}}}")
+	for range 2 { // without positions, nothing shows that they are sent again
+		c.sendChange(countCaps("c", 1, "north", 50, 0, 0))
+		c.sendChange(countCaps("u", 1, "north", 3, 0, 0))
+	}
+	c.expectStock("cap", "north", 3)
+
+	_, err := c.Tell("stock.received", &event.StockReceived{SKU: "cap", Location: "north", Quantity: 1}, operatortest.Envelope{})
+	c.must(err)
+	c.passTime(state.Second)
+	c.sendChange(countCaps("u", 1, "north", 3, 0, 0)) // the standing document is still a duplicate
+	c.expectStock("cap", "north", 4)
+}
+
 func TestReloadIsSentAgainToNewTopic(t *testing.T) {
 	const place = `{"sku": "cap", "site": "north"}`
 	deletion, insert := countCaps("d", 1, "north", 50, 1, 0), countCaps("c", 1, "north", 3, 2, 0)

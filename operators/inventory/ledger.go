@@ -123,8 +123,7 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 		return quantityInvalid(e.Quantity)
 	}
 	tx, change := o.beginTxn(c), operators.ChangeOf(c)
-	// A row that is reloaded repeats its document, and yet has to undo the deletion of the old one.
-	isNew := tx.recordCount(e) || change != nil && change.IsInsert
+	isNew := tx.recordCount(e) || change != nil && tx.counter.mustCountAgain(tx.resolveShelf(e.Location, e.Pool), e.Document, change)
 	if !isNew {
 		return operators.ErrDuplicate
 	}

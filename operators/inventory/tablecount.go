@@ -17,6 +17,16 @@ func dateTableCount(c operators.Context, sh *shelf, change *operators.Change) st
 	return max(c.EventTime(), c.LogTime()-MovementsKept+clockSlack)
 }
 
+// mustCountAgain reports whether a row counts although its document has been counted before. A reloaded row has to outlast
+// the deletion of the old one, and a row that returns to an earlier document is still the table's last word.
+func (ct *counter) mustCountAgain(sh *shelf, document string, change *operators.Change) bool {
+	standing := sh.row.CountDocument
+	if pending, isPending := ct.o.pendingCounts.Get(ct.c, sh.at.Key()); isPending {
+		standing = pending.Document
+	}
+	return change.IsInsert || change.FollowsChange && document != standing
+}
+
 // beginTableCount is [counter.beginCount] for a row. A row that would take reserved units waits until it has settled, and gives
 // way to any later one. Further rows of that kind don't extend the wait, except one that empties the shelf: that may begin a reload.
 func (ct *counter) beginTableCount(sh *shelf, k PendingCount, settles state.Time) {
