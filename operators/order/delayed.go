@@ -6,7 +6,7 @@ import "anabranch.dev/state"
 // sent before it. So a delayed order or edit that lacks units puts its attempt off, once.
 
 // Limit (retention): How long an order that lacks units waits for stock, if its record was 2 seconds to an hour older than log time.
-// Beyond: It is decided with the stock that has come.
+// Beyond: It is decided with the stock that has come. The wait adds no rounds, so an order that others have beaten in all three does not wait.
 const delayedWait = 5 * state.Second
 
 // markDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.

@@ -90,7 +90,7 @@ func TestDelayedOrdersOfEveryKindWaitForStock(t *testing.T) {
 				if orders[0].Reservation == "basket" {
 					tell(t, rig, "reservation.placed", &event.ReservationPlaced{Reservation: "basket", Owner: "shop", Channel: "own_online", Expires: start + state.Hour, Lines: orderOf("A", 1, 0).Lines})
 				}
-				rig.Slow(name != "edit") // That one has to find its order decided.
+				rig.Slow(true)
 				for _, e := range orders {
 					must(rig.Tell("order.placed", e, operatortest.Envelope{IsDelayed: true}))
 				}

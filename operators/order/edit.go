@@ -102,7 +102,8 @@ func (ed *editor) applyEdit(p *Parked) error {
 	if waits && ed.level >= feature.FittingWakes { // its SKUs must hear of the new terms
 		ed.saga.Resume.Emit(ed.c, ed.c.Key(), &Resumed{Row: resumeRest})
 	}
-	if operators.IsDelayed(ed.c) && ed.rows.hasDemand() {
+	hasWaited := p.Since != 0 && ed.c.LogTime() >= p.Since+delayedWait // while it was parked
+	if p.Edit.IsDelayed && !hasWaited && ed.rows.hasDemand() {
 		ed.head.markDelayed()
 	}
 	switch takes := t.Reservation; {

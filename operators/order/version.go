@@ -156,7 +156,7 @@ func (vl *versionLog) recordNewest(r *repeat) *Parked {
 	v := r.sent
 	v.Edits, v.Applied = r.newest.Edits+1, r.newest.Applied
 	vl.versions.Set(vl.c, rowVersion, v)
-	edit := &Edit{Number: v.Edits, Reopen: r.Reopens()}
+	edit := &Edit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
 	edit.StoreTerms(&r.terms)
 	return &Parked{Kind: kindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
 }

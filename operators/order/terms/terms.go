@@ -139,6 +139,8 @@ type ParkedEdit struct {
 	Reopen      bool          `v:"reopen" since:"feature.OrderOptions" rare:"true"`
 
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
+
+	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its record was, so its attempt may wait for stock
 }
 
 // StoreTerms writes the terms that an edit replaces. Its lines are those of the parked event.
