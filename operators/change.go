@@ -12,6 +12,7 @@ type Change struct {
 	Position  string     `v:"position"`  // in the database's log, sorting as the changes were made; may be empty
 	Written   state.Time `v:"written"`   // the record's timestamp
 	Committed state.Time `v:"committed"` // by the database's clock, or else Written; set with Item
+	Document  uint64     `v:"document"`  // hash of a count's document
 
 	IsInsert    bool `v:"insert"` // or its transaction has inserted the row before
 	IsDeletion  bool `v:"deletion"`
@@ -20,8 +21,9 @@ type Change struct {
 	IsDated     bool `v:"dated"`     // its event time is a column of the row
 	IsOvertaken bool `v:"overtaken"` // its transaction has changed the row again
 
-	// FollowsChange is set by the core, if it knows an earlier change of the item. It is not stored.
-	FollowsChange bool
+	// These are set by the core, and are not stored.
+	FollowsChange   bool // it knows an earlier change of the item
+	ChangesDocument bool // the last one had another document, or none
 
 	Grace       state.Time   `v:"grace_us"`    // how long the rest of its transaction may still take
 	Transaction *Transaction `v:"transaction"` // set if the event is to be held until that is whole

@@ -10,20 +10,22 @@ import (
 
 func (x *Change) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.Item).Uint(x.Row).String(x.Position).Int(int64(x.Written)).Int(int64(x.Committed)).Bool(x.IsInsert).Bool(x.IsDeletion).
-			Bool(x.IsTombstone).Bool(x.IsSnapshot).Bool(x.IsDated).Bool(x.IsOvertaken).Int(int64(x.Grace)).Optional(e, x.Transaction != nil, x.Transaction))
+		e.End(e.Fields(14).String(x.Item).Uint(x.Row).String(x.Position).Int(int64(x.Written)).Int(int64(x.Committed)).Uint(x.Document).Bool(x.IsInsert).
+			Bool(x.IsDeletion).Bool(x.IsTombstone).Bool(x.IsSnapshot).Bool(x.IsDated).Bool(x.IsOvertaken).Int(int64(x.Grace)).
+			Optional(e, x.Transaction != nil, x.Transaction))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(12).String(&x.Item).Uint(&x.Row).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Committed)).Bool(&x.IsInsert).Bool(&x.IsDeletion).
-			Bool(&x.IsTombstone).Bool(&x.IsSnapshot).Bool(&x.IsDated).Bool(&x.IsOvertaken).Int((*int64)(&x.Grace))
+		d.Fields(13).String(&x.Item).Uint(&x.Row).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Committed)).Uint(&x.Document).Bool(&x.IsInsert).
+			Bool(&x.IsDeletion).Bool(&x.IsTombstone).Bool(&x.IsSnapshot).Bool(&x.IsDated).Bool(&x.IsOvertaken).Int((*int64)(&x.Grace))
 		state.VisitOptional(v, "transaction", &x.Transaction)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(57+len(x.Item)+len(x.Position)).AddStruct(x.Transaction != nil, x.Transaction)
+		b.Add(66+len(x.Item)+len(x.Position)).AddStruct(x.Transaction != nil, x.Transaction)
 	} else {
 		v.String("item", &x.Item)
 		v.Uint("row", &x.Row)
 		v.String("position", &x.Position)
 		v.Time("written", &x.Written)
 		v.Time("committed", &x.Committed)
+		v.Uint("document", &x.Document)
 		v.Bool("insert", &x.IsInsert)
 		v.Bool("deletion", &x.IsDeletion)
 		v.Bool("tombstone", &x.IsTombstone)

@@ -232,6 +232,9 @@ func (tx *txn) markState(e *operators.Event, r *rule, keys []string) {
 	change.IsInsert = tx.change.Op == "c"
 	change.IsDeletion, change.IsTombstone = tx.isDeletion(), tx.isImpliedByKey()
 	change.IsDated = r.time != nil && !tx.isDeletion() && tx.decoder.transactions == "" // a reload may bring an earlier time
+	if count, ok := e.Payload.Value.(*event.StockCounted); ok && count.Document != "" {
+		change.Document = event.HashContent(nil, count.Document)
+	}
 	e.Change = &change
 }
 

@@ -25,6 +25,7 @@ type lastChange struct {
 	Offset     int64      `v:"offset"`
 	Written    state.Time `v:"written"`
 	Time       state.Time `v:"time"`
+	Document   uint64     `v:"document"`
 	IsDeletion bool       `v:"deletion"`
 	// Version is what changes under other keys are compared with. A deletion leaves that of its row, or none if the row
 	// is not known, because the row that replaces it may have been inserted first.
@@ -104,7 +105,7 @@ func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 	if ch.IsOvertaken || isKnown && last.overtakes(m) {
 		return nil
 	}
-	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Written: ch.Written, IsDeletion: ch.IsDeletion}
+	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Written: ch.Written, Document: ch.Document, IsDeletion: ch.IsDeletion}
 	switch {
 	case !ch.IsDeletion || ch.Row == 0:
 		next.Version = describeVersion(m)
@@ -114,7 +115,7 @@ func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 	}
 	if isKnown {
 		m.Time, m.Change = max(m.Time, last.Time+1), new(*ch)
-		m.Change.FollowsChange = true
+		m.Change.FollowsChange, m.Change.ChangesDocument = true, ch.Document != last.Document
 	}
 	next.Time = m.Time
 	return next

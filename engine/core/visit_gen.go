@@ -23,17 +23,18 @@ func (x *broadcastPosition) Visit(v state.Visitor) {
 
 func (x *lastChange) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).Uint(x.Row).Int(x.Offset).Int(int64(x.Written)).Int(int64(x.Time)).Bool(x.IsDeletion).Struct(e, &x.Version))
+		e.End(e.Fields(7).Uint(x.Row).Int(x.Offset).Int(int64(x.Written)).Int(int64(x.Time)).Uint(x.Document).Bool(x.IsDeletion).Struct(e, &x.Version))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Uint(&x.Row).Int(&x.Offset).Int((*int64)(&x.Written)).Int((*int64)(&x.Time)).Bool(&x.IsDeletion)
+		d.Fields(6).Uint(&x.Row).Int(&x.Offset).Int((*int64)(&x.Written)).Int((*int64)(&x.Time)).Uint(&x.Document).Bool(&x.IsDeletion)
 		state.VisitStruct(v, "version", &x.Version)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(42).AddStruct(true, &x.Version)
+		b.Add(51).AddStruct(true, &x.Version)
 	} else {
 		v.Uint("row", &x.Row)
 		v.Int("offset", &x.Offset)
 		v.Time("written", &x.Written)
 		v.Time("time", &x.Time)
+		v.Uint("document", &x.Document)
 		v.Bool("deletion", &x.IsDeletion)
 		state.VisitStruct(v, "version", &x.Version)
 	}

@@ -99,10 +99,10 @@ func TestRowMayReturnToEarlierDocument(t *testing.T) {
 	}
 	c.expectStock("cap", "north", 3)
 
-	_, err := c.Tell("stock.received", &event.StockReceived{SKU: "cap", Location: "north", Quantity: 1}, operatortest.Envelope{})
+	_, err := c.Tell("stock.counted", &event.StockCounted{SKU: "cap", Location: "north", Quantity: 4}, operatortest.Envelope{})
 	c.must(err)
 	c.passTime(state.Second)
-	c.sendChange(countCaps("u", 1, "north", 3, 0, 0)) // the standing document is still a duplicate
+	c.sendChange(countCaps("u", 1, "north", 3, 0, 0)) // an unchanged row does not undo somebody's count
 	c.expectStock("cap", "north", 4)
 }
 

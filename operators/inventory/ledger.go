@@ -123,7 +123,7 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 		return quantityInvalid(e.Quantity)
 	}
 	tx, change := o.beginTxn(c), operators.ChangeOf(c)
-	isNew := tx.recordCount(e) || change != nil && tx.counter.mustCountAgain(tx.resolveShelf(e.Location, e.Pool), e.Document, change)
+	isNew := tx.recordCount(e) || mustCountAgain(change)
 	if !isNew {
 		return operators.ErrDuplicate
 	}

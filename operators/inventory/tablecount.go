@@ -19,12 +19,8 @@ func dateTableCount(c operators.Context, sh *shelf, change *operators.Change) st
 
 // mustCountAgain reports whether a row counts although its document has been counted before. A reloaded row has to outlast
 // the deletion of the old one, and a row that returns to an earlier document is still the table's last word.
-func (ct *counter) mustCountAgain(sh *shelf, document string, change *operators.Change) bool {
-	standing := sh.row.CountDocument
-	if pending, isPending := ct.o.pendingCounts.Get(ct.c, sh.at.Key()); isPending {
-		standing = pending.Document
-	}
-	return change.IsInsert || change.FollowsChange && document != standing
+func mustCountAgain(change *operators.Change) bool {
+	return change != nil && (change.IsInsert || change.ChangesDocument)
 }
 
 // beginTableCount is [counter.beginCount] for a row. A row that would take reserved units waits until it has settled, and gives
