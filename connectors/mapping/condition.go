@@ -37,6 +37,9 @@ func (c *compiler) compileCondition(at string, spec any) (all condition) {
 	case object:
 		for _, text := range slices.Sorted(maps.Keys(spec)) {
 			p, passes := c.compilePath(at, text), c.compileTest(at+"."+text, spec[text])
+			if p.use != nil && len(p.steps) == 0 {
+				p.use.As = chooseTestReading(spec[text])
+			}
 			all = append(all, func(tx *txn) bool { return passes(tx, p.findValue(tx)) })
 		}
 	default:

@@ -32,6 +32,7 @@ type Decoder struct {
 	paths            []*path
 	keyPaths         []*path // see [listKeyPaths]
 	isEmpty          bool    // the mapping says nothing, so the records may have any form that events have
+	isFile           bool    // it serves a [FileMapper]
 	readsKey         bool
 	tombstonesDelete bool
 	findsDeletions   bool // it has no format, and does not read Debezium's marks itself

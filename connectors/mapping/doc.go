@@ -8,4 +8,5 @@
 //
 // Start at [Decoder.Decode]. record.go unpacks a record, rule.go compiles rules and event.go applies them.
 // The parts of a rule are in field.go, value.go, path.go and condition.go. change.go adds what is known of a database.
+// A [FileMapper] applies the same rules to the files of an import: table.go binds paths to columns, and group.go joins rows.
 package mapping

@@ -42,7 +42,7 @@ func (tx *txn) applyRules() {
 	switch {
 	case tx.isOverLimit():
 		tx.setFault(wire.CodeTooLarge, "the mapping makes more than 10,000 events or 4 MiB of the record, or has to search it too often")
-	case len(tx.events) > 0:
+	case len(tx.events) > 0, len(tx.file.Events) > 0:
 	case tx.isDeletion() && (last == nil || last.ignores && last.when == nil) && slices.ContainsFunc(tx.decoder.rules, tx.lacksTestedColumns):
 		tx.setFault(wire.CodeMappingUnmatched, "the deletion lacks the columns that a rule tests; "+replicaIdentityHint+tx.describeTested())
 	case last != nil && last.ignores:
@@ -101,19 +101,15 @@ func (tx *txn) addEvent(r *rule, match int) {
 	if tx.fault != nil {
 		return
 	}
-	var copied, name wire.Value
+	if tx.decoder.isFile {
+		tx.writeFileEvent(r)
+		return
+	}
+	var copied wire.Value
 	if r.copied != nil {
 		copied = tx.parseEmbedded(r.copied(tx))
 	}
-	if r.typeName != nil {
-		name = r.typeName(tx)
-	} else {
-		name = tx.findEnvelopeField(copied, "type", "ce_type")
-	}
-	t := r.target
-	if t == nil {
-		t = cmp.Or(tx.decoder.types[string(name.Bytes())], textTarget) // which has no members; wire refuses the type
-	}
+	name, t := tx.findType(r, copied)
 	var keys []string
 	var deleted string
 	if tx.change.Op != "" || r.copied != nil {
@@ -219,6 +215,18 @@ func (tx *txn) findEnvelopeField(copied wire.Value, name, header string) wire.Va
 		return v
 	}
 	return copied.Member(name)
+}
+
+func (tx *txn) findType(r *rule, copied wire.Value) (name wire.Value, t *target) {
+	if r.typeName != nil {
+		name = r.typeName(tx)
+	} else {
+		name = tx.findEnvelopeField(copied, "type", "ce_type")
+	}
+	if r.target != nil {
+		return name, r.target
+	}
+	return name, cmp.Or(tx.decoder.types[string(name.Bytes())], textTarget) // which has no members; wire refuses the type
 }
 
 func (tx *txn) findSource(r *rule, copied wire.Value) (source wire.Value) {

@@ -21,20 +21,25 @@ type field struct {
 }
 
 // compileFields compiles the members of an object. Unless the others are copied, the required ones must be there.
+// An import fills some in itself, and reports those that are still missing.
 func (c *compiler) compileFields(at string, spec object, t *target, copies bool) (fields []field) {
 	var names []string
 	outer := c.fieldName
 	for _, m := range t.members {
 		names = append(names, m.name)
 		member, given := spec[m.name]
-		if member == nil && !copies && m.rules.IsRequired() {
+		if member == nil && !copies && !c.isFile && m.rules.IsRequired() {
 			c.addFault(at, "the required field %q is missing", m.name)
 		}
 		if given {
 			first, name := len(c.paths), strings.TrimPrefix(outer+"."+m.name, ".")
-			c.fieldName = name
+			c.fieldName, c.isInPhone = name, spec["type"] == "phone"
 			write := c.compileField(at+"."+m.name, member, m)
-			if m.rules.Kind == eventtag.Lines && !m.rules.IsRequired() && member != nil {
+			switch {
+			case m.rules.Kind != eventtag.Lines || member == nil:
+			case c.table != nil:
+				write = dropWithoutLines(write)
+			case !m.rules.IsRequired():
 				write = requireLines(at+"."+m.name, write)
 			}
 			fields = append(fields, field{m.name, strconv.Quote(m.name) + ":", write})
@@ -74,7 +79,7 @@ func (c *compiler) compileField(at string, spec any, t *target) writer {
 		}
 		return enclose('[', ']', parts...)
 	}
-	get := c.compileValue(at, spec, t)
+	get := c.compileWholeValue(at, spec, t)
 	return func(tx *txn) { tx.writeValue(get(tx), t) }
 }
 
@@ -117,21 +122,32 @@ func (c *compiler) compileItems(at string, item any, t *target) writer {
 
 // loop goes through the items of a record's list.
 type loop struct {
-	list  getter
+	list  getter // nil for the rows of a table
 	where condition
 }
 
 // compileLoop enters the scope of $item, which the caller leaves.
 func (c *compiler) compileLoop(at string, spec object) *loop {
-	list := c.compileValue(at+".each", spec["each"], newTarget("", wire.List))
+	var list getter
+	isOverRows := c.table != nil && spec["each"] == rootRows
+	if !isOverRows {
+		list = c.compileValue(at+".each", spec["each"], newTarget("", wire.List))
+	}
 	c.depth++
+	if c.table != nil {
+		c.loopsOverRows[c.depth] = isOverRows
+	}
 	return &loop{list, c.compileCondition(at+".where", spec["where"])}
 }
 
 // visitItems reports whether the list is there. Any other value is a list of itself, as converters from XML write it.
 func (l *loop) visitItems(tx *txn, visit func(tx *txn)) bool {
+	if l.list == nil {
+		l.visitRows(tx, visit)
+		return true
+	}
 	list, outer := tx.parseEmbedded(l.list(tx)), tx.scope
-	tx.scope = scope{parent: outer.item}
+	tx.scope = scope{parent: outer.item, parentPosition: outer.position}
 	next := func(_ []byte, item wire.Value) bool {
 		tx.item, tx.position, tx.work = item, tx.position+1, tx.work+itemWork
 		if item.Kind != wire.Absent && l.where.holds(tx) {
@@ -146,6 +162,17 @@ func (l *loop) visitItems(tx *txn, visit func(tx *txn)) bool {
 	}
 	tx.scope = outer
 	return list.Kind != wire.Absent
+}
+
+func (l *loop) visitRows(tx *txn, visit func(tx *txn)) {
+	outer := tx.scope
+	for row := 0; row < tx.table.CountRows() && tx.fault == nil && !tx.isOverLimit(); row++ {
+		tx.scope = scope{parent: outer.item, parentPosition: outer.position, position: row + 1}
+		if l.where.holds(tx) {
+			visit(tx)
+		}
+	}
+	tx.scope = outer
 }
 
 func enclose(opening, closing byte, parts ...writer) writer {

@@ -38,6 +38,7 @@ type path struct {
 	text, rootName string
 	root           getter
 	steps          []step
+	use            *Use        // if it reads a column of a table
 	missed, found  atomic.Bool // in any record so far
 }
 
@@ -74,12 +75,16 @@ func (c *compiler) compilePath(at, text string) *path {
 	case p.rootName == "$headers":
 		name := p.steps[0].name
 		p.root, p.steps = func(tx *txn) wire.Value { return tx.findHeader(name) }, p.steps[1:]
+	case p.rootName == rootRows:
+		c.addFault(at, "only a CSV file has $rows, which are read with each: $rows")
 	case p.root == nil:
 		c.addFault(at, "%q: a field of the record is written $.name, and a path begins with one of %s", text, listKeys(roots))
 	case c.depth == 0 && p.readsItem(), c.depth < 2 && p.rootName == "$parent":
 		c.addFault(at, "%s has no meaning here: $item and $position need an each around them, and $parent needs two", p.rootName)
 	case c.format == "" && slices.Contains([]string{"$row", "$before", "$source"}, p.rootName):
 		c.addFault(at, "%s needs the format debezium or outbox", p.rootName)
+	case c.table != nil:
+		c.bindColumn(at, p)
 	}
 	c.paths = append(c.paths, p)
 	return p

@@ -23,6 +23,11 @@ type txn struct {
 	texts   []byte // of computed values
 	events  []operators.Event
 	collect func(operators.Event) // adds to events
+
+	// Only a [FileMapper] uses these.
+	table      Table
+	file       FileEvents
+	lacksLines bool // the event at hand
 }
 
 // record is the part of a txn that each record begins afresh.
@@ -47,8 +52,8 @@ type record struct {
 
 // scope is the place in a loop.
 type scope struct {
-	item, parent wire.Value
-	position     int
+	item, parent             wire.Value
+	position, parentPosition int
 }
 
 // The limits of one record. Work is counted in bytes and members looked at.

@@ -25,6 +25,11 @@ type compiler struct {
 	depth     int                // of the loops around the place at hand
 	fieldName string             // of the place at hand, such as lines.sku
 	origins   map[string][]*path // of the rule at hand
+
+	isFile              bool
+	table               Table        // nil unless the records are its rows
+	loopsOverRows       map[int]bool // by the depth of a loop around the place at hand
+	isInTime, isInPhone bool         // the place at hand
 }
 
 // rule says what becomes of the records that meet its condition.
@@ -100,6 +105,9 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 	c.compileEnvelope(r, envelope)
 	if r.copied = c.compileOptional(at+".copy", spec["copy"], newTarget("", wire.Object)); r.copied == nil && len(fields) == 0 {
 		r.copied = root
+		if c.table != nil {
+			c.addFault(at, `"fields" is missing; a table whose columns have the names of fields needs no mapping`)
+		}
 	}
 	if r.target != nil {
 		r.fields = c.compileFields(at+".fields", fields, r.target, r.copied != nil)
@@ -115,8 +123,9 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 func (c *compiler) compileEnvelope(r *rule, spec object) {
 	compile := func(key string, t *target) getter {
 		first := len(c.paths)
+		c.fieldName = key
 		get := c.compileOptional(r.at+"."+key, spec[key], t)
-		r.origins[key] = c.paths[first:]
+		r.origins[key], c.fieldName = c.paths[first:], ""
 		return get
 	}
 	r.typeName, r.id, r.source, r.time = compile("type", textTarget), compile("id", idTarget), compile("source", textTarget), compile("time", timeTarget)
@@ -157,7 +166,7 @@ func (c *compiler) compileOptional(at string, spec any, t *target) getter {
 	if spec == nil {
 		return nil
 	}
-	return c.compileValue(at, spec, t)
+	return c.compileWholeValue(at, spec, t)
 }
 
 func (c *compiler) addFault(at, format string, args ...any) {

@@ -35,10 +35,14 @@ func (c *compiler) compileTime(at string, spec object, t *target) converter {
 		}
 	}
 	hasLayout := spec["layout"] != nil
+	if c.table != nil && !hasLayout && unit == 0 {
+		return func(tx *txn, v wire.Value) wire.Value { return tx.readTableTime(v, zone, t) }
+	}
+	staysLocal := c.table != nil && hasLayout && zone == "" // the table adds its own zone
 	if hasLayout {
 		layouts = []string{layoutLetters.Replace(c.readWord(at+".layout", spec["layout"]))}
 		day := time.Date(2026, 11, 20, 0, 0, 0, 0, time.UTC)
-		if again, err := time.Parse(layouts[0], day.Format(layouts[0])); err != nil || !again.Equal(day) || unit != 0 || zone == "" && t.isTime {
+		if again, err := time.Parse(layouts[0], day.Format(layouts[0])); err != nil || !again.Equal(day) || unit != 0 || zone == "" && t.isTime && !staysLocal {
 			c.addFault(at+".layout", "write a layout such as dd.MM.yyyy HH:mm:ss, with a zone and without a unit")
 		}
 	}
@@ -61,6 +65,8 @@ func (c *compiler) compileTime(at string, spec object, t *target) converter {
 		switch {
 		case !ok:
 			return tx.failValue(at, "the value is not a time in this unit or layout")
+		case t.isTime && staysLocal:
+			return makeText(instant.Wall().Format("2006-01-02T15:04:05.999999"))
 		case t.isTime:
 			return tx.makeTime(instant)
 		}

@@ -38,7 +38,7 @@ func (c *compiler) compileValue(at string, spec any, t *target) getter {
 			c.addFault(at, "%q: a path in a text stands in braces, as in W-{$.number}", spec)
 			return nil
 		case strings.HasPrefix(spec, "$"):
-			return skipFalse(c.compilePath(at, spec).findValue, t)
+			return skipFalse(c.readAs(c.compilePath(at, spec), t).findValue, t)
 		case strings.Contains(spec, "{$"):
 			return c.compileJoin(at, spec, t)
 		}
@@ -124,7 +124,7 @@ func (c *compiler) compileJoin(at, text string, t *target) getter {
 		if !closed {
 			c.addFault(at, "%q lacks a closing brace", text)
 		}
-		paths, pieces[i+1] = append(paths, c.compilePath(at, "$"+inside)), after
+		paths, pieces[i+1] = append(paths, c.readAs(c.compilePath(at, "$"+inside), t)), after
 	}
 	skipsFalse := t.isFalseAbsent() && (!t.joinsFlags() || len(paths) == 1)
 	return func(tx *txn) wire.Value {
@@ -160,6 +160,8 @@ func (c *compiler) compileConversion(at string, spec object, t *target) getter {
 	steps, source := c.compileConverters(at, spec, t), t
 	switch {
 	case len(steps) == 0:
+	case c.table != nil && beginsWithArithmetic(spec):
+		source = numberTarget
 	case spec["table"] != nil || !t.isFalseAbsent():
 		source = testedTarget
 	case !t.joinsFlags():

@@ -51,7 +51,7 @@ func decodeTopic(doc *yaml.Node) (t connectors.Topic, err error) {
 	for i := 0; doc.Kind == yaml.MappingNode && i < len(doc.Content); i += 2 {
 		switch key, value := doc.Content[i].Value, doc.Content[i+1]; {
 		case key == "mapping":
-			mapping, err := convertYAML(value)
+			mapping, err := ui.ConvertYAML(value)
 			if err != nil {
 				return t, err
 			}
@@ -73,40 +73,4 @@ func decodeTopic(doc *yaml.Node) (t connectors.Topic, err error) {
 		return t, errors.New("it needs the keys topic and input")
 	}
 	return t, nil
-}
-
-// convertYAML returns a value for JSON. Numbers, dates and keys stay as they are written, so that 007 is not 7.
-func convertYAML(n *yaml.Node) (value any, err error) {
-	switch tag := n.ShortTag(); {
-	case n.Kind == yaml.AliasNode:
-		return convertYAML(n.Alias)
-	case n.Kind == yaml.SequenceNode:
-		items := make([]any, len(n.Content))
-		for i := 0; i < len(items) && err == nil; i++ {
-			items[i], err = convertYAML(n.Content[i])
-		}
-		return items, err
-	case n.Kind == yaml.MappingNode:
-		return convertMembers(n)
-	case tag == "!!null" || tag == "!!bool":
-		err = n.Decode(&value)
-		return value, err
-	case (tag == "!!int" || tag == "!!float") && json.Valid([]byte(n.Value)):
-		return json.Number(n.Value), nil
-	}
-	return n.Value, nil
-}
-
-func convertMembers(n *yaml.Node) (members map[string]any, err error) {
-	var nodes map[string]yaml.Node
-	if err := n.Decode(&nodes); err != nil {
-		return nil, err
-	}
-	members = map[string]any{}
-	for key, node := range nodes {
-		if members[key], err = convertYAML(&node); err != nil {
-			return nil, err
-		}
-	}
-	return members, nil
 }
