@@ -218,6 +218,7 @@ const (
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
+	ImportRehearsal   = 7 // the check of an import can try its rows on a scratch copy of the state
 	KeptInterests     = 7 // a customer's purchases do not push out their views, carts and favourites
 	LargeShipments    = 7 // every order that was accepted can be carried to its end
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name

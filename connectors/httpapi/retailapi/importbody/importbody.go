@@ -21,8 +21,9 @@ const MaxImportRows = 5_000
 
 // ImportBatch is the body of an import's request.
 type ImportBatch struct {
-	LogTime time.Time   `json:"log_time,omitzero" required:"false" doc:"to which a replay clock moves first; not after the present"`
-	Rows    []ImportRow `json:"rows,omitempty" maxItems:"5000" doc:"those of one order, shelf or person take effect in this order"`
+	LogTime  time.Time   `json:"log_time,omitzero" required:"false" doc:"to which a replay clock moves first; not after the present"`
+	Rows     []ImportRow `json:"rows,omitempty" maxItems:"5000" doc:"those of one order, shelf or person take effect in this order"`
+	Rehearse bool        `json:"rehearse,omitempty" doc:"of a check: answer as an import would, after the earlier rows of this batch"`
 }
 
 // ImportRow is one event of the past.
@@ -68,6 +69,12 @@ type ImportShortage struct {
 	Pool     string `json:"pool"`
 	Wanted   int64  `json:"wanted"`
 	Held     int64  `json:"held"`
+}
+
+// WeighedProducts is a page of the products whose quantities have decimals.
+type WeighedProducts struct {
+	Decimals map[string]int64 `json:"decimals" doc:"by SKU; may be empty although there is a next page"`
+	Next     string           `json:"next,omitempty" doc:"the next page's after; missing on the last page"`
 }
 
 // Outcomes of a row.
