@@ -1,0 +1,63 @@
+package wire
+
+import (
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
+)
+
+// IsPlaceholder reports whether a value identifies nobody, on a node that blocks [DefaultBlocked].
+func IsPlaceholder(value string) bool {
+	value = strings.TrimSpace(value)
+	return !isMeaningful(value) || isFiller(value) || defaultBlocker().isBlocked(value)
+}
+
+var defaultBlocker = sync.OnceValue(func() *Pseudonymiser { return NewKeylessDecoder().privacy })
+
+// maxFillerBytes is above the length of every filler with its brackets.
+const maxFillerBytes = 24
+
+// isFiller reports whether a trimmed value is what a database, a spreadsheet or a program writes into an
+// empty cell. Release 0.3.0 took these for identifiers, so unlike blocked values they may have something
+// stored under them.
+func isFiller(value string) bool {
+	if value == "" || len(value) > maxFillerBytes {
+		return false
+	}
+	// Nearly every real identifier has a digit or an @, and leaves here.
+	for i := len(value) - 1; i >= 0; i-- {
+		if c := value[i]; c >= '1' && c <= '9' || c == '@' {
+			return false
+		}
+	}
+	var buffer [2 * maxFillerBytes]byte
+	lower := buffer[:0]
+	for _, r := range value {
+		if r == '_' || r == '-' {
+			r = ' '
+		}
+		lower = utf8.AppendRune(lower, unicode.ToLower(r))
+	}
+	word := strings.Trim(string(lower), ` ()[]<>{}"'*`)
+	// Whether a bare "null" or "guest" is blocked is for the node's configuration to say.
+	return fillers[word] || len(word) < len(lower) && bracketedFillers[word]
+}
+
+var (
+	fillers = newWordSet(`false|true|falsch|wahr|faux|vrai|falso|onwaar|yes|no|\n|\\n|blank|blanks|empty|missing|void|` +
+		`n.a.|n.a|n a|n\a|n/d|n/v|k.a.|tbd|not set|unset|not available|not applicable|not provided|not given|not specified|unspecified|` +
+		`no value|no data|no email|no phone|no customer|redacted|deleted|object object|system.dbnull|dbnull|` +
+		`#n/a|#na|#n/a n/a|#value!|#ref!|#name?|#num!|#null!|#div/0!|#error!|#error|#spill!|#calc!|` +
+		`#nv|#wert!|#bezug!|#n/d|#n/b|#valeur!|#¡valor!|#¡ref!`)
+	// Without brackets, some of these are people's names.
+	bracketedFillers = newWordSet("null|nil|none|n/a|na|nan|nat|undefined|unknown|anonymous|guest|other|leer|vide|leeg|vuoto|en blanco|空白")
+)
+
+func newWordSet(words string) map[string]bool {
+	set := map[string]bool{}
+	for word := range strings.SplitSeq(words, "|") {
+		set[word] = true
+	}
+	return set
+}
