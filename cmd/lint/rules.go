@@ -143,6 +143,7 @@ var layers = []struct {
 	{"internal/testing/storytest", []string{"state", "operators", "operators/operatortest", "topology", "topology/retail/outline"}},
 	{"internal/testing/erasuretest", []string{"state", "operators/identity", "connectors/wire"}},
 	{"internal/testing/countertest", []string{"state", "operators", "topology", "connectors"}},
+	{"internal/textfile", []string{"internal/timezone"}},
 	{"internal/timezone", []string{"state"}},
 	{"internal/visitgen", []string{"state", "internal/eventtag"}},
 	{"internal/...", nil},

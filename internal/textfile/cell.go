@@ -1,9 +1,9 @@
 package textfile
 
 import (
+	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -13,9 +13,26 @@ import (
 
 // Text returns a cell of the current row in NFC, without blanks around it.
 func (t *Table) Text(column int) string {
-	cell := strings.TrimSpace(t.row[t.positions[column]])
 	// A copy, or the caller would keep the whole row in memory.
-	return strings.Clone(norm.NFC.String(strings.ReplaceAll(cell, "\u00a0", " ")))
+	return strings.Clone(cleanCell(t.row[t.positions[column]]))
+}
+
+// Cells returns the current row by Columns, cleaned as by [Table.Text]. The slice is reused. The strings stay
+// valid, but each keeps its whole line in memory.
+func (t *Table) Cells() []string {
+	t.cells = t.cells[:0]
+	for _, at := range t.positions {
+		t.cells = append(t.cells, cleanCell(t.row[at]))
+	}
+	return t.cells
+}
+
+func cleanCell(cell string) string {
+	cell = strings.TrimSpace(cell)
+	if isASCII(cell) {
+		return cell
+	}
+	return norm.NFC.String(strings.ReplaceAll(cell, "\u00a0", " "))
 }
 
 // Reject ends the reading with an error about a cell of the current row.
@@ -23,46 +40,24 @@ func (t *Table) Reject(column int, cause string) {
 	t.failRow(fmt.Errorf("%s %q %s", t.Columns[column], t.Text(column), cause))
 }
 
-const digits = "0123456789"
-
-var (
-	zeroFraction = regexp.MustCompile(`^\d+[.,]00?$`)
-	scientific   = regexp.MustCompile(`^\d([.,]\d+[eE]\+?|[eE]\+)\d+$`)
-	// roundInR is how R writes a round number: exactly, and only if that is shorter. Tools that
-	// round write a capital E or more digits.
-	roundInR = regexp.MustCompile(`^\d(\.\d{0,3}[1-9])?e\+(0\d|1[01])$`)
-	// grouped captures a number's integer part in groups of three, and its fraction.
-	grouped   = regexp.MustCompile(`^([-+]?[1-9]\d{0,2}(?:(?:,\d{3})+|(?:\.\d{3})+|(?:[ '\x{202f}]\d{3})+))([.,]\d+)?$`)
-	ungrouper = strings.NewReplacer(",", "", ".", "", " ", "", "'", "", "\u202f", "")
-)
+func (t *Table) rejectOnError(column int, err error) {
+	if err != nil {
+		t.Reject(column, err.Error())
+	}
+}
 
 // Value is [Table.Text] for a cell that a spreadsheet may have taken for a number:
 // 17850.0 is 17850, and 1.8E+04 is an error.
 func (t *Table) Value(column int) string {
-	s := t.Text(column)
-	switch {
-	case !strings.ContainsAny(s, ".,+#"):
-	case zeroFraction.MatchString(s):
-		return s[:strings.IndexAny(s, ".,")]
-	case scientific.MatchString(s):
-		if n, ok := ParseMillionths(s); ok && roundInR.MatchString(s) {
-			if plain := strconv.FormatInt(n/1e6, 10); len(s) < len(plain) {
-				return plain
-			}
-		}
-		t.Reject(column, "has an exponent and may have lost digits; export the column as text")
-	case s == "#N/A", s[0] == '#' && strings.ContainsAny(s[len(s)-1:], "!?#"):
-		t.Reject(column, "is a spreadsheet's error value")
-	}
+	s, err := ParseIdentifier(t.Text(column), true)
+	t.rejectOnError(column, err)
 	return s
 }
 
 // ID is [Table.Value] for a key, which unlike a phone number has no groups of digits.
 func (t *Table) ID(column int) string {
-	s := t.Value(column)
-	if strings.Trim(s, digits) != "" && grouped.MatchString(s) {
-		t.Reject(column, "has thousands separators; export the column as text")
-	}
+	s, err := ParseIdentifier(t.Text(column), false)
+	t.rejectOnError(column, err)
 	return s
 }
 
@@ -88,25 +83,22 @@ func (t *Table) Int(column int) int64 {
 // the mark of earlier numbers; between commas, that is a point at first.
 func (t *Table) Millionths(column int) int64 {
 	s := t.Text(column)
-	if len(s) > 4 && grouped.MatchString(s) {
-		parts := grouped.FindStringSubmatch(s)
-		switch marks := strings.Trim(s, digits+"+-"); {
-		case marks == t.mark, marks == "." && t.mark == "" && t.rows.Comma == ',':
-		case t.mark == "" && (marks == "." || marks == ","):
-			t.Reject(column, "may have a decimal mark or a thousands separator; save numbers without separators and not with three places")
-		case parts[2] == "" || !strings.Contains(parts[1], parts[2][:1]):
-			s = ungrouper.Replace(parts[1]) + parts[2]
-		}
+	if t.mark == 0 {
+		t.mark = ShowMark(s)
 	}
-	n, ok := ParseMillionths(strings.Replace(s, ",", ".", 1))
-	if !ok {
+	number, err := ParseNumber(s, t.mark)
+	if errors.Is(err, ErrMarkOpen) && t.separator == ',' && !strings.Contains(s, ",") {
+		t.mark = '.'
+		number, err = ParseNumber(s, t.mark)
+	}
+	n, ok := ParseMillionths(number.Plain)
+	switch {
+	case errors.Is(err, ErrMarkOpen):
+		t.Reject(column, err.Error()+"; save numbers without separators and not with three places")
+	case errors.Is(err, ErrOtherMark):
+		t.Reject(column, err.Error()+" than the numbers before it")
+	case !ok, number.Unit != "": // The caller could not tell grams from kilograms.
 		t.Reject(column, "is not a number within ±10¹²")
-	}
-	if i := strings.IndexAny(s, ".,"); i >= 0 {
-		if t.mark != "" && t.mark != s[i:i+1] {
-			t.Reject(column, "has another decimal mark than the numbers before it")
-		}
-		t.mark = s[i : i+1]
 	}
 	return n
 }
@@ -122,50 +114,19 @@ func ParseMillionths(s string) (n int64, ok bool) {
 	return int64(whole)*1e6 + int64(math.Round(fraction*1e6)), true
 }
 
-// timeLayouts are those in which day and month cannot be confused, the commonest first.
-var timeLayouts = func() (layouts []string) {
-	for _, date := range []string{"2006-01-02", "20060102", "2006/1/2", "2.1.2006", "2 Jan 2006"} {
-		for _, clock := range []string{" 15:04:05", "T15:04:05", "", " 15:04", "T15:04", " 15:04:05Z07:00", "T15:04:05Z07:00", " 15:04:05Z07", " 15:04:05 Z0700", "T15:04:05Z0700"} {
-			layouts = append(layouts, date+clock)
-		}
-	}
-	return layouts
-}()
-
-// ListTimeLayouts returns the forms of times whose dates are in the order "dmy" or "mdy", or nil for another.
-func ListTimeLayouts(order string) (layouts []string) {
-	start, known := map[string]string{"dmy": "2/1/", "mdy": "1/2/"}[order]
-	if !known {
+// ListTimeLayouts returns the value of [Table.TimeLayouts] for the order "dmy" or "mdy", or nil for another.
+func ListTimeLayouts(order string) []string {
+	if order != dayFirst && order != monthFirst {
 		return nil
 	}
-	for _, mark := range []string{"/", ".", "-"} {
-		for _, year := range []string{"2006", "06"} {
-			for _, clock := range []string{" 15:04", " 15:04:05", "", " 3:04 PM", " 3:04:05 PM"} {
-				layouts = append(layouts, strings.ReplaceAll(start, "/", mark)+year+clock)
-			}
-		}
-	}
-	return layouts
+	return []string{order}
 }
 
 // Time returns a date or a time. One without an offset is in [Table.Zone].
 func (t *Table) Time(column int) time.Time {
-	s, isUTC := strings.CutSuffix(t.Text(column), " UTC")
-	zone := t.Zone
-	if isUTC || zone == nil {
-		zone = time.UTC
+	at, _, err := ParseTime(t.Text(column), strings.Join(t.TimeLayouts, ""), t.Zone)
+	if err != nil {
+		t.Reject(column, err.Error()+"; write it as YYYY-MM-DD hh:mm:ss"+t.DateOrderHint)
 	}
-	for _, layouts := range [][]string{t.TimeLayouts, timeLayouts} {
-		for _, layout := range layouts {
-			if at, err := time.ParseInLocation(layout, s, zone); err == nil {
-				return at.UTC()
-			}
-		}
-	}
-	cause := "is not a date"
-	if i := strings.IndexAny(s, "/-"); t.TimeLayouts == nil && (i == 1 || i == 2) {
-		cause = "is in a form that puts either the day or the month first"
-	}
-	t.Reject(column, cause+"; write it as YYYY-MM-DD hh:mm:ss"+t.DateOrderHint)
-	return time.Time{}
+	return at
 }

@@ -39,6 +39,6 @@ func TestTimes(t *testing.T) {
 	checkCells(t, func(t *Table) any { return t.Time(0).Format("Jan2/15") }, map[string]string{
 		"2010-12-01 08:26:00 UTC|01.12.2010 08:26|2010-12-01T09:26:00+01:00": "[Dec1/08 Dec1/08 Dec1/08]",
 		"12/1/2010 8:26":          `:2: x "12/1/2010 8:26" is in a form that puts either`,
-		"2010-12-01 08:26:00 CET": `:2: x "2010-12-01 08:26:00 CET" is not a date`,
+		"2010-12-01 08:26:00 CST": `:2: x "2010-12-01 08:26:00 CST" has an abbreviation`,
 	})
 }

@@ -8,49 +8,73 @@ package textfile
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 )
 
+const (
+	maxPieceBytes = 64 << 10  // of a line that are decoded at once
+	windowBytes   = 256 << 10 // from which the encoding is judged
+	maxNotes      = 20
+	byteOrderMark = "\ufeff"
+)
+
 // Reader yields UTF-8 with "\n" line ends and no byte order marks. Its input is UTF-8,
-// UTF-16 or Windows-1252, and may be compressed with gzip.
+// UTF-16 or in a code page, and may be compressed with gzip. It holds no long line whole.
 type Reader struct {
 	// Notes say what was assumed or skipped so far, for the user.
 	Notes []string
 
-	name             string
-	lines            *bufio.Scanner
-	line             int
-	pending          bytes.Buffer
-	sawUTF8, saw1252 bool // beyond ASCII
-	err              error
+	name    string
+	in      io.Reader
+	inErr   error // what follows unread
+	buffer  []byte
+	unread  []byte // the part of buffer that is not yet decoded
+	pending bytes.Buffer
+	line    int
+	inLine  bool // the last piece did not end its line
+	err     error
+
+	refusesGuess     bool              // the user has no way to name an encoding
+	namedPage        encoding.Encoding // nil detects
+	pageName         string
+	encoding         string // empty while all was ASCII
+	sawUTF8, saw1252 bool   // beyond ASCII
+	guessedLine      int
 }
 
-// NewReader detects the form of in. name is used in messages.
+// NewReader detects the form of in, and refuses what is unlike UTF-8, UTF-16 and Windows-1252. name is used in messages.
 func NewReader(name string, in io.Reader) *Reader {
-	r := &Reader{name: name}
-	in, err := unpackText(in)
-	if err != nil {
-		r.err = fmt.Errorf("%s: %w", name, err)
-		return r
-	}
-	r.lines = bufio.NewScanner(in)
-	r.lines.Buffer(make([]byte, 64<<10), math.MaxInt32) // a JSON array may be one line
-	r.lines.Split(splitLines())
+	r := NewReaderIn(name, in, "")
+	r.refusesGuess = true
 	return r
 }
 
+// NewReaderIn reads in the named encoding, unless the text shows itself to be UTF-8 or UTF-16. Without an
+// encoding it reads other bytes as Windows-1252, and the caller must ask [Reader.GuessedLine].
+func NewReaderIn(name string, in io.Reader, encoding string) *Reader {
+	r := &Reader{name: name, pageName: encoding, buffer: make([]byte, windowBytes)}
+	var err error
+	if r.namedPage, err = findEncoding(encoding); err == nil {
+		r.in, err = r.unpackText(in)
+	}
+	if err != nil {
+		r.err = fmt.Errorf("%s: %w", name, err)
+	}
+	return r
+}
+
+// GuessedLine returns the first line read so far whose meaning depends on a guess of the code page, or 0.
+func (r *Reader) GuessedLine() int { return r.guessedLine }
+
 // unpackText undoes gzip and UTF-16.
-func unpackText(in io.Reader) (io.Reader, error) {
+func (r *Reader) unpackText(in io.Reader) (io.Reader, error) {
 	buffered := bufio.NewReader(in)
 	head, err := buffered.Peek(4)
 	if errors.Is(err, io.EOF) {
@@ -64,96 +88,139 @@ func unpackText(in io.Reader) (io.Reader, error) {
 		if err != nil {
 			return nil, err
 		}
-		return unpackText(unpacked)
+		return r.unpackText(unpacked)
 	case magic == "PK\x03\x04", magic == "\xd0\xcf\x11\xe0":
 		return nil, errors.New("is a workbook or a ZIP archive; save it as CSV, or unpack it")
 	case magic == "\xff\xfe\x00\x00", magic == "\x00\x00\xfe\xff":
 		return nil, errors.New("is UTF-32; save it as UTF-8")
 	case magic[:2] == "\xff\xfe", head[1] == 0 && head[3] == 0:
+		r.encoding = nameUTF16
 		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(buffered), nil
 	case magic[:2] == "\xfe\xff", head[0] == 0 && head[2] == 0:
+		r.encoding = nameUTF16
 		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewDecoder().Reader(buffered), nil
 	}
 	return buffered, nil
 }
 
-// splitLines splits after LF, CRLF or CR.
-func splitLines() bufio.SplitFunc {
-	searched := 0 // so that a long line is searched only once
-	return func(data []byte, atEOF bool) (int, []byte, error) {
-		for ; searched < len(data); searched++ {
-			end, last := searched+1, searched+1 == len(data)
-			if c := data[searched]; c == '\r' && last && !atEOF {
-				break
-			} else if c == '\n' || c == '\r' && (last || data[end] != '\n') || last && atEOF {
-				searched = 0
-				return end, data[:end], nil
-			}
-		}
-		if atEOF && len(data) > 0 {
-			return len(data), data, nil
-		}
-		return 0, nil, nil
-	}
-}
-
 // Read implements io.Reader.
 func (r *Reader) Read(p []byte) (int, error) {
 	for r.pending.Len() == 0 {
+		text, _ := r.readPiece()
 		if r.err != nil {
 			return 0, r.err
 		}
-		r.line++
-		if r.err = r.decodeLine(); r.err != nil && r.err != io.EOF {
-			r.err = fmt.Errorf("%s:%d: %w", r.name, r.line, r.err)
+		r.pending.Write(text)
+		if !r.inLine {
+			r.pending.WriteByte('\n')
 		}
 	}
 	return r.pending.Read(p)
 }
 
-func (r *Reader) decodeLine() (err error) {
-	if !r.lines.Scan() || r.lines.Err() != nil {
-		return cmp.Or(r.lines.Err(), io.EOF)
+// readPiece returns a line without its end, or a part of a long one, or sets r.err. The text is valid until the next call.
+func (r *Reader) readPiece() (text []byte, isAssumed bool) {
+	if r.err != nil {
+		return nil, false
 	}
-	line := bytes.TrimRight(r.lines.Bytes(), "\r\n")
-	ended := len(line) < len(r.lines.Bytes())
-	switch {
-	case bytes.IndexByte(line, 0) >= 0:
-		return errors.New("holds a NUL byte, so it is not text")
-	case utf8.Valid(line):
-		r.sawUTF8 = r.sawUTF8 || utf8.RuneCount(line) < len(line)
-	case !looksWestern(line):
-		return errors.New("the encoding is none of UTF-8, UTF-16 and Windows-1252; save the file as UTF-8")
-	default:
-		if !r.saw1252 {
-			r.Notes = append(r.Notes, fmt.Sprintf("%s:%d: not UTF-8, read as Windows-1252", r.name, r.line))
+	beginsLine := !r.inLine
+	if beginsLine {
+		r.line++
+	}
+	size, lineEnd, err := r.measurePiece()
+	if err == nil {
+		text, isAssumed, err = r.decodePiece(size)
+	}
+	if err != nil {
+		r.err = err
+		if err != io.EOF {
+			r.err = fmt.Errorf("%s:%d: %w", r.name, r.line, err)
 		}
-		r.saw1252 = true
-		if line, err = charmap.Windows1252.NewDecoder().Bytes(line); err != nil {
-			return err
-		}
+		return nil, false
 	}
-	if r.sawUTF8 && r.saw1252 {
-		return errors.New("UTF-8 is mixed with another encoding; save the file as UTF-8")
+	r.unread, r.inLine = r.unread[size+lineEnd:], lineEnd == 0
+	if beginsLine {
+		text = bytes.TrimPrefix(text, []byte(byteOrderMark)) // joined files have one each
 	}
-	r.pending.Write(bytes.TrimPrefix(line, []byte("\ufeff"))) // joined files have one each
-	if ended {
-		r.pending.WriteByte('\n')
-	}
-	return nil
+	return text, isAssumed
 }
 
-// looksWestern tells Windows-1252 from the encodings of other scripts, whose words are runs
-// of high bytes, and from those of DOS and the Mac, whose letters are its rarest signs.
-func looksWestern(line []byte) bool {
-	const rare = "\x81\x82\x83\x86\x87\x88\x89\x8d\x8f\x90\x98\x9d\x9f"
-	run := 0
-	for _, c := range line {
-		if run++; c < utf8.RuneSelf {
-			run = 0
-		} else if run > 3 || strings.IndexByte(rare, c) >= 0 {
-			return false
+// measurePiece returns the lengths of the next piece and of the LF, CRLF or CR after it.
+func (r *Reader) measurePiece() (size, lineEnd int, err error) {
+	if len(r.unread) <= maxPieceBytes {
+		r.fillBuffer()
+	}
+	piece := r.unread[:min(len(r.unread), maxPieceBytes)]
+	end := findLineEnd(piece)
+	switch {
+	case end >= 0 && bytes.HasPrefix(r.unread[end:], []byte("\r\n")):
+		return end, 2, nil
+	case end >= 0:
+		return end, 1, nil
+	case len(piece) < len(r.unread):
+		return r.findCut(piece), 0, nil
+	case len(piece) > 0 && r.inErr == io.EOF:
+		return len(piece), 0, nil
+	}
+	return 0, 0, r.inErr
+}
+
+// findLineEnd searches in steps, because a file may have only one of the two characters.
+func findLineEnd(text []byte) int {
+	const step = 512
+	for start := 0; start < len(text); start += step {
+		part, _, hasLF := bytes.Cut(text[start:min(start+step, len(text))], []byte{'\n'})
+		if at := bytes.IndexByte(part, '\r'); at >= 0 {
+			return start + at
+		}
+		if hasLF {
+			return start + len(part)
 		}
 	}
-	return true
+	return -1
+}
+
+// findCut returns where a long line can be cut between two characters, and if possible between words.
+func (r *Reader) findCut(piece []byte) int {
+	// No code page has these bytes within a character.
+	for _, marks := range []string{`"`, " ,.\t"} {
+		if at := bytes.LastIndexAny(piece, marks); at >= 0 {
+			return at + 1
+		}
+	}
+	end := len(piece)
+	for end > len(piece)-utf8.UTFMax && !utf8.RuneStart(r.unread[end]) {
+		end--
+	}
+	if r.namedPage != nil && !utf8.Valid(piece[:end]) {
+		// The decoder stops with an error before a character that is not whole.
+		if _, whole, err := r.namedPage.NewDecoder().Transform(make([]byte, utf8.UTFMax*len(piece)), piece, false); err != nil && whole > 0 {
+			return whole
+		}
+		return len(piece)
+	}
+	return end
+}
+
+func (r *Reader) fillBuffer() {
+	if r.inErr != nil {
+		return
+	}
+	filled := copy(r.buffer, r.unread)
+	for filled < len(r.buffer) && r.inErr == nil {
+		var n int
+		n, r.inErr = r.in.Read(r.buffer[filled:])
+		filled += n
+	}
+	r.unread = r.buffer[:filled]
+}
+
+func (r *Reader) addNote(line int, note string) {
+	if len(r.Notes) > maxNotes {
+		return
+	}
+	if len(r.Notes) == maxNotes {
+		note = "from here on, lines that are left out are not noted"
+	}
+	r.Notes = append(r.Notes, fmt.Sprintf("%s:%d: %s", r.name, line, note))
 }

@@ -1,239 +1,164 @@
 package textfile
 
 import (
-	"bufio"
-	"encoding/csv"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
-	"strings"
 	"time"
 )
 
 // Table reads the rows of a CSV file. It detects the separator, and skips titles, empty
-// rows and repeated headers. The first error, also that of a cell, ends [Table.Next] and is
+// rows, rulers, footers and repeated headers. The first error, also that of a cell, ends [Table.Next] and is
 // returned by [Table.Err].
 type Table struct {
 	// Columns are the names that the methods for cells index.
 	Columns []string
 	// Zone is that of times without an offset; nil is UTC.
 	Zone *time.Location
-	// TimeLayouts are further forms of times, from [ListTimeLayouts].
+	// TimeLayouts holds the order of dates, from [ListTimeLayouts].
 	TimeLayouts []string
 	// DateOrderHint tells the user how to set TimeLayouts, if they can.
 	DateOrderHint string
 
-	file      *os.File
-	text      *Reader
-	rows      *csv.Reader
-	above     int   // lines before the table
-	width     int   // cells in a row
-	positions []int // of Columns in a row
-	header    []string
-	row       []string
-	mark      string // the decimal mark, once a number has shown it
+	file     *os.File
+	text     *Reader
+	lines    lineQueue
+	isExport bool // rows may be short, and there may be only one column
+	isColumn func(name string) bool
+
+	separator byte
+	header    []string        // of the current section
+	names     map[string]bool // of the header, folded
+	positions []int           // of Columns in a row
+	titles    map[string]bool // how the lines above the first header begin
+	shape     rowShape
+	section   int
+
+	line      int
+	row       []string // as written
+	cells     []string
+	isAssumed bool // the encoding of the row is not known
+	mark      byte // the decimal mark, once a number has shown it
 	err       error
 }
 
-const (
-	separators = ",;\t|"
-	headLines  = 50 // in which the table must begin
-)
+// Options say how [OpenExport] reads a file.
+type Options struct {
+	// Encoding is that of a file which is neither UTF-8 nor UTF-16. Without it, see [Table.IsGuess].
+	Encoding string
+	// IsColumn reports whether the caller knows a name, which helps to find the header. It may be nil.
+	IsColumn func(name string) bool
+}
+
+// OpenExport opens a table that another system wrote, with all its named columns. Short rows are padded.
+func OpenExport(path string, o Options) (*Table, error) {
+	t := &Table{isExport: true, isColumn: o.IsColumn}
+	return t.openFile(path, o.Encoding, t.findAnyHeader)
+}
 
 // OpenTable opens a file whose header has the columns, in any order and letter case.
 // Without columns, it takes all of the first row that is mostly filled.
 func OpenTable(path string, columns ...string) (*Table, error) {
-	return openFile(path, columns, (*Table).findHeader)
+	t := &Table{Columns: columns}
+	if len(columns) == 0 {
+		return t.openFile(path, "", t.findAnyHeader)
+	}
+	return t.openFile(path, "", t.findHeader)
 }
 
 // OpenNumbers opens a file of exactly these columns of numbers. It needs no header, and
 // blanks may separate the cells.
 func OpenNumbers(path string, columns ...string) (*Table, error) {
-	return openFile(path, columns, (*Table).findNumbers)
+	t := &Table{Columns: columns}
+	return t.openFile(path, "", t.findNumbers)
 }
 
-func openFile(path string, columns []string, findStart func(t *Table, head []string) (separator rune, err error)) (_ *Table, err error) {
-	f, err := os.Open(path)
-	if err != nil {
+func (t *Table) openFile(path, encoding string, findStart func() (record, error)) (_ *Table, err error) {
+	if t.file, err = os.Open(path); err != nil {
 		return nil, err
 	}
-	defer func() {
-		if err != nil {
-			f.Close()
-		}
-	}()
-	t := &Table{Columns: columns, file: f, text: NewReader(path, f)}
-	rest := bufio.NewReader(t.text)
-	head := make([]string, headLines)
-	for i := range head {
-		if head[i], err = rest.ReadString('\n'); err != nil && err != io.EOF {
-			return nil, err
-		}
+	t.text = NewReaderIn(path, t.file, encoding)
+	t.text.refusesGuess = !t.isExport
+	t.lines.text = t.text
+	if err := t.readHead(findStart); err != nil {
+		t.file.Close()
+		return nil, err
 	}
-	if countFilled(head) == 0 {
-		return nil, fmt.Errorf("%s: is empty", path)
-	}
-	separator, err := findStart(t, head)
-	if err != nil {
-		return nil, fmt.Errorf("%s:%d: %w", path, t.above+1, err)
-	}
-	if countFilled(head[:t.above]) > 0 {
-		t.text.Notes = append(t.text.Notes, fmt.Sprintf("%s:%d: the table begins here; the lines above are left out", path, t.above+1))
-	}
-	t.rows = newCSVReader(io.MultiReader(strings.NewReader(strings.Join(head[t.above:], "")), rest), separator)
 	return t, nil
 }
 
-func newCSVReader(in io.Reader, separator rune) *csv.Reader {
-	r := csv.NewReader(in)
-	r.Comma, r.FieldsPerRecord, r.ReuseRecord = separator, -1, true
-	r.TrimLeadingSpace = separator != '\t' // it would swallow empty cells
-	return r
-}
-
-// splitCells returns nil for a line that is no row, such as a title with quotes.
-func splitCells(line string, separator rune) []string {
-	cells, err := newCSVReader(strings.NewReader(line), separator).Read()
+// readHead consumes the titles and the header.
+func (t *Table) readHead(findStart func() (record, error)) error {
+	if t.lines.peekLine(headRows-1) == nil && t.text.err != nil && t.text.err != io.EOF {
+		return t.text.err
+	}
+	if len(t.sampleRecords(',')) == 0 {
+		return fmt.Errorf("%s: is empty", t.text.name)
+	}
+	header, err := findStart()
+	t.line = header.start + 1
 	if err != nil {
-		return nil
+		t.failRow(err)
+		return t.err
 	}
-	return cells
-}
-
-func countFilled(cells []string) (n int) {
-	for _, cell := range cells {
-		if strings.TrimSpace(cell) != "" {
-			n++
-		}
-	}
-	return n
-}
-
-// findHeader chooses the first line with the most of the wanted columns.
-func (t *Table) findHeader(head []string) (separator rune, err error) {
-	if len(t.Columns) == 0 {
-		return t.findAnyHeader(head)
-	}
-	missing := t.Columns
-	for i, line := range head {
-		for _, s := range separators {
-			cells := splitCells(line, s)
-			absent := slices.DeleteFunc(slices.Clone(t.Columns), func(name string) bool { return findColumn(cells, name) >= 0 })
-			if len(absent) < len(missing) {
-				missing, separator, t.above, t.header, t.width = absent, s, i, cells, len(cells)
-			}
-		}
-	}
-	if len(missing) > 0 {
-		return 0, fmt.Errorf("has no column %q; want the header %s", missing[0], strings.Join(t.Columns, ","))
-	}
-	for _, name := range t.Columns {
-		at := findColumn(t.header, name)
-		if findColumn(t.header[at+1:], name) >= 0 {
-			return 0, fmt.Errorf("has two columns %q", name)
-		}
-		t.positions = append(t.positions, at)
-	}
-	return separator, nil
-}
-
-var wordBreaks = strings.NewReplacer(" ", "", "\u00a0", "", "_", "", "-", "")
-
-func findColumn(header []string, name string) int {
-	name = wordBreaks.Replace(name)
-	return slices.IndexFunc(header, func(cell string) bool { return strings.EqualFold(wordBreaks.Replace(cell), name) })
-}
-
-// findAnyHeader takes the separator that gives the most cells. Titles fill few of them.
-func (t *Table) findAnyHeader(head []string) (separator rune, err error) {
-	most, fullest := -1, 0
-	for _, s := range separators {
-		sum, filled := 0, 0
-		for _, line := range head {
-			cells := splitCells(line, s)
-			sum, filled = sum+len(cells), max(filled, countFilled(cells))
-		}
-		if sum > most {
-			separator, most, fullest = s, sum, filled
-		}
-	}
-	for i, line := range head {
-		cells := splitCells(line, separator)
-		// The first cell does not count: a column of row numbers often has no name.
-		if len(cells) < max(fullest, 2) || 2*countFilled(cells[1:]) < fullest {
-			continue
-		}
-		t.above, t.header, t.width = i, cells, len(cells)
-		for at, cell := range cells {
-			if name := strings.TrimSpace(cell); name != "" || at == 0 {
-				t.Columns, t.positions = append(t.Columns, name), append(t.positions, at)
-			}
-		}
-		return separator, nil
-	}
-	return 0, errors.New("want a header of names separated by commas, semicolons or tabs")
-}
-
-// findNumbers chooses the first line that begins with a digit.
-func (t *Table) findNumbers(head []string) (rune, error) {
-	t.width = len(t.Columns)
-	for at := range t.width {
-		t.positions = append(t.positions, at)
-	}
-	for i, line := range head {
-		if strings.IndexAny(strings.TrimLeft(line, " \t\""), digits) != 0 {
-			continue
-		}
-		t.above = i
-		for _, s := range separators {
-			if len(splitCells(line, s)) >= t.width {
-				return s, nil
-			}
-		}
-		return ' ', nil
-	}
-	return 0, fmt.Errorf("want rows of numbers: %s", strings.Join(t.Columns, ", "))
+	t.separator = header.separator
+	t.rememberTitles(header.start)
+	t.setHeader(header.cells)
+	t.isAssumed = t.lines.dropLines(header.start + header.lines)
+	t.shape = newRowShape(t.header, len(t.Columns), t.sampleRecords(t.separator))
+	return nil
 }
 
 // Next advances to the next row, and reports whether there is one.
 func (t *Table) Next() bool {
 	for t.err == nil {
-		row, err := t.rows.Read()
-		if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
-			err = fmt.Errorf("%s:%d: %w", t.text.name, t.above+syntax.StartLine, syntax.Err)
-		}
-		if t.header == nil && len(row) > t.width && countFilled(row[t.width:]) == 0 {
-			row = row[:t.width]
-		}
-		switch {
-		case err == io.EOF:
+		first := t.lines.peekLine(0)
+		if first == nil {
+			if t.text.err != io.EOF {
+				t.err = t.text.err
+			}
 			return false
+		}
+		text := first.text
+		t.line = t.lines.dropped + 1
+		row, err := t.lines.splitRecord(0, t.separator, t.shape.width, t.row)
+		isEnded := t.lines.peekLine(row.lines - 1).isEnded
+		t.row, t.isAssumed = row.cells, t.lines.dropLines(row.lines)
+		switch {
+		case errors.Is(err, errOpenQuote) && t.text.err != nil && t.text.err != io.EOF:
+			t.err = t.text.err
 		case err != nil:
-			t.err = err
-		case countFilled(row) == 0, slices.Equal(row, t.header):
-		case len(row) != t.width:
-			t.failRow(fmt.Errorf("%d columns; want %d, separated by %q", len(row), t.width, t.rows.Comma))
+			t.failRow(err)
+		case len(trimRow(t.row)) == 0, isRuler(text), t.followHeader():
+		case t.isRemark(text):
+			t.text.addNote(t.line, "a title or footer is left out")
 		default:
-			t.row = row
-			return true
+			t.failRow(t.fitRow(isEnded))
+			return t.err == nil
 		}
 	}
 	return false
 }
 
 func (t *Table) failRow(err error) {
-	if t.err == nil {
-		t.err = fmt.Errorf("%s:%d: %w", t.text.name, t.Line(), err)
+	if t.err == nil && err != nil {
+		t.err = fmt.Errorf("%s:%d: %w", t.text.name, t.line, err)
 	}
 }
 
 // Line returns the line of the file on which the current row begins.
-func (t *Table) Line() int {
-	line, _ := t.rows.FieldPos(0)
-	return t.above + line
-}
+func (t *Table) Line() int { return t.line }
+
+// Separator returns what stands between cells. For a table of one column it is a comma.
+func (t *Table) Separator() rune { return rune(t.separator) }
+
+// Encoding returns "UTF-8", "UTF-16", "Windows-1252" or the name in [Options], by what was read so far.
+func (t *Table) Encoding() string { return cmp.Or(t.text.encoding, nameUTF8) }
+
+// Section returns how often the header was repeated above the current row.
+func (t *Table) Section() int { return t.section }
 
 // Notes say what was assumed or skipped so far, for the user.
 func (t *Table) Notes() []string { return t.text.Notes }

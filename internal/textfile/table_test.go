@@ -40,7 +40,7 @@ func TestOpenTable(t *testing.T) {
 		"sep=;\nThe \"stock\";\n\nOn Hand ;SKU\n1; a\n;\n \n": "[a=1]",
 		"sku\tx\ton_hand\na\t\t1\nsku\tx\ton_hand\nb\t\t2\n":  "[a=1 b=2]",
 		"Stock\nsku,on_hand\n\na,1,5\n":                       ":4: 3 columns; want 2",
-		"Stock\nsku,on_hand\n\"a,1\nb,2\n":                    ":3: extraneous or missing \"",
+		"Stock\nsku,on_hand\n\"a,1\nb,2\n":                    ":3: a quote is not closed",
 		"Stock\nsku,count\n":                                  `:2: has no column "on_hand"`,
 		"sku,on_hand,SKU\n":                                   `:1: has two columns "sku"`,
 		"":                                                    ": is empty",

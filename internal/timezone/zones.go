@@ -66,7 +66,7 @@ func (z *Zones) lookupZone(name string) *time.Location {
 	if l, known := z.known[name]; known {
 		return l
 	}
-	l, err := z.readZone(name)
+	l, err := ReadZone(name)
 	if err != nil {
 		return time.UTC
 	}
@@ -77,7 +77,8 @@ func (z *Zones) lookupZone(name string) *time.Location {
 	return l
 }
 
-func (z *Zones) readZone(name string) (*time.Location, error) {
+// ReadZone returns the zone of an IANA name. It caches nothing.
+func ReadZone(name string) (*time.Location, error) {
 	if errArchive != nil {
 		return nil, fmt.Errorf("embedded time zones: %w", errArchive)
 	}
