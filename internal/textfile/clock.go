@@ -11,7 +11,8 @@ type clock struct {
 // IsClock reports whether text is a time of day without a date. An offset or a zone may follow it.
 func IsClock(text string) bool {
 	c, rest := cutClock(RemoveGuard(text), false)
-	return c.isGiven && (rest == "" || isZone(rest))
+	// 12A is a shelf.
+	return c.isGiven && strings.ContainsAny(text, ":mMh时時") && (rest == "" || isZone(rest))
 }
 
 // cutTimeOfDay reads the time that may follow a date.

@@ -79,11 +79,13 @@ func isASCII[T string | []byte](text T) bool {
 // chooseEncoding judges by all that is in the buffer, because a short word in a code page may be valid UTF-8 by chance.
 func (r *Reader) chooseEncoding() string {
 	valid, invalid := 0, 0
+	isBroken := false // since the last ASCII byte; pairs of GBK can be valid when read one byte late
 	for rest := r.unread; utf8.FullRune(rest) || len(rest) > 0 && r.inErr != nil; {
 		c, size := utf8.DecodeRune(rest)
-		if size > 1 {
+		isBroken = c >= utf8.RuneSelf && (isBroken || size == 1)
+		if size > 1 && !isBroken {
 			valid++
-		} else if c == utf8.RuneError {
+		} else if isBroken {
 			invalid++
 		}
 		rest = rest[size:]

@@ -130,7 +130,7 @@ func (t *Table) findAnyHeader() (header record, err error) {
 	}
 	for at, cell := range header.cells {
 		// A column of row numbers often has no name. A bar before the first name is only a frame.
-		if name := cleanCell(cell); name != "" || at == 0 && !(t.isExport && header.separator == '|') {
+		if name := cleanCell(cell); name != "" || at == 0 && (!t.isExport || header.separator != '|') {
 			t.Columns, t.positions = append(t.Columns, name), append(t.positions, at)
 		}
 	}
@@ -149,9 +149,9 @@ func (t *Table) rankHeader(table []record) []int {
 		cells += min(len(r.cells), len(header.cells))
 	}
 	if t.isExport && hasValue(header.cells) {
-		return []int{known, 0, cells}
+		return []int{known, 0, cells, -header.start}
 	}
-	return []int{known, 1, cells}
+	return []int{known, 1, cells, -header.start}
 }
 
 // findByNames returns the record with the most known names, or -1 if none has two. It stops at a header that has a
@@ -163,7 +163,7 @@ func (t *Table) findByNames(sample []record) int {
 		switch {
 		case known > most, known == most && best >= 0 && hasValue(sample[best].cells) && !hasValue(r.cells):
 			best, most = at, known
-		case best >= 0 && !hasValue(sample[best].cells) && (known == 0 || at > best+1) && 2*countFilled(r.cells) > countFilled(sample[best].cells):
+		case best >= 0 && !hasValue(sample[best].cells) && (known == 0 || hasValue(r.cells)) && countFilled(r.cells) >= min(countFilled(sample[best].cells), 3):
 			return best
 		}
 	}
@@ -192,7 +192,9 @@ func findByShape(sample []record) int {
 func (t *Table) findSingleColumn(other record) record {
 	for _, separator := range t.listSeparators() {
 		sample := t.sampleRecords(separator)
-		at := slices.IndexFunc(sample, func(r record) bool { return countFilled(r.cells) == 1 && t.countKnown(r.cells) == 1 })
+		at := slices.IndexFunc(sample, func(r record) bool {
+			return countFilled(r.cells) == 1 && t.countKnown(r.cells) == 1 && !strings.ContainsAny(r.cells[0], separators)
+		})
 		if at < 0 {
 			continue
 		}

@@ -81,6 +81,9 @@ func ShowMark(text string) byte {
 	if len(text) > 64 || strings.IndexByte(text, '.') < 0 && strings.IndexByte(text, ',') < 0 {
 		return 0
 	}
+	if _, rest := cutDigits(text); len(rest) == 1 {
+		return 0 // "1." numbers an item.
+	}
 	if _, ok := parsePlain(text, 0); ok {
 		return '.'
 	}
@@ -123,7 +126,7 @@ func scanNumeral(text string, mark byte) (n numeral, ok bool) {
 	if hasExponent(rest) {
 		sign, unsigned := cutAnyPrefix(rest[1:], "-", "+")
 		var power string
-		if power, rest = cutDigits(unsigned); len(power) > 3 {
+		if power, rest = cutDigits(unsigned); len(strings.TrimLeft(power, "0")) > 3 {
 			return n, false
 		}
 		n.exponent = readInt(power)

@@ -76,7 +76,7 @@ func (q *lineQueue) splitCells(r *record, style quoting, width int) (err error) 
 			if cell, rest, err = q.cutQuoted(r, rest, style); err != nil {
 				return err
 			}
-			if r.lines > 1 && holdsRows(cell, r.separator, len(r.cells), width) {
+			if r.lines > 1 && holdsRows(cell, r.separator, r.cells, width) {
 				return errSwallowedRow
 			}
 		} else {
@@ -176,7 +176,8 @@ func hasOnlyInchMarks(text string) bool {
 
 // holdsRows tells a description of several lines from the rows between two stray quotes. With those, the cell's first
 // line completes its row, and most others have a row's separators.
-func holdsRows(cell string, separator byte, column, width int) bool {
+func holdsRows(cell string, separator byte, before []string, width int) bool {
+	column := len(before)
 	lines := strings.Split(cell, "\n")
 	if width == 0 || len(lines) == 1 {
 		return false
@@ -196,16 +197,28 @@ func holdsRows(cell string, separator byte, column, width int) bool {
 			rows++
 		}
 	}
+	endsInInches := last != "" && isDigit(last[len(last)-1])
+	if width > 2 && rows > 0 && 2*rows >= len(between) && endsInInches && count(last) == column {
+		return true // even if the first row is short
+	}
 	completesRow := count(lines[0]) == width-1-column || count(lines[0]) == width-column && strings.HasSuffix(lines[0], string(separator))
 	if !completesRow || 2*rows < len(between) || column > 0 && count(last) == 0 {
 		return false
 	}
-	endsInInches := last != "" && isDigit(last[len(last)-1])
 	if width <= 2 {
 		return endsInInches || width == 2 && rows > 0 && count(last) == column
 	}
-	return rows > 0 || endsInInches && count(last) > 0 || count(last) == column
+	// A list such as red,green,blue may have a row's separators by chance, but hardly its numbers too.
+	first := slices.Concat(before, strings.Split(lines[0], string(separator)))
+	beginsAlike := count(last) == column && slices.EqualFunc(before, strings.Split(last, string(separator))[:column], areAlike)
+	hasTwin := slices.ContainsFunc(between, func(text string) bool {
+		return slices.EqualFunc(first, strings.Split(text, string(separator)), areAlike)
+	})
+	isRowLike := separator == '\t' || hasValue(first)
+	return rows > 1 || endsInInches && count(last) > 0 || isRowLike && (beginsAlike || hasTwin)
 }
+
+func areAlike(a, b string) bool { return a == "" || b == "" || isValue(a) == isValue(b) }
 
 // trimRow cuts off the empty cells at the end.
 func trimRow(cells []string) []string {

@@ -95,11 +95,13 @@ func (t *Table) isLikeTitle(text string, cells []string) bool {
 }
 
 // isRemark reports whether the current row is a title or a footer. In doubt it is a row, since a product may have only an SKU.
-func (t *Table) isRemark(text string) bool {
+func (t *Table) isRemark(text string, followsGap bool) bool {
 	if isFooter(text, t.row) || readSeparatorHint(text) != "" {
 		return true
 	}
-	if t.isLikeTitle(text, t.row) {
+	// If the first export has a title, so has the next, and it stands apart from the rows above.
+	standsApart := followsGap && len(t.titles) > 0 && t.shape.named > 1 && len(trimRow(t.row)) == 1
+	if standsApart || t.isLikeTitle(text, t.row) {
 		if atHeader, _ := t.findSectionEnd(); atHeader {
 			return true
 		}

@@ -3,6 +3,7 @@ package textfile
 import (
 	"errors"
 	"slices"
+	"strings"
 )
 
 var errOtherHeader = errors.New("a header with other columns than the first; put each table into a file of its own")
@@ -37,7 +38,7 @@ func (t *Table) isHeader(cells []string) bool {
 	switch {
 	case same > 0 && same == len(t.names) && same == filled:
 		return !slices.ContainsFunc(t.header, func(name string) bool { return isName(name) && findColumn(cells, name) < 0 })
-	case same >= 2 && 2*same > filled:
+	case same >= 2 && 2*same > filled && !strings.EqualFold(cells[0], cells[1]):
 		return true
 	case filled < 2, !hasValue(t.shape.example):
 		// In a table of words, a row such as "store,Warehouse" may well consist of known names.

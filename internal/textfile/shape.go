@@ -50,8 +50,12 @@ func (t *Table) fitRow(isEnded bool) error {
 	if filled > s.width || mayHaveMoved || length < s.named && !t.isExport {
 		return fmt.Errorf("%d columns; want %d, separated by %q", length, s.width, t.separator)
 	}
-	if length < s.named && !totalLabel.MatchString(t.row[0]) {
-		if err := t.checkShortRow(isEnded); err != nil {
+	if filled > s.named && len(s.example) == s.named {
+		// Only the header has a trailing separator.
+		return fmt.Errorf("%d columns; want %d, separated by %q", length, s.named, t.separator)
+	}
+	if length < s.named {
+		if err := t.checkShortRow(isEnded); err != nil && !totalLabel.MatchString(t.row[0]) {
 			return err
 		}
 		s.shortest = min(s.shortest, length)

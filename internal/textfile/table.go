@@ -113,7 +113,7 @@ func (t *Table) readHead(findStart func() (record, error)) error {
 
 // Next advances to the next row, and reports whether there is one.
 func (t *Table) Next() bool {
-	for t.err == nil {
+	for skipped := 0; t.err == nil; skipped++ {
 		first := t.lines.peekLine(0)
 		if first == nil {
 			if t.text.err != io.EOF {
@@ -132,7 +132,7 @@ func (t *Table) Next() bool {
 		case err != nil:
 			t.failRow(err)
 		case len(trimRow(t.row)) == 0, isRuler(text), t.followHeader():
-		case t.isRemark(text):
+		case t.isRemark(text, skipped > 0):
 			t.text.addNote(t.line, "a title or footer is left out")
 		default:
 			t.failRow(t.fitRow(isEnded))

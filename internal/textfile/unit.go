@@ -71,5 +71,5 @@ func isCurrencyCode(unit string) bool {
 // FitsCurrency returns false only if unit is a currency's sign or code that cannot mean this ISO code.
 func FitsCurrency(unit, code string) bool {
 	codes := listCurrencies(unit)
-	return codes == "" || strings.Contains(codes, strings.ToUpper(code))
+	return codes == "" || strings.Contains(codes, strings.ToUpper(code)) || isMeasure(unit)
 }

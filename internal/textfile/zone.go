@@ -81,7 +81,7 @@ func isZone(text string) bool {
 // parseOffset reads Z, UTC, +01, -0500, +05:30 or GMT+1.
 func parseOffset(text string) (offset time.Duration, ok bool) {
 	name, rest := cutAnyPrefix(text, "Z", "z", "UTC", "utc", "GMT", "gmt", "(UTC)")
-	if rest == "" || rest == "[UTC]" {
+	if rest == "" || rest == " UTC" || rest == "[UTC]" {
 		return 0, name != ""
 	}
 	sign, rest := cutAnyPrefix(strings.TrimPrefix(rest, " "), "+", "-", "−")
