@@ -84,6 +84,7 @@ func TestOpenExport(t *testing.T) {
 		{"Products\nsku\na\nb c\nGenerated on Nov 2, 2026\n", "[a b c]"},
 		{"sku;\na;\n", "[a]"},
 		{"x\na\n", "[a]"},
+		{"```csv\nsku,qty\na,1\n```\n\x1a", "[a/1]"},
 
 		{"sku,qty,\na,1\nb,2,,", "[a/1 b/2]"},
 		{head + "a,x,1\nb,y,2,\nTotal,3", "[a/x/1 b/y/2 Total/3/]"},

@@ -27,11 +27,11 @@ var (
 	footerLabel = regexp.MustCompile(`(?i)^` + madeWords + `( (on|at|am|le|el))?:?$`)
 )
 
-// isRuler reports whether a line is one that database shells draw, or the mark with which DOS ends a file.
+// isRuler reports whether a line is one that database shells draw, a fence of Markdown, or the mark with which DOS ends a file.
 func isRuler(text string) bool {
 	for i := range len(text) {
 		if strings.IndexByte("-+=|:,;\t ", text[i]) < 0 {
-			return text == "\x1a"
+			return text == "\x1a" || text == "```"
 		}
 	}
 	return strings.Contains(text, "--") || strings.Contains(text, "===")
