@@ -38,6 +38,8 @@ func (t *Table) isHeader(cells []string) bool {
 	switch {
 	case same > 0 && same == len(t.names) && same == filled:
 		return !slices.ContainsFunc(t.header, func(name string) bool { return isName(name) && findColumn(cells, name) < 0 })
+	case !t.isExport:
+		return false
 	case same >= 2 && 2*same > filled && !strings.EqualFold(cells[0], cells[1]):
 		return true
 	case filled < 2, !hasValue(t.shape.example):
