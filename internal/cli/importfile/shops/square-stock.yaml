@@ -1,0 +1,17 @@
+# Square: Item library > Actions > Export library, as CSV. Each location has a column "Current Quantity NAME".
+title: Square's item library
+holds: stock
+header: [Item Name, SKU, [Token, Variation Name]]
+assume: {weights: units}
+# The cell is empty where an item is not tracked, and then gives no count.
+unpivot: {columns: '^Current Quantity (?P<key>.+)$'}
+mapping:
+  type: stock.counted
+  fields:
+    # An item without an SKU gets the name that square-orders gives it.
+    sku:
+      - $.SKU
+      - {when: {"$['Variation Name']": {not: Regular}}, from: "{$['Item Name']} - {$['Variation Name']}"}
+      - $['Item Name']
+    location: $.key
+    quantity: [{when: {$.value: {below: 0}}, from: 0}, $.value] # Oversold stock counts as 0.
