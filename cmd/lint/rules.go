@@ -122,7 +122,7 @@ var layers = []struct {
 	{"internal/cli/sample", []string{"state", "operators", "operators/event", "internal/stored", "internal/towns"}},
 	{"internal/towns", []string{"state"}},
 	{"internal/cli/retailcmd", []string{"state", "operators/...", "topology/...", "engine/node", "connectors/...", "internal/cli", "internal/cli/api", "internal/cli/ui", "internal/cli/runcmd", "internal/cli/secretcmd", "internal/cli/sample", "internal/cli/importfile", "internal/textfile"}},
-	{"internal/cli/importfile", []string{"state", "operators/event", "connectors/httpapi/retailapi/importbody", "connectors/wire", "internal/textfile"}},
+	{"internal/cli/importfile", []string{"state", "operators/event", "connectors/httpapi/retailapi/importbody", "connectors/mapping", "connectors/wire", "connectors/wire/document", "internal/cli/ui", "internal/extsort", "internal/textfile"}},
 	{"internal/cli/toolcmd", []string{"..."}},
 	{"internal/cli/...", []string{"state", "state/codec", "topology", "engine/core", "engine/node", "engine/peer", "engine/backup", "engine/verify", "connectors", "connectors/httpapi", "connectors/kafka/...", "connectors/registry", "connectors/wire", "internal/assembly", "internal/authority", "internal/cli/api", "internal/cli/nodeconfig", "internal/cli/tokenfile", "internal/cli/ui", "internal/config", "internal/secretfile", "internal/settled"}},
 	{"internal/userplan", []string{"topology", "connectors/httpapi", "connectors/wire", "internal/assembly", "internal/cli"}},

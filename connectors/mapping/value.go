@@ -77,6 +77,13 @@ func skipFalse(get getter, t *target) getter {
 	}
 }
 
+// ConstantError is a constant that does not fit its field.
+type ConstantError struct{ At, Text, Want string }
+
+func (e *ConstantError) Error() string {
+	return fmt.Sprintf("%s: the constant %q is not %s; a field of the record is written $.name", e.At, e.Text, e.Want)
+}
+
 func (c *compiler) compileConstant(at string, spec any, t *target) getter {
 	var v wire.Value
 	switch spec := spec.(type) {
@@ -90,8 +97,10 @@ func (c *compiler) compileConstant(at string, spec any, t *target) getter {
 			v = makeText(strconv.FormatBool(spec))
 		}
 	}
-	if want := t.checkConstant(v.Bytes()); want != "" && v.Kind != wire.Absent {
-		c.addFault(at, "the constant %q is not %s; a field of the record is written $.name", v.Bytes(), want)
+	// A table reads a time or a list in a constant as it does in a cell.
+	isLikeCell := c.table != nil && (t.isTime && bytes.ContainsAny(v.Bytes(), "0123456789") || t.kind == wire.List && json.Valid(v.Bytes()))
+	if want := t.checkConstant(v.Bytes()); want != "" && v.Kind != wire.Absent && !isLikeCell {
+		c.faults = append(c.faults, &ConstantError{At: at, Text: string(v.Bytes()), Want: want})
 	}
 	return func(*txn) wire.Value { return v }
 }

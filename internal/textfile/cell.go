@@ -114,19 +114,11 @@ func ParseMillionths(s string) (n int64, ok bool) {
 	return int64(whole)*1e6 + int64(math.Round(fraction*1e6)), true
 }
 
-// ListTimeLayouts returns the value of [Table.TimeLayouts] for the order "dmy" or "mdy", or nil for another.
-func ListTimeLayouts(order string) []string {
-	if order != dayFirst && order != monthFirst {
-		return nil
-	}
-	return []string{order}
-}
-
-// Time returns a date or a time. One without an offset is in [Table.Zone].
+// Time returns a date or a time. One without an offset is in UTC.
 func (t *Table) Time(column int) time.Time {
-	at, _, err := ParseTime(t.Text(column), strings.Join(t.TimeLayouts, ""), t.Zone)
+	at, _, err := ParseTime(t.Text(column), "", time.UTC)
 	if err != nil {
-		t.Reject(column, err.Error()+"; write it as YYYY-MM-DD hh:mm:ss"+t.DateOrderHint)
+		t.Reject(column, err.Error()+"; write it as YYYY-MM-DD hh:mm:ss")
 	}
 	return at
 }

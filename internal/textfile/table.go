@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"time"
 )
 
 // Table reads the rows of a CSV file. It detects the separator, and skips titles, empty
@@ -15,12 +14,6 @@ import (
 type Table struct {
 	// Columns are the names that the methods for cells index.
 	Columns []string
-	// Zone is that of times without an offset; nil is UTC.
-	Zone *time.Location
-	// TimeLayouts holds the order of dates, from [ListTimeLayouts].
-	TimeLayouts []string
-	// DateOrderHint tells the user how to set TimeLayouts, if they can.
-	DateOrderHint string
 
 	file     *os.File
 	text     *Reader
@@ -165,13 +158,6 @@ func (t *Table) Notes() []string { return t.text.Notes }
 
 // Err returns the first error.
 func (t *Table) Err() error { return t.err }
-
-// TakeCellError returns and forgets what is wrong with the cells of the current row, so that the reading can go on.
-func (t *Table) TakeCellError() error {
-	err := errors.Unwrap(t.err)
-	t.err = nil
-	return err
-}
 
 // Close closes the file.
 func (t *Table) Close() error { return t.file.Close() }

@@ -1,25 +1,19 @@
-// Package importfile reads the files of an import, CSV or JSON, into rows in the order in which they must be sent.
-//
-// It checks only what it needs to form events; nodes check the rest. A fault of one row leaves out its event and
-// is listed. A fault after which nobody knows where an event ends is an error. All rows are held in memory.
-//
-// Start at [Reader]. table.go reads CSV, and document.go JSON.
 package importfile
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 	"time"
 
-	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/extsort"
 	"anabranch.dev/internal/textfile"
-	"anabranch.dev/state"
 )
 
 // Kinds of files, whose rows need no type.
@@ -33,189 +27,127 @@ const (
 	OpenOrders = "open-orders"
 )
 
-// Event types that are treated apart.
-const (
-	TypeCount   = "stock.counted"
-	typeOrder   = "order.placed"
-	typeSale    = "sale.completed"
-	typeShipped = "order.shipped"
-)
+// File is a file to be read. Without a kind, each row must have its type, or a mapping must give it.
+type File struct{ Path, Kind string }
 
-var typeOfKind = map[string]string{Locations: "location", Products: "product", Stock: TypeCount, Links: "identity.linked", Consents: "consent.changed", OpenOrders: typeOrder}
+// Config says how files are read.
+type Config struct {
+	Shapes   []wire.Shape
+	AsOf     time.Time         // of counts and reference data without a time
+	Zone     *time.Location    // of times in CSV that have no offset; nil is UTC
+	Encoding string            // of files that are not Unicode; empty if it is unknown
+	Columns  map[string]string // other names of CSV columns, by their headers
+	Defaults map[string]string // for fields that a mapping lacks or leaves absent
+	Mappings []*Mapping        // the user's; each must fit some file
+	Assume   Assumptions
 
-// Phases of an import. Each needs the one before it to have reached all groups.
-const (
-	PhaseReference = iota
-	phaseStock
-	phasePeople
-	phaseTrade
-)
-
-// steps orders the event types: by phase, and among events of one time by rank.
-var steps = map[string]struct{ phase, rank int }{
-	TypeCount:         {phaseStock, 0},
-	"identity.linked": {phasePeople, 0}, "identity.split": {phasePeople, 1}, "consent.changed": {phasePeople, 2}, "traits.changed": {phasePeople, 2},
-	typeSale: {phaseTrade, 0}, typeOrder: {phaseTrade, 1}, "order.cancelled": {phaseTrade, 2},
-	typeShipped: {phaseTrade, 3}, "order.collected": {phaseTrade, 3}, "return.received": {phaseTrade, 4},
+	// IgnoresShipped reads a file that fits none of Mappings by the flags, even if it is a shop's export.
+	IgnoresShipped bool
+	// ListWeighed returns the decimals of the cluster's weighed products. It is called once, if at all.
+	ListWeighed func() (map[string]int64, error)
+	// IsDryRun orders the events by their subjects, and keeps the reference data that a rehearsal needs.
+	IsDryRun bool
 }
 
-// Row is one event, and where it was read.
-type Row struct {
-	importbody.ImportRow
-	Position
-	Type  string
-	Key   string // its order, or else its SKU
-	Phase int
+// sortBytes is the memory of one sorter. At most four are in use at once.
+//
+// Limit (api, bytes): The rows that each of the four sorts of `anabranch import` holds in memory.
+// Beyond (steps): They go to a temporary file.
+const sortBytes = 16 << 20
 
-	time state.Time
-	rank int
+// Import is what the files hold.
+type Import struct {
+	Findings
+	Preview    Preview
+	References References
+	Events     int
+
+	files  []*file
+	sorted *extsort.Sorter
 }
 
-// Position is a line of a file.
-type Position struct {
-	File string `json:"file"`
-	Line int    `json:"line"`
+// file is a [File] with what is known of it.
+type file struct {
+	File
+	index   int
+	assume  Assumptions // the flags, or else its mapping's
+	isTable bool
+	preview *FilePreview
+
+	// Of a table.
+	isGrouped, hasCurrency bool
+	firstPurchase          int // a line
 }
 
-func (p Position) String() string { return fmt.Sprintf("%s:%d", p.File, p.Line) }
-
-// Refusal is a row that is not imported.
-type Refusal struct {
-	Position
-	Type   string `json:"type"`
-	Code   string `json:"code"`
-	Detail string `json:"detail"`
+// reader is the working state of [Read].
+type reader struct {
+	*Import
+	ctx         context.Context
+	config      *Config
+	scale       scale
+	identifiers identifierCounts
+	subjects    *extsort.Sorter
+	parser      wire.Parser
+	key, value  encoder // for the sorters
 }
 
-// Reader collects the rows of files.
-type Reader struct {
-	Shapes    []wire.Shape
-	AsOf      time.Time         // of counts and reference data without a time
-	Zone      *time.Location    // of times in CSV that have no offset
-	DateOrder string            // see [textfile.ListTimeLayouts]
-	Columns   map[string]string // the field of a CSV column, by its header
-	Defaults  map[string]string // for fields that a CSV file lacks or leaves empty
-
-	Rows    []*Row
-	Refused []Refusal
-	Notes   []string // what was assumed or left out
-
-	buyers map[string]int
+// Read reads all files. The caller closes the result.
+func Read(ctx context.Context, config *Config, files []File) (_ *Import, err error) {
+	im := &Import{sorted: extsort.New(sortBytes)}
+	r := &reader{Import: im, ctx: ctx, config: config, subjects: extsort.New(sortBytes)}
+	r.scale = scale{findings: &im.Findings, listWeighed: config.ListWeighed, isWeighed: map[string]bool{}}
+	r.identifiers.sorter = extsort.New(sortBytes)
+	for i, f := range files {
+		im.files = append(im.files, &file{File: f, index: i, assume: config.Assume, preview: &FilePreview{File: f.Path}})
+		im.Preview.Files = append(im.Preview.Files, im.files[i].preview)
+	}
+	if err := errors.Join(r.readAll(), r.subjects.Close(), r.identifiers.sorter.Close()); err != nil {
+		return nil, errors.Join(err, im.Close())
+	}
+	return im, nil
 }
 
-// ReadFile adds the rows of a file. Without a kind, each must have its type.
-func (r *Reader) ReadFile(path, kind string) error {
-	f, err := os.Open(path)
+func (r *reader) readAll() error {
+	// Files that may hold products come first, because these say which quantities are weights.
+	turns := map[string]int{Products: -2, "": -1}
+	for _, f := range slices.SortedStableFunc(slices.Values(r.files), func(a, b *file) int { return turns[a.Kind] - turns[b.Kind] }) {
+		if err := cmp.Or(r.readFile(f), r.scale.endFile()); err != nil {
+			return err
+		}
+	}
+	for _, m := range r.config.Mappings {
+		if !slices.ContainsFunc(r.files, func(f *file) bool { return f.preview.Mapping == m.Name }) {
+			return fmt.Errorf("--mapping %s fits none of the files: it is for %s", m.Name, m.describeFiles())
+		}
+	}
+	if err := r.reviewIdentifiers(); err != nil {
+		return err
+	}
+	return r.reviewSubjects()
+}
+
+func (r *reader) readFile(f *file) error {
+	raw, err := os.Open(f.Path)
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	text := textfile.NewReader(path, f)
-	in := bufio.NewReaderSize(text, 64<<10)
-	head, err := in.Peek(1024)
-	if err != nil && err != io.EOF {
-		return err
+	defer raw.Close()
+	text := textfile.NewReaderIn(f.Path, raw, r.config.Encoding)
+	in := bufio.NewReader(text)
+	isDocuments, err := holdsJSON(in)
+	if isDocuments {
+		return r.readDocuments(f, text, in)
 	}
-	if head = bytes.TrimLeft(head, " \t\n["); len(head) == 0 || head[0] == '{' || head[0] == ']' {
-		err = r.readDocuments(path, kind, in)
-		r.Notes = append(r.Notes, text.Notes...)
-		return err
+	if _, seekErr := raw.Seek(0, io.SeekStart); seekErr != nil {
+		return cmp.Or(err, fmt.Errorf("%s: CSV must be in a file, not a pipe: %w", f.Path, seekErr))
 	}
-	if _, err := f.Seek(0, io.SeekStart); err != nil {
-		return fmt.Errorf("%s: CSV must be in a file, not a pipe: %w", path, err)
-	}
-	return r.readTable(path, kind)
+	return r.readTable(f) // which meets err again, unless a table can bear it
 }
 
-func (r *Reader) refuseRow(at Position, eventType string, cause error) {
-	r.Refused = append(r.Refused, Refusal{at, eventType, "row_invalid", cause.Error()})
+// VisitRows calls visit for each event, in the order in which they must be sent. It may keep the row.
+func (im *Import) VisitRows(visit func(*Row) error) error {
+	return im.sorted.Visit(func(_, value []byte) error { return visit(decodeRow(value, im.files)) })
 }
 
-// chooseType returns the type of a row that names none.
-func chooseType(kind string, hasReceipt bool) string {
-	switch {
-	case kind != History:
-		return typeOfKind[kind]
-	case hasReceipt:
-		return typeSale
-	}
-	return typeOrder
-}
-
-// chooseTime returns the time of a row that has none, or 0 if it must have its own. Without AsOf, reference data are
-// older than anything that a topic brings.
-func (r *Reader) chooseTime(eventType string) state.Time {
-	switch phase := steps[eventType].phase; {
-	case phase <= phaseStock && !r.AsOf.IsZero():
-		return state.TimeOf(r.AsOf)
-	case phase == PhaseReference:
-		return state.Day
-	}
-	return 0
-}
-
-// addRow completes a row. customer is any text by which a buyer's rows are alike.
-func (r *Reader) addRow(row *Row, customer []byte) {
-	row.Phase, row.rank = steps[row.Type].phase, steps[row.Type].rank
-	if len(row.Open) > 0 { // before its copy in the history, so that it never counts as shipped
-		row.rank = 0
-	}
-	if len(customer) > len("null") {
-		if r.buyers == nil {
-			r.buyers = map[string]int{}
-		}
-		row.Buyer = cmp.Or(r.buyers[string(customer)], len(r.buyers)+1)
-		r.buyers[string(customer)] = row.Buyer
-	}
-	r.Rows = append(r.Rows, row)
-}
-
-// SortRows orders the rows by phase and time. What follows an order comes after it, whatever its time.
-func (r *Reader) SortRows() {
-	orders, ended, shipments := map[string]*Row{}, map[string]bool{}, false
-	for _, row := range r.Rows {
-		if row.Type == typeOrder && (orders[row.Key] == nil || len(row.Open) > 0) {
-			orders[row.Key] = row
-		}
-	}
-	for _, row := range r.Rows {
-		if placed := orders[row.Key]; placed != nil && row.Phase == phaseTrade {
-			row.time, row.Buyer, shipments = max(row.time, placed.time), placed.Buyer, shipments || row.Type == typeShipped
-			if row.Type != typeOrder || len(row.Open) > 0 {
-				ended[row.Key] = true
-			}
-		}
-	}
-	if n := len(orders) - len(ended); shipments && n > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("the history has no shipment for %d of its orders, which count as shipped; import those that are still open with --open-orders", n))
-	}
-	slices.SortStableFunc(r.Rows, func(a, b *Row) int {
-		if a.Phase == phaseStock && b.Phase == phaseStock && a.Key != b.Key { // so that a node loads each SKU once
-			return cmp.Compare(a.Key, b.Key)
-		}
-		return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.time, b.time), cmp.Compare(a.rank, b.rank))
-	})
-	r.noteRepeatedCounts()
-}
-
-// noteRepeatedCounts finds equal counts, such as of two bins, which a node can't tell from a repeat.
-func (r *Reader) noteRepeatedCounts() {
-	var repeated []Position
-	sku, seen := "", map[string]bool{}
-	for _, row := range r.Rows {
-		if row.Type != TypeCount {
-			continue
-		}
-		if row.Key != sku {
-			sku = row.Key
-			clear(seen)
-		}
-		if seen[string(row.Event)] {
-			repeated = append(repeated, row.Position)
-		}
-		seen[string(row.Event)] = true
-	}
-	if len(repeated) > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("%d of the counts, such as %s, repeat another row and are not added to it; add up the bins or lots of a location", len(repeated), repeated[0]))
-	}
-}
+// Close drops the events.
+func (im *Import) Close() error { return im.sorted.Close() }

@@ -9,78 +9,234 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/cli/importfile"
+	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/topology"
 )
 
-func TestReadFile(t *testing.T) {
+// readCase is an import of the files f, g and so on.
+type readCase struct {
+	flags   string // the kind, then answers as FLAG=VALUE, and set:FIELD=VALUE
+	text    string // of the files, with a form feed between them
+	mapping string
+	// want has parts of the transcript in their order, with " … " between them. One that begins with ! must not occur.
+	// Neither must a doubt, refusal or error that is not named.
+	want string
+}
+
+func (c readCase) prepare(t *testing.T) (*importfile.Config, []importfile.File, error) {
+	t.Helper()
 	shapes, err := wire.Shapes(new(topology.Plan))
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Chdir(t.TempDir())
-	for _, test := range []struct {
-		kind, text string
-		want       []string // in this order
-	}{
-		{importfile.History, "\ufeffExport\r\n\r\nDate;Invoice No;E-Mail;SKU;Quantity;Unit Price;Colour\r\n2.3.2024 10:00;B;;x;1;1,50;\r\n1.3.2024 10:00;A;a@b.c;007;2;1.234,50;red\r\n;B;;y;1;2;\r\n", []string{
-			`f:5 {"currency":"EUR","customer":[{"type":"email","value":"a@b.c"}],"lines":[{"line":1,"quantity":2,"sku":"007","unit_price":1234.5`, `"time":"2024-03-01T09:00:00Z"`,
-			`f:4 `, `{"line":2,"quantity":1,"sku":"y"`, `"Colour" is no field`}},
-		{importfile.History, "time,receipt,location,sku\n2024-03-01,1,q,x\n2024-03-02,1,q,y\n2024-03-01,1,q,z\n", []string{"f:2", `"z"`, "f:3", `"y"`}},
-		{importfile.History, "time,order,sku,quantity\n2024-03-01,A,x,1\n2024-03-01,A,y,many\n01/02/2024,B,x,1\n", []string{"refused f:3", "all 2 rows", "refused f:4", "day or the month"}},
-		{importfile.History, "time,order,sku\n2024-03-01,A,x\n,,y\n2024-03-01,B,x\n", []string{"f:4", "refused f:3", "no number", "all 2 rows"}},
-		{importfile.History, "time,order,sku,reserved,reserved_at\n2024-03-01,A,x,1,q\n", []string{"} []\n"}},
-		{importfile.Stock, "time,sku,bin,quantity\n2024-03-01,x,1,5\n2024-03-01,y,1,5\n2024-03-01,x,2,5\n", []string{"1 of the counts, such as f:4"}},
-		{importfile.Links, "time,phone,loyalty\n2024-03-01,8.6138E+12,1\n", []string{"refused f:2 a spreadsheet has taken phone for a number"}},
-		{importfile.OpenOrders, "time,order,sku,quantity,reserved,reserved at,shipped\n2024-03-01,A,x,3,2,q,1\n", []string{`[{[{q  2}] [{  1}] 0}]`}},
-		{importfile.OpenOrders, `{"order":"A","lines":[{"reserved_at":"q"}]}`, []string{"refused f:1", "reserved must be"}},
-		{importfile.Stock, "sku,location,quantity\nx,q,1\n", []string{"error", "--as-of"}},
-		{importfile.Products, "[\n {\n  \"sku\": \"x\"\n },\n {\"sku\": \"y\"}]", []string{`f:2 {"time":"1970-01-02T00:00:00Z","type":"product"`, "f:5"}},
-		{"", `{"type":"order.shipped","order":7,"time":"2024-03-01T00:00:00Z"}` + "\n{\"type\":\n" + `{"type":"order.placed","order":"7","time":"2024-03-01T10:00:00Z"}`, []string{"f:3", "f:1", "refused f:2"}},
-	} {
-		if err := os.WriteFile("f", []byte(test.text), 0o600); err != nil {
+	write := func(name, text string) string {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		r := importfile.Reader{Shapes: shapes, Zone: time.FixedZone("", 3600), Columns: map[string]string{"InvoiceNo": "order"}, Defaults: map[string]string{"currency": "EUR"}}
-		got := ""
-		if err := r.ReadFile("f", test.kind); err != nil {
-			got = "error " + err.Error()
+		return name
+	}
+	config := &importfile.Config{Shapes: shapes, Zone: time.FixedZone("CET", 3600), AsOf: time.Date(2024, 5, 1, 0, 0, 0, 0, time.UTC),
+		Columns: map[string]string{"InvoiceNo": "order"}, Defaults: map[string]string{"currency": "EUR"}, Assume: importfile.Assumptions{},
+		ListWeighed: func() (map[string]int64, error) { return map[string]int64{"coffee": 3, "rice": 3}, nil }}
+	words := strings.Split(c.flags, " ")
+	for _, word := range words[1:] {
+		switch name, value, _ := strings.Cut(word, "="); {
+		case strings.HasPrefix(name, "set:"):
+			config.Defaults[name[len("set:"):]] = value
+		case name == "encoding":
+			config.Encoding = value
+		case name == "as-of":
+			config.AsOf = time.Time{}
+		default:
+			config.Assume[name] = value
 		}
-		r.SortRows()
-		for _, row := range r.Rows {
-			got += fmt.Sprintf("%s %s %v\n", row.Position, row.Event, row.Open)
-		}
-		for _, row := range r.Refused {
-			got += fmt.Sprintf("refused %s %s\n", row.Position, row.Detail)
-		}
-		got += strings.Join(r.Notes, "\n")
-		rest, found := got, false
-		for _, want := range test.want {
-			if _, rest, found = strings.Cut(rest, want); !found {
-				t.Errorf("ReadFile(%q) =\n%s\nwant %s", test.text, got, want)
-				break
+	}
+	var files []importfile.File
+	for i, text := range strings.Split(c.text, "\f") {
+		files = append(files, importfile.File{Path: write(string(rune('f'+i)), text), Kind: words[0]})
+	}
+	if c.mapping != "" {
+		m, err := importfile.OpenMapping(write("m.yaml", c.mapping))
+		config.Mappings = []*importfile.Mapping{m}
+		return config, files, err
+	}
+	return config, files, config.Assume.Validate()
+}
+
+// read returns the events without their quotes, and all that is said of them.
+func (c readCase) read(t *testing.T) (events, said string) {
+	t.Helper()
+	config, files, err := c.prepare(t)
+	if err != nil {
+		return "", "error " + err.Error()
+	}
+	im, err := importfile.Read(t.Context(), config, files)
+	if err != nil {
+		return "", "error " + err.Error()
+	}
+	defer im.Close()
+	var out strings.Builder
+	if err := im.VisitRows(func(row *importfile.Row) error {
+		fmt.Fprintf(&out, "%s %s %v\n", row.Position, strings.ReplaceAll(string(row.Event), `"`, ""), row.Open)
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range im.Refused {
+		said += fmt.Sprintf("refused %s %s\n", row.Position, row.Detail)
+	}
+	for _, doubt := range im.Doubts {
+		said += fmt.Sprintf("doubt %s\n", doubt)
+	}
+	return out.String(), said + strings.Join(im.Notes, "\n")
+}
+
+func checkCases(t *testing.T, cases []readCase) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	for _, c := range cases {
+		events, said := c.read(t)
+		got, isRight := events+said, true
+		rest := got
+		for part := range strings.SplitSeq(c.want, " … ") {
+			found := false
+			if unwanted, isNegated := strings.CutPrefix(part, "!"); isNegated {
+				found = !strings.Contains(got, unwanted)
+			} else {
+				_, rest, found = strings.Cut(rest, part)
 			}
+			isRight = isRight && found
 		}
+		for _, word := range []string{"doubt ", "refused ", "error "} {
+			isRight = isRight && strings.Count("\n"+said, "\n"+word) == strings.Count(c.want, word)
+		}
+		if !isRight {
+			t.Errorf("Read(%s, %.400q) =\n%.2000s\nwant %s", c.flags, c.text, got, c.want)
+		}
+		c.checkPrintedMapping(t, events)
 	}
 }
 
-func TestDateOrder(t *testing.T) {
-	shapes, err := wire.Shapes(new(topology.Plan))
+// checkPrintedMapping holds the flags to being a short form: the mapping that they print gives the same events.
+func (c readCase) checkPrintedMapping(t *testing.T, want string) {
+	t.Helper()
+	if c.mapping != "" || want == "" || strings.ContainsAny(c.text, "{\f") {
+		return
+	}
+	config, files, err := c.prepare(t)
+	var page ui.Page
+	var text strings.Builder
+	if err != nil || importfile.PrintMapping(&page, config, files[0]) != nil || page.FlushTo(&text) != nil {
+		t.Fatalf("PrintMapping(%q) has failed", c.text)
+	}
+	c.mapping = text.String()
+	if got, said := c.read(t); got != want {
+		t.Errorf("the mapping\n%s\ngives\n%s%s\nwant\n%s", c.mapping, got, said, want)
+	}
+}
+
+func TestRowsBecomeEvents(t *testing.T) {
+	checkCases(t, []readCase{
+		{flags: "history", text: "\ufeffExport\r\n\r\nDate;Invoice No;E-Mail;SKU;Quantity;Unit Price;Colour\r\n2.3.2024 10:00;B;;x;1;1,50;\r\n1.3.2024 10:00;A;a@b.c;007;2;1.234,50;red\r\n;B;;y;1;2;\r\n",
+			want: `f:5 {type:order.placed,time:2024-03-01T09:00:00Z,order:A,currency:EUR,customer:[{type:email,value:a@b.c}],lines:[{line:1,sku:007,quantity:2,unit_price:1234.5}]} … f:4 … EUR,lines … {line:2,sku:y … "Colour" is no field`},
+		{flags: "history", text: "time,receipt,location,sku\n2024-03-01,1,q,x\n2024-03-02,1,q,y\n2024-03-01,1,q,z\n", want: "f:2 … sku:z … f:3 … sku:y"},
+		{flags: "history", text: "time,receipt,location,sku\n,1,,w\n2024-03-01,1,q,x\n2024-03-01,2,q,y\n,1,,z\n", want: "sku:w},{line:2,sku:x},{line:3,sku:z"},
+		{flags: "history", text: "time,order,receipt,location,sku\n2024-03-01,A,,,x\n2024-03-02,,1,q,y\n", want: "order.placed … sale.completed"},
+		{flags: "history", text: "time,order,sku,quantity\n2024-03-01,A,x,1\n2024-03-01,A,y,many\n", want: `refused f:3 quantity "many" … all 2 rows`},
+		{flags: "history", text: "time,order,sku\n2024-03-01,A,x\n,,y\n2024-03-01,B,x\n", want: "{line:2,sku:y … f:3: taken as a further line"},
+		{flags: "history", text: "time,order,sku\n2024-03-01,A,x\n2024-03-01,,y\n2024-03-01,B,x\n", want: "f:4 … refused f:3 … no number … all 2 rows"},
+		{flags: "history", text: "time,order,sku,reserved,reserved_at\n2024-03-01,A,x,1,q\n", want: "} []\n"},
+		{flags: "history", text: "type,time,order,sku\nOrder.Cancelled,2024-02-01,A,\n,2024-03-01,A,x\nsimple,2024-03-01,B,x\n", want: "f:3 … order.cancelled … order:A,currency:EUR} … refused f:4 type is no event type"},
+		{flags: "history", text: "type,time,order,sku\norder.shipped,2024-03-02,A,x\norder.shipped,2024-03-03,A,y\norder.shipped,2024-03-02,A,z\n", want: "sku:x},{line:2,sku:z}] … f:3"},
+		{flags: "history", text: "Time,Date,Time Zone,order,sku\n9:10 pm,2024-03-01,Eastern Time (US & Canada),A,x\n,2024-03-05,,B,x\n", want: "2024-03-02T02:10:00Z … 2024-03-04T23:00:00Z"},
+		{flags: "history set:quantity=2 set:backorder=yes set:region=$north set:loyalty=7 set:time=2024-01-01", text: "order,loyalty,sku\nA,,x\nB,8,x\nB,8,\n",
+			want: "2023-12-31T23:00:00Z … value:7}],destination:{region:$north},backorder:true … quantity:2 … value:8}], … !line:2"},
+		{flags: "history set:quantity=some", text: "time,order,sku\n2024-03-01,A,x\n", want: "error --set quantity: the value is not a number"},
+		{flags: "history set:channel=moon", text: "time,order,sku\n2024-03-01,A,x\n", want: `error --set: "moon" is not one of`},
+		{flags: "history", text: "time,order,customer,sku\n2024-03-01,A,loyalty:7,x\n2024-03-01,B,7,x\n", want: "{type:loyalty,value:7} … refused f:3 the customer lacks a type"},
+		{flags: "links", text: "time,email,email,phone,loyalty\n2024-03-01,a@b.c,d@e.f,False,17850.0\n2024-03-01,,,8.6138E+12,1\n",
+			want: "a@b.c},{type:email,value:d@e.f},{type:loyalty,value:17850}] … refused f:3 a spreadsheet has taken phone for a number"},
+		{flags: "locations set:pools=shop", text: "location,lat,pools,takes returns\nq,52.520,a; b,ja\nr,,,\n", want: "lat:52.52,takes_returns:true,pools:[a,b] … pools:[shop]"},
+		{flags: "open-orders", text: "time,order,sku,quantity,reserved,reserved at,shipped\n2024-03-01,A,x,3,2,q,1\n", want: "quantity:3}]} [{[{q  2}] [{  1}] 0}]"},
+		{flags: "stock as-of=", text: "sku,location,quantity\nx,q,1\n", want: "error  … --as-of"},
+		{flags: "stock", text: "sku,location,quantity\n", want: "f: has no rows"},
+		{flags: "stock", text: "sku,location,quantity\n4711.00,12.0,1\n4711.0,13.0,1\n'00701,12.0,1\n", want: "sku:00701,location:12, … sku:4711.0, … sku:4711.00,"},
+	})
+}
+
+func TestDocuments(t *testing.T) {
+	long := `{"sku":"x","brand":"` + strings.Repeat("b", 1000) + `"}`
+	checkCases(t, []readCase{
+		{flags: "open-orders", text: `{"order":"A","lines":[{"reserved_at":"q"}]}`, want: "refused f:1 … reserved must be"},
+		{flags: "products as-of=", text: "[\n {\n  \"sku\": \"x\"\n },\n {\"sku\": \"y\"}]", want: "f:2 {type:product,time:1970-01-02T00:00:00Z … f:5"},
+		{text: `{"type":"order.shipped","order":7,"time":"2024-03-01T00:00:00Z"}` + "\n{\"type\":\n" + `{"type":"order.placed","order":"7","time":"2024-03-01T10:00:00Z"}`, want: "f:3 … f:1 … refused f:2"},
+		{text: `{"specversion":"1.0","type":"product","time":"2024-03-01T00:00:00Z","data":{"sku":"x"}}`, want: "{type:product,time:2024-03-01T00:00:00Z,sku:x}"},
+		{flags: "products", text: strings.Repeat(long+"\n", 600) + `{"sku":"y"}`, want: "f:600 … f:601 … sku:y"},
+		{flags: "products", text: "[" + strings.Repeat(long+",", 600) + "\n" + `{"sku":"y"}]`, want: "f:2 … sku:y"},
+		{flags: "products", text: "[{\"sku\":\"x\"},\n{\"sku\":", want: "error f:2: what begins here"},
+		{flags: "products", text: " \n", want: "error f: is empty"},
+	})
+}
+
+func TestMappings(t *testing.T) {
+	const orders = `
+mapping:
+  group: $.no
+  time: {from: $.day, layout: dd~MM~yyyy}
+  rules:
+    - {when: {$.state: void}, ignore: true}
+    - when: {$.state: paid}
+      type: order.placed
+      fields:
+        order: W-{$.no}
+        lines:
+          each: $rows
+          where: {$item.sum: {above: 0}}
+          fields: {sku: $item.item, quantity: $item.count, unit_price: {from: $item.sum, divide: $item.count}}`
+	const wide = `
+unpivot: {columns: '^in (?P<key>.+)$'}
+mapping: {type: stock.counted, fields: {sku: $.item, location: $.key, quantity: $.value}}`
+	checkCases(t, []readCase{
+		{mapping: orders, text: "No;Day;State;Item;Count;Sum\n1;02~03~2024;paid;x;4;1.000,00 €\n2;;;y;1;1\n1;;;z;1;0,00\n2;02~03~2024;void;y;2;1\n3;02~03~2024;paid;tip;1;0\n4;02~03~2024;odd;x;1;1\n",
+			want: `2024-03-01T23:00:00Z,order:W-1,currency:EUR,lines:[{line:1,sku:x,quantity:4,unit_price:250}] … refused f:7 no rule takes the record; $.state is "odd" … f:3 and 1 more: left out … f:6: left out … !W-2 … !W-3`},
+		{mapping: orders, text: "No,Day,State,Item,Count,Summ\n1,,,,,\n", want: `error f: has no column "sum"`},
+		{mapping: "header: [Other]" + orders, flags: "products", text: "sku,brand\nx,y\n", want: "error --mapping m.yaml fits none of the files"},
+		{mapping: "mappings: {}", text: "a,b\n", want: `error m.yaml: unknown key "mappings"`},
+		{mapping: "mapping: {type: order.placed, time: $.t, fields: {order: $.n, lines: [{sku: $.s}]}}", text: "t,n,s\n2024-03-01,1,x\n2024-03-01,1,x\n", want: "doubt f:3 … group"},
+		{mapping: wide, text: "item,in q,in r\nx,1,\ny,2,3\nTotal,3,3\n", want: "sku:x,location:q,quantity:1 … location:q,quantity:2 … location:r,quantity:3 … !sku:Total … !sku:x,location:r"},
+		{mapping: "topic: t\nmapping: {type: product, each: $.items, fields: {sku: $item.id}}", text: `{"items":[{"id":1},{"id":2}]}` + "\n{}", want: "sku:1,currency:EUR … sku:2 … refused f:2"},
+	})
+}
+
+func TestPreview(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := readCase{flags: "history", text: "InvoiceNo;date;email;sku;quantity;unit_price;note\nA;13/03/2024;anna@example.org;x;2;1,50;\nA;;;coffee;0,250;20;\nA;;;gift;1;-1;\nB;01/04/2024;anna@example.org;x;1;2;\n"}
+	config, files, err := c.prepare(t)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Chdir(t.TempDir())
-	if err := os.WriteFile("f", []byte("time,sku\n12/1/2010 20:26,a\n12.01.10 20:26:00,b\n12/1/10 8:26 PM,c\n13/13/2010,d\n"), 0o600); err != nil {
+	im, err := importfile.Read(t.Context(), config, files)
+	if err != nil {
 		t.Fatal(err)
 	}
-	for order, want := range map[string]string{"dmy": "2010-01-12T20:26:00Z", "mdy": "2010-12-01T20:26:00Z"} {
-		r := importfile.Reader{Shapes: shapes, DateOrder: order}
-		if err := r.ReadFile("f", importfile.Stock); err != nil || len(r.Refused) != 1 {
-			t.Fatalf("%s: %v, refused %v; want only the last row refused", order, err, r.Refused)
-		}
-		for _, row := range r.Rows {
-			if !strings.Contains(string(row.Event), want) {
-				t.Errorf("%s: read %s; want %s", order, row.Event, want)
-			}
-		}
+	defer im.Close()
+	const want = `f (4 rows, UTF-8, times in CET, dates as dmy, decimal comma)
+  used      InvoiceNo as order, date as time, email as customer, sku, quantity, unit_price
+  unused    note
+  line 2    order.placed time=2024-03-12T23:00:00Z order=A currency=EUR email=an…@example.org (2 × x at 1.50, 0.25 × coffee at 20.00, 1 × gift at -1.00)
+  line 5    order.placed time=2024-03-31T23:00:00Z order=B currency=EUR email=an…@example.org (1 × x at 2.00)
+
+READ          EVENTS  UNITS    AMOUNT  DAYS
+order.placed       2   3.25  9.00 EUR  2024-03-13 to 2024-04-01
+
+IDENTIFIER  IN                DISTINCT  MOST FREQUENT
+email       orders and sales         1  an…@example.org (2)
+
+`
+	var page ui.Page
+	var got strings.Builder
+	im.Preview.Print(&page, config.Zone)
+	if err := page.FlushTo(&got); err != nil || got.String() != want {
+		t.Errorf("the preview is\n%s%v\nwant\n%s", &got, err, want)
 	}
 }

@@ -1,17 +1,16 @@
 package retailcmd
 
 import (
-	"cmp"
-	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/textfile"
 	"anabranch.dev/topology/retail"
 )
 
@@ -30,7 +29,13 @@ func newImport() *cobra.Command {
 		Use:   "import [FILE...]",
 		Short: "Take in history, stock and open orders from the system that you have",
 		Long: `Files are CSV or JSON Lines, in any order and of any age. A flag says what a file
-holds. In a FILE without a flag each row has its type, as events do.
+holds. In a FILE without a flag each row has its type, as events do. The exports
+of Shopify, Square, Amazon, WooCommerce and Odoo are recognised, and --mapping reads
+any other.
+
+All files are read first, and the command shows how it has understood them. If they
+disprove an assumption or leave one open, it imports nothing, and names the flag that
+settles it.
 
 History feeds customers and forecasts, and moves no stock. Open orders keep their
 places, and what exceeds the stock is listed. Nothing is allocated or offered. If an
@@ -40,47 +45,124 @@ The exit code is 3 if rows were refused or reservations exceed the stock. See
 docs/reference/import-files.md for the columns.`,
 		Example: `  anabranch import --stock stock.csv --as-of 2026-11-20T06:00:00Z --dry-run
   anabranch import --history sales.csv --column InvoiceNo=receipt --set currency=GBP
+  anabranch import orders_export.csv
   anabranch import events.jsonl --open-orders open.csv`,
 		Args: cobra.ArbitraryArgs,
 	}
-	var files [len(importKinds)][]string
-	reader, run, flags := new(importfile.Reader), new(importRun), cmd.Flags()
-	for i, kind := range importKinds {
-		flags.StringArrayVar(&files[i], kind.name, nil, "`FILE` of "+kind.help)
-	}
-	flags.StringToStringVar(&reader.Columns, "column", nil, "`HEADER=FIELD` reads a CSV column as that field")
-	flags.StringToStringVar(&reader.Defaults, "set", nil, "`FIELD=VALUE` fills a field that a CSV file lacks or leaves empty")
-	asOf := flags.String("as-of", "", "time of counts, locations and products that have none")
+	in, run, flags := addImportFlags(cmd), new(importRun), cmd.Flags()
 	logTime := flags.String("log-time", "", "time to which a replay clock moves, if not the present")
-	zone := flags.String("timezone", "UTC", "of times in CSV files and flags that have no offset")
-	flags.StringVar(&reader.DateOrder, "date-order", "", "dmy or mdy: whether 01/02/2024 in a CSV file begins with the day or the month")
-	flags.BoolVar(&run.result.DryRun, "dry-run", false, "check the rows and list what would exceed the stock, but change nothing")
+	printsMapping := flags.Bool("print-mapping", false, "print the mapping by which one CSV file would be read, and import nothing")
+	flags.BoolVar(&run.result.DryRun, "dry-run", false, "say what the import would do, but change nothing")
 	flags.DurationVar(&run.patience, "stall-timeout", time.Minute, "give up after this long without progress")
 	run.client = api.AddClientFlags(cmd)
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		if len(args)+len(slices.Concat(files[:]...)) == 0 {
+		files := in.listFiles(args)
+		if len(files) == 0 {
 			return ui.Usagef("name a file, such as --stock stock.csv")
 		}
-		if !slices.Contains([]string{"", "dmy", "mdy"}, reader.DateOrder) {
-			return ui.Usagef("--date-order %q is neither dmy nor mdy", reader.DateOrder)
-		}
-		if reader.Zone, err = time.LoadLocation(*zone); err != nil {
-			return ui.Usagef("--timezone %q is no name such as Europe/Berlin", *zone)
-		}
-		if err := cmp.Or(parseTimeFlag("as-of", *asOf, reader.Zone, &reader.AsOf), parseTimeFlag("log-time", *logTime, reader.Zone, &run.logTime)); err != nil {
+		config, err := in.makeConfig()
+		if err != nil {
 			return err
 		}
-		if err := readImportFiles(reader, files[:], args); err != nil {
+		if err := parseTimeFlag("log-time", *logTime, config.Zone, &run.logTime); err != nil {
 			return err
+		}
+		if *printsMapping {
+			return printImportMapping(cmd, config, files)
 		}
 		run.errs = cmd.ErrOrStderr()
-		if err := run.importRows(cmd.Context(), reader); err != nil {
-			return err
-		}
-		return run.result.printResult(out)
+		return run.importFiles(cmd.Context(), config, files, out)
 	}
 	return cmd
+}
+
+// importFlags holds the flags that say how files are read.
+type importFlags struct {
+	config     importfile.Config
+	paths      [len(importKinds)][]string
+	mappings   []string
+	answers    map[string]*string
+	asOf, zone string
+}
+
+func addImportFlags(cmd *cobra.Command) *importFlags {
+	in, flags := &importFlags{answers: map[string]*string{}}, cmd.Flags()
+	for i, kind := range importKinds {
+		flags.StringArrayVar(&in.paths[i], kind.name, nil, "`FILE` of "+kind.help)
+	}
+	flags.StringArrayVar(&in.mappings, "mapping", nil, "`FILE` with a mapping, the name of a shipped one, or none to recognise no header")
+	flags.StringToStringVar(&in.config.Columns, "column", nil, "`HEADER=FIELD` reads a CSV column as that field")
+	flags.StringToStringVar(&in.config.Defaults, "set", nil, "`FIELD=VALUE` fills a field that a CSV file lacks or leaves empty")
+	flags.StringVar(&in.asOf, "as-of", "", "time of counts, locations and products that have none")
+	flags.StringVar(&in.zone, "timezone", "UTC", "of times in CSV files and flags that have no offset")
+	flags.StringVar(&in.config.Encoding, "encoding", "", "code page of files that are not Unicode, such as windows-1250 or gbk")
+	for _, q := range importfile.Questions {
+		in.answers[q.Flag] = flags.String(q.Flag, "", strings.Join(q.Answers, " or ")+": "+q.Help)
+	}
+	return in
+}
+
+func (in *importFlags) listFiles(args []string) (files []importfile.File) {
+	for i, paths := range in.paths {
+		for _, path := range paths {
+			files = append(files, importfile.File{Path: path, Kind: importKinds[i].name})
+		}
+	}
+	for _, path := range args {
+		files = append(files, importfile.File{Path: path})
+	}
+	return files
+}
+
+func (in *importFlags) makeConfig() (_ *importfile.Config, err error) {
+	config := &in.config
+	config.Assume = importfile.Assumptions{}
+	for flag, answer := range in.answers {
+		if *answer != "" {
+			config.Assume[flag] = *answer
+		}
+	}
+	if err := config.Assume.Validate(); err != nil {
+		return nil, ui.Usagef("%v", err)
+	}
+	if err := textfile.CheckEncoding(config.Encoding); err != nil {
+		return nil, ui.Usagef("--encoding: %v", err)
+	}
+	if config.Zone, err = time.LoadLocation(in.zone); err != nil {
+		return nil, ui.Usagef("--timezone %q is no name such as Europe/Berlin", in.zone)
+	}
+	if err := parseTimeFlag("as-of", in.asOf, config.Zone, &config.AsOf); err != nil {
+		return nil, err
+	}
+	for _, name := range in.mappings {
+		if name == "none" {
+			config.IgnoresShipped = true
+			continue
+		}
+		m, err := importfile.OpenMapping(name)
+		if err != nil {
+			return nil, err
+		}
+		config.Mappings = append(config.Mappings, m)
+	}
+	plan, err := retail.Plan()
+	if err != nil {
+		return nil, err
+	}
+	config.Shapes, err = wire.Shapes(plan)
+	return config, err
+}
+
+func printImportMapping(cmd *cobra.Command, config *importfile.Config, files []importfile.File) error {
+	if len(files) > 1 {
+		return ui.Usagef("--print-mapping takes one file")
+	}
+	var page ui.Page
+	if err := importfile.PrintMapping(&page, config, files[0]); err != nil {
+		return err
+	}
+	return page.FlushTo(cmd.OutOrStdout())
 }
 
 func parseTimeFlag(name, text string, zone *time.Location, to *time.Time) error {
@@ -94,86 +176,4 @@ func parseTimeFlag(name, text string, zone *time.Location, to *time.Time) error 
 		}
 	}
 	return ui.Usagef("--%s %q is no time such as 2026-11-20T06:00:00Z", name, text)
-}
-
-// readImportFiles reads all files before anything is sent, since their rows must be sorted.
-func readImportFiles(reader *importfile.Reader, byKind [][]string, others []string) error {
-	plan, err := retail.Plan()
-	if err == nil {
-		reader.Shapes, err = wire.Shapes(plan)
-	}
-	read := func(paths []string, kind string) {
-		for i := 0; i < len(paths) && err == nil; i++ {
-			err = reader.ReadFile(paths[i], kind)
-		}
-	}
-	for i, paths := range byKind {
-		read(paths, importKinds[i].name)
-	}
-	read(others, "")
-	reader.SortRows()
-	return err
-}
-
-// importResult is what the command prints.
-type importResult struct {
-	DryRun    bool                 `json:"dry_run"`
-	Types     []*importCount       `json:"types"`
-	Refused   []importfile.Refusal `json:"refused"`
-	Shortages []importShortage     `json:"shortages"`
-	Notes     []string             `json:"notes"`
-}
-
-type importCount struct {
-	Type    string `json:"type"`
-	Taken   int    `json:"taken"`
-	Known   int    `json:"known"`
-	Refused int    `json:"refused"`
-}
-
-type importShortage struct {
-	Order string `json:"order"`
-	importbody.ImportShortage
-}
-
-func (r *importResult) findCount(eventType string) *importCount {
-	i := slices.IndexFunc(r.Types, func(c *importCount) bool { return c.Type == eventType })
-	if i < 0 {
-		i, r.Types = len(r.Types), append(r.Types, &importCount{Type: eventType})
-	}
-	return r.Types[i]
-}
-
-// maxShownRefusals bounds the refused rows in a table, since one wrong column refuses them all.
-const maxShownRefusals = 50
-
-func (r *importResult) printResult(out *ui.Output) error {
-	slices.SortStableFunc(r.Refused, func(a, b importfile.Refusal) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
-	for _, row := range r.Refused {
-		r.findCount(row.Type).Refused++
-	}
-	err := out.PrintValue(r, func(w *ui.Page) {
-		counts, short := ui.NewTable("EVENTS", ">TAKEN", ">KNOWN", ">REFUSED"), ui.NewTable("ORDER", ">LINE", "SKU", "LOCATION", ">WANTED", ">HELD", ">SHORT")
-		for _, c := range r.Types {
-			counts.AddRow(cmp.Or(c.Type, "(unreadable)"), c.Taken, c.Known, c.Refused)
-		}
-		for _, s := range r.Shortages {
-			short.AddRow(s.Order, s.Line, s.SKU, s.Location, s.Wanted, s.Held, s.Wanted-s.Held)
-		}
-		w.PrintTable(counts)
-		w.PrintFilledTables(short)
-		for _, row := range r.Refused[:min(len(r.Refused), maxShownRefusals)] {
-			w.Printf("%s: %s (%s)\n", row.Position, row.Detail, row.Code)
-		}
-		if more := len(r.Refused) - maxShownRefusals; more > 0 {
-			w.Printf("%d more were refused; -o json lists them all\n", more)
-		}
-		if r.DryRun {
-			w.Println("dry run: nothing was imported")
-		}
-	})
-	if err == nil && len(r.Refused)+len(r.Shortages) > 0 {
-		return ui.Findingsf("%s refused, %s beyond the stock", ui.Plural(len(r.Refused), "event"), ui.Plural(len(r.Shortages), "reservation"))
-	}
-	return err
 }

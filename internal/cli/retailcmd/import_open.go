@@ -32,11 +32,13 @@ type stockForecast struct {
 func (r *importRun) reviewOpenOrders(ctx context.Context) error {
 	f := stockForecast{r, wire.NewKeylessDecoder(retailwire.Formats()...), map[string][]*importfile.Row{}, map[string][]inventory.StockPlace{}}
 	var unserved []importfile.Position
-	for _, row := range r.accepted {
-		if row.Type == importfile.TypeCount {
-			f.counts[row.Key] = append(f.counts[row.Key], row)
-			continue
+	if r.result.DryRun && len(r.openOrders) > 0 {
+		slices.SortFunc(r.openOrders, importfile.CompareTimes)
+		if err := f.collectCounts(); err != nil {
+			return err
 		}
+	}
+	for _, row := range r.openOrders {
 		e, _, err := decodeImported[*event.OrderPlaced](f.decoder, row)
 		if err == nil && r.result.DryRun {
 			err = f.reserveOrder(ctx, e, row.Open)
@@ -58,6 +60,35 @@ func (r *importRun) reviewOpenOrders(ctx context.Context) error {
 		r.addNote("in %d of the open lines, first at %s, units are neither reserved, shipped nor cancelled; nothing is allocated for them", len(unserved), unserved[0])
 	}
 	return nil
+}
+
+// collectCounts keeps the files' counts of the places at which open orders reserve.
+func (f *stockForecast) collectCounts() error {
+	isWanted, isRefused := map[[2]string]bool{}, map[importfile.Position]bool{}
+	for _, row := range f.run.openOrders {
+		e, _, err := decodeImported[*event.OrderPlaced](f.decoder, row)
+		if err != nil {
+			return err
+		}
+		for i, l := range e.Lines {
+			for _, p := range row.Open[i].Reserved {
+				isWanted[[2]string{l.SKU, p.Location}] = true
+			}
+		}
+	}
+	for _, refusal := range f.run.files.Refused {
+		isRefused[refusal.Position] = true
+	}
+	return f.run.files.VisitRows(func(row *importfile.Row) error {
+		if row.Type != importfile.TypeCount || isRefused[row.Position] {
+			return nil
+		}
+		// A count that can't be read is one of the refused that are not listed.
+		if count, _, err := decodeImported[*event.StockCounted](f.decoder, row); err == nil && isWanted[[2]string{count.SKU, count.Location}] {
+			f.counts[count.SKU] = append(f.counts[count.SKU], row)
+		}
+		return nil
+	})
 }
 
 // decodeImported reads a row that a node has accepted.

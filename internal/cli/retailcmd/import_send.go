@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -26,18 +28,18 @@ type importRun struct {
 	patience time.Duration
 	logTime  time.Time // zero: the present
 
+	files      *importfile.Import
+	rehearses  bool // the nodes apply a dry run's rows to a copy of their state
 	movesClock bool
 	clockMoved time.Time
 	batchBytes int
 	result     importResult
-	accepted   []*importfile.Row // counts and open orders
+	openOrders []*importfile.Row // that were not refused
 }
 
 const (
 	importBatchBytes = 640 << 10
 	importPause      = 20 * time.Millisecond
-	// typeOpenOrder is how the summary names an order.placed that is open.
-	typeOpenOrder = "order.placed, open"
 )
 
 func (r *importRun) addNote(format string, args ...any) {
@@ -47,27 +49,87 @@ func (r *importRun) addNote(format string, args ...any) {
 	}
 }
 
-func (r *importRun) importRows(ctx context.Context, files *importfile.Reader) error {
-	r.result = importResult{r.result.DryRun, []*importCount{}, append([]importfile.Refusal{}, files.Refused...), []importShortage{}, []string{}}
-	r.batchBytes = importBatchBytes
-	for _, note := range files.Notes {
+// importFiles reads everything and shows it before it sends anything.
+func (r *importRun) importFiles(ctx context.Context, config *importfile.Config, files []importfile.File, out *ui.Output) (err error) {
+	r.result = importResult{DryRun: r.result.DryRun, Types: []*importCount{}, Shortages: []importShortage{}, Notes: []string{}}
+	config.IsDryRun = r.result.DryRun
+	config.ListWeighed = func() (map[string]int64, error) { return r.listWeighed(ctx) }
+	if r.files, err = importfile.Read(ctx, config, files); err != nil {
+		return err
+	}
+	defer r.files.Close()
+	if out.String() == "table" { // the other formats have it in the result
+		var page ui.Page
+		r.files.Preview.Print(&page, config.Zone)
+		if err := page.FlushTo(r.errs); err != nil {
+			return err
+		}
+	}
+	for _, note := range r.files.Notes {
 		r.addNote("%s", note)
 	}
+	if len(r.files.Doubts) == 0 || r.result.DryRun {
+		if err := r.importRows(ctx); err != nil {
+			return err
+		}
+	}
+	return r.result.printResult(out, r.files)
+}
+
+// listWeighed returns the decimals of the cluster's weighed products.
+func (r *importRun) listWeighed(ctx context.Context) (map[string]int64, error) {
+	// A wrong address is reported at once, and not after the patience for a restart.
+	if _, _, err := api.Call[httpapi.ClusterBody](ctx, r.client, api.Get(nil, "cluster")); err != nil {
+		return nil, err
+	}
+	all := map[string]int64{}
+	for query := (url.Values{}); ; {
+		page, err := callPatiently[importbody.WeighedProducts](ctx, r, api.Get(query, "imports", "weighed"))
+		if isNotFound(err) {
+			r.addNote("this node does not list its weighed products, so only those of the files are known as such")
+			return all, nil
+		}
+		maps.Copy(all, page.Decimals)
+		if err != nil || page.Next == "" {
+			return all, err
+		}
+		query.Set("after", page.Next)
+	}
+}
+
+func (r *importRun) importRows(ctx context.Context) error {
+	r.batchBytes = importBatchBytes
 	if err := r.checkCluster(ctx); err != nil {
 		return err
 	}
-	progress := ui.NewProgress(r.errs, "events", int64(len(files.Rows)))
+	progress := ui.NewProgress(r.errs, "events", int64(r.files.Events))
 	defer progress.Finish()
-	for rest := files.Rows; len(rest) > 0; {
-		n, phase := r.cutBatch(rest), rest[0].Phase
-		err := r.sendRows(ctx, rest[:n])
-		if rest = rest[n:]; err == nil && !r.result.DryRun && (len(rest) == 0 || rest[0].Phase != phase) {
+	var waiting []*importfile.Row
+	var size, done int
+	flush := func(endsPhase bool) error {
+		err := r.sendRows(ctx, waiting)
+		if err == nil && endsPhase && !r.result.DryRun {
 			err = r.awaitGroups(ctx)
 		}
-		if err != nil {
-			return fmt.Errorf("the import is not complete, and can be run again: %w", err)
+		done, waiting, size = done+len(waiting), waiting[:0], 0
+		progress.SetDone(int64(done))
+		return err
+	}
+	err := r.files.VisitRows(func(row *importfile.Row) (err error) {
+		if n := len(waiting); n > 0 {
+			endsPhase, isFull := row.Phase != waiting[0].Phase, n >= importbody.MaxImportRows || size+len(row.Event) > r.batchBytes
+			if endsPhase || isFull && !r.isRehearsedTogether(waiting[n-1], row) {
+				err = flush(endsPhase)
+			}
 		}
-		progress.SetDone(int64(len(files.Rows) - len(rest)))
+		waiting, size = append(waiting, row), size+len(row.Event)
+		return err
+	})
+	if err == nil && len(waiting) > 0 {
+		err = flush(true)
+	}
+	if err != nil {
+		return fmt.Errorf("the import is not complete, and can be run again: %w", err)
 	}
 	return r.reviewOpenOrders(ctx)
 }
@@ -82,18 +144,38 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 	case status.Clock != node.ClockReplay && !r.logTime.IsZero():
 		return ui.Usagef("--log-time needs a cluster on the replay clock")
 	}
+	r.rehearses = r.result.DryRun && status.LevelInForce >= feature.ImportRehearsal
+	if r.result.DryRun && !r.rehearses {
+		r.addNote("until 'anabranch cluster upgrade' has run, a dry run does not compare the rows with earlier imports")
+	}
 	if r.movesClock = status.Clock == node.ClockReplay && !r.result.DryRun; r.movesClock && r.logTime.IsZero() {
 		r.addNote("the replay clock moves to the present")
 	}
 	return nil
 }
 
+// isRehearsedTogether reports whether two rows must be in one request, since a node forgets a rehearsal after each.
+func (r *importRun) isRehearsedTogether(a, b *importfile.Row) bool {
+	return r.rehearses && a.Subject != "" && (a.Subject == b.Subject || a.Type == importfile.TypeCount && a.Key == b.Key)
+}
+
 // cutBatch returns how many rows go into the next request.
 func (r *importRun) cutBatch(rows []*importfile.Row) (n int) {
-	for size := 0; n < min(len(rows), importbody.MaxImportRows) && rows[n].Phase == rows[0].Phase; n++ {
+	for size := 0; n < min(len(rows), importbody.MaxImportRows); n++ {
 		if size += len(rows[n].Event); n > 0 && size > r.batchBytes {
 			break
 		}
+	}
+	for r.rehearses && n > 1 && n+len(r.files.References.ListFor(rows[:n])) > importbody.MaxImportRows {
+		n /= 2
+	}
+	for whole := n; whole > 0; whole-- {
+		if whole == len(rows) || !r.isRehearsedTogether(rows[whole-1], rows[whole]) {
+			return whole
+		}
+	}
+	if rows[0].Subject == rows[n].Subject {
+		r.addNote("%s: some order, receipt or shelf has more events than fit into a request, so the dry run checks them in parts", rows[0].File)
 	}
 	return n
 }
@@ -133,9 +215,13 @@ func (r *importRun) sendRows(ctx context.Context, rows []*importfile.Row) error 
 
 // sendBatch keeps a replay clock moving, so that timers and stock levels don't pile up at one instant.
 func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]importbody.ImportOutcome, error) {
-	batch, path := importbody.ImportBatch{Rows: make([]importbody.ImportRow, len(rows))}, []string{"imports"}
-	for i, row := range rows {
-		batch.Rows[i] = row.ImportRow
+	batch, path := importbody.ImportBatch{Rehearse: r.rehearses}, []string{"imports"}
+	if r.rehearses {
+		batch.Rows = r.files.References.ListFor(rows)
+	}
+	references := len(batch.Rows)
+	for _, row := range rows {
+		batch.Rows = append(batch.Rows, row.ImportRow)
 	}
 	if r.result.DryRun {
 		path = append(path, "check")
@@ -144,13 +230,16 @@ func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]im
 		batch.LogTime = cmp.Or(r.logTime, time.Now())
 	}
 	answer, err := callPatiently[importbody.ImportAnswer](ctx, r, api.Post(batch, path...))
-	if err == nil && len(answer.Rows) != len(rows) {
-		err = fmt.Errorf("%s: answered for %d of %d rows", r.client.LastAddr, len(answer.Rows), len(rows))
+	if err != nil {
+		return nil, err
 	}
-	if err == nil && !batch.LogTime.IsZero() {
+	if len(answer.Rows) != len(batch.Rows) {
+		return nil, fmt.Errorf("%s: answered for %d of %d rows", r.client.LastAddr, len(answer.Rows), len(batch.Rows))
+	}
+	if !batch.LogTime.IsZero() {
 		r.clockMoved = time.Now()
 	}
-	return answer.Rows, err
+	return answer.Rows[references:], nil
 }
 
 // callPatiently outlasts a rate limit, an election and a restart.
@@ -167,21 +256,17 @@ func callPatiently[T any](ctx context.Context, r *importRun, request api.Request
 }
 
 func (r *importRun) recordOutcome(row *importfile.Row, o *importbody.ImportOutcome) {
-	name := row.Type
-	if len(row.Open) > 0 {
-		name = typeOpenOrder
-	}
-	switch count := r.result.findCount(name); o.Outcome {
+	switch count := r.result.findCount(row.Label()); o.Outcome {
 	case importbody.ImportRefused:
-		r.result.Refused = append(r.result.Refused, importfile.Refusal{Position: row.Position, Type: name, Code: o.Code, Detail: o.Detail})
+		r.files.AddRefusal(importfile.Refusal{Position: row.Position, Type: count.Type, Code: o.Code, Detail: o.Detail})
 		return
 	case importbody.ImportDuplicate:
 		count.Known++
 	default:
 		count.Taken++
 	}
-	if len(row.Open) > 0 || r.result.DryRun && row.Type == importfile.TypeCount {
-		r.accepted = append(r.accepted, row)
+	if len(row.Open) > 0 {
+		r.openOrders = append(r.openOrders, row)
 	}
 	for _, s := range o.Shortages {
 		r.result.Shortages = append(r.result.Shortages, importShortage{row.Key, s})

@@ -1,0 +1,56 @@
+package importfile
+
+import (
+	"strconv"
+
+	"anabranch.dev/connectors/wire"
+)
+
+// reviewShelf returns the counts of one SKU, location and pool that are sent.
+func (s *subjectReview) reviewShelf(rows []*Row) []*Row {
+	kept := rows[:1]
+	for _, row := range rows[1:] {
+		last := kept[len(kept)-1]
+		isSameExport := row.from.file == last.from.file && row.from.section == last.from.section
+		answer := row.from.file.assume.answer(askSameShelf)
+		if !isSameExport { // a mapping knows only what the rows of one export are
+			answer = s.config.Assume.answer(askSameShelf)
+		}
+		// Counts that differ in nothing but time and quantity follow each other. With another lot or bin they don't.
+		isLater := row.Time != last.Time && (!isSameExport || row.from.unusedHash == last.from.unusedHash)
+		switch {
+		case answer == "add" && (isSameExport || !isLater):
+			s.addCount(row, last)
+			kept[len(kept)-1] = row
+		case answer == "latest" && !isLater:
+			s.notes.add(last.Position, 1, "left out, since a later row counts the same shelf")
+			kept[len(kept)-1] = row
+		case isLater, !row.from.file.isTable && string(row.Event) == string(last.Event):
+			kept = append(kept, row)
+		default:
+			s.addDoubt(row.Position, askSameShelf, "another row, %s, counts %s at the same location", last.Position, row.Key)
+			kept[len(kept)-1] = row
+		}
+	}
+	return kept
+}
+
+// addCount adds the quantity of another count to a row's. If one is no number the sum is none, and a node refuses it.
+func (s *subjectReview) addCount(row, other *Row) {
+	more, errMore := strconv.ParseInt(readMember(s.parseEvent(other.Event), "quantity"), 10, 48)
+	e := s.parseEvent(row.Event)
+	own, errOwn := strconv.ParseInt(readMember(e, "quantity"), 10, 48)
+	if errMore != nil {
+		*row = *other
+	}
+	if errMore != nil || errOwn != nil {
+		return
+	}
+	s.notes.add(other.Position, 1, "added to another count of the same shelf")
+	row.Event = rewriteObject(e, func(out []byte, name string, v wire.Value) []byte {
+		if name == "quantity" {
+			return strconv.AppendInt(appendName(out, name), own+more, 10)
+		}
+		return appendMember(out, name, v)
+	})
+}
