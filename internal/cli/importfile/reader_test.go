@@ -240,3 +240,14 @@ email       orders and sales         1  an…@example.org (2)
 		t.Errorf("the preview is\n%s%v\nwant\n%s", &got, err, want)
 	}
 }
+
+func TestDocumentedImportMapping(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/reference/import-files.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(page), t.Name()+"\n")
+	mapping, _, _ := strings.Cut(rest, "```")
+	checkCases(t, []readCase{{mapping: mapping, text: "Number,Day,Clock,Status,Article,Count,Line total\n1,2024-03-01,10:00,,x,2,€9.00\n1,,,,TIP,1,1\n2,2024-03-01,11:00,void,x,1,1\n",
+		want: "time:2024-03-01T09:00:00Z,order:1,channel:own_online,currency:EUR,lines:[{line:1,sku:x,quantity:2,unit_price:4.5}] … !order:2"}})
+}
