@@ -64,7 +64,7 @@ var shopOrders = []struct {
 	},
 	{
 		// 501  3 units  2×18 + 25 = 61
-		// 502  1        31, in one row for each coupon; it has not left
+		// 502  1        31, and a row for its second coupon; it has not left
 		// 505  2        2×7.50 = 15, after a tea and the mug were refunded
 		// 503 is cancelled, 504 refunded and 506 not paid.
 		file: "woocommerce-orders.csv", flags: "--set currency=USD --timezone America/Phoenix", status: "Processing",

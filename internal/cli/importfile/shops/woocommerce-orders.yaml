@@ -26,14 +26,11 @@ mapping:
           - {type: email, value: ["$['Email (Billing)']", "$['Billing Email']"]}
           - {type: woocommerce, value: {when: {"$['Customer User ID']": {above: 0}}, from: "$['Customer User ID']"}}
         lines:
-          # The plugin repeats each item for each coupon, so only the rows of the first coupon count.
+          # An order with more coupons than items has rows without an item.
           - each: $rows
             where:
-              - $item['Coupon Code']: &first ["$rows[0]['Coupon Code']", {exists: false}]
-                $item['Quantity (- Refund)']: {exists: true, not: 0}
-              - $item['Coupon Code']: *first
-                $item['Quantity (- Refund)']: {exists: false}
-                $item.Quantity: {exists: true, not: 0}
+              - $item['Quantity (- Refund)']: {exists: true, not: 0}
+              - {"$item['Quantity (- Refund)']": {exists: false}, $item.Quantity: {exists: true, not: 0}}
             fields:
               sku:
                 - $item.SKU
