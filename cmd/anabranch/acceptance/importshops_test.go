@@ -116,7 +116,7 @@ var shopStock = map[string]map[string]map[string]int{
 	"amazon-stock-fba.txt":        {"MUG": {"amazon-fba": 12}},
 	"amazon-stock-fulfilled.txt":  {"MUG": {"amazon-fba": 12}},
 	"woocommerce-stock.csv":       {"MUG": {"woocommerce": 12}, "LAMP": {"woocommerce": 0}, "SHIRT": {"woocommerce": 9}, "woo-16": {"woocommerce": 5}},
-	"odoo-stock.csv":              {"00701": {"WH/Stock": 40 + 7}, "MUG": {"WH/Stock": 8 + 4, "SHOP/Stock": 3}, "Shirt (Blue)": {"WH/Stock": 0}},
+	"odoo-stock.csv":              {"00701": {"WH/Stock": 40 + 7}, "MUG": {"WH/Stock": 8 + 4 - 2, "SHOP/Stock": 3}, "Shirt (Blue)": {"WH/Stock": 5}},
 	"odoo-stock-products.csv":     {"MUG": {"odoo": 15}, "302.145.67": {"odoo": 0}, "Shirt": {"odoo": 5}},
 }
 
@@ -178,9 +178,9 @@ func wantShopCustomers(t *testing.T, n *process.Node, purchases map[string]int) 
 			t.Errorf("purchases of %s = %d, %v; want %d", identifier, customer.Purchases, err, want)
 		}
 	}
-	var all struct{ Customers []any }
-	if err := n.Get("/v1/customers", &all); err != nil || len(all.Customers) != len(purchases) {
-		t.Errorf("customers = %d, %v; want %d", len(all.Customers), err, len(purchases))
+	var all struct{ Items []any }
+	if err := n.Get("/v1/customers", &all); err != nil || len(all.Items) != len(purchases) {
+		t.Errorf("customers = %d, %v; want %d", len(all.Items), err, len(purchases))
 	}
 }
 

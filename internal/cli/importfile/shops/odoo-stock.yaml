@@ -20,14 +20,8 @@ mapping:
     - type: stock.counted
       fields:
         # A product is shown as "[REFERENCE] Name", or by its name if it has no reference.
-        sku: ["$['Product/Internal Reference']", {from: $.Product, extract: '^\[(.+?)\]'}, $.Product]
+        sku: ["$['Product/Internal Reference']", "$['Internal Reference']", {from: $.Product, extract: '^\[(.+?)\]'}, $.Product]
         # Shelves such as WH/Stock/Shelf 1 are added up as WH/Stock.
         location: [{from: $.Location, extract: '^(.+?/Stock)/'}, $.Location]
-        quantity:
-          - when:
-              - $.Quantity: {below: 0}
-              - $['Inventoried Quantity']: {below: 0}
-              - $['On Hand Quantity']: {below: 0}
-              - $['Quantity On Hand']: {below: 0}
-            from: 0
-          - [$.Quantity, "$['On Hand Quantity']", "$['Quantity On Hand']", "$['Inventoried Quantity']"]
+        # A negative row is taken off the other shelves, as Odoo does. A negative sum is refused.
+        quantity: [$.Quantity, "$['On Hand Quantity']", "$['Quantity On Hand']", "$['Inventoried Quantity']"]

@@ -63,6 +63,7 @@ mapping:
             fields:
               sku: discount
               quantity: 1
+              reserved: 0
               unit_price: {from: *free-shipping, subtract: "$['Discount Amount']"}
           - each: $rows
             where:
@@ -71,6 +72,7 @@ mapping:
             fields:
               sku: discount
               quantity: 1
+              reserved: 0
               unit_price: {from: "$item['Lineitem discount']", multiply: -1}
 
           # The export does not say what a partial refund was for. It lowers the money, at most to 0, and no units.
@@ -79,6 +81,7 @@ mapping:
             fields:
               sku: refund
               quantity: 1
+              reserved: 0
               unit_price:
                 from:
                   - {when: {"$['Refunded Amount']": {above: $.Subtotal}}, from: $.Subtotal}

@@ -43,16 +43,22 @@ mapping:
               # In some countries "Gross Sales" includes tax, so the price is worked out from "Net Sales".
               unit_price:
                 from:
-                  - {from: "$item['Net Sales']", subtract: [$item.Discounts, 0]}
+                  - from: $item['Net Sales']
+                    subtract:
+                      when:
+                        - &discount {$item.Discounts: {below: 0}, $item.Qty: {above: 0}, "$['Event Type']": {not: *refund}}
+                        - &refunded-discount {$item.Discounts: {above: 0}, $item.Qty: {below: 0}}
+                      from: $item.Discounts
+                      default: 0
                   - $item['Gross Sales']
                 divide: *quantity
 
           # A discount is a line of its own, so that dividing it among the units loses nothing.
           - each: $rows
-            where: {$item.Item: *goods, $item.Qty: {not: 0}, $item.Discounts: {below: 0}}
+            where: {<<: *discount, $item.Item: *goods}
             fields: {sku: *sku, quantity: 1, unit_price: $item.Discounts}
           - each: $rows
-            where: {$item.Item: *goods, $item.Qty: {not: 0}, $item.Discounts: {above: 0}}
+            where: {<<: *refunded-discount, $item.Item: *goods}
             fields: {sku: *sku, quantity: -1, unit_price: {from: $item.Discounts, multiply: -1}}
 
           # A refund without units only lowers the money.
