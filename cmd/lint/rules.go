@@ -32,7 +32,7 @@ var homes = map[string][]string{
 }
 
 // everywhere are the packages that any other may import.
-var everywhere = []string{"internal/feature", "operators/fixed", "internal/planted", "internal/faultdisk"}
+var everywhere = []string{"internal/feature", "internal/vocabulary", "operators/fixed", "internal/planted", "internal/faultdisk"}
 
 // layers says what the packages of a folder may import of this module, besides their own children and [everywhere].
 // Generated files may also import state/codec. The first match counts.

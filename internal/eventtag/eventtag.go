@@ -71,8 +71,10 @@ const (
 	Mangled        // identifiers may be what a spreadsheet makes of a long number
 	Discounts      // a line's unit price may be below 0
 	Till           // a line's quantity may be below 0, and a discount needs no SKU
+	Lower          // put into lower case
+	Words          // matched with the words of [Tags.VocabularyName]
 
-	formats = Exact | Channel | Currency | GTIN | EPC | Beacon
+	formats = Exact | Channel | Currency | GTIN | EPC | Beacon | Lower | Words
 )
 
 // word is the name of a class or rule, with the kinds that it applies to.
@@ -93,6 +95,7 @@ var rules = []word{
 	{"channel", Text}, {"currency", Text}, {"gtin", Text}, {"epc", Text}, {"beacon", Text},
 	{"quantity", Integer}, {"zero", Integer}, {"signed", Integer | Decimal}, {"negative", Decimal}, {"unit_price", Decimal},
 	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines},
+	{"lower", Text}, {"words", Text},
 }
 
 func (c Class) String() string { return classes[c].name }
@@ -106,6 +109,8 @@ type Tags struct {
 	MinItems int
 	// PseudonymType is hashed with the value: only pseudonyms of one type match.
 	PseudonymType string
+	// VocabularyName is a key of event.Vocabularies.
+	VocabularyName string
 }
 
 // Has reports whether the field has any of some rules.
@@ -136,7 +141,10 @@ func Parse(tag reflect.StructTag, kind Kind) (Tags, error) {
 	}
 	switch format := t.Rules & formats; {
 	case format&(format-1) != 0:
-		return t, errors.New("the rules exact, channel, currency, gtin, epc and beacon exclude each other")
+		return t, errors.New("the rules exact, channel, currency, gtin, epc, beacon, lower and words exclude each other")
+	case t.Has(Words) && t.VocabularyName == "":
+		return t, errors.New("the rule words needs the name of a vocabulary, as in words=location_kind")
+	case t.Class == Reason && !t.Has(^(Required | Lower)): // a code stays a code in lower case
 	case kind&Text != 0 && t.Has(^Required) && t.Class != Kept && t.Class != Shown:
 		return t, fmt.Errorf("a string of the privacy class %s takes no rule but required", t.Class)
 	case t.Has(Zero) && !t.Has(Quantity):
@@ -193,6 +201,9 @@ func (t *Tags) parseRule(text string) error {
 		}
 		t.MinItems = n
 		return nil
+	}
+	if name, ok := strings.CutPrefix(text, "words="); ok {
+		text, t.VocabularyName = "words", name
 	}
 	i, err := findWord(rules, "rule", text, t.Kind)
 	if err == nil {

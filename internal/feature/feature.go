@@ -213,6 +213,7 @@ const (
 // The last change of a database's row wins, at any age, and mappings may take whole transactions. A delayed order waits for stock.
 // Below this level the latest time wins, Debezium's tombstones are ignored, and `grace` has no effect.
 const (
+	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
@@ -224,6 +225,7 @@ const (
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
+	Spellings         = 7 // stored consents, and words that a policy defines, match regardless of case and blanks
 	SteppedLetters    = 7 // an erasure searches the dead letters in steps
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions

@@ -193,9 +193,9 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 	case ReasonConsent:
 		switch {
 		case !marketing:
-		case event.Consents(e.Consents).OptedOut():
+		case event.ConsentsAt(operators.LevelOf(r), e.Consents).OptedOut():
 			return ReasonOptedOut
-		case !event.Consents(e.Consents).AllowsContact(&a.Offer.To, o.brandOf(r, about, nil)):
+		case !event.ConsentsAt(operators.LevelOf(r), e.Consents).AllowsContact(&a.Offer.To, o.brandOf(r, about, nil)):
 			return ReasonConsent
 		}
 	}

@@ -127,9 +127,9 @@ func (tx *txn) recordContact(id string, r *policy.ActionRule) {
 // may be missing.
 func (tx *txn) currentConsents() event.Consents {
 	if !isProfileOf(tx.profile, tx.r.Key()) {
-		return nil
+		return event.Consents{}
 	}
-	return tx.profile.Consents
+	return event.ConsentsAt(operators.LevelOf(tx.r), tx.profile.Consents)
 }
 
 func isProfileOf(p *event.CustomerProfile, customer string) bool {

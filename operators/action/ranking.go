@@ -96,12 +96,12 @@ func (k *ranking) isBrandExcluded(sku string, own *event.Interest) bool {
 		return !k.allowsMarketing(k.o.brandOf(k.r, sku, own))
 	}
 	return slices.ContainsFunc(k.profile.Consents, func(c event.Consent) bool {
-		return !c.Granted && c.Brand != "" && c.Brand == k.o.brandOf(k.r, sku, own) && !k.allowsMarketing(c.Brand)
+		return !c.Granted && c.Brand != "" && event.IsSameWord(operators.LevelOf(k.r), c.Brand, k.o.brandOf(k.r, sku, own)) && !k.allowsMarketing(c.Brand)
 	})
 }
 
 func (k *ranking) allowsMarketing(brand string) bool {
-	return event.Consents(k.profile.Consents).AllowsContact(&event.Addressee{Role: roleGuide}, brand)
+	return event.ConsentsAt(operators.LevelOf(k.r), k.profile.Consents).AllowsContact(&event.Addressee{Role: roleGuide}, brand)
 }
 
 // allowsOnlySomeBrands reports whether the customer has consented for single brands, but not in general.

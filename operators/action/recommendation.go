@@ -63,7 +63,7 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 	head, _ := o.heads.Get(r, "")
 	p := policy.Actions(r, o.Policies)
 	s := &Shortlist{Location: q.Location, LocationKnown: o.Locations.Get(r, q.Location) != nil, SurvivorID: head.SurvivorID,
-		OptedOut: event.Consents(q.Profile.Consents).OptedOut(), Policy: event.PolicyRef{Name: policy.NameActions, Version: p.Version}}
+		OptedOut: event.ConsentsAt(operators.LevelOf(r), q.Profile.Consents).OptedOut(), Policy: event.PolicyRef{Name: policy.NameActions, Version: p.Version}}
 	k := ranking{o: o, r: r, profile: &q.Profile, now: r.LogTime(), rest: p.Actions.CoolDown, onlyNew: q.OnlyNew, ignoresRest: q.IgnoreRest, limit: MaxRecommended}
 	if s.OptedOut {
 		k.profile, k.rest = &event.CustomerProfile{Consents: q.Profile.Consents}, 0

@@ -13,7 +13,7 @@ const kindComplaint = "complaint"
 // once for its subject, which is a case or a post. scope says among which that number is unique.
 func (o *Interactions) reportComplaint(c operators.Context, kind, order, location, scope, subject string) {
 	switch {
-	case kind != kindComplaint || !policy.Scores(c, o.Policies).Scores.Enabled:
+	case !event.IsSameWord(c.Level(), kind, kindComplaint) || !policy.Scores(c, o.Policies).Scores.Enabled:
 	case order != "":
 		o.OrderComplained.Emit(c, order, &event.OrderComplained{Location: location})
 	case location != "" && subject != "":

@@ -93,8 +93,9 @@ func (x *Record) ReadGoods() (g profile.Goods, full bool) {
 
 // IsReachable reports whether the customer has an address, and allows marketing for a brand by its medium.
 func (x *Record) IsReachable(brand string) bool {
-	consents := event.Consents(x.view.consents.mergeConsents(x.members))
-	return len(consents) > 0 && slices.ContainsFunc(contactMedia(x.members), func(medium string) bool { return consents.AllowsMarketing(medium, brand) })
+	list := x.view.consents.mergeConsents(x.members)
+	consents := event.ConsentsAt(operators.LevelOf(x.view.r), list)
+	return len(list) > 0 && slices.ContainsFunc(contactMedia(x.members), func(medium string) bool { return consents.AllowsMarketing(medium, brand) })
 }
 
 // ReadProfile builds the profile that a query shows. It costs more than all the rest of a record.

@@ -33,7 +33,7 @@ func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Conse
 		}
 		m.Consents++
 	}
-	if !known || overridesConsent(consent, &before) {
+	if !known || consent.Overrides(&before) {
 		cs.consents.Set(cs.c, row, *consent)
 	}
 	if cs.large != nil {
@@ -50,7 +50,7 @@ func (cs *consentStore) findSpareConsent(key string, consent *event.Consent) (sp
 	}
 	all := consent.Brand+consent.Medium == ""
 	cs.consents.Scan(cs.c, operators.RowKey(key), func(row string, x *event.Consent) bool {
-		if x.Brand+x.Medium != "" && (x.Granted || all && x.Purpose == consent.Purpose) {
+		if x.Brand+x.Medium != "" && (x.Granted || all && event.IsSameWord(cs.c.Level(), x.Purpose, consent.Purpose)) {
 			spare = row
 		}
 		return spare == ""
@@ -64,12 +64,6 @@ func (cs *consentStore) evictConsent(row string, m *Member) {
 	if cs.large != nil {
 		cs.large.Dirty = true // the index still has it
 	}
-}
-
-// overridesConsent reports whether a consent replaces another: the later wins, and at the same
-// time the refusal.
-func overridesConsent(consent, other *event.Consent) bool {
-	return consent.Time > other.Time || consent.Time == other.Time && !consent.Granted
 }
 
 func consentRow(key string, s *event.Consent) string {
@@ -88,7 +82,7 @@ func (cs *consentStore) mergeConsents(list []resident) (all []event.Consent) {
 			})
 			if !known {
 				all = slices.Insert(all, n, *consent)
-			} else if overridesConsent(consent, &all[n]) {
+			} else if consent.Overrides(&all[n]) {
 				all[n] = *consent
 			}
 		})
@@ -107,7 +101,7 @@ func (cs *consentStore) grantsConsent(label string, list []resident) bool {
 
 func (cs *consentStore) indexConsent(label string, consent *event.Consent) {
 	row := consentRow(label, consent)
-	if before, known := cs.latestConsents.Get(cs.c, row); !known || overridesConsent(consent, &before) {
+	if before, known := cs.latestConsents.Get(cs.c, row); !known || consent.Overrides(&before) {
 		cs.latestConsents.Set(cs.c, row, *consent)
 	}
 }

@@ -78,13 +78,13 @@ type Click struct {
 type StaffAssisted struct {
 	_ operators.Input `type:"staff.assisted"`
 
-	Staff    string       `v:"staff" privacy:"kept" rules:"required,key"` // the employee
-	Customer []Identifier `v:"customer"`                                  // the customer
-	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`   // the sales channel
-	Location string       `v:"location" privacy:"shown" rules:"key"`      // the location
-	SKU      string       `v:"sku" privacy:"shown" rules:"key"`           // the product
-	Kind     string       `v:"kind" privacy:"kept"`                       // such as `advice`, `fitting` or `contact_captured`
-	Reason   string       `v:"reason" privacy:"reason"`                   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Staff    string       `v:"staff" privacy:"kept" rules:"required,key"`         // the employee
+	Customer []Identifier `v:"customer"`                                          // the customer
+	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`           // the sales channel
+	Location string       `v:"location" privacy:"shown" rules:"key"`              // the location
+	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                   // the product
+	Kind     string       `v:"kind" privacy:"kept" rules:"words=assistance_kind"` // what the employee did
+	Reason   string       `v:"reason" privacy:"reason"`                           // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // CodeScanned ("code.scanned"): a person has scanned a QR code in a store or of
@@ -122,16 +122,16 @@ type AdShown struct {
 type FeedbackGiven struct {
 	_ operators.Input `type:"feedback.given"`
 
-	Customer []Identifier `v:"customer"`                                // the customer
-	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
-	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location
-	Region   string       `v:"region" privacy:"kept"`                   // the region that the feedback is about
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"`        // the employee that it is about
-	Order    string       `v:"order" privacy:"shown" rules:"key"`       // the order number
-	SKU      string       `v:"sku" privacy:"shown" rules:"key"`         // the product
-	Kind     string       `v:"kind" privacy:"kept"`                     // such as `praise`, `complaint` or `wish`
-	Reason   string       `v:"reason" privacy:"reason"`                 // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
-	Score    int64        `v:"score"`                                   // on the sender's scale
+	Customer []Identifier `v:"customer"`                                        // the customer
+	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`         // the sales channel
+	Location string       `v:"location" privacy:"shown" rules:"key"`            // the location
+	Region   string       `v:"region" privacy:"kept"`                           // the region that the feedback is about
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`                // the employee that it is about
+	Order    string       `v:"order" privacy:"shown" rules:"key"`               // the order number
+	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                 // the product
+	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // what the feedback is
+	Reason   string       `v:"reason" privacy:"reason"`                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Score    int64        `v:"score"`                                           // on the sender's scale
 }
 
 // CouponClaimed ("coupon.claimed"): a person wants a coupon of a campaign.
@@ -176,41 +176,41 @@ type AlertAcknowledged struct {
 type AlertOutcome struct {
 	_ operators.Input `type:"alert.outcome"`
 
-	Alert   string `v:"alert" privacy:"shown" rules:"required"`  // the `id` of a `stock.alert` or an `action.offered`. If no such alert becomes known within an hour, the event becomes a dead letter
-	Staff   string `v:"staff" privacy:"kept" rules:"key"`        // the employee
-	Outcome string `v:"outcome" privacy:"kept" rules:"required"` // `bought`, `declined`, `not_met` or `ignored`
-	Order   string `v:"order" privacy:"shown" rules:"key"`       // the order number
-	Receipt string `v:"receipt" privacy:"shown" rules:"key"`     // the receipt number
-	SKU     string `v:"sku" privacy:"shown" rules:"key"`         // the product
-	Reason  string `v:"reason" privacy:"reason"`                 // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Alert   string `v:"alert" privacy:"shown" rules:"required"`                      // the `id` of a `stock.alert` or an `action.offered`. If no such alert becomes known within an hour, the event becomes a dead letter
+	Staff   string `v:"staff" privacy:"kept" rules:"key"`                            // the employee
+	Outcome string `v:"outcome" privacy:"kept" rules:"required,words=alert_outcome"` // what came of the alert
+	Order   string `v:"order" privacy:"shown" rules:"key"`                           // the order number
+	Receipt string `v:"receipt" privacy:"shown" rules:"key"`                         // the receipt number
+	SKU     string `v:"sku" privacy:"shown" rules:"key"`                             // the product
+	Reason  string `v:"reason" privacy:"reason"`                                     // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // ServiceContacted ("service.contacted"): a person asks for service.
 type ServiceContacted struct {
 	_ operators.Input `type:"service.contacted"`
 
-	Customer []Identifier `v:"customer"`                                // the customer
-	Medium   string       `v:"medium" privacy:"kept" rules:"required"`  // `text`, `phone` or `video`
-	Kind     string       `v:"kind" privacy:"kept"`                     // what it is about
-	Case     string       `v:"case" privacy:"shown" rules:"key"`        // the service case. While it is open, the customer is offered no marketing actions
-	Order    string       `v:"order" privacy:"shown" rules:"key"`       // the order number
-	SKU      string       `v:"sku" privacy:"shown" rules:"key"`         // the product
-	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
-	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location
-	Skill    string       `v:"skill" privacy:"kept"`                    // the skill that an agent needs for it
-	Person   bool         `v:"person"`                                  // the customer asks for a human agent
+	Customer []Identifier `v:"customer"`                                                    // the customer
+	Medium   string       `v:"medium" privacy:"kept" rules:"required,words=service_medium"` // how the customer gets in touch
+	Kind     string       `v:"kind" privacy:"kept"`                                         // what it is about
+	Case     string       `v:"case" privacy:"shown" rules:"key"`                            // the service case. While it is open, the customer is offered no marketing actions
+	Order    string       `v:"order" privacy:"shown" rules:"key"`                           // the order number
+	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                             // the product
+	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`                     // the sales channel
+	Location string       `v:"location" privacy:"shown" rules:"key"`                        // the location
+	Skill    string       `v:"skill" privacy:"kept"`                                        // the skill that an agent needs for it
+	Person   bool         `v:"person"`                                                      // the customer asks for a human agent
 }
 
 // ServiceResolved ("service.resolved"): a case is closed.
 type ServiceResolved struct {
 	_ operators.Input `type:"service.resolved"`
 
-	Case     string       `v:"case" privacy:"shown" rules:"required,key"` // the service case. To end a routed contact that has no case, give the `id` of the contact's event
-	Customer []Identifier `v:"customer"`                                  // the customer
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"`          // the employee
-	Order    string       `v:"order" privacy:"shown" rules:"key"`         // the order number
-	Outcome  string       `v:"outcome" privacy:"kept"`                    // such as `solved`, `refunded` or `given_up`
-	Reason   string       `v:"reason" privacy:"reason"`                   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Case     string       `v:"case" privacy:"shown" rules:"required,key"`            // the service case. To end a routed contact that has no case, give the `id` of the contact's event
+	Customer []Identifier `v:"customer"`                                             // the customer
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`                     // the employee
+	Order    string       `v:"order" privacy:"shown" rules:"key"`                    // the order number
+	Outcome  string       `v:"outcome" privacy:"kept" rules:"words=service_outcome"` // how the case has ended
+	Reason   string       `v:"reason" privacy:"reason"`                              // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // AgentStatus ("agent.status") says whether a service agent is available, and what they can take on.
@@ -230,15 +230,15 @@ type AgentStatus struct {
 type SocialPosted struct {
 	_ operators.Input `type:"social.posted"`
 
-	Customer []Identifier `v:"customer"`                                 // the customer
-	Platform string       `v:"platform" privacy:"kept" rules:"required"` // the social platform
-	Post     string       `v:"post" privacy:"kept"`                      // the post's id on that platform
-	Kind     string       `v:"kind" privacy:"kept"`                      // such as `praise`, `complaint` or `question`
-	Reason   string       `v:"reason" privacy:"reason"`                  // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
-	Brand    string       `v:"brand" privacy:"kept"`                     // the brand
-	SKU      string       `v:"sku" privacy:"shown" rules:"key"`          // the product
-	Order    string       `v:"order" privacy:"shown" rules:"key"`        // the order number
-	Location string       `v:"location" privacy:"shown" rules:"key"`     // the location
+	Customer []Identifier `v:"customer"`                                        // the customer
+	Platform string       `v:"platform" privacy:"kept" rules:"required"`        // the social platform
+	Post     string       `v:"post" privacy:"kept"`                             // the post's id on that platform
+	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // what the post is
+	Reason   string       `v:"reason" privacy:"reason"`                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Brand    string       `v:"brand" privacy:"kept"`                            // the brand
+	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                 // the product
+	Order    string       `v:"order" privacy:"shown" rules:"key"`               // the order number
+	Location string       `v:"location" privacy:"shown" rules:"key"`            // the location
 }
 
 // SocialFollowed ("social.followed"): a person follows or unfollows a brand.

@@ -23,11 +23,11 @@ type Bundle struct {
 	Each      int64         `v:"each"`       // the units of this part in one bundle
 }
 
-// CodeBundleInvalid refuses a line whose bundle can't be taken apart.
+// CodeBundleInvalid refuses a line whose bundle can't be taken apart, and stock of a bundle.
 //
 // Dead letter: A line's bundle contains itself or a weighed product, is nested more than four deep, or has too
-// many parts.
-// Remedy: Correct the product and redrive.
+// many parts. Or a stock event names a bundle, which has no stock of its own.
+// Remedy: Correct the product and redrive, or send the stock of the parts.
 const CodeBundleInvalid = "bundle_invalid"
 
 // maxBundleDepth is how deep bundles may be nested.

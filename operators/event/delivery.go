@@ -16,7 +16,7 @@ type DeliveryService struct {
 	Days       int64         `v:"days"`                                      // 0 to 365: how many days after it has left a parcel arrives, not counting those in `closed`
 	DeliversBy string        `v:"delivers_by" privacy:"kept"`                // `HH:MM` on the day of arrival; default: `24:00`
 	Timezone   string        `v:"timezone" privacy:"kept"`                   // of `delivers_by`; default: that of the sending location
-	Closed     []string      `v:"closed" privacy:"kept"`                     // up to 400 days on which it does not run: weekdays, such as `sun`, or dates, such as `2026-12-25`
+	Closed     []string      `v:"closed" privacy:"kept" rules:"lower"`       // up to 400 days on which it does not run: weekdays, such as `sun`, or dates, such as `2026-12-25`
 	Price      state.Decimal `v:"price" privacy:"shown"`                     // per parcel, at most 1,000,000; it takes the place of the policy's `shipping_per_parcel`
 	Currency   string        `v:"currency" privacy:"shown" rules:"currency"` // of `price`; default: that of the policy's costs
 	Deleted    bool          `v:"deleted"`                                   // true deletes the reference record

@@ -35,12 +35,12 @@ type IdentitySplit struct {
 type ConsentChanged struct {
 	_ operators.Input `type:"consent.changed"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"required"`            // the person's identifiers
-	Purpose     string       `v:"purpose" privacy:"kept" rules:"required"` // `marketing`, `profiling` or `automated_decision`
-	Medium      string       `v:"medium" privacy:"kept"`                   // the only medium that the change applies to, such as `push`, `email` or `phone`; default: all
-	Brand       string       `v:"brand" privacy:"kept"`                    // the only brand that the change applies to; default: all
-	Granted     bool         `v:"granted" rules:"required"`                // false withdraws the consent
-	Reason      string       `v:"reason" privacy:"reason"`                 // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Identifiers []Identifier `v:"identifiers" rules:"required"`                                  // the person's identifiers
+	Purpose     string       `v:"purpose" privacy:"kept" rules:"required,words=consent_purpose"` // what is allowed or refused
+	Medium      string       `v:"medium" privacy:"kept" rules:"words=contact_medium"`            // the only medium that the change applies to; default: all
+	Brand       string       `v:"brand" privacy:"kept"`                                          // the only brand that the change applies to; default: all
+	Granted     bool         `v:"granted" rules:"required"`                                      // false withdraws the consent
+	Reason      string       `v:"reason" privacy:"reason"`                                       // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // SubjectErased ("subject.erased") requests the erasure of all data about a person.

@@ -10,15 +10,15 @@ import (
 type PolicyPublished struct {
 	_ operators.Input `type:"policy.published"`
 
-	Name       string            `v:"name" privacy:"kept" rules:"required"` // the policy's name, such as `allocation`; the document must have the section of that name, and no other
-	Author     string            `v:"author" privacy:"remark"`              // free text for the history, at most 1,000 bytes
-	Comment    string            `v:"comment" privacy:"remark"`             // free text for the history, at most 1,000 bytes
-	Allocation *AllocationPolicy `v:"allocation"`                           // see docs/reference/policies.md#allocation
-	Shadow     bool              `v:"shadow"`                               // true only compares an `allocation` policy with the one in force; see docs/guides/policies.md#shadow
-	Value      *ValuePolicy      `v:"value"`                                // see docs/reference/policies.md#value
-	Actions    *ActionPolicy     `v:"actions"`                              // see docs/reference/policies.md#actions
-	Identity   *IdentityPolicy   `v:"identity"`                             // see docs/reference/policies.md#identity
-	Stock      *StockPolicy      `v:"stock" since:"feature.StockPolicy"`    // see docs/reference/policies.md#stock
+	Name       string            `v:"name" privacy:"kept" rules:"required,lower"` // the policy's name, such as `allocation`; the document must have the section of that name, and no other
+	Author     string            `v:"author" privacy:"remark"`                    // free text for the history, at most 1,000 bytes
+	Comment    string            `v:"comment" privacy:"remark"`                   // free text for the history, at most 1,000 bytes
+	Allocation *AllocationPolicy `v:"allocation"`                                 // see docs/reference/policies.md#allocation
+	Shadow     bool              `v:"shadow"`                                     // true only compares an `allocation` policy with the one in force; see docs/guides/policies.md#shadow
+	Value      *ValuePolicy      `v:"value"`                                      // see docs/reference/policies.md#value
+	Actions    *ActionPolicy     `v:"actions"`                                    // see docs/reference/policies.md#actions
+	Identity   *IdentityPolicy   `v:"identity"`                                   // see docs/reference/policies.md#identity
+	Stock      *StockPolicy      `v:"stock" since:"feature.StockPolicy"`          // see docs/reference/policies.md#stock
 
 	Credit  *CreditPolicy  `v:"credit" since:"feature.Credits" rare:"true"`         // see docs/reference/policies.md#credit
 	Service *ServicePolicy `v:"service" since:"feature.ServiceRouting" rare:"true"` // see docs/reference/policies.md#service
@@ -106,26 +106,26 @@ type Policy struct {
 // AllocationPolicy says what it costs to serve an order from a place, and which places an order may not use. See
 // docs/reference/features/order-sourcing.md.
 type AllocationPolicy struct {
-	ShippingPerParcel state.Decimal    `v:"shipping_per_parcel"`                     // the cost of a parcel, added to the location's own; 0 to 1,000,000
-	ShippingPerKM     state.Decimal    `v:"shipping_per_km"`                         // the cost per parcel and great-circle kilometre; 0 to 1,000,000
-	SplitPerParcel    state.Decimal    `v:"split_per_parcel"`                        // the cost of each parcel beyond the first; 0 to 1,000,000
-	HandlingPerUnit   state.Decimal    `v:"handling_per_unit"`                       // the cost of a unit, added to the location's own; 0 to 1,000,000
-	CapacityPrice     state.Decimal    `v:"capacity_price"`                          // the cost of a parcel at a full location, falling to 0 at an idle one; 0 to 1,000,000
-	SafetyStock       int64            `v:"safety_stock"`                            // the units that a place does not promise, for products that name none; 0 to 1,000,000
-	ReturnDays        int64            `v:"return_days"`                             // for how many days goods may be returned, for products that name none; 0 to 400
-	OrderTimeout      state.Time       `v:"order_timeout_us"`                        // after how much log time a decision is forced; 1 ms to 1 hour
-	ReservationTTL    state.Time       `v:"reservation_ttl_us"`                      // after how long goods that have not shipped are released; 1 minute to 365 days
-	ReturnsTo         string           `v:"returns_to" privacy:"kept"`               // where returned goods go: `on_hand` or `inspection`
-	PartialOrders     bool             `v:"partial_orders"`                          // if false, an order is filled whole or fails
-	ConfidenceFloor   state.Decimal    `v:"confidence_floor"`                        // nothing is promised from places whose confidence is below it; 0 to 1
-	Pools             []PoolRule       `v:"pools"`                                   // rules that close a pool to some channels; at most 200 together with `franchises`
-	Franchises        []OwnerRule      `v:"franchises"`                              // rules that close an owner's stock to some channels; at most 200 together with `pools`
-	ConfidenceWeight  state.Decimal    `v:"confidence_weight"`                       // reduces what a place can promise by the fraction weight × (1 − confidence), rounded up; 0 to 1
-	RejectionCost     state.Decimal    `v:"rejection_cost"`                          // the cost of a parcel, multiplied by how far the location's acceptance is below 0.95; 0 to 1,000,000
-	AcceptanceFloor   state.Decimal    `v:"acceptance_floor"`                        // locations whose acceptance is below it are not chosen; 0 to 1
-	DepletionAlerts   string           `v:"depletion_alerts" privacy:"kept"`         // which places raise `out_of_stock` without a `stock.asked`: `online` (also if empty), `all` or `none`
-	Rules             []AllocationRule `v:"rules"`                                   // up to 32 rules that forbid a place, or make it more expensive, where a condition holds
-	OnlineDemand      bool             `v:"online_demand" since:"feature.Proposals"` // counts online orders for the assortment of the store nearest to their destination; see docs/reference/features/proposals.md#catchments
+	ShippingPerParcel state.Decimal    `v:"shipping_per_parcel"`                                            // the cost of a parcel, added to the location's own; 0 to 1,000,000
+	ShippingPerKM     state.Decimal    `v:"shipping_per_km"`                                                // the cost per parcel and great-circle kilometre; 0 to 1,000,000
+	SplitPerParcel    state.Decimal    `v:"split_per_parcel"`                                               // the cost of each parcel beyond the first; 0 to 1,000,000
+	HandlingPerUnit   state.Decimal    `v:"handling_per_unit"`                                              // the cost of a unit, added to the location's own; 0 to 1,000,000
+	CapacityPrice     state.Decimal    `v:"capacity_price"`                                                 // the cost of a parcel at a full location, falling to 0 at an idle one; 0 to 1,000,000
+	SafetyStock       int64            `v:"safety_stock"`                                                   // the units that a place does not promise, for products that name none; 0 to 1,000,000
+	ReturnDays        int64            `v:"return_days"`                                                    // for how many days goods may be returned, for products that name none; 0 to 400
+	OrderTimeout      state.Time       `v:"order_timeout_us"`                                               // after how much log time a decision is forced; 1 ms to 1 hour
+	ReservationTTL    state.Time       `v:"reservation_ttl_us"`                                             // after how long goods that have not shipped are released; 1 minute to 365 days
+	ReturnsTo         string           `v:"returns_to" privacy:"kept" rules:"words=returns_to"`             // where returned goods go: `on_hand` or `inspection`
+	PartialOrders     bool             `v:"partial_orders"`                                                 // if false, an order is filled whole or fails
+	ConfidenceFloor   state.Decimal    `v:"confidence_floor"`                                               // nothing is promised from places whose confidence is below it; 0 to 1
+	Pools             []PoolRule       `v:"pools"`                                                          // rules that close a pool to some channels; at most 200 together with `franchises`
+	Franchises        []OwnerRule      `v:"franchises"`                                                     // rules that close an owner's stock to some channels; at most 200 together with `pools`
+	ConfidenceWeight  state.Decimal    `v:"confidence_weight"`                                              // reduces what a place can promise by the fraction weight × (1 − confidence), rounded up; 0 to 1
+	RejectionCost     state.Decimal    `v:"rejection_cost"`                                                 // the cost of a parcel, multiplied by how far the location's acceptance is below 0.95; 0 to 1,000,000
+	AcceptanceFloor   state.Decimal    `v:"acceptance_floor"`                                               // locations whose acceptance is below it are not chosen; 0 to 1
+	DepletionAlerts   string           `v:"depletion_alerts" privacy:"kept" rules:"words=depletion_alerts"` // which places raise `out_of_stock` without a `stock.asked`: `online` (also if empty), `all` or `none`
+	Rules             []AllocationRule `v:"rules"`                                                          // up to 32 rules that forbid a place, or make it more expensive, where a condition holds
+	OnlineDemand      bool             `v:"online_demand" since:"feature.Proposals"`                        // counts online orders for the assortment of the store nearest to their destination; see docs/reference/features/proposals.md#catchments
 
 	Currency          string     `v:"currency" privacy:"shown" rules:"currency" since:"feature.HomeCurrency"` // the home currency, in which all costs are; if empty, they are in whichever currency the order has
 	LocalDays         bool       `v:"local_days" since:"feature.HomeCurrency"`                                // a location's days are those of its `timezone`, not of UTC: for its `daily_capacity`, and for its counts of orders and visits
@@ -139,10 +139,10 @@ type AllocationPolicy struct {
 // AllocationRule forbids a place to an order, or makes a parcel from it more expensive,
 // where its condition holds.
 type AllocationRule struct {
-	Rule   string        `v:"rule" privacy:"kept"`   // its name of 1 to 100 bytes, which decisions cite; no other rule of the policy may have it
-	When   string        `v:"when" privacy:"remark"` // a condition over order, line and place; see docs/reference/features/order-sourcing.md#conditions
-	Effect string        `v:"effect" privacy:"kept"` // `forbid` or `cost`
-	Cost   state.Decimal `v:"cost"`                  // per parcel, above 0 and up to 1,000,000; only with the effect `cost`
+	Rule   string        `v:"rule" privacy:"kept"`                             // its name of 1 to 100 bytes, which decisions cite; no other rule of the policy may have it
+	When   string        `v:"when" privacy:"remark"`                           // a condition over order, line and place; see docs/reference/features/order-sourcing.md#conditions
+	Effect string        `v:"effect" privacy:"kept" rules:"words=rule_effect"` // `forbid` or `cost`
+	Cost   state.Decimal `v:"cost"`                                            // per parcel, above 0 and up to 1,000,000; only with the effect `cost`
 }
 
 // Effects of an allocation rule.
@@ -223,10 +223,10 @@ type ValueTier struct {
 
 // Strategy is how customers are treated. An empty list fits all.
 type Strategy struct {
-	Strategy string   `v:"strategy" privacy:"kept"` // its name of 1 to 100 bytes
-	Tiers    []string `v:"tiers" privacy:"kept"`    // the tiers that it is for
-	Stages   []string `v:"stages" privacy:"kept"`   // the lifecycle phases that it is for
-	Trends   []string `v:"trends" privacy:"kept"`   // the trends that it is for: `new`, `growing`, `steady`, `fading` or `silent`
+	Strategy string   `v:"strategy" privacy:"kept"`                   // its name of 1 to 100 bytes
+	Tiers    []string `v:"tiers" privacy:"kept"`                      // the tiers that it is for
+	Stages   []string `v:"stages" privacy:"kept" rules:"words=stage"` // the lifecycle phases that it is for
+	Trends   []string `v:"trends" privacy:"kept" rules:"words=trend"` // the trends that it is for: `new`, `growing`, `steady`, `fading` or `silent`
 }
 
 // PurchaseModel predicts how often a customer buys, after Fader, Hardie and Lee,
@@ -290,28 +290,28 @@ type ActionPolicy struct {
 
 // ActionRule is one thing that may be done, and for whom.
 type ActionRule struct {
-	Rule    string   `v:"rule" privacy:"kept"`    // its name of 1 to 100 bytes, which its decisions cite
-	Action  string   `v:"action" privacy:"kept"`  // what is to be done, such as `tell_guide`: a name of your choice, of 1 to 40 bytes
-	Purpose string   `v:"purpose" privacy:"kept"` // `service`, or `marketing`, which needs consent and waits until open cases are solved
-	On      []string `v:"on" privacy:"kept"`      // from 1 to 16 kinds of triggers; see docs/reference/features/actions.md#triggers
-	When    string   `v:"when" privacy:"remark"`  // a condition over trigger and customer; if empty, the rule always applies
+	Rule    string   `v:"rule" privacy:"kept"`                                 // its name of 1 to 100 bytes, which its decisions cite
+	Action  string   `v:"action" privacy:"kept"`                               // what is to be done, such as `tell_guide`: a name of your choice, of 1 to 40 bytes
+	Purpose string   `v:"purpose" privacy:"kept" rules:"words=action_purpose"` // `service`, or `marketing`, which needs consent and waits until open cases are solved
+	On      []string `v:"on" privacy:"kept" rules:"words=trigger"`             // from 1 to 16 kinds of triggers; see docs/reference/features/actions.md#triggers
+	When    string   `v:"when" privacy:"remark"`                               // a condition over trigger and customer; if empty, the rule always applies
 	// The items whose stock is looked up. `trigger`: the trigger's SKU. `exchange`: that SKU, at locations that are
 	// open and take returns. `interests`: the customer's interests, and now and then something new. `new`: the best
 	// recommendation that is new to the customer. If empty, none.
-	About      string        `v:"about" privacy:"kept"`
-	Suits      string        `v:"suits" privacy:"remark"`        // a condition that may also read item and stock; if empty, every item suits
-	To         string        `v:"to" privacy:"kept" rules:"key"` // who is told: `guide` (a store associate), `agent` (of the customer service) or `customer`
-	Once       string        `v:"once" privacy:"kept"`           // the occasion for which the action is offered once: `visit`, `item`, `case`, `order` or `trigger`
-	Again      state.Time    `v:"again_us"`                      // after how long it may be offered again for the same occasion, up to 31 days; with 0 it is not repeated
-	Valid      state.Time    `v:"valid_us"`                      // for how long after its trigger an offer is valid; above 0 and up to 7 days
-	Propensity state.Decimal `v:"propensity"`                    // how likely a customer is to take it up, until outcomes are known; 0 to 1
-	Context    state.Decimal `v:"context"`                       // how well it fits the moment; 0 to 1
-	Lever      state.Decimal `v:"lever"`                         // how much it changes what the customer does; 0 to 1
-	Escalation []TimeOut     `v:"escalation"`                    // up to 5 waits, after each of which the next superior is told; together at most `valid_us`, and not with `to: customer`
-	Say        string        `v:"say" privacy:"remark"`          // how the message begins; at most 200 bytes
-	After      state.Time    `v:"after_us"`                      // defers the rule by up to 400 days; see docs/reference/features/actions.md#deferred-rules
-	Warranty   bool          `v:"warranty"`                      // `after_us` counts back from the end of the purchase's warranty, and must be set; not with `restocked`
-	Restocked  bool          `v:"restocked"`                     // the rule is evaluated when the trigger's SKU is back in stock, within `after_us`, which must be set
+	About      string        `v:"about" privacy:"kept" rules:"words=action_about"`
+	Suits      string        `v:"suits" privacy:"remark"`                        // a condition that may also read item and stock; if empty, every item suits
+	To         string        `v:"to" privacy:"kept" rules:"key,words=action_to"` // who is told: `guide` (a store associate), `agent` (of the customer service) or `customer`
+	Once       string        `v:"once" privacy:"kept" rules:"words=action_once"` // the occasion for which the action is offered once: `visit`, `item`, `case`, `order` or `trigger`
+	Again      state.Time    `v:"again_us"`                                      // after how long it may be offered again for the same occasion, up to 31 days; with 0 it is not repeated
+	Valid      state.Time    `v:"valid_us"`                                      // for how long after its trigger an offer is valid; above 0 and up to 7 days
+	Propensity state.Decimal `v:"propensity"`                                    // how likely a customer is to take it up, until outcomes are known; 0 to 1
+	Context    state.Decimal `v:"context"`                                       // how well it fits the moment; 0 to 1
+	Lever      state.Decimal `v:"lever"`                                         // how much it changes what the customer does; 0 to 1
+	Escalation []TimeOut     `v:"escalation"`                                    // up to 5 waits, after each of which the next superior is told; together at most `valid_us`, and not with `to: customer`
+	Say        string        `v:"say" privacy:"remark"`                          // how the message begins; at most 200 bytes
+	After      state.Time    `v:"after_us"`                                      // defers the rule by up to 400 days; see docs/reference/features/actions.md#deferred-rules
+	Warranty   bool          `v:"warranty"`                                      // `after_us` counts back from the end of the purchase's warranty, and must be set; not with `restocked`
+	Restocked  bool          `v:"restocked"`                                     // the rule is evaluated when the trigger's SKU is back in stock, within `after_us`, which must be set
 }
 
 // Purposes of actions. Marketing needs consent, keeps to caps and waits until open

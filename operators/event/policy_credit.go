@@ -12,9 +12,9 @@ type CreditPolicy struct {
 	StaffWindow state.Time `v:"staff_window_us"` // how long before a sale the help of a store associate or an agent counts; up to 90 days
 	MediaWindow state.Time `v:"media_window_us"` // the same for media and referrals
 
-	MediaBy      string        `v:"media_by" privacy:"kept"`    // what names a step of the buyer's path, and so has an account: `medium` or `campaign`
-	MediaModel   string        `v:"media_model" privacy:"kept"` // `last`, `linear`, `position` or `weights`; see docs/reference/features/credit.md#media
-	MediaWeights []MediaWeight `v:"media_weights"`              // from 1 to 200 weights for the model `weights`, and none for the other models
+	MediaBy      string        `v:"media_by" privacy:"kept" rules:"words=media_by"`       // what names a step of the buyer's path, and so has an account: `medium` or `campaign`
+	MediaModel   string        `v:"media_model" privacy:"kept" rules:"words=media_model"` // `last`, `linear`, `position` or `weights`; see docs/reference/features/credit.md#media
+	MediaWeights []MediaWeight `v:"media_weights"`                                        // from 1 to 200 weights for the model `weights`, and none for the other models
 
 	ContactPoints int64 `v:"contact_points"` // the points for a contact that is captured without a sale; 0 to 1,000,000
 	SavedPoints   int64 `v:"saved_points"`   // the points for an order that is taken in a store and served from elsewhere; 0 to 1,000,000

@@ -4,15 +4,15 @@ import "anabranch.dev/state"
 
 // IdentityPolicy says which identifiers may be taken for one customer. See docs/reference/features/identity.md.
 type IdentityPolicy struct {
-	Unique       []string          `v:"unique" privacy:"kept"`  // up to 32 identifier types of which a person has at most one
-	Known        []string          `v:"known" privacy:"kept"`   // up to 32 types that stand for an account; only an authenticated link merges two customers who both have one
-	Limits       []IdentifierLimit `v:"limits"`                 // up to 32 limits on how many identifiers of one type a person gains in some time
-	Rules        []LinkRule        `v:"rules"`                  // the weights of links by the rule that made them; a rule that is not listed has the weight 0
-	Persons      []string          `v:"persons" privacy:"kept"` // up to 32 types that identify a person, as opposed to a device
-	SharedAbove  int64             `v:"shared_above"`           // an identifier is shared if it is linked to more identifiers than this of one type in `persons`; 1 to 500
-	SharedWithin state.Time        `v:"shared_within_us"`       // within how much event time those links count; above 0
-	AlertAbove   int64             `v:"alert_above"`            // a customer with more identifiers than this raises an `identity.alert`; at least 1
-	MostTogether int64             `v:"most_together"`          // no link may give a customer more identifiers than this; 2 to 5,000
+	Unique       []string          `v:"unique" privacy:"kept" rules:"lower"`  // up to 32 identifier types of which a person has at most one
+	Known        []string          `v:"known" privacy:"kept" rules:"lower"`   // up to 32 types that stand for an account; only an authenticated link merges two customers who both have one
+	Limits       []IdentifierLimit `v:"limits"`                               // up to 32 limits on how many identifiers of one type a person gains in some time
+	Rules        []LinkRule        `v:"rules"`                                // the weights of links by the rule that made them; a rule that is not listed has the weight 0
+	Persons      []string          `v:"persons" privacy:"kept" rules:"lower"` // up to 32 types that identify a person, as opposed to a device
+	SharedAbove  int64             `v:"shared_above"`                         // an identifier is shared if it is linked to more identifiers than this of one type in `persons`; 1 to 500
+	SharedWithin state.Time        `v:"shared_within_us"`                     // within how much event time those links count; above 0
+	AlertAbove   int64             `v:"alert_above"`                          // a customer with more identifiers than this raises an `identity.alert`; at least 1
+	MostTogether int64             `v:"most_together"`                        // no link may give a customer more identifiers than this; 2 to 5,000
 	// The model for record matching, which `anabranch fit identity` writes. Without one, descriptions of people are
 	// not matched. Weights are log₂ of odds, from −100 to 100.
 	Matching *MatchingModel `v:"matching"`
@@ -20,9 +20,9 @@ type IdentityPolicy struct {
 
 // IdentifierLimit is how many identifiers of a type one person gets in a time.
 type IdentifierLimit struct {
-	Type   string     `v:"type" privacy:"kept"` // the identifier type
-	Most   int64      `v:"most"`                // how many a person may gain; at least 1
-	Within state.Time `v:"within_us"`           // in how much event time, by when they were first seen; above 0
+	Type   string     `v:"type" privacy:"kept" rules:"lower"` // the identifier type
+	Most   int64      `v:"most"`                              // how many a person may gain; at least 1
+	Within state.Time `v:"within_us"`                         // in how much event time, by when they were first seen; above 0
 }
 
 // LinkRule weights the links of one rule. Heavier links apply first; those that contradict them

@@ -56,13 +56,13 @@ type ShelvesPolicy struct {
 	PromiseMissing bool `v:"promise_missing"`
 	// Which differences correct the book. `never`: none. `full_counts`: those that a count of a whole location or pool
 	// finds. `counts`: those that any count finds. `always`: also lasting differences that fixed readers see.
-	Book          string   `v:"book" privacy:"kept"`
+	Book          string   `v:"book" privacy:"kept" rules:"words=shelves_book"`
 	BookLocations []string `v:"book_locations" privacy:"kept"` // the locations where `book` applies; if empty, all
 
 	// Which SKUs are assumed to carry tags, and so count as zero if a count does not see them. `seen`: those of which
 	// a tag was ever seen. `category`: also those that have a GTIN, if tags of their category were seen at the
 	// location. `gtin`: all that have a GTIN.
-	Tagged             string   `v:"tagged" privacy:"kept"`
+	Tagged             string   `v:"tagged" privacy:"kept" rules:"words=shelves_tagged"`
 	UntaggedCategories []string `v:"untagged_categories" privacy:"kept"` // categories whose products are never compared with tags; nor are goods that are sold by weight
 	StorageZones       []string `v:"storage_zones" privacy:"kept"`       // zones in which nothing counts as misplaced; if empty, `backroom` and `stockroom`
 

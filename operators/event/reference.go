@@ -9,30 +9,30 @@ import (
 type Location struct {
 	_ operators.Input `type:"location"`
 
-	Location      string        `v:"location" privacy:"shown" rules:"id,key"` // the location's name
-	Owner         string        `v:"owner" privacy:"kept"`                    // empty for the retailer itself; the policy's owner rules name it
-	Kind          string        `v:"kind" privacy:"kept"`                     // `store`, `warehouse` or `web`; a `web` place raises an alert when it sells out
-	Format        string        `v:"format" privacy:"kept"`                   // conditions of allocation rules can test it
-	Channel       string        `v:"channel" privacy:"shown" rules:"channel"` // `own_online`, `marketplace` and `social` places raise an alert when they sell out. Visits default to `own_store`
-	Lat           state.Decimal `v:"lat"`                                     // degrees north; if `lat` and `lon` are both 0, distances count as 0
-	Lon           state.Decimal `v:"lon"`                                     // degrees east
-	Region        string        `v:"region" privacy:"kept"`                   // conditions of allocation rules can test it
-	City          string        `v:"city" privacy:"kept"`                     // conditions of allocation rules can test it
-	Tier          int64         `v:"tier"`                                    // conditions of allocation rules can test it
-	Timezone      string        `v:"timezone" privacy:"kept"`                 // the IANA name, for its days and hours; default: UTC. A Windows name is stored as its IANA name, and an unknown name is refused
-	Opens         string        `v:"opens" privacy:"kept"`                    // `HH:MM`, local time. Without hours it is open all day
-	Closes        string        `v:"closes" privacy:"kept"`                   // `HH:MM`, up to `24:00`
-	DailyCapacity int64         `v:"daily_capacity"`                          // parcels and pickups per day, at most 1,000,000; 0 means no limit. See docs/reference/features/orders.md#capacity
-	TakesReturns  bool          `v:"takes_returns"`                           // true if it takes returned goods. An action offers an exchange only at such a location, and only while it is open
-	HandlingCost  state.Decimal `v:"handling_cost"`                           // per unit, at most 500; added to the policy's
-	ShippingCost  state.Decimal `v:"shipping_cost"`                           // per parcel, at most 1,000,000; added to the policy's
-	Pools         []string      `v:"pools" privacy:"kept" rules:"key"`        // at most 64, none twice; the first is the default pool
-	Deleted       bool          `v:"deleted"`                                 // true deletes the reference record
+	Location      string        `v:"location" privacy:"shown" rules:"id,key"`         // the location's name
+	Owner         string        `v:"owner" privacy:"kept"`                            // empty for the retailer itself; the policy's owner rules name it
+	Kind          string        `v:"kind" privacy:"kept" rules:"words=location_kind"` // a `web` place raises an alert when it sells out
+	Format        string        `v:"format" privacy:"kept"`                           // conditions of allocation rules can test it
+	Channel       string        `v:"channel" privacy:"shown" rules:"channel"`         // `own_online`, `marketplace` and `social` places raise an alert when they sell out. Visits default to `own_store`
+	Lat           state.Decimal `v:"lat"`                                             // degrees north; if `lat` and `lon` are both 0, distances count as 0
+	Lon           state.Decimal `v:"lon"`                                             // degrees east
+	Region        string        `v:"region" privacy:"kept"`                           // conditions of allocation rules can test it
+	City          string        `v:"city" privacy:"kept"`                             // conditions of allocation rules can test it
+	Tier          int64         `v:"tier"`                                            // conditions of allocation rules can test it
+	Timezone      string        `v:"timezone" privacy:"kept"`                         // the IANA name, for its days and hours; default: UTC. A Windows name is stored as its IANA name, and an unknown name is refused
+	Opens         string        `v:"opens" privacy:"kept"`                            // `HH:MM`, local time. Without hours it is open all day
+	Closes        string        `v:"closes" privacy:"kept"`                           // `HH:MM`, up to `24:00`
+	DailyCapacity int64         `v:"daily_capacity"`                                  // parcels and pickups per day, at most 1,000,000; 0 means no limit. See docs/reference/features/orders.md#capacity
+	TakesReturns  bool          `v:"takes_returns"`                                   // true if it takes returned goods. An action offers an exchange only at such a location, and only while it is open
+	HandlingCost  state.Decimal `v:"handling_cost"`                                   // per unit, at most 500; added to the policy's
+	ShippingCost  state.Decimal `v:"shipping_cost"`                                   // per parcel, at most 1,000,000; added to the policy's
+	Pools         []string      `v:"pools" privacy:"kept" rules:"key"`                // at most 64, none twice; the first is the default pool
+	Deleted       bool          `v:"deleted"`                                         // true deletes the reference record
 
 	GLN          string        `v:"gln" privacy:"kept" since:"feature.EPCIS"` // the GLN, SGLN or other URI by which EPCIS events name it; see docs/reference/features/epcis.md#place-tags
 	Sublocations []Sublocation `v:"sublocations" since:"feature.EPCIS"`       // up to 63 further GLNs, each with its zone
 
-	Closed   []string `v:"closed" privacy:"kept" since:"feature.DeliveryServices" rare:"true"`                     // up to 400 local days on which it does not open: weekdays, such as `sun`, or dates, such as `2026-12-25`
+	Closed   []string `v:"closed" privacy:"kept" rules:"lower" since:"feature.DeliveryServices" rare:"true"`       // up to 400 local days on which it does not open: weekdays, such as `sun`, or dates, such as `2026-12-25`
 	Currency string   `v:"currency" privacy:"shown" rules:"currency" since:"feature.DeliveryServices" rare:"true"` // of its costs, if the allocation policy names a home currency; default: that one
 
 	Groups []string `v:"groups" privacy:"kept" since:"feature.LocationGroups" rare:"true"` // up to 16 location groups that it is in, such as `north` or `ships-online`
@@ -96,12 +96,12 @@ type Price struct {
 type Staff struct {
 	_ operators.Input `type:"staff"`
 
-	Staff    string       `v:"staff" privacy:"kept" rules:"id,key"`  // the employee's id
-	Role     string       `v:"role" privacy:"kept"`                  // `guide` for store associates; `store`, `area`, `supervisor`, `operations` or `merchandise` for their superiors
-	Manager  string       `v:"manager" privacy:"kept" rules:"key"`   // another employee
-	Location string       `v:"location" privacy:"shown" rules:"key"` // the location at which they work
-	Own      []Identifier `v:"own"`                                  // personal devices and cards, which are kept out of customers' profiles
-	Deleted  bool         `v:"deleted"`                              // true deletes the reference record
+	Staff    string       `v:"staff" privacy:"kept" rules:"id,key"`          // the employee's id
+	Role     string       `v:"role" privacy:"kept" rules:"words=staff_role"` // `guide` for store associates; `store`, `area`, `supervisor`, `operations` or `merchandise` for their superiors
+	Manager  string       `v:"manager" privacy:"kept" rules:"key"`           // another employee
+	Location string       `v:"location" privacy:"shown" rules:"key"`         // the location at which they work
+	Own      []Identifier `v:"own"`                                          // personal devices and cards, which are kept out of customers' profiles
+	Deleted  bool         `v:"deleted"`                                      // true deletes the reference record
 
 	Department string `v:"department" privacy:"kept" rules:"key" since:"feature.Credits" rare:"true"` // which their credit counts for; default: their `location`. See docs/reference/features/credit.md#accounts
 }
@@ -114,7 +114,7 @@ type Reader struct {
 	Antenna  int64  `v:"antenna" privacy:"shown" rules:"id"`                                 // the number of its antenna
 	Location string `v:"location" privacy:"shown" rules:"key"`                               // where it stands; required unless `deleted` is true
 	Zone     string `v:"zone" privacy:"kept"`                                                // the area that it covers
-	Role     string `v:"role" privacy:"kept"`                                                // `shelf` (the default), `fitting`, `till`, `exit` or `dock`
+	Role     string `v:"role" privacy:"kept" rules:"words=reader_role"`                      // what it watches; default: `shelf`
 	Deleted  bool   `v:"deleted"`                                                            // true deletes the reference record
 	Pool     string `v:"pool" privacy:"shown" rules:"key" since:"feature.ShelfObservations"` // the pool that the zone's goods belong to; default: the location as a whole
 }

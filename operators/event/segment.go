@@ -14,12 +14,12 @@ type SegmentsPolicy struct {
 
 // Segment is the customers who meet a condition and have given the consent that it needs.
 type Segment struct {
-	Segment string `v:"segment" privacy:"kept"` // its name: 1 to 40 of `a-z`, `0-9`, `-` and `_`
-	When    string `v:"when" privacy:"kept"`    // a condition in CEL; see docs/reference/features/segments.md#conditions
-	Purpose string `v:"purpose" privacy:"kept"` // the consent that members must have given: `marketing`, `profiling` or `automated_decision`; required with `live`, `medium` or `brand`
-	Medium  string `v:"medium" privacy:"kept"`  // the medium that the consent must cover; if empty, the consent must name none
-	Brand   string `v:"brand" privacy:"kept"`   // the brand that the consent must cover; if empty, the consent must name none
-	Live    bool   `v:"live"`                   // who enters and leaves it is written to `retail.segments`
+	Segment string `v:"segment" privacy:"kept"`                               // its name: 1 to 40 of `a-z`, `0-9`, `-` and `_`
+	When    string `v:"when" privacy:"kept"`                                  // a condition in CEL; see docs/reference/features/segments.md#conditions
+	Purpose string `v:"purpose" privacy:"kept" rules:"words=segment_purpose"` // the consent that members must have given: `marketing`, `profiling` or `automated_decision`; required with `live`, `medium` or `brand`
+	Medium  string `v:"medium" privacy:"kept" rules:"words=contact_medium"`   // the medium that the consent must cover; if empty, the consent must name none
+	Brand   string `v:"brand" privacy:"kept"`                                 // the brand that the consent must cover; if empty, the consent must name none
+	Live    bool   `v:"live"`                                                 // who enters and leaves it is written to `retail.segments`
 }
 
 // DefaultSegmentsPolicy returns the built-in policy, which has no segments.

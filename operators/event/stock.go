@@ -196,7 +196,7 @@ type StockAlert struct {
 	// For `discrepancy` and `delivery_mismatch`, the number of the count, transfer or delivery, if there is one. In
 	// alerts about supply, the supplier order's number.
 	Document    string       `v:"document"`
-	Here        int64        `v:"here"`                                   // for `out_of_stock`, `below_safety`, `replenish` and `slow_seller`, the units that are free at this place
+	Here        int64        `v:"here"`                                   // for `out_of_stock`, `below_safety`, `bundle_stock`, `replenish` and `slow_seller`, the units that are free at this place
 	SafetyStock int64        `v:"safety_stock"`                           // for `below_safety`, the safety stock
 	Elsewhere   int64        `v:"elsewhere"`                              // for `out_of_stock`, the units that other places can promise
 	Places      []StockThere `v:"places"`                                 // for `out_of_stock`, the 16 places that can promise most
@@ -235,6 +235,7 @@ const (
 	AlertOutOfStock  = "out_of_stock" // nothing to promise here, but elsewhere
 	AlertMisplaced   = "misplaced"    // tags lie in a zone where they don't belong
 	AlertBelowSafety = "below_safety" // what is free has fallen below the safety stock
+	AlertBundleStock = "bundle_stock" // a product with stock has become a bundle
 
 	AlertSupplyReduced = "supply_reduced" // a supplier order was cut, and backorders wait for more than is due
 	AlertSupplyDelayed = "supply_delayed" // a supplier order was postponed while backorders wait

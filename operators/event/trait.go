@@ -15,9 +15,9 @@ type TraitsChanged struct {
 
 // TraitChange has either a value or is a withdrawal.
 type TraitChange struct {
-	Trait     string `v:"trait" privacy:"reason"` // one that the policy declares, such as `age_band`; see docs/reference/features/profiles.md#traits
-	Value     string `v:"value" privacy:"reason"` // one of its declared values; required unless it is `withdrawn`
-	Withdrawn bool   `v:"withdrawn"`              // the person no longer has the trait
+	Trait     string `v:"trait" privacy:"reason" rules:"lower"` // one that the policy declares, such as `age_band`; see docs/reference/features/profiles.md#traits
+	Value     string `v:"value" privacy:"reason" rules:"lower"` // one of its declared values; required unless it is `withdrawn`
+	Withdrawn bool   `v:"withdrawn"`                            // the person no longer has the trait
 }
 
 // Trait is the latest word on one trait of a person.

@@ -29,15 +29,15 @@ const (
 type ProposalAnswered struct {
 	_ operators.Input `type:"proposal.answered"`
 
-	Location string   `v:"location" privacy:"shown" rules:"required,key"` // that the proposal is made for: the destination of a transfer, and `head-office` for a price
-	Kind     string   `v:"kind" privacy:"shown" rules:"required"`         // `transfer`, `replenish`, `price_up`, `price_down`, `add`, `deepen` or `remove`
-	From     string   `v:"from" privacy:"shown" rules:"key"`              // the location that a transfer takes from
-	SKU      string   `v:"sku" privacy:"shown" rules:"key"`               // a transfer without `sku` and `skus` means the whole combined transfer as it is now
-	SKUs     []string `v:"skus" privacy:"kept" rules:"key"`               // up to 100, to answer several proposals at once
-	Query    string   `v:"query" privacy:"query"`                         // in place of an SKU: the search term that is proposed
-	Outcome  string   `v:"outcome" privacy:"shown" rules:"required"`      // `accepted` or `declined`
-	Staff    string   `v:"staff" privacy:"kept" rules:"key"`              // the employee
-	Reason   string   `v:"reason" privacy:"reason"`                       // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Location string   `v:"location" privacy:"shown" rules:"required,key"`                   // that the proposal is made for: the destination of a transfer, and `head-office` for a price
+	Kind     string   `v:"kind" privacy:"shown" rules:"required,words=proposal_kind"`       // the proposal's kind
+	From     string   `v:"from" privacy:"shown" rules:"key"`                                // the location that a transfer takes from
+	SKU      string   `v:"sku" privacy:"shown" rules:"key"`                                 // a transfer without `sku` and `skus` means the whole combined transfer as it is now
+	SKUs     []string `v:"skus" privacy:"kept" rules:"key"`                                 // up to 100, to answer several proposals at once
+	Query    string   `v:"query" privacy:"query"`                                           // in place of an SKU: the search term that is proposed
+	Outcome  string   `v:"outcome" privacy:"shown" rules:"required,words=proposal_outcome"` // the answer
+	Staff    string   `v:"staff" privacy:"kept" rules:"key"`                                // the employee
+	Reason   string   `v:"reason" privacy:"reason"`                                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // WorklistsPolicy says how much each location is asked to do in a day. See docs/reference/features/worklists.md.

@@ -42,7 +42,7 @@ func StrongestFirst(ids []event.Identifier) []event.Identifier {
 }
 
 // typesByStrength lists identifier types, the most reliable first.
-var typesByStrength = []string{"loyalty", "wechat_openid", "account", "phone", "email", "weibo", "card", "payment_token", "device", "cookie"}
+var typesByStrength = event.IdentifierTypes
 
 // Compare orders identifiers, the strongest first.
 func Compare(a, b *event.Identifier) int {

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
+	"slices"
 )
 
 // Operator is the stage of identifiers. Its key is an [event.IdentifierKey].
@@ -218,7 +219,7 @@ func (o *Operator) linkIdentifiers(c operators.Context, e *event.IdentityLinked)
 	tx := o.beginTxn(c)
 	tx.admitEvent(c.EventTime(), e.Authenticated)
 	tx.mayBeGuest = c.Level() >= feature.Guests
-	tx.linkToAnchor(e.Identifiers, &event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: e.Rule,
+	tx.linkToAnchor(e.Identifiers, &event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: tx.respellRule(e.Rule),
 		Time: c.EventTime(), Authenticated: e.Authenticated})
 	return tx.finishCall()
 }
@@ -229,13 +230,30 @@ func (o *Operator) splitIdentifiers(c operators.Context, e *event.IdentitySplit)
 		return err
 	}
 	tx := o.beginTxn(c)
-	ev := event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: e.Rule, Time: c.EventTime()}
-	for i := range e.Identifiers {
-		for j := range e.Identifiers[:i] {
-			tx.routeEvidence(event.IdentifierKey(e.Identifiers[i]), event.IdentifierKey(e.Identifiers[j]), &ev, true)
+	// Links from before feature.Spellings have their rule as it was sent.
+	for _, rule := range slices.Compact([]string{e.Rule, tx.respellRule(e.Rule)}) {
+		ev := event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: rule, Time: c.EventTime()}
+		for i := range e.Identifiers {
+			for j := range e.Identifiers[:i] {
+				tx.routeEvidence(event.IdentifierKey(e.Identifiers[i]), event.IdentifierKey(e.Identifiers[j]), &ev, true)
+			}
 		}
 	}
 	return tx.finishCall()
+}
+
+// respellRule returns a link's rule as the policy spells it, so that the link gets its weight.
+func (tx *txn) respellRule(sent string) string {
+	rules := tx.guards.Rules
+	if sent == "" || slices.ContainsFunc(rules, func(r event.LinkRule) bool { return r.Rule == sent }) {
+		return sent
+	}
+	for _, r := range rules {
+		if event.IsSameWord(tx.c.Level(), r.Rule, sent) {
+			return r.Rule
+		}
+	}
+	return sent
 }
 
 // recordConsent sends a consent to each of its identifiers, so that it survives a split.

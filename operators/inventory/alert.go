@@ -21,6 +21,10 @@ func (tx *txn) updateAlerts() {
 	var others otherStock
 	for i := 0; i < len(tx.shelves); i++ {
 		sh := tx.shelves[i]
+		if tx.rules.isBundle() {
+			tx.alertBundleStock(sh)
+			continue
+		}
 		if sh.row == sh.before && sh.row.Safety == tx.rules.safety {
 			continue
 		}

@@ -158,7 +158,9 @@ func (v *comparison) listMisplaced(zones []event.ZoneTags) (list []event.Differe
 	if len(homes) == 0 && len(zones) < 2 { // a tag can only have strayed from another zone
 		return nil
 	}
-	zones = slices.DeleteFunc(slices.Clone(zones), func(z event.ZoneTags) bool { return z.Zone == "" || slices.Contains(storage, z.Zone) })
+	zones = slices.DeleteFunc(slices.Clone(zones), func(z event.ZoneTags) bool {
+		return z.Zone == "" || slices.ContainsFunc(storage, func(zone string) bool { return event.IsSameWord(v.tx.c.Level(), zone, z.Zone) })
+	})
 	for _, z := range zones {
 		home := cmp.Or(homes...)
 		if fullest := findFullest(zones, z.Pool); home == "" && z.Tags == 1 && fullest.Tags >= minHomeTags {

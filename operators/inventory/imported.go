@@ -28,6 +28,9 @@ func (o *Operator) importCount(c operators.Context, e *event.StockCounted) error
 	case at <= lastTime:
 		return operators.ErrDuplicate
 	}
+	if tx.rules.isBundle() && e.Quantity > 0 {
+		return refuseBundleStock(c)
+	}
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}

@@ -127,6 +127,9 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if !isNew {
 		return operators.ErrDuplicate
 	}
+	if tx.rules.isBundle() && e.Quantity > 0 {
+		return refuseBundleStock(c)
+	}
 	if tx.scoresOn {
 		o.PlaceObserved.Emit(c, e.Location, &event.PlaceObserved{Kind: event.ObservedCount})
 	}

@@ -70,11 +70,14 @@ func (o *Operator) adjustStock(c operators.Context, e *event.StockAdjusted) erro
 		return operators.ErrDuplicate
 	}
 	sh, rest := tx.resolveShelf(e.Location, e.Pool), e.Quantity
+	if tx.rules.isBundle() && (rest > 0 || -rest > sh.row.OnHand) {
+		return refuseBundleStock(c)
+	}
 	if rest < 0 {
 		tx.bookMovement(sh, &tx.accounts.Shrink, rest, c.EventTime())
 		return tx.commit()
 	}
-	if inspected := min(rest, tx.accounts.Returned); e.Reason == ReasonInspected && inspected > 0 {
+	if inspected := min(rest, tx.accounts.Returned); inspected > 0 && event.IsSameWord(c.Level(), e.Reason, ReasonInspected) {
 		tx.bookMovement(sh, &tx.accounts.Returned, inspected, c.EventTime())
 		rest -= inspected
 	}
@@ -91,6 +94,9 @@ func (o *Operator) withholdStock(c operators.Context, e *event.StockWithheld) er
 	tx := o.beginTxn(c)
 	if !tx.recordMovement(hashMovement(e.Quantity), "withheld", e.Document, e.Location, e.Pool) {
 		return operators.ErrDuplicate
+	}
+	if tx.rules.isBundle() {
+		return refuseBundleStock(c)
 	}
 	tx.resolveShelf(e.Location, e.Pool).row.Withheld += e.Quantity
 	return tx.commit()
@@ -163,6 +169,9 @@ func (o *Operator) moveTracedGoods(c operators.Context, e *event.GoodsMoved) err
 		return nil
 	}
 	sh, account := tx.resolveShelf(e.Location, e.Pool), &tx.accounts.Supplier
+	if units := event.StepSign(e.Kind) * e.Quantity; tx.rules.isBundle() && (units > 0 || -units > sh.row.OnHand) {
+		return refuseBundleStock(c)
+	}
 	switch e.Kind {
 	case event.StepSold:
 		account = &tx.accounts.Sold
@@ -190,6 +199,9 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 	tx := o.beginTxn(c)
 	if !tx.recordReceipt(content, e) {
 		return operators.ErrDuplicate
+	}
+	if tx.rules.isBundle() && o.transfers.Stored(c, e.Transfer) == nil { // what was already on its way may arrive
+		return refuseBundleStock(c)
 	}
 	sh := tx.resolveShelf(e.Location, e.Pool)
 	if e.SupplierOrder != "" {
@@ -226,6 +238,9 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 	t, _ := o.transfers.Get(c, e.Document)
 	if err := tx.recordTransfer(&t, e); err != nil {
 		return err
+	}
+	if tx.rules.isBundle() {
+		return refuseBundleStock(c)
 	}
 	from := tx.resolveShelf(e.Location, e.Pool)
 	tx.bookMovement(from, &tx.accounts.InTransit, -e.Quantity, c.EventTime())

@@ -45,9 +45,9 @@ func (v *comparison) isTagged(e *event.ItemCounted) bool {
 	return l.Tagged || e.GTIN != "" && (v.policy.Tagged == event.TaggedGTIN || v.policy.Tagged == event.TaggedCategory && e.CategorySeen)
 }
 
-// isCountable reports whether tags can tell the quantity, as they can't a weight.
+// isCountable reports whether tags can tell the quantity, as they can't a weight. A bundle has none.
 func (v *comparison) isCountable() bool {
-	return v.product.Decimals == 0 && !slices.Contains(v.policy.UntaggedCategories, v.product.Category)
+	return v.product.Decimals == 0 && !v.tx.rules.isBundle() && !slices.Contains(v.policy.UntaggedCategories, v.product.Category)
 }
 
 // forgetObservation withdraws what was concluded while the SKU was taken to be tagged.

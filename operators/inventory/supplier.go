@@ -155,6 +155,9 @@ func (o *Operator) orderStock(c operators.Context, e *event.StockOrdered) error 
 	case c.EventTime() == p.Version:
 		return operators.Rejectf(CodeOrderConflict, "supplier order %s has a version with this time, for %d at %s", s.Number, p.Ordered, s.Location)
 	}
+	if rules := o.loadRules(c); rules.isBundle() && e.Quantity > p.Ordered {
+		return refuseBundleStock(c)
+	}
 	p.Version, p.Ordered, p.Arrives, p.Overdue = c.EventTime(), e.Quantity, arrives, p.Overdue && p.Arrives == arrives
 	o.storeSupplierOrder(c, s)
 	o.alertBackorders(c, before, s.listComing()[i])

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -123,6 +124,9 @@ func (o *Operator) rulesUnder(r operators.Reader, p *event.AllocationPolicy) rul
 		inspect: p.ReturnsTo == policy.ReturnsToInspection, depleted: p.DepletionAlerts, unseen: o.unseen, reader: r}
 	if p := o.Products.Get(r, r.Key()); p != nil && !p.Deleted {
 		rs.safety, rs.decimals = cmp.Or(p.SafetyStock, rs.safety*event.Scale(p.Decimals)), p.Decimals
+		if len(p.Parts) > 0 && operators.LevelOf(r) >= feature.BundleStock {
+			rs.floor = floorOfBundles
+		}
 	}
 	return rs
 }

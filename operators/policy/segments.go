@@ -64,7 +64,7 @@ func (s *Segmenter) ListSegments(r operators.Reader, p *event.CustomerProfile, l
 	setSegmentFacts(s.facts, p, r.LogTime())
 	for i := range s.declared {
 		// A condition that fails does not hold.
-		if holds, _ := s.conditions[i].Holds(s.facts); holds && event.Consents(p.Consents).AllowsSegment(&s.declared[i]) {
+		if holds, _ := s.conditions[i].Holds(s.facts); holds && event.ConsentsAt(level, p.Consents).AllowsSegment(&s.declared[i]) {
 			names = append(names, s.declared[i].Segment)
 		}
 	}

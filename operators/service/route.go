@@ -30,13 +30,18 @@ type routing struct {
 
 func (r *routing) notePassed(why string) { r.passed += why + "; " }
 
+// isOfKind reports whether the contact is of one of the kinds that the policy lists.
+func (r *routing) isOfKind(kinds []string) bool {
+	return slices.ContainsFunc(kinds, func(kind string) bool { return event.IsSameWord(r.c.Level(), kind, r.request.Kind) })
+}
+
 // keepWithRobot leaves a contact with the robot, unless it now needs a person.
 func (r *routing) keepWithRobot() bool {
 	e, row := r.request, r.request.Ref.ticketRow()
 	if ref, _ := r.o.robot.Get(r.c, row); ref != e.Ref {
 		return false
 	}
-	if e.NoRobot != "" || !slices.Contains(r.policy.Service.RobotKinds, e.Kind) {
+	if e.NoRobot != "" || !r.isOfKind(r.policy.Service.RobotKinds) {
 		r.o.robot.Delete(r.c, row)
 		return false
 	}
@@ -96,7 +101,7 @@ func (r *routing) offerToAgent(staff, reason, role string) bool {
 
 func (r *routing) offerToRobot() bool {
 	e := r.request
-	if !slices.Contains(r.policy.Service.RobotKinds, e.Kind) {
+	if !r.isOfKind(r.policy.Service.RobotKinds) {
 		return false
 	}
 	if e.NoRobot != "" {
@@ -116,7 +121,7 @@ func (r *routing) listGroups() []event.SkillGroup {
 	}
 	var named, general []event.SkillGroup
 	for _, g := range r.policy.Service.Groups {
-		if slices.Contains(g.Kinds, r.request.Kind) {
+		if r.isOfKind(g.Kinds) {
 			named = append(named, g)
 		} else if len(g.Kinds) == 0 {
 			general = append(general, g)

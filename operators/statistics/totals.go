@@ -2,6 +2,7 @@ package statistics
 
 import (
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -36,7 +37,7 @@ type TotalsAnswer struct {
 func (o *Totals) answerTotals(r operators.Reader, q *TotalsQuestion) (*TotalsAnswer, error) {
 	a := &TotalsAnswer{Currency: r.Key()}
 	o.totals.Each(r, "", func(row string, t *Total) {
-		if q.Outcome == "" || q.Outcome == row {
+		if q.Outcome == "" || vocabulary.Equal(q.Outcome, row) {
 			a.Outcomes = append(a.Outcomes, *t)
 		}
 	})

@@ -3,6 +3,7 @@ package customerstats
 import (
 	"time"
 
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -76,7 +77,7 @@ func (o *OrderCounts) addCounts(c operators.Context, e *event.OrdersCounted) err
 func (o *OrderCounts) queryOrders(r operators.Reader, q *OrdersQuestion) (*OrdersAnswer, error) {
 	a, all := &OrdersAnswer{}, OrderDay{}
 	o.days.Each(r, q.Day, func(_ string, d *OrderDay) {
-		if q.Channel == "" || q.Channel == d.Channel {
+		if q.Channel == "" || vocabulary.Equal(q.Channel, d.Channel) {
 			a.Days = append(a.Days, *d)
 			all.Orders, all.Anonymous, all.Identified = all.Orders+d.Orders, all.Anonymous+d.Anonymous, all.Identified+d.Identified
 			all.Visits += d.Visits
