@@ -73,6 +73,7 @@ type RawRecord struct {
 	// Unpacked is set by a [Decoder] that expands Value: the bytes that budgets should count.
 	Unpacked int
 	// OnUnknown, if set, is called by a [Decoder] with each field that it ignores in the event that it emits next.
+	// A value that means nothing in its field is told as field=value.
 	OnUnknown func(field string)
 	// Pushed marks a request's body. A [Decoder] may allow it more bytes, since its sender can't split it.
 	Pushed bool

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -15,6 +14,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 )
 
@@ -74,7 +74,8 @@ func readFilters(l *operators.List, query string, filters map[string][]string) e
 			if value == "" {
 				continue
 			}
-			if f.Values != nil && !slices.Contains(f.Values, value) {
+			value, isKnown := vocabulary.Find(f.Values, value)
+			if f.Values != nil && !isKnown {
 				return fmt.Errorf("%s is %q; want one of %s", f.Name, value, strings.Join(f.Values, ", "))
 			}
 			filters[f.Name] = append(filters[f.Name], value)

@@ -15,6 +15,7 @@ import (
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/state"
 )
 
@@ -105,10 +106,23 @@ func readParameters(request huma.Context, parameters []*huma.Param, fields map[s
 	return backend.SetFields(question, fields)
 }
 
+// respellParameter returns the one of a parameter's listed values that a text spells, or else the text.
+func respellParameter(schema *huma.Schema, text string) string {
+	var words []string
+	for _, word := range schema.Enum {
+		words = append(words, fmt.Sprint(word))
+	}
+	word, _ := vocabulary.Find(words, text)
+	return word
+}
+
 // parseParameter returns the JSON value of a parameter, if it has the type and the bounds of its schema.
 func parseParameter(schema *huma.Schema, text string) (value any, err error) {
 	value, want := text, ""
 	switch schema.Type {
+	case huma.TypeString:
+		text = respellParameter(schema, text)
+		value = text
 	case huma.TypeBoolean:
 		want = "true or false"
 		value, err = strconv.ParseBool(text)

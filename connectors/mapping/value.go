@@ -11,7 +11,6 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/eventtag"
-	"anabranch.dev/operators/event"
 )
 
 // compileValue compiles a constant, a path, a joined text, a list of alternatives or a conversion.
@@ -107,12 +106,8 @@ func (t *target) checkConstant(text []byte) string {
 		return "true or false"
 	case t.isTime && !isTime:
 		return "a time"
-	case t.rules.Has(eventtag.Channel) && !slices.Contains(event.ChannelClasses, string(text)):
-		return "one of " + strings.Join(event.ChannelClasses, ", ")
-	case t.rules.Has(eventtag.Currency) && (len(text) != 3 || !bytes.Equal(text, bytes.ToUpper(text))):
-		return "a currency such as EUR"
 	}
-	return ""
+	return t.rules.CheckWord(string(text))
 }
 
 // compileJoin compiles a text with paths in braces. It is absent if one of them is: half a name would be another name.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/vocabulary"
 )
 
 // Question asks for a report.
@@ -93,7 +94,10 @@ func (q *query) checkFilters() error {
 		if err != nil {
 			return err
 		}
-		q.filters[d] = q.Filters[name]
+		q.filters[d], _ = vocabulary.Find(Dimensions[d].Values, q.Filters[name])
+		if d == byCurrency {
+			q.filters[d] = strings.ToUpper(strings.TrimSpace(q.filters[d]))
+		}
 		if err := checkValue(name, d, q.filters[d]); err != nil {
 			return err
 		}

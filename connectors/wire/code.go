@@ -95,7 +95,7 @@ const (
 	// CodeAmountAbsurd: Σ quantity × unit_price of a document is above
 	// [MaxAmount], or its order would grow to more than twice that.
 	CodeAmountAbsurd = "amount_absurd"
-	// CodeCurrencyInvalid: not an ISO 4217 code in capitals.
+	// CodeCurrencyInvalid: not an ISO 4217 code.
 	CodeCurrencyInvalid = "currency_invalid"
 	// CodeQuantityInvalid: not a whole number, or zero or negative where that
 	// has no meaning.
@@ -236,7 +236,7 @@ var codeDescriptions = map[string]string{
 	CodeMoneyInvalid:         "not a decimal number, negative or too large",
 	CodePriceNotPositive:     "a price below 0",
 	CodeAmountAbsurd:         "a document worth more than 10,000,000,000, or an order that would grow beyond 20,000,000,000",
-	CodeCurrencyInvalid:      "not an ISO 4217 code in capitals",
+	CodeCurrencyInvalid:      "not an ISO 4217 code",
 	CodeQuantityInvalid:      "not a whole number, or a sign that has no meaning there",
 	CodeQuantityAbsurd:       "beyond ±1,000,000",
 	CodeChannelUnknown:       "none of " + strings.Join(event.ChannelClasses, ", "),

@@ -118,7 +118,7 @@ func refusals(t testing.TB) []refused {
 		order(CodeMissingField, "lines[0].sku", line, `{"line":1,"quantity":1,"unit_price":-1}`),
 		order(CodeMissingField, "lines[0].unit_price", `,"unit_price":"2.55"`, ""),
 		order(CodeAmountAbsurd, "lines[0]", `"2.55"`, `"10000000000.00"`),
-		order(CodeCurrencyInvalid, "currency", "GBP", "gbp"),
+		order(CodeCurrencyInvalid, "currency", "GBP", "pound"),
 		order(CodeCurrencyInvalid, "currency", "GBP", "QQQ"),
 		order(CodeQuantityInvalid, "lines[0].quantity", `"quantity":6`, `"quantity":0`),
 		order(CodeQuantityInvalid, "lines[0].quantity", `"quantity":6`, `"quantity":-6`),

@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -18,7 +19,8 @@ import (
 type Field struct {
 	Name string // on the wire
 	eventtag.Tags
-	Members []*Field // of a struct, or of the structs in a list
+	Members    []*Field               // of a struct, or of the structs in a list
+	Vocabulary *vocabulary.Vocabulary // of a field with the rule words
 
 	// The field is declared as GoName, of Type, in the struct Owner.
 	GoName      string
@@ -130,7 +132,10 @@ func (d *fieldDeriver) deriveField(f *Field) error {
 	if err != nil {
 		return err
 	}
-	f.Tags = tags
+	f.Tags, f.Vocabulary = tags, event.Vocabularies[tags.VocabularyName]
+	if f.Has(eventtag.Words) && f.Vocabulary == nil {
+		return fmt.Errorf("there is no vocabulary %q", tags.VocabularyName)
+	}
 	if item.Kind() == reflect.Struct {
 		if f.Members = d.deriveMembers(item); f.Members == nil {
 			return fmt.Errorf("%s has no tagged fields, so their privacy classes are unknown", item)

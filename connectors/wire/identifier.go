@@ -15,6 +15,8 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/operators/event"
 )
 
 // normaliseIdentifier gives the one spelling of an identifier that all its spellings
@@ -120,6 +122,12 @@ func appendType(b, text []byte) ([]byte, bool) {
 		b = append(b, c)
 	}
 	return b, true
+}
+
+// isMisspeltType reports whether a type in lower case is a known one but for a hyphen, as "e-mail" is. It stays a type of
+// its own, because the pseudonyms that are stored under it depend on its spelling.
+func isMisspeltType(typ []byte) bool {
+	return slices.Contains(typ, '-') && vocabulary.Index(event.IdentifierTypes, string(typ)) >= 0
 }
 
 // nationalPrefixes maps calling codes to what the library may strip or rewrite at the

@@ -120,7 +120,7 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 			tx.collectUnknown(tx.root, nil, envelopeNames)
 		}
 	}
-	if len(tx.unknown) > 0 {
+	if len(tx.unknown)+len(in.unknownWords) > 0 {
 		tx.tellUnknown()
 	}
 	if in.code != "" {

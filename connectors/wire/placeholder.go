@@ -5,6 +5,8 @@ import (
 	"sync"
 	"unicode"
 	"unicode/utf8"
+
+	"anabranch.dev/connectors/wire/document"
 )
 
 // IsPlaceholder reports whether a value identifies nobody, on a node that blocks [DefaultBlocked].
@@ -45,7 +47,7 @@ func isFiller(value string) bool {
 }
 
 var (
-	fillers = newWordSet(`false|true|falsch|wahr|faux|vrai|falso|onwaar|yes|no|\n|\\n|blank|blanks|empty|missing|void|` +
+	fillers = newWordSet(`false|true|falsch|wahr|faux|vrai|falso|onwaar|yes|no|\n|\\n|blank|blanks|empty|missing|` +
 		`n.a.|n.a|n a|n\a|n/d|n/v|k.a.|tbd|not set|unset|not available|not applicable|not provided|not given|not specified|unspecified|` +
 		`no value|no data|no email|no phone|no customer|redacted|deleted|object object|system.dbnull|dbnull|` +
 		`#n/a|#na|#n/a n/a|#value!|#ref!|#name?|#num!|#null!|#div/0!|#error!|#error|#spill!|#calc!|` +
@@ -60,4 +62,30 @@ func newWordSet(words string) map[string]bool {
 		set[word] = true
 	}
 	return set
+}
+
+// isFillerInDescription is isFiller for a name or an address. People are called True, No and Blank.
+func isFillerInDescription(text string) bool {
+	isOneWord := !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) })
+	return isFiller(text) && (!isOneWord || strings.EqualFold(text, "false"))
+}
+
+// takesFillers reports whether the fillers in the list of identifiers at hand name what is stored under them.
+// They do in a split, and in an erasure of nothing else. Beside a real identifier a filler is an empty cell, and
+// erasing it would erase everybody who has shared it.
+func (r *reader) takesFillers() bool {
+	if r.kind.name != "subject.erased" {
+		return r.kind.name == "identity.split"
+	}
+	d, list := r.doc, r.outer[len(r.outer)-1].node
+	for item := list + 1; item < d.Nodes[list].Next; item = d.Nodes[item].Next {
+		if d.Nodes[item].Kind != document.KindObject {
+			return false
+		}
+		value, _ := d.FindMember(item, "value")
+		if value != document.None && d.Nodes[value].Kind == document.KindString && !IsPlaceholder(string(d.ValueText(&d.Nodes[value]))) {
+			return false
+		}
+	}
+	return true
 }

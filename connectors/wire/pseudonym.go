@@ -146,7 +146,7 @@ func (p *Pseudonymiser) Pseudonym(typ, value string) (string, bool) {
 // appendPseudonym appends the pseudonym of a value of a type, unless the value
 // is blocked.
 func (p *Pseudonymiser) appendPseudonym(b []byte, typ, value string) ([]byte, bool) {
-	if value = strings.TrimSpace(value); !isMeaningful(value) || p.isBlocked(value) {
+	if value = strings.TrimSpace(value); !isMeaningful(value) || p.isBlocked(value) || isFiller(value) {
 		return b, false
 	}
 	normal := normaliseIdentifier(typ, value, p.region)
@@ -181,7 +181,7 @@ func (p *Pseudonymiser) hashRecord(value []byte) []byte {
 
 // hashDescription returns the keyed hashes of a field of a description, packed.
 func (p *Pseudonymiser) hashDescription(field, text string) []byte {
-	if text = strings.TrimSpace(text); !isMeaningful(text) || p.isBlocked(text) {
+	if text = strings.TrimSpace(text); !isMeaningful(text) || p.isBlocked(text) || isFillerInDescription(text) {
 		return nil
 	}
 	h := p.hashers.Get().(*keyed.Hasher)

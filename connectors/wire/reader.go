@@ -31,7 +31,8 @@ type reader struct {
 	field   string // and where it is
 	hint    string // and its likely cause
 
-	respelled []respelling // of all lists of the event
+	respelled    []respelling // of all lists of the event
+	unknownWords []string     // see noteUnknownWord
 
 	byName   Field  // see findRulesByName
 	currency string // the last one that was found valid

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -30,9 +31,11 @@ func (r *reader) String(name string, p *string) {
 	case eventtag.Kept, eventtag.Shown:
 		if b, ok := r.readCode(name, f); ok && len(b) > state.MaxKeyBytes && f.Has(eventtag.Key) {
 			r.failField(CodeStringInvalid, name)
+		} else if ok && f.Has(eventtag.Words) {
+			r.readWord(name, f, b, p)
 		} else if ok {
-			if f.Has(eventtag.Channel | eventtag.Currency | eventtag.GTIN) {
-				r.checkFormat(f, name, b)
+			if f.Has(eventtag.Channel | eventtag.Currency | eventtag.GTIN | eventtag.Lower) {
+				b = r.checkFormat(f, name, b)
 			}
 			r.setString(p, b)
 		}
@@ -45,7 +48,11 @@ func (r *reader) String(name string, p *string) {
 	case eventtag.Description:
 		r.readDescription(name, p)
 	case eventtag.Remark, eventtag.Reason:
-		if b, ok := r.readString(name); ok && (f.Class == eventtag.Remark || looksLikeCode(b, 64)) {
+		b, ok := r.readString(name)
+		if f.Has(eventtag.Lower) {
+			b = respellLower(b)
+		}
+		if ok && (f.Class == eventtag.Remark || looksLikeCode(b, 64)) {
 			r.setString(p, b)
 		}
 	case eventtag.Query: // a bad query or URL is no reason to reject a click
@@ -101,18 +108,24 @@ func (r *reader) checkString(name string, b []byte) bool {
 	return false
 }
 
-// checkFormat validates a string that comes from a closed list or has a check digit.
-func (r *reader) checkFormat(f *Field, name string, b []byte) {
+// checkFormat validates a string that comes from a closed list or has a check digit, and returns its one spelling.
+func (r *reader) checkFormat(f *Field, name string, b []byte) []byte {
 	switch {
 	case f.Has(eventtag.Channel):
-		if !slices.Contains(event.ChannelClasses, string(b)) {
-			r.failField(CodeChannelUnknown, name)
+		if slices.Contains(event.ChannelClasses, string(b)) {
+			return b
 		}
+		if i := vocabulary.Index(event.ChannelClasses, string(b)); i >= 0 {
+			return []byte(event.ChannelClasses[i])
+		}
+		r.failField(CodeChannelUnknown, name)
 	case f.Has(eventtag.Currency):
 		switch {
 		case len(b) > 0 && string(b) == r.currency:
 		case isCurrency(b):
 			r.currency = string(b)
+		case isCurrency(respellCurrency(b)):
+			return respellCurrency(b)
 		default:
 			r.failField(CodeCurrencyInvalid, name)
 		}
@@ -120,7 +133,10 @@ func (r *reader) checkFormat(f *Field, name string, b []byte) {
 		if !isGTIN(b) {
 			r.failWithHint(CodeGTINInvalid, name, gtinHint(b))
 		}
+	case f.Has(eventtag.Lower):
+		return respellLower(b)
 	}
+	return b
 }
 
 func isCurrency(b []byte) bool {
@@ -217,6 +233,9 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 		return
 	}
 	who.typeTo = len(r.buffer)
+	if own := r.buffer[who.typeFrom:]; isMisspeltType(own) {
+		r.noteUnknownWord("type", own)
+	}
 	if given {
 		ok = r.appendIdentifier(string(r.buffer[who.typeFrom:who.typeTo]), string(value))
 	}
@@ -242,6 +261,10 @@ func (r *reader) appendIdentifier(typ, typed string) (ok bool) {
 		if former, known := r.privacy.appendPseudonym(nil, typ, typed); known && !bytes.Equal(former, r.buffer[from:]) {
 			r.respelled = append(r.respelled, respelling{strings.Clone(typ), string(former), string(r.buffer[from:])})
 		}
+	}
+	if !ok && isFiller(strings.TrimSpace(value)) && r.takesFillers() {
+		r.buffer = r.privacy.appendHash(r.buffer, typ, normaliseIdentifier(typ, value, r.privacy.region))
+		return true
 	}
 	return ok
 }

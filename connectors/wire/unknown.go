@@ -89,9 +89,11 @@ func (tx *txn) isNoted(path, name []byte) bool {
 	})
 }
 
-// tellUnknown passes on the unknown fields of the event just decoded, unless it is refused.
+// tellUnknown passes on the unknown words and fields of the event just decoded, unless it is refused.
 func (tx *txn) tellUnknown() {
-	fields := tx.unknown
+	// Words come first, so that no number of unknown fields hides one.
+	fields := slices.Insert(tx.unknown, 0, tx.in.unknownWords...)
+	tx.in.unknownWords = nil
 	if tx.unknown = fields[:0]; tx.in.code != "" {
 		return
 	}

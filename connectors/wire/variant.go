@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
 
-// A variant is another pseudonym that an identifier may be stored under: of another key version,
+// A variant is another pseudonym that an identifier may be stored under: of another key version, of the type "email" for "e-mail",
 // or of a phone number as typed before a region was set. Only erasures and withdrawals of consent
 // or traits extend to variants, so that a leaked version reveals nothing about later activity.
 // The exception is a respelling, which stays within one version and is linked.
@@ -124,22 +125,34 @@ func (tx *txn) listVariants(ids []event.Identifier, guessSpellings bool) (found 
 	}
 	for i, id := range ids {
 		at, _ := tx.doc.FindMember(tx.in.people[i].node, "value")
-		typed, region := strings.TrimSpace(string(tx.doc.ValueText(&tx.doc.Nodes[at]))), tx.in.privacy.region
-		var spellings []string
-		for _, region := range []string{region, ""} {
-			spellings = append(spellings, normaliseIdentifier(id.Type, respellContact(id.Type, typed, region), region), normaliseIdentifier(id.Type, typed, region))
-		}
-		if guessSpellings && id.Type == "phone" {
-			spellings = append(spellings, nationalSpellings(spellings[0], region)...)
-		}
-		for p := tx.in.privacy; p != nil; p = p.previous {
-			for _, spelling := range spellings {
-				if id.Value = string(p.appendHash(nil, id.Type, spelling)); !seen[id.Value] {
-					seen[id.Value] = true
+		typed := strings.TrimSpace(string(tx.doc.ValueText(&tx.doc.Nodes[at])))
+		knownType, _ := vocabulary.Find(event.IdentifierTypes, id.Type)
+		for _, typ := range slices.Compact([]string{id.Type, knownType}) {
+			for _, pseudonym := range tx.in.privacy.listPseudonyms(typ, typed, guessSpellings) {
+				if !seen[pseudonym] {
+					seen[pseudonym] = true
+					id.Type, id.Value = typ, pseudonym
 					found = append(found, id)
 				}
 			}
 		}
 	}
 	return found
+}
+
+// listPseudonyms returns the pseudonyms that a value may be stored under, some of them twice.
+func (p *Pseudonymiser) listPseudonyms(typ, typed string, guessSpellings bool) (pseudonyms []string) {
+	var spellings []string
+	for _, region := range []string{p.region, ""} {
+		spellings = append(spellings, normaliseIdentifier(typ, respellContact(typ, typed, region), region), normaliseIdentifier(typ, typed, region))
+	}
+	if guessSpellings && typ == "phone" {
+		spellings = append(spellings, nationalSpellings(spellings[0], p.region)...)
+	}
+	for version := p; version != nil; version = version.previous {
+		for _, spelling := range spellings {
+			pseudonyms = append(pseudonyms, string(version.appendHash(nil, typ, spelling)))
+		}
+	}
+	return pseudonyms
 }

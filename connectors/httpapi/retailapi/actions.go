@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"reflect"
-	"slices"
 	"strings"
 
 	"anabranch.dev/connectors"
@@ -18,6 +17,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
 )
@@ -96,8 +96,10 @@ func (a *actionAPI) postActions(ctx context.Context, in *backend.EventBody) (*ro
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body can't be read: there is more behind its end")
 	}
-	if q.Context != nil && q.Context.Trigger != "" && !slices.Contains(event.Triggers, q.Context.Trigger) {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "context.trigger: want one of "+strings.Join(event.Triggers, ", "))
+	if q.Context != nil {
+		if err := q.Context.respellWords(); err != nil {
+			return nil, err
+		}
 	}
 	p, err := a.people.findPerson(ctx, q.Customer.Type, q.Customer.Value, profileOnly, connectors.Linearizable)
 	if err != nil {
@@ -121,6 +123,18 @@ func describeJSONError(err error) string {
 		return "the body can't be read: " + typ.Field + " is no " + typ.Type.Kind().String()
 	}
 	return `the body can't be read: want {"customer":{"type":…,"value":…},"context":{…}} with the fields of /openapi.json`
+}
+
+// respellWords gives the trigger and the channel their usual spelling. A channel of the caller's own stays, since
+// conditions can test it.
+func (o *occasion) respellWords() error {
+	trigger, isKnown := vocabulary.Find(event.Triggers, o.Trigger)
+	if trigger != "" && !isKnown {
+		return problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "context.trigger: want one of "+strings.Join(event.Triggers, ", "))
+	}
+	o.Trigger = trigger
+	o.Channel, _ = vocabulary.Find(event.ChannelClasses, o.Channel)
+	return nil
 }
 
 // toFact converts the occasion to a fact. A given location overrides the presence in p.

@@ -33,7 +33,7 @@ type orderAPI struct {
 
 func addOrderRoutes(r *route.Router, parts backend.Parts) {
 	r.AllowLookup(route.Lookup{Path: "/v1/orders/{order}", Rule: access.Allow(access.ScopeOwn, access.RoleOrders)})
-	r.AllowLookup(route.Lookup{Path: "/v1/totals/{currency}", Rule: access.Allow(access.ScopeNone, access.RoleOrders)})
+	r.AllowLookup(route.Lookup{Path: "/v1/totals/{currency}", RespellKey: strings.ToUpper, Rule: access.Allow(access.ScopeNone, access.RoleOrders)})
 	r.AllowList("orders", access.Allow(access.ScopeOwn, access.RoleOrders))
 	r.AllowList("sales", access.Allow(access.ScopeOwn, access.RoleOrders))
 	q := findShipped(parts.Plan, "allocation", "decision")

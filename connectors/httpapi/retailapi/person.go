@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 )
@@ -54,6 +55,11 @@ func (f *personFinder) findPerson(ctx context.Context, typ, value string, d deta
 		}
 		return f.homes.findByKey(ctx, key, d, consistency)
 	}
+	// What an earlier release has stored under a placeholder is shown with its links, so that it can be split or erased.
+	// But a till that sends one must not get offers for those people.
+	if d == profileOnly && wire.IsPlaceholder(value) {
+		return nil, refuseNobody()
+	}
 	keys, err := f.identifierKeys(typ, value)
 	if err != nil {
 		return nil, err
@@ -92,8 +98,12 @@ func (f *personFinder) identifierKeys(typ, value string) (keys []string, err err
 		}
 	}
 	if err != nil || len(keys) == 0 {
-		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter,
-			"the identifier names nobody: its type is a word such as phone, its value what the person is known by there")
+		return nil, refuseNobody()
 	}
 	return keys, nil
+}
+
+func refuseNobody() error {
+	return problem.New(http.StatusBadRequest, problem.CodeBadParameter,
+		"the identifier names nobody: its type is a word such as phone, its value what the person is known by there")
 }

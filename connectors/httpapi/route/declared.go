@@ -15,6 +15,8 @@ type Lookup struct {
 	Rule access.Rule
 	// Schema names the answer in the OpenAPI document; empty: the query's name.
 	Schema string
+	// RespellKey, if set, gives the key in the path the spelling under which it is stored.
+	RespellKey func(key string) string
 	// Complete, if set, adjusts the question after the parameters were read into it.
 	Complete func(question state.Visitable)
 	// Ask, if set, takes the place of the one query, for an answer that is put together from several.

@@ -46,7 +46,13 @@ func StartDev(t testing.TB, args ...string) *Dev {
 // StartDevIn is StartDev with more settings in the environment.
 func StartDevIn(t testing.TB, env []string, args ...string) *Dev {
 	t.Helper()
-	p := startProgram(t, binary, env, append([]string{"dev", "--http", "127.0.0.1:0"}, args...)...)
+	return Build(binary).StartDevIn(t, env, args...)
+}
+
+// StartDevIn is [StartDevIn] of this build.
+func (b Build) StartDevIn(t testing.TB, env []string, args ...string) *Dev {
+	t.Helper()
+	p := startProgram(t, string(b), env, append([]string{"dev", "--http", "127.0.0.1:0"}, args...)...)
 	return &Dev{Node: newNode(p, p.AwaitOutput(`console +http://(\S+)/`)), Kafka: p.AwaitOutput(`Kafka +([^\s,]+)`)}
 }
 

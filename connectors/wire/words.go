@@ -1,0 +1,68 @@
+package wire
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/operators/event"
+)
+
+// readWord sets a field that has a vocabulary to the word that a value spells, or else to the value.
+func (r *reader) readWord(name string, f *Field, value []byte, p *string) {
+	if i := vocabulary.Index(f.Vocabulary.Words, string(value)); i >= 0 {
+		*p = f.Vocabulary.Words[i]
+		return
+	}
+	if f.Vocabulary.Others == vocabulary.Reported && len(value) > 0 {
+		r.noteUnknownWord(name, value)
+	}
+	r.setString(p, value)
+}
+
+// noteUnknownWord has a value told with the event's unknown fields, as in "purpose=newsletter".
+func (r *reader) noteUnknownWord(name string, value []byte) {
+	path := itemNumber.ReplaceAllLiteralString(r.fieldPath(name), "[]")
+	r.unknownWords = AddUnknownName(r.unknownWords, path+"="+ShownName(string(value)))
+}
+
+var itemNumber = regexp.MustCompile(`\[\d+\]`)
+
+// ExplainUnknown turns one of the unknown fields that are told of an event into a sentence. isWord reports that the
+// field is known, but its value is not.
+func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
+	name, value, isWord := strings.Cut(told, "=")
+	if !isWord {
+		return fmt.Sprintf("%s has no field %s, which is left out", eventType, told), false
+	}
+	known := "the known words"
+	root := Field{Members: FindShippedFields(eventType)}
+	if f := root.Member(name); f != nil && f.Vocabulary != nil {
+		known = strings.Join(f.Vocabulary.Words, ", ")
+	}
+	return fmt.Sprintf("%s %q is none of %s; it is stored, but counts as none of them", name, value, known), true
+}
+
+// CheckWord returns what a field wants instead of a value that its vocabulary would refuse, or "".
+func (f *Field) CheckWord(value string) (want string) {
+	var words []string
+	switch {
+	case f.Has(eventtag.Currency) && !isCurrency(respellCurrency([]byte(value))):
+		return "a currency such as EUR"
+	case f.Has(eventtag.Channel):
+		words = event.ChannelClasses
+	case f.Vocabulary != nil && f.Vocabulary.Others == vocabulary.Refused && value != "":
+		words = f.Vocabulary.Words
+	}
+	if words != nil && vocabulary.Index(words, value) < 0 {
+		return "one of " + strings.Join(words, ", ")
+	}
+	return ""
+}
+
+func respellCurrency(value []byte) []byte { return bytes.ToUpper(bytes.TrimSpace(value)) }
+
+func respellLower(value []byte) []byte { return bytes.ToLower(bytes.TrimSpace(value)) }
