@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/state"
 )
 
@@ -123,9 +124,27 @@ func classifyOutputType(t reflect.Type) (kind eventtag.Kind, item reflect.Type) 
 	return eventtag.Other, t
 }
 
+// describeWords lists a field's vocabulary, and says what becomes of other values unless they are refused.
+func describeWords(f *wire.Field) string {
+	name := "word"
+	if f.Kind == eventtag.Strings {
+		name = "list of words"
+	}
+	text := fmt.Sprintf("[%s](/docs/reference/topics/formats.md#words): `%s`", name, strings.Join(f.Vocabulary.Words, "`, `"))
+	switch f.Vocabulary.Others {
+	case vocabulary.Reported:
+		return text + "; others are reported"
+	case vocabulary.Kept:
+		return text + ", or your own"
+	}
+	return text
+}
+
 // describeType names a field's type in the words of docs/reference/topics/formats.md.
 func describeType(f *wire.Field) string {
 	switch {
+	case f.Vocabulary != nil:
+		return describeWords(f)
 	case f.Kind == eventtag.String && f.Has(eventtag.Channel):
 		return "channel"
 	case f.Kind == eventtag.String && f.Has(eventtag.Currency):
