@@ -45,6 +45,8 @@ func (tx *txn) applyRules() {
 	case len(tx.events) > 0, len(tx.file.Events) > 0:
 	case tx.isDeletion() && (last == nil || last.ignores && last.when == nil) && slices.ContainsFunc(tx.decoder.rules, tx.lacksTestedColumns):
 		tx.setFault(wire.CodeMappingUnmatched, "the deletion lacks the columns that a rule tests; "+replicaIdentityHint+tx.describeTested())
+	case last != nil && last.ignores && tx.decoder.isFile:
+		tx.setFault(operators.CodeIgnored, last.at+" ignores it"+last.listTestedColumns())
 	case last != nil && last.ignores:
 		tx.setFault(operators.CodeIgnored, last.at+" ignores it")
 	case tx.isDeletion() && (last != nil || !slices.ContainsFunc(tx.decoder.rules, (*rule).canDelete)):

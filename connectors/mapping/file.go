@@ -3,6 +3,7 @@ package mapping
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
@@ -123,6 +124,20 @@ func (tx *txn) writeFileEvent(r *rule) {
 	}
 	tx.out = append(tx.out[:max(start+1, len(tx.out)-1)], '}')
 	tx.file.Events = append(tx.file.Events, slices.Clip(tx.out[start:]))
+}
+
+// listTestedColumns tells those who have not seen a shipped mapping why its rule has taken a record.
+func (r *rule) listTestedColumns() string {
+	var names []string
+	for _, p := range r.tested {
+		if p.use != nil && p.use.Column >= 0 && !slices.Contains(names, p.use.Name) {
+			names = append(names, p.use.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return " for its " + strings.Join(names, " or ")
 }
 
 // dropWithoutLines makes no event of rows that are all left out, as are those of a receipt with nothing but a tip.

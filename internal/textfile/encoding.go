@@ -28,7 +28,7 @@ var errMixedEncodings = errors.New("UTF-8 is mixed with another encoding; save t
 // encodingAliases are usual names that neither the WHATWG nor IANA lists, folded.
 var encodingAliases = map[string]string{
 	"cp932": "shift_jis", "shiftjis": "shift_jis", "cp936": "gbk", "cp949": "euc-kr", "euckr": "euc-kr", "eucjp": "euc-jp",
-	"cp950": "big5", "cp874": "windows-874", "macroman": "macintosh", "maccyrillic": "x-mac-cyrillic", "latin9": "iso-8859-15",
+	"cp858": "ibm00858", "cp950": "big5", "cp874": "windows-874", "macroman": "macintosh", "maccyrillic": "x-mac-cyrillic", "latin9": "iso-8859-15",
 	"utf8sig": "utf-8", "utf8bom": "utf-8", "utf8mb4": "utf-8",
 }
 

@@ -104,6 +104,8 @@ func (r *reader) addRow(row *Row) {
 	case typeOrder, typeSale:
 		row.from.file.notePurchase(row, e)
 		r.identifiers.addEvent(row, e)
+	case typeConsent:
+		r.ownWords.addConsent(row, e)
 	case typeLink:
 		r.identifiers.addEvent(row, e)
 	}

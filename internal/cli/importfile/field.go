@@ -20,9 +20,6 @@ type field struct {
 	isOpen       bool // only the line of an open order has it
 }
 
-// identifierTypes are the columns that need no "customer." before them.
-var identifierTypes = []string{"loyalty", "wechat_openid", "account", "phone", "email", "weibo", "card", "payment_token", "device", "cookie"}
-
 var (
 	stringType      = reflect.TypeFor[string]()
 	timeType        = reflect.TypeFor[state.Time]()
@@ -96,8 +93,8 @@ func findImportField(eventType, header string) (_ field, found bool) {
 }
 
 func findIdentifierType(header, field string) (typ string, found bool) {
-	if i := findName(identifierTypes, header); i >= 0 {
-		return identifierTypes[i], true
+	if i := findName(event.IdentifierTypes, header); i >= 0 {
+		return event.IdentifierTypes[i], true
 	}
 	list, typ, _ := strings.Cut(strings.ToLower(header), ".")
 	return typ, list == field || list == "customer"

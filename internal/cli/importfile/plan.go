@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/textfile"
+	"anabranch.dev/operators/event"
 )
 
 // tablePlan says how a CSV file is read.
@@ -36,7 +37,7 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 	}
 	p := &tablePlan{source: s, mapping: chooseMapping(config.Mappings, f.Kind, s.names)}
 	switch known := chooseMapping(shipped, f.Kind, s.headers); {
-	case known == nil, p.mapping != nil, config.IgnoresShipped:
+	case known == nil, p.mapping != nil, config.IgnoresShipped, hasOwnNames(s.headers):
 	case slices.Equal(s.names, s.headers):
 		p.mapping = known
 		findings.addNote("%s: recognised as %s, and read by the mapping %s", f.Path, known.Title, known.Name)
@@ -46,6 +47,9 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 	m := cmp.Or(p.mapping, new(Mapping))
 	s.names = renameColumns(s.names, m.Column)
 	s.addPivots(m.Unpivot)
+	if m.Unpivot != nil && s.keys == nil {
+		return nil, fmt.Errorf("%s: has no column that matches %s, which %s reads", f.Path, m.Unpivot.Columns, m.Name)
+	}
 	if p.survey, err = surveyTable(s, config.Shapes); err != nil {
 		return nil, err
 	}
@@ -60,9 +64,17 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 	return p, nil
 }
 
+// hasOwnNames reports whether a header was written for Anabranch. Its further columns may be a shop's by chance.
+func hasOwnNames(headers []string) bool {
+	has := func(names ...string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return findName(headers, name) >= 0 })
+	}
+	return has("sku") && has("quantity") && has("location", "pool", "time", "date")
+}
+
 // knowColumns returns a test for the names that tell a header from a title.
 func (c *Config) knowColumns(shipped []*Mapping) func(name string) bool {
-	names := slices.AppendSeq(slices.Concat(identifierTypes, []string{"type", "time", "date", "unit_price"}), maps.Keys(c.Columns))
+	names := slices.AppendSeq(slices.Concat(event.IdentifierTypes, []string{"type", "time", "date", "unit_price"}), maps.Keys(c.Columns))
 	for _, shape := range c.Shapes {
 		if _, isImported := steps[shape.Type]; isImported {
 			for _, f := range shape.Root.Members {

@@ -32,10 +32,14 @@ var (
 		"say --shared-identifiers drop if it is no person, or --shared-identifiers keep if it is one; --column HEADER=- leaves a column out"}
 	askCancelled = &Question{"cancelled", []string{"skip", "keep"}, "for rows that an unused column marks as cancelled or refunded",
 		"say --cancelled skip to leave such rows out, or --cancelled keep if they count as bought; a mapping can tell them apart"}
+	askOwnWords = &Question{"own-words", []string{"keep"}, "for withdrawals of a purpose or medium that only you know",
+		"correct it, or say --own-words keep to store it as it is"}
+	// This one stops no import, since a refused count can be imported later.
+	askNegativeStock = &Question{Flag: "negative-stock", Answers: []string{"refuse", "zero"}, Help: "for a count below 0"}
 )
 
 // Questions lists those whose answers are [Assumptions].
-var Questions = []*Question{askDateOrder, askDecimalMark, askWeights, askSameNumber, askSameShelf, askRepeatedRows, askSharedIdentifiers, askCancelled}
+var Questions = []*Question{askDateOrder, askDecimalMark, askWeights, askSameNumber, askSameShelf, askRepeatedRows, askSharedIdentifiers, askCancelled, askOwnWords, askNegativeStock}
 
 // The questions that other flags answer.
 var (
@@ -55,7 +59,7 @@ func (a Assumptions) Validate() error {
 			return fmt.Errorf("--%s is no flag that settles a doubt", flag)
 		}
 		if !slices.Contains(Questions[i].Answers, answer) {
-			return fmt.Errorf("--%s %q is neither %s", flag, answer, strings.Join(Questions[i].Answers, " nor "))
+			return fmt.Errorf("--%s %q: want %s", flag, answer, strings.Join(Questions[i].Answers, " or "))
 		}
 	}
 	return nil

@@ -123,3 +123,22 @@ func TestCancelledRows(t *testing.T) {
 		{flags: "history cancelled=skip", text: "order,time,sku,status\nA,2024-03-01,x,Canceled\nA,2024-03-01,y,Shipped\n", want: "{line:1,sku:y}"},
 	})
 }
+
+func TestOwnWords(t *testing.T) {
+	const text = "time,email,purpose,medium,granted\n2024-03-01,a@b.c,Marketing,E-Mail,no\n2024-03-01,a@b.c,newsletter,,no\n"
+	checkCases(t, []readCase{
+		{flags: "consents", text: text, want: `doubt f:3: the purpose "newsletter" is none of … !1 more`},
+		{flags: "consents own-words=keep", text: text, want: "purpose:newsletter"},
+		{flags: "consents", text: text + "2024-02-01,a@b.c,Newsletter,,yes\n", want: "purpose:newsletter"},
+	})
+}
+
+func TestRecognisedHeaders(t *testing.T) {
+	checkCases(t, []readCase{
+		{flags: "stock", text: "sku,product,location,quantity\nM1,Mug,q,-3\n", want: "sku:M1,location:q,quantity:-3 … !recognised"},
+		{text: "Product,Location,Quantity\n[M1] Mug,WH/Stock/A,-3\n[M1] Mug,WH/Stock/B,2\n[M1] Mug,Scrap,1\n",
+			want: "sku:M1,location:WH/Stock,quantity:0} … recognised as Odoo's … ignores it for its Location … taken as 0"},
+		{text: "Handle,Variant SKU,Variant Inventory Qty\nmug,'007,3\nmug,,\n", want: "sku:007,location:shopify,quantity:3}"},
+		{text: "Token,Item Name,SKU\n1,Mug,M1\n", want: "error f: has no column that matches ^Current Quantity"},
+	})
+}

@@ -86,6 +86,7 @@ type reader struct {
 	config      *Config
 	scale       scale
 	identifiers identifierCounts
+	ownWords    ownWords
 	subjects    *extsort.Sorter
 	parser      wire.Parser
 	key, value  encoder // for the sorters
@@ -120,6 +121,7 @@ func (r *reader) readAll() error {
 			return fmt.Errorf("--mapping %s fits none of the files: it is for %s", m.Name, m.describeFiles())
 		}
 	}
+	r.ownWords.review(&r.Findings)
 	if err := r.reviewIdentifiers(); err != nil {
 		return err
 	}

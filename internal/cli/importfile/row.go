@@ -16,12 +16,13 @@ const (
 	typeCancelled = "order.cancelled"
 	typeReturned  = "return.received"
 	typeLink      = "identity.linked"
+	typeConsent   = "consent.changed"
 	typeProduct   = "product"
 	typeLocation  = "location"
 )
 
 var typeOfKind = map[string]string{Locations: typeLocation, Products: typeProduct, Stock: TypeCount, Links: typeLink,
-	Consents: "consent.changed", History: typeOrder, OpenOrders: typeOrder}
+	Consents: typeConsent, History: typeOrder, OpenOrders: typeOrder}
 
 // Phases of an import. Each needs the one before it to have reached all groups.
 const (
@@ -35,7 +36,7 @@ const (
 var steps = map[string]struct{ phase, rank int }{
 	typeLocation: {PhaseReference, 0}, typeProduct: {PhaseReference, 0},
 	TypeCount: {phaseStock, 0},
-	typeLink:  {phasePeople, 0}, "identity.split": {phasePeople, 1}, "consent.changed": {phasePeople, 2}, "traits.changed": {phasePeople, 2},
+	typeLink:  {phasePeople, 0}, "identity.split": {phasePeople, 1}, typeConsent: {phasePeople, 2}, "traits.changed": {phasePeople, 2},
 	typeSale: {phaseTrade, 0}, typeOrder: {phaseTrade, 1}, typeCancelled: {phaseTrade, 2},
 	typeShipped: {phaseTrade, 3}, "order.collected": {phaseTrade, 3}, typeReturned: {phaseTrade, 4},
 }

@@ -32,14 +32,19 @@ func (s *subjectReview) reviewShelf(rows []*Row) []*Row {
 			kept[len(kept)-1] = row
 		}
 	}
+	for _, row := range kept {
+		if row.from.file.assume.answer(askNegativeStock) == "zero" && readDecimal(s.parseEvent(row.Event), "quantity") < 0 {
+			s.notes.add(row.Position, 1, "the count is below 0, and is taken as 0")
+			s.setQuantity(row, 0)
+		}
+	}
 	return kept
 }
 
 // addCount adds the quantity of another count to a row's. If one is no number the sum is none, and a node refuses it.
 func (s *subjectReview) addCount(row, other *Row) {
 	more, errMore := strconv.ParseInt(readMember(s.parseEvent(other.Event), "quantity"), 10, 48)
-	e := s.parseEvent(row.Event)
-	own, errOwn := strconv.ParseInt(readMember(e, "quantity"), 10, 48)
+	own, errOwn := strconv.ParseInt(readMember(s.parseEvent(row.Event), "quantity"), 10, 48)
 	if errMore != nil {
 		*row = *other
 	}
@@ -47,9 +52,13 @@ func (s *subjectReview) addCount(row, other *Row) {
 		return
 	}
 	s.notes.add(other.Position, 1, "added to another count of the same shelf")
-	row.Event = rewriteObject(e, func(out []byte, name string, v wire.Value) []byte {
+	s.setQuantity(row, own+more)
+}
+
+func (s *subjectReview) setQuantity(row *Row, quantity int64) {
+	row.Event = rewriteObject(s.parseEvent(row.Event), func(out []byte, name string, v wire.Value) []byte {
 		if name == "quantity" {
-			return strconv.AppendInt(appendName(out, name), own+more, 10)
+			return strconv.AppendInt(appendName(out, name), quantity, 10)
 		}
 		return appendMember(out, name, v)
 	})

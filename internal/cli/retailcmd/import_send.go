@@ -14,6 +14,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/importfile"
@@ -39,11 +40,16 @@ type importRun struct {
 
 const (
 	importBatchBytes = 640 << 10
+	maxImportNotes   = 1000 // since each row may have another unknown field
 	importPause      = 20 * time.Millisecond
 )
 
 func (r *importRun) addNote(format string, args ...any) {
-	if note := fmt.Sprintf(format, args...); !slices.Contains(r.result.Notes, note) {
+	note := fmt.Sprintf(format, args...)
+	if len(r.result.Notes) >= maxImportNotes {
+		note = "further notes are left out"
+	}
+	if !slices.Contains(r.result.Notes, note) {
 		r.result.Notes = append(r.result.Notes, note)
 		ui.Printf(r.errs, "note: %s\n", note)
 	}
@@ -272,7 +278,8 @@ func (r *importRun) recordOutcome(row *importfile.Row, o *importbody.ImportOutco
 		r.result.Shortages = append(r.result.Shortages, importShortage{row.Key, s})
 	}
 	for _, field := range o.Unknown {
-		r.addNote("%s: %s has no field %s, which is left out", row.File, row.Type, field)
+		sentence, _ := wire.ExplainUnknown(row.Type, field)
+		r.addNote("%s: %s", row.File, sentence)
 	}
 }
 

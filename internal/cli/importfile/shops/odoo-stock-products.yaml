@@ -5,7 +5,7 @@ header: [[Internal Reference, Display Name], Quantity On Hand]
 # An import-compatible export has the technical names.
 column: {default_code: Internal Reference, qty_available: Quantity On Hand}
 set: {location: odoo}
-assume: {weights: units}
+assume: {negative-stock: zero, weights: units}
 mapping:
   rules:
     - when:
@@ -16,5 +16,4 @@ mapping:
       fields:
         sku: ["$['Internal Reference']", {from: "$['Display Name']", extract: '^\[(.+?)\]'}, "$['Display Name']", $.Name]
         location: $.Location
-        # Oversold stock counts as 0.
-        quantity: [{when: {"$['Quantity On Hand']": {below: 0}}, from: 0}, "$['Quantity On Hand']"]
+        quantity: $['Quantity On Hand']

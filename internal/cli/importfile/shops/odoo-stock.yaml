@@ -9,7 +9,7 @@ column:
   location_id: Location
   location_id/usage: Location/Location Type
   inventory_quantity_auto_apply: Inventoried Quantity
-assume: {same-shelf: add, weights: units}
+assume: {negative-stock: zero, same-shelf: add, weights: units}
 mapping:
   rules:
     # Odoo also keeps the other side of each movement, at locations that are not yours.
@@ -23,5 +23,5 @@ mapping:
         sku: ["$['Product/Internal Reference']", "$['Internal Reference']", {from: $.Product, extract: '^\[(.+?)\]'}, $.Product]
         # Shelves such as WH/Stock/Shelf 1 are added up as WH/Stock.
         location: [{from: $.Location, extract: '^(.+?/Stock)/'}, $.Location]
-        # A negative row is taken off the other shelves, as Odoo does. A negative sum is refused.
+        # A negative row is taken off the other shelves, as Odoo does.
         quantity: [$.Quantity, "$['On Hand Quantity']", "$['Quantity On Hand']", "$['Inventoried Quantity']"]

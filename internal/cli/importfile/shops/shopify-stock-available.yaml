@@ -5,6 +5,7 @@ header: [Handle, SKU, [Option1 Value, HS Code, COO]]
 unpivot:
   columns: '^(?P<key>.+)$'
   except: [Handle, Title, Option1 Name, Option1 Value, Option2 Name, Option2 Value, Option3 Name, Option3 Value, SKU, HS Code, COO]
+assume: {negative-stock: zero}
 mapping:
   rules:
     - when: {$.value: {matches: '(?i)^not stocked$'}}
@@ -19,4 +20,4 @@ mapping:
           - "{$.Title} - {$['Option1 Value']} / {$['Option2 Value']}"
           - "{$.Title} - {$['Option1 Value']}"
         location: $.key
-        quantity: [{when: {$.value: {below: 0}}, from: 0}, $.value] # Oversold stock counts as 0.
+        quantity: $.value

@@ -3,6 +3,7 @@ title: Shopify's export of inventory
 holds: stock
 header: [[Handle, Title], SKU, Location, [On hand, Available]]
 column: {On hand (current): On hand, Available (not editable): Available}
+assume: {negative-stock: zero}
 mapping:
   rules:
     - when:
@@ -20,9 +21,7 @@ mapping:
           - "{$.Title} - {$['Option1 Value']} / {$['Option2 Value']}"
           - "{$.Title} - {$['Option1 Value']}"
         location: $.Location
-        # "On hand" includes what is committed to open orders. Oversold stock counts as 0.
+        # "On hand" includes what is committed to open orders.
         quantity:
-          - {when: {"$['On hand']": {below: 0}}, from: 0}
           - $['On hand']
-          - {when: {$.Available: {below: 0}}, from: 0}
           - $.Available

@@ -2,7 +2,7 @@
 title: Square's item library
 holds: stock
 header: [Item Name, SKU, [Token, Variation Name]]
-assume: {weights: units}
+assume: {negative-stock: zero, weights: units}
 # The cell is empty where an item is not tracked, and then gives no count.
 unpivot: {columns: '^Current Quantity (?P<key>.+)$'}
 mapping:
@@ -14,4 +14,4 @@ mapping:
       - {when: {"$['Variation Name']": {not: Regular}}, from: "{$['Item Name']} - {$['Variation Name']}"}
       - $['Item Name']
     location: $.key
-    quantity: [{when: {$.value: {below: 0}}, from: 0}, $.value] # Oversold stock counts as 0.
+    quantity: $.value

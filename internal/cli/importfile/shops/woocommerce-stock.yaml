@@ -1,8 +1,9 @@
 # WooCommerce: Products > Export. It has one row for each product and each variation, and knows no locations.
 title: WooCommerce's export of products
 holds: stock
-header: [SKU, Stock, ['In stock?', Published, Regular price, Type]]
+header: [SKU, Stock, ['In stock?', Published, Regular price]]
 set: {location: woocommerce}
+assume: {negative-stock: zero}
 mapping:
   rules:
     # The stock is empty if it is not tracked, and "parent" if a variation shares that of its product.
@@ -11,4 +12,4 @@ mapping:
     - type: stock.counted
       fields:
         sku: [$.SKU, "woo-{$.ID}"]
-        quantity: [{when: {$.Stock: {below: 0}}, from: 0}, $.Stock] # Backorders make it negative, which counts as 0.
+        quantity: $.Stock
