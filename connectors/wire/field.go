@@ -142,6 +142,9 @@ func (d *fieldDeriver) deriveField(f *Field) error {
 	if f.Has(eventtag.Discounts) {
 		f.addMemberRule("unit_price", eventtag.Signed)
 	}
+	if f.Has(eventtag.Refund) {
+		f.addMemberRule("quantity", eventtag.Signed|eventtag.Refund)
+	}
 	if f.Has(eventtag.Till) {
 		f.addMemberRule("quantity", eventtag.Signed)
 		f.addMemberRule("sku", eventtag.Till)

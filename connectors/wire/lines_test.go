@@ -49,7 +49,9 @@ func TestSignsOfLines(t *testing.T) {
 		{"order.cancelled", discount, ""},
 		{"order.shipped", discount, ""},
 		{"return.received", discount, ""},
-		{"return.received", returned, CodeQuantityInvalid},
+		{"return.received", returned, ""},
+		{"order.cancelled", returned, ""},
+		{"order.shipped", returned, CodeQuantityInvalid},
 		{"basket.filled", discount, CodePriceNotPositive},
 	} {
 		e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(`{"id":"1","source":"pos","type":"` + c.typ + `","time":"2026-11-20T12:04:09Z",

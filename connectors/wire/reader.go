@@ -180,6 +180,8 @@ type lineChecker struct {
 	decimals int64
 	price    state.Decimal
 	amount   int64 // Σ quantity × price in millionths
+
+	lastRefunded int64 // the quantity of the line before, with its sign; see [reader.dropSign]
 }
 
 func (l *lineChecker) reset() {

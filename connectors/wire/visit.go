@@ -53,6 +53,16 @@ func (r *reader) readNumber(name string) []byte {
 	return nil
 }
 
+// dropSign reads the quantity of a line that is taken back. Lines with both signs would be an exchange, in which
+// it is not clear which goods come back.
+func (r *reader) dropSign(name string, quantity int64) int64 {
+	if r.lines.lastRefunded*quantity < 0 {
+		r.failField(CodeQuantityInvalid, name)
+	}
+	r.lines.lastRefunded = quantity
+	return max(quantity, -quantity)
+}
+
 // checkInteger reads and checks a whole number.
 func (r *reader) checkInteger(name string, text []byte) int64 {
 	n, ok, over := notation.ParseInteger(text)
@@ -65,6 +75,9 @@ func (r *reader) checkInteger(name string, text []byte) int64 {
 			r.failField(CodeQuantityInvalid, name)
 		}
 		r.lines.quantity = max(n, -n)
+		if f.Has(eventtag.Refund) {
+			return r.dropSign(name, n)
+		}
 		return n
 	}
 	switch {

@@ -71,6 +71,7 @@ const (
 	Mangled        // identifiers may be what a spreadsheet makes of a long number
 	Discounts      // a line's unit price may be below 0
 	Till           // a line's quantity may be below 0, and a discount needs no SKU
+	Refund         // the quantities of all lines may have a minus sign, which is dropped
 
 	formats = Exact | Channel | Currency | GTIN | EPC | Beacon
 )
@@ -92,7 +93,7 @@ var rules = []word{
 	{"required", ^Kind(0)}, {"id", String | Integer}, {"key", Text}, {"exact", Text},
 	{"channel", Text}, {"currency", Text}, {"gtin", Text}, {"epc", Text}, {"beacon", Text},
 	{"quantity", Integer}, {"zero", Integer}, {"signed", Integer | Decimal}, {"negative", Decimal}, {"unit_price", Decimal},
-	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines},
+	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines}, {"refund", Lines},
 }
 
 func (c Class) String() string { return classes[c].name }

@@ -50,6 +50,22 @@ type DemandImported struct {
 	Demands  int64      `v:"demands"`
 }
 
+// MarkKept ("mark.kept", order or receipt → identifier) says that the mark of an import holds a hash of the identifier.
+type MarkKept struct {
+	Key       string `v:"key"` // of the order or receipt
+	Row       string `v:"row"`
+	IsReceipt bool   `v:"receipt"`
+}
+
+// MarkLeft ("mark.left", identifier → order or receipt) makes the mark of an import forget its buyer.
+type MarkLeft struct {
+	Row    string `v:"row"`
+	Erased bool   `v:"erased"`
+}
+
+// Erases implements operators.Erasing, so that the files which hold the former mark are swept.
+func (e *MarkLeft) Erases(string) (name string, erases bool) { return "", e.Erased }
+
 // IsImported reports whether a fact tells of the past, so that nobody should act on it.
 func (f *Fact) IsImported(c operators.Context) bool {
 	return (f.Source == operators.ImportSource || f.Source == SourceAllocation || f.Source == "") && f.followsImport(c)

@@ -27,7 +27,7 @@ type Destination struct {
 type Line struct {
 	Line      int64         `v:"line" privacy:"shown" rules:"required"`              // its number, from 1, unique within the event
 	SKU       string        `v:"sku" privacy:"shown" rules:"required,key"`           // the product
-	Quantity  int64         `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0, except for goods that come back on a receipt
+	Quantity  int64         `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0, except for goods that come back or are cancelled
 	UnitPrice state.Decimal `v:"unit_price" privacy:"shown" rules:"unit_price"`      // 0 for free goods, and below 0 for a discount; see docs/reference/topics/sales.md#lines
 	Decimals  int64         `v:"decimals" since:"feature.Decimals"`                  // as in the product: 0, or 3 for weighed goods, whose quantity is in thousandths
 }
@@ -94,7 +94,7 @@ type OrderCancelled struct {
 	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
 	Document string `v:"document" privacy:"shown" rules:"key"`       // the cancellation's own number, which tells it from an equal one
 	Currency string `v:"currency" privacy:"shown" rules:"currency"`  // it has no effect: the order's currency counts
-	Lines    []Line `v:"lines" rules:"discounts"`                    // default: all remaining units
+	Lines    []Line `v:"lines" rules:"discounts,refund"`             // default: all remaining units
 
 	IfOpen bool `v:"if_open" since:"feature.TableChanges" rare:"true"` // true cancels whatever is still open, which may be nothing; see docs/reference/topics/sales.md#ordercancelled
 }

@@ -3066,6 +3066,33 @@ func (x *DemandImported) Visit(v state.Visitor) {
 	}
 }
 
+func (x *MarkKept) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Key).String(x.Row).Bool(x.IsReceipt))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Key).String(&x.Row).Bool(&x.IsReceipt)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Key) + len(x.Row))
+	} else {
+		v.String("key", &x.Key)
+		v.String("row", &x.Row)
+		v.Bool("receipt", &x.IsReceipt)
+	}
+}
+
+func (x *MarkLeft) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Row).Bool(x.Erased))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Row).Bool(&x.Erased)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Row))
+	} else {
+		v.String("row", &x.Row)
+		v.Bool("erased", &x.Erased)
+	}
+}
+
 func (x *Neighbours) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.SKU).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Popularity)).Int(int64(x.Repeat)).

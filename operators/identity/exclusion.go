@@ -136,6 +136,7 @@ func (o *Operator) eraseIdentifier(c operators.Context, e *event.IdentifierErase
 		return nil
 	}
 	tx.status.Erased, tx.status.Returned = max(tx.status.Erased, e.Time), 0
+	o.eraseMarks(c)
 	switch tx.status.Excluded {
 	case "":
 		tx.status.Erasures++

@@ -38,6 +38,13 @@ type Operator struct {
 
 	Absent operators.Out[AbsenceChanged] `name:"absence.changed" since:"feature.ErasedBuyers"` // to its own key
 
+	// For the marks of imports.
+	MarkKept         operators.In[event.MarkKept]    `name:"mark.kept" call:"listMark" since:"feature.ImportDetails"`
+	LeaveOrderMark   operators.Out[event.MarkLeft]   `name:"order_mark.left" since:"feature.ImportDetails"`
+	LeaveReceiptMark operators.Out[event.MarkLeft]   `name:"receipt_mark.left" since:"feature.ImportDetails"`
+	marks            operators.Table[event.MarkKept] `name:"marks" rows:"maxMarks" erase:"by_handler"`
+	marksTimer       operators.Timer                 `name:"marks" call:"continueErasingMarks"`
+
 	Requested operators.In[event.CustomerRequest] `name:"customer.requested" call:"routeRequest" since:"feature.Coupons"`
 	Requests  Requests                            `opts:"part"`
 

@@ -35,6 +35,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.ForgetBuyer.Erases = "buyer"
 	o.Absent = operators.Emits[AbsenceChanged](d, "absence.changed")
 	o.Absent.Since = feature.ErasedBuyers
+	o.LeaveOrderMark = operators.Emits[event.MarkLeft](d, "order_mark.left")
+	o.LeaveOrderMark.Since = feature.ImportDetails
+	o.LeaveReceiptMark = operators.Emits[event.MarkLeft](d, "receipt_mark.left")
+	o.LeaveReceiptMark.Since = feature.ImportDetails
 	o.Activity = operators.On(d, "person.told", o.recordActivity)
 	o.Linked = operators.On(d, operators.InputType[event.IdentityLinked](), o.linkIdentifiers)
 	o.Linked.Source = &operators.Source{Topic: "identities", Key: func(v state.Visitable) string { e := v.(*event.IdentityLinked); return AnchorKey(e.Identifiers) }}
@@ -55,6 +59,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Placed = operators.On(d, "member.placed", o.handlePlacement)
 	o.EraseRequested = operators.On(d, "identifier.erased", o.eraseIdentifier)
 	o.EraseRequested.Erases = "identifier"
+	o.MarkKept = operators.On(d, "mark.kept", o.listMark)
+	o.MarkKept.Since = feature.ImportDetails
+	o.marks = operators.Keeps[event.MarkKept](d, "marks", operators.MaxRows(maxMarks), operators.Erase("by_handler"))
+	o.marksTimer = operators.OnTimer(d, "marks", operators.LogClock, o.continueErasingMarks)
 	o.Requested = operators.On(d, "customer.requested", o.routeRequest)
 	o.Requested.Since = feature.Coupons
 	o.Requests.Declare(d)

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/rehearsal"
 )
 
 // importedDocument and the quantity are the document of an imported count. A shelf keeps the time and the document
@@ -62,4 +63,8 @@ func (o *Operator) importHold(c operators.Context, e *event.HoldImported) error 
 
 func refuseImportedHold(e *event.HoldImported, _ string) (string, *event.HoldImported) {
 	return e.Order, e
+}
+
+func (o *Operator) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
+	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{o.Imported.InPort}}), nil
 }

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/inventory/backorder"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
 
@@ -86,6 +87,8 @@ type Operator struct {
 	Imported   operators.In[event.StockCounted]  `name:"stock.imported" call:"importCount" key:"e.SKU" since:"feature.Imports"`
 	ImportHold operators.In[event.HoldImported]  `name:"hold.imported" call:"importHold" answer:"ImportHeld" refuse:"refuseImportedHold" since:"feature.Imports"`
 	ImportHeld operators.Out[event.HoldImported] `name:"hold.imported" since:"feature.Imports"` // key order
+
+	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 
 	// With the periodic review.
 	PositionsAsked operators.In[event.PositionsRequested] `name:"positions.requested" call:"reportPositions" answer:"Positions" refuse:"refusePositions"`

@@ -102,6 +102,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Imported.Since = feature.Imports
 	o.ImportHold = operators.OnRequest(d, "hold.imported", o.importHold, o.ImportHeld, refuseImportedHold)
 	o.ImportHold.Since = feature.Imports
+	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.PositionsAsked = operators.OnRequest(d, "positions.requested", o.reportPositions, o.Positions, refusePositions)
 	o.AlertRaised = operators.On(d, "review.alerted", o.relayAlert)
 	o.legacySupplies = operators.Keeps[Supply](d, "supplies", operators.MaxRows(MaxShelves))

@@ -6,10 +6,12 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
 
@@ -105,9 +107,11 @@ type Allocation struct {
 	ImportHeld  operators.In[event.HoldImported]                   `name:"hold.imported" call:"takeImportedHold" since:"feature.Imports"`
 	ImportHold  operators.Out[event.HoldImported]                  `name:"hold.imported" since:"feature.Imports"`
 	PastDemand  operators.Out[event.DemandImported]                `name:"demand.imported" since:"feature.Imports"`
-	imported    operators.Table[Document]                          `name:"imported" rows:"trade.MaxImportMarks"`
+	Marks       importmark.Book                                    `opts:"part"`
 	shortages   operators.Table[Shortage]                          `name:"import_shortages" lifetime:"Lifetime"`
 	importQuery operators.Query[operators.NoQuestion, ImportState] `name:"import" call:"answerImport"`
+
+	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearser.rehearseImport"`
 
 	// What all orders share.
 	Locations operators.Broadcast[event.Location]        `name:"locations"`
@@ -166,6 +170,7 @@ type Allocation struct {
 	decisionLog  decisionLog
 	returnBooker returnBooker
 	lister       lister
+	rehearser    rehearser
 }
 
 // No limit: [maxSearchResources] replaces it from feature.LargeShipments on, and no accepted order has more.

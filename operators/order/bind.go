@@ -19,6 +19,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 		legacyDecisions: o.legacyDecisions}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
 		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products}
+	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
 	o.lister = lister{decisionLog: &o.decisionLog, shippers: o.shippers, heads: o.heads, buyerKeys: o.buyerKeys,
 		lineRows: o.lineRows, rejections: o.rejections}
 }
@@ -94,9 +95,9 @@ func (o *Order) bindParts(a *Allocation) {
 	o.reallocator = reallocator{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
 		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
 		rejections: a.rejections, expiryTimer: a.expiryTimer}
-	o.importer = importer{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
+	o.importer = importer{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,
-		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, imported: a.imported, shortages: a.shortages,
+		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, marks: &a.Marks, shortages: a.shortages,
 		Policies: a.Policies, expiryTimer: a.expiryTimer}
 }

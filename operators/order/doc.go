@@ -7,6 +7,7 @@
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
+//   - importmark says whether an imported row is new, known or a conflict.
 //   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
 // # The life of an order

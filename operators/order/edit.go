@@ -205,7 +205,7 @@ func (ed *editor) reconsiderParts(p *Parked) {
 		var staying []event.Part
 		for _, part := range l.Parts {
 			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.isPicked(part.Location, part.decidedBy()) {
-				picked, staying = append(picked, part), addPart(staying, part.place())
+				picked, staying = append(picked, part), trade.AddPart(staying, part.place())
 			} else {
 				free = append(free, part)
 			}

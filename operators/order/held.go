@@ -97,7 +97,7 @@ func (a *attempt) keepHeld() {
 		open := make([]int64, len(lines))
 		for j := range lines {
 			for _, p := range lines[j].Parts {
-				planned, open[j] = addPart(planned, p), open[j]+p.Quantity
+				planned, open[j] = trade.AddPart(planned, p), open[j]+p.Quantity
 			}
 		}
 		for j := range lines {
@@ -240,10 +240,10 @@ func (a *attempt) sumHeldAt(location string) map[int64]int64 {
 func (d *decision) writeKept(line *Line, want *Demand, expires state.Time) (parts []event.Part) {
 	for _, k := range want.Kept {
 		k.Decision, k.Expires = d.head.Attempt, expires
-		line.Parts, parts = append(line.Parts, k), addPart(parts, k.place())
+		line.Parts, parts = append(line.Parts, k), trade.AddPart(parts, k.place())
 	}
 	for _, p := range want.Parts {
-		parts = addPart(parts, p)
+		parts = trade.AddPart(parts, p)
 	}
 	return parts
 }

@@ -2,7 +2,6 @@ package order
 
 import (
 	"cmp"
-	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -117,13 +116,4 @@ func (cl *changeLog) publishChange(e event.OrderChanged) {
 			return
 		}
 	}
-}
-
-// addPart adds a part's units to the one of the same place, or else appends it.
-func addPart(parts []event.Part, p event.Part) []event.Part {
-	if at := slices.IndexFunc(parts, func(q event.Part) bool { return q.Location == p.Location && q.Pool == p.Pool }); at >= 0 {
-		parts[at].Quantity += p.Quantity
-		return parts
-	}
-	return append(parts, p)
 }

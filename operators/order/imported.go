@@ -3,13 +3,14 @@ package order
 import (
 	"cmp"
 	"errors"
-	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/policy"
 )
 
 // This file takes in orders that another system has served. Nothing is decided or published for them, and no stock
@@ -50,7 +51,6 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 type importer struct {
 	*call
 	rows         *orderRows
-	shared       *sharedCache
 	totals       *totalSender
 	changes      *changeLog
 	notifier     *notifier
@@ -66,34 +66,23 @@ type importer struct {
 	Counted     operators.Out[event.OrdersCounted]
 	ImportHold  operators.Out[event.HoldImported]
 	PastDemand  operators.Out[event.DemandImported]
-	imported    operators.Table[Document]
+	marks       *importmark.Book
 	shortages   operators.Table[Shortage]
 	Policies    operators.Broadcast[event.Policy]
 	expiryTimer operators.Timer
 }
 
-// markImported stores the mark of a row, unless that is a repeat or contradicts the earlier one.
-func (im *importer) markImported(row string, content uint64) error {
-	switch mark := im.imported.Stored(im.c, row); {
-	case mark == nil:
-		im.imported.Set(im.c, row, Document{Time: im.c.EventTime(), Content: content})
-		return nil
-	case mark.Content == content:
-		return operators.ErrDuplicate
-	}
-	return operators.Rejectf(CodeImportConflict, "order %s was imported with other lines; change it by live events", im.c.Key())
-}
-
 func (im *importer) importPlacement(imported *event.OrderImported, known bool) error {
 	c, t := im.c, terms.Of(imported.Placed)
-	if mark := im.imported.Stored(c, ImportedPast); mark != nil && imported.Placed.Reopen && mark.Time != c.EventTime() {
-		return operators.Rejectf(CodeImportConflict, "order %s can't be reopened by an import; import only its last version", c.Key())
-	}
-	if err := im.markImported(ImportedPast, terms.HashLines(t.Lines)); err != nil {
+	if err := im.marks.MarkPlacement(c, imported); err != nil {
 		return err
 	}
 	if known { // it has come as a live event
-		return operators.ErrDuplicateNoted
+		live := importmark.Summary{Time: im.head.Placed, Currency: im.head.Currency, Lines: ListOrdered(im.rows.copyLines())}
+		if im.rows.isEdited() { // the export may be of any version
+			live.Lines = t.Lines
+		}
+		return importmark.CompareLive(c, "order", c.Key(), live, t.Currency, t.Lines)
 	}
 	resolved, err := im.placer.checkOrder(&t)
 	if err != nil {
@@ -130,7 +119,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 func (im *importer) bookDocument(p *Parked, known bool) error {
 	c := im.c
 	p.Time = c.EventTime()
-	if err := im.markImported(trade.NameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines), 0); err != nil {
+	if err := im.marks.MarkDocument(c, p, im.matcher.listSold()); err != nil {
 		return err
 	}
 	row, used := im.documentLog.FindDocument(c, intake.DocumentRow(p.Kind, p.Document), p)
@@ -145,7 +134,7 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 	}
 	switch {
 	case p.WithoutOrder:
-		goods := trade.ListPositiveGoods(p.Lines)
+		goods := trade.ListPositiveGoods(trade.ReadLoneRefund(im.level, p.Lines))
 		trade.EmitGoodsTotal(c, im.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
 		im.returnBooker.countReturn(c, p, p.Currency, goods)
 		return nil
@@ -192,7 +181,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	sum.emit()
 	if p.Kind == kindReturned {
 		im.returnBooker.countReturn(im.c, p, im.head.Currency, trade.ListPositiveGoods(changed))
-	} else if p.Kind == kindShipped && im.shared.load().countsSales {
+	} else if p.Kind == kindShipped && policy.CountsSales(im.c, im.Policies) {
 		im.reporter.countShipment(p.Time, sent, changed, 1)
 	}
 	return im.notifier.notifyCustomer(p, fact, changed)
@@ -208,7 +197,8 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if p.Kind == kindCancelled && im.head.extras().Imported == ImportedOpen {
 		room = kindCancelled
 	}
-	return im.matcher.spreadLines(im.matcher.expandBundles(slices.Clone(p.Lines)), room)
+	given, _ := im.matcher.readSigns(p)
+	return im.matcher.spreadLines(im.matcher.expandBundles(given), room)
 }
 
 // cancelPastUnits leaves what an open order holds or has shipped as it is.
@@ -237,7 +227,7 @@ func (im *importer) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, err
 
 // readPastShipped returns how many units of a line imported shipments have named.
 func (im *importer) readPastShipped(l *Line) int64 {
-	if partly := im.imported.Stored(im.c, lineRow(l.Line)); partly != nil {
+	if partly := im.marks.Rows.Stored(im.c, lineRow(l.Line)); partly != nil {
 		return int64(partly.Content)
 	}
 	if l.ShippedAt > im.head.Placed {
@@ -261,7 +251,7 @@ func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error
 	}
 	l.ShippedAt = max(l.ShippedAt, p.Time)
 	if units < l.Shipped || l.ShippedAt == im.head.Placed {
-		im.imported.Set(im.c, lineRow(l.Line), Document{Content: uint64(before + units)})
+		im.marks.Rows.Set(im.c, lineRow(l.Line), importmark.Mark{Content: uint64(before + units)})
 	}
 	if p.Location != "" && p.Location != im.head.Location && im.head.extras().Imported == ImportedPast {
 		im.reportPastDemand(l, im.head.Location, -units, -1)

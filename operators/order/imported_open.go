@@ -6,7 +6,9 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
 
@@ -27,14 +29,15 @@ func (l *Line) describeSent() event.Bundle {
 
 // importOpenLines turns a past order into an open one.
 func (im *importer) importOpenLines(e *event.OrderImported) error {
-	if err := im.markImported(ImportedOpen, trade.HashOpenLines(e)); err != nil {
+	if err := im.marks.MarkOpenLines(im.c, e); err != nil {
 		return err
 	}
 	if im.head.extras().Imported != ImportedPast || im.rows.isEdited() || im.head.extras().Changes > 0 {
 		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
 	}
 	im.head.editExtras().Imported = ImportedOpen
-	positions, wanted, sum := trade.IndexOpenLines(e), map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
+	positions := importmark.MatchOpenLines(im.level, e, ListOrdered(im.rows.copyLines()))
+	wanted, sum := map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line
 	for _, l := range im.rows.copyLines() {
@@ -53,10 +56,10 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		if l.WithoutStock {
 			l.Unshipped, l.Expired, open = l.Expired, 0, new(event.OpenLine)
 		}
-		for _, p := range scaleParts(open.Reserved, sent.Each) {
+		for _, p := range trade.ScaleParts(open.Reserved, sent.Each) {
 			wanted[l.SKU] = append(wanted[l.SKU], event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 		}
-		if parts := scaleParts(open.Shipped, sent.Each); len(parts) > 0 {
+		if parts := trade.ScaleParts(open.Shipped, sent.Each); len(parts) > 0 {
 			shipped = append(shipped, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: partsSum(parts), Parts: parts})
 		}
 		sum.addLine(more, l.UnitPrice, l.Decimals)
@@ -73,17 +76,6 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		im.ImportHold.Emit(im.c, sku, &event.HoldImported{Order: im.c.Key(), Wanted: wanted[sku]})
 	}
 	return im.notifier.notifyCustomer(&Parked{Time: im.head.Placed, Document: "imported"}, "order.cancelled", cancelled)
-}
-
-// scaleParts returns the parts that name a location, one for each place, in units of a bundle's part.
-func scaleParts(parts []event.Part, each int64) (scaled []event.Part) {
-	for _, p := range parts {
-		p.Quantity *= each
-		if p.Location != "" && p.Quantity > 0 {
-			scaled = addPart(scaled, p)
-		}
-	}
-	return scaled
 }
 
 // Shortage is an imported reservation that the stock did not cover.
@@ -159,4 +151,21 @@ func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (
 	a := &ImportState{Waiting: head != nil && head.State == Importing}
 	o.shortages.Each(r, "", func(_ string, s *Shortage) { a.Shortages = append(a.Shortages, *s) })
 	return a, nil
+}
+
+// rehearser says what an import would do. It answers for the SKUs of an open order, as if they had enough.
+type rehearser struct {
+	Imported   operators.In[event.OrderImported]
+	ImportHeld operators.In[event.HoldImported]
+}
+
+func (rh *rehearser) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
+	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{rh.Imported.InPort}, Reply: rh.grantHold}), nil
+}
+
+func (rh *rehearser) grantHold(c operators.Context, sent operators.Emitted) error {
+	if e, ok := sent.Event.(*event.HoldImported); ok {
+		return rh.ImportHeld.Handle(c, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: e.Wanted})
+	}
+	return nil
 }

@@ -38,8 +38,10 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 	if err := event.CheckLines(p.Lines, event.MinNamedPrice(lm.c.Level())); err != nil {
 		return nil, nil, err
 	}
-	lines, given = make([]Line, 0, len(p.Lines)), slices.Clone(p.Lines)
-	if lm.head.extras().Bundles {
+	lines = make([]Line, 0, len(p.Lines))
+	given, isSigned := lm.readSigns(p)
+	bySKU := isSigned || lm.head.extras().Bundles
+	if bySKU {
 		given, err = lm.spreadDocument(lm.expandBundles(given), p)
 	} else if lm.rows.isEdited() {
 		lm.resolveLines(given)
@@ -47,7 +49,7 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 	if err != nil {
 		return nil, nil, err
 	}
-	spread := lm.head.extras().Bundles || lm.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
+	spread := bySKU || lm.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
 		l, known := lm.rows.readLine(given[i].Line)
@@ -72,6 +74,25 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 		lines = append(lines, l)
 	}
 	return lines, given, nil
+}
+
+// readSigns returns a copy of an event's lines in which only discounts are negative, and whether a refund had a minus sign.
+func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, isSigned bool) {
+	if (p.Kind == kindReturned || p.Kind == kindCancelled) && trade.HasMinusSign(lm.level, p.Lines) {
+		return trade.ReadRefund(p.Lines, lm.listSold(), false), true
+	}
+	return slices.Clone(p.Lines), false
+}
+
+// listSold returns all that an event can name: the lines of the order, and their bundles.
+func (lm *lineMatcher) listSold() (sold []event.Line) {
+	for _, l := range lm.rows.listLines(nil) {
+		sold = append(sold, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
+		if b := l.Bundle; b != nil {
+			sold = append(sold, event.Line{Line: b.Line, SKU: b.SKU, UnitPrice: b.UnitPrice})
+		}
+	}
+	return sold
 }
 
 // roomFor is how many of a line's units an event of a kind can be about.
@@ -127,10 +148,13 @@ func (lm *lineMatcher) spreadLines(given []event.Line, kind string) (spread []ev
 			return nil, operators.Rejectf(CodeLineUnknown, "line %d: the order has no SKU %q", g.Line, g.SKU)
 		}
 		at, numbered := slices.BinarySearchFunc(lines, g.Line, func(l *Line, number int64) int { return cmp.Compare(l.Line, number) })
-		if numbered && lines[at].SKU == g.SKU {
+		// Where a discount has the SKU of its goods, the sign of a price says more than a number.
+		isPriced := g.UnitPrice != 0 && lm.level >= feature.SignedRefunds
+		hasSameSign := func(k int) bool { return (lines[k].UnitPrice < 0) == (isPriced && g.UnitPrice < 0) }
+		if numbered && lines[at].SKU == g.SKU && (!isPriced || hasSameSign(at)) {
 			fill(g, at)
 		} else {
-			at = bySKU[g.SKU][max(0, slices.IndexFunc(bySKU[g.SKU], func(k int) bool { return lines[k].UnitPrice >= 0 }))]
+			at = bySKU[g.SKU][max(0, slices.IndexFunc(bySKU[g.SKU], hasSameSign))]
 		}
 		first[i] = at
 	}

@@ -304,7 +304,7 @@ func (u *releaseBatch) listChanged() (lines []event.ChangedLine) {
 				lines = append(lines, event.ChangedLine{Line: p.Line, SKU: k.sku})
 			}
 			lines[at].Quantity += p.Quantity
-			lines[at].Parts = addPart(lines[at].Parts, event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
+			lines[at].Parts = trade.AddPart(lines[at].Parts, event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 		}
 	}
 	slices.SortFunc(lines, func(a, b event.ChangedLine) int { return int(a.Line - b.Line) })

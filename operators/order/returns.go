@@ -53,7 +53,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 	return &Parked{
 		Kind: kindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
-		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), WithoutOrder: e.Order == "",
+		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: trade.ListReturnedTags(c, e), WithoutOrder: e.Order == "",
 	}
 }
 
@@ -130,12 +130,13 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked) error
 			return err
 		}
 	}
-	resolved, err := event.ResolveLines(c, rb.Products, p.Lines)
+	lines := trade.ReadLoneRefund(c.Level(), p.Lines)
+	resolved, err := event.ResolveLines(c, rb.Products, lines)
 	if err != nil {
 		return err
 	}
 	goods := make([]GoodsLine, 0, len(p.Lines))
-	for _, l := range trade.ListResolved(resolved, p.Lines) {
+	for _, l := range trade.ListResolved(resolved, lines) {
 		goods = append(goods, trade.NewGoodsLine(l))
 	}
 	return rb.bookReturn(c, p, goods)
@@ -152,13 +153,13 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []Goods
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
 	}
-	epcs := groupEPCs(p.Tags)
+	epcs := trade.GroupEPCs(p.Tags)
 	for rest := goods; len(rest) > 0; {
 		named, n := event.Line{SKU: cmp.Or(rest[0].Bundle, rest[0].SKU)}, 0
 		for ; n == 0 || n < len(rest) && rest[0].Bundle != "" && rest[n].Bundle == rest[0].Bundle; n++ {
 			named.Quantity += rest[n].Quantity
 		}
-		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.takeEPCs(&named))
+		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.TakeEPCs(&named))
 		rest = rest[n:]
 	}
 	trade.EmitGoodsTotal(c, rb.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
@@ -167,45 +168,11 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []Goods
 }
 
 // moveBack moves a line's goods to the place that received them.
-func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, number string, epcs returnedEPCs) {
+func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, number string, epcs trade.ReturnedEPCs) {
 	rb.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
 		SKU: l.SKU, Kind: "return", Document: number, Line: l.Line,
-		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.takeEPCs(l),
+		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.TakeEPCs(l),
 	})
-}
-
-// listReturnedTags lists a return's tags with their SKUs, because an edit of the order may
-// renumber its lines.
-func listReturnedTags(c operators.Context, e *event.ReturnReceived) (tags []event.Tag) {
-	for i := range e.Lines {
-		for _, code := range trade.LineEPCs(c, e.EPCs, i) {
-			tags = append(tags, event.Tag{EPC: code, SKU: e.Lines[i].SKU})
-		}
-	}
-	return tags
-}
-
-// returnedEPCs are the EPCs of a return that no line has taken yet, by SKU.
-type returnedEPCs map[string][]string
-
-func groupEPCs(tags []event.Tag) returnedEPCs {
-	if len(tags) == 0 {
-		return nil
-	}
-	r := returnedEPCs{}
-	for _, t := range tags {
-		r[t.SKU] = append(r[t.SKU], t.EPC)
-	}
-	return r
-}
-
-func (r returnedEPCs) takeEPCs(l *event.Line) []string {
-	codes := r[l.SKU]
-	n := min(int64(len(codes)), l.Quantity)
-	if n > 0 {
-		r[l.SKU] = codes[n:]
-	}
-	return codes[:n]
 }
 
 // orderReturns holds a return against the lines of its order.
@@ -230,7 +197,7 @@ func (rt *orderReturns) applyReturn(p *Parked) error {
 		return err
 	}
 	sum := rt.totals.newTotal(trade.OutcomeReturned)
-	epcs := groupEPCs(p.Tags)
+	epcs := trade.GroupEPCs(p.Tags)
 	var changed []event.Line
 	for i := range lines {
 		l := &lines[i]

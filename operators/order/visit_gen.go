@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
@@ -131,9 +130,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Imported.Since = feature.Imports
 	o.ImportHeld = operators.On(d, "hold.imported", o.takeImportedHold)
 	o.ImportHeld.Since = feature.Imports
-	o.imported = operators.Keeps[Document](d, "imported", operators.MaxRows(trade.MaxImportMarks))
+	o.Marks.Declare(d)
 	o.shortages = operators.Keeps[Shortage](d, "import_shortages", operators.Lifetime(Lifetime))
 	o.importQuery = operators.Answers(d, "import", o.answerImport)
+	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearser.rehearseImport)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")

@@ -216,7 +216,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 		for _, l := range vd.decisionLog.explainDecision(vd.c, d, &vd.head).Lines {
 			for _, part := range l.Parts {
 				if p.Location == "" || p.Location == part.Location {
-					allocated[l.Line] = addPart(allocated[l.Line], part)
+					allocated[l.Line] = trade.AddPart(allocated[l.Line], part)
 				}
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
 
@@ -54,6 +55,10 @@ type Operator struct {
 
 	// Described notifies the SKU, whose stage can't observe changes of a broadcast.
 	Described operators.Out[event.ProductDescribed] `name:"product.described"`
+
+	// For imports.
+	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
+	weighedQuery   operators.Query[WeighedQuestion, WeighedAnswer]       `name:"weighed" call:"answerWeighed"`
 
 	latest  operators.Table[Latest]  `name:"latest" rows:"1"`
 	indexed operators.Table[Indexed] `name:"indexed" rows:"maxOwn" erase:"remains"`

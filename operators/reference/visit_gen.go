@@ -72,6 +72,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateMissing = operators.On(d, "exchange_rate.missing", o.alertMissingRate)
 	o.RateMissing.Since = feature.HomeCurrency
 	o.rateAlerts = operators.Keeps[RateAlert](d, "rate_alerts", operators.MaxRows(1))
+	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
+	o.weighedQuery = operators.Answers(d, "weighed", o.answerWeighed)
 	o.latest = operators.Keeps[Latest](d, "latest", operators.MaxRows(1))
 	o.indexed = operators.Keeps[Indexed](d, "indexed", operators.MaxRows(maxOwn), operators.Erase("remains"))
 }
@@ -111,6 +113,45 @@ func (x *Member) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Location))
 	} else {
 		v.String("location", &x.Location)
+	}
+}
+
+func (x *WeighedQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.After))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.After)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.After))
+	} else {
+		v.String("after", &x.After)
+	}
+}
+
+func (x *WeighedAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Products), func(i int) state.Visitable { return &x.Products[i] }).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "products", &x.Products)
+		d.Fields(1).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Next)).AddStructs(len(x.Products), func(i int) state.Visitable { return &x.Products[i] })
+	} else {
+		state.VisitStructs(v, "products", &x.Products)
+		v.String("next", &x.Next)
+	}
+}
+
+func (x *WeighedProduct) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.SKU).Int(x.Decimals))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.SKU).Int(&x.Decimals)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("decimals", &x.Decimals)
 	}
 }
 

@@ -7,9 +7,10 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
 
@@ -39,6 +40,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 	if err := cmp.Or(err, o.markSale(c, e)); err != nil {
 		return err
 	}
+	e = trade.ReadReceiptRefund(c.Level(), e)
 	resolved, err := event.ResolveLines(c, o.Products, e.Lines)
 	if err != nil {
 		return err
@@ -71,27 +73,23 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 }
 
 // markSale stores the mark of a sale, unless an import or a live event has brought it before.
-func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) (err error) {
-	at, content := c.EventTime(), terms.HashLines(e.Lines)
-	o.imported.ScanFrom(c, "sale/", "sale/"+operators.RowNumber(uint64(max(0, at-repeatedWithin))), func(_ string, mark *trade.Document) bool {
-		switch {
-		case mark.Time > at+repeatedWithin:
-			return false
-		case mark.Content == content:
-			err = operators.ErrDuplicate
-		case mark.Time == at:
-			err = operators.Rejectf(trade.CodeImportConflict, "receipt %s of that time was imported with other lines", e.Receipt)
-		}
-		return err == nil
-	})
-	if err != nil {
+func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) error {
+	if err := o.Marks.MarkSale(c, e); err != nil {
 		return err
 	}
-	o.imported.Set(c, "sale/"+operators.RowNumber(uint64(at)), trade.Document{Time: at, Content: content})
-	if live := o.receipts.Stored(c, rowReceipt); live != nil && (live.Time == at || errors.Is(live.repeatError(at, e.Lines), operators.ErrDuplicate)) {
+	live := o.receipts.Stored(c, rowReceipt)
+	if live == nil {
+		return nil
+	}
+	at, lines := c.EventTime(), trade.ReadReceiptRefund(c.Level(), e).Lines
+	switch {
+	case live.Time != at && !errors.Is(live.repeatError(at, lines), operators.ErrDuplicate):
+		return nil
+	case live.Content == nil:
 		return operators.ErrDuplicateNoted
 	}
-	return nil
+	booked := importmark.Summary{Time: live.Time, Currency: live.Content.Currency, Lines: live.Content.Lines}
+	return importmark.CompareLive(c, "receipt", e.Receipt, booked, e.Currency, lines)
 }
 
 // countPastSale tells totals, reports and forecasts of a sale, and returns it with parts in place of bundles.
@@ -120,11 +118,9 @@ func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines
 }
 
 func (o *Sales) importReturn(c operators.Context, e *event.ReturnReceived) error {
-	row := trade.NameImportMark(trade.KindReturned, e.Document, e.Location, 0, e.Lines)
-	if o.imported.Stored(c, row) != nil {
-		return operators.ErrDuplicate
+	if err := o.Marks.MarkReceiptReturn(c, e); err != nil {
+		return err
 	}
-	o.imported.Set(c, row, trade.Document{Time: c.EventTime()})
 	claim, answer := &ReturnClaimed{ReturnReceived: *e}, new(ReturnMatched)
 	if l := o.Locations.Get(c, e.ReceiptLocation); l != nil {
 		claim.Zone = l.Timezone
@@ -155,4 +151,8 @@ func (o *Sales) reportPastDemand(c operators.Context, location string, goods []t
 			o.PastDemand.Emit(c, g.SKU, &event.DemandImported{Location: location, Time: c.EventTime(), Units: sign * g.Quantity, Demands: max(0, sign)})
 		}
 	}
+}
+
+func (o *Sales) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
+	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{o.Imported.InPort}}), nil
 }

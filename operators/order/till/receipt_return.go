@@ -67,13 +67,17 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		return nil
 	}
 	if sale.lines == nil { // only the time is left, or the sale is older than feature.SaleContent
-		return o.checkPeriod(c, e.Lines, sale.time)
+		return o.checkPeriod(c, trade.ReadLoneRefund(c.Level(), e.Lines), sale.time)
 	}
 	// A repeat that is sent before the first is answered is not known at the return's own key yet.
 	content := trade.HashDocument(trade.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
 	row := operators.RowNumber(event.HashContent([]int64{int64(content)}, e.Document))
 	if o.returns.Stored(c, row) != nil {
 		return operators.ErrDuplicate
+	}
+	if trade.HasMinusSign(c.Level(), e.Lines) {
+		e = new(*e)
+		e.Lines = trade.ReadRefund(e.Lines, sale.listSold(), true)
 	}
 	goods, err := sale.takeLines(&e.ReturnReceived)
 	if err := cmp.Or(err, o.checkPeriod(c, e.Lines, sale.time)); err != nil {

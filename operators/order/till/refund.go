@@ -28,6 +28,17 @@ func (s *storedSale) addChunk(row string, chunk *ReceiptContent) {
 	s.notes = append(s.notes, make([]LineNote, len(s.lines)-len(s.notes))...)
 }
 
+// listSold returns all that a return can name: the lines of the sale, and their bundles.
+func (s *storedSale) listSold() []event.Line {
+	sold := slices.Clone(s.lines)
+	for _, note := range s.notes {
+		if note.Bundle != "" {
+			sold = append(sold, event.Line{Line: note.BundleLine, SKU: note.Bundle})
+		}
+	}
+	return sold
+}
+
 // indexGoods lists the lines of sold goods under their SKU, and parts also under their bundle's. What was
 // sold by itself comes first, so that a bundle is broken up last.
 func (s *storedSale) indexGoods() {

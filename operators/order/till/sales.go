@@ -8,9 +8,11 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
 
@@ -40,7 +42,9 @@ type Sales struct {
 	Imported   operators.In[event.SaleImported]    `name:"sale.imported" call:"importSale" key:"findImportedKey(e)" since:"feature.Imports"`
 	PastDemand operators.Out[event.DemandImported] `name:"demand.imported" since:"feature.Imports"`
 	Locations  operators.Broadcast[event.Location] `name:"locations"`
-	imported   operators.Table[trade.Document]     `name:"imported" rows:"trade.MaxImportMarks"`
+	Marks      importmark.Book                     `opts:"part"`
+
+	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
@@ -98,7 +102,14 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 	); err != nil {
 		return err
 	}
+	sent := e
+	if irregular {
+		e = trade.ReadReceiptRefund(c.Level(), e)
+	}
 	if before := o.receipts.Stored(c, rowReceipt); before != nil {
+		if sent != e && before.hashContent() == hashSale(sent.Lines) { // it was booked below feature.SignedRefunds
+			e = sent
+		}
 		return before.repeatError(c.EventTime(), e.Lines)
 	}
 	resolved, err := event.ResolveLines(c, o.Products, e.Lines)

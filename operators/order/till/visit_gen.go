@@ -40,7 +40,8 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.SaleImported); return findImportedKey(e) }}
 	o.Imported.Since = feature.Imports
 	o.Locations = operators.Reads[event.Location](d, "locations")
-	o.imported = operators.Keeps[trade.Document](d, "imported", operators.MaxRows(trade.MaxImportMarks))
+	o.Marks.Declare(d)
+	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.Main(), operators.Lifetime(ReceiptLifetime))

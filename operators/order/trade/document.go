@@ -78,13 +78,6 @@ func DropLineNumbers(lines []event.Line) []event.Line {
 // IsSameContent reports whether two hashes are of the same goods, and of the same place unless one names none.
 func IsSameContent(a, b uint64) bool { return a == b || a|PlaceBits == b || a == b|PlaceBits }
 
-// MaxImportMarks bounds the imported documents of one order or receipt number. Each leaves a [Document] that is
-// kept for good, because an import may be repeated after all else has expired.
-//
-// Limit (orders): Imported documents of one order or receipt number.
-// Beyond (refusal): The row is refused with `too_many_rows`.
-const MaxImportMarks = 1 << 16
-
 // NameImportMark returns the row that marks a cancellation, shipment or return as imported.
 func NameImportMark(kind, number, location string, at state.Time, lines []event.Line) string {
 	goods := terms.HashQuantities(lines) // without prices, which one export may have and another lack

@@ -38,3 +38,23 @@ func HashOpenLines(e *event.OrderImported) (sum uint64) {
 	}
 	return sum
 }
+
+// ScaleParts returns the parts that name a location, one for each place, in units of a bundle's part.
+func ScaleParts(parts []event.Part, each int64) (scaled []event.Part) {
+	for _, p := range parts {
+		p.Quantity *= each
+		if p.Location != "" && p.Quantity > 0 {
+			scaled = AddPart(scaled, p)
+		}
+	}
+	return scaled
+}
+
+// AddPart adds a part's units to the one of the same place, or else appends it.
+func AddPart(parts []event.Part, p event.Part) []event.Part {
+	if at := slices.IndexFunc(parts, func(q event.Part) bool { return q.Location == p.Location && q.Pool == p.Pool }); at >= 0 {
+		parts[at].Quantity += p.Quantity
+		return parts
+	}
+	return append(parts, p)
+}

@@ -31,6 +31,11 @@ func (f *Feature) connectIdentities(b *topology.Builder, master *masterdata.Feat
 	topology.Connect(b, f.Cases.Activity, f.Identifier.Activity)
 	topology.Connect(b, orders.Allocation.Activity, f.Identifier.Activity)
 
+	topology.Connect(b, orders.Allocation.Marks.Kept, f.Identifier.MarkKept, aside)
+	topology.Connect(b, orders.Receipt.Marks.Kept, f.Identifier.MarkKept, aside)
+	topology.Connect(b, f.Identifier.LeaveOrderMark, orders.Allocation.Marks.Left, aside)
+	topology.Connect(b, f.Identifier.LeaveReceiptMark, orders.Receipt.Marks.Left, aside)
+
 	topology.Connect(b, f.Identifier.Member, f.Customer.Message)
 	topology.Connect(b, f.Identifier.Seek, f.Identifier.Routed)
 	topology.Connect(b, f.Identifier.Pair, f.Identifier.PairMessage)

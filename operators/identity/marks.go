@@ -1,0 +1,60 @@
+package identity
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// The mark of an imported order or receipt keeps a hash of each identifier of its buyer for good. The identifier
+// lists those marks for as long, so that an erasure reaches them.
+
+// Limit (customers): Imported orders and receipts whose marks keep one identifier. An open order counts twice.
+// Beyond (forgets buyer_marks): The marks of further ones forget their buyer, so a repeat that names another is known.
+const maxMarks = 10_000
+
+// listMark lists a mark, or makes it forget its buyer. It leaves the status alone, so it founds no customer.
+func (o *Operator) listMark(c operators.Context, e *event.MarkKept) error {
+	status, _ := o.status.Get(c, rowStatus)
+	switch {
+	case status.Excluded == Erased || status.Erased != 0 && status.predatesReturn(c.EventTime()):
+		o.leaveMark(c, e, true)
+	case o.marks.Count(c) >= maxMarks:
+		operators.CountForgotten(c, "buyer_marks", 1)
+		o.leaveMark(c, e, false)
+	default:
+		o.marks.Put(c, operators.RowKey(e.Key, e.Row), e)
+	}
+	return nil
+}
+
+func (o *Operator) leaveMark(c operators.Context, mark *event.MarkKept, isErased bool) {
+	out := o.LeaveOrderMark
+	if mark.IsReceipt {
+		out = o.LeaveReceiptMark
+	}
+	out.Emit(c, mark.Key, &event.MarkLeft{Row: mark.Row, Erased: isErased})
+}
+
+// eraseMarks makes the listed marks forget their buyer. It reports whether that is done. Otherwise a timer
+// takes the next step.
+func (o *Operator) eraseMarks(c operators.Context) (done bool) {
+	rows := o.marks.FirstKeys(c, "", ordersPerStep)
+	for _, row := range rows {
+		o.leaveMark(c, o.marks.Stored(c, row), true)
+		o.marks.Delete(c, row)
+	}
+	if len(rows) < ordersPerStep {
+		return true
+	}
+	o.marksTimer.Set(c, "", operators.NextStep(c))
+	MarkErasing(c, true)
+	return false
+}
+
+func (o *Operator) continueErasingMarks(c operators.Context, _ string) error {
+	done := o.eraseMarks(c)
+	if done {
+		MarkErasing(c, false)
+	}
+	return nil
+}

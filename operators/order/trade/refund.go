@@ -1,0 +1,134 @@
+package trade
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// A negative price is a discount. But many systems also write what they pay back with a minus sign. This file tells
+// the two apart, and gives the lines of a refund the signs that they had when they were sold. It changes only copies.
+
+// HasMinusSign reports whether the lines of a return or cancellation need that.
+func HasMinusSign(level uint8, lines []event.Line) bool {
+	return level >= feature.SignedRefunds && slices.ContainsFunc(lines, func(l event.Line) bool { return l.UnitPrice < 0 })
+}
+
+// soldSKU is what a sale has under one SKU. A discount may have that of the goods which it is for.
+type soldSKU struct {
+	hasGoods bool
+	discount event.Line // the largest, if it has any
+}
+
+// ReadRefund returns a copy of a return or cancellation, corrected by the lines that were sold. With ownDiscounts, it may
+// state discounts that the sale has under another SKU or not at all, as a return against a receipt may.
+func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
+	skus, discounts := indexSold(sold)
+	paidBack := indexPaidBack(lines)
+	namesDiscount := func(l event.Line) bool {
+		s := skus[l.SKU]
+		price, isPaidBack := paidBack[l.SKU]
+		isBesideGoods := isPaidBack && (price == 0 || price >= -l.UnitPrice)
+		switch {
+		case discounts[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}]:
+			return true
+		case !s.hasGoods:
+			return s.discount.UnitPrice < 0 || ownDiscounts && (len(lines) > 1 || len(discounts) > 0)
+		case l.UnitPrice > s.discount.UnitPrice: // it may be a part of the discount, or of the price
+			return l.Line == s.discount.Line || isBesideGoods
+		}
+		return ownDiscounts && isBesideGoods
+	}
+
+	read := slices.Clone(lines)
+	for i, l := range lines {
+		if l.UnitPrice < 0 && !namesDiscount(l) {
+			read[i].UnitPrice = -l.UnitPrice
+		}
+	}
+	if slices.Equal(read, lines) {
+		return read
+	}
+	// A credit note that has a minus sign on its goods may have none on their discount.
+	for i, l := range lines {
+		s := skus[l.SKU]
+		if l.UnitPrice > 0 && s.discount.UnitPrice < 0 && (!s.hasGoods || discounts[event.Line{SKU: l.SKU, UnitPrice: -l.UnitPrice}]) {
+			read[i].UnitPrice = -l.UnitPrice
+		}
+	}
+	return read
+}
+
+// indexSold returns a sale's SKUs, and its discounts by SKU and price.
+func indexSold(sold []event.Line) (skus map[string]soldSKU, discounts map[event.Line]bool) {
+	skus, discounts = map[string]soldSKU{}, map[event.Line]bool{}
+	for _, l := range sold {
+		if l.Quantity < 0 {
+			continue
+		}
+		s := skus[l.SKU]
+		if l.UnitPrice >= 0 {
+			s.hasGoods = true
+		} else {
+			discounts[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}] = true
+		}
+		if l.UnitPrice < s.discount.UnitPrice {
+			s.discount = l
+		}
+		skus[l.SKU] = s
+	}
+	return skus, discounts
+}
+
+// indexPaidBack returns the highest price of each SKU that a return has without a minus sign. It is 0 if none is stated.
+func indexPaidBack(lines []event.Line) map[string]state.Decimal {
+	prices := map[string]state.Decimal{}
+	for _, l := range lines {
+		if l.UnitPrice >= 0 {
+			prices[l.SKU] = max(prices[l.SKU], l.UnitPrice)
+		}
+	}
+	return prices
+}
+
+// ReadLoneRefund is [ReadRefund] for a return whose sale is not known. No discount is worth more than its goods,
+// so a return that adds up to less than nothing has all its signs reversed.
+func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
+	if !HasMinusSign(level, lines) {
+		return lines
+	}
+	paidBack := indexPaidBack(lines)
+	var sum state.Decimal
+	for _, l := range lines {
+		if price, isPaidBack := paidBack[l.SKU]; !isPaidBack || price != 0 { // goods without a price may be worth any discount
+			sum += event.LineAmount(&l)
+		}
+	}
+	if sum >= 0 {
+		return lines
+	}
+	lines = slices.Clone(lines)
+	for i := range lines {
+		lines[i].UnitPrice = -lines[i].UnitPrice
+	}
+	return lines
+}
+
+// ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
+// back if goods come back beside it, or if the receipt has given that discount. Otherwise it is the goods that come back.
+func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted {
+	if !HasMinusSign(level, e.Lines) || slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice > 0 }) {
+		return e
+	}
+	_, discounts := indexSold(e.Lines)
+	read := *e
+	read.Lines = slices.Clone(e.Lines)
+	for i, l := range e.Lines {
+		if l.Quantity < 0 && l.SKU != "" && !discounts[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}] {
+			read.Lines[i].UnitPrice = -l.UnitPrice
+		}
+	}
+	return &read
+}

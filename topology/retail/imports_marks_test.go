@@ -1,0 +1,106 @@
+package retail_test
+
+import (
+	"fmt"
+	"testing"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/state"
+)
+
+// importPurchases imports an open order and a receipt with one number.
+func (s *importingShop) importPurchases(want string, number int, buyer []event.Identifier) {
+	s.Helper()
+	placed := orderPots(fmt.Sprint(number), 1, event.OpenLine{})
+	placed.Placed.Customer = buyer
+	s.importRow(want, 900*state.Day, "order.imported", placed)
+	s.importRow(want, 900*state.Day, "sale.imported", &event.SaleImported{Sold: sellPots(placed.Order, 1, buyer)})
+}
+
+func (s *importingShop) countMarkedBuyers(numbers int) (n int) {
+	count := func(_ *state.Table, _ string, v state.Visitable) {
+		if m, ok := v.(*importmark.Mark); ok {
+			n += len(m.Details.Buyer)
+		}
+	}
+	for i := range numbers {
+		for stage, key := range map[string]string{"allocation": fmt.Sprint(i), "receipt": fmt.Sprint("quay/", i)} {
+			if err := s.rig.Rows(stage, key, count); err != nil {
+				s.Fatal(err)
+			}
+		}
+	}
+	return n
+}
+
+func TestErasureReachesOldMarks(t *testing.T) {
+	const numbers = 80 // their marks take three steps
+	runImportingShop(t, func(s *importingShop) {
+		for i := range numbers {
+			s.importPurchases("applied", i, ada)
+		}
+		s.noteEffects(s.rig.Step(500 * state.Day))
+		s.importPurchases("import_conflict", 0, nil)
+		if got := s.countMarkedBuyers(numbers); got != 3*numbers {
+			t.Fatalf("%d marks hold the buyer; want %d", got, 3*numbers)
+		}
+		s.sendLive("subject.erased", &event.SubjectErased{Identifiers: ada})
+		for range 5 {
+			s.noteEffects(s.rig.Step(state.Second))
+		}
+		s.importPurchases("duplicate", 0, ada)
+		s.importPurchases("duplicate", 0, nil)
+		s.importPurchases("applied", numbers, ada)
+		_, unfinished := s.rig.Erasure()
+		if got := s.countMarkedBuyers(numbers + 1); got != 0 || unfinished || s.readAda() != nil {
+			t.Errorf("%d marks hold the buyer, unfinished = %t, customer = %v; want nothing left", got, unfinished, s.readAda())
+		}
+	})
+}
+
+func newImportingShopAt(t *testing.T, level uint64) *importingShop {
+	rig, err := operatortest.NewRigAt(level, 1, planWith(t, nil), importDay)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rig.LetIdle()
+	return &importingShop{T: t, rig: rig}
+}
+
+func TestReleasedMarksCompareLinesAlone(t *testing.T) {
+	s := newImportingShopAt(t, feature.ImportDetails-1)
+	cancelled := &event.OrderImported{Order: "0", Cancelled: &event.OrderCancelled{Order: "0", Document: "C"}}
+	s.importPurchases("applied", 0, ada)
+	s.importRow("applied", state.Day, "order.imported", cancelled)
+	if err := s.rig.Raise(feature.ImportDetails); err != nil {
+		t.Fatal(err)
+	}
+	s.importPurchases("duplicate", 0, nil)
+	s.importRow("duplicate", state.Hour, "order.imported", cancelled)
+	s.importRow("import_conflict", 900*state.Day, "order.imported", orderPots("0", 2))
+}
+
+// The key's cutover may lie between midnight and the order's time, and one person then has two pseudonyms.
+func TestBuyersOfTwoTimesAreNotCompared(t *testing.T) {
+	s := newImportingShopAt(t, feature.ImportDetails)
+	s.importRow("applied", state.Hour, "order.imported", orderPots("A", 1))
+	open := orderPots("A", 1, event.OpenLine{})
+	open.Placed.Customer = []event.Identifier{{Type: "email", Value: "ada under the former key"}}
+	s.importRow("import_conflict", state.Hour, "order.imported", open)
+	s.importRow("applied", state.Day, "order.imported", open)
+}
+
+func TestImportIsComparedWithLiveEvents(t *testing.T) {
+	s := newImportingShopAt(t, feature.ImportDetails)
+	s.sendLive("order.placed", orderPots("A", 1).Placed)
+	s.sendLive("sale.completed", sellPots("1", 1, nil))
+	s.importRow("import_conflict", 0, "order.imported", orderPots("A", 2))
+	s.importRow("duplicate", state.Hour, "order.imported", orderPots("A", 1))
+	sale := sellPots("1", 1, nil)
+	sale.Currency = "EUR"
+	s.importRow("import_conflict", 0, "sale.imported", &event.SaleImported{Sold: sale})
+	s.importRow("duplicate", 0, "sale.imported", &event.SaleImported{Sold: sellPots("1", 1, nil)})
+}
