@@ -47,10 +47,12 @@ func addImportRoutes(r *route.Router, parts backend.Parts) {
 			return a.importRows(ctx, in, true)
 		})
 	route.Add(r, route.Route{Pattern: "POST /v1/imports/check", Rule: rule,
-		ID: "check-import", Summary: "Check the fields of rows to be imported, and change nothing", Request: batch},
+		ID: "check-import", Summary: "Check rows to be imported, or rehearse their import, and change nothing", Request: batch},
 		func(ctx context.Context, in *backend.EventBody) (*route.Response[ImportAnswer], error) {
 			return a.importRows(ctx, in, false)
 		})
+	route.Add(r, route.Route{Pattern: "GET /v1/imports/weighed", Rule: rule,
+		ID: "list-weighed-products", Summary: "The products whose quantities have decimals"}, a.listWeighed)
 }
 
 // importWorkers is how many rows of a batch are under way. Each takes a connection if another node leads, and they
@@ -65,8 +67,20 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 	if err := body.Decode(&batch); err != nil || body.More() || len(batch.Rows) > MaxImportRows {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, fmt.Sprintf("want an ImportBatch of /openapi.json, with at most %d rows", MaxImportRows))
 	}
+	if batch.Rehearse {
+		if submits { // its sender expects that nothing is written
+			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "rehearse is only for /v1/imports/check")
+		}
+		if err := a.requireRehearsals(); err != nil {
+			return nil, err
+		}
+	}
+	now := state.TimeOf(time.Now())
+	if !batch.LogTime.IsZero() {
+		now = min(now, state.TimeOf(batch.LogTime))
+	}
 	if submits && !batch.LogTime.IsZero() {
-		if err := a.moveReplayClock(ctx, min(state.TimeOf(batch.LogTime), state.TimeOf(time.Now()))); err != nil {
+		if err := a.moveReplayClock(ctx, now); err != nil {
 			return nil, problem.OfCommand("move the clock", err)
 		}
 	}
@@ -76,6 +90,8 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 	}
 	if submits {
 		a.submitRows(ctx, rows)
+	} else if batch.Rehearse {
+		a.rehearseRows(ctx, rows, now)
 	}
 	answer := &route.Response[ImportAnswer]{Body: ImportAnswer{Rows: make([]ImportOutcome, len(rows))}}
 	for i, row := range rows {
