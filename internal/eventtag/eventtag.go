@@ -71,6 +71,7 @@ const (
 	Mangled        // identifiers may be what a spreadsheet makes of a long number
 	Discounts      // a line's unit price may be below 0
 	Till           // a line's quantity may be below 0, and a discount needs no SKU
+	Refund         // the quantities of all lines may have a minus sign, which is dropped
 	Lower          // put into lower case
 	Words          // matched with the words of [Tags.VocabularyName]
 
@@ -94,7 +95,7 @@ var rules = []word{
 	{"required", ^Kind(0)}, {"id", String | Integer}, {"key", Text}, {"exact", Text},
 	{"channel", Text}, {"currency", Text}, {"gtin", Text}, {"epc", Text}, {"beacon", Text},
 	{"quantity", Integer}, {"zero", Integer}, {"signed", Integer | Decimal}, {"negative", Decimal}, {"unit_price", Decimal},
-	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines},
+	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines}, {"refund", Lines},
 	{"lower", Text}, {"words", Text},
 }
 
