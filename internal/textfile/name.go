@@ -25,6 +25,8 @@ func RemoveGuard(text string) string {
 		return strings.TrimSpace(strings.ReplaceAll(text[2:len(text)-1], `""`, `"`))
 	case text[0] == '`' && !strings.Contains(text[1:], "`"), text[0] == '\'' && needsGuard(text[1:]):
 		return strings.TrimSpace(text[1:])
+	case strings.HasPrefix(text, "’0"), strings.HasPrefix(text, "‘0"): // an editor has curled the apostrophe
+		return text[len("’"):]
 	}
 	return text
 }

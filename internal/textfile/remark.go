@@ -18,7 +18,7 @@ var (
 		`\(?\d[\d,.]* ` + rowWords + `( (affected|selected|exported|returned|found|total|in set|betroffen)\b.*)?\)?\.?$`,
 		`\(\d+ \pL+\)$`,
 		`(total |number of )?` + rowWords + `( count)?: *\d+$`,
-		madeWords + `(:| (on|at|am|le|el)\b.*\d| (by|von|par|por)\b| \d+[-./]\d)`,
+		madeWords + `(:| (on|at|am|le|el)\b.*\d| (by|von|par|por)\b| \d+[-./]\d| \pL+\.? \d\d?, \d{4})`,
 		`(completion time|elapsed|time|stand|(export|report|print) date): `,
 		`(page|seite) \d+ ?(of|von|/) ?\d+$`,
 		`end of (report|file|data|export|list)[-*=. ]*$`,
@@ -108,7 +108,7 @@ func (t *Table) isRemark(text string, followsGap bool) bool {
 	}
 	prose := readProse(text, t.row)
 	blanks := strings.Count(prose, " ")
-	if blanks == 0 || len(trimRow(t.row)) >= t.shape.named || t.shape.example == nil || totalLabel.MatchString(prose) {
+	if blanks == 0 || len(trimRow(t.row)) >= t.shape.named || t.shape.example == nil || ReadTotalLabel(prose) != NoTotal {
 		return false
 	}
 	// Where the first column holds several words in other rows too, a phrase is no sign of a remark.

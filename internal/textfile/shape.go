@@ -3,7 +3,6 @@ package textfile
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -39,8 +38,6 @@ func (s *rowShape) observeRow(cells []string) {
 	}
 }
 
-var totalLabel = regexp.MustCompile(`(?i)^\s*((grand |sub)?tota(l|ls|le|al|lt|ux)|sum|summe|suma|summa|gesamt\pL*|razem|итого|合计|总计|合計)([\s:]|$)`)
-
 // fitRow pads the current row to the table's width, or says why its cells cannot be trusted.
 func (t *Table) fitRow(isEnded bool) error {
 	s := &t.shape
@@ -55,7 +52,7 @@ func (t *Table) fitRow(isEnded bool) error {
 		return fmt.Errorf("%d columns; want %d, separated by %q", length, s.named, t.separator)
 	}
 	if length < s.named {
-		if err := t.checkShortRow(isEnded); err != nil && !totalLabel.MatchString(t.row[0]) {
+		if err := t.checkShortRow(isEnded); err != nil && ReadTotalLabel(t.row[0]) == NoTotal {
 			return err
 		}
 		s.shortest = min(s.shortest, length)

@@ -28,13 +28,42 @@ var currencySigns = map[string]string{
 }
 
 // measures has no packs or dozens, whose number is not that of the units.
-var measures = indexWords("kg kgs g mg lb lbs oz l ml cl m cm mm m² m2 m³ m3 yd кг 公斤 千克 克",
-	"pc pcs pce piece pieces ea each unit units item items st stk stck stück stuks pz ud uds szt ks шт 件 个 個")
+var measures = func() map[string]Measure {
+	all := map[string]Measure{}
+	for measure, words := range map[Measure]string{
+		Pieces:      "pc pcs pce piece pieces ea each unit units item items st stk stck stück stuks pz ud uds szt ks шт 件 个 個",
+		WholeUnits:  "kg kgs kgm kilo kilos kilogram kilograms kilogramm кг 公斤 千克 lb lbs pound pounds l ltr litre litres liter liters m mtr metre metres meter meters m² m2 m³ m3 yd",
+		Thousandths: "g gr grm gram grams gramm 克 ml mm",
+		OtherUnits:  "mg oz cl cm",
+	} {
+		for word := range strings.FieldsSeq(words) {
+			all[word] = measure
+		}
+	}
+	return all
+}()
+
+// Measure is what a unit counts.
+type Measure int
+
+// The measures.
+const (
+	NoMeasure Measure = iota
+	Pieces
+	WholeUnits  // those in which weighed goods are priced
+	Thousandths // of those
+	OtherUnits
+)
+
+// FindMeasure knows units in any case, and with a point.
+func FindMeasure(unit string) Measure {
+	measure, _ := lookUpFolded(measures, strings.TrimSuffix(unit, "."))
+	return measure
+}
 
 func isMeasure(unit string) bool {
-	_, found := lookUpFolded(measures, strings.TrimSuffix(unit, "."))
 	// A capital M may be a million.
-	return found && unit != "M" && unit != "MM" && !strings.ContainsAny(unit, "-_")
+	return FindMeasure(unit) != NoMeasure && unit != "M" && unit != "MM" && !strings.ContainsAny(unit, "-_")
 }
 
 // listCurrencies returns the codes that a unit can mean, or "" if it is no currency.

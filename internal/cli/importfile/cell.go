@@ -65,7 +65,7 @@ func (r *record) parseCell(row int, use *mapping.Use) wire.Value {
 
 func (r *record) parseName(c cell) wire.Value {
 	// Data frames write a column of whole numbers with .0 once it has an empty cell. They write no leading zeros.
-	if whole, fraction := splitFraction(c.text); fraction == "0" && !r.survey.columns[c.column].hasFractions && (whole[0] != '0' || whole == "0") {
+	if whole, fraction := splitFraction(c.text); fraction == "0" && !r.survey.columns[c.column].hasOtherNumbers && (whole[0] != '0' || whole == "0") {
 		return r.makeValue(wire.Text, whole)
 	}
 	name, err := textfile.ParseName(c.text)
@@ -115,6 +115,9 @@ func (r *record) parseNumber(c cell, use *mapping.Use) wire.Value {
 		return r.makeValue(wire.Number, n.Plain)
 	}
 	kind, text := wire.Number, writePlaces(n) // for [scale.convertQuantity]
+	if n.Unit == "" {
+		n.Unit = findHeaderUnit(r.headers[c.column])
+	}
 	if n.Unit != "" {
 		kind, text = wire.Text, text+" "+n.Unit
 	}
@@ -122,6 +125,15 @@ func (r *record) parseNumber(c cell, use *mapping.Use) wire.Value {
 		r.openQuantities = append(r.openQuantities, cell{c.row, c.column, text})
 	}
 	return r.makeValue(kind, text)
+}
+
+// findHeaderUnit returns the unit of a header such as "Qty (kg)".
+func findHeaderUnit(header string) string {
+	unit := strings.TrimRight(header[strings.LastIndexAny(header, " _([")+1:], ")]")
+	if textfile.FindMeasure(unit) != textfile.WholeUnits || len(unit) < 2 { // L and M may be sizes
+		return ""
+	}
+	return unit
 }
 
 // writePlaces returns a number with as many decimal places as it was written with.
@@ -162,6 +174,7 @@ func (r *record) ReadTime(text, zoneName string) (time.Time, bool) {
 
 // truths are the words for yes and no that people and spreadsheets write.
 var truths = map[string]bool{"true": true, "yes": true, "y": true, "t": true, "1": true, "1.0": true, "wahr": true, "ja": true, "vrai": true, "oui": true,
+	"granted": true, "subscribed": true, "opt-in": true, "opted in": true, "withdrawn": false, "unsubscribed": false, "opt-out": false, "opted out": false,
 	"false": false, "no": false, "n": false, "f": false, "0": false, "0.0": false, "falsch": false, "nein": false, "faux": false, "non": false}
 
 func parseTruth(text string) (bool, error) {

@@ -55,7 +55,8 @@ func (w *eventWriter) convertQuantity(of wire.Value, name string, v wire.Value) 
 	if w.cells == nil || v.Kind == wire.Absent || !mapping.IsQuantity(name) {
 		return v
 	}
-	counted := goods{isWeighed: isWeighed(of) || w.scale.weighs(readMember(of, "sku")), unit: readMember(of, mapping.FieldUnit)}
+	counted := goods{hasDecimals: isWeighed(of), hasPrice: of.Member("unit_price").Kind != wire.Absent, unit: readMember(of, mapping.FieldUnit)}
+	counted.isWeighed = counted.hasDecimals || w.scale.weighs(readMember(of, "sku"))
 	if v.Kind != wire.Number && !bytes.ContainsRune(v.Bytes(), ' ') { // the node names the fault
 		return v
 	}

@@ -13,15 +13,15 @@ import (
 
 // tableRow is a row of a CSV file on its way into a record.
 type tableRow struct {
-	cells      []string // after a sort, only the used ones are filled
-	within     []string // see [mapping.GroupKey]
-	line       int
-	ordinal    int    // among the rows; neighbours differ by 1
-	section    int    // counts the headers above it
-	unusedHash uint64 // of the other cells
-	cancelMark int    // see [cancelMarks.findMark]
-	isScoped   bool   // its number is unique only within a location or day, as that of a receipt
-	isStray    bool   // it has no number, and is more than a line
+	cells             []string // after a sort, only the used ones are filled
+	within            []string // see [mapping.GroupKey]
+	line              int
+	ordinal           int    // among the rows; neighbours differ by 1
+	section           int    // counts the headers above it
+	unusedHash        uint64 // of the other cells
+	cancelled, stated int    // see [cancelMarks.readMarks]
+	isScoped          bool   // its number is unique only within a location or day, as that of a receipt
+	isStray           bool   // it has no number, and is more than a line
 }
 
 // maxRecordRows bounds what is in memory at once. It is above the lines that an event may have.
@@ -143,7 +143,7 @@ func fillScope(scope, from []string) {
 
 func (g *grouper) encodeRow(row *tableRow) []byte {
 	e := g.encoded[:0]
-	e.addInts(row.line, row.ordinal, row.section, row.cancelMark, len(row.within))
+	e.addInts(row.line, row.ordinal, row.section, row.cancelled, row.stated, len(row.within))
 	e.addInt64(int64(row.unusedHash))
 	e.addBool(row.isStray)
 	for _, part := range row.within {
@@ -158,7 +158,8 @@ func (g *grouper) encodeRow(row *tableRow) []byte {
 
 func (g *grouper) decodeRow(value []byte) (row tableRow) {
 	d := newDecoder(value)
-	row.line, row.ordinal, row.section, row.cancelMark = d.readInt(), d.readInt(), d.readInt(), d.readInt()
+	row.line, row.ordinal, row.section = d.readInt(), d.readInt(), d.readInt()
+	row.cancelled, row.stated = d.readInt(), d.readInt()
 	texts := make([]string, g.width+d.readInt())
 	row.cells, row.within = texts[:g.width], texts[g.width:]
 	row.unusedHash, row.isStray = uint64(d.readInt64()), d.readBool()

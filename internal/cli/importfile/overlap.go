@@ -20,21 +20,34 @@ func (f *overlapFinder) findOverlaps(rows []tableRow) []overlap {
 		}
 		return pairRows(rows, func(i int) uint64 { return hashCells(rows[i].cells, columns) }, func(i int) int { return rows[i].section })
 	}
-	// Without a header between the exports, only a repeat of all rows counts.
-	hashes := make([]uint64, len(rows))
+	used, whole := make([]uint64, len(rows)), make([]uint64, len(rows))
+	blocks := make([]int, len(rows)) // of rows that stand together
 	for i := range rows {
-		hashes[i] = hashCells(rows[i].cells, f.used)
+		used[i] = hashCells(rows[i].cells, f.used)
+		whole[i], blocks[i] = used[i]^rows[i].unusedHash, rows[i].ordinal-i
 	}
-	for size := 1; size <= len(rows)/2; size++ {
-		if len(rows)%size != 0 || !slices.Equal(hashes[size:], hashes[:len(rows)-size]) {
-			continue
-		}
-		isApart := rows[size].ordinal > rows[size-1].ordinal+1
-		if isApart || !slices.Equal(hashes[1:size], hashes[:size-1]) && !first.isScoped && rows[size].unusedHash == first.unusedHash {
-			return pairRows(rows, func(i int) uint64 { return hashes[i] }, func(i int) int { return i / size })
-		}
+	findBlock := func(i int) int { return blocks[i] }
+	// All rows come again further down. An unused column may have changed, such as the number of the row.
+	if size := slices.Index(blocks, blocks[len(rows)-1]); slices.Equal(used[:size], used[size:]) {
+		return pairRows(rows, func(i int) uint64 { return used[i] }, findBlock)
 	}
-	return nil
+	if first.isScoped { // a till writes a row for each scan, and the rows of several tills are mixed
+		return nil
+	}
+	if overlaps := pairRows(rows, func(i int) uint64 { return whole[i] }, findBlock); overlaps != nil || !isMultiplied(whole) {
+		return overlaps
+	}
+	return pairRows(rows, func(i int) uint64 { return whole[i] }, func(i int) int { return i })
+}
+
+// isMultiplied reports whether there are several different rows, and each comes equally often and more than once.
+func isMultiplied(hashes []uint64) bool {
+	counts := map[uint64]int{}
+	for _, hash := range hashes {
+		counts[hash]++
+	}
+	times := counts[hashes[0]]
+	return len(counts) > 1 && times > 1 && !slices.ContainsFunc(hashes, func(hash uint64) bool { return counts[hash] != times })
 }
 
 // pairRows returns the rows whose content a later export has too.
@@ -59,6 +72,9 @@ func (t *tableReader) dropRepeats(rows []tableRow) []tableRow {
 	}
 	overlaps := t.overlaps.findOverlaps(rows)
 	if len(overlaps) == 0 {
+		if len(rows) == 2 && rows[0].unusedHash == rows[1].unusedHash && slices.Equal(rows[0].cells, rows[1].cells) {
+			t.notes.add(Position{t.file.Path, rows[1].line}, 1, "equals the row before, and counts as a second line")
+		}
 		return rows
 	}
 	earlier, later := rows[overlaps[0].earlier].line, rows[overlaps[0].later].line

@@ -22,8 +22,8 @@ var (
 		"say --decimal-mark point or --decimal-mark comma, which must fit all rows"}
 	askWeights = &Question{"weights", []string{"units", "thousandths"}, "what the quantities of weighed goods in a CSV file count",
 		"say --weights units if 25 is 25 kg, or --weights thousandths if it is 25 g"}
-	askSameNumber = &Question{"same-number", []string{"first", "skip"}, "for one number with two dates, buyers or versions",
-		"say --same-number first if it is one order and the first counts, or --same-number skip to leave it out; a mapping can join the number with a year or shop"}
+	askSameNumber = &Question{"same-number", []string{"join", "skip"}, "for one number with two dates, buyers or versions",
+		"say --same-number join if the rows are one order with the first date and buyer, or --same-number skip to leave it out; a mapping can join the number with a year or shop"}
 	askSameShelf = &Question{"same-shelf", []string{"add", "latest"}, "for several counts of one SKU, location and pool",
 		"say --same-shelf add if they are lots or bins, or --same-shelf latest if one count replaces the other"}
 	askRepeatedRows = &Question{"repeated-rows", []string{"drop", "keep"}, "for rows of an order that come twice, as in exports that overlap",
@@ -32,6 +32,8 @@ var (
 		"say --shared-identifiers drop if it is no person, or --shared-identifiers keep if it is one; --column HEADER=- leaves a column out"}
 	askCancelled = &Question{"cancelled", []string{"skip", "keep"}, "for rows that an unused column marks as cancelled or refunded",
 		"say --cancelled skip to leave such rows out, or --cancelled keep if they count as bought; a mapping can tell them apart"}
+	askTotals = &Question{"totals", []string{"drop", "keep"}, "for rows that look like totals",
+		"say --totals drop to leave such rows out, or --totals keep if the file has no totals"}
 	askOwnWords = &Question{"own-words", []string{"keep"}, "for withdrawals of a purpose or medium that only you know",
 		"correct it, or say --own-words keep to store it as it is"}
 	// This one stops no import, since a refused count can be imported later.
@@ -39,7 +41,7 @@ var (
 )
 
 // Questions lists those whose answers are [Assumptions].
-var Questions = []*Question{askDateOrder, askDecimalMark, askWeights, askSameNumber, askSameShelf, askRepeatedRows, askSharedIdentifiers, askCancelled, askOwnWords, askNegativeStock}
+var Questions = []*Question{askDateOrder, askDecimalMark, askWeights, askSameNumber, askSameShelf, askRepeatedRows, askSharedIdentifiers, askCancelled, askTotals, askOwnWords, askNegativeStock}
 
 // The questions that other flags answer.
 var (

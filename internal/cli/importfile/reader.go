@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -45,7 +46,7 @@ type Config struct {
 	IgnoresShipped bool
 	// ListWeighed returns the decimals of the cluster's weighed products. It is called once, if at all.
 	ListWeighed func() (map[string]int64, error)
-	// IsDryRun orders the events by their subjects, and keeps the reference data that a rehearsal needs.
+	// IsDryRun keeps the events of each subject together, and holds the reference data that a rehearsal needs.
 	IsDryRun bool
 }
 
@@ -86,6 +87,7 @@ type reader struct {
 	config      *Config
 	scale       scale
 	identifiers identifierCounts
+	headers     []string // of all tables
 	ownWords    ownWords
 	subjects    *extsort.Sorter
 	parser      wire.Parser
@@ -121,6 +123,11 @@ func (r *reader) readAll() error {
 			return fmt.Errorf("--mapping %s fits none of the files: it is for %s", m.Name, m.describeFiles())
 		}
 	}
+	for _, header := range slices.Sorted(maps.Keys(r.config.Columns)) {
+		if findName(r.headers, header) < 0 {
+			r.addNote("--column names %q, which no file has", header)
+		}
+	}
 	r.ownWords.review(&r.Findings)
 	if err := r.reviewIdentifiers(); err != nil {
 		return err
@@ -148,7 +155,13 @@ func (r *reader) readFile(f *file) error {
 
 // VisitRows calls visit for each event, in the order in which they must be sent. It may keep the row.
 func (im *Import) VisitRows(visit func(*Row) error) error {
-	return im.sorted.Visit(func(_, value []byte) error { return visit(decodeRow(value, im.files)) })
+	index := 0
+	return im.sorted.Visit(func(_, value []byte) error {
+		row := decodeRow(value, im.files)
+		row.Index = index
+		index++
+		return visit(row)
+	})
 }
 
 // Close drops the events.

@@ -16,10 +16,13 @@ import (
 type record struct {
 	file           *file
 	findings       *Findings
+	notes          rowNotes
 	headers, names []string
 	survey         *survey
 	notations      []notation
 	zones          map[string]*time.Location // by name; the table's has none
+
+	computesQuantity bool // the mapping does, which loses its decimal places
 
 	rows      []tableRow
 	texts     []byte // of the values that were read
@@ -37,8 +40,8 @@ type cell struct {
 	text        string
 }
 
-func newRecord(config *Config, f *file, p *tablePlan, findings *Findings) *record {
-	return &record{file: f, findings: findings, headers: p.source.headers, names: numberRepeats(p.source.names),
+func newRecord(config *Config, f *file, p *tablePlan, findings *Findings, notes rowNotes) *record {
+	return &record{file: f, findings: findings, notes: notes, headers: p.source.headers, names: numberRepeats(p.source.names),
 		survey: p.survey, zones: map[string]*time.Location{"": cmp.Or(config.Zone, time.UTC)}}
 }
 
@@ -87,7 +90,7 @@ func (r *record) readShared(use *mapping.Use) (shared wire.Value, from int) {
 		case use.As == mapping.AsTime:
 			isNear, isEarlier := r.compareTimes(string(v.Bytes()), string(shared.Bytes()), use.Column)
 			if !isNear {
-				r.doubtNumber(row, from, use, "date")
+				r.doubtNumber(row, from, use, "time")
 			}
 			if isEarlier {
 				shared, from = v, row
@@ -130,9 +133,11 @@ func (r *record) compareTimes(a, b string, column int) (isNear, isEarlier bool) 
 	x, _, errA := textfile.ParseTime(a, order, zone)
 	y, _, errB := textfile.ParseTime(b, order, zone)
 	if errA != nil || errB != nil {
-		return false, errA != nil // so that the faulty one is read, and reported
+		return errA == nil || errB == nil, errA != nil // so that the faulty one is read, and reported
 	}
-	return x.Sub(y).Abs() <= time.Hour || x.In(zone).Format(time.DateOnly) == y.In(zone).Format(time.DateOnly), x.Before(y)
+	isSameDay := x.In(zone).Format(time.DateOnly) == y.In(zone).Format(time.DateOnly)
+	standTogether := r.rows[len(r.rows)-1].ordinal-r.rows[0].ordinal < len(r.rows)
+	return x.Sub(y).Abs() <= time.Hour || isSameDay && standTogether, x.Before(y)
 }
 
 // checkCurrency compares the signs of the record's amounts with the currency of one of its events.

@@ -1,8 +1,6 @@
 package importfile
 
 import (
-	"bytes"
-
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/state"
 )
@@ -49,6 +47,7 @@ type Row struct {
 	Key     string // its order, or else its SKU
 	Subject string // what the events of one order, receipt or shelf have in common; empty for others
 	Phase   int
+	Index   int        // among all rows, in the order in which they are sent
 	Time    state.Time // its own, or its order's if that is later
 
 	from origin
@@ -71,9 +70,6 @@ func (row *Row) Label() string {
 	}
 	return row.Type
 }
-
-// CompareTimes orders rows of one phase as a real import sends them.
-func CompareTimes(a, b *Row) int { return bytes.Compare(a.appendOrder(nil), b.appendOrder(nil)) }
 
 // appendOrder completes a key by which rows are sorted in time.
 func (row *Row) appendOrder(key encoder) encoder {

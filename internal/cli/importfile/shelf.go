@@ -1,13 +1,19 @@
 package importfile
 
 import (
+	"hash/maphash"
+	"slices"
 	"strconv"
 
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/state"
 )
 
 // reviewShelf returns the counts of one SKU, location and pool that are sent.
 func (s *subjectReview) reviewShelf(rows []*Row) []*Row {
+	if len(rows) > 1 {
+		rows = s.dropRecounted(rows)
+	}
 	kept := rows[:1]
 	for _, row := range rows[1:] {
 		last := kept[len(kept)-1]
@@ -39,6 +45,24 @@ func (s *subjectReview) reviewShelf(rows []*Row) []*Row {
 		}
 	}
 	return kept
+}
+
+// dropRecounted leaves each lot or bin only its latest count, if they are to be added up.
+func (s *subjectReview) dropRecounted(rows []*Row) []*Row {
+	latest := map[uint64]state.Time{}
+	for _, row := range rows {
+		if e := s.parseEvent(row.Event); !row.from.file.isTable {
+			row.from.unusedHash = maphash.String(hashSeed, readMember(e, "lot")+"/"+readMember(e, "batch")+"/"+readMember(e, "bin"))
+		}
+		latest[row.from.unusedHash] = row.Time
+	}
+	return slices.DeleteFunc(rows, func(row *Row) bool {
+		isRecounted := len(latest) > 1 && row.from.file.assume.answer(askSameShelf) == "add" && row.Time < latest[row.from.unusedHash]
+		if isRecounted {
+			s.notes.add(row.Position, 1, "left out, since a later row counts the same lot or bin")
+		}
+		return isRecounted
+	})
 }
 
 // addCount adds the quantity of another count to a row's. If one is no number the sum is none, and a node refuses it.

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/internal/textfile"
@@ -134,12 +135,12 @@ func (s *shortForm) addType(eventType string, conditions []object) error {
 	if err != nil {
 		return err
 	}
-	time, err := s.joinTime(eventType, c.times)
+	when, err := s.joinTime(eventType, c.times)
 	if err != nil {
 		return err
 	}
-	if time != nil {
-		c.fields["time"] = time
+	if when != nil {
+		c.fields["time"] = when
 	}
 	if steps[eventType].phase == phaseTrade {
 		s.addGroup(eventType, conditions, c.fields)
@@ -229,7 +230,8 @@ func (s *shortForm) joinTime(eventType string, columns []int) (any, error) {
 		return nil, errors.New(`has no column "time"; --column can rename one`)
 	}
 	clock := slices.IndexFunc(columns, func(i int) bool {
-		return s.survey.columns[i].filled == 0 || textfile.IsClock(s.survey.columns[i].first)
+		_, _, err := textfile.ParseTime(strings.TrimSpace("20000101 "+s.survey.columns[i].first), "", time.UTC)
+		return err == nil
 	})
 	if clock < 0 || len(columns) > 2 {
 		return nil, errors.New(`has two columns for "time", which are not a date and its time of day; --column HEADER=- leaves one out`)

@@ -41,6 +41,7 @@ func (r *reader) reviewSubjects() error {
 // reviewRows takes the events of one subject in the order of their times.
 func (s *subjectReview) reviewRows(rows []*Row) {
 	var repeats map[*Row]bool
+	lead := rows[0]
 	switch rows[0].Phase {
 	case phaseStock:
 		rows = s.reviewShelf(rows)
@@ -50,15 +51,16 @@ func (s *subjectReview) reviewRows(rows []*Row) {
 			return
 		}
 		s.checkCancelled(rows)
-		s.followOrder(rows)
+		lead = s.followOrder(rows)
 	}
 	for i, row := range rows {
 		isReplaced := row.Type == TypeCount && i < len(rows)-1
-		s.emitRow(row, !repeats[row] && !isReplaced)
+		s.emitRow(row, lead, !repeats[row] && !isReplaced)
 	}
 }
 
-func (s *subjectReview) emitRow(row *Row, isSummed bool) {
+// emitRow passes a row on. In a dry run, all rows of a subject take the turn of its leading one.
+func (s *subjectReview) emitRow(row, lead *Row, isSummed bool) {
 	e := s.parseEvent(row.Event)
 	if shorter := s.identifiers.dropShared(e); shorter != nil {
 		row.Event, row.Buyer, e = shorter, 0, s.parseEvent(shorter)
@@ -77,6 +79,7 @@ func (s *subjectReview) emitRow(row *Row, isSummed bool) {
 	if row.Type == TypeCount { // so that a node loads each SKU once
 		key.addSortedText(row.Key)
 	} else if s.config.IsDryRun {
+		key = lead.appendOrder(key)
 		key.addSortedText(row.Subject)
 	}
 	s.key, s.value = row.appendOrder(key), row.encode(s.value[:0])
@@ -166,21 +169,16 @@ func (s *subjectReview) checkCancelled(rows []*Row) {
 
 // takesGoodsBack reports whether a receipt has a negative quantity, or an open order a cancelled one.
 func (s *subjectReview) takesGoodsBack(row *Row) bool {
-	for _, l := range s.parseEvent(row.Event).Member("lines").All {
-		if readDecimal(l, "quantity") < 0 {
-			return true
-		}
-	}
 	for _, l := range row.Open {
 		if l.Cancelled > 0 {
 			return true
 		}
 	}
-	return false
+	return hasNegativeLine(s.parseEvent(row.Event))
 }
 
-// followOrder lets what follows an order come after it, whatever its time.
-func (s *subjectReview) followOrder(rows []*Row) {
+// followOrder lets what follows an order come after it, whatever its time. It returns the order, or else the first row.
+func (s *subjectReview) followOrder(rows []*Row) *Row {
 	var placed *Row
 	for _, row := range rows {
 		if row.Type == typeOrder && (placed == nil || len(row.Open) > 0) {
@@ -188,7 +186,7 @@ func (s *subjectReview) followOrder(rows []*Row) {
 		}
 	}
 	if placed == nil {
-		return
+		return rows[0]
 	}
 	isEnded := false
 	for _, row := range rows {
@@ -199,4 +197,5 @@ func (s *subjectReview) followOrder(rows []*Row) {
 	if !isEnded {
 		s.unshipped++
 	}
+	return placed
 }

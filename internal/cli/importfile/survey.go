@@ -24,8 +24,8 @@ type columnSurvey struct {
 	first  string
 	mark   evidence[byte]
 	order  evidence[string]
-	// Some cell is digits, a point, and anything but one 0. So a name such as 17850.0 is no whole number in disguise.
-	hasFractions bool
+	// Some cell is a number that does not end in .0. So a name such as 17850.0 is no whole number in disguise.
+	hasOtherNumbers bool
 }
 
 // evidence is what cells prove.
@@ -69,10 +69,18 @@ func surveyTable(s *source, shapes []wire.Shape) (*survey, error) {
 func (c *columnSurvey) add(cell string) {
 	c.filled, c.first = c.filled+1, cmp.Or(c.first, cell)
 	c.mark.add(textfile.ShowMark(cell))
-	c.order.add(textfile.ShowDateOrder(cell))
-	if _, fraction := splitFraction(cell); fraction != "" && fraction != "0" {
-		c.hasFractions = true
+	if order := textfile.ShowDateOrder(cell); order != "dmy" || !mayBeginWithYear(cell) {
+		c.order.add(order)
 	}
+	if _, fraction := splitFraction(cell); fraction != "" && fraction != "0" || strings.TrimLeft(cell, "0123456789") == "" {
+		c.hasOtherNumbers = true
+	}
+}
+
+// mayBeginWithYear recognises a date such as 26/03/04.
+func mayBeginWithYear(cell string) bool {
+	date, _, _ := strings.Cut(cell, " ")
+	return len(date) == len("26/03/04") && (date[2] == '/' || date[2] == '-') && date[5] == date[2]
 }
 
 // splitFraction returns the digits before a point or comma, and whatever follows it. Other texts have no fraction.

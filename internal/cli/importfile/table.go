@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -24,6 +25,7 @@ type tableReader struct {
 
 	uses         []*mapping.Use // of the columns that the file has
 	used, unused []int
+	telling      []int // the unused columns that tell two rows apart
 	totals       *totalFinder
 	cancels      cancelMarks
 	grouper      *grouper
@@ -39,6 +41,7 @@ func (r *reader) readTable(f *file) error {
 		return err
 	}
 	f.isTable, f.isGrouped, f.preview.Rows = true, plan.spec["group"] != nil, plan.survey.rows
+	r.headers = append(r.headers, plan.source.headers...)
 	if plan.survey.rows == 0 {
 		f.preview.Mapping = cmp.Or(plan.mapping, new(Mapping)).Name
 		r.addNote("%s: has no rows", f.Path)
@@ -63,7 +66,7 @@ func (r *reader) readTable(f *file) error {
 
 // bindMapping compiles the mapping, whose uses of the columns tell all other parts what these hold.
 func (t *tableReader) bindMapping() (err error) {
-	t.record = newRecord(t.config, t.file, t.tablePlan, &t.Findings)
+	t.record = newRecord(t.config, t.file, t.tablePlan, &t.Findings, t.notes)
 	if t.mapper, err = t.config.compileMapping(t.file, t.mapping, t.spec, t.record); err != nil {
 		return err
 	}
@@ -81,6 +84,10 @@ func (t *tableReader) bindMapping() (err error) {
 			t.unused = append(t.unused, column)
 		}
 	}
+	t.telling = slices.DeleteFunc(slices.Clone(t.unused), func(column int) bool { return !t.file.isGrouped && isEnvelopeName(t.source.names[column]) })
+	t.record.computesQuantity = slices.ContainsFunc(t.uses, func(use *mapping.Use) bool {
+		return use.As == mapping.AsNumber && strings.HasSuffix(use.Field, "quantity")
+	})
 	if t.mapping == nil {
 		t.typeColumn = findName(t.source.names, "type")
 	}
@@ -105,6 +112,9 @@ func listColumns(uses []*mapping.Use, isWanted func(*mapping.Use) bool) (columns
 	return slices.Compact(columns)
 }
 
+// isEnvelopeName knows the columns that events have, and that an import does not need.
+func isEnvelopeName(name string) bool { return findName([]string{"id", "source", "type"}, name) >= 0 }
+
 func hasFilled(cells []string, columns []int) bool {
 	return slices.ContainsFunc(columns, func(column int) bool { return cells[column] != "" })
 }
@@ -125,8 +135,7 @@ func (t *tableReader) readRow(table *textfile.Table, cells []string) error {
 	case !hasFilled(cells, t.used):
 		t.notes.add(at, 1, "left out, since all columns that are read are empty")
 		return nil
-	case t.totals.isTotal(cells, at.Line):
-		t.notes.add(at, 1, "left out as a row of totals")
+	case t.isTotal(cells, at):
 		return nil
 	case t.typeColumn >= 0 && cells[t.typeColumn] != "" && t.survey.types[strings.ToLower(cells[t.typeColumn])] == nil:
 		t.refuseRow(at, "", errNoEventType)
@@ -139,7 +148,8 @@ func (t *tableReader) readRow(table *textfile.Table, cells []string) error {
 	}
 	t.rows++
 	row := &t.single[0]
-	*row = tableRow{cells: cells, line: at.Line, ordinal: t.rows, section: table.Section(), unusedHash: hashCells(cells, t.unused), cancelMark: t.cancels.findMark(cells)}
+	*row = tableRow{cells: cells, line: at.Line, ordinal: t.rows, section: table.Section(), unusedHash: hashCells(cells, t.telling)}
+	row.cancelled, row.stated = t.cancels.readMarks(cells)
 	t.record.begin(t.single[:])
 	isGrouped := t.mapper.FindGroupKey(&t.grouper.key)
 	isNumberFaulty := t.record.fault != nil && len(t.grouper.key.Number) == 0
@@ -166,8 +176,8 @@ func (t *tableReader) readRecord(rows []tableRow) error {
 		if rows[i].isStray {
 			t.record.fail(i, errors.New("the row has no number, and may belong to the event above it"))
 		}
-		if rows[i].cancelMark > 0 {
-			from.cancelledBy = t.source.headers[t.cancels[rows[i].cancelMark-1].column]
+		if rows[i].cancelled != 0 {
+			from.cancelledBy = t.source.headers[t.cancels[bits.TrailingZeros(uint(rows[i].cancelled))].column]
 		}
 	}
 	mapped, err := t.mapper.MapRecord(nil)
@@ -206,7 +216,7 @@ func (t *tableReader) describeColumns() {
 	}
 	for _, column := range t.unused {
 		p.Unused = append(p.Unused, t.source.headers[column])
-		if name := t.source.names[column]; t.mapping == nil && !slices.Contains([]string{"", "id", "source", "type"}, foldName(name)) {
+		if name := t.source.names[column]; t.mapping == nil && foldName(name) != "" && !isEnvelopeName(name) {
 			t.addNote("%s: the column %q is no field, and is left out; --column can rename it", t.file.Path, name)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/internal/textfile"
@@ -15,6 +14,7 @@ import (
 type totalFinder struct {
 	plan                *tablePlan
 	notations           []notation
+	isOfTrade           bool
 	keys, skus, numbers []int // columns; the keys say what a row is about
 	sums                map[string]*runningSums
 	values              []float64 // of the row at hand; NaN for none
@@ -35,11 +35,22 @@ func newTotalFinder(plan *tablePlan, uses []*mapping.Use, notations []notation) 
 		return isKey && use.Column != plan.source.width && plan.survey.columns[use.Column].filled > 0
 	})
 	f.numbers = listColumns(uses, func(use *mapping.Use) bool { return isNumeric(use) && use.Field != "lines.line" })
+	f.isOfTrade = slices.ContainsFunc(uses, func(use *mapping.Use) bool { return use.Field == "lines.sku" })
 	f.values = make([]float64, len(f.numbers))
 	return f
 }
 
-func (f *totalFinder) isTotal(cells []string, line int) bool {
+// verdict is what a row is taken for.
+type verdict int
+
+const (
+	ordinaryRow verdict = iota
+	likelyTotal         // the user is asked
+	certainTotal
+)
+
+// judgeRow takes the rows in their order.
+func (f *totalFinder) judgeRow(cells []string, line int) verdict {
 	pivot := ""
 	if s := f.plan.source; s.keys != nil {
 		pivot = cells[s.width]
@@ -52,9 +63,9 @@ func (f *totalFinder) isTotal(cells []string, line int) bool {
 	for i, column := range f.numbers {
 		f.values[i] = estimateNumber(cells[column], f.notations[column].mark)
 	}
-	if f.judgeRow(cells, line, sums) {
+	if v := f.describeRow(cells, line, sums).judge(); v != ordinaryRow {
 		clear(sums.part)
-		return true
+		return v
 	}
 	sums.rows++
 	for i, value := range f.values {
@@ -62,7 +73,7 @@ func (f *totalFinder) isTotal(cells []string, line int) bool {
 			sums.all[i], sums.part[i] = sums.all[i]+value, sums.part[i]+value
 		}
 	}
-	return false
+	return ordinaryRow
 }
 
 func estimateNumber(text string, mark byte) float64 {
@@ -80,27 +91,74 @@ func estimateNumber(text string, mark byte) float64 {
 	return value
 }
 
-func (f *totalFinder) judgeRow(cells []string, line int, sums *runningSums) bool {
-	column, isBare := f.findLabel(cells)
-	if column < 0 && (len(f.keys) == 0 || hasFilled(cells, f.keys)) {
-		return false
-	}
-	others := slices.DeleteFunc(slices.Clone(f.keys), func(key int) bool { return key == column })
-	isKey, isSKU := len(others) < len(f.keys), slices.Contains(f.skus, column)
+// rowSigns is what speaks for or against a total.
+type rowSigns struct {
+	label                  textfile.TotalLabel
+	isLabelSKU, isLabelKey bool
+	otherKeys, filledKeys  int // beside the label
+	lacksSKU, lacksNumber  bool
+	addsUp                 bool
+	rowsAbove              int
+	isFirst, isLast        bool
+	isOfTrade              bool
+}
+
+func (f *totalFinder) describeRow(cells []string, line int, sums *runningSums) rowSigns {
+	column, label := f.findLabel(cells)
 	matches, misses, gaps := f.compareSums(sums)
-	switch v := f.plan.survey; {
-	case column < 0:
-		return matches > 0
-	case !isSKU && len(f.skus) > 0 && !hasFilled(cells, f.skus):
-		return isBare || matches > 0 || !hasFilled(cells, others)
-	case !isKey:
-		return len(others) > 0 && !hasFilled(cells, others)
-	case !isBare:
-		return matches > 0 && misses == 0 && (sums.rows > 1 || len(others) > 0 && !hasFilled(cells, others))
-	case len(others) == 0:
-		return matches > 0 || line == v.firstLine || line == v.lastLine
+	s := rowSigns{
+		label: label, isLabelSKU: slices.Contains(f.skus, column), isLabelKey: slices.Contains(f.keys, column),
+		lacksSKU: len(f.skus) > 0 && !hasFilled(cells, f.skus), lacksNumber: gaps > 0,
+		addsUp: matches > 0 && misses == 0, rowsAbove: sums.rows,
+		isFirst: line == f.plan.survey.firstLine, isLast: line == f.plan.survey.lastLine, isOfTrade: f.isOfTrade,
 	}
-	return matches > 0 && misses == 0 || gaps > 0 && isSKU || !hasFilled(cells, others)
+	for _, key := range f.keys {
+		if key == column {
+			continue
+		}
+		s.otherKeys++
+		if cells[key] != "" && (label == textfile.NoTotal || textfile.ReadTotalLabel(cells[key]) != textfile.BareTotal) {
+			s.filledKeys++
+		}
+	}
+	return s
+}
+
+func (s rowSigns) judge() verdict {
+	// One row equals another too often by chance.
+	hasSums, lacksKeys := s.addsUp && s.rowsAbove >= 2, s.otherKeys > 0 && s.filledKeys == 0
+	switch {
+	case s.label == textfile.NoTotal && s.lacksSKU && lacksKeys && hasSums: // ,,9
+		return certainTotal
+	case s.label == textfile.NoTotal && s.isLast && s.addsUp && s.rowsAbove >= 5 && !s.isOfTrade: // a word that we don't know
+		return likelyTotal
+	case s.label == textfile.NoTotal:
+		return ordinaryRow
+	case s.lacksSKU && (lacksKeys || s.addsUp): // Depot total,,9
+		return certainTotal
+	case !s.isLabelKey: // it is a brand, or somebody's name
+		return ordinaryRow
+	case s.label == textfile.BareTotal:
+		return s.judgeBareLabel(hasSums, lacksKeys)
+	case !s.isLabelSKU || s.isOfTrade && !lacksKeys: // a store named Total Fitness, or an order of Total Care
+		return ordinaryRow
+	case lacksKeys && s.addsUp && !s.isOfTrade: // Total depot,,9
+		return certainTotal
+	case hasSums, lacksKeys && !s.isOfTrade:
+		return likelyTotal
+	}
+	return ordinaryRow
+}
+
+// judgeBareLabel is for a row whose SKU, number, location or time is nothing but a word for a total.
+func (s rowSigns) judgeBareLabel(hasSums, lacksKeys bool) verdict {
+	switch {
+	case hasSums, lacksKeys, s.lacksSKU, s.lacksNumber && s.isOfTrade, s.addsUp && s.otherKeys == 0:
+		return certainTotal
+	case s.addsUp, !s.isLabelSKU && !s.isOfTrade, s.otherKeys == 0 && (s.isFirst || s.isLast):
+		return likelyTotal
+	}
+	return ordinaryRow
 }
 
 // compareSums counts the row's numbers that are sums of those above, those that are not, and the usual ones that it lacks.
@@ -122,39 +180,31 @@ func (f *totalFinder) compareSums(sums *runningSums) (matches, misses, gaps int)
 	return matches, misses, gaps
 }
 
-// findLabel returns the key, or else the first filled cell, that has a word for a total, or -1. A bare label has nothing else.
-func (f *totalFinder) findLabel(cells []string) (column int, isBare bool) {
+// findLabel returns the key, or else the first filled cell, that has a word for a total, or -1.
+func (f *totalFinder) findLabel(cells []string) (column int, label textfile.TotalLabel) {
 	for _, column := range f.keys {
-		if isLabel, isBare := readLabel(cells[column]); isLabel {
-			return column, isBare
+		if label := textfile.ReadTotalLabel(cells[column]); label != textfile.NoTotal {
+			return column, label
 		}
 	}
 	column = slices.IndexFunc(cells, func(cell string) bool { return cell != "" })
-	if isLabel, isBare := readLabel(cells[column]); isLabel {
-		return column, isBare
+	if label := textfile.ReadTotalLabel(cells[column]); label != textfile.NoTotal {
+		return column, label
 	}
-	return -1, false
+	return -1, textfile.NoTotal
 }
 
-var totalWords = makeSet("total,totals,subtotal,subtotals,sub-total,sub total,grand total,grand totals,report total,overall total,sum,summary," +
-	"summe,gesamt,insgesamt,gesamtsumme,endsumme,zwischensumme,ergebnis,gesamtergebnis,total général,sous-total,totaux,somme,total general,totales," +
-	"total geral,totale,totale complessivo,totaal,eindtotaal,totalt,summa,suma,i alt,yhteensä,razem,celkem,összesen,toplam,итого,всего," +
-	"合计,总计,小计,汇总,合計,總計,総計,小計,합계,총계")
-
-func makeSet(list string) map[string]bool {
-	set := map[string]bool{}
-	for word := range strings.SplitSeq(list, ",") {
-		set[word] = true
+// isTotal reports whether a row is left out as a total.
+func (t *tableReader) isTotal(cells []string, at Position) bool {
+	answer := t.file.assume.answer(askTotals)
+	if answer == "keep" {
+		return false
 	}
-	return set
-}
-
-// readLabel recognises "Total:", "** Grand total **", "Total (3 items)" and "Depot Total".
-func readLabel(cell string) (isLabel, isBare bool) {
-	text := strings.ToLower(strings.TrimSuffix(strings.Trim(cell, " :*-=[]<>"), "："))
-	if totalWords[text] {
-		return true, true
+	v := t.totals.judgeRow(cells, at.Line)
+	if v == likelyTotal && answer == "" {
+		t.addDoubt(at, askTotals, "the row may be a total of others")
+	} else if v != ordinaryRow {
+		t.notes.add(at, 1, "left out as a row of totals")
 	}
-	first, last := strings.IndexAny(text, " :"), strings.LastIndexByte(text, ' ')
-	return first > 0 && (totalWords[text[:first]] || totalWords[text[last+1:]] || strings.HasPrefix(text, "grand total")), false
+	return v != ordinaryRow
 }

@@ -2,6 +2,7 @@ package importfile
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -9,6 +10,9 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
+
+// ErrWeighedUnknown is what [Config.ListWeighed] returns for a cluster that is too old to list them.
+var ErrWeighedUnknown = errors.New("the cluster lists its weighed products only after 'anabranch cluster upgrade'")
 
 // scale turns the quantities of a table into those of events, which count weighed goods in thousandths.
 type scale struct {
@@ -19,14 +23,9 @@ type scale struct {
 
 	// The first quantity with decimal places that was taken for pieces.
 	pieces Position
-	// The first weights of the file at hand whose form had to tell what they count.
-	whole, round, fractional Position
+	// The first weights of the file at hand whose forms are like 25, like 25.0, and like 2.5 or 25 kg.
+	whole, round, inUnits Position
 }
-
-var (
-	wholeUnits      = makeSet("kg,kgs,kgm,kilo,kilogram,kilograms,kilogramm,l,ltr,litre,litres,liter,liters,m,mtr,metre,metres,meter,meters,lb,lbs")
-	thousandthUnits = makeSet("g,gr,grm,gram,grams,gramm,ml,mm")
-)
 
 func (s *scale) addWeighed(sku string, at Position) {
 	if s.pieces.Line > 0 && !s.weighs(sku) {
@@ -49,47 +48,72 @@ func (s *scale) weighs(sku string) bool {
 
 // goods is what a quantity counts.
 type goods struct {
-	isWeighed bool
-	unit      string
+	isWeighed   bool
+	hasDecimals bool // it says so itself, as an event does
+	hasPrice    bool
+	unit        string
 }
 
 // convertQuantity takes a number with its places and unit, as [record.parseNumber] writes it. isSure reports that it is
 // a weight of which the file or a flag says how it counts.
 func (s *scale) convertQuantity(text string, of goods, r *record) (quantity string, isSure bool, err error) {
-	if !of.isWeighed && !strings.ContainsAny(text, ". ") {
+	if !of.isWeighed && of.unit == "" && !strings.ContainsAny(text, ". ") {
 		return text, false, nil
 	}
 	n, err := textfile.ParseNumber(text, '.')
 	if err != nil {
 		return "", false, fmt.Errorf("%.80q %w", text, err)
 	}
-	unit, answer := strings.ToLower(cmp.Or(n.Unit, of.unit)), r.file.assume.answer(askWeights)
-	if !of.isWeighed || thousandthUnits[unit] || answer == "thousandths" {
-		return n.Plain, of.isWeighed, s.checkWhole(n, text, of, r)
+	n.Unit = cmp.Or(n.Unit, of.unit)
+	if !of.isWeighed {
+		if n.Unit != "" && textfile.FindMeasure(n.Unit) != textfile.Pieces {
+			r.notes.add(r.locate(0), 1, "the quantity counts as pieces whatever its unit, since the product is not weighed")
+		}
+		return n.Plain, false, s.checkWhole(n, text, of, r)
 	}
 	millionths, ok := textfile.ParseMillionths(n.Plain)
-	if !ok || millionths%1000 != 0 {
+	isInUnits, isSure := s.chooseScale(n, max(millionths, -millionths), of, r)
+	switch {
+	case !isInUnits:
+		return n.Plain, isSure, s.checkWhole(n, text, of, r)
+	case !ok || millionths%1000 != 0:
 		return "", false, fmt.Errorf("%s is no weight in whole thousandths", n.Plain)
 	}
-	const maxUnits = event.MaxQuantity / 1000 * int64(state.One)
-	at, isLarge, hasFraction := r.locate(0), max(millionths, -millionths) > maxUnits, millionths%int64(state.One) != 0
-	switch {
-	case answer == "units", wholeUnits[unit] && !isLarge:
-	case millionths == 0:
-		return "0", false, nil
-	case wholeUnits[unit]:
-		s.findings.addDoubt(at, askWeights, "%s %s are more than a weighed quantity can be", n.Plain, unit)
-	case isLarge && !hasFraction:
-		return n.Plain, false, nil
-	case n.Places == 0 && !hasFraction:
-		s.whole = cmp.Or(s.whole, at)
-		return n.Plain, false, nil
-	case n.Places < 3 && !hasFraction:
-		s.round = cmp.Or(s.round, at)
-	default:
-		s.fractional = cmp.Or(s.fractional, at)
-	}
 	return fmt.Sprint(millionths / 1000), true, nil
+}
+
+// chooseScale tells whether a weight counts whole units or thousandths, by its unit, a flag, or else its form.
+func (s *scale) chooseScale(n textfile.Number, millionths int64, of goods, r *record) (isInUnits, isSure bool) {
+	const maxUnits = event.MaxQuantity / 1000 * int64(state.One)
+	at, measure, answer := r.locate(0), textfile.FindMeasure(n.Unit), r.file.assume.answer(askWeights)
+	isWhole := millionths%int64(state.One) == 0
+	switch {
+	case answer != "":
+		return answer == "units" && measure != textfile.Thousandths, true
+	case millionths == 0, of.hasDecimals && isWhole && n.Places < 3:
+		return false, false
+	case measure == textfile.Thousandths:
+		if of.hasPrice {
+			r.notes.add(at, 1, "the price is taken to be for a thousand "+strings.ToLower(n.Unit))
+		}
+		return false, true
+	case isWhole && millionths > maxUnits: // no quantity can be so many units
+		if measure == textfile.WholeUnits {
+			s.whole = cmp.Or(s.whole, at)
+		}
+		return false, false
+	case measure == textfile.WholeUnits:
+	case n.Unit != "":
+		s.findings.addDoubt(at, askWeights, "the product is weighed, and the unit %.20q does not say how it counts", n.Unit)
+	case isWhole && n.Places == 0 && !r.computesQuantity:
+		s.whole = cmp.Or(s.whole, at)
+		return false, false
+	case isWhole && n.Places < 3:
+		s.round = cmp.Or(s.round, at)
+		return true, true
+	}
+	s.inUnits = cmp.Or(s.inUnits, at)
+	return true, true
 }
 
 // checkWhole is for a quantity that counts as it is written.
@@ -105,7 +129,7 @@ func (s *scale) checkWhole(n textfile.Number, text string, of goods, r *record) 
 		return fmt.Errorf("%s is not a whole number of thousandths", n.Plain)
 	case hasFraction:
 		return fmt.Errorf("%s is not a whole number; if the goods are weighed, import their product with decimals 3", n.Plain)
-	case !of.isWeighed:
+	case !of.isWeighed && (n.Places > 0 || textfile.FindMeasure(n.Unit) == textfile.WholeUnits):
 		s.pieces = cmp.Or(s.pieces, r.locate(0))
 	}
 	return nil
@@ -113,13 +137,19 @@ func (s *scale) checkWhole(n textfile.Number, text string, of goods, r *record) 
 
 // endFile asks about the weights of a file that do not speak for themselves.
 func (s *scale) endFile() error {
-	if s.fractional.Line > 0 && s.whole.Line > 0 {
-		s.findings.addDoubt(s.whole, askWeights, "a weighed quantity has no decimal places, but that of line %d has", s.fractional.Line)
-	} else if s.fractional.Line == 0 && s.round.Line > 0 {
+	if s.inUnits.Line > 0 && s.whole.Line > 0 {
+		s.findings.addDoubt(s.whole, askWeights, "a weighed quantity seems to count thousandths, but that of line %d counts whole units", s.inUnits.Line)
+	} else if s.inUnits.Line == 0 && s.round.Line > 0 {
 		s.findings.addDoubt(s.round, askWeights, "a weighed quantity may count whole units or thousandths")
 	} else if s.whole.Line > 0 {
 		s.findings.addNote("%s: weighed quantities without decimal places count thousandths, unless you say --weights units", s.whole)
 	}
-	s.whole, s.round, s.fractional = Position{}, Position{}, Position{}
-	return s.err
+	s.whole, s.round, s.inUnits = Position{}, Position{}, Position{}
+	if !errors.Is(s.err, ErrWeighedUnknown) {
+		return s.err
+	}
+	if s.pieces.Line > 0 {
+		s.findings.addNote("%s: the quantity may be a weight, but counts as pieces unless the files have its product: %v", s.pieces, s.err)
+	}
+	return nil
 }

@@ -1,11 +1,13 @@
 package retailcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
@@ -30,64 +32,77 @@ type stockForecast struct {
 
 // reviewOpenOrders notes the units that hold nothing. For a dry run it also works out what would exceed the stock.
 func (r *importRun) reviewOpenOrders(ctx context.Context) error {
+	if !r.hasOpenOrders {
+		return nil
+	}
 	f := stockForecast{r, wire.NewKeylessDecoder(retailwire.Formats()...), map[string][]*importfile.Row{}, map[string][]inventory.StockPlace{}}
-	var unserved []importfile.Position
-	if r.result.DryRun && len(r.openOrders) > 0 {
-		slices.SortFunc(r.openOrders, importfile.CompareTimes)
+	if r.result.DryRun {
 		if err := f.collectCounts(); err != nil {
 			return err
 		}
 	}
-	for _, row := range r.openOrders {
-		e, _, err := decodeImported[*event.OrderPlaced](f.decoder, row)
-		if err == nil && r.result.DryRun {
-			err = f.reserveOrder(ctx, e, row.Open)
-		}
-		if err != nil {
-			return err
-		}
+	var unserved int
+	var first importfile.Position
+	err := f.visitOpenOrders(func(row *importfile.Row, e *event.OrderPlaced) error {
 		for i, l := range row.Open {
 			left := e.Lines[i].Quantity - l.Cancelled
 			for _, p := range slices.Concat(l.Reserved, l.Shipped) {
 				left -= p.Quantity
 			}
 			if left > 0 && e.Lines[i].UnitPrice >= 0 {
-				unserved = append(unserved, row.Position)
+				unserved, first = unserved+1, cmp.Or(first, row.Position)
 			}
 		}
+		if r.result.DryRun {
+			return f.reserveOrder(ctx, e, row.Open)
+		}
+		return nil
+	})
+	if unserved > 0 {
+		r.addNote("in %d of the open lines, first at %s, units are neither reserved, shipped nor cancelled; nothing is allocated for them", unserved, first)
 	}
-	if len(unserved) > 0 {
-		r.addNote("in %d of the open lines, first at %s, units are neither reserved, shipped nor cancelled; nothing is allocated for them", len(unserved), unserved[0])
-	}
-	return nil
+	return err
 }
 
-// collectCounts keeps the files' counts of the places at which open orders reserve.
-func (f *stockForecast) collectCounts() error {
-	isWanted, isRefused := map[[2]string]bool{}, map[importfile.Position]bool{}
-	for _, row := range f.run.openOrders {
+// visitOpenOrders reads those again that the nodes have accepted, the oldest first.
+func (f *stockForecast) visitOpenOrders(visit func(*importfile.Row, *event.OrderPlaced) error) error {
+	last := ""
+	return f.run.files.VisitRows(func(row *importfile.Row) error {
+		if len(row.Open) == 0 || f.run.isRefused(row) || row.Key == last {
+			return nil
+		}
+		last = row.Key // a repeat reserves nothing
 		e, _, err := decodeImported[*event.OrderPlaced](f.decoder, row)
 		if err != nil {
 			return err
 		}
+		return visit(row, e)
+	})
+}
+
+// collectCounts keeps the files' counts of the places at which open orders reserve.
+func (f *stockForecast) collectCounts() error {
+	isWanted := map[[2]string]bool{}
+	err := f.visitOpenOrders(func(row *importfile.Row, e *event.OrderPlaced) error {
 		for i, l := range e.Lines {
 			for _, p := range row.Open[i].Reserved {
-				isWanted[[2]string{l.SKU, p.Location}] = true
+				isWanted[[2]string{l.SKU, strings.Clone(p.Location)}] = true
 			}
 		}
-	}
-	for _, refusal := range f.run.files.Refused {
-		isRefused[refusal.Position] = true
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	return f.run.files.VisitRows(func(row *importfile.Row) error {
-		if row.Type != importfile.TypeCount || isRefused[row.Position] {
+		if row.Type != importfile.TypeCount || f.run.isRefused(row) {
 			return nil
 		}
-		// A count that can't be read is one of the refused that are not listed.
-		if count, _, err := decodeImported[*event.StockCounted](f.decoder, row); err == nil && isWanted[[2]string{count.SKU, count.Location}] {
+		count, _, err := decodeImported[*event.StockCounted](f.decoder, row)
+		if err == nil && isWanted[[2]string{count.SKU, count.Location}] {
 			f.counts[count.SKU] = append(f.counts[count.SKU], row)
 		}
-		return nil
+		return err
 	})
 }
 

@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 )
 
 // importRun sends the rows of an import, one batch at a time. Any request may be repeated.
@@ -35,7 +36,9 @@ type importRun struct {
 	clockMoved time.Time
 	batchBytes int
 	result     importResult
-	openOrders []*importfile.Row // that were not refused
+
+	hasOpenOrders bool
+	refused       []uint64 // a bit for each row
 }
 
 const (
@@ -91,9 +94,8 @@ func (r *importRun) listWeighed(ctx context.Context) (map[string]int64, error) {
 	all := map[string]int64{}
 	for query := (url.Values{}); ; {
 		page, err := callPatiently[importbody.WeighedProducts](ctx, r, api.Get(query, "imports", "weighed"))
-		if isNotFound(err) {
-			r.addNote("this node does not list its weighed products, so only those of the files are known as such")
-			return all, nil
+		if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusNotFound || p.Code == operators.CodeLevelNeeded) {
+			return nil, importfile.ErrWeighedUnknown
 		}
 		maps.Copy(all, page.Decimals)
 		if err != nil || page.Next == "" {
@@ -104,7 +106,7 @@ func (r *importRun) listWeighed(ctx context.Context) (map[string]int64, error) {
 }
 
 func (r *importRun) importRows(ctx context.Context) error {
-	r.batchBytes = importBatchBytes
+	r.batchBytes, r.refused = importBatchBytes, make([]uint64, r.files.Events/64+1)
 	if err := r.checkCluster(ctx); err != nil {
 		return err
 	}
@@ -230,7 +232,7 @@ func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]im
 		batch.Rows = append(batch.Rows, row.ImportRow)
 	}
 	if r.result.DryRun {
-		path = append(path, "check")
+		path, batch.LogTime = append(path, "check"), r.logTime
 	}
 	if r.movesClock && (len(rows) == 0 || time.Since(r.clockMoved) > time.Second/2) {
 		batch.LogTime = cmp.Or(r.logTime, time.Now())
@@ -264,6 +266,7 @@ func callPatiently[T any](ctx context.Context, r *importRun, request api.Request
 func (r *importRun) recordOutcome(row *importfile.Row, o *importbody.ImportOutcome) {
 	switch count := r.result.findCount(row.Label()); o.Outcome {
 	case importbody.ImportRefused:
+		r.refused[row.Index/64] |= 1 << (row.Index % 64)
 		r.files.AddRefusal(importfile.Refusal{Position: row.Position, Type: count.Type, Code: o.Code, Detail: o.Detail})
 		return
 	case importbody.ImportDuplicate:
@@ -271,9 +274,7 @@ func (r *importRun) recordOutcome(row *importfile.Row, o *importbody.ImportOutco
 	default:
 		count.Taken++
 	}
-	if len(row.Open) > 0 {
-		r.openOrders = append(r.openOrders, row)
-	}
+	r.hasOpenOrders = r.hasOpenOrders || len(row.Open) > 0
 	for _, s := range o.Shortages {
 		r.result.Shortages = append(r.result.Shortages, importShortage{row.Key, s})
 	}
@@ -281,6 +282,10 @@ func (r *importRun) recordOutcome(row *importfile.Row, o *importbody.ImportOutco
 		sentence, _ := wire.ExplainUnknown(row.Type, field)
 		r.addNote("%s: %s", row.File, sentence)
 	}
+}
+
+func (r *importRun) isRefused(row *importfile.Row) bool {
+	return r.refused[row.Index/64]&(1<<(row.Index%64)) != 0
 }
 
 // awaitGroups waits until what the rows have caused has reached the other groups. A live cluster is never idle as
