@@ -70,13 +70,28 @@ func isFillerInDescription(text string) bool {
 	return isFiller(text) && (!isOneWord || strings.EqualFold(text, "false"))
 }
 
-// takesFillers reports whether the fillers in the list of identifiers at hand name what is stored under them.
-// They do in a split, and in an erasure of nothing else. Beside a real identifier a filler is an empty cell, and
-// erasing it would erase everybody who has shared it.
-func (r *reader) takesFillers() bool {
-	if r.kind.name != "subject.erased" {
+// admitFiller reports whether a filler in the list of identifiers at hand names what is stored under it.
+// It does in a split, and in an erasure or withdrawal of nothing else. Beside a real identifier a filler is an
+// empty cell, which would reach everybody who has shared it.
+func (r *reader) admitFiller(value string) bool {
+	if r.kind.name != "subject.erased" && !r.isWithdrawal() {
 		return r.kind.name == "identity.split"
 	}
+	// Either way the person who has asked may not be reached, so the sender is told.
+	r.noteUnknownWord("value", []byte(value))
+	return r.listsOnlyPlaceholders()
+}
+
+// isWithdrawal reports whether the list of identifiers at hand is that of a withdrawal of consent.
+func (r *reader) isWithdrawal() bool {
+	if r.kind.name != "consent.changed" {
+		return false
+	}
+	granted, _ := r.doc.FindMember(r.outer[len(r.outer)-2].node, "granted")
+	return granted != document.None && r.doc.Nodes[granted].Kind == document.KindFalse
+}
+
+func (r *reader) listsOnlyPlaceholders() bool {
 	d, list := r.doc, r.outer[len(r.outer)-1].node
 	for item := list + 1; item < d.Nodes[list].Next; item = d.Nodes[item].Next {
 		if d.Nodes[item].Kind != document.KindObject {

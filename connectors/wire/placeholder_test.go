@@ -40,3 +40,16 @@ func TestStoredFillerCanBeErasedAndSplit(t *testing.T) {
 		t.Errorf("Ann's erasure names %v; want only her", got)
 	}
 }
+
+func TestStoredFillerCanOptOut(t *testing.T) {
+	d := newDecoder(t)
+	const names = `"identifiers":[{"type":"account","value":"no"}],"purpose":"marketing"`
+	stored := event.Identifier{Type: "account", Value: string(d.privacy.appendHash(nil, "account", "no"))}
+	got := wiretest.Decode(t, d, newRecordOf("consent.changed", names+`,"granted":false`))
+	if got.Reject != nil || !slices.Contains(got.Payload.Value.(*event.ConsentChanged).Identifiers, stored) {
+		t.Errorf("its withdrawal = %+v; want it to name %v", got, stored)
+	}
+	if got := wiretest.Decode(t, d, newRecordOf("consent.changed", names+`,"granted":true`)); got.Reject == nil {
+		t.Errorf("its grant = %+v; want a refusal", got)
+	}
+}

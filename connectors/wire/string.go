@@ -262,7 +262,7 @@ func (r *reader) appendIdentifier(typ, typed string) (ok bool) {
 			r.respelled = append(r.respelled, respelling{strings.Clone(typ), string(former), string(r.buffer[from:])})
 		}
 	}
-	if !ok && isFiller(strings.TrimSpace(value)) && r.takesFillers() {
+	if !ok && isFiller(strings.TrimSpace(value)) && r.admitFiller(value) {
 		r.buffer = r.privacy.appendHash(r.buffer, typ, normaliseIdentifier(typ, value, r.privacy.region))
 		return true
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"anabranch.dev/internal/eventtag"
@@ -11,13 +12,15 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// readWord sets a field that has a vocabulary to the word that a value spells, or else to the value.
+// readWord sets a field that has a vocabulary. It respells a value only if the field refuses other words. Elsewhere the
+// sender's spelling may stand in policies, in stored rows and in the programs that read it back.
 func (r *reader) readWord(name string, f *Field, value []byte, p *string) {
-	if i := vocabulary.Index(f.Vocabulary.Words, string(value)); i >= 0 {
+	i := vocabulary.Index(f.Vocabulary.Words, string(value))
+	if i >= 0 && f.Vocabulary.Others == vocabulary.Refused {
 		*p = f.Vocabulary.Words[i]
 		return
 	}
-	if f.Vocabulary.Others == vocabulary.Reported && len(value) > 0 {
+	if i < 0 && f.Vocabulary.Others == vocabulary.Reported && len(value) > 0 {
 		r.noteUnknownWord(name, value)
 	}
 	r.setString(p, value)
@@ -29,6 +32,14 @@ func (r *reader) noteUnknownWord(name string, value []byte) {
 	r.unknownWords = AddUnknownName(r.unknownWords, path+"="+ShownName(string(value)))
 }
 
+// dropWildcards takes back what was noted of a withdrawal's "all", which is honoured. That of a grant is not.
+func (r *reader) dropWildcards(e *event.ConsentChanged) {
+	r.unknownWords = slices.DeleteFunc(r.unknownWords, func(told string) bool {
+		name, _, _ := strings.Cut(told, "=")
+		return name == "purpose" && event.IsWildcard(e.Purpose) || name == "medium" && event.IsWildcard(e.Medium)
+	})
+}
+
 var itemNumber = regexp.MustCompile(`\[\d+\]`)
 
 // ExplainUnknown turns one of the unknown fields that are told of an event into a sentence. isWord reports that the
@@ -37,6 +48,9 @@ func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
 	name, value, isWord := strings.Cut(told, "=")
 	if !isWord {
 		return fmt.Sprintf("%s has no field %s, which is left out", eventType, told), false
+	}
+	if strings.HasSuffix(name, "[].value") {
+		return fmt.Sprintf("the identifier %q is a placeholder; it counts only alone, and only for what an earlier release has stored under it", value), true
 	}
 	known := "the known words"
 	root := Field{Members: FindShippedFields(eventType)}

@@ -19,10 +19,7 @@ func newRecordOf(eventType, members string) connectors.RawRecord {
 
 func TestWordsAreRespelled(t *testing.T) {
 	for _, c := range []struct{ eventType, members, sent, usual string }{
-		{"consent.changed", namesAnn + `,"granted":false,"purpose":%q`, "Automated Decision", "automated_decision"},
-		{"consent.changed", namesAnn + `,"granted":false,"purpose":"marketing","medium":%q`, " E-Mail ", "email"},
 		{"location", `"location":"a","channel":%q`, "Own Store", "own_store"},
-		{"location", `"location":"a","kind":%q`, "WAREHOUSE", "warehouse"},
 		{"location", `"location":"a","currency":%q`, " eur", "EUR"},
 		{"location", `"location":"a","closed":[%q]`, "Sun", "sun"},
 		{"alert.outcome", `"alert":"a","outcome":%q`, "Not met", "not_met"},
@@ -37,6 +34,21 @@ func TestWordsAreRespelled(t *testing.T) {
 	}
 }
 
+// Conditions and segments may hold the sender's spelling, and below feature.Spellings they compare it exactly.
+func TestOpenFieldsKeepTheirSpelling(t *testing.T) {
+	for _, c := range []struct{ eventType, members, sent string }{
+		{"consent.changed", namesAnn + `,"granted":false,"purpose":"marketing","medium":%q`, "Email"},
+		{"location", `"location":"a","kind":%q`, "Warehouse"},
+		{"staff", `"staff":"a","role":%q`, "Guide"},
+		{"feedback.given", `"kind":%q`, "Complaint"},
+	} {
+		got := wiretest.Decode(t, newDecoder(t), newRecordOf(c.eventType, fmt.Sprintf(c.members, c.sent))).Payload.Value
+		if !strings.Contains(fmt.Sprint(got), c.sent) {
+			t.Errorf("%s with %q = %+v; want that spelling", c.eventType, c.sent, got)
+		}
+	}
+}
+
 func TestUnknownWordsAreTold(t *testing.T) {
 	for _, c := range []struct{ eventType, members, want string }{
 		{"consent.changed", namesAnn + `,"granted":false,"purpose":"Marketing","medium":""`, ""},
@@ -44,6 +56,9 @@ func TestUnknownWordsAreTold(t *testing.T) {
 		{"consent.changed", namesAnn + `,"granted":false,"purpose":"ann@example.org"`, "purpose=" + Hidden},
 		{"consent.changed", `"identifiers":[{"type":"E-Mail","value":"a@b.de"}],"granted":true,"purpose":"marketing"`, "identifiers[].type=e-mail"},
 		{"location", `"location":"a","kind":"outlet"`, "kind=outlet"},
+		{"consent.changed", namesAnn + `,"granted":false,"purpose":"All","medium":"*"`, ""},
+		{"consent.changed", namesAnn + `,"granted":true,"purpose":"marketing","medium":"all"`, "medium=all"},
+		{"subject.erased", `"identifiers":[{"type":"account","value":"no"},{"type":"loyalty","value":"7"}]`, "identifiers[].value=no"},
 		{"feedback.given", `"kind":"idea"`, ""},
 	} {
 		if got := listUnknown(t, newRecordOf(c.eventType, c.members)); got != c.want {

@@ -133,7 +133,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	if err := cfg.configureDecoder(decoder); err != nil {
 		return nil, parts, err
 	}
-	decoder.CountUnknownFields(cfg.Metrics.CountUnknownField)
+	decoder.CountUnknownFields(cfg.reportUnknown)
 	decoder.KeepKeysIf(func() bool { return n.Node != nil && n.IsFromFirstRelease() })
 	schemas, err := cfg.newRegistry()
 	if err != nil {
@@ -215,4 +215,14 @@ func (n *Node) TakeSnapshot(ctx context.Context) (connectors.Snapshot, error) {
 		s.ManifestKey = n.key.BackupKey(s.ID)
 	}
 	return s, err
+}
+
+// reportUnknown counts an unknown field or word. It also logs each word once, since a producer on Kafka gets no answer.
+func (c Config) reportUnknown(eventType, told string) {
+	if isFirst := c.Metrics.CountUnknownField(eventType, told); !isFirst {
+		return
+	}
+	if sentence, isWord := wire.ExplainUnknown(eventType, told); isWord {
+		c.Log.Warn("an event has an unknown word", "type", eventType, "detail", sentence)
+	}
 }

@@ -25,22 +25,24 @@ func (c *nameCounter) register(reg *prometheus.Registry, name, help string, labe
 	reg.MustRegister(c.vector)
 }
 
-func (c *nameCounter) countName(scope, name string) {
+func (c *nameCounter) countName(scope, name string) (isFirst bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := [2]string{scope, name}
 	if c.counters[key] == nil && len(c.counters) >= maxNames {
 		key[1] = otherNames
 	}
-	if c.counters[key] == nil {
+	isFirst = c.counters[key] == nil
+	if isFirst {
 		c.counters[key] = c.vector.WithLabelValues(scope, key[1])
 	}
 	c.counters[key].Inc()
+	return isFirst
 }
 
-// CountUnknownField counts a field that was ignored in an event.
-func (r *Registry) CountUnknownField(eventType, field string) {
-	r.unknownFields.countName(eventType, field)
+// CountUnknownField counts a field that was ignored in an event, and reports whether that has begun a series.
+func (r *Registry) CountUnknownField(eventType, field string) (isFirst bool) {
+	return r.unknownFields.countName(eventType, field)
 }
 
 // CountUnknownParameter counts a query parameter that an operation of the API has ignored.

@@ -45,6 +45,10 @@ func Index(words []string, value string) int {
 
 // Equal reports whether two values spell the same word. It does not allocate.
 func Equal(a, b string) bool {
+	// Most words differ in their first letter.
+	if a != "" && b != "" && a[0] != b[0] && isSmallLetter(a[0]) && isSmallLetter(b[0]) {
+		return false
+	}
 	for a != b {
 		var x, y rune
 		x, a = cutLetter(a)
@@ -55,6 +59,8 @@ func Equal(a, b string) bool {
 	}
 	return true
 }
+
+func isSmallLetter(c byte) bool { return c >= 'a' && c <= 'z' }
 
 // Fold returns what all values have in common that are [Equal] to this one.
 func Fold(value string) string { return strings.Map(foldLetter, value) }

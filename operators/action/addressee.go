@@ -78,7 +78,7 @@ const maxChain = 16
 func (o *Operator) findSuperior(r operators.Context, notified []event.Addressee) (to event.Addressee, found bool) {
 	last := notified[len(notified)-1]
 	known := func(role string) bool {
-		return slices.ContainsFunc(notified, func(a event.Addressee) bool { return a.Role == role })
+		return slices.ContainsFunc(notified, func(a event.Addressee) bool { return event.IsSameWord(r.Level(), a.Role, role) })
 	}
 	staff := last.Staff
 	for walked := 0; ; walked++ {
@@ -97,11 +97,12 @@ func (o *Operator) findSuperior(r operators.Context, notified []event.Addressee)
 		}
 	}
 	// An agent without a manager is not the top: a complaint that is routed to them must escalate as any other.
-	isAgent := last.Role == roleAgent && r.Level() >= feature.ServiceRouting
+	lastRole := event.RespellWord(r.Level(), event.StaffRoles, last.Role)
+	isAgent := lastRole == roleAgent && r.Level() >= feature.ServiceRouting
 	if last.Staff != "" && o.Staff.Get(r, last.Staff) != nil && !isAgent {
 		return to, false // top of the chain
 	}
-	next := slices.Index(superiors, last.Role) + 1 // guides and agents are below the first
+	next := slices.Index(superiors, lastRole) + 1 // guides and agents are below the first
 	if next >= len(superiors) {
 		return to, false
 	}

@@ -75,9 +75,6 @@ func hasOvertakenBacklog(c operators.Context, trigger *event.Fact) bool {
 // purchaseKinds make offers obsolete.
 var purchaseKinds = []string{"sale.completed", "order.placed"}
 
-// remoteKinds are the kinds of locations that customers are never in.
-var remoteKinds = []string{"web", "warehouse"}
-
 // refundKinds undo a purchase.
 var refundKinds = []string{"return.received", "order.cancelled"}
 
@@ -148,7 +145,7 @@ func (o *Operator) zoneOf(r operators.Reader, e *event.ActionTriggered) string {
 	if p := e.Portrait.Presence; p != nil && p.Location != "" {
 		at = p.Location
 	}
-	if l := o.Locations.Get(r, at); at != "" && l != nil && !slices.Contains(remoteKinds, l.Kind) {
+	if l := o.Locations.Get(r, at); at != "" && l != nil && !l.IsRemote(r) {
 		return l.Timezone
 	}
 	return ""

@@ -86,9 +86,9 @@ func (ref Reference) findChannel(r operators.Reader, location string) string {
 	switch l := ref.Locations.Get(r, location); {
 	case l == nil:
 		return ""
-	case l.Channel != "" || l.Kind == "warehouse":
+	case l.Channel != "" || l.ReadKind(r) == "warehouse":
 		return l.Channel
-	case l.Kind == "web":
+	case l.ReadKind(r) == "web":
 		return "own_online"
 	}
 	return "own_store"

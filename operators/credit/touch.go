@@ -41,7 +41,7 @@ func (u *Customer) AddFact(key string, f *event.Fact) {
 		}
 		u.addTouch(key, event.Touchpoint{Time: f.Time, Role: event.CreditMedia, Names: []string{name}, Kind: f.Kind, Channel: channel})
 	}
-	if kind, _, _ := strings.Cut(f.Reason, ": "); f.Kind == "staff.assisted" && kind == effortCaptured {
+	if kind, _, _ := strings.Cut(f.Reason, ": "); f.Kind == "staff.assisted" && event.IsSameWord(u.Context.Level(), kind, effortCaptured) {
 		u.recordEffort(key, Effort{Kind: effortCaptured, Staff: f.Staff}, f.Location, f.Time)
 	}
 }

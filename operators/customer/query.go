@@ -41,7 +41,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	}
 	list, id := in.roster.appendMembers(nil, m.Customer), in.roster.customerID(m.Customer)
 	v := &View{Profile: in.profiles.readProfile(id, list)}
-	v.Profile.Consents = event.ConsentsAt(operators.LevelOf(r), v.Profile.Consents).MergeSpellings()
+	v.Profile.Consents = event.ConsentsAt(operators.LevelOf(r), v.Profile.Consents).AlignSpellings()
 	in.profiles.addSharedAttributes(&v.Profile)
 	v.PurchaseChance = in.profiles.readChance(id, list)
 	for i := range list {

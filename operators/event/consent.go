@@ -35,24 +35,28 @@ func (x *Consent) Overrides(other *Consent) bool {
 	return x.Time > other.Time || x.Time == other.Time && !x.Granted
 }
 
-// MergeSpellings returns the entry in force for each purpose, medium and brand, with the known words in their usual spelling.
-func (s Consents) MergeSpellings() (merged []Consent) {
+// AlignSpellings returns the entries, each with the latest decision among all spellings of its purpose, medium and brand.
+// So a program that looks for its own spelling finds it, and finds no consent that another spelling has withdrawn.
+func (s Consents) AlignSpellings() []Consent {
 	if s.level < feature.Spellings {
 		return s.list
 	}
-	positions := map[[3]string]int{}
+	latest := map[[3]string]Consent{}
 	for _, x := range s.list {
-		x.Purpose, _ = vocabulary.Find(ConsentPurposes, x.Purpose)
-		x.Medium, _ = vocabulary.Find(ContactMedia, x.Medium)
-		scope := [3]string{foldScope(x.Purpose), foldScope(x.Medium), foldScope(x.Brand)}
-		if i, isKnown := positions[scope]; !isKnown {
-			positions[scope] = len(merged)
-			merged = append(merged, x)
-		} else if x.Overrides(&merged[i]) {
-			merged[i] = x
+		if other, isKnown := latest[x.foldScopes()]; !isKnown || x.Overrides(&other) {
+			latest[x.foldScopes()] = x
 		}
 	}
-	return merged
+	aligned := slices.Clone(s.list)
+	for i := range aligned {
+		decision := latest[aligned[i].foldScopes()]
+		aligned[i].Granted, aligned[i].Time = decision.Granted, decision.Time
+	}
+	return aligned
+}
+
+func (x *Consent) foldScopes() [3]string {
+	return [3]string{foldScope(x.Purpose), foldScope(x.Medium), foldScope(x.Brand)}
 }
 
 // foldScope keeps a mere dash apart from an empty field, as covers does.
@@ -63,11 +67,19 @@ func (s Consents) covers(x *Consent, stated, asked string) bool {
 	switch {
 	case stated == "" || stated == asked:
 		return true
-	case IsSameWord(s.level, stated, ""): // a dash for "any" is enough to withdraw, but not to allow
-		return !x.Granted
+	case s.level < feature.Spellings:
+		return false
+	case !x.Granted && IsWildcard(stated): // it is enough to withdraw, but too vague to allow
+		return true
 	}
-	return IsSameWord(s.level, stated, asked)
+	return asked != "" && vocabulary.Equal(stated, asked)
 }
+
+// wildcards has the empty word because a mere dash spells it.
+var wildcards = []string{"", "*", "all", "any"}
+
+// IsWildcard reports whether a withdrawal's purpose, medium or brand stands for all of them.
+func IsWildcard(value string) bool { return vocabulary.Index(wildcards, value) >= 0 }
 
 // findLatest returns the latest entry that covers a purpose, medium and brand. Empty fields
 // cover all, and at the same time a refusal wins.

@@ -3,6 +3,7 @@ package event
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/operators"
 )
 
 // ContactMedia are the media by which a customer can be reached.
@@ -11,15 +12,21 @@ var ContactMedia = []string{"push", "email", "phone", "wechat", "weibo"}
 // IdentifierTypes are the types of identifiers that have a meaning, the most reliable first.
 var IdentifierTypes = []string{"loyalty", "wechat_openid", "account", "phone", "email", "weibo", "card", "payment_token", "device", "cookie"}
 
-// Vocabularies holds what a field can name with the rule words=NAME. The decoder gives a value the spelling that it
-// has here, so operators compare with ==.
+// LocationKinds are the kinds of locations that have a meaning.
+var LocationKinds = []string{"store", "warehouse", "web"}
+
+// StaffRoles are the roles of employees that have a meaning.
+var StaffRoles = []string{ToGuide, ToAgent, "cashier", "store", "area", "supervisor", "operations", "merchandise"}
+
+// Vocabularies holds what a field can name with the rule words=NAME. Where other words are refused, the decoder gives a
+// value the spelling that it has here. Elsewhere it stays as it was sent, and operators compare with [IsSameWord].
 var Vocabularies = map[string]*vocabulary.Vocabulary{
 	// Senders store words of their own in these fields and read them back, so those can't be refused.
 	"consent_purpose": reportOthers(ConsentPurposes...),
 	"contact_medium":  reportOthers(ContactMedia...),
-	"location_kind":   reportOthers("store", "warehouse", "web"),
+	"location_kind":   reportOthers(LocationKinds...),
 	"service_medium":  reportOthers("text", "phone", "video"),
-	"staff_role":      reportOthers(ToGuide, ToAgent, "cashier", "store", "area", "supervisor", "operations", "merchandise"),
+	"staff_role":      reportOthers(StaffRoles...),
 
 	"assistance_kind": keepOthers("advice", "fitting", "contact_captured"),
 	"feedback_kind":   keepOthers("praise", "complaint", "wish", "question"),
@@ -65,4 +72,27 @@ func keepOthers(words ...string) *vocabulary.Vocabulary {
 // earlier event has stored in the sender's spelling.
 func IsSameWord(level uint8, a, b string) bool {
 	return a == b || level >= feature.Spellings && vocabulary.Equal(a, b)
+}
+
+// RespellWord returns the one of some words that a value means at a feature level, or else the value.
+func RespellWord(level uint8, words []string, value string) string {
+	if level >= feature.Spellings {
+		value, _ = vocabulary.Find(words, value)
+	}
+	return value
+}
+
+// ReadKind returns the location's kind in its usual spelling.
+func (l *Location) ReadKind(r operators.Reader) string {
+	switch l.Kind {
+	case "", "store", "warehouse", "web": // these cost neither the level nor a search
+		return l.Kind
+	}
+	return RespellWord(operators.LevelOf(r), LocationKinds, l.Kind)
+}
+
+// IsRemote reports whether the location is of a kind that customers are never in.
+func (l *Location) IsRemote(r operators.Reader) bool {
+	kind := l.ReadKind(r)
+	return kind == "web" || kind == "warehouse"
 }

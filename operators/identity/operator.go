@@ -1,13 +1,14 @@
 package identity
 
 import (
+	"slices"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
-	"slices"
 )
 
 // Operator is the stage of identifiers. Its key is an [event.IdentifierKey].

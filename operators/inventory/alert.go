@@ -69,13 +69,13 @@ func (tx *txn) alertsOnDepletion(location string) bool {
 		return false
 	}
 	l := tx.o.lookupLocation(tx.c, location)
-	return l != nil && (l.Kind == "web" || slices.Contains(onlineChannels, l.Channel))
+	return l != nil && (l.ReadKind(tx.c) == "web" || slices.Contains(onlineChannels, l.Channel))
 }
 
 // readMinEvidence returns the demands that a shelf must have seen for its running out to be news. Only a
 // warehouse needs any: no customer sees its shelves, and orders go on to the places that have stock.
 func (tx *txn) readMinEvidence(sh *shelf) int64 {
-	if l := tx.o.lookupLocation(tx.c, sh.at.Location); l == nil || l.Kind != "warehouse" || tx.rules.depleted == policy.DepletionAll {
+	if l := tx.o.lookupLocation(tx.c, sh.at.Location); l == nil || l.ReadKind(tx.c) != "warehouse" || tx.rules.depleted == policy.DepletionAll {
 		return 0
 	}
 	return policy.MinEvidence(tx.c.Level(), &policy.Stock(tx.c, tx.o.Policies).Stock.Proposals)

@@ -31,6 +31,7 @@ type chainView struct {
 	// The places that are open, as of a minute. Opening hours change only between minutes.
 	edition                   uint64
 	minute                    state.Time
+	level                     uint8
 	openStores, takingReturns placeset.Set
 
 	low     placeset.Set // the places whose service score is below the bar
@@ -179,13 +180,15 @@ func (fd *finder) listNearby(e *event.StockRequested, to atlas.Point, skipsLow b
 
 func (s *stockedPlaces) refreshHours(at state.Time) {
 	c, zones := s.chain, &s.tx.zones
-	if c.edition == c.atlas.Edition && c.minute == at/state.Minute {
+	level := s.tx.c.Level() // it decides which kinds are stores
+	if c.edition == c.atlas.Edition && c.minute == at/state.Minute && c.level == level {
 		return
 	}
+	c.level = level
 	c.edition, c.minute, c.openStores, c.takingReturns = c.atlas.Edition, at/state.Minute, c.openStores[:0], c.takingReturns[:0]
 	for place := range c.atlas.Places {
 		l := c.atlas.Places[place].Row
-		if zones.IsOpenStore(l, at) {
+		if zones.IsOpenStore(s.tx.c, l, at) {
 			c.openStores = c.openStores.With(place)
 		}
 		if l != nil && l.TakesReturns && zones.IsOpen(l, at) {

@@ -75,7 +75,7 @@ func (q *StockQuestion) leastUnits() int64 {
 
 func (fd *finder) isAskedFor(s *Shelf, q *StockQuestion, now state.Time) bool {
 	return fd.rules.atp(s) >= q.leastUnits() && fd.isInGroup(s.Location, q.LocationGroup) &&
-		(!q.Open || fd.zones.IsOpenStore(fd.o.lookupLocation(fd.c, s.Location), now))
+		(!q.Open || fd.zones.IsOpenStore(fd.c, fd.o.lookupLocation(fd.c, s.Location), now))
 }
 
 // listPage returns the shelves from the question's on, and where the next page begins. Unless the question asks for pages, they are all.

@@ -149,7 +149,7 @@ func (fd *finder) findNearby(e *event.StockRequested) *event.StockFound {
 		if l != nil && (l.Lat != 0 || l.Lon != 0) && (lat != 0 || lon != 0) { // 0 metres stand for unknown
 			near.Metres = max(1, distances.Metres(lat, lon, l.Lat, l.Lon))
 		}
-		if e.OpenFirst && zones.IsOpenStore(l, r.LogTime()) {
+		if e.OpenFirst && zones.IsOpenStore(r, l, r.LogTime()) {
 			open = insertNearest(open, near)
 		} else {
 			a.Places = insertNearest(a.Places, near)

@@ -108,7 +108,7 @@ func (tx *txn) reviewRemovals() {
 		p := &tx.places[i]
 		if p.unsold < tx.policy.RemoveAfter {
 			p.row.Delisted = false
-		} else if p.free > 0 && !p.row.Delisted && isStore(tx.locationOf(p)) && tx.isUnwanted(p) {
+		} else if p.free > 0 && !p.row.Delisted && isStore(tx.c, tx.locationOf(p)) && tx.isUnwanted(p) {
 			tx.reviewRemoval(p.row.Stock.Location)
 		}
 	}

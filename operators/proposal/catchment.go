@@ -41,7 +41,7 @@ const (
 	maxTerms = 1 << 16
 )
 
-func isStore(l *event.Location) bool { return l.Kind == "store" }
+func isStore(r operators.Reader, l *event.Location) bool { return l.ReadKind(r) == "store" }
 
 func (o *Catchment) assignDemand(c operators.Context, e *event.DemandObserved) error {
 	if !readPolicy(c, o.Policies).Enabled {
@@ -66,7 +66,7 @@ func (o *Catchment) assignDemand(c operators.Context, e *event.DemandObserved) e
 func (o *Catchment) findStore(c operators.Context, e *event.DemandObserved) string {
 	lat, lon := e.Lat, e.Lon
 	if l := o.Locations.Get(c, e.Location); l != nil {
-		if isStore(l) {
+		if isStore(c, l) {
 			return l.Location
 		}
 		lat, lon = l.Lat, l.Lon
@@ -75,14 +75,14 @@ func (o *Catchment) findStore(c operators.Context, e *event.DemandObserved) stri
 		return ""
 	}
 	if n, known := o.nearest.Get(c, ""); known {
-		if l := o.Locations.Get(c, n.Store); n.Store == "" || l != nil && isStore(l) {
+		if l := o.Locations.Get(c, n.Store); n.Store == "" || l != nil && isStore(c, l) {
 			return n.Store
 		}
 	}
 	from, store, least := reference.NewPoint(lat, lon), "", int64(maxCatchmentMetres)
 	o.Locations.Scan(c, "", func(_ string, l *event.Location) bool {
 		// A degree of latitude is beyond reach.
-		if isStore(l) && (l.Lat != 0 || l.Lon != 0) && max(l.Lat-lat, lat-l.Lat) < state.One {
+		if isStore(c, l) && (l.Lat != 0 || l.Lon != 0) && max(l.Lat-lat, lat-l.Lat) < state.One {
 			if metres := from.MetresTo(reference.NewPoint(l.Lat, l.Lon)); metres < least {
 				store, least = l.Location, metres
 			}

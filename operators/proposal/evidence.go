@@ -119,7 +119,7 @@ func (tx *txn) countKept(p *place, span state.Time) int64 {
 	switch {
 	case !tx.usesPosterior:
 		return p.demandIn(span)
-	case p.pace.isActive() || tx.locationOf(p).Kind == "warehouse":
+	case p.pace.isActive() || tx.locationOf(p).ReadKind(tx.c) == "warehouse":
 		return p.posterior.boundDemand(span, tx.serviceDeviations())
 	}
 	return estimateLatentDemand(p.pace, tx.sumPeers(p), tx.scale).boundDemand(span, tx.serviceDeviations())

@@ -180,7 +180,7 @@ func (tx *txn) reviewSlowSellers() {
 		case p.campaign != nil: // its pace is not the usual one
 		case !tx.isSlow(&p.forecast, p.row.Slow):
 			p.row.Slow = false
-		case p.row.Slow, tx.locationOf(p).Kind == "warehouse" && !tx.isSlow(&all, false):
+		case p.row.Slow, tx.locationOf(p).ReadKind(tx.c) == "warehouse" && !tx.isSlow(&all, false):
 		case 2*p.free <= all.free && !tx.isUnwanted(p): // if all places are slow alike, the price is in question
 		case !tx.isSurelyLeft(&p.forecast, tx.sumPeers(p), tx.policy.SlowCover):
 		case tx.admitCondition():

@@ -129,7 +129,7 @@ const alertKeyPrefix = "execution/"
 
 func (o *Acceptance) isStore(r operators.Reader) bool {
 	l := o.Locations.Get(r, r.Key())
-	return l == nil || cmp.Or(l.Kind, "store") == "store"
+	return l == nil || cmp.Or(l.ReadKind(r), "store") == "store"
 }
 
 // PlaceScores are the scores of a place with their terms.

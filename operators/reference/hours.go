@@ -80,8 +80,8 @@ func (z *TimeZones) IsOpen(l *event.Location, t state.Time) bool {
 }
 
 // IsOpenStore reports whether a customer can walk into a location at t. It is nil if no record describes it.
-func (z *TimeZones) IsOpenStore(l *event.Location, t state.Time) bool {
-	return l != nil && l.Kind != "web" && l.Kind != "warehouse" && z.IsOpen(l, t)
+func (z *TimeZones) IsOpenStore(r operators.Reader, l *event.Location, t state.Time) bool {
+	return l != nil && !l.IsRemote(r) && z.IsOpen(l, t)
 }
 
 // never is how far off the hours of a location are that has none.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -27,6 +28,9 @@ func (o *Operator) Lists() []operators.List {
 	}
 }
 
+// filterWords holds the words by which a filter also finds the records that spell them otherwise.
+var filterWords = map[string][]string{"kind": event.LocationKinds, "role": event.StaffRoles}
+
 // listRecords lists a broadcast table whose rows are published by the keys with a prefix. prepare gets the copy
 // that will be shown, and returns its value for each filter.
 func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publication[E], filters []string, prepare func(*E) []string) operators.List {
@@ -44,6 +48,9 @@ func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publ
 		to.Add(row, latest.Time)
 		for i, value := range prepare(record) {
 			to.Tag(filters[i], value)
+			if word, _ := vocabulary.Find(filterWords[filters[i]], value); word != value {
+				to.Tag(filters[i], word)
+			}
 		}
 		to.Show(any(record).(state.Visitable))
 	}

@@ -231,7 +231,8 @@ func staffIndexRows(e *event.Staff, level uint8) (rows []string) {
 	if e.Deleted {
 		return nil
 	}
-	if row := RolePrefix(e.Location, e.Role) + e.Staff; e.Location != "" && e.Role != "" && len(row) <= state.KeyLimitsAt(level).Row {
+	role := event.RespellWord(level, event.StaffRoles, e.Role)
+	if row := RolePrefix(e.Location, role) + e.Staff; e.Location != "" && e.Role != "" && len(row) <= state.KeyLimitsAt(level).Row {
 		rows = append(rows, row)
 	}
 	for _, i := range e.Own {

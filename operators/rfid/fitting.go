@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"
@@ -133,7 +134,11 @@ func (o *Fitting) recordAssistance(c operators.Context, e *event.ActivityRecorde
 	if h.SKU != "" {
 		o.storeAssistance(c, operators.RowKey(e.Fact.Source, e.Fact.ID), h)
 	}
-	if strings.HasPrefix(e.Fact.Reason, "fitting") {
+	kind := e.Fact.Reason
+	if c.Level() >= feature.Spellings {
+		kind = vocabulary.Fold(kind)
+	}
+	if strings.HasPrefix(kind, "fitting") {
 		h.SKU = "" // a customer may take other items along
 		o.storeAssistance(c, operators.RowKey(e.Fact.Source, e.Fact.ID, "fitting"), h)
 	}

@@ -45,7 +45,7 @@ func TestUpgradeOfMisreadValues(t *testing.T) {
 
 	node = process.StartDev(t, args...)
 	mustRun(t, 0, "cluster", "upgrade", "--addr", node.HTTP)
-	await("get customer email:ann@example.org", `"consents":[{"purpose":"marketing","medium":"email","brand":"","granted":false`)
+	await("get customer email:ann@example.org", `{"purpose":"marketing","medium":"email","brand":"","granted":false`)
 	await("get stock set", `"atp":0`)
 	awaitReachable(t, node, 0)
 

@@ -97,7 +97,7 @@ func (a *actionAPI) postActions(ctx context.Context, in *backend.EventBody) (*ro
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body can't be read: there is more behind its end")
 	}
 	if q.Context != nil {
-		if err := q.Context.respellWords(); err != nil {
+		if err := q.Context.respellTrigger(); err != nil {
 			return nil, err
 		}
 	}
@@ -125,15 +125,13 @@ func describeJSONError(err error) string {
 	return `the body can't be read: want {"customer":{"type":…,"value":…},"context":{…}} with the fields of /openapi.json`
 }
 
-// respellWords gives the trigger and the channel their usual spelling. A channel of the caller's own stays, since
-// conditions can test it.
-func (o *occasion) respellWords() error {
+// respellTrigger gives the trigger its usual spelling. The channel stays as it is, since conditions can test any text.
+func (o *occasion) respellTrigger() error {
 	trigger, isKnown := vocabulary.Find(event.Triggers, o.Trigger)
 	if trigger != "" && !isKnown {
 		return problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "context.trigger: want one of "+strings.Join(event.Triggers, ", "))
 	}
 	o.Trigger = trigger
-	o.Channel, _ = vocabulary.Find(event.ChannelClasses, o.Channel)
 	return nil
 }
 
