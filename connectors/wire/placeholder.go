@@ -74,7 +74,8 @@ func isFillerInDescription(text string) bool {
 // It does in a split, and in an erasure or withdrawal of nothing else. Beside a real identifier a filler is an
 // empty cell, which would reach everybody who has shared it.
 func (r *reader) admitFiller(value string) bool {
-	if r.kind.name != "subject.erased" && !r.isWithdrawal() {
+	listOwner := r.outer[len(r.outer)-2].node
+	if r.kind.name != "subject.erased" && !r.isWithdrawal(listOwner) {
 		return r.kind.name == "identity.split"
 	}
 	// Either way the person who has asked may not be reached, so the sender is told.
@@ -82,12 +83,12 @@ func (r *reader) admitFiller(value string) bool {
 	return r.listsOnlyPlaceholders()
 }
 
-// isWithdrawal reports whether the list of identifiers at hand is that of a withdrawal of consent.
-func (r *reader) isWithdrawal() bool {
+// isWithdrawal reports whether the event with this payload is a withdrawal of consent.
+func (r *reader) isWithdrawal(payload uint32) bool {
 	if r.kind.name != "consent.changed" {
 		return false
 	}
-	granted, _ := r.doc.FindMember(r.outer[len(r.outer)-2].node, "granted")
+	granted, _ := r.doc.FindMember(payload, "granted")
 	return granted != document.None && r.doc.Nodes[granted].Kind == document.KindFalse
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/event"
 )
 
 // The reader marks the nodes that it looks up. What is left of one of our own events is unknown:
@@ -92,9 +91,6 @@ func (tx *txn) isNoted(path, name []byte) bool {
 
 // tellUnknown passes on the unknown words and fields of the event just decoded, unless it is refused.
 func (tx *txn) tellUnknown() {
-	if e, ok := tx.event.Payload.Value.(*event.ConsentChanged); ok && !e.Granted {
-		tx.in.dropWildcards(e)
-	}
 	// Words come first, so that no number of unknown fields hides one.
 	fields := slices.Insert(tx.unknown, 0, tx.in.unknownWords...)
 	tx.in.unknownWords = nil

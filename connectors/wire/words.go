@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"anabranch.dev/internal/eventtag"
@@ -21,7 +20,9 @@ func (r *reader) readWord(name string, f *Field, value []byte, p *string) {
 		return
 	}
 	if i < 0 && f.Vocabulary.Others == vocabulary.Reported && len(value) > 0 {
-		r.noteUnknownWord(name, value)
+		if isHonoured := r.isWithdrawal(r.frame.node) && event.IsWildcard(string(value)); !isHonoured {
+			r.noteUnknownWord(name, value)
+		}
 	}
 	r.setString(p, value)
 }
@@ -30,14 +31,6 @@ func (r *reader) readWord(name string, f *Field, value []byte, p *string) {
 func (r *reader) noteUnknownWord(name string, value []byte) {
 	path := itemNumber.ReplaceAllLiteralString(r.fieldPath(name), "[]")
 	r.unknownWords = AddUnknownName(r.unknownWords, path+"="+ShownName(string(value)))
-}
-
-// dropWildcards takes back what was noted of a withdrawal's "all", which is honoured. That of a grant is not.
-func (r *reader) dropWildcards(e *event.ConsentChanged) {
-	r.unknownWords = slices.DeleteFunc(r.unknownWords, func(told string) bool {
-		name, _, _ := strings.Cut(told, "=")
-		return name == "purpose" && event.IsWildcard(e.Purpose) || name == "medium" && event.IsWildcard(e.Medium)
-	})
 }
 
 var itemNumber = regexp.MustCompile(`\[\d+\]`)

@@ -114,6 +114,9 @@ func (s *store) runDirective(t *testing.T, d *datadriven.TestData) (out string) 
 		if d.HasArg("zone") {
 			p.Attributes = []event.Attribute{{Name: inventory.AttributeZone, Value: get("zone")}}
 		}
+		if d.HasArg("part") {
+			p.Parts = []event.BundlePart{{SKU: get("part"), Quantity: 1}}
+		}
 		return s.sendEvent("product", p)
 	case "policy":
 		p := event.DefaultStockPolicy()

@@ -1,6 +1,7 @@
 package retail_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,6 +52,20 @@ func TestStoredWithdrawalTakesEffect(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("at level %d: %v; want %s", level, got, want)
+		}
+	}
+}
+
+func TestEPCISBooksNoStockOfABundle(t *testing.T) {
+	for level, want := range map[uint64]int64{feature.BundleStock - 1: 11, feature.BundleStock: 10} {
+		s := openEPCISShopAt(t, level)
+		bundle := &event.Product{SKU: "glasses", GTIN: "4012345111118", Parts: []event.BundlePart{{SKU: "lens", Quantity: 2}}}
+		s.collectEffects(s.rig.Tell("product", bundle, operatortest.Envelope{}))
+		s.captureEvent(`"eventTime":"2026-03-01T05:00:00Z","bizStep":"Receiving","epcList":["GLASSES.1"],"readPoint":{"id":"SHOP.1"}`)
+		s.collectEffects(s.rig.Step(state.Hour))
+		isRefused := slices.Contains(s.dead, event.CodeBundleInvalid)
+		if got := s.countOnHand("glasses"); got != want || isRefused != (level == feature.BundleStock) {
+			t.Errorf("at level %d: %d on hand, dead letters %v; want %d", level, got, s.dead, want)
 		}
 	}
 }

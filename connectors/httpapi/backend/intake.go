@@ -55,7 +55,9 @@ func (i *Intake) DecodeEvents(body []byte, sent BodyHeaders, defaults EnvelopeDe
 	record.Headers = append(record.Headers, sent.list...)
 	var members [][]operators.Event
 	var dryRun *operators.Reject
-	record.OnUnknown = func(field string) { sent.unknown.NoteField(len(members), field) }
+	if sent.unknown != nil { // a lookup decodes a body that no caller has sent
+		record.OnUnknown = func(field string) { sent.unknown.NoteField(len(members), field) }
+	}
 	i.decoder.Decode(i.topicOf(body, defaults.Type), &record, func(e operators.Event) {
 		if len(members) == 0 || !connectors.IsVariant(&e) {
 			members = append(members, nil)

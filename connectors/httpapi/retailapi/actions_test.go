@@ -17,6 +17,7 @@ func TestActions(t *testing.T) {
 		{"elsewhere", `,"context":{"location":"guomao"}`, event.FactVisitStarted, "guomao"},
 		{"asks for goods", `,"context":{"sku":"glasses-7"}`, "stock.asked", "sanlitun"},
 		{"said", `,"context":{"trigger":"session.ended","channel":"own_online"}`, event.FactSessionEnded, ""},
+		{"in another spelling", `,"context":{"trigger":"Session.Ended"}`, event.FactSessionEnded, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
