@@ -223,6 +223,7 @@ func (c Config) reportUnknown(eventType, told string) {
 		return
 	}
 	if sentence, isWord := wire.ExplainUnknown(eventType, told); isWord {
-		c.Log.Warn("an event has an unknown word", "type", eventType, "detail", sentence)
+		// The word stands in the message, because the log holds back messages that repeat.
+		c.Log.Warn("unknown word in " + eventType + ": " + sentence)
 	}
 }
