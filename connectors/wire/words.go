@@ -11,14 +11,18 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// readWord sets a field that has a vocabulary to the word that a value spells, or else to the value.
+// readWord sets a field that has a vocabulary. It respells a value only if the field refuses other words. Elsewhere the
+// sender's spelling may stand in policies, in stored rows and in the programs that read it back.
 func (r *reader) readWord(name string, f *Field, value []byte, p *string) {
-	if i := vocabulary.Index(f.Vocabulary.Words, string(value)); i >= 0 {
+	i := vocabulary.Index(f.Vocabulary.Words, string(value))
+	if i >= 0 && f.Vocabulary.Others == vocabulary.Refused {
 		*p = f.Vocabulary.Words[i]
 		return
 	}
-	if f.Vocabulary.Others == vocabulary.Reported && len(value) > 0 {
-		r.noteUnknownWord(name, value)
+	if i < 0 && f.Vocabulary.Others == vocabulary.Reported && len(value) > 0 {
+		if isHonoured := r.isWithdrawal(r.frame.node) && event.IsWildcard(string(value)); !isHonoured {
+			r.noteUnknownWord(name, value)
+		}
 	}
 	r.setString(p, value)
 }
@@ -37,6 +41,9 @@ func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
 	name, value, isWord := strings.Cut(told, "=")
 	if !isWord {
 		return fmt.Sprintf("%s has no field %s, which is left out", eventType, told), false
+	}
+	if strings.HasSuffix(name, "[].value") {
+		return fmt.Sprintf("the identifier %q is a placeholder; it counts only alone, and only for what an earlier release has stored under it", value), true
 	}
 	known := "the known words"
 	root := Field{Members: FindShippedFields(eventType)}
