@@ -130,7 +130,7 @@ func (pc *placer) checkOptions(t *terms.Terms) error {
 	switch l := pc.Locations.Get(pc.c, t.Pickup.Location); {
 	case l == nil:
 		return operators.Rejectf(CodePickupInvalid, "no location %s is described", t.Pickup.Location)
-	case l.Kind == "web":
+	case l.ReadKind(pc.c) == "web":
 		return operators.Rejectf(CodePickupInvalid, "location %s is a web shop", l.Location)
 	}
 	return nil

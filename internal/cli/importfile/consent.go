@@ -27,7 +27,7 @@ func (w *ownWords) addConsent(row *Row, e wire.Value) {
 
 func (w *ownWords) addWord(row *Row, e wire.Value, field string, known []string) {
 	word := readMember(e, field)
-	if vocabulary.Fold(word) == "" || vocabulary.Index(known, word) >= 0 {
+	if event.IsWildcard(word) || vocabulary.Index(known, word) >= 0 {
 		return
 	}
 	i := slices.IndexFunc(*w, func(o ownWord) bool { return o.field == field && vocabulary.Equal(o.word, word) })

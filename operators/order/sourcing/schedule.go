@@ -152,7 +152,7 @@ func (a *assessor) excludeStore(p *Place) string {
 	switch l := p.row; {
 	case p.Location == a.Store:
 		return ""
-	case a.Store != "" || l.Kind == "web" || l.Kind == "warehouse" || l.Lat == 0 && l.Lon == 0:
+	case a.Store != "" || l.IsRemote(a.r) || l.Lat == 0 && l.Lon == 0:
 		return WhyOtherStore
 	}
 	return ""
