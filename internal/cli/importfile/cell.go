@@ -65,7 +65,7 @@ func (r *record) parseCell(row int, use *mapping.Use) wire.Value {
 
 func (r *record) parseName(c cell) wire.Value {
 	// Data frames write a column of whole numbers with .0 once it has an empty cell. They write no leading zeros.
-	if whole, fraction := splitFraction(c.text); fraction == "0" && !r.survey.columns[c.column].hasOtherNumbers && (whole[0] != '0' || whole == "0") {
+	if whole, fraction := splitFraction(c.text); fraction == "0" && !r.survey.columns[c.column].hasFractions && (whole[0] != '0' || whole == "0") {
 		return r.makeValue(wire.Text, whole)
 	}
 	name, err := textfile.ParseName(c.text)

@@ -46,6 +46,9 @@ func (r *reader) addEvents(from origin, events [][]byte, cells *record) error {
 		if err != nil {
 			return err
 		}
+		if from.file.preview.Mapping != "" && (row.Type == typeOrder || row.Type == typeSale) {
+			r.splitRemainders(row)
+		}
 		rows = append(rows, row)
 	}
 	for _, row := range rows {

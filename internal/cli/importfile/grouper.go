@@ -28,7 +28,7 @@ type tableRow struct {
 //
 // Limit (api): The rows of one order, receipt or shelf in the files of an import.
 // Beyond (refusal): Nothing is imported.
-const maxRecordRows = 50_000
+const maxRecordRows = 20_000
 
 // grouper brings the rows of each record together, wherever they stand in the file.
 //

@@ -1,6 +1,8 @@
 package importfile
 
 import (
+	"fmt"
+
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/document"
 )
@@ -56,4 +58,14 @@ func rewriteObject(object wire.Value, write func(out []byte, name string, v wire
 		out = write(out, string(name), v)
 	}
 	return append(out, '}')
+}
+
+// replaceMembers returns an object with other values for some of its members. A value is a number, or a text in JSON.
+func replaceMembers(object wire.Value, values map[string]any) []byte {
+	return rewriteObject(object, func(out []byte, name string, v wire.Value) []byte {
+		if value, isReplaced := values[name]; isReplaced {
+			return fmt.Append(appendName(out, name), value)
+		}
+		return appendMember(out, name, v)
+	})
 }

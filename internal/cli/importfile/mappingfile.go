@@ -147,7 +147,10 @@ func (m *Mapping) fits(kind string, headers []string) bool {
 			return false
 		}
 	}
-	return true
+	return m.Unpivot == nil || slices.ContainsFunc(names, func(name string) bool {
+		key, _ := m.Unpivot.splitName(name)
+		return key != ""
+	})
 }
 
 func (m *Mapping) describeFiles() string {
@@ -158,6 +161,9 @@ func (m *Mapping) describeFiles() string {
 	var columns []string
 	for _, choice := range m.Header {
 		columns = append(columns, strings.Join(choice, " or "))
+	}
+	if m.Unpivot != nil {
+		columns = append(columns, m.Unpivot.Columns)
 	}
 	if columns != nil {
 		text += " with the columns " + strings.Join(columns, ", ")

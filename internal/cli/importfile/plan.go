@@ -37,19 +37,16 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 	}
 	p := &tablePlan{source: s, mapping: chooseMapping(config.Mappings, f.Kind, s.names)}
 	switch known := chooseMapping(shipped, f.Kind, s.headers); {
-	case known == nil, p.mapping != nil, config.IgnoresShipped, hasOwnNames(s.headers):
+	case known == nil, p.mapping != nil, config.IgnoresShipped, hasOwnNames(s.headers, f.Kind == Stock && config.Defaults["location"] != ""):
 	case slices.Equal(s.names, s.headers):
 		p.mapping = known
-		findings.addNote("%s: recognised as %s, and read by the mapping %s", f.Path, known.Title, known.Name)
+		findings.addNote("%s: recognised as %s, and read by the mapping %s, unless you say --mapping none", f.Path, known.Title, known.Name)
 	default:
 		findings.addNote("%s: looks like %s; without --column, the mapping %s would read it", f.Path, known.Title, known.Name)
 	}
 	m := cmp.Or(p.mapping, new(Mapping))
 	s.names = renameColumns(s.names, m.Column)
 	s.addPivots(m.Unpivot)
-	if m.Unpivot != nil && s.keys == nil {
-		return nil, fmt.Errorf("%s: has no column that matches %s, which %s reads", f.Path, m.Unpivot.Columns, m.Name)
-	}
 	if p.survey, err = surveyTable(s, config.Shapes); err != nil {
 		return nil, err
 	}
@@ -65,11 +62,12 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 }
 
 // hasOwnNames reports whether a header was written for Anabranch. Its further columns may be a shop's by chance.
-func hasOwnNames(headers []string) bool {
+func hasOwnNames(headers []string, isLocationSet bool) bool {
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return findName(headers, name) >= 0 })
 	}
-	return has("sku") && has("quantity") && has("location", "pool", "time", "date")
+	isTypedProduct := has("type") && has("price", "brand", "category", "gtin") && !has("regular price", "published")
+	return isTypedProduct || has("sku") && has("quantity") && (isLocationSet || has("location", "pool", "time", "date"))
 }
 
 // knowColumns returns a test for the names that tell a header from a title.

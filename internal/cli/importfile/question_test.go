@@ -65,6 +65,8 @@ func TestTotals(t *testing.T) {
 		{flags: "stock", text: stockHeader + "a,Total Fitness,1\nb,Total Fitness,1\nc,Total Fitness,2\n", want: "sku:c"},
 		{flags: "stock", text: stockHeader + "Total,All,9\nx,q,4\ny,q,5\nTOTAL(2),q,9\n", want: "f:2 and 1 more: left out"},
 		{flags: "stock", text: stockHeader + "x,q,4\nSUM,q,4\nx,Total,1\n", want: "doubt f:3 … line 4 … --totals"},
+		{flags: "stock", text: stockHeader + "Total,q,3\nx,q,1\ny,q,2\nGrand Total,q,4\n", want: "doubt f:2 … line 5"},
+		{flags: "history", text: orderHeader + "A,2024-03-01,x,2,2\nA,2024-03-01,y,1,3\nA,2024-03-01,Total,3,7\nB,2024-03-01,x,1,2\n", want: "doubt f:4"},
 		{flags: "stock totals=keep", text: stockHeader + "x,q,4\nSUM,q,4\n", want: "sku:SUM"},
 		{flags: "stock totals=drop", text: stockHeader + "x,q,4\nSUM,q,4\n", want: "!sku:SUM"},
 		{flags: "history set:sku=misc", text: orderHeader + "A,2024-03-01,x,1,20\n,,,1,5\nB,2024-03-01,Care Total,2,25\n", want: "sku:misc … sku:Care Total"},
@@ -164,6 +166,9 @@ func TestRecognisedHeaders(t *testing.T) {
 		{text: "Product,Location,Quantity\n[M1] Mug,WH/Stock/A,-3\n[M1] Mug,WH/Stock/B,2\n[M1] Mug,Scrap,1\n",
 			want: "sku:M1,location:WH/Stock,quantity:0} … recognised as Odoo's … ignores it for its Location … taken as 0"},
 		{text: "Handle,Variant SKU,Variant Inventory Qty\nmug,'007,3\nmug,,\n", want: "sku:007,location:shopify,quantity:3}"},
-		{text: "Token,Item Name,SKU\n1,Mug,M1\n", want: "error f: has no column that matches ^Current Quantity"},
+		{flags: "stock set:location=q", text: "Handle,Option1 Value,SKU,quantity,Depot\nh,S,M1,2,3\n", want: "location:q,quantity:2} … !recognised"},
+		{text: "Handle,Title,Option1 Value,SKU,On hand,Committed,Available\nh,T,S,M1,10,2,8\n", want: "location:shopify,quantity:10} … !quantity:8"},
+		{text: "Product,Location,On Hand\n,WH/Stock (1),7\nMug,WH/Stock,7\n", want: "sku:Mug … !WH/Stock (1)"},
+		{text: "type,sku,name,price,stock\nproduct,M1,Mug,2,3\n", want: "type:product"},
 	})
 }

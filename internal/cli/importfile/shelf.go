@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"anabranch.dev/connectors/wire"
 	"anabranch.dev/state"
 )
 
@@ -80,10 +79,5 @@ func (s *subjectReview) addCount(row, other *Row) {
 }
 
 func (s *subjectReview) setQuantity(row *Row, quantity int64) {
-	row.Event = rewriteObject(s.parseEvent(row.Event), func(out []byte, name string, v wire.Value) []byte {
-		if name == "quantity" {
-			return strconv.AppendInt(appendName(out, name), quantity, 10)
-		}
-		return appendMember(out, name, v)
-	})
+	row.Event = replaceMembers(s.parseEvent(row.Event), map[string]any{"quantity": quantity})
 }

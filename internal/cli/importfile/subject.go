@@ -9,9 +9,10 @@ import (
 // subjectReview compares the events of each order, receipt and shelf across all files, and passes on those that count.
 type subjectReview struct {
 	*reader
-	notes        rowNotes
-	unshipped    int // past orders of which nothing else is said
-	hasShipments bool
+	notes            rowNotes
+	unshipped        int // past orders of which nothing else is said
+	hasShipments     bool
+	hasUnshippedRows bool // in a table
 }
 
 func (r *reader) reviewSubjects() error {
@@ -32,8 +33,8 @@ func (r *reader) reviewSubjects() error {
 		s.reviewRows(rows)
 	}
 	r.addRowNotes(s.notes)
-	if s.hasShipments && s.unshipped > 0 {
-		r.addNote("the history has no shipment for %d of its orders, which count as shipped; import those that are still open with --open-orders", s.unshipped)
+	if s.hasShipments && s.unshipped > 0 || s.hasUnshippedRows {
+		r.addNote("the history has no shipment for %d of its orders, which count as shipped, but not in the reports of sales; import those that are still open with --open-orders", s.unshipped)
 	}
 	return err
 }
@@ -196,6 +197,7 @@ func (s *subjectReview) followOrder(rows []*Row) *Row {
 	}
 	if !isEnded {
 		s.unshipped++
+		s.hasUnshippedRows = s.hasUnshippedRows || placed.from.file.isTable
 	}
 	return placed
 }

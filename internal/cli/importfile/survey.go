@@ -24,8 +24,8 @@ type columnSurvey struct {
 	first  string
 	mark   evidence[byte]
 	order  evidence[string]
-	// Some cell is a number that does not end in .0. So a name such as 17850.0 is no whole number in disguise.
-	hasOtherNumbers bool
+	// Some cell is a number with another fraction than .0. So a name such as 17850.0 is no whole number in disguise.
+	hasFractions bool
 }
 
 // evidence is what cells prove.
@@ -72,8 +72,8 @@ func (c *columnSurvey) add(cell string) {
 	if order := textfile.ShowDateOrder(cell); order != "dmy" || !mayBeginWithYear(cell) {
 		c.order.add(order)
 	}
-	if _, fraction := splitFraction(cell); fraction != "" && fraction != "0" || strings.TrimLeft(cell, "0123456789") == "" {
-		c.hasOtherNumbers = true
+	if _, fraction := splitFraction(cell); fraction != "" && fraction != "0" && strings.Trim(fraction, "0123456789.") == "" {
+		c.hasFractions = true
 	}
 }
 

@@ -97,7 +97,8 @@ type rowSigns struct {
 	isLabelSKU, isLabelKey bool
 	otherKeys, filledKeys  int // beside the label
 	lacksSKU, lacksNumber  bool
-	addsUp                 bool
+	addsUp, hasSomeSum     bool
+	exceedsSum             bool // its first number does
 	rowsAbove              int
 	isFirst, isLast        bool
 	isOfTrade              bool
@@ -109,8 +110,9 @@ func (f *totalFinder) describeRow(cells []string, line int, sums *runningSums) r
 	s := rowSigns{
 		label: label, isLabelSKU: slices.Contains(f.skus, column), isLabelKey: slices.Contains(f.keys, column),
 		lacksSKU: len(f.skus) > 0 && !hasFilled(cells, f.skus), lacksNumber: gaps > 0,
-		addsUp: matches > 0 && misses == 0, rowsAbove: sums.rows,
-		isFirst: line == f.plan.survey.firstLine, isLast: line == f.plan.survey.lastLine, isOfTrade: f.isOfTrade,
+		addsUp: matches > 0 && misses == 0, hasSomeSum: matches > 0, rowsAbove: sums.rows,
+		exceedsSum: len(f.values) > 0 && f.values[0] > sums.all[0],
+		isFirst:    line == f.plan.survey.firstLine, isLast: line == f.plan.survey.lastLine, isOfTrade: f.isOfTrade,
 	}
 	for _, key := range f.keys {
 		if key == column {
@@ -155,7 +157,9 @@ func (s rowSigns) judgeBareLabel(hasSums, lacksKeys bool) verdict {
 	switch {
 	case hasSums, lacksKeys, s.lacksSKU, s.lacksNumber && s.isOfTrade, s.addsUp && s.otherKeys == 0:
 		return certainTotal
-	case s.addsUp, !s.isLabelSKU && !s.isOfTrade, s.otherKeys == 0 && (s.isFirst || s.isLast):
+	case s.hasSomeSum, s.isFirst && !s.isLast, s.isLast && (s.otherKeys == 0 || s.exceedsSum && s.rowsAbove >= 2):
+		return likelyTotal
+	case !s.isLabelSKU && !s.isOfTrade: // tea,Total,9
 		return likelyTotal
 	}
 	return ordinaryRow

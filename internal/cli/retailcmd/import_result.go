@@ -45,9 +45,18 @@ func (r *importResult) findCount(eventType string) *importCount {
 // maxShownRefusals bounds the refused rows in a table, since one wrong column refuses them all.
 const maxShownRefusals = 50
 
+// maxYAMLRefusals bounds memory, since the library builds a tree of 16 KiB for each.
+//
+// Limit (api): The refused events that `anabranch import -o yaml` lists.
+// Beyond (steps): They are counted, and `-o json` lists more.
+const maxYAMLRefusals = 5_000
+
 func (r *importResult) printResult(out *ui.Output, files *importfile.Import) error {
 	r.Refused, r.Doubts, r.Preview = append([]importfile.Refusal{}, files.Refused...), files.Doubts, &files.Preview
 	slices.SortStableFunc(r.Refused, func(a, b importfile.Refusal) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
+	if out.String() == "yaml" {
+		r.Refused = r.Refused[:min(len(r.Refused), maxYAMLRefusals)]
+	}
 	refused := 0
 	for _, eventType := range slices.Sorted(maps.Keys(files.RefusedByType)) {
 		r.findCount(eventType).Refused = files.RefusedByType[eventType]

@@ -164,7 +164,7 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 
 // isRehearsedTogether reports whether two rows must be in one request, since a node forgets a rehearsal after each.
 func (r *importRun) isRehearsedTogether(a, b *importfile.Row) bool {
-	return r.rehearses && a.Subject != "" && (a.Subject == b.Subject || a.Type == importfile.TypeCount && a.Key == b.Key)
+	return r.rehearses && a.Subject != "" && a.Subject == b.Subject
 }
 
 // cutBatch returns how many rows go into the next request.
@@ -182,9 +182,7 @@ func (r *importRun) cutBatch(rows []*importfile.Row) (n int) {
 			return whole
 		}
 	}
-	if rows[0].Subject == rows[n].Subject {
-		r.addNote("%s: some order, receipt or shelf has more events than fit into a request, so the dry run checks them in parts", rows[0].File)
-	}
+	r.addNote("%s: some order, receipt or shelf has more events than fit into a request, so the dry run checks them in parts", rows[0].File)
 	return n
 }
 

@@ -3,6 +3,7 @@
 title: Amazon's report of orders
 holds: history
 header: [[amazon-order-id, order-id], purchase-date, sku, [quantity, quantity-purchased], item-price]
+column: {quantity-shipped: quantity-purchased} # of the report Amazon Fulfilled Shipments
 set: {channel: marketplace, location: amazon}
 mapping:
   group: {by: [&order [$.amazon-order-id, $.order-id]]}

@@ -31,7 +31,7 @@ mapping:
         lines:
           - each: $rows
             where:
-              $item['Lineitem name']: &no-tip {not: {matches: '(?i)^tip$'}}
+              $item['Lineitem name']: &no-tip {not: {matches: '(?i)^(tips?|gratuity|trinkgeld|pourboire|propina|mancia|fooi)$'}}
               $item['Lineitem quantity']: {not: 0}
             fields:
               sku: &sku ["$item['Lineitem sku']", "$item['Lineitem name']"]

@@ -4,7 +4,8 @@ holds: stock
 header: [Handle, SKU, [Option1 Value, HS Code, COO]]
 unpivot:
   columns: '^(?P<key>.+)$'
-  except: [Handle, Title, Option1 Name, Option1 Value, Option2 Name, Option2 Value, Option3 Name, Option3 Value, SKU, HS Code, COO]
+  except: [Handle, Title, Option1 Name, Option1 Value, Option2 Name, Option2 Value, Option3 Name, Option3 Value, SKU, HS Code, COO,
+    Location, Bin name, Incoming, Unavailable, Committed, Quantity, Barcode, Price, Cost, Cost per item, Vendor, Weight, ID]
 assume: {negative-stock: zero}
 mapping:
   rules:

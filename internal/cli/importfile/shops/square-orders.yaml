@@ -1,7 +1,7 @@
 # Square: Reports > Item Sales > Export > Detail CSV. It has one row for each item, and names no currency.
 title: Square's export of item details
 holds: history
-header: [Date, Item, Qty, [Net Sales, Gross Sales], Transaction ID]
+header: [Date, [Item, SKU], Qty, [Net Sales, Gross Sales], Transaction ID]
 set: {channel: own_store, location: square}
 assume: {weights: units}
 mapping:
@@ -29,7 +29,7 @@ mapping:
           # Amounts are those of the whole row. In a refund, they and the quantity have the opposite sign.
           - each: $rows
             where:
-              $item.Item: &goods {not: {matches: '(?i)^(tip|gratuity)$|\(voided\)$'}}
+              $item.Item: &goods {not: {matches: '(?i)^(tips?|gratuity|pourboire|propina)$|\(voided\)$'}}
               $item.Qty: {not: 0}
             fields:
               sku: &sku

@@ -1,7 +1,7 @@
 # Square: Item library > Actions > Export library, as CSV. Each location has a column "Current Quantity NAME".
 title: Square's item library
 holds: stock
-header: [Item Name, SKU, [Token, Variation Name]]
+header: [Item Name, SKU]
 assume: {negative-stock: zero, weights: units}
 # The cell is empty where an item is not tracked, and then gives no count.
 unpivot: {columns: '^Current Quantity (?P<key>.+)$'}

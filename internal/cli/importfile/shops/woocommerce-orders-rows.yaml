@@ -27,6 +27,7 @@ mapping:
           # SkyVerge writes refunded units with a minus sign. WebToffee has no refunds of items in this form.
           - each: $rows
             where:
+              $item.item_name: {not: {matches: '(?i)^(tips?|gratuity|trinkgeld|pourboire|propina|mancia|fooi)$'}}
               $item.item_quantity:
                 not: {at_most: &refunded {from: $item.item_refunded_qty, extract: '[\d.]+', default: 0}}
             fields:

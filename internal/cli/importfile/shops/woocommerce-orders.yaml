@@ -30,7 +30,8 @@ mapping:
           - each: $rows
             where:
               - $item['Quantity (- Refund)']: {exists: true, not: 0}
-              - {"$item['Quantity (- Refund)']": {exists: false}, $item.Quantity: {exists: true, not: 0}}
+                $item['Item Name']: &no-tip {not: {matches: '(?i)^(tips?|gratuity|trinkgeld|pourboire|propina|mancia|fooi)$'}}
+              - {"$item['Quantity (- Refund)']": {exists: false}, $item.Quantity: {exists: true, not: 0}, "$item['Item Name']": *no-tip}
             fields:
               sku:
                 - $item.SKU

@@ -1,7 +1,7 @@
 # WooCommerce: Products > Export. It has one row for each product and each variation, and knows no locations.
 title: WooCommerce's export of products
 holds: stock
-header: [SKU, Stock, ['In stock?', Published, Regular price]]
+header: [SKU, Stock, ['In stock?', Published, Regular price, Name]]
 set: {location: woocommerce}
 assume: {negative-stock: zero}
 mapping:
