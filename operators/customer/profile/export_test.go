@@ -6,3 +6,9 @@ func NewInactivity(customer string, parts []*PartialProfile, tier string, r *Val
 	s.StartAtNewestFact(customer, foldPartials(parts, r), tier, r)
 	return s
 }
+
+// StopBisecting makes the rules value every step of an inactivity, and reports whether they have skipped steps so far.
+func (r *ValueRules) StopBisecting() (did bool) {
+	did, r.onlyDecays = r.onlyDecays, false
+	return did
+}

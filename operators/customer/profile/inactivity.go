@@ -72,14 +72,58 @@ func (s *Inactivity) findChange(until state.Time) *Inactivity {
 	}
 	next := *s
 	for next.steps < last {
-		next.steps++
-		next.At, next.PreviousTier = s.profile.Newest+next.steps*InactivityStep, s.Value.Tier
-		next.computeValue()
-		if ValueChanged(&s.Value, &next.Value) || !slices.Equal(s.Stages, next.Stages) {
+		if s.revalueAt(next.steps+1, &next) {
 			return &next
+		}
+		if next.Value.Trend == event.TrendSilent && s.rules.onlyDecays {
+			return s.bisectChange(&next, last)
 		}
 	}
 	return nil
+}
+
+// revalueAt makes next the valuation at a later step, and reports whether that is a change.
+func (s *Inactivity) revalueAt(step state.Time, next *Inactivity) (isChanged bool) {
+	next.steps, next.At, next.PreviousTier = step, s.profile.Newest+step*InactivityStep, s.Value.Tier
+	next.computeValue()
+	return ValueChanged(&s.Value, &next.Value) || !slices.Equal(s.Stages, next.Stages)
+}
+
+// bisectChange finds the first change after next, at which the customer is unchanged and silent. From there on the trend
+// stays, and tier and stages can only fall. So no change is undone, and most steps need no valuation.
+func (s *Inactivity) bisectChange(next *Inactivity, last state.Time) *Inactivity {
+	unchanged, changed := next.steps, last
+	if unchanged == last || !s.revalueAt(last, next) {
+		return nil
+	}
+	for changed-unchanged > 1 {
+		if middle := (unchanged + changed) / 2; s.revalueAt(middle, next) {
+			changed = middle
+		} else {
+			unchanged = middle
+		}
+	}
+	if next.steps != changed {
+		s.revalueAt(changed, next)
+	}
+	return next
+}
+
+// onlyDecays reports whether a policy never lets an index rise without a new fact. Only its tables could.
+func onlyDecays(p *event.ValuePolicy) bool {
+	for i := 1; i < len(p.ChannelFactors); i++ {
+		if p.ChannelFactors[i].Factor < p.ChannelFactors[i-1].Factor {
+			return false
+		}
+	}
+	for _, row := range p.Purchases.Expected {
+		for i := 1; i < len(row.Since); i++ {
+			if row.Since[i].Days > row.Since[i-1].Days {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // decaySteps returns after how many steps all engagement has decayed and left every window.

@@ -1,7 +1,9 @@
 package profile_test
 
 import (
+	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
 	"anabranch.dev/operators/customer/profile"
@@ -45,6 +47,44 @@ func TestInactivityDoesNotDependOnChecks(t *testing.T) {
 	}
 	if v := watched.Value; v.Stage != "" || v.Tier != "basic" || v.Trend != event.TrendSilent {
 		t.Errorf("after years of silence he is %+v; want him to have no stage and the lowest tier", v)
+	}
+}
+
+func TestBisectionFindsEveryChange(t *testing.T) {
+	fast, plain, random := rules(), rules(), rand.New(rand.NewPCG(1, 2))
+	if !plain.StopBisecting() {
+		t.Fatal("the default policy is not bisected")
+	}
+	for range 300 {
+		facts, days := make([]event.Fact, 1+random.IntN(12)), 1+random.Int64N(600)
+		for i := range facts {
+			facts[i] = paid(random.Int64N(days), 1<<random.IntN(14))
+			facts[i].Kind = []string{"sale.completed", "order.placed", "return.received", "product.viewed"}[random.IntN(4)]
+			facts[i].Brand = []string{"Bean", "Leaf", ""}[random.IntN(3)]
+			facts[i].Channel = []string{"own_store", "own_online"}[random.IntN(2)]
+		}
+		parts := []*profile.PartialProfile{partial(plain, facts...)}
+		got, want := profile.NewInactivity("c", parts, "", fast), profile.NewInactivity("c", parts, "", plain)
+		for day := days; day < 1_800; day += random.Int64N(300) {
+			got.AdvanceTo(on(day))
+			want.AdvanceTo(on(day))
+			if got.At != want.At || got.NextChange() != want.NextChange() || !reflect.DeepEqual(got.Value, want.Value) || !slices.Equal(got.Stages, want.Stages) {
+				t.Fatalf("day %d after %+v: %+v; want %+v", day, facts, got, want)
+			}
+		}
+	}
+}
+
+func TestRisingTablesAreNotBisected(t *testing.T) {
+	channels, purchases := rules().ValuePolicy, rules().ValuePolicy
+	channels.ChannelFactors = slices.Clone(channels.ChannelFactors)
+	slices.Reverse(channels.ChannelFactors)
+	purchases.Purchases.Expected = slices.Clone(purchases.Purchases.Expected)
+	purchases.Purchases.Expected[0].Since = []event.ExpectedSince{{Days: 1}, {Weeks: 9, Days: 2}}
+	for i, p := range []*event.ValuePolicy{&channels, &purchases} {
+		if profile.NewValueRules(&event.Policy{Value: p}).StopBisecting() {
+			t.Errorf("policy %d is bisected, although an index can rise", i)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ type ValueRules struct {
 	level  uint8 // see SetLevel
 	event.ValuePolicy
 	decayByAge []uint64       // factor by days, times 2³²; filled on demand
+	onlyDecays bool           // see [onlyDecays]
 	priced     map[string]int // index into Prices, by category
 	delta      PartialProfile // of the fact that is being added
 
@@ -27,7 +28,7 @@ type ValueRules struct {
 // NewValueRules prepares a policy whose Value is set.
 func NewValueRules(p *event.Policy) *ValueRules {
 	r := &ValueRules{policy: event.PolicyRef{Name: p.Name, Version: p.Version}, ValuePolicy: *p.Value, priced: map[string]int{},
-		level: feature.Newest,
+		level: feature.Newest, onlyDecays: onlyDecays(p.Value),
 		// A week decays to nothing before the first day on which it can be dropped.
 		decayByAge: make([]uint64, (WeeksKept-1)*daysPerWeek+1)}
 	for i := range r.Prices {
