@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -67,7 +68,8 @@ func TestRefundWithMinusSignIsARefund(t *testing.T) {
 	for _, way := range []string{"order", "no order", "receipt", "cancellation", "till"} {
 		pairs := [][2][]event.Line{{pricePots(-200), pricePots(200)}, {pricePots(-200, 20), pricePots(200, -20)}}
 		if way != "no order" && way != "till" { // only a sale can show which of two negative lines is the discount
-			pairs = append(pairs, [2][]event.Line{pricePots(-20, -200), pricePots(200, -20)}, [2][]event.Line{pricePots(200, -5), pricePots(200, -5)})
+			pairs = append(pairs, [2][]event.Line{pricePots(-20, -200), pricePots(200, -20)}, [2][]event.Line{pricePots(200, -5), pricePots(200, -5)},
+				[2][]event.Line{pricePots(-200, 5), pricePots(200, -5)}, [2][]event.Line{pricePots(-5, -200), pricePots(200, -5)})
 		}
 		for _, isImport := range []bool{false, true} {
 			for i, pair := range pairs {
@@ -80,5 +82,12 @@ func TestRefundWithMinusSignIsARefund(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestReceiptWithDiscountIsNotCopied(t *testing.T) {
+	sale := &event.SaleCompleted{Lines: pricePots(200, -20)}
+	if trade.ReadReceiptRefund(feature.SignedRefunds, sale) != sale {
+		t.Error("ReadReceiptRefund(a receipt without a refund) = a copy; want the receipt")
 	}
 }

@@ -42,19 +42,25 @@ func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
 		return ownDiscounts && isBesideGoods
 	}
 
-	read := slices.Clone(lines)
+	read, refunded := slices.Clone(lines), map[string]state.Decimal{}
 	for i, l := range lines {
 		if l.UnitPrice < 0 && !namesDiscount(l) {
 			read[i].UnitPrice = -l.UnitPrice
+			refunded[l.SKU] = max(refunded[l.SKU], -l.UnitPrice)
 		}
 	}
-	if slices.Equal(read, lines) {
+	if len(refunded) == 0 {
 		return read
 	}
-	// A credit note that has a minus sign on its goods may have none on their discount.
-	for i, l := range lines {
+	// A credit note that has a minus sign on its goods may have either sign on their discount, or on their share of it.
+	for i, l := range read {
 		s := skus[l.SKU]
-		if l.UnitPrice > 0 && s.discount.UnitPrice < 0 && (!s.hasGoods || discounts[event.Line{SKU: l.SKU, UnitPrice: -l.UnitPrice}]) {
+		discount := -s.discount.UnitPrice
+		if l.UnitPrice <= 0 || discount == 0 {
+			continue
+		}
+		isShare := l.UnitPrice < discount && discount < refunded[l.SKU]
+		if !s.hasGoods || isShare || discounts[event.Line{SKU: l.SKU, UnitPrice: -l.UnitPrice}] {
 			read[i].UnitPrice = -l.UnitPrice
 		}
 	}
@@ -119,7 +125,10 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 // ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
 // back if goods come back beside it, or if the receipt has given that discount. Otherwise it is the goods that come back.
 func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted {
-	if !HasMinusSign(level, e.Lines) || slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice > 0 }) {
+	if level < feature.SignedRefunds || !slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice < 0 }) {
+		return e
+	}
+	if slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice > 0 }) {
 		return e
 	}
 	_, discounts := indexSold(e.Lines)
