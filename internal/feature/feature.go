@@ -232,5 +232,6 @@ const (
 	SteppedLetters    = 7 // an erasure searches the dead letters in steps
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
+	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
 	WideSums          = 7 // sums of money and units do not wrap
 )

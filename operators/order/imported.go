@@ -119,12 +119,17 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 func (im *importer) bookDocument(p *Parked, known bool) error {
 	c := im.c
 	p.Time = c.EventTime()
-	if err := im.marks.MarkDocument(c, p, im.matcher.listSold()); err != nil {
+	if err := im.marks.MarkDocument(c, p, im.matcher.listSold); err != nil {
 		return err
 	}
+	isUnnumbered := p.Document == ""
 	row, used := im.documentLog.FindDocument(c, intake.DocumentRow(p.Kind, p.Document), p)
 	if p.WithoutOrder {
 		row, used = im.documentLog.FindReturn(c, p)
+	}
+	if used && isUnnumbered { // a live event may have any time, but an import with another time is another document
+		recorded, _ := im.documentLog.Rows.Get(c, row)
+		used = recorded.Time == p.Time || !im.marks.HasDocument(c, p, recorded.Time)
 	}
 	if used || known && !p.WithoutOrder && im.head.extras().Imported == "" { // live events have told it, or will
 		return operators.ErrDuplicateNoted

@@ -1,6 +1,7 @@
 package order
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -28,7 +29,7 @@ func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, line
 	for _, sent := range goods {
 		l, _ := rp.rows.readLine(sent.Line)
 		for _, p := range sent.Parts {
-			if items[p.Location] == nil {
+			if items[p.Location] == nil && (p.Location != "" || rp.level < feature.UnplacedShipments) {
 				locations = append(locations, p.Location)
 			}
 			items[p.Location] = append(items[p.Location], newStatisticItem(&l, p.Quantity, sign))

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -103,4 +104,59 @@ func TestImportIsComparedWithLiveEvents(t *testing.T) {
 	sale.Currency = "EUR"
 	s.importRow("import_conflict", 0, "sale.imported", &event.SaleImported{Sold: sale})
 	s.importRow("duplicate", 0, "sale.imported", &event.SaleImported{Sold: sellPots("1", 1, nil)})
+}
+
+func shipPots(document string, units int64) *event.OrderImported {
+	return &event.OrderImported{Order: "A", Shipped: &event.OrderShipped{Order: "A", Document: document, Lines: listPots(units)}}
+}
+
+func TestSimilarRowsOfOneExportAreTaken(t *testing.T) {
+	const march4, april3 = 214 * state.Day, 184 * state.Day
+	s := newImportingShopAt(t, feature.ImportDetails)
+	for _, want := range []string{"applied", "duplicate"} {
+		for number, second := range []state.Time{april3, march4 - 13*state.Hour, march4 - 22*state.Hour - state.Minute} {
+			sale := &event.SaleImported{Sold: sellPots(fmt.Sprint(number), 1, nil)}
+			s.importRow(want, march4, "sale.imported", sale)
+			s.importRow(want, second, "sale.imported", sale)
+		}
+		s.importRow(want, march4, "order.imported", orderPots("A", 20))
+		for i, age := range []state.Time{april3, april3, april3 - state.Hour} {
+			s.importRow(want, age, "order.imported", shipPots("D", int64(i+1)))
+		}
+		// The last three are so recent that they are also compared with live events.
+		for _, age := range []state.Time{march4, march4 - 14*state.Hour, april3, 3 * state.Day, 2 * state.Day, state.Day} {
+			s.importRow(want, age, "order.imported", shipPots("", 1))
+		}
+		for _, store := range []string{"quay", "hill"} {
+			back := &event.ReturnReceived{Document: "1", Location: store, Lines: listPots(1)}
+			s.importRow(want, april3, "order.imported", &event.OrderImported{Order: "1", Returned: back})
+		}
+	}
+}
+
+func TestUnnumberedLiveShipmentIsKnown(t *testing.T) {
+	for _, age := range []state.Time{0, state.Hour} {
+		s := newImportingShopAt(t, feature.ImportDetails)
+		s.importRow("applied", state.Day, "order.imported", orderPots("A", 5, event.OpenLine{}))
+		parcel := shipPots("", 1)
+		parcel.Shipped.Location = "quay"
+		s.sendLive("order.shipped", parcel.Shipped)
+		s.importRow("duplicate", age, "order.imported", parcel)
+	}
+}
+
+func TestShipmentWithoutLocationCountsOnce(t *testing.T) {
+	for level, want := range map[uint64]int64{feature.UnplacedShipments - 1: 6, feature.UnplacedShipments: 3} {
+		s := newImportingShopAt(t, level)
+		s.sendLive("policy.published", &event.PolicyPublished{Name: "reports", Reports: &event.ReportsPolicy{CountSales: true}})
+		s.importRow("applied", state.Day, "order.imported", orderPots("A", 3))
+		s.importRow("applied", 0, "order.imported", shipPots("D", 3))
+		var got int64
+		err := s.rig.Rows("statistics", fmt.Sprintf("sales/%d/", importDay/state.Day), func(_ *state.Table, _ string, v state.Visitable) {
+			got += v.(*statistics.Sum).Count
+		})
+		if err != nil || got != want {
+			t.Errorf("level %d: %d units sold, %v; want %d", level, got, err, want)
+		}
+	}
 }

@@ -20,8 +20,8 @@ const (
 	coatLine = "{'line':1,'sku':'coat','quantity':4,'unit_price':'200'}"
 	hatLine  = "{'line':2,'sku':'hat','quantity':1,'unit_price':'30'}"
 	annBuys  = "'customer':[{'type':'email','value':'ann@example.org'}],"
-	pastSale = annBuys + "'time':'2020-03-04T10:17:00Z','location':'quay','channel':'own_store','currency':'EUR','lines':[" + coatLine + "," + hatLine + "]}"
-	oneCoat  = "'time':'2020-03-06T09:11:00Z','lines':[{'line':1,'sku':'coat','quantity':1}]}"
+	pastSale = annBuys + "'time':'2020-03-04T10:17:23Z','location':'quay','channel':'own_store','currency':'EUR','lines':[" + coatLine + "," + hatLine + "]}"
+	oneCoat  = "'time':'2020-03-06T09:11:23Z','lines':[{'line':1,'sku':'coat','quantity':1}]}"
 
 	pastOrder   = "'type':'order.placed','order':'W1'," + pastSale
 	pastReceipt = "'type':'sale.completed','receipt':'R1'," + pastSale
@@ -57,10 +57,9 @@ func listImportCases() []importCase {
 			{"the buyer that this row lacks", vary(sale, annBuys, "")},
 			{"other identifiers", vary(sale, annBuys, annBuys+"'payment_token':'t1',")},
 			{"another channel", vary(sale, "own_store", "own_online")},
-			{"another time", vary(sale, "00Z", "00+13:00")},
-			{"another time", vary(sale, "03-04", "04-03")},
-			{"(their prices), another time", vary(sale, "00Z", "00+01:00", "'200'", "'2'")},
-			{"(their quantities), another time", vary(sale, "00Z", "00+01:00", ":4,", ":5,")},
+			{"another time", vary(sale, "23Z", "23+13:00")},
+			{"their prices", vary(sale, "'200'", "'2'")},
+			{"their quantities", vary(sale, ":4,", ":5,")},
 		}...)
 	}
 	cases = append(cases, importCase{"applied", vary(pastReceipt, "03-04", "03-05")})
@@ -69,16 +68,18 @@ func listImportCases() []importCase {
 		cases = append(cases, []importCase{
 			{"applied", document},
 			{"duplicate", document},
-			{"another time", vary(document, "00Z", "00-05:00")},
-			{"their quantities", vary(document, ":1}", ":2}")},
+			{"another time", vary(document, "23Z", "23-05:00")},
 			{"their prices", vary(document, ":1}", ":1,'unit_price':'5'}")},
 		}...)
 	}
-	open := vary(pastOrder, "W1", "W3", annBuys, "", "10:17", "00:00", "'location':'quay',", "", coatLine+","+hatLine, swapped) +
+	open := vary(pastOrder, "W1", "W3", annBuys, "", "10:17:23", "00:00:00", "own_store", "own_online", "'location':'quay',", "", coatLine+","+hatLine, swapped) +
 		",'open':[{},{'reserved':[{'location':'quay','quantity':3}]}]"
 	return append(cases, []importCase{
 		{"duplicate", vary(pastReturn, ":1}", ":-1,'unit_price':'-200'}")},
 		{"quantity_invalid", vary(pastReturn, ":1}", ":-1},"+hatLine)},
+		{"their quantities", vary(pastReturn, ":1}", ":2}")},
+		{"their quantities", vary(ofReceipt, ":1}", ":2}")},
+		{"another time", vary(pastOrder, "03-04", "04-03")},
 		{"another location", vary(pastReturn, "quay", "hill")},
 		{"return_exceeds", vary(pastReturn, "C1", "C2", ":1}", ":3}")},
 		{"return_exceeds", vary(pastReturn, "C1", "C2", ":1}", ":3}")}, // the refused row has left no mark
@@ -132,9 +133,6 @@ func TestRehearsalSaysWhatImportDoes(t *testing.T) {
 		for i, c := range cases {
 			if isRepeat && i >= products && c.want == "applied" {
 				c.want = "duplicate"
-			}
-			if isRepeat && strings.Contains(c.row, "04-03") { // by now the receipt's number is one that a till uses daily
-				c.want = ""
 			}
 			if rehearsed[i] != imported[i] || !strings.Contains(imported[i], c.want) {
 				t.Errorf("%s (repeat: %t)\nrehearsed: %s\nimported: %s\nwant %s", c.row, isRepeat, rehearsed[i], imported[i], c.want)

@@ -14,7 +14,8 @@ import (
 
 // comparison collects in what a repeat differs from a mark.
 type comparison struct {
-	// isLenient is for two kinds of export of one order. What only one of them says is no difference.
+	// isLenient is for two kinds of export of one order. Each has its own columns and defaults, so they need
+	// only agree in lines, day and currency, and not name different buyers.
 	isLenient   bool
 	differences []string
 }
@@ -83,10 +84,9 @@ func (c *comparison) compareCurrencies(was, is string) {
 
 func (c *comparison) compareField(name string, was, is uint64) {
 	switch {
-	case was == is:
+	case was == is, c.isLenient:
 	case was != 0 && is != 0:
 		c.addDifference("another %s", name)
-	case c.isLenient:
 	case was == 0:
 		c.addDifference("no %s", name)
 	default:

@@ -12,7 +12,7 @@ type Details struct {
 	SKUs   uint64 `v:"skus"`
 	Goods  uint64 `v:"goods"`  // the SKUs with their quantities
 	Prices uint64 `v:"prices"` // the goods with their prices
-	Booked uint64 `v:"booked"` // of a document: Prices, with its order's where it has none
+	Booked uint64 `v:"booked"` // of a document that lacks prices: Prices, with its order's in their place
 
 	Currency string `v:"currency"`
 	Channel  uint64 `v:"channel"`

@@ -13,18 +13,20 @@ import (
 )
 
 // A sender may give all parcels of an order one number, or none. So the marks of documents that could be taken for
-// each other form a family, with a common prefix: those with one number, or else those with the same SKUs and location.
+// each other form a family, with a common prefix: those with the same number and SKUs.
 
-// Limit (orders): Imported documents of one order and number, or without a number and of the same SKUs, with which a further one is compared.
+// Limit (orders): Imported documents of one order, with the same number and SKUs, with which a further one is compared.
 // Beyond (forgets compared_documents): An equal repeat is still known. One that differs from a document beyond these may count as new.
 const maxCompared = 64
 
 var documentNames = map[string]string{intake.KindCancelled: "cancellation", intake.KindShipped: "shipment", intake.KindReturned: "return"}
 
-// MarkDocument marks a cancellation, shipment or return. ordered are the lines of its order, if it has one.
-func (b *Book) MarkDocument(c operators.Context, p *intake.Parked, ordered []event.Line) error {
+// MarkDocument marks a cancellation, shipment or return. listOrdered returns the lines of its order, if it has one.
+func (b *Book) MarkDocument(c operators.Context, p *intake.Parked, listOrdered func() []event.Line) error {
 	d := describeDocument(p)
-	d.Booked = hashPrices(p.Lines, ordered)
+	if slices.ContainsFunc(p.Lines, func(l event.Line) bool { return l.UnitPrice == 0 }) {
+		d.Booked = hashPrices(p.Lines, listOrdered())
+	}
 	if p.WithoutOrder { // it counts in the totals only if it has a currency
 		d.Currency = cmp.Or(d.Currency, "none")
 	}
@@ -47,7 +49,7 @@ func (b *Book) markDocument(c operators.Context, p *intake.Parked, d *Details) e
 	}
 	sent := Mark{Time: c.EventTime(), Details: d}
 	if c.Level() >= feature.ImportDetails {
-		family := nameFamily(p, d)
+		family := nameFamily(p.Kind, p.Document, d)
 		row = family + row
 		stored := b.Rows.Stored(c, row)
 		if stored == nil {
@@ -61,12 +63,14 @@ func (b *Book) markDocument(c operators.Context, p *intake.Parked, d *Details) e
 	return nil
 }
 
-func nameFamily(p *intake.Parked, d *Details) string {
-	var goods []int64
-	if p.Document == "" {
-		goods = []int64{int64(d.SKUs), int64(d.Location)}
-	}
-	return operators.RowNumber(event.HashContent(goods, p.Kind, p.Document)) + "/"
+// HasDocument reports whether an equal document without a number was imported for a time.
+func (b *Book) HasDocument(c operators.Context, p *intake.Parked, at state.Time) bool {
+	family := nameFamily(p.Kind, "", describeLines(p.Lines))
+	return b.Rows.Stored(c, family+trade.NameImportMark(p.Kind, "", p.Location, at, p.Lines)) != nil
+}
+
+func nameFamily(kind, number string, d *Details) string {
+	return operators.RowNumber(event.HashContent([]int64{int64(d.SKUs)}, kind, number)) + "/"
 }
 
 // searchFamily returns the mark of which a document is another reading, or nil.
@@ -86,17 +90,18 @@ func (b *Book) searchFamily(c operators.Context, family string, p *intake.Parked
 	return found
 }
 
+// isSameDocument must not hold for two documents that one right export could have.
 func isSameDocument(p *intake.Parked, stored, sent *Mark) bool {
 	was, is := stored.Details, sent.Details
 	switch {
-	case was.Goods != is.Goods && was.Location != is.Location: // two places have each done their part
+	case p.Document == "":
+		return was.Goods == is.Goods && was.Location == is.Location && isOtherZone(stored.Time, sent.Time)
+	case p.Kind == intake.KindShipped: // parcels share the number of their delivery
 		return false
-	case p.Document != "":
-		return mayBeOtherZone(stored.Time, sent.Time)
-	case was.Goods == is.Goods:
-		return mayBeMisread(stored.Time, sent.Time)
+	case p.WithoutOrder && was.Location != is.Location: // each store has its own numbers
+		return false
 	}
-	return stored.Time == sent.Time
+	return stored.Time == sent.Time && was.Pool == is.Pool && was.Reason == is.Reason
 }
 
 func describeDocument(p *intake.Parked) *Details {
@@ -111,8 +116,13 @@ func describeDocument(p *intake.Parked) *Details {
 // has none, that of the first ordered line with its SKU counts.
 func hashPrices(lines, ordered []event.Line) uint64 {
 	paid := map[string]state.Decimal{}
+	for _, l := range lines {
+		paid[l.SKU] = 0
+	}
 	for _, l := range slices.Backward(ordered) {
-		paid[l.SKU] = l.UnitPrice
+		if _, isNamed := paid[l.SKU]; isNamed {
+			paid[l.SKU] = l.UnitPrice
+		}
 	}
 	var sum uint64
 	for _, l := range lines {

@@ -39,15 +39,10 @@ func (b *Book) MarkSale(c operators.Context, e *event.SaleCompleted) error {
 
 // findSale returns the mark of the sale that is meant, or nil if the number is used again.
 func (b *Book) findSale(c operators.Context, sent *Mark) (found *Mark) {
-	first := b.Rows.FirstKeys(c, salePrefix, 2)
-	if len(first) == 0 {
+	if !b.Rows.HasRows(c) {
 		return nil
 	}
 	if m := b.Rows.Stored(c, nameSaleRow(sent.Time)); m != nil && m.Details != nil {
-		return m
-	}
-	// Among the many sales of a number that is used daily, some would look misread by chance.
-	if m := b.Rows.Stored(c, first[0]); len(first) == 1 && m.Details != nil && m.Details.Goods == sent.Details.Goods && mayBeMisread(m.Time, sent.Time) {
 		return m
 	}
 	b.Rows.ScanFrom(c, salePrefix, nameSaleRow(max(0, sent.Time-zoneOffset)), func(_ string, m *Mark) bool {
@@ -63,8 +58,8 @@ func isSameSale(stored, sent *Mark) bool {
 	switch {
 	case stored.Time == sent.Time:
 		return true
-	case stored.Content == sent.Content && measureGap(stored.Time, sent.Time) <= restampedWithin:
-		return true
+	case stored.Content != sent.Content:
+		return false
 	}
-	return stored.Details != nil && stored.Details.SKUs == sent.Details.SKUs && mayBeOtherZone(stored.Time, sent.Time)
+	return measureGap(stored.Time, sent.Time) <= restampedWithin || stored.Details != nil && isOtherZone(stored.Time, sent.Time)
 }
