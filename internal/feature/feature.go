@@ -213,6 +213,7 @@ const (
 // The last change of a database's row wins, at any age, and mappings may take whole transactions. A delayed order waits for stock.
 // Below this level the latest time wins, Debezium's tombstones are ignored, and `grace` has no effect.
 const (
+	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock

@@ -3,6 +3,7 @@ package profile
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -75,7 +76,7 @@ func (s *Inactivity) findChange(until state.Time) *Inactivity {
 		if s.revalueAt(next.steps+1, &next) {
 			return &next
 		}
-		if next.Value.Trend == event.TrendSilent && s.rules.onlyDecays {
+		if next.Value.Trend == event.TrendSilent && s.rules.onlyDecays && s.rules.level >= feature.BisectedSilence {
 			return s.bisectChange(&next, last)
 		}
 	}
