@@ -49,7 +49,9 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 	if err != nil {
 		return nil, nil, err
 	}
-	spread := bySKU || lm.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
+	// An import numbers lines by their rows, and may split one. So the sender's numbers need not fit.
+	needsNumbers := (p.Kind == kindCancelled || p.Kind == kindRejected) && (lm.head.extras().Imported == "" || lm.level < feature.ImportDetails || lm.rows.isEdited())
+	spread := bySKU || lm.level < feature.ShipmentsAsSent || needsNumbers
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
 		l, known := lm.rows.readLine(given[i].Line)

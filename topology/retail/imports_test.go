@@ -162,6 +162,21 @@ func TestImportedOrdersGoOn(t *testing.T) {
 	})
 }
 
+func TestCancellationFindsImportedLinesBySKU(t *testing.T) {
+	reserve := func(units int64) event.OpenLine {
+		return event.OpenLine{Reserved: []event.Part{{Location: "quay", Quantity: units}}}
+	}
+	runImportingShop(t, func(s *importingShop) {
+		split := orderPots("A", 2, reserve(2), reserve(1))
+		split.Placed.Lines = append(split.Placed.Lines, event.Line{Line: 2, SKU: "pot", Quantity: 1, UnitPrice: state.One})
+		s.importRow("applied", state.Day, "stock.imported", countPots(5))
+		s.importRow("applied", state.Day, "order.imported", split)
+		s.wantStock(5, 3)
+		s.sendLive("order.cancelled", &event.OrderCancelled{Order: "A", Lines: listPots(3)})
+		s.wantStock(5, 0)
+	})
+}
+
 func TestShipmentWaitsForImportedOrder(t *testing.T) {
 	runImportingShop(t, func(s *importingShop) {
 		s.sendLive("order.shipped", &event.OrderShipped{Order: "A"})

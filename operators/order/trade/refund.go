@@ -25,17 +25,18 @@ type soldSKU struct {
 // ReadRefund returns a copy of a return or cancellation, corrected by the lines that were sold. With ownDiscounts, it may
 // state discounts that the sale has under another SKU or not at all, as a return against a receipt may.
 func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
-	skus, discounts := indexSold(sold)
+	skus, prices := indexSold(sold)
+	hasDiscount := slices.ContainsFunc(sold, func(l event.Line) bool { return l.Quantity > 0 && l.UnitPrice < 0 })
 	paidBack := indexPaidBack(lines)
 	namesDiscount := func(l event.Line) bool {
 		s := skus[l.SKU]
 		price, isPaidBack := paidBack[l.SKU]
 		isBesideGoods := isPaidBack && (price == 0 || price >= -l.UnitPrice)
 		switch {
-		case discounts[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}]:
+		case prices[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}]:
 			return true
 		case !s.hasGoods:
-			return s.discount.UnitPrice < 0 || ownDiscounts && (len(lines) > 1 || len(discounts) > 0)
+			return s.discount.UnitPrice < 0 || ownDiscounts && (len(lines) > 1 || hasDiscount)
 		case l.UnitPrice > s.discount.UnitPrice: // it may be a part of the discount, or of the price
 			return l.Line == s.discount.Line || isBesideGoods
 		}
@@ -59,17 +60,17 @@ func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
 		if l.UnitPrice <= 0 || discount == 0 {
 			continue
 		}
-		isShare := l.UnitPrice < discount && discount < refunded[l.SKU]
-		if !s.hasGoods || isShare || discounts[event.Line{SKU: l.SKU, UnitPrice: -l.UnitPrice}] {
+		isShare := l.UnitPrice < discount && discount < refunded[l.SKU] && !prices[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}]
+		if !s.hasGoods || isShare || prices[event.Line{SKU: l.SKU, UnitPrice: -l.UnitPrice}] {
 			read[i].UnitPrice = -l.UnitPrice
 		}
 	}
 	return read
 }
 
-// indexSold returns a sale's SKUs, and its discounts by SKU and price.
-func indexSold(sold []event.Line) (skus map[string]soldSKU, discounts map[event.Line]bool) {
-	skus, discounts = map[string]soldSKU{}, map[event.Line]bool{}
+// indexSold returns a sale's SKUs, and the prices of each, negative ones too.
+func indexSold(sold []event.Line) (skus map[string]soldSKU, prices map[event.Line]bool) {
+	skus, prices = map[string]soldSKU{}, map[event.Line]bool{}
 	for _, l := range sold {
 		if l.Quantity < 0 {
 			continue
@@ -77,15 +78,14 @@ func indexSold(sold []event.Line) (skus map[string]soldSKU, discounts map[event.
 		s := skus[l.SKU]
 		if l.UnitPrice >= 0 {
 			s.hasGoods = true
-		} else {
-			discounts[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}] = true
 		}
+		prices[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}] = true
 		if l.UnitPrice < s.discount.UnitPrice {
 			s.discount = l
 		}
 		skus[l.SKU] = s
 	}
-	return skus, discounts
+	return skus, prices
 }
 
 // indexPaidBack returns the highest price of each SKU that a return has without a minus sign. It is 0 if none is stated.
@@ -131,11 +131,11 @@ func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted
 	if slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice > 0 }) {
 		return e
 	}
-	_, discounts := indexSold(e.Lines)
+	_, prices := indexSold(e.Lines)
 	read := *e
 	read.Lines = slices.Clone(e.Lines)
 	for i, l := range e.Lines {
-		if l.Quantity < 0 && l.SKU != "" && !discounts[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}] {
+		if l.Quantity < 0 && l.UnitPrice < 0 && l.SKU != "" && !prices[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}] {
 			read.Lines[i].UnitPrice = -l.UnitPrice
 		}
 	}
