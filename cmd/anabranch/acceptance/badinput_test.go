@@ -94,7 +94,7 @@ func badInputs() []bad {
 		{code: "amount_absurd", topic: "sales", document: placed, old: `"quantity":1,"unit_price":"10.00"`, new: `"quantity":1000000,"unit_price":"1000000"`},
 		{code: "channel_unknown", topic: "sales", document: placed, old: "own_online", new: "telepathy"},
 		{code: "channel_unknown", topic: "reference", document: place, old: "own_store", new: "telepathy"},
-		{code: "currency_invalid", topic: "sales", document: placed, old: "CNY", new: "cny"},
+		{code: "currency_invalid", topic: "sales", document: placed, old: "CNY", new: "yuan"},
 		{code: "currency_invalid", topic: "reference", document: product, old: "CNY", new: "RMB1"},
 		{code: "position_invalid", topic: "sales", document: placed, old: `"lat":31`, new: `"lat":131`},
 		{code: "position_invalid", topic: "reference", document: place, old: `121.5`, new: `181.5`},

@@ -28,7 +28,8 @@ func (f *overlapFinder) findOverlaps(rows []tableRow) []overlap {
 	}
 	findBlock := func(i int) int { return blocks[i] }
 	// All rows come again further down. An unused column may have changed, such as the number of the row.
-	if size := slices.Index(blocks, blocks[len(rows)-1]); slices.Equal(used[:size], used[size:]) {
+	size := len(rows) - slices.Index(blocks, blocks[len(rows)-1])
+	if size < len(rows) && len(rows)%size == 0 && slices.Equal(used[size:], used[:len(rows)-size]) {
 		return pairRows(rows, func(i int) uint64 { return used[i] }, findBlock)
 	}
 	if first.isScoped { // a till writes a row for each scan, and the rows of several tills are mixed

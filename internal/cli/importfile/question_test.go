@@ -2,6 +2,7 @@ package importfile_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -97,6 +98,7 @@ func TestOneNumberTwice(t *testing.T) {
 		{flags: "history", text: orderHeader + a + other + a + b, want: "doubt f:4"},
 		{flags: "history", text: "order,time,sku\nA,2024-03-01 09:00,x\nB,2024-03-01 10:00,x\nA,2024-03-01 17:00,y\n", want: "doubt f:4"},
 		{flags: "history repeated-rows=drop", text: orderHeader + a + b + orderHeader + "A,2024-03-01,x,3,2\n" + b, want: "sku:x,quantity:3 … sku:y … !line:3"},
+		{flags: "history", text: "receipt,time,sku\n" + strings.Repeat("1,2024-03-01,x\n2,2024-03-01,x\n", 3), want: "doubt f:6"},
 		{flags: "history repeated-rows=keep", text: orderHeader + a + other + a, want: "line:2"},
 	})
 }
@@ -169,6 +171,7 @@ func TestRecognisedHeaders(t *testing.T) {
 		{flags: "stock set:location=q", text: "Handle,Option1 Value,SKU,quantity,Depot\nh,S,M1,2,3\n", want: "location:q,quantity:2} … !recognised"},
 		{text: "Handle,Title,Option1 Value,SKU,On hand,Committed,Available\nh,T,S,M1,10,2,8\n", want: "location:shopify,quantity:10} … !quantity:8"},
 		{text: "Product,Location,On Hand\n,WH/Stock (1),7\nMug,WH/Stock,7\n", want: "sku:Mug … !WH/Stock (1)"},
+		{flags: "stock", text: "SKU,Name,Location,Stock\nM1,Mug,q,5\n", want: "!recognised"},
 		{text: "type,sku,name,price,stock\nproduct,M1,Mug,2,3\n", want: "type:product"},
 	})
 }

@@ -201,6 +201,7 @@ mapping: {type: stock.counted, fields: {sku: $.item, location: $.key, quantity: 
 			want: `2024-03-01T23:00:00Z,order:W-1,currency:EUR,lines:[{line:1,sku:x,quantity:4,unit_price:250}] … refused f:7 no rule takes the record; $.state is "odd" … f:3 and 1 more: left out … f:6: left out … !W-2 … !W-3`},
 		{mapping: orders, flags: "open-orders set:reserved=3 set:reserved_at=q", text: "No,Day,State,Item,Count,Sum\n1,02~03~2024,paid,x,3,10\n1,,,y,3,9\n",
 			want: "sku:x,quantity:2,unit_price:3.333333 … {line:3,sku:x,quantity:1,unit_price:3.333334}]} [{[{q  2}] [] 0} {[{q  3}] [] 0} {[{q  1}] [] 0}]"},
+		{mapping: orders, text: "No,Day,State,Item,Count,Sum\n1,02~03~2024,paid,rice,1500 g,9\n2,02~03~2024,paid,rice,1.5,9\n", want: "quantity:1500,unit_price:6, … refused f:2 quantity 1500 g counts thousandths"},
 		{mapping: orders, text: "No,Day,State,Item,Count,Summ\n1,,,,,\n", want: `error f: has no column "sum"`},
 		{mapping: "header: [Other]" + orders, flags: "products", text: "sku,brand\nx,y\n", want: "error --mapping m.yaml fits none of the files"},
 		{mapping: "mappings: {}", text: "a,b\n", want: `error m.yaml: unknown key "mappings"`},

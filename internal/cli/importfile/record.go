@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,7 @@ type record struct {
 	zones          map[string]*time.Location // by name; the table's has none
 
 	computesQuantity bool // the mapping does, which loses its decimal places
+	pricesByQuantity bool // it computes a price from the column of quantities
 
 	rows      []tableRow
 	texts     []byte // of the values that were read
@@ -43,6 +45,20 @@ type cell struct {
 func newRecord(config *Config, f *file, p *tablePlan, findings *Findings, notes rowNotes) *record {
 	return &record{file: f, findings: findings, notes: notes, headers: p.source.headers, names: numberRepeats(p.source.names),
 		survey: p.survey, zones: map[string]*time.Location{"": cmp.Or(config.Zone, time.UTC)}}
+}
+
+// noteArithmetic finds what a mapping computes with quantities, which matters if they are weights.
+func (r *record) noteArithmetic(uses []*mapping.Use) {
+	quantities := listColumns(uses, func(use *mapping.Use) bool { return use.As == mapping.AsQuantity })
+	for _, use := range uses {
+		switch {
+		case use.As != mapping.AsNumber:
+		case strings.HasSuffix(use.Field, "quantity"):
+			r.computesQuantity = true
+		case use.Field == "lines.unit_price" && slices.Contains(quantities, use.Column):
+			r.pricesByQuantity = true
+		}
+	}
 }
 
 func (r *record) begin(rows []tableRow) {

@@ -85,9 +85,7 @@ func (t *tableReader) bindMapping() (err error) {
 		}
 	}
 	t.telling = slices.DeleteFunc(slices.Clone(t.unused), func(column int) bool { return !t.file.isGrouped && isEnvelopeName(t.source.names[column]) })
-	t.record.computesQuantity = slices.ContainsFunc(t.uses, func(use *mapping.Use) bool {
-		return use.As == mapping.AsNumber && strings.HasSuffix(use.Field, "quantity")
-	})
+	t.record.noteArithmetic(t.uses)
 	if t.mapping == nil {
 		t.typeColumn = findName(t.source.names, "type")
 	}

@@ -74,6 +74,8 @@ func (s *scale) convertQuantity(text string, of goods, r *record) (quantity stri
 	millionths, ok := textfile.ParseMillionths(n.Plain)
 	isInUnits, isSure := s.chooseScale(n, max(millionths, -millionths), of, r)
 	switch {
+	case !isInUnits && r.pricesByQuantity:
+		return "", false, fmt.Errorf("%s counts thousandths, so a total that is divided by it is no price of a whole unit", text)
 	case !isInUnits:
 		return n.Plain, isSure, s.checkWhole(n, text, of, r)
 	case !ok || millionths%1000 != 0:

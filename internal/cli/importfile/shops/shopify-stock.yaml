@@ -1,7 +1,7 @@
 # Shopify: Products > Inventory > Export, with all states. It has one row for each variant and location.
 title: Shopify's export of inventory
 holds: stock
-header: [[Handle, Title, Committed], SKU, [Location, Option1 Value, Committed], [On hand, Available]]
+header: [[Handle, Title, Committed], SKU, [Location, Option1 Value], [On hand, Available]]
 set: {location: shopify}
 column: {On hand (current): On hand, Available (not editable): Available}
 assume: {negative-stock: zero}

@@ -1,7 +1,7 @@
 # WooCommerce: Products > Export. It has one row for each product and each variation, and knows no locations.
 title: WooCommerce's export of products
 holds: stock
-header: [SKU, Stock, ['In stock?', Published, Regular price, Name]]
+header: [SKU, Stock, ['In stock?', Published, Regular price, Type]]
 set: {location: woocommerce}
 assume: {negative-stock: zero}
 mapping:
@@ -12,4 +12,5 @@ mapping:
     - type: stock.counted
       fields:
         sku: [$.SKU, "woo-{$.ID}"]
+        location: [$.Location, $.Warehouse, $.Store] # Only a plugin or a person adds one.
         quantity: $.Stock
