@@ -93,12 +93,19 @@ func (f *frequency) isOfSeveral(events int, isInLinks bool) bool {
 
 // standsOut judges an identifier by the others of its type.
 func (t *typeFrequencies) standsOut(f *frequency, events int) bool {
-	const manyEvents, timesTheUsual = 20, 10
+	const manyEvents = 20
 	if f.events < manyEvents || f.events*largeShare < events {
 		return false
 	}
-	isOneOfFew := 2*f.events > events || 5*f.events > events && f.events >= 3*manyEvents
-	return isOneOfFew || f.events*(t.distinct-1) >= timesTheUsual*(t.events-f.events)
+	exceedsUsual := func(times int) bool { return f.events*(t.distinct-1) >= times*(t.events-f.events) }
+	switch percent := 100 * f.events / events; {
+	case percent > 50:
+		return true
+	case percent >= 20:
+		return f.events >= 3*manyEvents || exceedsUsual(10)
+	}
+	// In a slice of the UCI invoices, two wholesalers each have 6 % of the orders, and ten times the usual.
+	return exceedsUsual(30)
 }
 
 // visitTypes calls add with each identifier, and visit after the last of a type.

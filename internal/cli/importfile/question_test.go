@@ -131,6 +131,7 @@ func TestSharedIdentifiers(t *testing.T) {
 		{flags: "history shared-identifiers=keep", text: ledger, want: "value:4000"},
 		{flags: "history", text: write(2, func(i int) string { return fmt.Sprintf("b%d@example.org,99999", i) }), want: "doubt f:2"},
 		{flags: "history", text: write(200, func(i int) string { return fmt.Sprintf("till%d@example.org,", max(i, 30)) }), want: `doubt f:2: the email "ti…@example.org" is shared by 31 of 200`},
+		{flags: "history", text: write(380, func(i int) string { return fmt.Sprintf("b%d@example.org,", max(i/2, 12)) }), want: "b12@"},
 		{flags: "history", text: write(120, func(i int) string { return fmt.Sprintf("b%d@example.org,guest", i%4) }), want: "b3@"},
 		{flags: "history", text: write(1000, func(i int) string { return fmt.Sprintf("b%d@example.org,%d", i, max(i, 30)) }), want: "doubt f:2"},
 		{flags: "history", text: write(2, func(int) string { return ",Walk-in Customer" }), want: "doubt f:2"},
