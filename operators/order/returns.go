@@ -47,7 +47,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	case e.Order != "":
 		return o.applyOrPark(c, newReturn(c, e))
 	}
-	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e))
+	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), trade.ReadLoneRefund(c.Level(), e.Lines))
 }
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
@@ -117,20 +117,19 @@ func (rb *returnBooker) bookAnswer(c operators.Context, e *ReturnMatched) error 
 	}
 	p := newReturn(c, &e.Return)
 	if len(e.Goods) == 0 {
-		return rb.returnWithoutOrder(c, p)
+		return rb.returnWithoutOrder(c, p, trade.ReadEarlyRefund(c, rb.Products, p.Lines))
 	}
 	p.Currency = e.Currency
 	return rb.bookReturn(c, p, e.Goods)
 }
 
-// returnWithoutOrder books a return whose key is its own document or an unknown order.
-func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked) error {
+// returnWithoutOrder books a return whose key is its own document or an unknown order. In lines, only discounts are negative.
+func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, lines []event.Line) error {
 	if p.Currency != "" {
 		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
 		}
 	}
-	lines := trade.ReadLoneRefund(c.Level(), p.Lines)
 	resolved, err := event.ResolveLines(c, rb.Products, lines)
 	if err != nil {
 		return err

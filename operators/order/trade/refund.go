@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -120,6 +121,16 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 		lines[i].UnitPrice = -lines[i].UnitPrice
 	}
 	return lines
+}
+
+// ReadEarlyRefund is [ReadLoneRefund] for a return whose receipt is not known, and may still be on its way. It may name
+// nothing but that receipt's discount, which must not become stock. So only a product's price can be a refund.
+func ReadEarlyRefund(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) []event.Line {
+	isProduct := func(l event.Line) bool { return l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
+	if !HasMinusSign(c.Level(), lines) || !slices.ContainsFunc(lines, isProduct) {
+		return lines
+	}
+	return ReadLoneRefund(c.Level(), lines)
 }
 
 // ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
