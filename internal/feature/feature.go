@@ -216,8 +216,11 @@ const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	CaseLapse         = 7 // a service case lapses when its customer stays silent
+	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
+	Exchanges         = 7 // an exchange is found from a contact's order, and products may list their sizes
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
 	ImportDetails     = 7 // the mark of an import holds its time, buyer, currency and other fields, and a repeat must equal them
@@ -227,6 +230,8 @@ const (
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
+	RepeatGoods       = 7 // goods that are bought again and again do not rest after a purchase
+	ServingStaff      = 7 // the contacts of an agent who signs out are routed again, and an agent is nobody's store associate
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount
 	Spellings         = 7 // stored consents, and words that a policy defines, match regardless of case and blanks
@@ -234,5 +239,6 @@ const (
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
+	WelcomeOnce       = 7 // an action may be offered once per customer, as the built-in welcome is
 	WideSums          = 7 // sums of money and units do not wrap
 )

@@ -14,6 +14,8 @@ type ActionTriggered struct {
 	Again    bool     // a retry: the trigger was counted already
 	Via      []string // aliases that forwarded it
 
+	Complaint *Complaint // of a service contact that names no SKU
+
 	// Ranker, if set, fills the portrait's Interests, Bought, Brands and Tastes on demand, since most
 	// triggers never read them. The lists are stored, never the Ranker.
 	Ranker Ranker
@@ -62,6 +64,15 @@ func (e *ActionTriggered) Visit(v state.Visitor) {
 	v.String("rule", &e.Rule)
 	v.Bool("again", &e.Again)
 	state.VisitStrings(v, "via", &e.Via)
+	if v.Level() >= feature.Exchanges {
+		state.VisitOptional(v, "complaint", &e.Complaint)
+	}
+}
+
+// Complaint is what a customer's history says about a service contact.
+type Complaint struct {
+	SKUs []string `v:"skus"` // the goods that it may be about, the likeliest first
+	Size int64    `v:"size"` // 1 if they are too small, -1 if too large, or else 0
 }
 
 // Reminder is a rule that is evaluated some time after its trigger.
@@ -165,7 +176,7 @@ type ActionWithdrawn struct {
 	Customer string   `v:"customer"` // the customer id
 	Action   string   `v:"action"`   // the action that was offered
 	Alert    string   `v:"alert"`    // the `id` of the offer
-	Reason   string   `v:"reason"`   // the customer has `bought`, their service case is `resolved`, or they no longer want to be contacted (`no_consent`, `opted_out`)
+	Reason   string   `v:"reason"`   // the customer has `bought`, their service case is `resolved` or `reassigned` to another agent, or they no longer want to be contacted (`no_consent`, `opted_out`)
 	Causes   []string `v:"causes"`   // the ids of the input events that led to the withdrawal
 }
 
@@ -275,6 +286,8 @@ type Contact struct {
 type AlertedCause struct {
 	Cause string     `v:"cause"`
 	Time  state.Time `v:"time"` // log time
+
+	Lasting bool `v:"lasting" since:"feature.WelcomeOnce" rare:"true"` // it is of a rule with [OncePerCustomer]
 }
 
 // Awaited is somebody whose contacts are on their way.

@@ -218,7 +218,7 @@ type AgentStatus struct {
 	_ operators.Input `type:"agent.status"`
 
 	Staff     string   `v:"staff" privacy:"kept" rules:"required,key"` // the employee
-	Available bool     `v:"available" rules:"required"`                // false: the agent gets no further contacts
+	Available bool     `v:"available" rules:"required"`                // false: the agent gets no further contacts, and those that they have are routed again
 	Suspended bool     `v:"suspended"`                                 // the agent is winding down, and gets only customers whom they served in the last 24 hours
 	Capacity  int64    `v:"capacity"`                                  // how many contacts the agent takes at a time, at most 200; default: `capacity` of the policy `service`
 	Skills    []string `v:"skills" privacy:"kept"`                     // at most 32

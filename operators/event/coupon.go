@@ -91,6 +91,9 @@ type RedemptionRequested struct {
 	Order    string `v:"order"`
 	Receipt  string `v:"receipt"`
 	Offline  bool   `v:"offline"`
+
+	// VoidOrder has come to nothing. It has the coupon from below feature.CouponReturns, and so cannot say that itself.
+	VoidOrder string `v:"void_order" since:"feature.CouponReturns" rare:"true"`
 }
 
 // RequestRedemption returns the request of an event with a source and an id.
@@ -176,3 +179,32 @@ type Redemption struct {
 type DistrictCampaign struct {
 	Campaign string `v:"campaign"`
 }
+
+// CouponUse says whether the order for which a coupon was redeemed has come to nothing. As "coupon.used" (→ order)
+// it is what the coupon assumes. The order answers with "use.changed" whenever that is no longer so.
+type CouponUse struct {
+	Coupon string `v:"coupon"`
+	Order  string `v:"order"`
+	Use    string `v:"use"` // names the redemption
+	Void   bool   `v:"void"`
+}
+
+// CouponMoved ("coupon.returned", "coupon.retaken") says that an order has given its coupon back, or needs it after all.
+type CouponMoved struct {
+	Coupon     string     `v:"coupon"`      // the coupon's id
+	Campaign   string     `v:"campaign"`    // the campaign
+	Order      string     `v:"order"`       // the order that it was redeemed for
+	Uses       int64      `v:"uses"`        // how many of its redemptions count now: with 0 it is free, and with more than 1 the discount was given too often
+	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
+	Request    EventRef   `v:"request"`     // the redemption that no longer counts, or counts again
+}
+
+// DeletedCampaign is a row of the broadcast table that ends the coupons of deleted campaigns.
+type DeletedCampaign struct {
+	Time    state.Time `v:"time"`    // event time of the deletion
+	Logged  state.Time `v:"logged"`  // its log time
+	Revived bool       `v:"revived"` // a campaign of that name has begun since
+}
+
+// CouponsKept outlasts the oldest event that can still find a coupon valid.
+const CouponsKept = MaxCouponValidity + 32*state.Day

@@ -227,6 +227,8 @@ type CustomerProfile struct {
 
 	// Earlier has the purchases for which Bought has no room; see [FindEarlierPurchase].
 	Earlier []byte `v:"earlier" since:"feature.KeptInterests"`
+
+	CaseContacted state.Time `v:"case_contacted" since:"feature.CaseLapse"` // the newest contact of any of Cases
 }
 
 // Presence is where a customer is.
@@ -250,6 +252,8 @@ type Interest struct {
 	Bought     int64      `v:"bought"`  // units, less those returned
 	Last       state.Time `v:"last"`
 	LastBought state.Time `v:"last_bought"`
+
+	Regular bool `v:"regular" since:"feature.RepeatGoods" rare:"true"` // the customer buys it again and again
 }
 
 // Consent is a person's latest choice for one purpose, medium and brand.

@@ -279,7 +279,7 @@ type ActionPolicy struct {
 	QuietFrom  string        `v:"quiet_from" privacy:"kept"`  // when quiet hours begin, as HH:MM in the customer's time zone
 	QuietUntil string        `v:"quiet_until" privacy:"kept"` // when they end; there are none if both times are equal or empty
 	Timezone   string        `v:"timezone" privacy:"kept"`    // the time zone of customers whose own is unknown, as an IANA or Windows name
-	CoolDown   state.Time    `v:"cool_down_us"`               // for how long what was bought or offered is not recommended; 0 to 400 days
+	CoolDown   state.Time    `v:"cool_down_us"`               // for how long what was bought or offered is not recommended; 0 to 400 days. See docs/reference/features/recommendations.md#resting
 	NewShare   state.Decimal `v:"new_share"`                  // the share of offered items that the customer has neither bought nor looked at; 0 to 1
 	Nothing    state.Decimal `v:"nothing"`                    // the priority of doing nothing, below which no marketing is offered; 0 to 1
 	HalfValue  state.Decimal `v:"half_value"`                 // the value index at which the term `value` of a priority is 1.5; above 0 and up to 1,000,000
@@ -295,13 +295,13 @@ type ActionRule struct {
 	Purpose string   `v:"purpose" privacy:"kept" rules:"words=action_purpose"` // `service`, or `marketing`, which needs consent and waits until open cases are solved
 	On      []string `v:"on" privacy:"kept" rules:"words=trigger"`             // from 1 to 16 kinds of triggers; see docs/reference/features/actions.md#triggers
 	When    string   `v:"when" privacy:"remark"`                               // a condition over trigger and customer; if empty, the rule always applies
-	// The items whose stock is looked up. `trigger`: the trigger's SKU. `exchange`: that SKU, at locations that are
+	// The items whose stock is looked up. `trigger`: the trigger's SKU. `exchange`: that SKU or else the goods of a contact's order, at locations that are
 	// open and take returns. `interests`: the customer's interests, and now and then something new. `new`: the best
 	// recommendation that is new to the customer. If empty, none.
 	About      string        `v:"about" privacy:"kept" rules:"words=action_about"`
 	Suits      string        `v:"suits" privacy:"remark"`                        // a condition that may also read item and stock; if empty, every item suits
 	To         string        `v:"to" privacy:"kept" rules:"key,words=action_to"` // who is told: `guide` (a store associate), `agent` (of the customer service) or `customer`
-	Once       string        `v:"once" privacy:"kept" rules:"words=action_once"` // the occasion for which the action is offered once: `visit`, `item`, `case`, `order` or `trigger`
+	Once       string        `v:"once" privacy:"kept" rules:"words=action_once"` // the occasion for which the action is offered once: `visit`, `item`, `case`, `order`, `trigger` or `customer`
 	Again      state.Time    `v:"again_us"`                                      // after how long it may be offered again for the same occasion, up to 31 days; with 0 it is not repeated
 	Valid      state.Time    `v:"valid_us"`                                      // for how long after its trigger an offer is valid; above 0 and up to 7 days
 	Propensity state.Decimal `v:"propensity"`                                    // how likely a customer is to take it up, until outcomes are known; 0 to 1
@@ -343,6 +343,8 @@ const (
 	OncePerCase    = "case"    // a service case
 	OncePerOrder   = "order"   // an order
 	OncePerTrigger = "trigger" // the outside event
+
+	OncePerCustomer = "customer" // the person, whatever happens
 )
 
 // TimeOut is how long somebody may leave an alert without an answer.

@@ -14,6 +14,8 @@ type ServicePolicy struct {
 	SaleWindow  state.Time `v:"sale_window_us"`  // for how long a purchase counts as led by the last agent; up to 31 days
 	Capacity    int64      `v:"capacity"`        // the capacity of an agent whose status names none or 0, from 1 to 200; a change applies to later statuses
 	MaxWaiting  int64      `v:"max_waiting"`     // how many contacts may wait, up to 1,000,000; further ones end at once as `queue_full`
+
+	CaseLapse state.Time `v:"case_lapse_us" since:"feature.CaseLapse" rare:"true"` // an unresolved case lapses so long after its last contact, also while routing is off; from `timeout_us` to 90 days, and 0 means 14 days
 }
 
 // SkillGroup leads contacts of some kinds to the agents who have a skill.

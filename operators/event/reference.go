@@ -65,6 +65,8 @@ type Product struct {
 
 	WithoutStock bool         `v:"without_stock" since:"feature.Bundles" rare:"true"` // true for a fee, a service or a bag: it is sold and ordered, but never reserved or taken from a shelf
 	Parts        []BundlePart `v:"parts" since:"feature.Bundles" rare:"true"`         // up to 64 products that make it a bundle, which is reserved and sold as its parts; see docs/reference/features/orders.md#bundles
+
+	Sizes []string `v:"sizes" privacy:"kept" rules:"key" since:"feature.Exchanges" rare:"true"` // up to 64 SKUs of the same article, this one among them, from the smallest to the largest; see docs/reference/features/actions.md#exchanges
 }
 
 // BundlePart is a product in a bundle.

@@ -8,6 +8,20 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *Complaint) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Strings(e, x.SKUs).Int(x.Size))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(1).Int(&x.Size)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStrings(x.SKUs)
+	} else {
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.Int("size", &x.Size)
+	}
+}
+
 func (x *Reminder) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Rule).Struct(e, &x.Trigger).Strings(e, x.Causes).Int(int64(x.Due)).String(x.Awaits).Bool(x.Owned))
@@ -396,13 +410,25 @@ func (x *Contact) Visit(v state.Visitor) {
 func (x *AlertedCause) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Cause).Int(int64(x.Time)))
+		if e.Level() >= feature.WelcomeOnce && (x.Lasting) {
+			e.End(e.Fields(1).Bool(x.Lasting))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Cause).Int((*int64)(&x.Time))
+		if d.Level() >= feature.WelcomeOnce && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Lasting)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14 + len(x.Cause))
+		if b.Level() >= feature.WelcomeOnce && (x.Lasting) {
+			b.Add(1)
+		}
 	} else {
 		v.String("cause", &x.Cause)
 		v.Time("time", &x.Time)
+		if v.Level() >= feature.WelcomeOnce && state.VisitsRare(v, x.Lasting) {
+			v.Bool("lasting", &x.Lasting)
+		}
 	}
 }
 
@@ -1084,10 +1110,19 @@ func (x *LikedBrand) Visit(v state.Visitor) {
 func (x *RedemptionRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Coupon).String(x.Source).String(x.ID).String(x.Channel).String(x.Location).String(x.Order).String(x.Receipt).Bool(x.Offline))
+		if e.Level() >= feature.CouponReturns && (x.VoidOrder != "") {
+			e.End(e.Fields(1).String(x.VoidOrder))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Coupon).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).String(&x.Order).String(&x.Receipt).Bool(&x.Offline)
+		if d.Level() >= feature.CouponReturns && d.VisitsRare(false) {
+			d.Fields(1).String(&x.VoidOrder)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36 + len(x.Coupon) + len(x.Source) + len(x.ID) + len(x.Channel) + len(x.Location) + len(x.Order) + len(x.Receipt))
+		if b.Level() >= feature.CouponReturns && (x.VoidOrder != "") {
+			b.Add(5 + len(x.VoidOrder))
+		}
 	} else {
 		v.String("coupon", &x.Coupon)
 		v.String("source", &x.Source)
@@ -1097,6 +1132,9 @@ func (x *RedemptionRequested) Visit(v state.Visitor) {
 		v.String("order", &x.Order)
 		v.String("receipt", &x.Receipt)
 		v.Bool("offline", &x.Offline)
+		if v.Level() >= feature.CouponReturns && state.VisitsRare(v, x.VoidOrder != "") {
+			v.String("void_order", &x.VoidOrder)
+		}
 	}
 }
 
@@ -1238,6 +1276,53 @@ func (x *DistrictCampaign) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Campaign))
 	} else {
 		v.String("campaign", &x.Campaign)
+	}
+}
+
+func (x *CouponUse) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Coupon).String(x.Order).String(x.Use).Bool(x.Void))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Coupon).String(&x.Order).String(&x.Use).Bool(&x.Void)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16 + len(x.Coupon) + len(x.Order) + len(x.Use))
+	} else {
+		v.String("coupon", &x.Coupon)
+		v.String("order", &x.Order)
+		v.String("use", &x.Use)
+		v.Bool("void", &x.Void)
+	}
+}
+
+func (x *CouponMoved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Coupon).String(x.Campaign).String(x.Order).Int(x.Uses).Int(int64(x.ValidUntil)).Struct(e, &x.Request))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Coupon).String(&x.Campaign).String(&x.Order).Int(&x.Uses).Int((*int64)(&x.ValidUntil))
+		state.VisitStruct(v, "request", &x.Request)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Coupon)+len(x.Campaign)+len(x.Order)).AddStruct(true, &x.Request)
+	} else {
+		v.String("coupon", &x.Coupon)
+		v.String("campaign", &x.Campaign)
+		v.String("order", &x.Order)
+		v.Int("uses", &x.Uses)
+		v.Time("valid_until", &x.ValidUntil)
+		state.VisitStruct(v, "request", &x.Request)
+	}
+}
+
+func (x *DeletedCampaign) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Time)).Int(int64(x.Logged)).Bool(x.Revived))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Time)).Int((*int64)(&x.Logged)).Bool(&x.Revived)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19)
+	} else {
+		v.Time("time", &x.Time)
+		v.Time("logged", &x.Logged)
+		v.Bool("revived", &x.Revived)
 	}
 }
 
@@ -1643,6 +1728,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.KeptInterests {
 			e.End(e.Fields(1).Bytes(x.Earlier))
 		}
+		if e.Level() >= feature.CaseLapse {
+			e.End(e.Fields(1).Int(int64(x.CaseContacted)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStruct(v, "value", &x.Value)
@@ -1665,6 +1753,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if d.Level() >= feature.KeptInterests {
 			d.Fields(1).Bytes(&x.Earlier)
 		}
+		if d.Level() >= feature.CaseLapse {
+			d.Fields(1).Int((*int64)(&x.CaseContacted))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(102+len(x.Customer)+len(x.Timezone)).AddStruct(true, &x.Value).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
@@ -1677,6 +1768,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.KeptInterests {
 			b.Add(5 + len(x.Earlier))
+		}
+		if b.Level() >= feature.CaseLapse {
+			b.Add(9)
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -1703,6 +1797,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if v.Level() >= feature.KeptInterests {
 			v.Bytes("earlier", &x.Earlier)
 		}
+		if v.Level() >= feature.CaseLapse {
+			v.Time("case_contacted", &x.CaseContacted)
+		}
 	}
 }
 
@@ -1726,11 +1823,20 @@ func (x *Interest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Bool(x.Favourite).Int(x.InCart).Int(x.Bought).Int(int64(x.Last)).
 			Int(int64(x.LastBought)))
+		if e.Level() >= feature.RepeatGoods && (x.Regular) {
+			e.End(e.Fields(1).Bool(x.Regular))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Bool(&x.Favourite).Int(&x.InCart).Int(&x.Bought).
 			Int((*int64)(&x.Last)).Int((*int64)(&x.LastBought))
+		if d.Level() >= feature.RepeatGoods && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Regular)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(70 + len(x.SKU) + len(x.Brand) + len(x.Category))
+		if b.Level() >= feature.RepeatGoods && (x.Regular) {
+			b.Add(1)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("brand", &x.Brand)
@@ -1742,6 +1848,9 @@ func (x *Interest) Visit(v state.Visitor) {
 		v.Int("bought", &x.Bought)
 		v.Time("last", &x.Last)
 		v.Time("last_bought", &x.LastBought)
+		if v.Level() >= feature.RepeatGoods && state.VisitsRare(v, x.Regular) {
+			v.Bool("regular", &x.Regular)
+		}
 	}
 }
 
@@ -4616,13 +4725,22 @@ func (x *ServicePolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Bool(x.Enabled).Strings(e, x.RobotKinds).Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).
 			Int(int64(x.OwnAgent)).Int(int64(x.FormerAgent)).Int(int64(x.Timeout)).Int(int64(x.SaleWindow)).Int(x.Capacity).Int(x.MaxWaiting))
+		if e.Level() >= feature.CaseLapse && (x.CaseLapse != 0) {
+			e.End(e.Fields(1).Int(int64(x.CaseLapse)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.Enabled)
 		state.VisitStrings(v, "robot_kinds", &x.RobotKinds)
 		state.VisitStructs(v, "groups", &x.Groups)
 		d.Fields(6).Int((*int64)(&x.OwnAgent)).Int((*int64)(&x.FormerAgent)).Int((*int64)(&x.Timeout)).Int((*int64)(&x.SaleWindow)).Int(&x.Capacity).Int(&x.MaxWaiting)
+		if d.Level() >= feature.CaseLapse && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.CaseLapse))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(65).AddStrings(x.RobotKinds).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] })
+		if b.Level() >= feature.CaseLapse && (x.CaseLapse != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Bool("enabled", &x.Enabled)
 		state.VisitStrings(v, "robot_kinds", &x.RobotKinds)
@@ -4633,6 +4751,9 @@ func (x *ServicePolicy) Visit(v state.Visitor) {
 		v.Time("sale_window_us", &x.SaleWindow)
 		v.Int("capacity", &x.Capacity)
 		v.Int("max_waiting", &x.MaxWaiting)
+		if v.Level() >= feature.CaseLapse && state.VisitsRare(v, x.CaseLapse != 0) {
+			v.Time("case_lapse_us", &x.CaseLapse)
+		}
 	}
 }
 
@@ -5262,8 +5383,11 @@ func (x *Product) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
 			e.End(e.Fields(2).Bool(x.WithoutStock).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		}
+		if e.Level() >= feature.Exchanges && (len(x.Sizes) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Sizes))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).String(&x.GTIN).String(&x.Brand).String(&x.Category)
@@ -5276,14 +5400,20 @@ func (x *Product) Visit(v state.Visitor) {
 			d.Fields(1).Bool(&x.WithoutStock)
 			state.VisitStructs(v, "parts", &x.Parts)
 		}
+		if d.Level() >= feature.Exchanges && d.VisitsRare(false) {
+			state.VisitStrings(v, "sizes", &x.Sizes)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(67+len(x.SKU)+len(x.GTIN)+len(x.Brand)+len(x.Category)+len(x.Currency)).
 			AddStructs(len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
 			b.Add(6).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		}
+		if b.Level() >= feature.Exchanges && (len(x.Sizes) > 0) {
+			b.Add(5).AddStrings(x.Sizes)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -5300,9 +5430,12 @@ func (x *Product) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			state.VisitStructs(v, "parts", &x.Parts)
+		}
+		if v.Level() >= feature.Exchanges && state.VisitsRare(v, len(x.Sizes) > 0) {
+			state.VisitStrings(v, "sizes", &x.Sizes)
 		}
 	}
 }

@@ -39,7 +39,7 @@ var Vocabularies = map[string]*vocabulary.Vocabulary{
 
 	// These are of policies.
 	"action_about":     refuseOthers(AboutTrigger, AboutInterests, AboutExchange, AboutNew),
-	"action_once":      refuseOthers(OncePerVisit, OncePerItem, OncePerCase, OncePerOrder, OncePerTrigger),
+	"action_once":      refuseOthers(OncePerVisit, OncePerItem, OncePerCase, OncePerOrder, OncePerTrigger, OncePerCustomer),
 	"action_purpose":   refuseOthers(PurposeMarketing, PurposeService),
 	"action_to":        refuseOthers(ToGuide, ToAgent, ToCustomer),
 	"coupons_offline":  refuseOthers(OfflineDecline, OfflineAccept),

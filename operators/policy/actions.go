@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -12,11 +13,31 @@ import (
 // NameActions names the policy of next best actions.
 const NameActions = "actions"
 
-var builtInActions = &event.Policy{Name: NameActions, Actions: defaultActions()}
+var (
+	builtInActions = &event.Policy{Name: NameActions, Actions: defaultActions()}
+	formerActions  = &event.Policy{Name: NameActions, Actions: repeatWelcome(defaultActions())}
+)
+
+// repeatWelcome makes the built-in policy what it is below feature.WelcomeOnce.
+func repeatWelcome(p *event.ActionPolicy) *event.ActionPolicy {
+	for i := range p.Rules {
+		if p.Rules[i].Once == event.OncePerCustomer {
+			p.Rules[i].Once = event.OncePerTrigger
+		}
+	}
+	return p
+}
+
+func findBuiltInActions(r operators.Reader) *event.Policy {
+	if operators.LevelOf(r) < feature.WelcomeOnce {
+		return formerActions
+	}
+	return builtInActions
+}
 
 // Actions returns the action policy in force. It must not be modified.
 func Actions(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
-	return cmp.Or(policies.Get(r, NameActions), builtInActions)
+	return cmp.Or(policies.Get(r, NameActions), findBuiltInActions(r))
 }
 
 func defaultActions() *event.ActionPolicy {
@@ -92,7 +113,7 @@ func defaultActionRules() []event.ActionRule {
 			Say: "we have not seen you for a while"},
 		{Rule: "new_friend", Action: "welcome", Purpose: event.PurposeMarketing,
 			On: []string{"social.followed", "code.scanned"}, When: "customer.purchases == 0", To: event.ToCustomer,
-			Once: event.OncePerTrigger, Valid: day, Propensity: tenths(2), Context: tenths(8), Lever: tenths(5),
+			Once: event.OncePerCustomer, Valid: day, Propensity: tenths(2), Context: tenths(8), Lever: tenths(5),
 			Say: "welcome"},
 	}
 }

@@ -111,6 +111,10 @@ func (k *checker) checkActionRule(field string, r *event.ActionRule) {
 	if n := len(r.On); n == 0 || n > maxKinds {
 		k.faultf("%s.on: %d kinds, want 1 to %d", field, n, maxKinds)
 	}
+	occasions := []string{event.OncePerVisit, event.OncePerItem, event.OncePerCase, event.OncePerOrder, event.OncePerTrigger}
+	if k.level >= feature.WelcomeOnce {
+		occasions = append(occasions, event.OncePerCustomer)
+	}
 	for _, c := range []struct {
 		name, value string
 		of          []string
@@ -118,7 +122,7 @@ func (k *checker) checkActionRule(field string, r *event.ActionRule) {
 		{"purpose", r.Purpose, []string{event.PurposeMarketing, event.PurposeService}},
 		{"about", r.About, []string{"", event.AboutTrigger, event.AboutInterests, event.AboutExchange, event.AboutNew}},
 		{"to", r.To, []string{event.ToGuide, event.ToAgent, event.ToCustomer}},
-		{"once", r.Once, []string{event.OncePerVisit, event.OncePerItem, event.OncePerCase, event.OncePerOrder, event.OncePerTrigger}},
+		{"once", r.Once, occasions},
 	} {
 		if !slices.Contains(c.of, c.value) {
 			k.faultf("%s.%s: %q is none of %q", field, c.name, c.value, c.of)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -19,6 +20,19 @@ func Service(r operators.Reader, policies operators.Broadcast[event.Policy]) *ev
 	return cmp.Or(policies.Get(r, NameService), builtInService)
 }
 
+const (
+	defaultCaseLapse = 14 * state.Day
+	maxCaseLapse     = 90 * state.Day
+)
+
+// HasLapsed reports whether a service case whose last contact was at a time no longer counts as open.
+func HasLapsed(r operators.Reader, policies operators.Broadcast[event.Policy], contacted state.Time) bool {
+	if operators.LevelOf(r) < feature.CaseLapse {
+		return false
+	}
+	return r.LogTime() >= contacted+cmp.Or(Service(r, policies).Service.CaseLapse, defaultCaseLapse)
+}
+
 // maxAgentWindow bounds for how long an agent is remembered as a customer's own.
 const maxAgentWindow = 31 * state.Day
 
@@ -27,6 +41,9 @@ func (k *checker) checkService(p *event.ServicePolicy) {
 	k.checkRange("former_agent_us", int64(p.FormerAgent), int64(p.OwnAgent), int64(maxAgentWindow))
 	k.checkDuration("sale_window_us", p.SaleWindow, maxAgentWindow)
 	k.checkRange("timeout_us", int64(p.Timeout), int64(state.Second), int64(event.MaxContactTimeout))
+	if p.CaseLapse != 0 {
+		k.checkRange("case_lapse_us", int64(p.CaseLapse), int64(p.Timeout), int64(maxCaseLapse))
+	}
 	k.checkRange("capacity", p.Capacity, 1, event.MaxAgentCapacity)
 	k.checkRange("max_waiting", p.MaxWaiting, 0, event.MaxWaitingLimit)
 	k.checkContactKinds("robot_kinds", p.RobotKinds)

@@ -95,8 +95,15 @@ func checkProduct(e *event.Product) error {
 	if e.ReturnDays < 0 || e.SafetyStock < 0 || e.SafetyStock > event.MaxQuantity {
 		return rejectInvalid("product %s: return days %d, safety stock %d", e.SKU, e.ReturnDays, e.SafetyStock)
 	}
+	if len(e.Sizes) > maxSizes || len(e.Sizes) > 0 && !slices.Contains(e.Sizes, e.SKU) {
+		return rejectInvalid("product %s: sizes must list the product itself, and at most %d SKUs", e.SKU, maxSizes)
+	}
 	return checkParts(e)
 }
+
+// Limit (reference): Sizes that a product lists.
+// Beyond (refusal): The record is refused with `reference_invalid`.
+const maxSizes = 64
 
 // maxParts bounds the parts that a bundle lists.
 //
