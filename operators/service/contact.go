@@ -62,6 +62,8 @@ type Contact struct {
 	Open      bool             `v:"open"`    // an earlier round has ended unresolved
 	Resolved  state.Time       `v:"resolved"`
 	LastAgent event.AgentSince `v:"last_agent"`
+
+	LastHeard state.Time `v:"last_heard" since:"feature.CaseLapse" rare:"true"` // in the round that has left it open
 }
 
 // LiveContact is a contact that has not ended.
@@ -157,6 +159,11 @@ func (o *Contacts) recordRoute(c operators.Context, e *Routed) error {
 	case l == nil || tx.Round != e.Ref.Round:
 		// Its release is on the way, unless a recovery has lost it. A second one does no harm.
 		o.Release.Emit(c, event.DeskKey, &Released{Ref: e.Ref})
+		return nil
+	case e.Reason == reasonAgentLeft:
+		if !l.Changed { // otherwise a request follows as soon as the homes have answered
+			tx.requestRoute()
+		}
 		return nil
 	case l.Deferred != nil && e.Turn <= l.Deferred.Turn:
 		return nil

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -54,7 +55,8 @@ func (tx *contactTxn) isResolvedSince(at state.Time) bool {
 func (tx *contactTxn) beginRound() {
 	tx.Round++
 	tx.Live = &LiveContact{Agents: event.OwnAgents{Last: tx.LastAgent}}
-	if tx.Open {
+	hasLapsed := tx.LastHeard != 0 && policy.HasLapsed(tx.c, tx.o.Policies, tx.LastHeard)
+	if tx.Open && !hasLapsed {
 		tx.Live.NoRobot = "its case is still open"
 	}
 }
@@ -109,6 +111,11 @@ func (tx *contactTxn) finishInquiry() {
 		return
 	}
 	l.Changed = false
+	tx.requestRoute()
+}
+
+func (tx *contactTxn) requestRoute() {
+	l := tx.Live
 	tx.o.Route.Emit(tx.c, event.DeskKey, &RouteRequested{Ref: tx.ref(), Kind: l.Fact.Reason, Skill: l.Skill, Agents: l.Agents,
 		NoRobot: l.NoRobot, Until: l.Until})
 }
@@ -121,6 +128,8 @@ func (tx *contactTxn) publishRoute(r *Routed) {
 	case r.Reason == EndQueueFull:
 		tx.endContact(EndQueueFull, r.Because)
 		return
+	case r.Reason == reasonWaiting && l.Reason == reasonWaiting && tx.c.Level() >= feature.ServingStaff:
+		// An agent took it and left before that was published.
 	case r.Reason == reasonWaiting:
 		tx.o.Queued.Emit(tx.c, name, &event.ContactQueued{Contact: name, Customer: l.Customer, About: l.subject(), Skill: r.Skill,
 			Position: r.Position, Because: r.Because, Policy: r.Policy})
@@ -159,6 +168,9 @@ func (tx *contactTxn) endContact(reason, because string) {
 	if tx.Open = reason != EndResolved; tx.Open && reason != EndErased && l.Agent == "" {
 		tx.reportToHome()
 	}
+	if tx.Open && tx.c.Level() >= feature.CaseLapse {
+		tx.LastHeard = max(tx.LastHeard, l.Heard)
+	}
 	tx.Live = nil
 	if tx.c.Level() >= feature.SteppedScans {
 		tx.o.erasedTimer.Clear(tx.c, tx.row)
@@ -168,7 +180,7 @@ func (tx *contactTxn) endContact(reason, because string) {
 // eraseContact ends an erased customer's contact, and stores its case as one without a past.
 func (tx *contactTxn) eraseContact() {
 	tx.endContact(EndErased, "the customer was erased")
-	tx.Open, tx.LastAgent = false, event.AgentSince{}
+	tx.Open, tx.LastHeard, tx.LastAgent = false, 0, event.AgentSince{}
 	tx.storeContact()
 }
 

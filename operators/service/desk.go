@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -132,7 +133,7 @@ func (a *Agent) freeRow(skill string) string {
 	return operators.RowKey(skill, operators.RowNumber(share), operators.RowNumber(uint64(a.Turn)), a.Staff)
 }
 
-// updateAgent takes an agent's status. The contacts that they have stay with them. It is stored while
+// updateAgent takes an agent's status. It is stored while
 // routing is off too, so that agents can sign in before it begins.
 func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
 	skills := slices.Compact(slices.Sorted(slices.Values(e.Skills)))
@@ -163,8 +164,19 @@ func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
 	}
 	tx.dropLostTickets(&a)
 	tx.fillAgent(&a)
+	if !a.Available && c.Level() >= feature.ServingStaff {
+		o.recallContacts(c, &a)
+	}
 	tx.storeTotals()
 	return nil
+}
+
+// recallContacts has the contacts of an agent who has signed out ask for a new route, since only they know
+// their kinds and their customers' agents. Each keeps its ticket until then.
+func (o *Desk) recallContacts(c operators.Context, a *Agent) {
+	for _, t := range o.listHeldTickets(c, a) {
+		o.Routed.Emit(c, t.Ref.Contact, &Routed{Ref: t.Ref, Reason: reasonAgentLeft})
+	}
 }
 
 func (o *Desk) forgetAgent(c operators.Context, staff string) error {

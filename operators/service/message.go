@@ -59,6 +59,7 @@ const (
 	ReasonSkillGroup     = "skill_group"
 	ReasonQueue          = "queue" // an agent has taken it from the queue
 	reasonWaiting        = "waiting"
+	reasonAgentLeft      = "agent_left" // no step: the contact is to ask again
 )
 
 // Reasons for the end of a contact.

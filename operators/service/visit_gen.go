@@ -68,12 +68,21 @@ func (o *Desk) Declare(d *operators.Declaration) {
 func (x *Contact) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Optional(e, x.Live != nil, x.Live).Int(x.Round).Int(x.Inquiry).Bool(x.Open).Int(int64(x.Resolved)).Struct(e, &x.LastAgent))
+		if e.Level() >= feature.CaseLapse && (x.LastHeard != 0) {
+			e.End(e.Fields(1).Int(int64(x.LastHeard)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "live", &x.Live)
 		d.Fields(4).Int(&x.Round).Int(&x.Inquiry).Bool(&x.Open).Int((*int64)(&x.Resolved))
 		state.VisitStruct(v, "last_agent", &x.LastAgent)
+		if d.Level() >= feature.CaseLapse && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.LastHeard))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38).AddStruct(x.Live != nil, x.Live).AddStruct(true, &x.LastAgent)
+		if b.Level() >= feature.CaseLapse && (x.LastHeard != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitOptional(v, "live", &x.Live)
 		v.Int("round", &x.Round)
@@ -81,6 +90,9 @@ func (x *Contact) Visit(v state.Visitor) {
 		v.Bool("open", &x.Open)
 		v.Time("resolved", &x.Resolved)
 		state.VisitStruct(v, "last_agent", &x.LastAgent)
+		if v.Level() >= feature.CaseLapse && state.VisitsRare(v, x.LastHeard != 0) {
+			v.Time("last_heard", &x.LastHeard)
+		}
 	}
 }
 
