@@ -67,7 +67,8 @@ func (ag *agentTracker) findOwnAgents(m *Member) (agents event.OwnAgents) {
 
 func (ag *agentTracker) listOpenCases(m *Member) []string {
 	id := ag.roster.customerID(m.Customer)
-	return ag.profiles.foldCustomer(id, ag.roster.relevantMembers(id)).OpenCases()
+	cases, _ := ag.profiles.foldCustomer(id, ag.roster.relevantMembers(id)).CurrentCases(ag.profiles.hasLapsed)
+	return cases
 }
 
 // answerInquiry returns a contact's inquiry with what routing needs to know of the customer.

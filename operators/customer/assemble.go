@@ -125,6 +125,7 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
 		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer,
 		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
+		staff: o.Staff,
 	}
 	tx.preferences = preferenceRecorder{
 		call: c, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact, sightings: &tx.sightings,

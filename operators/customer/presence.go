@@ -52,9 +52,6 @@ func (s *Whereabouts) applyFact(f *event.Fact) {
 			s.DistrictLeft = max(s.DistrictLeft, f.Time, f.Until)
 		}
 	}
-	if f.Staff != "" && f.Kind != event.FactAgentDedicated {
-		keepNewest(&s.Staff, &s.Served, f.Staff, f.Time)
-	}
 }
 
 func keepNewest(value *string, at *state.Time, other string, t state.Time) {

@@ -78,6 +78,13 @@ func (pr *profileReader) completeProfile(p *event.CustomerProfile, list []reside
 func (pr *profileReader) readProfile(id string, list []resident) event.CustomerProfile {
 	parts, now := pr.readParts(id, list)
 	p := profile.BuildProfile(id, parts, now, pr.policies.value)
+	if len(p.Cases) > 0 {
+		var fold profile.Fold // the reader's own may be in use
+		for _, part := range parts {
+			fold.AddPartial(part)
+		}
+		pr.dropLapsedCases(&p, fold.Finish(pr.policies.value))
+	}
 	pr.completeProfile(&p, list, pr.r.LogTime())
 	return p
 }

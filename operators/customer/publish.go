@@ -50,9 +50,16 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	lists := pb.profiles.newRanker(list, now)
 	portrait := lists.BeginProfile(now)
 	pb.profiles.completeProfile(&portrait, list, at)
+	if len(portrait.Cases) > 0 {
+		pb.profiles.dropLapsedCases(&portrait, now.Partial())
+	}
+	var complaint *event.Complaint
+	if triggers && trigger.Kind == event.FactServiceContacted {
+		complaint = pb.profiles.findComplaint(list, trigger)
+	}
 	kept := lists.CopyCauses(causes)
 	request := func(f *event.Fact) {
-		pb.requestAction.Emit(pb.c, id, &event.ActionTriggered{Trigger: *f, Causes: kept, Portrait: portrait, Ranker: lists})
+		pb.requestAction.Emit(pb.c, id, &event.ActionTriggered{Trigger: *f, Causes: kept, Portrait: portrait, Ranker: lists, Complaint: complaint})
 	}
 	if triggers && trigger.Kind == event.FactDistrictEntered {
 		pb.requestBundle(portrait, lists, trigger)

@@ -1,10 +1,12 @@
 package customer
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -26,6 +28,7 @@ type factRecorder struct {
 	sightings *sightingRecorder
 
 	locations operators.Broadcast[event.Location]
+	staff     operators.Broadcast[event.Staff]
 
 	days customerstats.Calendar
 }
@@ -43,6 +46,9 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 		fr.journeys.recordTouches(key, &m, f)
 	}
 	m.Whereabouts.applyFact(f)
+	if f.Staff != "" && fr.isServedInStore(f) {
+		keepNewest(&m.Whereabouts.Staff, &m.Whereabouts.Served, f.Staff, f.Time)
+	}
 	if fr.large != nil {
 		fr.stays.indexStay(m.Customer, key, stay, m.Whereabouts)
 	}
@@ -53,6 +59,14 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 		fr.agents.reportLedSale(key, f)
 	}
 	fr.afterFact.reactToFact(key, f)
+}
+
+// isServedInStore reports whether a fact's employee is the one to look after the customer for the rest of their visit.
+func (fr *factRecorder) isServedInStore(f *event.Fact) bool {
+	if fr.c.Level() < feature.ServingStaff {
+		return f.Kind != event.FactAgentDedicated
+	}
+	return reference.IsServedInPerson(fr.c, fr.staff, fr.locations, f)
 }
 
 // addFact adds a fact to its member's history, and in a large home to its customer's total. It may change m,

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // This file builds the lists of earlier purchases that [event.FindEarlierPurchase] reads. Rows and
@@ -81,8 +82,14 @@ func (g *Goods) recallPurchases() {
 	for i := range g.SKUs {
 		s := &g.SKUs[i]
 		bought := event.FindEarlierPurchase(g.Earlier, s.SKU)
-		if bought != 0 && (s.LastBought == 0 || bought > event.NewEarlierPurchase(s.SKU, s.LastBought).Time()) {
-			s.Bought, s.LastBought, s.Last = s.Bought+1, bought, max(s.Last, bought)
+		if bought == 0 {
+			continue
+		}
+		isNewest := s.LastBought == 0 || bought > event.NewEarlierPurchase(s.SKU, s.LastBought).Time()
+		isRepeated := s.BoughtBefore == 0 && bought < s.LastBought-state.Day
+		if isNewest || isRepeated {
+			s.Bought, s.Last = s.Bought+1, max(s.Last, bought)
+			s.notePurchase(bought)
 		}
 	}
 }

@@ -55,6 +55,7 @@ func (g *Goods) addFact(f *event.Fact, quintiles string) {
 
 // trimToLimits is trimByKind below feature.KeptInterests, where all SKUs share one limit.
 func (g *Goods) trimToLimits(lost *Forgotten) {
+	forgetRepeats(g.SKUs)
 	if len(g.SKUs) > maxSKUs.entries || g.countSKUBytes() > maxSKUs.bytes {
 		g.SKUs = keepCounting(g.SKUs, maxSKUs, &lost.SKUs)
 	}
@@ -92,6 +93,8 @@ type SKU struct {
 	Bought     int64        `v:"bought"`     // units, less those returned
 	LastBought state.Time   `v:"last_bought"`
 	Last       state.Time   `v:"last"`
+
+	BoughtBefore state.Time `v:"bought_before" since:"feature.RepeatGoods" rare:"true"` // the last purchase on a day before that of LastBought
 }
 
 func skuOf(f *event.Fact, item *event.FactItem) SKU {
@@ -132,7 +135,8 @@ func (s *SKU) mergeFrom(o *SKU) {
 	s.Carted = mergeLists(s.Carted, o.Carted)
 	s.Carted = s.Carted[max(0, len(s.Carted)-maxCartChanges):]
 	s.Bought += o.Bought
-	s.LastBought = max(s.LastBought, o.LastBought)
+	s.BoughtBefore = max(s.BoughtBefore, o.BoughtBefore)
+	s.notePurchase(o.LastBought)
 	s.Last = max(s.Last, o.Last)
 }
 
@@ -215,6 +219,6 @@ var interestDecay = listDecayFactors(interestHalfLife)
 func (s *SKU) asInterest() event.Interest {
 	return event.Interest{
 		SKU: s.SKU, Brand: s.Brand, Category: s.Category, Viewed: s.Viewed, Tried: s.Tried, Favourite: s.isFavourite(),
-		InCart: s.inCart(), Bought: max(0, s.Bought), Last: s.Last, LastBought: s.LastBought,
+		InCart: s.inCart(), Bought: max(0, s.Bought), Last: s.Last, LastBought: s.LastBought, Regular: s.isRegular(),
 	}
 }

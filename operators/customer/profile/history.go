@@ -179,6 +179,9 @@ func (g *Goods) addJournal(journal string, buffer *event.Fact, block *FactBlock,
 			block.countFact(buffer.Time, lines)
 		}
 	}
+	if level < feature.RepeatGoods {
+		forgetRepeats(g.SKUs)
+	}
 	if byKind && journal != "" {
 		g.trimByKind(lost)
 	}

@@ -36,6 +36,8 @@ import (
 //	        list Carted: number Time, Units
 //	list    Categories: text Category; number Period and Sum of Affinity, Priced and Prices; number Last
 //	text    Earlier, unless it is empty
+//
+// An SKU that has BoughtBefore stores Tried with all bits inverted, and that time after its list Carted.
 
 // packedEntry is the bytes that an entry of a long list was unpacked from. A fact changes few entries,
 // and the others are copied. Whatever changes an entry must empty it.
@@ -193,10 +195,17 @@ func (g *Goods) pack(b packer) packer {
 	b = b.addLength(len(g.SKUs))
 	for i := range g.SKUs {
 		x := &g.SKUs[i]
+		tried := x.Tried
+		if x.BoughtBefore != 0 {
+			tried = ^tried
+		}
 		b = b.addText(x.SKU).addText(x.Brand).addText(x.Category).
-			addNumbers(int64(x.Last), x.Viewed, x.Tried, int64(x.Favoured), int64(x.Unfavoured), x.Bought, int64(x.LastBought)).addLength(len(x.Carted))
+			addNumbers(int64(x.Last), x.Viewed, tried, int64(x.Favoured), int64(x.Unfavoured), x.Bought, int64(x.LastBought)).addLength(len(x.Carted))
 		for _, c := range x.Carted {
 			b = b.addNumbers(int64(c.Time), c.Units)
+		}
+		if x.BoughtBefore != 0 {
+			b = b.addNumbers(int64(x.BoughtBefore))
 		}
 	}
 	b = b.addLength(len(g.Categories))
@@ -228,6 +237,11 @@ func (g *Goods) unpack(packed string) {
 		for j := range x.Carted {
 			u.readNumbers(n[:2])
 			x.Carted[j] = CartChange{state.Time(n[0]), n[1]}
+		}
+		x.BoughtBefore = 0
+		if x.Tried < 0 {
+			u.readNumbers(n[:1])
+			x.Tried, x.BoughtBefore = ^x.Tried, state.Time(n[0])
 		}
 	}
 	g.Categories = readList(u, g.Categories)

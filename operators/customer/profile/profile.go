@@ -49,3 +49,13 @@ func (p *PartialProfile) OpenCases() (list []string) {
 	}
 	return list
 }
+
+// CurrentCases is OpenCases without those that have lapsed. It also returns the time of their newest contact.
+func (p *PartialProfile) CurrentCases(hasLapsed func(contacted state.Time) bool) (list []string, newest state.Time) {
+	for _, k := range p.Cases {
+		if k.isOpen() && !hasLapsed(k.Asked) {
+			list, newest = append(list, k.Case), max(newest, k.Asked)
+		}
+	}
+	return list, newest
+}

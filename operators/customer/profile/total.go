@@ -56,6 +56,7 @@ func (p *PartialProfile) Accumulate(o *PartialProfile, overflow Overflow, r *Val
 // trimTotalSKUs returns the SKUs that a total keeps, and adds the purchases among the others to its earlier ones.
 func (p *PartialProfile) trimTotalSKUs(list []SKU, level uint8, evicted func(SKU)) []SKU {
 	if level < feature.KeptInterests {
+		forgetRepeats(list)
 		return evictOldest(list, maxSKUs, evicted)
 	}
 	g := Goods{SKUs: list, Earlier: p.Earlier}

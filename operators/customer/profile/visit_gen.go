@@ -217,12 +217,21 @@ func (x *SKU) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(11).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Int(int64(x.Favoured)).Int(int64(x.Unfavoured)).
 			Structs(e, len(x.Carted), func(i int) state.Visitable { return &x.Carted[i] }).Int(x.Bought).Int(int64(x.LastBought)).Int(int64(x.Last)))
+		if e.Level() >= feature.RepeatGoods && (x.BoughtBefore != 0) {
+			e.End(e.Fields(1).Int(int64(x.BoughtBefore)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Int((*int64)(&x.Favoured)).Int((*int64)(&x.Unfavoured))
 		state.VisitStructs(v, "carted", &x.Carted)
 		d.Fields(3).Int(&x.Bought).Int((*int64)(&x.LastBought)).Int((*int64)(&x.Last))
+		if d.Level() >= feature.RepeatGoods && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.BoughtBefore))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(83+len(x.SKU)+len(x.Brand)+len(x.Category)).AddStructs(len(x.Carted), func(i int) state.Visitable { return &x.Carted[i] })
+		if b.Level() >= feature.RepeatGoods && (x.BoughtBefore != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("brand", &x.Brand)
@@ -235,6 +244,9 @@ func (x *SKU) Visit(v state.Visitor) {
 		v.Int("bought", &x.Bought)
 		v.Time("last_bought", &x.LastBought)
 		v.Time("last", &x.Last)
+		if v.Level() >= feature.RepeatGoods && state.VisitsRare(v, x.BoughtBefore != 0) {
+			v.Time("bought_before", &x.BoughtBefore)
+		}
 	}
 }
 
