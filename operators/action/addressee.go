@@ -46,7 +46,8 @@ func (tx *txn) findGuide() (to event.Addressee, found bool) {
 	to = event.Addressee{Role: roleGuide, Location: dropOverlong(tx.trigger.Location), Staff: dropOverlong(tx.trigger.Staff)}
 	if p := tx.profile.Presence; p != nil && p.Location != "" {
 		to.Location = p.Location
-		if p.Staff != "" {
+		isAway := to.Staff != "" && tx.level >= feature.ServingStaff && !reference.IsServedInPerson(tx.r, tx.o.Staff, tx.o.Locations, tx.trigger)
+		if p.Staff != "" || isAway {
 			to.Staff = p.Staff
 		}
 	}

@@ -113,7 +113,7 @@ func (o *Operator) escalateAlert(c operators.Context, id string) error {
 }
 
 // ReasonResolved withdraws the alert of a resolved case. The other reasons for a withdrawal
-// are [ReasonConsent], [ReasonOptedOut] and [OutcomeBought].
+// are [ReasonReassigned], [ReasonConsent], [ReasonOptedOut] and [OutcomeBought].
 const ReasonResolved = "resolved"
 
 // endOutdatedOffers withdraws the offers that a trigger makes obsolete.
@@ -166,16 +166,18 @@ func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
 func (o *Operator) withdrawAlerts(c operators.Context, e *event.OffersEnded) {
 	for _, id := range o.alerts.KeysWhere(c, func(a *Alert) bool { return a.isOpenAt(c.LogTime()) }) {
 		reason := o.withdrawalReason(c, o.alerts.Stored(c, id), e)
-		if reason == "" {
-			continue
+		if reason != "" {
+			o.withdrawAlert(c, id, reason, e.Causes)
 		}
-		a, _ := o.alerts.Get(c, id)
-		a.State = StateWithdrawn
-		o.escalateTimer.Clear(c, id)
-		o.alerts.Put(c, id, &a)
-		o.Withdrawn.Emit(c, c.Key(), &event.ActionWithdrawn{Customer: c.Key(), Action: a.Offer.Action, Alert: id,
-			Reason: reason, Causes: e.Causes})
 	}
+}
+
+func (o *Operator) withdrawAlert(c operators.Context, id, reason string, causes []string) {
+	a, _ := o.alerts.Get(c, id)
+	a.State = StateWithdrawn
+	o.escalateTimer.Clear(c, id)
+	o.alerts.Put(c, id, &a)
+	o.Withdrawn.Emit(c, c.Key(), &event.ActionWithdrawn{Customer: c.Key(), Action: a.Offer.Action, Alert: id, Reason: reason, Causes: causes})
 }
 
 // withdrawalReason returns why e makes an alert obsolete, or "".

@@ -75,7 +75,7 @@ func (tx *txn) resolveCandidate(c *candidate) {
 		return
 	}
 	c.cause = tx.causeOf(c)
-	if last, known := tx.o.causes.Get(tx.r, c.cause); known && last.Suppressed == "" && (r.Again == 0 || tx.now < last.Time+r.Again) {
+	if tx.isRepeated(c) {
 		c.fate = fateRepeated
 	}
 }
@@ -87,7 +87,7 @@ func (tx *txn) chooseItem(c *candidate) (unwelcome *item) {
 	for i := range tx.items {
 		it := &tx.items[i]
 		if !it.Known || it.Exchange != (r.About == event.AboutExchange) || it.New != (r.About == event.AboutNew) ||
-			it.inCoolDown && r.Purpose == event.PurposeMarketing {
+			it.inCoolDown && r.Purpose == event.PurposeMarketing || tx.isSpareReplacement(it) {
 			continue
 		}
 		if r.Suits != "" {

@@ -8,14 +8,15 @@
 //
 // Consent, quiet hours, open cases and caps are never violated (eligibility.go). They are
 // checked at the time of the offer, in the customer's time zone, and across all their ids
-// (succession.go). A cause is offered once, and a trigger that is too old by log time is only
+// (succession.go). A cause is offered once (once.go), and a trigger that is too old by log time is only
 // counted.
 //
 // An alert stays under the customer id that it was offered to, with its explanation and its
 // escalation (alert.go). A flood of offers pushes the oldest out (forget.go).
 //
 // Items are ranked for a customer (ranking.go, score.go) both for the API (recommendation.go) and for
-// the new item of an alert (newitem.go). What an offer has named rests (rest.go).
+// the new item of an alert (newitem.go). What an offer has named rests (rest.go). exchange.go finds
+// what could replace the goods of a complaint.
 //
 // Start at [Operator] and trigger.go.
 package action

@@ -30,6 +30,7 @@ func (tx *txn) collectItems() bool {
 			tx.addItem(tx.trigger.SKU, false)
 		case event.AboutExchange:
 			tx.addItem(tx.trigger.SKU, true)
+			tx.addReplacements()
 		case event.AboutInterests:
 			tx.addInterests()
 			if tx.head.isNewItemDue(len(tx.items), tx.actions.NewShare) {
@@ -67,6 +68,10 @@ func (tx *txn) itemOf(l StockLookup) item {
 
 // inCoolDown reports whether an SKU was bought too recently to be offered.
 func (tx *txn) inCoolDown(sku string, x *event.Interest) bool {
+	return tx.isBoughtRecently(sku, x) && !tx.o.isBoughtRegularly(tx.r, tx.profile, sku)
+}
+
+func (tx *txn) isBoughtRecently(sku string, x *event.Interest) bool {
 	after := tx.now - tx.actions.CoolDown
 	if x != nil && x.LastBought > after {
 		return true
@@ -136,7 +141,7 @@ func (o *Operator) requestStock(c operators.Context, tx *txn) bool {
 		operators.CountForgotten(c, "waiting_triggers", 1)
 		return false
 	}
-	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: profile, Rule: tx.onlyRule},
+	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: profile, Rule: tx.onlyRule, Complaint: tx.request.Complaint},
 		Items: make([]StockLookup, len(tx.items)), NewAsked: int64(tx.newAsked)}
 	at, lat, lon := tx.customerPosition()
 	for i := range tx.items {
@@ -203,7 +208,7 @@ func (o *Operator) recordStock(c operators.Context, e *event.StockFound) error {
 		return nil
 	}
 	tx := operators.Scratch[txn](c)
-	tx.loadRules(o, c)
+	tx.loadRules(o, c, c.Level())
 	tx.head, tx.request = head, w.Request
 	tx.matchRules(o, c, c.Level())
 	tx.ranksNew, tx.newAsked = w.NewAsked > 0, int(w.NewAsked)

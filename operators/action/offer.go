@@ -27,6 +27,10 @@ func (o *Operator) decideAction(c operators.Context, tx *txn) {
 		x := &tx.candidates[i]
 		limit := ""
 		switch {
+		case x.fate == fateRepeated && x.rule.Once == event.OncePerCustomer:
+			last, _ := tx.findLastOffer(x)
+			o.keepLasting(c, x.cause, last.Time) // only the recent contacts may know of it
+			continue
 		case x.fate != "" && x.fate != ReasonCoolDown:
 			continue
 		case best != nil:
@@ -70,7 +74,7 @@ func (o *Operator) suppressAction(c operators.Context, tx *txn, x *candidate, li
 }
 
 func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {
-	o.storeCause(c, x.cause, HandledCause{Time: tx.now})
+	o.recordOffer(c, tx, x)
 	facts := tx.factsFor(x)
 	e := &event.ActionOffered{Customer: c.Key(), Action: x.rule.Action, To: x.to, Trigger: tx.trigger.Kind,
 		Message: tx.composeMessage(x, &facts), Facts: facts, Score: x.score, Rule: x.rule.Rule, Policy: tx.policyRef(),
@@ -172,6 +176,9 @@ func (tx *txn) factsFor(x *candidate) event.ActionFacts {
 			f.Others = append(f.Others, event.ActionItem{SKU: it.SKU, New: it.New, StockHere: it.Found.Here, Nearest: nearestStock(&it.Found)})
 		}
 	}
+	for _, it := range tx.listFurtherExchanges(x) {
+		f.Others = append(f.Others, event.ActionItem{SKU: it.SKU, Nearest: nearestStock(&it.Found)})
+	}
 	if x.rule.To == event.ToCustomer && found.Here+found.Elsewhere > 0 {
 		f.Promise = tx.deliveryPromise(x.item)
 	}
@@ -226,7 +233,7 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 	switch {
 	case f.SKU == "":
 	case x.rule.About == event.AboutExchange:
-		parts = append(parts, f.SKU+": "+describeExchange(f.Elsewhere))
+		return strings.Join(append(parts, tx.describeExchanges(x)...), "; ")
 	default:
 		parts = append(parts, tx.describeStock(f.SKU, x.item.New, f.StockHere, f.Nearest))
 	}

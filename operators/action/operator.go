@@ -69,6 +69,7 @@ type Operator struct {
 	profiles  operators.Table[StoredProfile]  `name:"portraits" rows:"1" erase:"customer"`            // one row, while there are reminders
 
 	offered operators.Table[OfferedItems] `name:"offered" rows:"1" lifetime:"offeredKept" erase:"customer"`
+	lasting operators.Table[HandledCause] `name:"lasting_causes" lifetime:"lastingKept" erase:"customer"` // by cause; see once.go
 
 	escalateTimer operators.Timer `name:"escalate" call:"escalateAlert"` // id: alert
 	remindTimer   operators.Timer `name:"remind" call:"fireReminder"`    // id: reminder
@@ -107,12 +108,15 @@ type StockLookup struct {
 	Found    event.StockFound `v:"found"`
 
 	BoughtWith string `v:"bought_with" since:"feature.Recommendations" rare:"true"` // of a new item: the customer's item whose neighbour it is
+	Replaces   string `v:"replaces" since:"feature.Exchanges" rare:"true"`          // of an exchange that the trigger does not name: the customer's item
 }
 
 // HandledCause records when a cause was last offered or suppressed.
 type HandledCause struct {
 	Time       state.Time `v:"time"`
 	Suppressed string     `v:"stopped"` // the reason; empty if offered
+
+	Agent string `v:"agent" since:"feature.ServingStaff" rare:"true"` // who was told, if the cause is a routed contact
 }
 
 // RelatedID tracks the handover with an id that was merged with or split from this one.

@@ -43,7 +43,7 @@ func (o *Operator) queryNext(r operators.Reader, q *NextQuestion) (*NextAnswer, 
 		asked.Trigger.Time = r.LogTime()
 	}
 	tx := &txn{head: head, request: asked}
-	tx.loadRules(o, r)
+	tx.loadRules(o, r, operators.LevelOf(r))
 	tx.matchRules(o, r, operators.NewDryRun(r, 0).Level())
 	a := &NextAnswer{Customer: r.Key(), Policy: tx.policyRef(), SurvivorID: head.SurvivorID, Awaits: head.PendingHandovers > 0}
 	for more := tx.collectItems(); more; more = len(a.Wants) == 0 && tx.searchNewItem() {

@@ -73,7 +73,7 @@ func (k *ranking) addVaried(s *scores) {
 // addItem appends an item unless it is listed, rests or is unwelcome.
 func (k *ranking) addItem(x Recommendation) (added bool) {
 	own := k.findOwnItem(x.SKU)
-	if own != nil && (k.onlyNew || k.isResting(own.LastBought)) {
+	if own != nil && (k.onlyNew || k.isResting(own.LastBought) && !k.o.isBoughtRegularly(k.r, k.profile, x.SKU)) {
 		return false
 	}
 	offer := findOffered(k.offered, x.SKU)

@@ -173,7 +173,7 @@ func backlogWait(c operators.Context) state.Time {
 // reminderDelay returns how long quiet hours delay a reminder; 0 if they never end.
 func (o *Operator) reminderDelay(c operators.Context, r *event.Reminder, p *event.CustomerProfile) state.Time {
 	tx := operators.Scratch[txn](c)
-	tx.loadRules(o, c)
+	tx.loadRules(o, c, c.Level())
 	tx.head, _ = o.heads.Get(c, "")
 	tx.request = event.ActionTriggered{Trigger: r.Trigger, Portrait: *p, Rule: r.Rule}
 	tx.matchRules(o, c, c.Level())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -72,4 +73,19 @@ func (tx *txn) wasOffered(sku string) bool {
 
 func findOffered(list []event.OfferedItem, sku string) int {
 	return slices.IndexFunc(list, func(x event.OfferedItem) bool { return x.SKU == sku })
+}
+
+// regularRepeat is the share of its buyers' later baskets from which an SKU is a regular purchase for everybody.
+const regularRepeat = state.One / 5
+
+// isBoughtRegularly reports whether this customer, or people in general, buy an SKU again and again. Having
+// bought it is then no reason to keep silent about it.
+func (o *Operator) isBoughtRegularly(r operators.Reader, p *event.CustomerProfile, sku string) bool {
+	if operators.LevelOf(r) < feature.RepeatGoods {
+		return false
+	}
+	if own := cmp.Or(findInterest(p.Bought, sku), findInterest(p.Interests, sku)); own != nil && own.Regular {
+		return true
+	}
+	return cmp.Or(o.Neighbours.Get(r, sku), noNeighbours).Repeat >= regularRepeat
 }

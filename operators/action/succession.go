@@ -116,6 +116,11 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 			e = part()
 		}
 	})
+	if c.Level() >= feature.WelcomeOnce {
+		o.lasting.Each(c, "", func(cause string, t *HandledCause) {
+			e.Causes = append(e.Causes, event.AlertedCause{Cause: cause, Time: t.Time, Lasting: true})
+		})
+	}
 	e.Last, e.Idle = true, o.isIdleAlias(c, head)
 	o.relatedIDs.Each(c, "", func(customer string, x *RelatedID) {
 		if x.Expected > x.Received && customer != to {
@@ -140,6 +145,10 @@ func (o *Operator) receiveHandover(c operators.Context, e *event.ContactsTransfe
 	head.Zone = cmp.Or(head.Zone, e.Zone)
 	o.addOfferedItems(c, e.Offered)
 	for _, t := range e.Causes {
+		if t.Lasting {
+			o.keepLasting(c, t.Cause, t.Time)
+			continue
+		}
 		if mine, known := o.causes.Get(c, t.Cause); !known || mine.Suppressed != "" || mine.Time < t.Time {
 			o.causes.Set(c, t.Cause, HandledCause{Time: t.Time})
 		}

@@ -31,7 +31,7 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 		o.parkTrigger(c, own)
 		return nil
 	}
-	tx.loadRules(o, c)
+	tx.loadRules(o, c, c.Level())
 	if len(tx.rules.ForTrigger(e.Trigger.Kind)) == 0 {
 		return nil
 	}

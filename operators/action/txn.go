@@ -23,7 +23,8 @@ type txn struct {
 	profile *event.CustomerProfile // points into request
 	causes  []string
 
-	policies operators.BroadcastVersion // of the next four
+	policies operators.BroadcastVersion // of the next five
+	level    uint8                      // at which they were read, since the built-in policy depends on it
 	policy   *event.Policy
 	actions  *event.ActionPolicy
 	rules    *policy.ActionRules
@@ -50,10 +51,12 @@ type txn struct {
 	stockRequest event.StockRequested // reused by readStock
 }
 
-func (tx *txn) loadRules(o *Operator, r operators.Reader) {
-	if !tx.policies.Update(r) {
+func (tx *txn) loadRules(o *Operator, r operators.Reader, level uint8) {
+	isChanged := tx.policies.Update(r)
+	if !isChanged && level == tx.level {
 		return
 	}
+	tx.level = level
 	tx.policy = policy.Actions(r, o.Policies)
 	tx.actions = tx.policy.Actions
 	if tx.rules == nil || !tx.rules.BuiltFrom(tx.actions) {
@@ -72,6 +75,9 @@ func (tx *txn) matchRules(o *Operator, r operators.Reader, level uint8) {
 	e := &tx.request
 	tx.o, tx.r, tx.trigger, tx.profile, tx.causes = o, r, &e.Trigger, &e.Portrait, limitCauses(e.Causes)
 	tx.now, tx.clocked, tx.late, tx.factsSet = operators.Present(r), false, false, false
+	if p := tx.profile; len(p.Cases) > 0 && e.Rule != "" && policy.HasLapsed(r, o.Policies, cmp.Or(p.CaseContacted, p.Last)) {
+		p.Cases = nil // they have lapsed while the profile was stored for a reminder
+	}
 	clear(tx.items)
 	clear(tx.candidates)
 	tx.matched, tx.items, tx.candidates = tx.matched[:0], tx.items[:0], tx.candidates[:0]

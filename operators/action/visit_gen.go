@@ -63,6 +63,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.reminders = operators.Keeps[event.Reminder](d, "reminders", operators.MaxRows(maxReminders), operators.Erase("customer"))
 	o.profiles = operators.Keeps[StoredProfile](d, "portraits", operators.MaxRows(1), operators.Erase("customer"))
 	o.offered = operators.Keeps[OfferedItems](d, "offered", operators.MaxRows(1), operators.Lifetime(offeredKept), operators.Erase("customer"))
+	o.lasting = operators.Keeps[HandledCause](d, "lasting_causes", operators.Lifetime(lastingKept), operators.Erase("customer"))
 	o.escalateTimer = operators.OnTimer(d, "escalate", operators.LogClock, o.escalateAlert)
 	o.remindTimer = operators.OnTimer(d, "remind", operators.LogClock, o.fireReminder)
 	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeTrigger)
@@ -270,8 +271,11 @@ func (x *Waiting) Visit(v state.Visitor) {
 func (x *StockLookup) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.SKU).Bool(x.Exchange).Bool(x.New).Bool(x.Known).Struct(e, &x.Found))
-		if e.Level() >= feature.Recommendations && (x.BoughtWith != "") {
+		if e.Level() >= feature.Recommendations && (x.BoughtWith != "" || x.Replaces != "") {
 			e.End(e.Fields(1).String(x.BoughtWith))
+		}
+		if e.Level() >= feature.Exchanges && (x.Replaces != "") {
+			e.End(e.Fields(1).String(x.Replaces))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).Bool(&x.Exchange).Bool(&x.New).Bool(&x.Known)
@@ -279,10 +283,16 @@ func (x *StockLookup) Visit(v state.Visitor) {
 		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
 			d.Fields(1).String(&x.BoughtWith)
 		}
+		if d.Level() >= feature.Exchanges && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Replaces)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(13+len(x.SKU)).AddStruct(true, &x.Found)
-		if b.Level() >= feature.Recommendations && (x.BoughtWith != "") {
+		if b.Level() >= feature.Recommendations && (x.BoughtWith != "" || x.Replaces != "") {
 			b.Add(5 + len(x.BoughtWith))
+		}
+		if b.Level() >= feature.Exchanges && (x.Replaces != "") {
+			b.Add(5 + len(x.Replaces))
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -290,8 +300,11 @@ func (x *StockLookup) Visit(v state.Visitor) {
 		v.Bool("new", &x.New)
 		v.Bool("known", &x.Known)
 		state.VisitStruct(v, "found", &x.Found)
-		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.BoughtWith != "") {
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.BoughtWith != "" || x.Replaces != "") {
 			v.String("bought_with", &x.BoughtWith)
+		}
+		if v.Level() >= feature.Exchanges && state.VisitsRare(v, x.Replaces != "") {
+			v.String("replaces", &x.Replaces)
 		}
 	}
 }
@@ -299,13 +312,25 @@ func (x *StockLookup) Visit(v state.Visitor) {
 func (x *HandledCause) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Time)).String(x.Suppressed))
+		if e.Level() >= feature.ServingStaff && (x.Agent != "") {
+			e.End(e.Fields(1).String(x.Agent))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int((*int64)(&x.Time)).String(&x.Suppressed)
+		if d.Level() >= feature.ServingStaff && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Agent)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14 + len(x.Suppressed))
+		if b.Level() >= feature.ServingStaff && (x.Agent != "") {
+			b.Add(5 + len(x.Agent))
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.String("stopped", &x.Suppressed)
+		if v.Level() >= feature.ServingStaff && state.VisitsRare(v, x.Agent != "") {
+			v.String("agent", &x.Agent)
+		}
 	}
 }
 
