@@ -12,13 +12,16 @@ type Counts struct {
 	Granted  int64 `v:"granted"`  // coupons, also those in bundles
 	Refused  int64 `v:"refused"`  // claims
 	Flagged  int64 `v:"flagged"`  // coupons that a merge has put above a person's limit
-	Redeemed int64 `v:"redeemed"` // accepted redemptions
+	Redeemed int64 `v:"redeemed"` // accepted redemptions, without the returned ones
 	Declined int64 `v:"declined"` // other redemptions
+
+	Returned int64 `v:"returned" since:"feature.CouponReturns" rare:"true"` // redemptions whose orders have come to nothing
 }
 
 // Add adds other counts.
 func (n *Counts) Add(o *Counts) {
-	*n = Counts{n.Granted + o.Granted, n.Refused + o.Refused, n.Flagged + o.Flagged, n.Redeemed + o.Redeemed, n.Declined + o.Declined}
+	*n = Counts{n.Granted + o.Granted, n.Refused + o.Refused, n.Flagged + o.Flagged, n.Redeemed + o.Redeemed, n.Declined + o.Declined,
+		n.Returned + o.Returned}
 }
 
 // Counted ("coupons.counted", → campaign) adds to the counts of a place and brand. It is also their row.

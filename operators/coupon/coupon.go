@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -27,17 +28,26 @@ type Coupon struct {
 	Accepted operators.Out[event.Redemption]    `name:"coupon.accepted" topic:"alerts"`
 	Declined operators.Out[event.Redemption]    `name:"coupon.declined" topic:"alerts"`
 
-	Policies operators.Broadcast[event.Policy] `name:"policies"`
+	Policies operators.Broadcast[event.Policy]          `name:"policies"`
+	Deleted  operators.Broadcast[event.DeletedCampaign] `name:"deleted_campaigns"`
 
 	states  operators.Table[State]            `name:"states" rows:"1" lifetime:"couponsKept" opts:"inline"`
 	answers operators.Table[event.Redemption] `name:"answers" lifetime:"couponsKept"` // row: see [answerRow]
 
+	// With the orders; see uses.go.
+	Changed  operators.In[event.CouponUse]     `name:"use.changed" call:"followOrder" since:"feature.CouponReturns"`
+	Used     operators.Out[event.CouponUse]    `name:"coupon.used" since:"feature.CouponReturns"`
+	Returned operators.Out[event.CouponMoved]  `name:"coupon.returned" topic:"alerts" since:"feature.CouponReturns"`
+	Retaken  operators.Out[event.CouponMoved]  `name:"coupon.retaken" topic:"alerts" since:"feature.CouponReturns"`
+	further  operators.Table[event.Redemption] `name:"further_uses" lifetime:"couponsKept"` // row: see [nameUse]
+	void     operators.Table[event.Redemption] `name:"void_uses" lifetime:"couponsKept"`    // row: see [orderRow]
+
 	couponQuery     operators.Query[operators.NoQuestion, State]      `name:"coupon" call:"queryCoupon" route:"/v1/coupons/{coupon}" help:"A coupon and its redemption, by the coupon's id"`
 	redemptionQuery operators.Query[event.EventRef, event.Redemption] `name:"redemption" call:"queryRedemption"`
+	checkQuery      operators.Query[CheckQuestion, CheckAnswer]       `name:"check" call:"queryCheck"`
 }
 
-// couponsKept outlasts the oldest event that can still find a coupon valid.
-const couponsKept = event.MaxCouponValidity + 32*state.Day
+const couponsKept = event.CouponsKept
 
 // State is the row of a coupon.
 type State struct {
@@ -46,7 +56,11 @@ type State struct {
 	Place      string            `v:"place"` // where it was granted
 	ValidUntil state.Time        `v:"valid_until"`
 	Flagged    bool              `v:"flagged"`
-	Redemption *event.Redemption `v:"redemption"` // the first that was accepted
+	Redemption *event.Redemption `v:"redemption"` // the first of those that count
+
+	Granted      state.Time `v:"granted" since:"feature.CouponReturns" rare:"true"`       // log time
+	FollowsOrder bool       `v:"follows_order" since:"feature.CouponReturns" rare:"true"` // the order of Redemption knows of the coupon
+	Retaken      bool       `v:"retaken" since:"feature.CouponReturns" rare:"true"`       // that order has taken it again, and has not presented it since
 }
 
 // Reasons for declining a redemption.
@@ -54,6 +68,7 @@ const (
 	ReasonUnknown  = "unknown_code"
 	ReasonRedeemed = "already_redeemed"
 	ReasonExpired  = "expired"
+	ReasonDeleted  = "campaign_deleted"
 )
 
 func (o *Coupon) announceGrant(c operators.Context, e *event.CouponGranted) error {
@@ -62,6 +77,9 @@ func (o *Coupon) announceGrant(c operators.Context, e *event.CouponGranted) erro
 		return nil
 	}
 	s.Campaign, s.Brand, s.Place, s.ValidUntil = e.Campaign, e.Brand, cmp.Or(e.Location, e.District, e.Channel), e.ValidUntil
+	if c.Level() >= feature.CouponReturns {
+		s.Granted = c.LogTime()
+	}
 	o.states.Set(c, "", s)
 	o.Granted.Emit(c, c.Key(), e)
 	return nil
@@ -91,6 +109,7 @@ func (o *Coupon) redeemCoupon(c operators.Context, e *event.RedemptionRequested)
 		return nil
 	}
 	if s, _ := o.states.Get(c, ""); s.Campaign != "" {
+		o.followEarlierOrder(c, &s, e.VoidOrder)
 		o.judgeRedemption(c, &s, answer)
 	}
 	o.answers.Put(c, row, answer)
@@ -104,20 +123,43 @@ func (o *Coupon) redeemCoupon(c operators.Context, e *event.RedemptionRequested)
 
 // judgeRedemption completes the answer for a known coupon, and counts it.
 func (o *Coupon) judgeRedemption(c operators.Context, s *State, answer *event.Redemption) {
-	answer.Campaign, answer.Brand, answer.Reason = s.Campaign, s.Brand, ""
-	switch {
-	case s.Redemption != nil:
-		answer.Reason = ReasonRedeemed
-	case answer.Used >= s.ValidUntil:
-		answer.Reason = ReasonExpired
-	}
+	answer.Campaign, answer.Brand = s.Campaign, s.Brand
+	answer.Reason = o.findObstacle(c, s, answer.Order, answer.Used)
 	answer.Accepted = answer.Reason == "" || answer.Offline && policy.Coupons(c, o.Policies).Coupons.Offline == event.OfflineAccept
-	counts := Counts{Declined: 1}
-	if answer.Accepted {
-		counts, s.Redemption = Counts{Redeemed: 1}, cmp.Or(s.Redemption, answer)
+	switch {
+	case !answer.Accepted:
+		o.countUse(c, answer, Counts{Declined: 1})
+	case s.isRetakenBy(answer.Order): // it counts already
+		s.Retaken = false
 		o.states.Put(c, "", s)
+	default:
+		o.beginUse(c, s, answer)
+		o.states.Put(c, "", s)
+		o.countUse(c, answer, Counts{Redeemed: 1})
 	}
-	o.Count.Emit(c, s.Campaign, &Counted{Place: cmp.Or(answer.Location, answer.Channel), Brand: s.Brand, Counts: counts})
+}
+
+// findObstacle returns why a known coupon cannot be used for an order at a time, or "".
+func (o *Coupon) findObstacle(r operators.Reader, s *State, order string, at state.Time) string {
+	switch {
+	case s.isRetakenBy(order):
+		return ""
+	case s.Redemption != nil:
+		return ReasonRedeemed
+	case at >= s.ValidUntil:
+		return ReasonExpired
+	case operators.LevelOf(r) < feature.CouponReturns:
+		return ""
+	}
+	deleted := o.Deleted.Get(r, s.Campaign)
+	if deleted != nil && at >= deleted.Time && (!deleted.Revived || s.Granted < deleted.Logged) {
+		return ReasonDeleted
+	}
+	return ""
+}
+
+func (o *Coupon) countUse(c operators.Context, use *event.Redemption, counts Counts) {
+	o.Count.Emit(c, use.Campaign, &Counted{Place: cmp.Or(use.Location, use.Channel), Brand: use.Brand, Counts: counts})
 }
 
 // answerRow hashes a source and an id, which together may be longer than a row key.

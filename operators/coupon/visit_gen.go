@@ -39,6 +39,14 @@ func (o *Coupon) Declare(d *operators.Declaration) {
 	o.Accepted.Sink = &operators.Sink{Topic: "alerts"}
 	o.Declined = operators.Emits[event.Redemption](d, "coupon.declined")
 	o.Declined.Sink = &operators.Sink{Topic: "alerts"}
+	o.Used = operators.Emits[event.CouponUse](d, "coupon.used")
+	o.Used.Since = feature.CouponReturns
+	o.Returned = operators.Emits[event.CouponMoved](d, "coupon.returned")
+	o.Returned.Sink = &operators.Sink{Topic: "alerts"}
+	o.Returned.Since = feature.CouponReturns
+	o.Retaken = operators.Emits[event.CouponMoved](d, "coupon.retaken")
+	o.Retaken.Sink = &operators.Sink{Topic: "alerts"}
+	o.Retaken.Since = feature.CouponReturns
 	o.Issued = operators.On(d, "coupon.issued", o.announceGrant)
 	o.Issued.Since = feature.Coupons
 	o.Extra = operators.On(d, "coupon.extra", o.flagCoupon)
@@ -49,11 +57,17 @@ func (o *Coupon) Declare(d *operators.Declaration) {
 	o.Presented.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.RedemptionRequested); return e.Coupon }}
 	o.Presented.Since = feature.Coupons
 	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.Deleted = operators.Reads[event.DeletedCampaign](d, "deleted_campaigns")
 	o.states = operators.Keeps[State](d, "states", operators.Inline(), operators.MaxRows(1), operators.Lifetime(couponsKept))
 	o.answers = operators.Keeps[event.Redemption](d, "answers", operators.Lifetime(couponsKept))
+	o.Changed = operators.On(d, "use.changed", o.followOrder)
+	o.Changed.Since = feature.CouponReturns
+	o.further = operators.Keeps[event.Redemption](d, "further_uses", operators.Lifetime(couponsKept))
+	o.void = operators.Keeps[event.Redemption](d, "void_uses", operators.Lifetime(couponsKept))
 	o.couponQuery = operators.Answers(d, "coupon", o.queryCoupon)
 	o.couponQuery.Lookup = &operators.Lookup{Route: "/v1/coupons/{coupon}", Help: "A coupon and its redemption, by the coupon's id"}
 	o.redemptionQuery = operators.Answers(d, "redemption", o.queryRedemption)
+	o.checkQuery = operators.Answers(d, "check", o.queryCheck)
 }
 
 // Declare implements [operators.Operator].
@@ -148,19 +162,76 @@ func (x *Totals) Visit(v state.Visitor) {
 	}
 }
 
+func (x *CheckQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Time)).String(x.Order).String(x.VoidOrder))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Time)).String(&x.Order).String(&x.VoidOrder)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Order) + len(x.VoidOrder))
+	} else {
+		v.Time("time", &x.Time)
+		v.String("order", &x.Order)
+		v.String("void_order", &x.VoidOrder)
+	}
+}
+
+func (x *CheckAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Check).String(x.Unfollowed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "check", &x.Check)
+		d.Fields(1).String(&x.Unfollowed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Unfollowed)).AddStruct(true, &x.Check)
+	} else {
+		state.VisitStruct(v, "check", &x.Check)
+		v.String("unfollowed", &x.Unfollowed)
+	}
+}
+
+func (x *Check) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Bool(x.Accepted).String(x.Reason).String(x.Coupon).String(x.Campaign).String(x.Brand).Int(int64(x.ValidUntil)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Bool(&x.Accepted).String(&x.Reason).String(&x.Coupon).String(&x.Campaign).String(&x.Brand).Int((*int64)(&x.ValidUntil))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30 + len(x.Reason) + len(x.Coupon) + len(x.Campaign) + len(x.Brand))
+	} else {
+		v.Bool("accepted", &x.Accepted)
+		v.String("reason", &x.Reason)
+		v.String("coupon", &x.Coupon)
+		v.String("campaign", &x.Campaign)
+		v.String("brand", &x.Brand)
+		v.Time("valid_until", &x.ValidUntil)
+	}
+}
+
 func (x *Counts) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(x.Granted).Int(x.Refused).Int(x.Flagged).Int(x.Redeemed).Int(x.Declined))
+		if e.Level() >= feature.CouponReturns && (x.Returned != 0) {
+			e.End(e.Fields(1).Int(x.Returned))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Int(&x.Granted).Int(&x.Refused).Int(&x.Flagged).Int(&x.Redeemed).Int(&x.Declined)
+		if d.Level() >= feature.CouponReturns && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Returned)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(45)
+		if b.Level() >= feature.CouponReturns && (x.Returned != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Int("granted", &x.Granted)
 		v.Int("refused", &x.Refused)
 		v.Int("flagged", &x.Flagged)
 		v.Int("redeemed", &x.Redeemed)
 		v.Int("declined", &x.Declined)
+		if v.Level() >= feature.CouponReturns && state.VisitsRare(v, x.Returned != 0) {
+			v.Int("returned", &x.Returned)
+		}
 	}
 }
 
@@ -236,11 +307,20 @@ func (x *BrandRow) Visit(v state.Visitor) {
 func (x *State) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Campaign).String(x.Brand).String(x.Place).Int(int64(x.ValidUntil)).Bool(x.Flagged).Optional(e, x.Redemption != nil, x.Redemption))
+		if e.Level() >= feature.CouponReturns && (x.Granted != 0 || x.FollowsOrder || x.Retaken) {
+			e.End(e.Fields(3).Int(int64(x.Granted)).Bool(x.FollowsOrder).Bool(x.Retaken))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Campaign).String(&x.Brand).String(&x.Place).Int((*int64)(&x.ValidUntil)).Bool(&x.Flagged)
 		state.VisitOptional(v, "redemption", &x.Redemption)
+		if d.Level() >= feature.CouponReturns && d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.Granted)).Bool(&x.FollowsOrder).Bool(&x.Retaken)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(30+len(x.Campaign)+len(x.Brand)+len(x.Place)).AddStruct(x.Redemption != nil, x.Redemption)
+		if b.Level() >= feature.CouponReturns && (x.Granted != 0 || x.FollowsOrder || x.Retaken) {
+			b.Add(11)
+		}
 	} else {
 		v.String("campaign", &x.Campaign)
 		v.String("brand", &x.Brand)
@@ -248,6 +328,11 @@ func (x *State) Visit(v state.Visitor) {
 		v.Time("valid_until", &x.ValidUntil)
 		v.Bool("flagged", &x.Flagged)
 		state.VisitOptional(v, "redemption", &x.Redemption)
+		if v.Level() >= feature.CouponReturns && state.VisitsRare(v, x.Granted != 0 || x.FollowsOrder || x.Retaken) {
+			v.Time("granted", &x.Granted)
+			v.Bool("follows_order", &x.FollowsOrder)
+			v.Bool("retaken", &x.Retaken)
+		}
 	}
 }
 

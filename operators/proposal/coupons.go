@@ -2,7 +2,9 @@ package proposal
 
 import (
 	"slices"
+	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -17,6 +19,9 @@ type CouponCampaigns struct {
 
 	published operators.Table[CouponDistricts] `name:"coupon_districts" rows:"1"` // there while the campaign grants coupons
 	endTimer  operators.Timer                  `name:"end_bundles" call:"withdrawDistricts"`
+
+	Deleted     operators.Publication[event.DeletedCampaign] `name:"deleted_campaigns" since:"feature.CouponReturns"` // row: the campaign
+	forgetTimer operators.Timer                              `name:"forget_deletion" call:"forgetDeletion"`
 }
 
 // CouponDistricts lists the districts under which a campaign is broadcast.
@@ -53,6 +58,9 @@ func checkCoupons(e *event.Campaign) error {
 
 // publishCampaign replaces what is broadcast of a campaign.
 func (p *CouponCampaigns) publishCampaign(c operators.Context, e *event.Campaign) {
+	if c.Level() >= feature.CouponReturns && len(e.Campaign) <= state.MaxKeyBytes {
+		p.publishDeletion(c, e)
+	}
 	if p.published.Count(c) > 0 {
 		p.withdrawEarlier(c)
 		p.endTimer.Clear(c, "")
@@ -90,5 +98,24 @@ func (p *CouponCampaigns) withdrawEarlier(c operators.Context) {
 
 func (p *CouponCampaigns) withdrawDistricts(c operators.Context, _ string) error {
 	p.withdrawEarlier(c)
+	return nil
+}
+
+// publishDeletion ends the coupons of a deleted campaign. Its absence could not, because a campaign is also absent
+// when it has only stopped granting, or has not reached a coupon's group yet.
+func (p *CouponCampaigns) publishDeletion(c operators.Context, e *event.Campaign) {
+	before := p.Deleted.Get(c, e.Campaign)
+	wasDeleted := before != nil && !before.Revived
+	switch {
+	case e.Deleted && !wasDeleted:
+		p.Deleted.Publish(c, e.Campaign, event.DeletedCampaign{Time: min(c.EventTime(), c.LogTime()), Logged: c.LogTime()})
+		p.forgetTimer.Set(c, "", c.LogTime()+event.CouponsKept)
+	case !e.Deleted && wasDeleted:
+		p.Deleted.Publish(c, e.Campaign, event.DeletedCampaign{Time: before.Time, Logged: before.Logged, Revived: true})
+	}
+}
+
+func (p *CouponCampaigns) forgetDeletion(c operators.Context, _ string) error {
+	p.Deleted.Withdraw(c, strings.TrimPrefix(c.Key(), CampaignKey(&event.Campaign{})))
 	return nil
 }

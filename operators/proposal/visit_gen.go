@@ -58,6 +58,9 @@ func (o *CouponCampaigns) Declare(d *operators.Declaration) {
 	o.Districts.Since = feature.Coupons
 	o.published = operators.Keeps[CouponDistricts](d, "coupon_districts", operators.MaxRows(1))
 	o.endTimer = operators.OnTimer(d, "end_bundles", operators.LogClock, o.withdrawDistricts)
+	o.Deleted = operators.Publishes[event.DeletedCampaign](d, "deleted_campaigns")
+	o.Deleted.Since = feature.CouponReturns
+	o.forgetTimer = operators.OnTimer(d, "forget_deletion", operators.LogClock, o.forgetDeletion)
 }
 
 // Declare implements [operators.Operator].
