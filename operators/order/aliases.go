@@ -4,10 +4,43 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
+)
+
+// These are the types of stored rows.
+type (
+	Head         = orderrow.Head
+	Extras       = orderrow.Extras
+	Small        = orderrow.Small
+	Line         = orderrow.Line
+	ReservedPart = orderrow.ReservedPart
+	FormerPart   = orderrow.FormerPart
+	Demand       = orderrow.Demand
+	Resource     = orderrow.Resource
+	Plan         = orderrow.Plan
+	Search       = orderrow.Search
+	ShadowChoice = orderrow.ShadowChoice
+	QuoteState   = orderrow.QuoteState
+	Parcel       = orderrow.Parcel
+	Rejection    = orderrow.Rejection
+	Progress     = orderrow.Progress
+	Version      = orderrow.Version
+	Deliveries   = orderrow.Deliveries
+)
+
+// These are the states of an order.
+const (
+	Starting  = orderrow.Starting
+	Taking    = orderrow.Taking
+	Asking    = orderrow.Asking
+	Measuring = orderrow.Measuring
+	Holding   = orderrow.Holding
+	Importing = orderrow.Importing
+	Decided   = orderrow.Decided
 )
 
 // These are the types of explanations.

@@ -1,11 +1,10 @@
 package order
 
 import (
-	"slices"
-
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // firstCall is the state of the call that places an order. Resources of the same group answer
@@ -25,10 +24,10 @@ type firstCall struct {
 const maxDirectLines = 512
 
 func (sg *saga) beginFirstCall(buyer Buyer, beginsAttempt bool) {
-	if sg.head.Lines > maxDirectLines || sg.level < feature.CompactOrders && sg.head.Lines > maxSmallLines {
-		sg.rows.large = true
+	if sg.head.Lines > maxDirectLines || sg.level < feature.CompactOrders && sg.head.Lines > orderrow.MaxSmallLines {
+		sg.rows.IsLarge = true
 	}
-	if sg.rows.large || !beginsAttempt {
+	if sg.rows.IsLarge || !beginsAttempt {
 		sg.notifier.storeBuyer(buyer)
 		return
 	}
@@ -42,7 +41,7 @@ func (sg *saga) beginAttempt() {
 	sg.head.Round, sg.head.Refused, sg.head.Pending = 0, 0, 0
 	sg.head.State, sg.head.Started = Asking, sg.c.LogTime()
 	if sg.head.Attempt == maxInferredAttempts+1 && sg.level >= feature.SteppedScans {
-		sg.head.editExtras().ListsShipments = true
+		sg.head.EditExtras().ListsShipments = true
 	}
 	to := sg.head.Destination
 	if sg.head.Extras != nil {
@@ -60,10 +59,10 @@ func (sg *saga) beginAttempt() {
 		ask.Search = sg.shared.load().firstQuestion
 	}
 	sg.askSKUs(ask, func(row string) bool {
-		sg.rows.setResource(&Resource{Key: row, State: resourceAsked})
+		sg.rows.SetResource(&Resource{Key: row, State: orderrow.ResourceAsked})
 		return true
 	})
-	if sg.head.Pending == 0 && sg.head.extras().WithoutStock { // there is nobody to ask
+	if sg.head.Pending == 0 && sg.head.ReadExtras().WithoutStock { // there is nobody to ask
 		sg.measureCapacity()
 	} else if sg.first == nil {
 		sg.setOrderTimer()
@@ -73,13 +72,13 @@ func (sg *saga) beginAttempt() {
 // askSKUs completes a question for each SKU, and sends it if markAsked, which gets the SKU's resource key, says so.
 func (sg *saga) askSKUs(ask event.AvailabilityRequested, markAsked func(row string) bool) {
 	ask.Order, ask.Attempt = sg.c.Key(), sg.head.Attempt
-	sg.demands = sg.rows.listDemands(sg.demands[:0], "")
+	sg.demands = sg.rows.ListDemands(sg.demands[:0], "")
 	for i := 0; i < len(sg.demands); {
 		ask.Resource, ask.Quantity = sg.demands[i].SKU, 0
 		for ; i < len(sg.demands) && sg.demands[i].SKU == ask.Resource; i++ {
 			ask.Quantity += sg.demands[i].Quantity
 		}
-		row := sg.texts.New(append(append(make([]byte, 0, 64), kindStock...), ask.Resource...))
+		row := sg.texts.New(append(append(make([]byte, 0, 64), orderrow.KindStock...), ask.Resource...))
 		if isAsked := markAsked(row); isAsked {
 			sg.requester.requestAvailability(row, ask)
 			sg.head.Pending++
@@ -107,26 +106,23 @@ func (sg *saga) finishFirstCall() {
 	}
 	sg.setOrderTimer()
 	sg.notifier.storeBuyer(first.buyer)
-	for i := range sg.rows.resources.items {
-		r := &sg.rows.resources.items[i]
-		r.Places = slices.Clone(r.Places)
-	}
+	sg.rows.CopyAnswers()
 }
 
 func (o *Allocation) takeStockAnswer(c operators.Context, e *event.AvailabilityAnswered) error {
-	return o.takeAnswer(c, answer{kindStock + e.Resource, e})
+	return o.takeAnswer(c, answer{orderrow.KindStock + e.Resource, e})
 }
 
 func (o *Allocation) takeStockHold(c operators.Context, e *event.HoldAnswered) error {
-	return o.takeAnswer(c, answer{kindStock + e.Resource, e})
+	return o.takeAnswer(c, answer{orderrow.KindStock + e.Resource, e})
 }
 
 func (o *Allocation) takeCapacityAnswer(c operators.Context, e *event.AvailabilityAnswered) error {
-	return o.takeAnswer(c, answer{kindCapacity + e.Resource, e})
+	return o.takeAnswer(c, answer{orderrow.KindCapacity + e.Resource, e})
 }
 
 func (o *Allocation) takeCapacityHold(c operators.Context, e *event.HoldAnswered) error {
-	return o.takeAnswer(c, answer{kindCapacity + e.Resource, e})
+	return o.takeAnswer(c, answer{orderrow.KindCapacity + e.Resource, e})
 }
 
 func (o *Allocation) takeAnswer(c operators.Context, a answer) error {
@@ -156,35 +152,35 @@ func (sg *saga) applyAnswer(a answer) bool {
 // capacities, and the last capacity's answer to a round. In a search, both lead on to its next step.
 func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) bool {
 	in := Measuring
-	if isStock(row) {
+	if orderrow.IsStock(row) {
 		in = Asking
 	}
 	if sg.head.State != in || sg.head.Attempt != e.Attempt {
 		return false
 	}
-	if s := sg.rows.search; s != nil && in == Asking && s.Question != e.Round {
+	if s := sg.rows.Search; s != nil && in == Asking && s.Question != e.Round {
 		return false
 	}
-	res := sg.rows.editResource(row)
-	if res == nil || res.State != resourceAsked {
+	res := sg.rows.EditResource(row)
+	if res == nil || res.State != orderrow.ResourceAsked {
 		return false
 	}
-	res.State, res.Places, res.Inbound = resourceKnown, e.Places, e.Inbound
+	res.State, res.Places, res.Inbound = orderrow.ResourceKnown, e.Places, e.Inbound
 	if e.Fault != "" {
-		res.State, res.Fault = resourceUnusable, e.Fault
+		res.State, res.Fault = orderrow.ResourceUnusable, e.Fault
 	}
-	if e.Survey != nil || sg.rows.search != nil || len(e.Places) > maxUnsearched && sg.shared.load().firstQuestion.Numbered > 0 {
-		sg.rows.applySurvey(res, e)
+	if e.Survey != nil || sg.rows.Search != nil || len(e.Places) > maxUnsearched && sg.shared.load().firstQuestion.Numbered > 0 {
+		sg.rows.ApplySurvey(res, e)
 	}
-	sg.rows.setResource(res)
+	sg.rows.SetResource(res)
 	sg.head.Pending--
 	switch {
 	case sg.head.Pending != 0:
-	case sg.rows.search != nil && sg.rows.search.Question == 0 && isStock(row):
+	case sg.rows.Search != nil && sg.rows.Search.Question == 0 && orderrow.IsStock(row):
 		sg.beginSearch()
-	case sg.rows.search != nil:
+	case sg.rows.Search != nil:
 		sg.advanceSearch()
-	case isStock(row):
+	case orderrow.IsStock(row):
 		sg.measureCapacity()
 	default:
 		sg.nextRound()
@@ -194,7 +190,7 @@ func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) boo
 
 // scheduleAttempt starts the next attempt, in a call of its own if that is a large one.
 func (sg *saga) scheduleAttempt() {
-	if sg.rows.countDemands() <= maxInline {
+	if sg.rows.CountDemands() <= maxInline {
 		sg.beginAttempt()
 		return
 	}
@@ -205,17 +201,17 @@ func (sg *saga) scheduleAttempt() {
 // fixPresent makes the running attempt count its dates from the moment at which its decision can be out, which
 // is later than log time while a backlog is read.
 func (sg *saga) fixPresent() {
-	if sg.head.extras().Pickup == nil && !sg.shared.load().network.HasServices() {
+	if sg.head.ReadExtras().Pickup == nil && !sg.shared.load().network.HasServices() {
 		return
 	}
 	if now := operators.Present(sg.c); now != sg.head.Started {
-		sg.head.editExtras().Now = now
+		sg.head.EditExtras().Now = now
 	}
 }
 
 // leaveStore lets an order whose store was chosen for it have another, once it has nothing there any more.
 func (sg *saga) leaveStore() {
-	if x := sg.head.extras(); x.Pickup != nil && x.Pickup.Location == "" && sg.head.Reserved == 0 && (sg.head.isReservation() || !sg.rows.hasShipped()) {
-		sg.head.editExtras().Store = ""
+	if x := sg.head.ReadExtras(); x.Pickup != nil && x.Pickup.Location == "" && sg.head.Reserved == 0 && (sg.head.IsReservation() || !sg.rows.HasShipped()) {
+		sg.head.EditExtras().Store = ""
 	}
 }

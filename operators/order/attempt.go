@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
@@ -16,7 +17,7 @@ import (
 // attempt is one call's view of the running attempt: its demands, and the market that could serve them. Changes
 // to it are stored only by storeClaims and by the decision.
 type attempt struct {
-	rows       *orderRows
+	rows       *orderrow.Rows
 	shared     *sharedCache
 	Products   operators.Broadcast[event.Product]
 	parcels    operators.Table[Parcel]
@@ -63,8 +64,8 @@ var (
 
 // loadRows gathers the attempt's rows, and has the market assessed under its policy.
 func (a *attempt) loadRows(undecided sourcing.Undecided) *attempt {
-	a.c, a.level, a.head = a.rows.c, a.rows.level, &a.rows.head
-	a.extras = a.head.extras()
+	a.c, a.level, a.head = a.shared.c, a.shared.level, a.rows.Head
+	a.extras = a.head.ReadExtras()
 	a.timedOut, a.explained, a.tallied, a.used = false, false, false, a.used[:0]
 	a.fillRequest(undecided)
 	a.fillSKUs()
@@ -74,26 +75,26 @@ func (a *attempt) loadRows(undecided sourcing.Undecided) *attempt {
 
 func (a *attempt) fillRequest(undecided sourcing.Undecided) {
 	r, h, x := &a.market.Request, a.head, a.extras
-	h.readTerms(&r.Terms)
+	h.ReadTerms(&r.Terms)
 	r.Order, r.Policy, r.Level, r.Undecided = a, a.policy.Allocation, a.level, undecided
-	r.KnownBuyer, r.LineCount, r.IsReservation = h.Known, h.Lines, h.isReservation()
+	r.KnownBuyer, r.LineCount, r.IsReservation = h.Known, h.Lines, h.IsReservation()
 	r.HoldsUnits, r.Store, r.Preferred = x.Held, x.Store, x.Preferred
 	r.Started, r.Now = h.Started, cmp.Or(x.Now, h.Started)
 	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.State != Asking
 }
 
 func (a *attempt) fillSKUs() {
-	a.resources = a.rows.listResources(a.resources[:0], kindStock)
+	a.resources = a.rows.ListResources(a.resources[:0], orderrow.KindStock)
 	n := len(a.resources)
 	a.market.Reset(n)
 	a.skus = slices.Grow(a.skus[:0], n)[:n]
 	for i, r := range a.resources {
 		s := &a.skus[i]
 		s.SKU, s.resource, s.lines = &a.market.SKUs[i], r, s.lines[:0]
-		s.Name, s.Available, s.Inbound = resourceOf(r.Key), r.Places, r.Inbound
+		s.Name, s.Available, s.Inbound = orderrow.ResourceOf(r.Key), r.Places, r.Inbound
 	}
 	i := 0
-	a.demands = a.rows.listDemands(a.demands[:0], "")
+	a.demands = a.rows.ListDemands(a.demands[:0], "")
 	for _, d := range a.demands {
 		for a.skus[i].Name != d.SKU {
 			i++
@@ -106,7 +107,7 @@ func (a *attempt) fillSKUs() {
 		}
 	}
 	a.market.Frontier = nil
-	if a.rows.search != nil {
+	if a.rows.Search != nil {
 		a.fillSearch()
 	}
 	for i := 0; a.extras.Held && i < n; i++ {
@@ -117,7 +118,7 @@ func (a *attempt) fillSKUs() {
 // fillSearch keeps the market to the named places, and tells it of the others.
 func (a *attempt) fillSearch() {
 	m := &a.market
-	m.Frontier, m.Pinned, a.named = &a.rows.search.Frontier, m.Pinned[:0], a.named[:0]
+	m.Frontier, m.Pinned, a.named = &a.rows.Search.Frontier, m.Pinned[:0], a.named[:0]
 	pin := func(location string) {
 		if location != "" && !slices.Contains(m.Pinned, location) {
 			m.Pinned = append(m.Pinned, location)
@@ -139,7 +140,7 @@ func (a *attempt) fillSearch() {
 				pin(h.Location)
 			}
 			if a.head.Attempt > 1 {
-				line, _ := a.rows.readLine(s.lines[j].Line)
+				line, _ := a.rows.ReadLine(s.lines[j].Line)
 				m.Occupied = max(m.Occupied, weighParts(line.Parts))
 			}
 		}
@@ -148,16 +149,16 @@ func (a *attempt) fillSearch() {
 
 // ReadCapacity implements [sourcing.Order].
 func (a *attempt) ReadCapacity(key string) (parcels *event.Available, claimed bool) {
-	r, asked := a.rows.readResource(kindCapacity + key)
+	r, asked := a.rows.ReadResource(orderrow.KindCapacity + key)
 	if !asked || len(r.Places) == 0 {
 		return nil, false
 	}
-	return &r.Places[0], r.Round == a.head.Round && r.Round > 0 && r.State != resourceRefused
+	return &r.Places[0], r.Round == a.head.Round && r.Round > 0 && r.State != orderrow.ResourceRefused
 }
 
 // ReadLoads implements [sourcing.Order].
 func (a *attempt) ReadLoads(key string) (loads placeset.Loads, isAsked bool) {
-	r, isAsked := a.rows.readResource(kindCapacity + key)
+	r, isAsked := a.rows.ReadResource(orderrow.KindCapacity + key)
 	return r.Loads, isAsked
 }
 

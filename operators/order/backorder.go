@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -11,21 +12,21 @@ import (
 const maxToldRejections = 16
 
 // describeWait returns the terms by which SKUs tell whether the order could take a unit.
-func (w *orderRows) describeWait(rejections operators.Table[Rejection]) *event.BackorderTerms {
-	if w.level < feature.FittingWakes {
+func (c *call) describeWait(rejections operators.Table[Rejection]) *event.BackorderTerms {
+	if c.level < feature.FittingWakes {
 		return nil
 	}
-	h := &w.head
-	r := sourcing.Request{KnownBuyer: h.Known, LineCount: h.Lines, IsReservation: h.isReservation()}
-	h.readTerms(&r.Terms)
-	return r.DescribeWait(rejections.FirstKeys(w.c, "", maxToldRejections))
+	h := &c.head
+	r := sourcing.Request{KnownBuyer: h.Known, LineCount: h.Lines, IsReservation: h.IsReservation()}
+	h.ReadTerms(&r.Terms)
+	return r.DescribeWait(rejections.FirstKeys(c.c, "", maxToldRejections))
 }
 
 // listFullDays returns the capacities that the running attempt has found used up, for one of its SKUs.
-func (w *orderRows) listFullDays(m *sourcing.Market, sku string) []string {
+func listFullDays(w *orderrow.Rows, m *sourcing.Market, sku string) []string {
 	days := sourcing.FullDays{SKU: sku}
-	for _, r := range w.listResources(nil, kindCapacity) {
-		m.AddFullDays(&days, resourceOf(r.Key), r.Places, r.Loads)
+	for _, r := range w.ListResources(nil, orderrow.KindCapacity) {
+		m.AddFullDays(&days, orderrow.ResourceOf(r.Key), r.Places, r.Loads)
 	}
 	return days.Keys
 }

@@ -2,6 +2,7 @@ package order
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -10,7 +11,7 @@ import (
 // declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
 func (o *Allocation) declareMore(*operators.Declaration) {
 	isDecided := func(r operators.Reader) bool {
-		head := o.heads.Stored(r, rowHead)
+		head := o.heads.Stored(r, orderrow.HeadKey)
 		return head != nil && head.Expand().State == Decided
 	}
 	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
@@ -24,15 +25,15 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 		lineRows: o.lineRows, rejections: o.rejections}
 }
 
-func (o *Allocation) bindRows(rows *orderRows, c *call) {
-	*rows = orderRows{call: c, heads: o.heads, plans: o.plans, searches: o.searches, versions: o.versions, progress: o.progress, history: o.history}
-	rows.bindLists(o.lineRows, o.demandRows, o.resourceRows)
+func (o *Allocation) bindRows(rows *orderrow.Rows, head *Head) {
+	rows.Bind(head, orderrow.Tables{Heads: o.heads, Lines: o.lineRows, Demands: o.demandRows, Resources: o.resourceRows,
+		Plans: o.plans, Searches: o.searches, Versions: o.versions, Progress: o.progress, History: o.history})
 }
 
 // bindParts binds the parts of an empty order, once for all calls.
 func (o *Order) bindParts(a *Allocation) {
 	c := &o.call
-	a.bindRows(&o.rows, c)
+	a.bindRows(&o.rows, &c.head)
 	o.parking, o.expiryTimer = &a.parking, a.expiryTimer
 	o.shared = sharedCache{call: c, DemandMap: a.DemandMap, Policies: a.Policies}
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // A bundle's parts are lines of the order like any other. All that makes them a bundle is that an attempt
@@ -12,15 +13,6 @@ import (
 
 // whyBundle is the reason of a part that is there, while another part of its bundle is not.
 const whyBundle = "bundle incomplete"
-
-// markLine notes whether a line is part of a bundle or without stock.
-func (h *Head) markLine(l *Line, as *event.ResolvedLine) {
-	l.Bundle, l.WithoutStock = as.Bundle, as.WithoutStock
-	if l.Bundle != nil || l.WithoutStock {
-		x := h.editExtras()
-		x.Bundles, x.WithoutStock = x.Bundles || l.Bundle != nil, x.WithoutStock || l.WithoutStock
-	}
-}
 
 // share is a demand with the units that it may draw on, which others may draw on too.
 type share struct {
@@ -47,9 +39,9 @@ func (a *attempt) capBundles(granted bool) {
 		for j := range s.lines {
 			d := &s.lines[j]
 			if granted {
-				units = new(d.assignedUnits() + takeUnits(&inbound, max(0, d.Quantity-d.Forgone-d.assignedUnits())))
+				units = new(d.AssignedUnits() + orderrow.TakeUnits(&inbound, max(0, d.Quantity-d.Forgone-d.AssignedUnits())))
 			}
-			l, _ := a.rows.readLine(d.Line)
+			l, _ := a.rows.ReadLine(d.Line)
 			shares = append(shares, share{d, l.Bundle, units})
 		}
 	}
@@ -91,7 +83,7 @@ func (a *attempt) capShares(parts []share) {
 		if p.bundle != nil {
 			wanted, a.missingSets[p.bundle.Line] = max(0, wanted-missing*p.bundle.Each), missing
 		}
-		d.Forgone = d.Quantity - takeUnits(p.units, wanted)
+		d.Forgone = d.Quantity - orderrow.TakeUnits(p.units, wanted)
 		if d.Waited {
 			d.Forgone = 0
 		}
@@ -106,25 +98,25 @@ func (d *decision) trimBundles() {
 		var lost []event.HoldPart
 		for j := range s.lines {
 			l := &s.lines[j]
-			over := l.assignedUnits() + l.Forgone - l.Quantity
+			over := l.AssignedUnits() + l.Forgone - l.Quantity
 			if over <= 0 {
 				continue
 			}
 			l.Parts, l.Kept, d.tallied = slices.Clone(l.Parts), slices.Clone(l.Kept), false
 			for k := range l.Parts {
 				if p := &l.Parts[k]; over > 0 {
-					units := takeUnits(&p.Quantity, over)
+					units := orderrow.TakeUnits(&p.Quantity, over)
 					lost, over = append(lost, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: units}), over-units
 				}
 			}
 			for k := range l.Kept {
-				over -= takeUnits(&l.Kept[k].Quantity, over)
+				over -= orderrow.TakeUnits(&l.Kept[k].Quantity, over)
 			}
 			l.Parts = slices.DeleteFunc(l.Parts, func(p event.Part) bool { return p.Quantity == 0 })
 			l.Kept = slices.DeleteFunc(l.Kept, func(p ReservedPart) bool { return p.Quantity == 0 })
 		}
 		if len(lost) > 0 {
-			d.requester.releaseClaim(kindStock+s.Name, reasonReplan, lost)
+			d.requester.releaseClaim(orderrow.KindStock+s.Name, reasonReplan, lost)
 		}
 	}
 }
@@ -132,12 +124,12 @@ func (d *decision) trimBundles() {
 // writeWithoutStock decides the waiting lines that need no stock. They fail only with all the order's goods,
 // or with their bundle: nobody owes a shipping fee for nothing.
 func (d *decision) writeWithoutStock() {
-	lines := d.rows.copyLines()
+	lines := d.rows.CopyLines()
 	noGoods := len(d.skus) > 0 && !slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.Reserved()+l.Backordered+l.Shipped > 0 })
 	for i := range lines {
 		l := &lines[i]
 		if noGoods { // they may have been lost since
-			l.Waiting += takeUnits(&l.Unshipped, l.Unshipped)
+			l.Waiting += orderrow.TakeUnits(&l.Unshipped, l.Unshipped)
 		}
 		if !l.WithoutStock || l.Waiting == 0 {
 			continue
@@ -156,10 +148,10 @@ func (d *decision) writeWithoutStock() {
 		d.sums[0].addLine(l.Waiting-failed, l.UnitPrice, l.Decimals)
 		d.sums[2].addLine(failed, l.UnitPrice, l.Decimals)
 		if d.head.Attempt > 1 {
-			d.lost = l.appendNotice(d.lost, failed, l.UnitPrice)
+			d.lost = l.AppendNotice(d.lost, failed, l.UnitPrice)
 		}
 		l.Unshipped, l.Failed, l.Waiting = l.Unshipped+l.Waiting-failed, l.Failed+failed, 0
-		d.rows.setLine(l)
+		d.rows.SetLine(l)
 		d.lines = append(d.lines, out)
 	}
 }

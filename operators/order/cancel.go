@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -14,7 +15,7 @@ import (
 // canceller cancels the units of a decided order that have not shipped.
 type canceller struct {
 	*call
-	rows     *orderRows
+	rows     *orderrow.Rows
 	totals   *totalSender
 	notifier *notifier
 	releaser *releaser
@@ -38,7 +39,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		units := given[i].Quantity
 		if len(p.Lines) == 0 {
 			units = left
-		} else if cn.rows.isEdited() {
+		} else if cn.rows.IsEdited() {
 			units -= cn.takeRemoved(l.SKU, units, p.Time)
 		}
 		if p.IfOpen {
@@ -54,16 +55,16 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		l.Cancelled += units
 		sum.addLine(units, given[i].UnitPrice, l.Decimals)
 		bought := units
-		units -= cn.releaser.cancelBackorder(l, units) + takeUnits(&l.Unshipped, units)
+		units -= cn.releaser.cancelBackorder(l, units) + orderrow.TakeUnits(&l.Unshipped, units)
 		got := u.takeParts(l, units, true, anyPart)
-		l.addFormer(cn.c, u.taken, false)
+		l.AddFormer(cn.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		units -= got
 		gone := min(units, l.Failed)
 		l.Failed -= gone
 		l.Expired -= units - gone
-		changed = l.appendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
-		cn.rows.setLine(l)
+		changed = l.AppendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
+		cn.rows.SetLine(l)
 	}
 	if sum.sum.Lines == 0 && p.IfOpen {
 		return nil
@@ -87,9 +88,9 @@ func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) 
 	var rows []string
 	from, found, isStepped := "", int64(0), cn.level >= feature.SteppedScans
 	if isStepped {
-		from = demandRow(sku, cn.findEditSince(sku, cancelled))
+		from = orderrow.DemandRow(sku, cn.findEditSince(sku, cancelled))
 	}
-	cn.removals.ScanFrom(cn.c, demandPrefix(sku), from, func(row string, r *Removal) bool {
+	cn.removals.ScanFrom(cn.c, orderrow.DemandPrefix(sku), from, func(row string, r *Removal) bool {
 		if r.Time >= cancelled {
 			rows, found = append(rows, row), found+r.Units
 		}
@@ -97,7 +98,7 @@ func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) 
 	})
 	for _, row := range rows {
 		r, _ := cn.removals.Get(cn.c, row)
-		got += takeUnits(&r.Units, units-got)
+		got += orderrow.TakeUnits(&r.Units, units-got)
 		if r.Units == 0 && isStepped {
 			cn.removals.Delete(cn.c, row)
 		} else {
@@ -110,10 +111,10 @@ func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) 
 // findEditSince returns the number of the first edit from which on all removals of an SKU are at or after a time. Edits
 // are numbered in the order of their times, so it can bisect them.
 func (cn *canceller) findEditSince(sku string, at state.Time) int64 {
-	version, _ := cn.rows.versions.Get(cn.c, rowVersion)
+	version := cn.rows.ReadVersion()
 	return int64(sort.Search(int(version.Edits)+1, func(edit int) bool {
 		isSince := true
-		cn.removals.ScanFrom(cn.c, demandPrefix(sku), demandRow(sku, int64(edit)), func(_ string, r *Removal) bool {
+		cn.removals.ScanFrom(cn.c, orderrow.DemandPrefix(sku), orderrow.DemandRow(sku, int64(edit)), func(_ string, r *Removal) bool {
 			isSince = r.Time >= at
 			return false
 		})
@@ -139,7 +140,7 @@ func isCancelled(lines []*Line) bool {
 // refuseCancelled refuses an order that is placed again after its cancellation. If part of it has shipped, the
 // same order is still a duplicate.
 func (cn *canceller) refuseCancelled() error {
-	if !isCancelled(cn.rows.listLines(nil)) || cn.rows.hasShipped() {
+	if !isCancelled(cn.rows.ListLines(nil)) || cn.rows.HasShipped() {
 		return nil
 	}
 	return rejectCancelled(cn.c.Key())

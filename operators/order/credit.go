@@ -13,7 +13,7 @@ import (
 // stateSale sends the whole state of a decided order, so that no kind of change can be forgotten.
 func (rp *reporter) stateSale() {
 	h := &rp.head
-	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -rp.head.extras().Unrefunded}
+	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -rp.head.ReadExtras().Unrefunded}
 	if buyer := rp.buyerKeys.Stored(rp.c, ""); buyer != nil {
 		e.Buyer = buyer.Key
 	}
@@ -24,10 +24,10 @@ func (rp *reporter) stateSale() {
 		}
 		e.Fulfillers[at].Amount += amount
 	}
-	lines := rp.rows.listLines(nil)
+	lines := rp.rows.ListLines(nil)
 	lostGoods := hasLostAllGoods(lines)
 	for _, l := range lines {
-		units := l.countSold()
+		units := l.CountSold()
 		if lostGoods { // nobody owes a fee for nothing
 			units = l.Shipped
 		}
@@ -40,17 +40,15 @@ func (rp *reporter) stateSale() {
 	}
 	rp.shippers.Each(rp.c, "", func(location string, s *Shipper) {
 		for _, sent := range s.listLines() { // nobody knows whose units of a line have come back
-			l, _ := rp.rows.readLine(sent.Line)
+			l, _ := rp.rows.ReadLine(sent.Line)
 			addGoods(location, event.ShareOf(event.Amount(max(0, l.UnitPrice), sent.Quantity, l.Decimals), 0, l.Shipped-l.Returned, l.Shipped))
 		}
 	})
 	rp.Stated.Emit(rp.c, event.OrderSale(rp.c.Key()), e)
 }
 
-func (l *Line) countSold() int64 { return l.Quantity - l.Failed - l.Cancelled - l.Expired }
-
 // hasLostAllGoods reports whether an order asks for goods, and all of them have failed, expired or been cancelled.
 func hasLostAllGoods(lines []*Line) bool {
 	return slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.Quantity > 0 }) &&
-		!slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.countSold() > 0 })
+		!slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.CountSold() > 0 })
 }

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
@@ -76,14 +77,14 @@ const maxInline = 4_000
 // attempt wanted is reserved, backordered or failed, and each claim is confirmed or released.
 func (d *decision) decideAttempt(a *attempt) {
 	d.attempt, d.outcome = a, outcome{}
-	d.lines = d.recordLines.Make(d.rows.countDemands())[:0]
-	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = d.head.Attempt, d.head.Round, a.policy.Version, d.rows.readPlan(), a.market.Decimals
+	d.lines = d.recordLines.Make(d.rows.CountDemands())[:0]
+	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = d.head.Attempt, d.head.Round, a.policy.Version, d.rows.ReadPlan(), a.market.Decimals
 	for i, name := range [...]string{trade.OutcomeAllocated, trade.OutcomeBackordered, trade.OutcomeFailed} {
 		d.sums[i].begin(d.totals, name)
 	}
 	d.settleClaims()
 	expires := operators.Present(d.c) + a.policy.Allocation.ReservationTTL // nobody can ship before the decision is out
-	if d.head.isReservation() {
+	if d.head.IsReservation() {
 		expires = d.head.PromisedBy
 	}
 	if a.extras.Held {
@@ -116,9 +117,9 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 	supply := d.market.UsableInbound(s.SKU)
 	for i := range s.lines {
 		want := &s.lines[i]
-		line := d.rows.editLine(want.Line)
+		line := d.rows.EditLine(want.Line)
 		out := event.DecidedLine{Line: want.Line, SKU: s.Name, Quantity: want.Quantity, Parts: want.Parts}
-		got := want.assignedUnits()
+		got := want.AssignedUnits()
 		open := want.Quantity - got
 		later := d.backorderUnits(want, open, &supply)
 		open -= later
@@ -136,7 +137,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		line.Waiting -= want.Quantity
 		line.Backordered += later
 		line.Failed += open
-		d.rows.setLine(line)
+		d.rows.SetLine(line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
 			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered})
@@ -145,7 +146,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line})
 		}
 		if open > 0 && d.head.Attempt > 1 {
-			d.lost = line.appendNotice(d.lost, open, line.UnitPrice)
+			d.lost = line.AppendNotice(d.lost, open, line.UnitPrice)
 		}
 		for j, units := range [...]int64{got, later, open} {
 			d.sums[j].addLine(units, line.UnitPrice, line.Decimals)
@@ -198,7 +199,7 @@ func (d *decision) writeParcels() {
 		if p.Capacity == "" || !d.parcelGranted(p) {
 			continue
 		}
-		d.parcels.Set(d.c, parcelRow(d.head.Attempt, p.Location), Parcel{
+		d.parcels.Set(d.c, orderrow.ParcelRow(d.head.Attempt, p.Location), Parcel{
 			Attempt: d.head.Attempt, Capacity: p.Capacity, Round: d.head.Round, Reserved: d.quantityAt(p.Location),
 		})
 		d.DecideCapacity.Emit(d.c, p.Capacity, &event.HoldDecided{
@@ -257,7 +258,7 @@ func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.Allocati
 	if _, isQuote := d.c.(*quoteRun); isQuote { // it makes no record
 		return nil
 	}
-	if d.head.isReservation() { // its records have no dates
+	if d.head.IsReservation() { // its records have no dates
 		e.Deliveries = nil
 	}
 	return trade.SplitDecision(e, d.extras.Owner)
@@ -266,7 +267,7 @@ func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.Allocati
 // emitRecord publishes a record of the decision, and returns its id.
 func (d *decision) emitRecord(e *event.AllocationDecided) string {
 	switch {
-	case d.head.isReservation():
+	case d.head.IsReservation():
 		return d.publishReservation(e)
 	case d.row.Failed:
 		return d.DecisionFailed.Emit(d.c, e.Order, e)
@@ -282,9 +283,9 @@ func (d *decision) finishAttempt(expires state.Time) {
 		d.finishExtras()
 	}
 	if len(d.waiting) > 0 && d.level >= feature.FittingWakes { // once is enough, since supply starts an attempt for one SKU
-		d.waiting[0].FullDays = d.rows.listFullDays(&d.market, d.waiting[0].SKU)
+		d.waiting[0].FullDays = listFullDays(d.rows, &d.market, d.waiting[0].SKU)
 	}
-	d.rows.clearAttempt()
+	d.rows.ClearAttempt()
 	d.head.State, d.head.Pending, d.head.Refused = Decided, 0, 0
 	if d.c.Level() >= feature.ShortHeads {
 		d.head.Started = 0 // only a running attempt needs it, and the head is stored for over a year
@@ -303,7 +304,7 @@ func (d *decision) finishAttempt(expires state.Time) {
 	var terms *event.BackorderTerms
 	for i := range d.waiting {
 		if terms == nil {
-			terms = d.rows.describeWait(d.rejections)
+			terms = d.shared.describeWait(d.rejections)
 		}
 		d.waiting[i].Terms = terms
 		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
@@ -313,12 +314,12 @@ func (d *decision) finishAttempt(expires state.Time) {
 
 // finishExtras binds a pickup to the store that was found, and clears what only the attempt has needed.
 func (d *decision) finishExtras() {
-	x := d.head.editExtras()
+	x := d.head.EditExtras()
 	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
 		x.Store = d.market.Places[used[0]].Location
 	}
 	x.Held, x.Preferred, x.Now, x.IsDelayed = false, "", 0, false
-	if *x == noExtras {
+	if *x == (Extras{}) {
 		d.head.Extras = nil
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 )
@@ -19,6 +20,9 @@ type Explanation struct {
 	Facts []byte `v:"facts"`
 }
 
+// MostBytes implements [operators.Sized].
+func (e *Explanation) MostBytes() int { return 32 + len(e.Facts) }
+
 // FurtherID leads from a further record of a decision to the first, under whose id the decision is kept.
 type FurtherID struct {
 	First string `v:"first"`
@@ -26,11 +30,6 @@ type FurtherID struct {
 
 // explanationBytes is the size at which the facts of lines continue in another row.
 const explanationBytes = 16 << 10
-
-// subject returns what the order's decisions leave to it.
-func (h *Head) subject() *explanation.Subject {
-	return &explanation.Subject{Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Currency: h.Currency, Placed: h.Placed}
-}
 
 // storeExplanation stores the decision with the facts of d.lines, which must be sorted. Those that
 // don't fit into its row get rows of their own.
@@ -50,7 +49,7 @@ func (d *decision) storeExplanation() {
 		if chunk == 0 {
 			d.storeDecision(w.Lines())
 		} else {
-			d.explanations.Set(d.c, explanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(w.Lines())})
+			d.explanations.Set(d.c, orderrow.ExplanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(w.Lines())})
 		}
 		chunk++
 		w.BeginLines(d.level)
@@ -73,8 +72,8 @@ func (d *decision) storeDecision(lines []byte) {
 		return
 	}
 	row := d.decisionRows.New()
-	row.Facts = d.explainer.Pack(&d.row, d.head.subject())
-	d.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
+	row.Facts = d.explainer.Pack(&d.row, d.head.DescribeSubject())
+	d.decisions.Put(d.c, orderrow.DecisionRow(d.head.Attempt), row)
 }
 
 // decisionLog reads the decisions that an order keeps.
@@ -99,7 +98,9 @@ func (dl *decisionLog) listDecisionsUpTo(r operators.Reader, head *Head, last in
 		return d.Attempt < last
 	}
 	dl.legacyDecisions.Scan(r, "", keep)
-	dl.decisions.Scan(r, "", func(row string, e *Explanation) bool { return keep(row, explanation.Unpack(e.Facts, head.subject())) })
+	dl.decisions.Scan(r, "", func(row string, e *Explanation) bool {
+		return keep(row, explanation.Unpack(e.Facts, head.DescribeSubject()))
+	})
 	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
 	return list
 }
@@ -111,7 +112,7 @@ func (dl *decisionLog) readDeliveries(r operators.Reader, d *Decision) (list []e
 
 func (dl *decisionLog) renderDecisions(r operators.Reader, h *Head) (rows []DecisionRow) {
 	for _, d := range dl.listDecisions(r, h) {
-		row := d.Render(h.subject())
+		row := d.Render(h.DescribeSubject())
 		row.Deliveries = dl.readDeliveries(r, d)
 		rows = append(rows, row)
 	}
@@ -122,7 +123,7 @@ func (dl *decisionLog) explainDecision(r operators.Reader, d *Decision, h *Head)
 	var further [][]byte
 	dl.explanations.Each(r, trade.ZeroPad(d.Attempt, 6)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
 	a := &DecisionState{Order: r.Key()}
-	a.Decision, a.Lines = d.RenderWithLines(h.subject(), further)
+	a.Decision, a.Lines = d.RenderWithLines(h.DescribeSubject(), further)
 	a.Decision.Deliveries = dl.readDeliveries(r, d)
 	return a
 }

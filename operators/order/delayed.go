@@ -9,16 +9,9 @@ import "anabranch.dev/state"
 // Beyond: It is decided with the stock that has come. The wait adds no rounds, so an order that others have beaten in all three does not wait.
 const delayedWait = 5 * state.Second
 
-// markDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.
-func (h *Head) markDelayed() {
-	if !h.isReservation() {
-		h.editExtras().IsDelayed = true
-	}
-}
-
 // postponeAttempt takes back an attempt that has no open claims. The step timer leads on to [saga.resumeAttempt].
 func (sg *saga) postponeAttempt() {
-	sg.rows.forgetAnswers()
+	sg.rows.ForgetAnswers()
 	sg.head.State, sg.head.Pending = Starting, 0
 	sg.head.Attempt--
 	sg.stepTimer.Set(sg.c, timerStep, sg.c.LogTime()+delayedWait)
@@ -27,9 +20,7 @@ func (sg *saga) postponeAttempt() {
 // resumeAttempt begins a postponed attempt again. Its rounds count on, since resources remember the claims of the earlier ones.
 func (sg *saga) resumeAttempt() {
 	round := sg.head.Round
-	sg.head.editExtras().IsDelayed = false
+	sg.head.EditExtras().IsDelayed = false
 	sg.beginAttempt()
 	sg.head.Round = round
 }
-
-func (h *Head) isPostponed() bool { return h.State == Starting && h.extras().IsDelayed }

@@ -5,14 +5,10 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 )
-
-// Deliveries is a row with the dates of one decision. Few have more than one.
-type Deliveries struct {
-	List []event.Delivery `v:"list"`
-}
 
 // addDelivery notes the dates of a place. Of several arrivals that one place waits for, the last counts.
 func (d *decision) addDelivery(p *sourcing.Place, backordered bool) {
@@ -41,14 +37,14 @@ func (d *decision) writeDeliveries() {
 	for i := range d.skus {
 		if units := waiting[d.skus[i].Name]; units > 0 {
 			d.market.VisitInbound(d.skus[i].SKU, func(p sourcing.Place, coming int64) {
-				awaited := takeUnits(&units, coming)
+				awaited := orderrow.TakeUnits(&units, coming)
 				if awaited > 0 {
 					d.addDelivery(&p, true)
 				}
 			})
 		}
 	}
-	if len(d.dates) > 0 && !d.head.isReservation() {
+	if len(d.dates) > 0 && !d.head.IsReservation() {
 		d.storeDeliveries()
 	}
 }

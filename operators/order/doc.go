@@ -1,7 +1,7 @@
 // Package order decides where each order is served from and follows it afterwards ([Allocation]), and keeps the
 // idempotency keys of commands ([Requests]). It keeps no stock: packages inventory and hold do.
 //
-// Its children know nothing of how an order is stored:
+// Its child orderrow says how an order is stored. The other children know nothing of that:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - sourcing prices the places that could serve it, and chooses among them.
@@ -28,7 +28,7 @@
 //     for supply or fail. It emits allocation.decided or allocation.failed, stores its reasons
 //     (because.go, decisions.go), and updates the buyer's history (notify.go) and the totals.
 //
-// Every call works on an [Order] (order.go), which lists the parts that do this work. Its rows are in rows.go.
+// Every call works on an [Order] (order.go), which lists the parts that do this work.
 // Later events enter through fulfilment.go. Cancellations are in cancel.go, shipments in shipment.go and void.go,
 // returns in returns.go, and new versions in version.go and edit.go. A rejection, a shortfall or new supply starts
 // another attempt for the affected units only (reallocate.go).

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -22,7 +23,7 @@ type Removal struct {
 // editor brings a decided order to a new version.
 type editor struct {
 	*call
-	rows     *orderRows
+	rows     *orderrow.Rows
 	shared   *sharedCache
 	totals   *totalSender
 	changes  *changeLog
@@ -42,12 +43,12 @@ type editor struct {
 // applyEdit brings an order to a new version. Units that stay keep their reservations; added and
 // failed ones get another attempt. A removed line stays with quantity 0, for a late shipment.
 func (ed *editor) applyEdit(p *Parked) error {
-	v, _ := ed.versions.Get(ed.c, rowVersion)
+	v, _ := ed.versions.Get(ed.c, orderrow.VersionKey)
 	if p.Edit.Number < v.Applied { // overtaken while it was parked
 		return nil
 	}
 	v.Applied = p.Edit.Number
-	ed.versions.Set(ed.c, rowVersion, v)
+	ed.versions.Set(ed.c, orderrow.VersionKey, v)
 	edits, err := ed.listEdits(p)
 	if err != nil {
 		return err
@@ -56,7 +57,7 @@ func (ed *editor) applyEdit(p *Parked) error {
 		return err
 	}
 	var t terms.Terms
-	ed.head.readTerms(&t)
+	ed.head.ReadTerms(&t)
 	p.Edit.ReadTerms(&t)
 	moves, err := ed.checkMove(&t)
 	if err != nil {
@@ -80,20 +81,20 @@ func (ed *editor) applyEdit(p *Parked) error {
 	waits := false
 	for i := range edits {
 		l := &edits[i].line
-		ed.rows.setLine(l)
-		ed.rows.addDemand(l, l.Quantity-l.Accounted(), false)
+		ed.rows.SetLine(l)
+		ed.rows.AddDemand(l, l.Quantity-l.Accounted(), false)
 		waits = waits || l.Backordered > 0
 	}
 	if waits && t.PromisedBy != ed.head.PromisedBy {
 		ed.promiseTimer.Set(ed.c, timerPromise, cmp.Or(t.PromisedBy, ed.c.LogTime()+WaitLifetime))
 	}
 	ed.head.Lines = int64(len(edits))
-	ed.head.storeTerms(&t)
+	ed.head.StoreTerms(&t)
 	b.releaseParts(reasonCancelled)
 	b.released.emit()
 	ed.totals.correctTotal(trade.OutcomeOrdered, b.ordered)
 	ed.totals.correctTotal(trade.OutcomeFailed, b.failed)
-	if ed.head.isReservation() {
+	if ed.head.IsReservation() {
 		ed.releaser.setExpiry(ed.head.PromisedBy)
 	}
 	if moves {
@@ -103,13 +104,13 @@ func (ed *editor) applyEdit(p *Parked) error {
 		ed.saga.Resume.Emit(ed.c, ed.c.Key(), &Resumed{Row: resumeRest})
 	}
 	hasWaited := p.Since != 0 && ed.c.LogTime() >= p.Since+delayedWait // while it was parked
-	if p.Edit.IsDelayed && !hasWaited && ed.rows.hasDemand() {
-		ed.head.markDelayed()
+	if p.Edit.IsDelayed && !hasWaited && ed.rows.HasDemand() {
+		ed.head.MarkDelayed()
 	}
 	switch takes := t.Reservation; {
-	case takes != "" && (takes != ed.head.extras().Reservation || p.Edit.Reopen) && ed.rows.countDemands() > 0:
+	case takes != "" && (takes != ed.head.ReadExtras().Reservation || p.Edit.Reopen) && ed.rows.CountDemands() > 0:
 		err = ed.handover.requestHandover(takes)
-	case ed.rows.hasDemand():
+	case ed.rows.HasDemand():
 		ed.saga.scheduleAttempt()
 	}
 	// Added units count on the day of the order, where refunds are booked too.
@@ -121,9 +122,9 @@ func (ed *editor) applyEdit(p *Parked) error {
 
 // listEdits pairs the order's lines with those of a new version. Goods and lines without stock are never a pair.
 func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
-	lines := ed.rows.copyLines()
-	switch cancelled := isCancelled(ed.rows.listLines(nil)); {
-	case ed.head.isReservation():
+	lines := ed.rows.CopyLines()
+	switch cancelled := isCancelled(ed.rows.ListLines(nil)); {
+	case ed.head.IsReservation():
 		renewLines(lines)
 	case cancelled && p.Edit.Reopen:
 		ed.reopenLines(lines, p)
@@ -139,7 +140,7 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 		if resolved != nil {
 			wanted = resolved
 		}
-		if ed.head.extras().Bundles {
+		if ed.head.ReadExtras().Bundles {
 			wanted = ed.matcher.keepRecipes(wanted, p.Lines)
 		}
 	}
@@ -162,7 +163,7 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 			e.want.Bundle.UnitPrice = was.UnitPrice // the part keeps its own price, and with that its share
 		}
 		if e.want.SKU != "" {
-			ed.head.markLine(&e.line, &e.want)
+			ed.head.MarkLine(&e.line, &e.want)
 		}
 	}
 	return edits, nil
@@ -171,9 +172,9 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 // checkMove reports whether new terms have what is reserved decided again. That is so if the store or
 // service changes, or if the destination does and the policy says so.
 func (ed *editor) checkMove(t *terms.Terms) (moves bool, err error) {
-	x := ed.head.extras()
+	x := ed.head.ReadExtras()
 	if !t.HasDelivery(x.Pickup, x.Service) {
-		if ed.rows.hasPicked() {
+		if ed.rows.HasPicked() {
 			return false, operators.Rejectf(CodeOrderPicked, "its pickup or delivery service can't be changed while goods are picked")
 		}
 		return true, nil
@@ -196,7 +197,7 @@ func (ed *editor) reopenLines(lines []Line, p *Parked) {
 // reconsiderParts makes the reservations that nobody picks yet part of the next attempt, and publishes that.
 func (ed *editor) reconsiderParts(p *Parked) {
 	change := event.OrderChanged{Change: event.ChangeReaddressed, At: p.Time}
-	lines := ed.rows.copyLines()
+	lines := ed.rows.CopyLines()
 	isTooWide := ed.level >= feature.PlaceSearch && slices.ContainsFunc(lines, isTooWideToHold)
 	var moved, stays bool
 	for i := range lines {
@@ -204,20 +205,20 @@ func (ed *editor) reconsiderParts(p *Parked) {
 		var free, picked []ReservedPart
 		var staying []event.Part
 		for _, part := range l.Parts {
-			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.isPicked(part.Location, part.decidedBy()) {
-				picked, staying = append(picked, part), trade.AddPart(staying, part.place())
+			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.IsPicked(part.Location, part.DecidedBy()) {
+				picked, staying = append(picked, part), trade.AddPart(staying, part.Place())
 			} else {
 				free = append(free, part)
 			}
 		}
 		if len(picked) > 0 {
-			stays, change.Lines = true, append(change.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: partsSum(staying), Parts: staying})
+			stays, change.Lines = true, append(change.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: orderrow.SumParts(staying), Parts: staying})
 		}
 		l.Parts = picked
 		for _, part := range free {
 			moved, ed.head.Reserved = true, ed.head.Reserved-part.Quantity
-			ed.rows.addDemand(l, part.Quantity, false)
-			ed.rows.addHeld(l.SKU, l.Line, part)
+			ed.rows.AddDemand(l, part.Quantity, false)
+			ed.rows.AddHeld(l.SKU, l.Line, part)
 		}
 	}
 	switch {

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // lineEdit is a line as it is, and what the new version wants of it.
@@ -62,20 +63,13 @@ func keepShipped(edits []lineEdit, notesExcess bool) {
 	}
 	for i := range edits {
 		e := &edits[i]
-		excess[e.line.SKU] -= takeUnits(&e.want.Quantity, min(excess[e.line.SKU], e.want.Quantity-e.line.Shipped))
+		excess[e.line.SKU] -= orderrow.TakeUnits(&e.want.Quantity, min(excess[e.line.SKU], e.want.Quantity-e.line.Shipped))
 	}
 	for i := 0; notesExcess && i < len(edits); i++ {
 		l := &edits[i].line
 		l.Excess = min(raised[i], excess[l.SKU])
 		excess[l.SKU] -= l.Excess
 	}
-}
-
-// takeUnits takes up to units from a bucket and returns how many.
-func takeUnits(bucket *int64, units int64) int64 {
-	units = min(units, *bucket)
-	*bucket -= units
-	return units
 }
 
 // numberLines gives each new line the sender's number, displacing a removed line, or else the
@@ -121,15 +115,15 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	}
 	// Cancelled units go first: a shop may report one removal both ways.
 	fewer := max(0, l.Quantity-e.want.Quantity)
-	fewer -= takeUnits(&l.Cancelled, fewer)
+	fewer -= orderrow.TakeUnits(&l.Cancelled, fewer)
 	l.Substituted = min(l.Substituted, l.Cancelled)
 	b.recordRemoval(l.SKU, fewer)
 	for _, bucket := range []*int64{&l.Failed, &l.Expired, &l.Unshipped} {
-		fewer -= takeUnits(bucket, fewer)
+		fewer -= orderrow.TakeUnits(bucket, fewer)
 	}
 	fewer -= b.cancelBackorder(l, fewer)
 	b.released.addLine(b.takeParts(l, fewer, true, anyPart), l.UnitPrice, l.Decimals)
-	l.addFormer(b.c, b.taken, false)
+	l.AddFormer(b.c, b.taken, false)
 	// The next attempt counts the failed units anew.
 	addDifference(&b.failed, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
 	l.Quantity, l.Failed = e.want.Quantity, 0
@@ -140,9 +134,9 @@ func (b *editBatch) editLine(e *lineEdit) error {
 
 	bought, buys := before.Quantity-before.Cancelled-before.Failed, l.Quantity-l.Cancelled
 	if l.UnitPrice == before.UnitPrice {
-		buys -= takeUnits(&bought, buys)
+		buys -= orderrow.TakeUnits(&bought, buys)
 	}
-	b.removed = before.appendNotice(b.removed, bought, before.UnitPrice)
+	b.removed = before.AppendNotice(b.removed, bought, before.UnitPrice)
 	if buys > 0 {
 		b.added = append(b.added, event.Line{Line: e.want.Line.Line, SKU: l.SKU, Quantity: buys, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 	}
@@ -151,7 +145,7 @@ func (b *editBatch) editLine(e *lineEdit) error {
 
 func (b *editBatch) recordRemoval(sku string, units int64) {
 	if units > 0 {
-		row := demandRow(sku, b.edit.Edit.Number)
+		row := orderrow.DemandRow(sku, b.edit.Edit.Number)
 		r, _ := b.removals.Get(b.c, row)
 		b.removals.Set(b.c, row, Removal{Time: b.edit.Time, Units: r.Units + units})
 	}

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 )
 
@@ -53,7 +54,7 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 		}
 	}
 	if p.Cumulative { // a later version that has overtaken it may be the only one to add its goods
-		newest, _ := o.versions.Get(c, rowVersion)
+		newest, _ := o.versions.Get(c, orderrow.VersionKey)
 		p.Behind = newest.Time
 	}
 	order, known := o.openOrder(c)

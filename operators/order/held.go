@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -103,11 +104,11 @@ func (a *attempt) keepHeld() {
 		for j := range lines {
 			lines[j].Parts = nil
 			for _, h := range lines[j].Held {
-				at := slices.IndexFunc(planned, h.isAt)
+				at := slices.IndexFunc(planned, h.IsAt)
 				if at < 0 {
 					continue
 				}
-				h.Quantity = takeUnits(&planned[at].Quantity, min(h.Quantity, open[j]))
+				h.Quantity = orderrow.TakeUnits(&planned[at].Quantity, min(h.Quantity, open[j]))
 				if h.Quantity > 0 {
 					lines[j].Kept, open[j] = append(lines[j].Kept, h), open[j]-h.Quantity
 				}
@@ -115,7 +116,7 @@ func (a *attempt) keepHeld() {
 		}
 		for j := range lines {
 			for k, p := range planned {
-				p.Quantity = takeUnits(&planned[k].Quantity, open[j])
+				p.Quantity = orderrow.TakeUnits(&planned[k].Quantity, open[j])
 				if p.Quantity > 0 {
 					lines[j].Parts, open[j] = append(lines[j].Parts, p), open[j]-p.Quantity
 				}
@@ -123,19 +124,6 @@ func (a *attempt) keepHeld() {
 		}
 	}
 	a.tallied = false
-}
-
-// listUnkept returns the held units of a demand that are not kept.
-func (d *Demand) listUnkept() []ReservedPart {
-	rest := slices.Clone(d.Held)
-	for _, k := range d.Kept {
-		for i := range rest {
-			if rest[i].Attempt == k.Attempt && rest[i].Decision == k.Decision && rest[i].isAt(k.place()) {
-				k.Quantity -= takeUnits(&rest[i].Quantity, k.Quantity)
-			}
-		}
-	}
-	return slices.DeleteFunc(rest, func(p ReservedPart) bool { return p.Quantity == 0 })
 }
 
 // fallBackOnHeld keeps held units for those that were not granted, unless their place may not serve the order. What
@@ -146,8 +134,8 @@ func (d *decision) fallBackOnHeld() {
 		s := &d.skus[i]
 		for j := range s.lines {
 			l := &s.lines[j]
-			for _, h := range l.listUnkept() {
-				h.Quantity = min(h.Quantity, l.Quantity-l.assignedUnits())
+			for _, h := range l.ListUnkept() {
+				h.Quantity = min(h.Quantity, l.Quantity-l.AssignedUnits())
 				if h.Quantity > 0 && d.mayKeep(s, &h) {
 					l.Kept, d.tallied = append(slices.Clip(l.Kept), h), false
 				}
@@ -157,7 +145,7 @@ func (d *decision) fallBackOnHeld() {
 }
 
 func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
-	named := h.decidedBy() > 0
+	named := h.DecidedBy() > 0
 	if used := d.usedPlaces(); d.failsWhole && !named || d.market.SeeksStore() && len(used) > 0 && d.market.Places[used[0]].Location != h.Location {
 		return false
 	}
@@ -172,17 +160,17 @@ func (d *decision) releaseHeld() {
 	named, freed, released := d.releaser.newReleaseBatch(), d.releaser.newReleaseBatch(), d.totals.newTotal(trade.OutcomeReleased)
 	for i := range d.skus {
 		for _, want := range d.skus[i].lines {
-			l, _ := d.rows.readLine(want.Line)
-			for _, h := range want.listUnkept() {
+			l, _ := d.rows.ReadLine(want.Line)
+			for _, h := range want.ListUnkept() {
 				freed.recordPart(&l, &h, h.Quantity)
-				if units := min(h.Quantity, l.Quantity-l.formerAt(h.Location)); h.decidedBy() > 0 && units > 0 { // they may have left already
-					l.addFormer(d.c, []event.HoldPart{{Location: h.Location, Pool: h.Pool, Quantity: units}}, false)
-					d.rows.setLine(&l)
+				if units := min(h.Quantity, l.Quantity-l.FormerAt(h.Location)); h.DecidedBy() > 0 && units > 0 { // they may have left already
+					l.AddFormer(d.c, []event.HoldPart{{Location: h.Location, Pool: h.Pool, Quantity: units}}, false)
+					d.rows.SetLine(&l)
 				}
 			}
 			var units int64
 			for _, h := range want.Held {
-				if h.decidedBy() > 0 {
+				if h.DecidedBy() > 0 {
 					named.recordPart(&l, &h, h.Quantity)
 					units += h.Quantity
 				}
@@ -195,7 +183,7 @@ func (d *decision) releaseHeld() {
 			parcel, _ := d.parcels.Get(d.c, row)
 			parcel.Reserved = d.quantityAt(d.market.Places[k].Location)
 			d.parcels.Delete(d.c, row)
-			d.parcels.Set(d.c, parcelRow(d.head.Attempt, d.market.Places[k].Location), parcel)
+			d.parcels.Set(d.c, orderrow.ParcelRow(d.head.Attempt, d.market.Places[k].Location), parcel)
 		}
 	}
 	freed.releaseClaims(reasonReaddressed)
@@ -212,7 +200,7 @@ func (a *attempt) findOwnParcel(location string) string {
 	}
 	held := a.sumHeldAt(location)
 	for _, attempt := range slices.Sorted(maps.Keys(held)) {
-		row := parcelRow(attempt, location)
+		row := orderrow.ParcelRow(attempt, location)
 		p := a.parcels.Stored(a.c, row)
 		if p != nil && p.Reserved > 0 && p.Reserved == held[attempt] {
 			return row
@@ -227,7 +215,7 @@ func (a *attempt) sumHeldAt(location string) map[int64]int64 {
 	for i := range a.skus {
 		for _, l := range a.skus[i].lines {
 			for _, h := range l.Held {
-				if attempt := h.decidedBy(); h.Location == location && attempt > 0 && attempt < a.head.Attempt {
+				if attempt := h.DecidedBy(); h.Location == location && attempt > 0 && attempt < a.head.Attempt {
 					units[attempt] += h.Quantity
 				}
 			}
@@ -240,7 +228,7 @@ func (a *attempt) sumHeldAt(location string) map[int64]int64 {
 func (d *decision) writeKept(line *Line, want *Demand, expires state.Time) (parts []event.Part) {
 	for _, k := range want.Kept {
 		k.Decision, k.Expires = d.head.Attempt, expires
-		line.Parts, parts = append(line.Parts, k), trade.AddPart(parts, k.place())
+		line.Parts, parts = append(line.Parts, k), trade.AddPart(parts, k.Place())
 	}
 	for _, p := range want.Parts {
 		parts = trade.AddPart(parts, p)

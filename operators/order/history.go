@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 )
 
@@ -28,7 +29,7 @@ type changeLog struct {
 // recordChange adds an entry to the order's history.
 func (cl *changeLog) recordChange(e event.OrderChanged) {
 	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
-	x := cl.head.editExtras()
+	x := cl.head.EditExtras()
 	if e.Change == event.ChangeVoided && x.IndexedFrom != 0 { // what came before it is of no more use
 		cl.parcelEntries.DeletePrefix(cl.c, operators.RowKey(e.Document))
 	}
@@ -36,7 +37,7 @@ func (cl *changeLog) recordChange(e event.OrderChanged) {
 		n := cl.countFitting(lines)
 		e.Lines, lines = lines[:n], lines[n:]
 		x.Changes++
-		cl.history.Set(cl.c, lineRow(x.Changes), e)
+		cl.history.Set(cl.c, orderrow.LineRow(x.Changes), e)
 		cl.indexEntry(&e, x)
 		if len(lines) == 0 {
 			return
@@ -62,14 +63,14 @@ func (cl *changeLog) indexEntry(e *event.OrderChanged, x *Extras) {
 	}
 	x.IndexedFrom = cmp.Or(x.IndexedFrom, x.Changes)
 	if isOfParcel {
-		cl.parcelEntries.Set(cl.c, operators.RowKey(e.Document)+lineRow(x.Changes), HistoryEntry{x.Changes})
+		cl.parcelEntries.Set(cl.c, operators.RowKey(e.Document)+orderrow.LineRow(x.Changes), HistoryEntry{x.Changes})
 	}
 }
 
 // listEntries returns the entries with a document, oldest first. It may leave out those that a void has no use for.
 func (cl *changeLog) listEntries(document string) (entries []*event.OrderChanged) {
-	indexed := cl.head.extras().IndexedFrom
-	end := lineRow(indexed)
+	indexed := cl.head.ReadExtras().IndexedFrom
+	end := orderrow.LineRow(indexed)
 	cl.history.Scan(cl.c, "", func(row string, e *event.OrderChanged) bool {
 		if indexed != 0 && row >= end {
 			return false
@@ -80,7 +81,7 @@ func (cl *changeLog) listEntries(document string) (entries []*event.OrderChanged
 		return true
 	})
 	cl.parcelEntries.Each(cl.c, operators.RowKey(document), func(_ string, at *HistoryEntry) {
-		if e := cl.history.Stored(cl.c, lineRow(at.Number)); e != nil {
+		if e := cl.history.Stored(cl.c, orderrow.LineRow(at.Number)); e != nil {
 			entries = append(entries, e)
 		}
 	})
@@ -102,7 +103,7 @@ func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 func (cl *changeLog) publishChange(e event.OrderChanged) {
 	cl.recordChange(e)
 	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
-	if cl.head.isReservation() {
+	if cl.head.IsReservation() {
 		return
 	}
 	for rest := e.Lines; ; {

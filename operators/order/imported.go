@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
@@ -50,7 +51,7 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 // importer takes in an order that another system has placed, and what became of it there.
 type importer struct {
 	*call
-	rows         *orderRows
+	rows         *orderrow.Rows
 	totals       *totalSender
 	changes      *changeLog
 	notifier     *notifier
@@ -78,8 +79,8 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 		return err
 	}
 	if known { // it has come as a live event
-		live := importmark.Summary{Time: im.head.Placed, Currency: im.head.Currency, Lines: ListOrdered(im.rows.copyLines())}
-		if im.rows.isEdited() { // the export may be of any version
+		live := importmark.Summary{Time: im.head.Placed, Currency: im.head.Currency, Lines: ListOrdered(im.rows.CopyLines())}
+		if im.rows.IsEdited() { // the export may be of any version
 			live.Lines = t.Lines
 		}
 		return importmark.CompareLive(c, "order", c.Key(), live, t.Currency, t.Lines)
@@ -91,17 +92,17 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 	resolved = trade.ListResolved(resolved, t.Lines)
 	// Without a source, a producer's order.placed is a duplicate unless it says edit or reopen.
 	im.head.Attempt, im.head.Extras = 1, &Extras{Imported: ImportedPast}
-	im.head.beginOrder(&t, c.EventTime(), len(resolved))
+	im.head.BeginOrder(&t, c.EventTime(), len(resolved))
 	sum, open := im.totals.newTotal(trade.OutcomeOrdered), trade.IndexOpenLines(imported)
 	for i := range resolved {
 		r := &resolved[i]
-		l := new(newLine(&r.Line))
+		l := new(orderrow.NewLine(&r.Line))
 		l.Shipped, l.ShippedAt = l.Quantity, im.head.Placed
-		im.head.markLine(l, r)
-		im.rows.setLine(l)
+		im.head.MarkLine(l, r)
+		im.rows.SetLine(l)
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 		location := t.Location
-		if at, isOpen := open[l.describeSent().Line]; isOpen {
+		if at, isOpen := open[l.DescribeSent().Line]; isOpen {
 			location = cmp.Or(trade.FindOpenLocation(&imported.Open[at]), location)
 		}
 		im.reportPastDemand(l, location, l.Quantity, 1)
@@ -131,7 +132,7 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 		recorded, _ := im.documentLog.Rows.Get(c, row)
 		used = recorded.Time == p.Time || !im.marks.HasDocument(c, p, recorded.Time)
 	}
-	if used || known && !p.WithoutOrder && im.head.extras().Imported == "" { // live events have told it, or will
+	if used || known && !p.WithoutOrder && im.head.ReadExtras().Imported == "" { // live events have told it, or will
 		return operators.ErrDuplicateNoted
 	}
 	if p.Time > c.LogTime()-DocumentLifetime { // a topic may still bring it
@@ -167,15 +168,15 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	var changed []event.Line
 	var sent []event.ChangedLine
 	for _, g := range given {
-		l, _ := im.rows.readLine(g.Line)
+		l, _ := im.rows.ReadLine(g.Line)
 		units, err := apply(&l, g.Quantity, p)
 		if err != nil {
 			return err
 		}
-		im.rows.setLine(&l)
+		im.rows.SetLine(&l)
 		price := cmp.Or(g.UnitPrice, l.UnitPrice)
 		sum.addLine(units, price, l.Decimals)
-		changed = l.appendNotice(changed, units, price)
+		changed = l.AppendNotice(changed, units, price)
 		if p.Kind == kindShipped && units > 0 && !l.WithoutStock {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
 		}
@@ -199,7 +200,7 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 		return given, err
 	}
 	room := kindReturned // the units count as shipped already
-	if p.Kind == kindCancelled && im.head.extras().Imported == ImportedOpen {
+	if p.Kind == kindCancelled && im.head.ReadExtras().Imported == ImportedOpen {
 		room = kindCancelled
 	}
 	given, _ := im.matcher.readSigns(p)
@@ -210,7 +211,7 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 func (im *importer) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, error) {
 	from, left := &l.Shipped, l.Shipped-l.Returned
 	switch {
-	case im.head.extras().Imported == ImportedOpen:
+	case im.head.ReadExtras().Imported == ImportedOpen:
 		from, left = &l.Expired, l.Expired
 		if units > left && units <= l.Cancelled { // its row has said so too
 			return 0, nil
@@ -232,7 +233,7 @@ func (im *importer) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, err
 
 // readPastShipped returns how many units of a line imported shipments have named.
 func (im *importer) readPastShipped(l *Line) int64 {
-	if partly := im.marks.Rows.Stored(im.c, lineRow(l.Line)); partly != nil {
+	if partly := im.marks.Rows.Stored(im.c, orderrow.LineRow(l.Line)); partly != nil {
 		return int64(partly.Content)
 	}
 	if l.ShippedAt > im.head.Placed {
@@ -244,7 +245,7 @@ func (im *importer) readPastShipped(l *Line) int64 {
 // shipPastUnits dates units that count as shipped already, and moves their demand to where they left.
 func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error) {
 	before := im.readPastShipped(l)
-	if im.head.extras().Imported == ImportedOpen && (units > l.Shipped || !im.rows.hasShipped()) {
+	if im.head.ReadExtras().Imported == ImportedOpen && (units > l.Shipped || !im.rows.HasShipped()) {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
 	}
 	if units > l.Shipped {
@@ -256,9 +257,9 @@ func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error
 	}
 	l.ShippedAt = max(l.ShippedAt, p.Time)
 	if units < l.Shipped || l.ShippedAt == im.head.Placed {
-		im.marks.Rows.Set(im.c, lineRow(l.Line), importmark.Mark{Content: uint64(before + units)})
+		im.marks.Rows.Set(im.c, orderrow.LineRow(l.Line), importmark.Mark{Content: uint64(before + units)})
 	}
-	if p.Location != "" && p.Location != im.head.Location && im.head.extras().Imported == ImportedPast {
+	if p.Location != "" && p.Location != im.head.Location && im.head.ReadExtras().Imported == ImportedPast {
 		im.reportPastDemand(l, im.head.Location, -units, -1)
 		im.reportPastDemand(l, p.Location, units, 1)
 	}

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
@@ -19,35 +20,27 @@ import (
 // together, and perhaps before the cluster is live. They end over the following weeks, within the order's [Lifetime].
 const importedHoldTime = 365 * state.Day
 
-// describeSent returns the line as its sender knows it, as if every line were part of a bundle.
-func (l *Line) describeSent() event.Bundle {
-	if l.Bundle != nil {
-		return *l.Bundle
-	}
-	return event.Bundle{Line: l.Line, SKU: l.SKU, Each: 1}
-}
-
 // importOpenLines turns a past order into an open one.
 func (im *importer) importOpenLines(e *event.OrderImported) error {
 	if err := im.marks.MarkOpenLines(im.c, e); err != nil {
 		return err
 	}
-	if im.head.extras().Imported != ImportedPast || im.rows.isEdited() || im.head.extras().Changes > 0 {
+	if im.head.ReadExtras().Imported != ImportedPast || im.rows.IsEdited() || im.head.ReadExtras().Changes > 0 {
 		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
 	}
-	im.head.editExtras().Imported = ImportedOpen
-	positions := importmark.MatchOpenLines(im.level, e, ListOrdered(im.rows.copyLines()))
+	im.head.EditExtras().Imported = ImportedOpen
+	positions := importmark.MatchOpenLines(im.level, e, ListOrdered(im.rows.CopyLines()))
 	wanted, sum := map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line
-	for _, l := range im.rows.copyLines() {
-		sent := l.describeSent()
+	for _, l := range im.rows.CopyLines() {
+		sent := l.DescribeSent()
 		at, named := positions[sent.Line]
 		open := &e.Open[at]
 		more := max(0, open.Cancelled*sent.Each-l.Cancelled)
-		l.Shipped, l.Cancelled = partsSum(open.Shipped)*sent.Each, l.Cancelled+more
+		l.Shipped, l.Cancelled = orderrow.SumParts(open.Shipped)*sent.Each, l.Cancelled+more
 		l.Expired = l.Quantity - l.Shipped - l.Cancelled
-		if !named || e.Placed.Lines[at].SKU != sent.SKU || l.Shipped < l.Returned || l.Expired < partsSum(open.Reserved)*sent.Each {
+		if !named || e.Placed.Lines[at].SKU != sent.SKU || l.Shipped < l.Returned || l.Expired < orderrow.SumParts(open.Reserved)*sent.Each {
 			return operators.Rejectf(CodeImportConflict, "line %d does not agree with the history of order %s", sent.Line, im.c.Key())
 		}
 		if l.Shipped == 0 {
@@ -60,11 +53,11 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 			wanted[l.SKU] = append(wanted[l.SKU], event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 		}
 		if parts := trade.ScaleParts(open.Shipped, sent.Each); len(parts) > 0 {
-			shipped = append(shipped, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: partsSum(parts), Parts: parts})
+			shipped = append(shipped, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: orderrow.SumParts(parts), Parts: parts})
 		}
 		sum.addLine(more, l.UnitPrice, l.Decimals)
-		cancelled = l.appendNotice(cancelled, more, l.UnitPrice)
-		im.rows.setLine(&l)
+		cancelled = l.AppendNotice(cancelled, more, l.UnitPrice)
+		im.rows.SetLine(&l)
 	}
 	sum.emit()
 	if len(shipped) > 0 {
@@ -105,18 +98,18 @@ func (im *importer) applyImportedHold(e *event.HoldImported) {
 		h.Expiry = (im.c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(trade.HashID(im.c.Key()))*state.Second%(28*state.Day)
 	}
 	for i, p := range e.Wanted {
-		l, _ := im.rows.readLine(p.Line)
+		l, _ := im.rows.ReadLine(p.Line)
 		var held event.HoldPart
 		if i < len(e.Held) {
 			held = e.Held[i]
 		}
 		if held.Quantity < p.Quantity {
-			im.shortages.Set(im.c, lineRow(l.Line)+lineRow(int64(i)), Shortage{l.Line, l.SKU, p.Location, held.Pool, p.Quantity, held.Quantity})
+			im.shortages.Set(im.c, orderrow.LineRow(l.Line)+orderrow.LineRow(int64(i)), Shortage{l.Line, l.SKU, p.Location, held.Pool, p.Quantity, held.Quantity})
 		}
 		if held.Quantity > 0 {
 			l.Parts = append(slices.Clip(l.Parts), ReservedPart{Attempt: 1, Round: 1, Location: held.Location, Pool: held.Pool, Quantity: held.Quantity, Expires: h.Expiry})
 			l.Expired, h.Reserved = l.Expired-held.Quantity, h.Reserved+held.Quantity
-			im.rows.setLine(&l)
+			im.rows.SetLine(&l)
 		}
 	}
 	h.Pending--
@@ -127,7 +120,7 @@ func (im *importer) applyImportedHold(e *event.HoldImported) {
 
 func (im *importer) finishImport() {
 	sum := im.totals.newTotal(trade.OutcomeAllocated)
-	for _, l := range im.rows.listLines(nil) {
+	for _, l := range im.rows.ListLines(nil) {
 		sum.addLine(l.Reserved(), l.UnitPrice, l.Decimals)
 	}
 	sum.emit()
@@ -147,7 +140,7 @@ type ImportState struct {
 }
 
 func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (*ImportState, error) {
-	head := o.heads.Stored(r, rowHead)
+	head := o.heads.Stored(r, orderrow.HeadKey)
 	a := &ImportState{Waiting: head != nil && head.State == Importing}
 	o.shortages.Each(r, "", func(_ string, s *Shortage) { a.Shortages = append(a.Shortages, *s) })
 	return a, nil

@@ -2,13 +2,13 @@ package order
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -16,7 +16,7 @@ import (
 // lineMatcher finds the lines of the order that an event means, however its sender numbers and bundles them.
 type lineMatcher struct {
 	*call
-	rows        *orderRows
+	rows        *orderrow.Rows
 	documentLog *documentLog
 
 	documents operators.Table[Document]
@@ -27,9 +27,9 @@ type lineMatcher struct {
 // order's.
 func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
-		n := lm.rows.lines.count()
+		n := lm.rows.CountLines()
 		lines, given = make([]Line, 0, n), make([]event.Line, 0, n)
-		for _, l := range lm.rows.listLines(make([]*Line, 0, n)) {
+		for _, l := range lm.rows.ListLines(make([]*Line, 0, n)) {
 			lines = append(lines, *l)
 			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		}
@@ -40,23 +40,23 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 	}
 	lines = make([]Line, 0, len(p.Lines))
 	given, isSigned := lm.readSigns(p)
-	bySKU := isSigned || lm.head.extras().Bundles
+	bySKU := isSigned || lm.head.ReadExtras().Bundles
 	if bySKU {
 		given, err = lm.spreadDocument(lm.expandBundles(given), p)
-	} else if lm.rows.isEdited() {
+	} else if lm.rows.IsEdited() {
 		lm.resolveLines(given)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	// An import numbers lines by their rows, and may split one. So the sender's numbers need not fit.
-	needsNumbers := (p.Kind == kindCancelled || p.Kind == kindRejected) && (lm.head.extras().Imported == "" || lm.level < feature.ImportDetails || lm.rows.isEdited())
+	needsNumbers := (p.Kind == kindCancelled || p.Kind == kindRejected) && (lm.head.ReadExtras().Imported == "" || lm.level < feature.ImportDetails || lm.rows.IsEdited())
 	spread := bySKU || lm.level < feature.ShipmentsAsSent || needsNumbers
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
-		l, known := lm.rows.readLine(given[i].Line)
+		l, known := lm.rows.ReadLine(given[i].Line)
 		known = known && l.SKU == given[i].SKU
-		if !spread && (!known || given[i].Quantity > l.roomFor(p.Kind)) {
+		if !spread && (!known || given[i].Quantity > l.RoomFor(p.Kind)) {
 			given, err = lm.spreadDocument(given, p)
 			if err != nil {
 				return nil, nil, err
@@ -88,24 +88,13 @@ func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, isSigned bool) 
 
 // listSold returns all that an event can name: the lines of the order, and their bundles.
 func (lm *lineMatcher) listSold() (sold []event.Line) {
-	for _, l := range lm.rows.listLines(nil) {
+	for _, l := range lm.rows.ListLines(nil) {
 		sold = append(sold, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		if b := l.Bundle; b != nil {
 			sold = append(sold, event.Line{Line: b.Line, SKU: b.SKU, UnitPrice: b.UnitPrice})
 		}
 	}
 	return sold
-}
-
-// roomFor is how many of a line's units an event of a kind can be about.
-func (l *Line) roomFor(kind string) int64 {
-	switch kind {
-	case kindReturned, kindVoided:
-		return l.Shipped - l.Returned
-	case kindRejected:
-		return l.Reserved()
-	}
-	return l.Quantity - l.Shipped - l.Cancelled
 }
 
 // spreadDocument is [lineMatcher.spreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
@@ -131,18 +120,18 @@ func (lm *lineMatcher) spreadDocument(given []event.Line, p *Parked) ([]event.Li
 // first to the line of the same number, then to the SKU's other lines, as far as these have room. What is
 // left stays with the first choice. The result is by number.
 func (lm *lineMatcher) spreadLines(given []event.Line, kind string) (spread []event.Line, err error) {
-	lines, bySKU := lm.rows.listLines(nil), map[string][]int{}
+	lines, bySKU := lm.rows.ListLines(nil), map[string][]int{}
 	found := make([]event.Line, len(lines))
 	for i, l := range lines {
 		bySKU[l.SKU] = append(bySKU[l.SKU], i)
 	}
 	move := func(g *event.Line, to int, units int64) {
-		units = takeUnits(&g.Quantity, units)
+		units = orderrow.TakeUnits(&g.Quantity, units)
 		if units > 0 {
 			found[to] = event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: found[to].Quantity + units, UnitPrice: g.UnitPrice, Decimals: g.Decimals}
 		}
 	}
-	fill := func(g *event.Line, to int) { move(g, to, max(0, lines[to].roomFor(kind)-found[to].Quantity)) }
+	fill := func(g *event.Line, to int) { move(g, to, max(0, lines[to].RoomFor(kind)-found[to].Quantity)) }
 	first := make([]int, len(given))
 	for i := range given {
 		g := &given[i]
@@ -183,7 +172,7 @@ func (lm *lineMatcher) expandBundles(given []event.Line) (expanded []event.Line)
 		}
 		whole := priceRecipe(lm.level, recipe)
 		for _, l := range recipe {
-			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, whole, g.UnitPrice)})
+			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(lm.level, whole, g.UnitPrice)})
 		}
 	}
 	return expanded
@@ -192,7 +181,7 @@ func (lm *lineMatcher) expandBundles(given []event.Line) (expanded []event.Line)
 // listParts returns the lines that are parts, by the SKU of their bundle.
 func (lm *lineMatcher) listParts() map[string][]*Line {
 	parts := map[string][]*Line{}
-	for _, l := range lm.rows.listLines(nil) {
+	for _, l := range lm.rows.ListLines(nil) {
 		if l.Bundle != nil && l.Quantity > 0 {
 			parts[l.Bundle.SKU] = append(parts[l.Bundle.SKU], l)
 		}
@@ -231,7 +220,7 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 			whole = priceRecipe(lm.level, recipe)
 		}
 		for i, l := range recipe {
-			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, whole, g.UnitPrice)}
+			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(lm.level, whole, g.UnitPrice)}
 			if i > 0 {
 				last++
 				part.Line = last
@@ -255,22 +244,6 @@ func priceRecipe(level uint8, recipe []*Line) (whole state.Decimal) {
 	return whole
 }
 
-// shareOf returns a part's unit price if its bundle has another than it was ordered at, as in a partial refund.
-// whole is the result of [priceRecipe].
-func (l *Line) shareOf(level uint8, whole, price state.Decimal) state.Decimal {
-	whole = cmp.Or(whole, l.Bundle.UnitPrice)
-	if whole == 0 {
-		return 0
-	}
-	own := l.UnitPrice
-	if level >= feature.WideSums { // a line that has shipped keeps its price, so an edit may have made it dearer than its bundle
-		own = min(own, whole/state.Decimal(l.Bundle.Each))
-	}
-	high, low := bits.Mul64(uint64(price), uint64(own))
-	share, _ := bits.Div64(high, low, uint64(whole))
-	return state.Decimal(share)
-}
-
 // ListOrdered returns an order's lines as its sender knows them: with bundles instead of their parts, and
 // without what was shipped beyond them.
 func ListOrdered(lines []Line) (ordered []event.Line) {
@@ -292,7 +265,7 @@ func ListOrdered(lines []Line) (ordered []event.Line) {
 // count differently by now. A number with another SKU, or of a removed line, means the SKU's
 // first line that the event does not name.
 func (lm *lineMatcher) resolveLines(given []event.Line) {
-	for _, e := range pairLines(lm.rows.copyLines(), trade.ListResolved(nil, given)) {
+	for _, e := range pairLines(lm.rows.CopyLines(), trade.ListResolved(nil, given)) {
 		if e.want.SKU != "" {
 			given[0] = e.want.Line
 			given[0].Line = e.line.Line // 0, which no line has, if there is none

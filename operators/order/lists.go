@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -69,7 +70,7 @@ type lister struct {
 
 // readListed returns an order as it is stored, which is much cheaper than its working copy. The head is nil for a reservation.
 func (ls *lister) readListed(r operators.Reader) (h *Head, lines []Line) {
-	h = ls.heads.Stored(r, rowHead)
+	h = ls.heads.Stored(r, orderrow.HeadKey)
 	switch {
 	case h == nil || h.Extras != nil && h.Extras.Owner != "":
 		return nil, nil
@@ -112,7 +113,7 @@ func (ls *lister) listSenders(r operators.Reader, h *Head) (locations []string) 
 }
 
 func listChosen(d *Decision, h *Head) (locations []string) {
-	for _, p := range d.Render(h.subject()).Places {
+	for _, p := range d.Render(h.DescribeSubject()).Places {
 		if p.Chosen {
 			locations = append(locations, p.Location)
 		}

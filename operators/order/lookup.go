@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
@@ -16,12 +17,12 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 	if !known {
 		return nil, nil
 	}
-	head := &order.head
+	head := order.Head
 	a := &State{Order: r.Key(), State: head.State, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed, Reserved: head.Reserved}
 	var t terms.Terms
-	head.readTerms(&t)
-	a.storeTerms(&t)
-	for _, l := range order.listLines(nil) {
+	head.ReadTerms(&t)
+	a.StoreTerms(&t)
+	for _, l := range order.ListLines(nil) {
 		if l.Quantity == 0 { // removed by an edit
 			continue
 		}
@@ -29,17 +30,17 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		line.Former, line.Parts = nil, slices.Clone(line.Parts) // only late shipments need the former ones
 		for i := range line.Parts {
 			p := &line.Parts[i]
-			p.Attempt, p.Decision = p.decidedBy(), 0
+			p.Attempt, p.Decision = p.DecidedBy(), 0
 		}
 		a.Lines = append(a.Lines, line)
 	}
 	if q.Explained {
-		a.Decisions = o.decisionLog.renderDecisions(r, &order.head)
+		a.Decisions = o.decisionLog.renderDecisions(r, order.Head)
 	}
 	if a.Pickup != nil {
-		order.describePickup(a.Pickup)
+		describePickup(order, a.Pickup)
 	}
-	a.History, a.Parked, a.Imported = order.listHistory(), o.parking.CountParked(r), order.head.extras().Imported
+	a.History, a.Parked, a.Imported = order.ListHistory(), o.parking.CountParked(r), order.Head.ReadExtras().Imported
 	return a, nil
 }
 
@@ -50,7 +51,7 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if further := o.furtherIDs.Stored(r, id); further != nil {
 		id = further.First
 	}
-	for _, d := range o.decisionLog.listDecisions(r, &order.head) {
+	for _, d := range o.decisionLog.listDecisions(r, order.Head) {
 		if id == "" || d.ID == id {
 			found = d
 		}
@@ -58,7 +59,7 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if found == nil {
 		return nil, nil
 	}
-	a := o.decisionLog.explainDecision(r, found, &order.head)
+	a := o.decisionLog.explainDecision(r, found, order.Head)
 	if q.WhyNot != "" {
 		a.WhyNot = o.explainLoss(r, a, q.WhyNot)
 	}
@@ -114,12 +115,12 @@ func (s *PickupState) asPlaced() *event.Pickup {
 }
 
 // describePickup adds where the order's pickup stands.
-func (w *orderRows) describePickup(s *PickupState) {
-	s.Location, s.State = w.head.extras().Store, w.describeFate(event.ChangeCollected)
-	if w.hasPicked() {
+func describePickup(w *orderrow.Rows, s *PickupState) {
+	s.Location, s.State = w.Head.ReadExtras().Store, describeFate(w, event.ChangeCollected)
+	if w.HasPicked() {
 		s.State = event.ChangePicking
-		if p, _ := w.progress.Get(w.r, s.Location); p.Ready {
-			s.State, s.CollectBy = event.ChangeReady, w.head.Expiry
+		if w.ReadProgress(s.Location).Ready {
+			s.State, s.CollectBy = event.ChangeReady, w.Head.Expiry
 		}
 	}
 }
@@ -128,17 +129,17 @@ func (w *orderRows) describePickup(s *PickupState) {
 const Deciding = "deciding"
 
 // describeFate sums up the order's goods in a word. gone is that for units that have left.
-func (w *orderRows) describeFate(gone string) string {
+func describeFate(w *orderrow.Rows, gone string) string {
 	var all Line
-	for _, l := range w.listLines(nil) {
+	for _, l := range w.ListLines(nil) {
 		if !l.WithoutStock {
 			all.Backordered, all.Expired, all.Shipped, all.Cancelled = all.Backordered+l.Backordered, all.Expired+l.Expired, all.Shipped+l.Shipped, all.Cancelled+l.Cancelled
 		}
 	}
 	switch {
-	case w.head.State != Decided:
+	case w.Head.State != Decided:
 		return Deciding
-	case w.head.Reserved > 0:
+	case w.Head.Reserved > 0:
 		return "reserved"
 	case all.Backordered > 0:
 		return event.Backordered
@@ -181,23 +182,23 @@ type ReservedLine struct {
 
 func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {
 	order, known := o.readOrder(r)
-	if !known || !order.head.isReservation() {
+	if !known || !order.Head.IsReservation() {
 		return nil, nil
 	}
-	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.head.extras().Owner,
-		State: order.describeFate(reasonTakenOver), Expires: order.head.PromisedBy, Complete: true}
+	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.Head.ReadExtras().Owner,
+		State: describeFate(order, reasonTakenOver), Expires: order.Head.PromisedBy, Complete: true}
 	if o.parking.CountParked(r) > 0 {
 		a.State = Deciding
 	}
-	for _, l := range slices.DeleteFunc(order.listLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {
+	for _, l := range slices.DeleteFunc(order.ListLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {
 		line := ReservedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Reserved: l.Reserved() + l.Unshipped, TakenOver: l.Shipped, Failed: l.Failed}
 		for _, p := range l.Parts {
-			line.Parts = append(line.Parts, p.place())
+			line.Parts = append(line.Parts, p.Place())
 		}
 		a.Lines, a.Complete = append(a.Lines, line), a.Complete && line.Reserved+line.TakenOver == l.Quantity
 	}
 	if q.Explained {
-		a.Decisions = o.decisionLog.renderDecisions(r, &order.head)
+		a.Decisions = o.decisionLog.renderDecisions(r, order.Head)
 	}
 	return a, nil
 }

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -38,7 +39,7 @@ func (o *Allocation) forgetBuyer(c operators.Context, _ *event.BuyerForgotten) e
 // notifier keeps the order's buyer, and tells the customer's history what becomes of the order.
 type notifier struct {
 	*call
-	rows    *orderRows
+	rows    *orderrow.Rows
 	parking *parking
 
 	BuyerNotified operators.Out[event.OrderDecided]
@@ -93,7 +94,7 @@ func (nt *notifier) notifyBuyer(lost []event.Line) {
 	}
 	e := &event.OrderDecided{Order: nt.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
 		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination, KeepsBuyer: keeps}
-	for _, l := range nt.rows.listLines(nil) {
+	for _, l := range nt.rows.ListLines(nil) {
 		one := event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 		one.Quantity = l.Quantity - l.Failed
 		if one.Quantity > 0 {
@@ -122,7 +123,7 @@ func (nt *notifier) newPurchase(b *Buyer, who []event.Identifier) *event.Activit
 	}
 	msg := nt.purchases.New()
 	msg.Identifiers, msg.KeptByOrder = identity.StrongestFirst(who), true
-	f, lines := &msg.Fact, nt.rows.listLines(nil)
+	f, lines := &msg.Fact, nt.rows.ListLines(nil)
 	f.Kind, f.Time, f.Source, f.ID, f.Order, f.Destination = factPlaced, h.Placed, b.Source, b.ID, nt.c.Key(), h.Destination
 	f.Channel, f.Location, f.Staff, f.Currency, f.Items = h.Channel, h.Location, h.Staff, h.Currency, nt.items.Make(len(lines))
 	for i, l := range lines {
@@ -170,14 +171,6 @@ const kindNotice = intake.KindNotice
 
 // factPlaced is the kind of fact for units that an edit adds.
 const factPlaced = "order.placed"
-
-// appendNotice appends units of the line to a notification.
-func (l *Line) appendNotice(changed []event.Line, units int64, price state.Decimal) []event.Line {
-	if units == 0 {
-		return changed
-	}
-	return append(changed, event.Line{Line: l.Line, SKU: l.SKU, Quantity: units, UnitPrice: price, Decimals: l.Decimals})
-}
 
 // emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
 func (nt *notifier) emitFacts(p *Parked) {
@@ -242,5 +235,5 @@ func (nt *notifier) itemOf(l *event.Line) event.FactItem {
 // hasOutlivedBuyer reports whether a past order would have forgotten its buyer by a time, had it come as a live event.
 func (nt *notifier) hasOutlivedBuyer(at state.Time) bool {
 	const grain = event.BuyerRetention / 32 // by which the core rounds a row's expiry up
-	return nt.head.extras().Imported == ImportedPast && at/grain > (nt.head.Placed+event.BuyerRetention)/grain
+	return nt.head.ReadExtras().Imported == ImportedPast && at/grain > (nt.head.Placed+event.BuyerRetention)/grain
 }

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -18,7 +19,7 @@ import (
 // and reports and forecasts (statistics.go). Nothing that it sends is answered.
 type reporter struct {
 	*call
-	rows   *orderRows
+	rows   *orderrow.Rows
 	shared *sharedCache
 
 	Demand        operators.Out[event.DemandObserved]
@@ -82,7 +83,7 @@ func (rp *reporter) noteShippers(changed []event.ChangedLine, sign int64) (locat
 
 // observeShipment remembers which places have sent which lines, and tells each whether it was in time.
 func (rp *reporter) observeShipment(s *shipment) {
-	if !rp.shared.load().scoresOn && !rp.head.extras().Credited {
+	if !rp.shared.load().scoresOn && !rp.head.ReadExtras().Credited {
 		return
 	}
 	attempts := map[string]int64{} // the last that has reserved goods of the shipment
@@ -95,7 +96,7 @@ func (rp *reporter) observeShipment(s *shipment) {
 	}
 	for _, location := range rp.noteShippers(s.sent.listChanged(), 1) {
 		// When a pickup is collected is up to its customer, and a place that steps in for another was given no time to keep.
-		if rp.head.extras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
+		if rp.head.ReadExtras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
 			rp.observeDeadline(location, attempts[location], s.p.Time)
 		}
 	}
@@ -149,7 +150,7 @@ func (rp *reporter) observeRefund(returned []event.Line) {
 func (o *Allocation) observeComplaint(c operators.Context, e *event.OrderComplained) error {
 	locations := o.shippers.Keys(c, "")
 	if order, known := o.openOrder(c); known && len(locations) == 0 {
-		for _, l := range order.rows.listLines(nil) {
+		for _, l := range order.rows.ListLines(nil) {
 			for _, p := range l.Parts {
 				locations = append(locations, p.Location)
 			}

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
 
@@ -16,7 +17,7 @@ type Order struct {
 	call
 
 	// What is stored.
-	rows    orderRows
+	rows    orderrow.Rows
 	shared  sharedCache
 	parking *parking
 
@@ -64,31 +65,31 @@ type call struct {
 // openOrder returns the call's order, which is empty unless it is known. It is valid until the next.
 func (o *Allocation) openOrder(c operators.Context) (_ *Order, known bool) {
 	order := operators.Scratch[Order](c)
-	if order.rows.call == nil {
+	if order.rows.Head == nil {
 		order.bindParts(o)
 	}
 	order.c, order.r, order.level, order.first, order.sharedChecked = c, c, c.Level(), nil, false
-	return order, order.rows.loadOrder()
+	return order, order.rows.Load(c, order.r, order.level)
 }
 
 // readOrder is openOrder for a query, which needs only the rows.
-func (o *Allocation) readOrder(r operators.Reader) (_ *orderRows, known bool) {
-	rows := new(orderRows)
-	o.bindRows(rows, &call{r: r})
-	return rows, rows.loadOrder()
+func (o *Allocation) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool) {
+	rows := new(orderrow.Rows)
+	o.bindRows(rows, new(Head))
+	return rows, rows.Load(nil, r, 0)
 }
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
-	if o.head.extras().Credited && o.head.State == Decided {
+	if o.head.ReadExtras().Credited && o.head.State == Decided {
 		o.reporter.stateSale()
 	}
-	o.rows.storeOrder()
+	o.rows.Store()
 }
 
 // applyEvent applies an event to a decided order.
 func (o *Order) applyEvent(p *Parked) error {
-	if o.head.isReservation() && (hasDocument(p.Kind) || p.Kind == kindVoided || p.Kind == kindPicking || p.Kind == kindPicked) {
+	if o.head.IsReservation() && (hasDocument(p.Kind) || p.Kind == kindVoided || p.Kind == kindPicking || p.Kind == kindPicked) {
 		return operators.Rejectf(CodeOrderUnknown, "%s is a reservation: place an order that takes it over", o.c.Key())
 	}
 	var err error

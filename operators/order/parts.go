@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -32,7 +33,7 @@ func (a *attempt) assignParts(result *sourcing.Choice) int64 {
 			f := &s.Offers[j]
 			for quantity > 0 && taken[j] < a.market.UsableUnits(f) {
 				l := &s.lines[line]
-				units := min(quantity, a.market.UsableUnits(f)-taken[j], l.Quantity-l.Forgone-partsSum(l.Parts))
+				units := min(quantity, a.market.UsableUnits(f)-taken[j], l.Quantity-l.Forgone-orderrow.SumParts(l.Parts))
 				if units == 0 {
 					line++
 					continue
@@ -50,14 +51,6 @@ func (a *attempt) assignParts(result *sourcing.Choice) int64 {
 		a.keepHeld()
 	}
 	return assigned
-}
-
-func partsSum(parts []event.Part) int64 {
-	var n int64
-	for i := range parts {
-		n += parts[i].Quantity
-	}
-	return n
 }
 
 func (a *attempt) clearParts() {
@@ -161,7 +154,7 @@ func (a *attempt) mustFail() bool {
 		var open int64
 		for j := range s.lines {
 			if l := &s.lines[j]; !l.Waited {
-				open += l.Quantity - l.assignedUnits()
+				open += l.Quantity - l.AssignedUnits()
 			}
 		}
 		if open > 0 && open > a.market.UsableInbound(s.SKU) {
@@ -191,15 +184,15 @@ func (a *attempt) storeClaims() (claims int) {
 	for i := range a.skus {
 		s := &a.skus[i]
 		for j := range s.lines {
-			a.rows.setDemand(&s.lines[j])
+			a.rows.SetDemand(&s.lines[j])
 		}
 		if s.hasParts() {
-			a.markClaimed(a.rows.editResource(s.resource.Key), isFinal)
+			a.markClaimed(a.rows.EditResource(s.resource.Key), isFinal)
 		}
 	}
 	for _, k := range places {
 		if key := a.market.Places[k].Capacity; key != "" {
-			r, _ := a.rows.readResource(kindCapacity + key)
+			r, _ := a.rows.ReadResource(orderrow.KindCapacity + key)
 			a.markClaimed(&r, false)
 		}
 	}
@@ -208,10 +201,10 @@ func (a *attempt) storeClaims() (claims int) {
 
 // isUncontested reports whether the claims are made in the call that got the answers, which told of no other order's undecided or waiting claims.
 func (a *attempt) isUncontested() bool {
-	if a.level < feature.FinalClaims || a.rows.first == nil || a.head.Round != 1 {
+	if a.level < feature.FinalClaims || a.shared.first == nil || a.head.Round != 1 {
 		return false
 	}
-	a.resources = a.rows.listResources(a.resources[:0], "")
+	a.resources = a.rows.ListResources(a.resources[:0], "")
 	for _, r := range a.resources {
 		if r.Survey != nil && r.Survey.HasQueue { // they may wait for a place that was not named
 			return false
@@ -226,18 +219,18 @@ func (a *attempt) isUncontested() bool {
 }
 
 func (a *attempt) markClaimed(r *Resource, final bool) {
-	if r.State != resourceGranted || !planted.Is("allocation: a claim given back counts in the next round") {
-		r.State = resourceClaimed
+	if r.State != orderrow.ResourceGranted || !planted.Is("allocation: a claim given back counts in the next round") {
+		r.State = orderrow.ResourceClaimed
 	}
 	r.Round, r.Final = a.head.Round, final
-	a.rows.setResource(r)
+	a.rows.SetResource(r)
 }
 
 // claimedRows are the resources this round claims, in row order.
 func (a *attempt) claimedRows() []string {
-	a.resources, a.keys = a.rows.listResources(a.resources[:0], ""), a.keys[:0]
+	a.resources, a.keys = a.rows.ListResources(a.resources[:0], ""), a.keys[:0]
 	for _, r := range a.resources {
-		if r.isClaimed(a.head) {
+		if r.IsClaimed(a.head) {
 			a.keys = append(a.keys, r.Key)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -25,21 +26,6 @@ const (
 	CodeOrderPicked = "order_picked"
 )
 
-// setDelivery notes how the order is to reach its customer.
-func (h *Head) setDelivery(pickup *event.Pickup, service string) {
-	x := h.editExtras()
-	x.Pickup, x.Service, x.Store = pickup, service, ""
-	if pickup != nil {
-		x.Store = pickup.Location
-	}
-}
-
-// Progress is how far a location has got with the units that the attempts up to one have reserved there.
-type Progress struct {
-	Attempt int64 `v:"attempt"`
-	Ready   bool  `v:"ready"`
-}
-
 func (o *Allocation) beginPicking(c operators.Context, e *event.OrderProgress) error {
 	return o.applyOrPark(c, &Parked{Kind: kindPicking, Location: e.Location})
 }
@@ -54,7 +40,7 @@ const defaultPickupWindow = 7 * state.Day
 // picking follows how far locations have got with preparing the order.
 type picking struct {
 	*call
-	rows     *orderRows
+	rows     *orderrow.Rows
 	shared   *sharedCache
 	changes  *changeLog
 	reporter *reporter
@@ -68,15 +54,15 @@ type picking struct {
 func (pk *picking) applyProgress(p *Parked) error {
 	newest, ready := map[string]int64{}, p.Kind == kindPicked
 	var locations []string
-	for _, l := range pk.rows.listLines(nil) {
+	for _, l := range pk.rows.ListLines(nil) {
 		for _, part := range l.Parts {
 			if newest[part.Location] == 0 && (p.Location == "" || p.Location == part.Location) {
 				locations = append(locations, part.Location)
 			}
-			newest[part.Location] = max(newest[part.Location], part.decidedBy())
+			newest[part.Location] = max(newest[part.Location], part.DecidedBy())
 		}
 	}
-	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.hasShipped()) {
+	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
 	for _, location := range locations {
@@ -88,10 +74,10 @@ func (pk *picking) applyProgress(p *Parked) error {
 		if ready {
 			change.Change = event.ChangeReady
 		}
-		if ready && pk.head.extras().Pickup != nil {
+		if ready && pk.head.ReadExtras().Pickup != nil {
 			pk.reporter.observeDeadline(location, newest[location], p.Time)
 		}
-		if !ready || pk.head.extras().Pickup == nil {
+		if !ready || pk.head.ReadExtras().Pickup == nil {
 			pk.changes.recordChange(change)
 			continue
 		}
@@ -109,8 +95,8 @@ func (o *Allocation) collectOrder(c operators.Context, e *event.OrderCollected) 
 
 // applyCollection books a pickup as a shipment from its store.
 func (sh *shipping) applyCollection(p *Parked) error {
-	p.Location = cmp.Or(p.Location, sh.head.extras().Store)
-	if sh.head.extras().Pickup == nil {
+	p.Location = cmp.Or(p.Location, sh.head.ReadExtras().Store)
+	if sh.head.ReadExtras().Pickup == nil {
 		return operators.Rejectf(CodeNotAPickup, "the order was placed without pickup: report it as order.shipped")
 	}
 	if p.Location == "" {

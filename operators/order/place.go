@@ -4,9 +4,9 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
-	"anabranch.dev/state"
 )
 
 // placeOrder checks an order, records it and starts its first attempt. If its SKUs are in the same
@@ -18,7 +18,7 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 	case !known:
 		o.documentLog.NotePlacement(c, e.Reopen)
 		return order.placeFirst(e)
-	case order.head.isReservation():
+	case order.head.IsReservation():
 		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())
 	default:
 		return order.placeAgain(e) // a retry, an edit, or another order that reuses the number
@@ -28,7 +28,7 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 // placer checks a new order, records it and starts its first attempt.
 type placer struct {
 	*call
-	rows     *orderRows
+	rows     *orderrow.Rows
 	shared   *sharedCache
 	totals   *totalSender
 	saga     *saga
@@ -52,27 +52,27 @@ func (pc *placer) recordOrder(e *event.OrderPlaced) error {
 	}
 
 	// The order is accepted. From here on, too little stock is an outcome and not an error.
-	pc.head.beginOrder(&t, c.EventTime(), max(len(t.Lines), len(resolved)))
+	pc.head.BeginOrder(&t, c.EventTime(), max(len(t.Lines), len(resolved)))
 	pc.head.Request = c.Request()
 	cause := c.Cause()
 	if pc.level >= feature.OrderEdits {
 		pc.head.Source, pc.head.Event = cause.Source, trade.HashID(cause.ID)
 	}
-	if pc.shared.load().creditOn && !pc.head.isReservation() {
-		pc.head.editExtras().Credited = true
+	if pc.shared.load().creditOn && !pc.head.IsReservation() {
+		pc.head.EditExtras().Credited = true
 	}
 	pc.saga.beginFirstCall(Buyer{Customer: t.Customer, PaymentToken: t.PaymentToken, Source: cause.Source, ID: cause.ID}, t.Reservation == "")
 	pc.addLines(t.Lines, resolved)
 
 	if operators.IsDelayed(c) {
-		pc.head.markDelayed()
+		pc.head.MarkDelayed()
 	}
 	if t.Reservation == "" {
 		pc.saga.beginAttempt()
 	} else if err := pc.handover.requestHandover(t.Reservation); err != nil {
 		return err
 	}
-	if t.Location != "" && !pc.head.isReservation() {
+	if t.Location != "" && !pc.head.IsReservation() {
 		count := pc.counts.New()
 		*count = *event.CountOrder(t.Location, t.Channel, pc.head.Placed, t.Customer)
 		pc.Counted.Emit(c, t.Location, count)
@@ -81,16 +81,10 @@ func (pc *placer) recordOrder(e *event.OrderPlaced) error {
 	return nil
 }
 
-// beginOrder fills the empty head of a new order. It counts as decided until an attempt begins.
-func (h *Head) beginOrder(t *terms.Terms, placed state.Time, lines int) {
-	h.State, h.Placed, h.Lines, h.Known = Decided, placed, int64(lines), t.HasBuyer()
-	h.storeTerms(t)
-}
-
 // checkOrder refuses an invalid order. It returns its lines if they need resolving; see [event.ResolveLines].
 func (pc *placer) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err error) {
 	err = event.CheckChannel(t.Channel)
-	if err == nil && !pc.head.isReservation() {
+	if err == nil && !pc.head.IsReservation() {
 		err = event.CheckCurrency(t.Currency)
 	}
 	if err == nil {
@@ -145,10 +139,10 @@ func (pc *placer) addLines(lines []event.Line, resolved []event.ResolvedLine) {
 	}
 	for i := range lines {
 		l := &lines[i]
-		line := newLine(l)
+		line := orderrow.NewLine(l)
 		line.Waiting = l.Quantity
-		pc.rows.setLine(&line)
-		pc.rows.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
+		pc.rows.SetLine(&line)
+		pc.rows.SetDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
 	sum.emit()
@@ -157,9 +151,9 @@ func (pc *placer) addLines(lines []event.Line, resolved []event.ResolvedLine) {
 // addResolved records the lines of a new order that has bundles or lines without stock.
 func (pc *placer) addResolved(lines []event.ResolvedLine, sum *total) {
 	for i := range lines {
-		l := new(newLine(&lines[i].Line))
-		pc.head.markLine(l, &lines[i])
-		pc.rows.addDemand(l, l.Quantity, false)
+		l := new(orderrow.NewLine(&lines[i].Line))
+		pc.head.MarkLine(l, &lines[i])
+		pc.rows.AddDemand(l, l.Quantity, false)
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
 }

@@ -61,13 +61,6 @@ const (
 // maxChoiceNames bounds the lists of a [event.Choice].
 const maxChoiceNames = 8
 
-// ShadowChoice is what a shadow policy would do with an order.
-type ShadowChoice struct {
-	Version int64        `v:"version"`
-	Choice  event.Choice `v:"choice"`
-	Parts   uint64       `v:"parts"` // see [attempt.hashParts]
-}
-
 // compareShadow reports to the policy stage what the shadow policy would have chosen instead of an attempt. Unless it has had a
 // search of its own, it uses the same answers: a place whose capacity was not requested counts as full.
 func (pn *planner) compareShadow(a *attempt) {
@@ -75,7 +68,7 @@ func (pn *planner) compareShadow(a *attempt) {
 		return // an attempt under an earlier policy says nothing about the one in force
 	}
 	var shadow *ShadowChoice
-	switch s := a.rows.search; {
+	switch s := a.rows.Search; {
 	case s == nil:
 		shadow = pn.chooseInShadow()
 	case s.Shadow == nil: // it was published during the search, or its own took too long

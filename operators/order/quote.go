@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -73,7 +74,7 @@ func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAn
 	}
 	if a.Quote == nil {
 		order, _ := o.openOrder(run)
-		a.State = order.rows.suspendQuote()
+		a.State = order.rows.SuspendQuote()
 	}
 	return a, err
 }
@@ -93,13 +94,13 @@ func (run *quoteRun) beginQuote(o *Allocation, placed event.OrderPlaced) error {
 
 func (run *quoteRun) resumeQuote(o *Allocation, q *QuoteQuestion) error {
 	order, _ := o.openOrder(run)
-	order.rows.resumeQuote(q.State)
+	order.rows.ResumeQuote(q.State)
 	var faults []error
 	for _, reply := range q.Stock {
-		faults = append(faults, run.takeReply(o, kindStock, reply))
+		faults = append(faults, run.takeReply(o, orderrow.KindStock, reply))
 	}
 	for _, reply := range q.Capacities {
-		faults = append(faults, run.takeReply(o, kindCapacity, reply))
+		faults = append(faults, run.takeReply(o, orderrow.KindCapacity, reply))
 	}
 	return errors.Join(faults...)
 }
@@ -115,9 +116,9 @@ func (run *quoteRun) takeReply(o *Allocation, kind string, reply event.Availabil
 
 // replyInQuote answers what the order has sent, as its receiver would. Every claim is granted.
 func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) error {
-	kind, known, missing := kindStock, q.Stock, &a.Stock
+	kind, known, missing := orderrow.KindStock, q.Stock, &a.Stock
 	if sent.Port == o.AskCapacity.OutPort || sent.Port == o.HoldCapacity.OutPort {
-		kind, known, missing = kindCapacity, q.Capacities, &a.Capacities
+		kind, known, missing = orderrow.KindCapacity, q.Capacities, &a.Capacities
 	}
 	switch e := sent.Event.(type) {
 	case *event.AvailabilityRequested:

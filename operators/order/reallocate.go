@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -12,7 +13,7 @@ import (
 // reallocator follows what happens to reserved and backordered units: it lets them expire, or starts another attempt for them.
 type reallocator struct {
 	*call
-	rows     *orderRows
+	rows     *orderrow.Rows
 	totals   *totalSender
 	changes  *changeLog
 	releaser *releaser
@@ -40,12 +41,12 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 			units = l.Reserved()
 		}
 		got := u.takeParts(l, units, true, at)
-		l.addFormer(ra.c, u.taken, false)
+		l.AddFormer(ra.c, u.taken, false)
 		if got < units && len(p.Lines) > 0 {
 			return operators.Rejectf(CodeRejectExceeds, "line %d: %d rejected, %d reserved at %s", l.Line, units, got, p.Location)
 		}
 		released.addLine(got, l.UnitPrice, l.Decimals)
-		ra.rows.addDemand(l, got, false)
+		ra.rows.AddDemand(l, got, false)
 	}
 	if released.sum.Units == 0 {
 		return operators.Rejectf(CodeRejectExceeds, "nothing is reserved at %s", p.Location)
@@ -64,16 +65,16 @@ func (ra *reallocator) applyShortfall(p *Parked) {
 	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
 	for i := range p.Parts {
 		part := &p.Parts[i]
-		l, known := ra.rows.readLine(part.Line)
+		l, known := ra.rows.ReadLine(part.Line)
 		if !known {
 			continue
 		}
 		got := u.takeParts(&l, part.Quantity, true, func(r *ReservedPart) bool {
 			return r.Attempt == p.Attempt && r.Location == part.Location && r.Pool == part.Pool
 		})
-		l.addFormer(ra.c, u.taken, false)
+		l.AddFormer(ra.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
-		ra.rows.addDemand(&l, got, false)
+		ra.rows.AddDemand(&l, got, false)
 	}
 	if released.sum.Units == 0 {
 		return
@@ -87,8 +88,8 @@ func (ra *reallocator) applyShortfall(p *Parked) {
 // applySupply tries again for lines that have waited.
 func (ra *reallocator) applySupply(p *Parked) {
 	for i := range p.Lines {
-		l, known := ra.rows.readLine(p.Lines[i].Line)
-		if !known || l.SKU != p.Lines[i].SKU && ra.rows.isEdited() {
+		l, known := ra.rows.ReadLine(p.Lines[i].Line)
+		if !known || l.SKU != p.Lines[i].SKU && ra.rows.IsEdited() {
 			continue
 		}
 		if l.Backordered == 0 { // let the SKU wake others
@@ -97,9 +98,9 @@ func (ra *reallocator) applySupply(p *Parked) {
 		}
 		units := l.Backordered
 		l.Backordered = 0
-		ra.rows.addDemand(&l, units, true)
+		ra.rows.AddDemand(&l, units, true)
 	}
-	if ra.rows.countDemands() > 0 {
+	if ra.rows.CountDemands() > 0 {
 		ra.saga.scheduleAttempt()
 	}
 }
@@ -118,7 +119,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	now := min(c.LogTime(), c.Watermark())
 	if order.head.State != Decided || now < order.head.Expiry {
 		delay := recheckDelay
-		if order.head.isReservation() { // a cart's minutes are few
+		if order.head.IsReservation() { // a cart's minutes are few
 			delay = min(delay, max(state.Second, (c.LogTime()-order.head.Expiry)/4))
 		}
 		o.expiryTimer.Set(c, timerExpiry, c.LogTime()+delay)
@@ -132,7 +133,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 // releaseExpired releases the parts that expire by a time, and sets the timer for the next.
 func (ra *reallocator) releaseExpired(now state.Time) {
 	var lines []Line
-	for _, l := range ra.rows.listLines(nil) {
+	for _, l := range ra.rows.ListLines(nil) {
 		if len(l.Parts) > 0 {
 			lines = append(lines, *l)
 		}
@@ -142,7 +143,7 @@ func (ra *reallocator) releaseExpired(now state.Time) {
 	for i := range lines {
 		l := &lines[i]
 		got := u.takeParts(l, l.Reserved(), false, func(p *ReservedPart) bool { return p.Expires <= now })
-		l.addFormer(ra.c, u.taken, true)
+		l.AddFormer(ra.c, u.taken, true)
 		for _, p := range l.Parts {
 			if next == 0 || p.Expires < next {
 				next = p.Expires
@@ -151,12 +152,12 @@ func (ra *reallocator) releaseExpired(now state.Time) {
 		if got > 0 {
 			l.Expired += got
 			released.addLine(got, l.UnitPrice, l.Decimals)
-			ra.rows.setLine(l)
+			ra.rows.SetLine(l)
 		}
 	}
 	u.releaseParts(reasonExpired)
 	released.emit()
-	if x := ra.head.extras(); x.Pickup != nil && len(u.claims) > 0 {
+	if x := ra.head.ReadExtras(); x.Pickup != nil && len(u.claims) > 0 {
 		ra.changes.publishChange(event.OrderChanged{Change: event.ChangePickupExpired, At: ra.head.Expiry, Location: x.Store, Lines: u.listChanged()})
 	}
 	ra.head.Expiry = next
@@ -176,7 +177,7 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 		o.promiseTimer.Set(c, timerPromise, c.LogTime()+recheckDelay)
 		return nil
 	}
-	if !slices.ContainsFunc(order.rows.listLines(nil), func(l *Line) bool { return l.Backordered > 0 }) {
+	if !slices.ContainsFunc(order.rows.ListLines(nil), func(l *Line) bool { return l.Backordered > 0 }) {
 		return nil
 	}
 	order.reallocator.stopWaiting()
@@ -187,16 +188,16 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 // stopWaiting starts an attempt for all backordered units, in which they may not wait again.
 func (ra *reallocator) stopWaiting() {
 	ra.head.Backorder = false
-	for _, l := range ra.rows.copyLines() {
-		ra.rows.addDemand(&l, ra.releaser.cancelBackorder(&l, l.Backordered), false)
+	for _, l := range ra.rows.CopyLines() {
+		ra.rows.AddDemand(&l, ra.releaser.cancelBackorder(&l, l.Backordered), false)
 	}
 	ra.saga.scheduleAttempt()
 }
 
 // askBackorders asks for every line that waits.
 func (ra *reallocator) askBackorders() {
-	terms := ra.rows.describeWait(ra.rejections)
-	for _, l := range ra.rows.listLines(nil) {
+	terms := ra.describeWait(ra.rejections)
+	for _, l := range ra.rows.ListLines(nil) {
 		if l.Backordered > 0 {
 			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered, Terms: terms})
 		}

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -23,7 +24,7 @@ const (
 // releaser ends what a decided order holds or waits for: reserved parts, parcels and backorders.
 type releaser struct {
 	*call
-	rows *orderRows
+	rows *orderrow.Rows
 
 	Unreserved      operators.Out[event.ReservationReleased]
 	ReleaseStock    operators.Out[event.HoldReleased]
@@ -103,7 +104,7 @@ func (u *releaseBatch) recordPart(l *Line, p *ReservedPart, n int64) {
 	k := u.claimOf(claimKey{p.Attempt, p.Round, l.SKU})
 	k.parts = append(k.parts, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: n})
 
-	t := u.attemptOf(p.decidedBy())
+	t := u.attemptOf(p.DecidedBy())
 	part := event.Part{Location: p.Location, Pool: p.Pool, Quantity: n}
 	if last := len(t.lines) - 1; last >= 0 && t.lines[last].Line == l.Line {
 		t.lines[last].Parts = append(t.lines[last].Parts, part)
@@ -189,7 +190,7 @@ func (u *releaseBatch) updateParcels(change func(p Parcel, location string) Parc
 			}
 		}
 		for _, at := range places {
-			row := parcelRow(t.attempt, at)
+			row := orderrow.ParcelRow(t.attempt, at)
 			if p, limited := u.parcels.Get(u.c, row); limited {
 				p.Reserved -= units[at]
 				u.parcels.Set(u.c, row, change(p, at))
@@ -243,7 +244,7 @@ func (u *releaseBatch) listRecords() []attemptLines {
 
 // publishRelease emits the release records.
 func (u *releaseBatch) publishRelease(reason string) {
-	if u.head.isReservation() {
+	if u.head.IsReservation() {
 		u.publishReservationRelease(reason, "")
 		return
 	}
@@ -280,12 +281,12 @@ func (rl *releaser) cancelBackorder(l *Line, units int64) int64 {
 
 // setExpiry makes all that is reserved expire at one time.
 func (rl *releaser) setExpiry(at state.Time) {
-	for _, l := range rl.rows.copyLines() {
+	for _, l := range rl.rows.CopyLines() {
 		l.Parts = slices.Clone(l.Parts)
 		for i := range l.Parts {
 			l.Parts[i].Expires = at
 		}
-		rl.rows.setLine(&l)
+		rl.rows.SetLine(&l)
 	}
 	if rl.head.Reserved > 0 {
 		rl.head.Expiry = at

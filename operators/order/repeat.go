@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
@@ -17,7 +18,7 @@ import (
 // HasTerms reports whether the order has the terms of an event, whoever its buyer is. now is the present time.
 func (s *State) HasTerms(e *event.OrderPlaced, now state.Time) bool {
 	known, sent := terms.Terms{Lines: ListOrdered(s.Lines)}, terms.Of(e)
-	s.readTerms(&known)
+	s.ReadTerms(&known)
 	if s.mayHaveStoppedWaiting(now) {
 		known.Backorder = sent.Backorder
 	}
@@ -64,7 +65,7 @@ type BuyerAnswer struct {
 }
 
 func (o *Allocation) answerBuyer(r operators.Reader, q *BuyerQuestion) (*BuyerAnswer, error) {
-	head := o.heads.Stored(r, rowHead)
+	head := o.heads.Stored(r, orderrow.HeadKey)
 	if head == nil {
 		return nil, nil
 	}

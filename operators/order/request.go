@@ -6,12 +6,13 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // requester sends the running attempt's questions, claims and releases to SKUs and capacities.
 type requester struct {
 	*call
-	rows *orderRows
+	rows *orderrow.Rows
 
 	AskStock        operators.Out[event.AvailabilityRequested]
 	HoldStock       operators.Out[event.HoldRequested]
@@ -31,7 +32,7 @@ type requester struct {
 // requestAvailability asks the resource with a row key what it could promise.
 func (rq *requester) requestAvailability(row string, e event.AvailabilityRequested) {
 	out := rq.AskStock
-	if !isStock(row) {
+	if !orderrow.IsStock(row) {
 		out = rq.AskCapacity
 	}
 	if first := rq.first; first != nil {
@@ -56,7 +57,7 @@ func (rq *requester) requestAvailability(row string, e event.AvailabilityRequest
 
 // askDirectly reports whether a request was handled, and keeps its answer if that came too.
 func askDirectly[A, E any](o *call, out operators.Out[E], row string, request *E) bool {
-	a, handled := operators.TryAsk[A](o.c, out, resourceOf(row), request)
+	a, handled := operators.TryAsk[A](o.c, out, orderrow.ResourceOf(row), request)
 	if a != nil {
 		o.first.answers = append(o.first.answers, answer{row, a})
 	}
@@ -65,9 +66,9 @@ func askDirectly[A, E any](o *call, out operators.Out[E], row string, request *E
 
 // sendClaim asks a resource for this round's parts.
 func (rq *requester) sendClaim(row string, a *attempt) {
-	r, known := rq.rows.readResource(row)
-	ask := event.HoldRequested{Order: rq.c.Key(), Attempt: rq.head.Attempt, Round: rq.head.Round, Final: r.Final, Resource: resourceOf(row)}
-	if isStock(row) {
+	r, known := rq.rows.ReadResource(row)
+	ask := event.HoldRequested{Order: rq.c.Key(), Attempt: rq.head.Attempt, Round: rq.head.Round, Final: r.Final, Resource: orderrow.ResourceOf(row)}
+	if orderrow.IsStock(row) {
 		ask.Parts, ask.Searches = rq.claimedParts(ask.Resource), r.Survey != nil
 		rq.requestHold(rq.HoldStock, row, ask)
 		return
@@ -84,7 +85,7 @@ func (rq *requester) sendClaim(row string, a *attempt) {
 
 // claimedParts are this round's parts of an SKU, all its lines together.
 func (rq *requester) claimedParts(sku string) []event.HoldPart {
-	rq.demands = rq.rows.listDemands(rq.demands[:0], sku)
+	rq.demands = rq.rows.ListDemands(rq.demands[:0], sku)
 	n := 0
 	for _, d := range rq.demands {
 		n += len(d.Parts)
@@ -113,7 +114,7 @@ func (rq *requester) requestHold(out operators.Out[event.HoldRequested], row str
 
 // releaseClaims releases this round's claims that are in one of the states.
 func (rq *requester) releaseClaims(states ...string) {
-	for _, r := range rq.rows.listResources(nil, "") {
+	for _, r := range rq.rows.ListResources(nil, "") {
 		if r.Round == rq.head.Round && slices.Contains(states, r.State) {
 			rq.releaseClaim(r.Key, reasonReplan, nil)
 		}
@@ -124,13 +125,13 @@ func (rq *requester) releaseClaims(states ...string) {
 func (rq *requester) releaseClaim(row, reason string, parts []event.HoldPart) {
 	e := &event.HoldReleased{
 		Order: rq.c.Key(), Attempt: rq.head.Attempt, Round: rq.head.Round,
-		Resource: resourceOf(row), Reason: reason, Parts: parts,
+		Resource: orderrow.ResourceOf(row), Reason: reason, Parts: parts,
 	}
 	if len(parts) > 0 {
 		rq.head.Releases++
 		e.Number = rq.head.Releases
 	}
-	if isStock(row) {
+	if orderrow.IsStock(row) {
 		rq.ReleaseStock.Emit(rq.c, e.Resource, e)
 		return
 	}
@@ -144,7 +145,7 @@ func (rq *requester) answerStaleGrant(e *event.HoldAnswered, row string) {
 	if !e.Granted {
 		return
 	}
-	stock := isStock(row)
+	stock := orderrow.IsStock(row)
 	decide, release := rq.DecideCapacity, rq.ReleaseCapacity
 	if stock {
 		decide, release = rq.DecideStock, rq.ReleaseStock
@@ -160,13 +161,13 @@ func (rq *requester) answerStaleGrant(e *event.HoldAnswered, row string) {
 func (rq *requester) keepsGrant(e *event.HoldAnswered, stock bool) bool {
 	if !stock {
 		keeps := false
-		rq.parcels.ScanFrom(rq.c, "", parcelRow(e.Attempt, ""), func(_ string, p *Parcel) bool { // a later attempt may have taken it over
+		rq.parcels.ScanFrom(rq.c, "", orderrow.ParcelRow(e.Attempt, ""), func(_ string, p *Parcel) bool { // a later attempt may have taken it over
 			keeps = p.Attempt == e.Attempt && p.Round == e.Round && p.Capacity == e.Resource && (p.Reserved > 0 || p.Shipped)
 			return !keeps
 		})
 		return keeps
 	}
 	isOfGrant := func(p ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
-	return slices.ContainsFunc(rq.rows.listLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
-		rq.head.extras().Held && slices.ContainsFunc(rq.rows.listDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
+	return slices.ContainsFunc(rq.rows.ListLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
+		rq.head.ReadExtras().Held && slices.ContainsFunc(rq.rows.ListDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
 }

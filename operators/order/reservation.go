@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -58,7 +59,7 @@ func (o *Allocation) placeReservation(c operators.Context, e *event.ReservationP
 	order, known := o.openOrder(c)
 	if !known {
 		o.forgetTimer.Set(c, "", e.Expires+reservationKept)
-		order.head.editExtras().Owner = e.Owner
+		order.head.EditExtras().Owner = e.Owner
 		return order.placeFirst(placed)
 	}
 	if err := order.handover.checkOwner(e.Owner); err != nil {
@@ -84,17 +85,17 @@ func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 		o.forgetTimer.Set(c, "", due)
 		return nil
 	}
-	order.rows.lines.clear()
+	order.rows.ClearLines()
 	o.history.DeletePrefix(c, "")
-	o.versions.Delete(c, rowVersion)
-	o.heads.Delete(c, rowHead)
+	o.versions.Delete(c, orderrow.VersionKey)
+	o.heads.Delete(c, orderrow.HeadKey)
 	return nil
 }
 
 // handover ends a reservation: its owner gives it up, or it hands its units over to an order. It plays both sides of that.
 type handover struct {
 	*call
-	rows        *orderRows
+	rows        *orderrow.Rows
 	changes     *changeLog
 	releaser    *releaser
 	saga        *saga
@@ -110,10 +111,10 @@ type handover struct {
 
 func (hv *handover) checkOwner(owner string) error {
 	switch {
-	case !hv.head.isReservation():
+	case !hv.head.IsReservation():
 		return operators.Rejectf(CodeReservationReused, "an order has the number %s", hv.c.Key())
-	case hv.head.extras().Owner != owner:
-		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", hv.c.Key(), hv.head.extras().Owner, owner)
+	case hv.head.ReadExtras().Owner != owner:
+		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", hv.c.Key(), hv.head.ReadExtras().Owner, owner)
 	}
 	return nil
 }
@@ -155,17 +156,17 @@ func (hv *handover) requestHandover(reservation string) error {
 		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in an order that takes a reservation over", hv.head.Lines, maxHeldLines)
 	}
 	ask := &event.HandoverRequested{Order: hv.c.Key()}
-	for _, d := range hv.rows.listDemands(nil, "") {
-		ask.Lines = append(ask.Lines, event.Line{SKU: d.SKU, Quantity: d.Quantity - sumReserved(d.Held)})
+	for _, d := range hv.rows.ListDemands(nil, "") {
+		ask.Lines = append(ask.Lines, event.Line{SKU: d.SKU, Quantity: d.Quantity - orderrow.SumReserved(d.Held)})
 	}
-	hv.head.State, hv.head.editExtras().Reservation = Taking, reservation
+	hv.head.State, hv.head.EditExtras().Reservation = Taking, reservation
 	hv.AskHandover.Emit(hv.c, ReservationPrefix+reservation, ask)
 	hv.saga.setOrderTimer()
 	return nil
 }
 
 func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverRequested) error {
-	if order, known := o.openOrder(c); !known || !order.head.isReservation() {
+	if order, known := o.openOrder(c); !known || !order.head.IsReservation() {
 		o.HandOver.Emit(c, e.Order, &event.HandedOver{Reservation: c.Key(), Because: "is not known"})
 		return nil
 	}
@@ -176,13 +177,13 @@ func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverReques
 func (hv *handover) applyHandover(p *Parked) {
 	answer, u, wanted := &event.HandedOver{Reservation: hv.c.Key(), Because: "holds none of its goods"}, hv.releaser.newReleaseBatch(), trade.SumBySKU(p.Lines)
 	if hv.head.Reserved == 0 {
-		answer.Because = "holds nothing: " + hv.rows.describeFate(reasonTakenOver)
+		answer.Because = "holds nothing: " + describeFate(hv.rows, reasonTakenOver)
 	}
-	for _, l := range hv.rows.copyLines() {
+	for _, l := range hv.rows.CopyLines() {
 		got := u.takeParts(&l, wanted[l.SKU], false, anyPart)
 		if got > 0 {
 			wanted[l.SKU], l.Shipped = wanted[l.SKU]-got, l.Shipped+got
-			hv.rows.setLine(&l)
+			hv.rows.SetLine(&l)
 		}
 	}
 	for _, k := range u.claims {
@@ -203,7 +204,7 @@ func (hv *handover) applyHandover(p *Parked) {
 // order has stopped waiting for them, it releases them.
 func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) error {
 	order, _ := o.openOrder(c)
-	if order.head.State != Taking || e.Reservation != ReservationPrefix+order.head.extras().Reservation {
+	if order.head.State != Taking || e.Reservation != ReservationPrefix+order.head.ReadExtras().Reservation {
 		releaseHanded(c, o.ReleaseStock, e)
 		return nil
 	}
@@ -231,15 +232,15 @@ func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased
 func (hv *handover) endHandover(e *event.HandedOver) {
 	taken, claim := hv.releaser.newReleaseBatch(), ReservedPart{Attempt: -hv.head.Attempt - 1, Round: 1}
 	moves, open := map[string]*event.HoldMoved{}, map[string][]event.Line{} // by SKU
-	for _, d := range hv.rows.listDemands(nil, "") {
-		if units := d.Quantity - sumReserved(d.Held); units > 0 {
+	for _, d := range hv.rows.ListDemands(nil, "") {
+		if units := d.Quantity - orderrow.SumReserved(d.Held); units > 0 {
 			open[d.SKU] = append(open[d.SKU], event.Line{Line: d.Line, Quantity: units})
 		}
 	}
 	for _, p := range e.Parts {
 		for left := p.Part.Quantity; left > 0 && len(open[p.SKU]) > 0; left -= claim.Quantity {
 			d := &open[p.SKU][0]
-			claim.Location, claim.Pool, claim.Quantity = p.Part.Location, p.Part.Pool, takeUnits(&d.Quantity, left)
+			claim.Location, claim.Pool, claim.Quantity = p.Part.Location, p.Part.Pool, orderrow.TakeUnits(&d.Quantity, left)
 			if d.Quantity == 0 {
 				open[p.SKU] = open[p.SKU][1:]
 			}
@@ -249,13 +250,13 @@ func (hv *handover) endHandover(e *event.HandedOver) {
 			p.Line, p.Part.Quantity = d.Line, claim.Quantity
 			moves[p.SKU].Parts = append(moves[p.SKU].Parts, p)
 			taken.recordPart(&Line{Line: p.Line, SKU: p.SKU}, &claim, claim.Quantity)
-			hv.rows.addHeld(p.SKU, p.Line, claim)
+			hv.rows.AddHeld(p.SKU, p.Line, claim)
 		}
 	}
 	for _, k := range taken.claims {
 		hv.MoveStock.Emit(hv.c, k.sku, moves[k.sku])
 	}
-	change := event.OrderChanged{Change: event.ChangeTakenOver, At: hv.c.EventTime(), Document: hv.head.extras().Reservation, Lines: taken.listChanged()}
+	change := event.OrderChanged{Change: event.ChangeTakenOver, At: hv.c.EventTime(), Document: hv.head.ReadExtras().Reservation, Lines: taken.listChanged()}
 	if len(e.Parts) == 0 {
 		change.Because = "the reservation " + e.Because
 	}
@@ -272,6 +273,6 @@ func (d *decision) publishReservation(e *event.AllocationDecided) string {
 func (u *releaseBatch) publishReservationRelease(reason, order string) {
 	for _, t := range u.listRecords() {
 		u.Unreserved.Emit(u.c, u.c.Key(), &event.ReservationReleased{Reservation: strings.TrimPrefix(u.c.Key(), ReservationPrefix),
-			Owner: u.head.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
+			Owner: u.head.ReadExtras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -36,7 +37,7 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	if !hasNotice { // an import parks nothing else
 		operators.EndImport(c)
 	}
-	head := o.heads.Stored(c, rowHead)
+	head := o.heads.Stored(c, orderrow.HeadKey)
 	isStepped := head != nil && len(events) > 0 && c.Level() >= feature.SteppedScans
 	if isStepped {
 		const perEvent = 3 // what an event costs beside its lines
@@ -120,7 +121,7 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 	if p == nil {
 		return nil
 	}
-	if _, known := o.heads.Get(c, rowHead); known { // the event will be applied soon
+	if _, known := o.heads.Get(c, orderrow.HeadKey); known { // the event will be applied soon
 		first, _ := o.parked.Get(c, rows[0])
 		first.Since = c.LogTime()
 		o.parked.Set(c, rows[0], first)

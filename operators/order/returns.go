@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/reference"
@@ -177,7 +178,7 @@ func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, 
 // orderReturns holds a return against the lines of its order.
 type orderReturns struct {
 	*call
-	rows         *orderRows
+	rows         *orderrow.Rows
 	totals       *totalSender
 	notifier     *notifier
 	reporter     *reporter
@@ -206,8 +207,8 @@ func (rt *orderReturns) applyReturn(p *Parked) error {
 		l.Returned += given[i].Quantity
 		rt.noteRefund(l, &given[i], p.Currency)
 		sum.addLine(given[i].Quantity, given[i].UnitPrice, l.Decimals)
-		changed = l.appendNotice(changed, given[i].Quantity, given[i].UnitPrice)
-		rt.rows.setLine(l)
+		changed = l.AppendNotice(changed, given[i].Quantity, given[i].UnitPrice)
+		rt.rows.SetLine(l)
 		if !l.WithoutStock {
 			rt.returnBooker.moveBack(rt.c, p, &event.Line{Line: l.Line, SKU: l.SKU, Quantity: given[i].Quantity}, rt.c.Key()+"/"+p.Document, epcs)
 		}
@@ -225,7 +226,7 @@ func (rt *orderReturns) checkReturn(l *Line, units int64, at state.Time) error {
 	if left := l.Shipped - l.Returned; units > left {
 		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
 	}
-	if l.ShippedAt == rt.head.Placed && rt.head.extras().Imported == ImportedOpen { // nobody has said when it left
+	if l.ShippedAt == rt.head.Placed && rt.head.ReadExtras().Imported == ImportedOpen { // nobody has said when it left
 		return nil
 	}
 	if days := trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
@@ -237,8 +238,8 @@ func (rt *orderReturns) checkReturn(l *Line, units int64, at state.Time) error {
 // noteRefund remembers if only part of the price of a line, or of a discount, is taken back with its units.
 func (rt *orderReturns) noteRefund(l *Line, returned *event.Line, currency string) {
 	price := min(max(returned.UnitPrice, min(0, l.UnitPrice)), max(0, l.UnitPrice))
-	if rt.head.extras().Credited && price != l.UnitPrice && cmp.Or(currency, rt.head.Currency) == rt.head.Currency {
-		rt.head.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
+	if rt.head.ReadExtras().Credited && price != l.UnitPrice && cmp.Or(currency, rt.head.Currency) == rt.head.Currency {
+		rt.head.EditExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
 	}
 }
 

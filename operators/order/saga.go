@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -19,7 +20,7 @@ const (
 // saga takes an attempt from its questions (ask.go) through its rounds of claims to its decision.
 type saga struct {
 	*call
-	rows      *orderRows
+	rows      *orderrow.Rows
 	shared    *sharedCache
 	notifier  *notifier
 	requester *requester
@@ -49,7 +50,7 @@ type saga struct {
 func (sg *saga) measureCapacity() {
 	a := sg.planner.loadUnderPolicy(sg.planner.pinPolicy(), slotInForce, sourcing.Undecided{Parcels: true})
 	if a.market.IsTrimmed && sg.level >= feature.PlaceSearch {
-		sg.rows.openSearch()
+		sg.rows.OpenSearch()
 		sg.beginSearch()
 		return
 	}
@@ -63,8 +64,8 @@ func (sg *saga) measureCapacity() {
 func (sg *saga) askCapacities(keys []string) {
 	sg.head.State, sg.head.Pending = Measuring, int64(len(keys))
 	for _, key := range keys {
-		row := kindCapacity + key
-		sg.rows.setResource(&Resource{Key: row, State: resourceAsked})
+		row := orderrow.KindCapacity + key
+		sg.rows.SetResource(&Resource{Key: row, State: orderrow.ResourceAsked})
 		sg.requester.requestAvailability(row, event.AvailabilityRequested{Order: sg.c.Key(), Attempt: sg.head.Attempt, Resource: key})
 	}
 }
@@ -72,7 +73,7 @@ func (sg *saga) askCapacities(keys []string) {
 // nextRound starts a round with the latest answers. If the attempt's policy is no longer kept, it
 // first measures capacities again under the current one.
 func (sg *saga) nextRound() {
-	if sg.rows.search != nil {
+	if sg.rows.Search != nil {
 		sg.searchAgain()
 		return
 	}
@@ -99,12 +100,12 @@ func (sg *saga) startRound(a *attempt) {
 
 // comparesShadow reports whether the next round is the one that a shadow policy is compared with.
 func (sg *saga) comparesShadow() bool {
-	return sg.head.Round == 0 && !sg.head.extras().Held && !sg.head.isReservation()
+	return sg.head.Round == 0 && !sg.head.ReadExtras().Held && !sg.head.IsReservation()
 }
 
 // claimPlan is startRound once the plan is chosen.
 func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
-	if result.Best.Filled < a.market.Wanted && sg.head.extras().IsDelayed {
+	if result.Best.Filled < a.market.Wanted && sg.head.ReadExtras().IsDelayed {
 		sg.postponeAttempt()
 		return
 	}
@@ -118,7 +119,7 @@ func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
 			sg.head.Round = max(2, sg.head.Round)
 		}
 	}
-	sg.rows.setPlan(a.explainPlan(&sg.explainer, result))
+	sg.rows.SetPlan(a.explainPlan(&sg.explainer, result))
 	assigned := a.assignParts(result)
 	none := assigned == 0 || a.mustFail()
 	if none {
@@ -157,7 +158,7 @@ func (sg *saga) listLaterCapacities(a *attempt) (keys []string) {
 		if p.Why != sourcing.WhyCapacity || !a.market.HasStock(i) {
 			continue
 		}
-		if !sg.rows.hasAskedCapacity(p.Capacity) {
+		if !sg.rows.HasAskedCapacity(p.Capacity) {
 			keys = append(keys, p.Capacity)
 		}
 	}
@@ -178,8 +179,8 @@ func (sg *saga) claimNext(from string) {
 
 // claimFrom returns the first key at or after from with an open claim of this round, or "".
 func (sg *saga) claimFrom(from string) (key string) {
-	sg.rows.resources.scan(itemKey{name: from}, func(r *Resource) bool {
-		if r.isClaimed(&sg.head) {
+	sg.rows.ScanResources(from, func(r *Resource) bool {
+		if r.IsClaimed(&sg.head) {
 			key = r.Key
 		}
 		return key == ""
@@ -193,16 +194,16 @@ func (sg *saga) applyHoldAnswer(row string, e *event.HoldAnswered) bool {
 		sg.requester.answerStaleGrant(e, row)
 		return false
 	}
-	res := sg.rows.editResource(row)
-	if res == nil || res.State != resourceClaimed || res.Round != e.Round {
+	res := sg.rows.EditResource(row)
+	if res == nil || res.State != orderrow.ResourceClaimed || res.Round != e.Round {
 		return false
 	}
-	res.State = resourceGranted
+	res.State = orderrow.ResourceGranted
 	if !e.Granted {
-		res.State, res.Places = resourceRefused, e.Places
+		res.State, res.Places = orderrow.ResourceRefused, e.Places
 		sg.head.Refused++
 	}
-	sg.rows.setResource(res)
+	sg.rows.SetResource(res)
 	sg.advanceRound(row)
 	return true
 }
@@ -225,7 +226,7 @@ func (sg *saga) advanceRound(row string) {
 // is no longer kept.
 func (sg *saga) endRound() {
 	if sg.head.Refused > 0 && sg.head.Round < MaxRounds || sg.planner.isPolicyDropped() {
-		sg.requester.releaseClaims(resourceGranted)
+		sg.requester.releaseClaims(orderrow.ResourceGranted)
 		sg.nextRound()
 		return
 	}
@@ -236,7 +237,7 @@ func (sg *saga) endRound() {
 // reuses what was loaded then, unless the claims have changed it: they can change a place's
 // capacity, and which of more than [sourcing.MaxPlaces] places are kept.
 func (sg *saga) loadClaimed() *attempt {
-	if sg.first != nil && sg.head.Round == 1 && !sg.rows.large {
+	if sg.first != nil && sg.head.Round == 1 && !sg.rows.IsLarge {
 		if a := sg.first.claiming; len(a.market.Places) < sourcing.MaxPlaces && !a.market.AnyLimited {
 			return a
 		}
@@ -252,9 +253,9 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 	switch {
 	case !known || order.head.Pending > 0:
 		return nil
-	case order.head.isPostponed():
+	case order.head.IsPostponed():
 		order.saga.resumeAttempt()
-	case order.head.State == Asking && order.rows.search != nil:
+	case order.head.State == Asking && order.rows.Search != nil:
 		order.saga.resumeSearch()
 	case order.head.State == Holding && order.head.Round >= 2:
 		order.saga.endRound()
@@ -269,7 +270,7 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 	order, known := o.openOrder(c)
 	switch {
-	case !known || order.head.State == Decided || order.head.isPostponed():
+	case !known || order.head.State == Decided || order.head.IsPostponed():
 		return nil
 	case order.head.State == Taking:
 		order.handover.endHandover(&event.HandedOver{Because: "has not answered in time"})
@@ -283,8 +284,8 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 // decideNow decides with what has been granted so far.
 func (sg *saga) decideNow() {
 	if sg.head.State == Holding && sg.planner.isPolicyDropped() {
-		sg.requester.releaseClaims(resourceGranted, resourceClaimed)
-		sg.rows.setPlan(nil)
+		sg.requester.releaseClaims(orderrow.ResourceGranted, orderrow.ResourceClaimed)
+		sg.rows.SetPlan(nil)
 		sg.head.State = Asking
 	}
 	if sg.head.State == Asking || sg.planner.isPolicyDropped() {

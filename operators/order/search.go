@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -20,21 +21,6 @@ import (
 // maxUnsearched is how many shelves an SKU may list without a search. Each limited place in the market costs a question.
 const maxUnsearched = 16
 
-// Search is the state of an attempt's search.
-type Search struct {
-	Frontier sourcing.Frontier `v:"frontier"`
-
-	Question    int64 `v:"question"`     // number of the last one to the SKUs, which their answers repeat
-	Surveys     bool  `v:"surveys"`      // it asks for new surveys
-	HasOverflow bool  `v:"has_overflow"` // an answer to it had no room for all shelves
-
-	InShadow bool          `v:"in_shadow"` // it is the search of the shadow policy
-	Shadow   *ShadowChoice `v:"shadow"`    // what that has found
-
-	Offers int64            `v:"offers"` // places times SKUs that were asked about since the last pause
-	Cause  *operators.Cause `v:"cause"`  // of the attempt, during a pause
-}
-
 // maxStepOffers makes a search pause before its next question to the SKUs, if it would ask too much at once.
 //
 // Limit (orders): Places times SKUs that an order of a large chain asks about in one commit, unless its first question has more.
@@ -45,20 +31,20 @@ const maxStepOffers = 1024
 func (sg *saga) beginSearch() {
 	sg.planner.pinPolicy()
 	_, isQuote := sg.c.(*quoteRun)
-	sg.rows.search.InShadow = sg.shared.load().shadow != nil && sg.comparesShadow() && !isQuote
+	sg.rows.Search.InShadow = sg.shared.load().shadow != nil && sg.comparesShadow() && !isQuote
 	sg.advanceSearch()
 }
 
 // advanceSearch follows the last answer to a step. It takes the next step, or starts a round.
 func (sg *saga) advanceSearch() {
-	s := sg.rows.search
+	s := sg.rows.Search
 	if sg.restartIfOutdated() {
 		sg.askPlaces(true)
 		return
 	}
 	for sg.head.State = Measuring; ; {
 		a := sg.loadSearched()
-		if keys := slices.DeleteFunc(a.market.ListOpenCapacities(), sg.rows.hasAskedCapacity); len(keys) > 0 {
+		if keys := slices.DeleteFunc(a.market.ListOpenCapacities(), sg.rows.HasAskedCapacity); len(keys) > 0 {
 			sg.askCapacities(keys)
 			return
 		}
@@ -82,7 +68,7 @@ func (sg *saga) advanceSearch() {
 
 // restartIfOutdated starts the search again if its answers or its policy are no longer of use, and reports whether it did.
 func (sg *saga) restartIfOutdated() (isRestarted bool) {
-	s := sg.rows.search
+	s := sg.rows.Search
 	if s.HasOverflow {
 		s.HasOverflow = false
 		isRestarted = s.Frontier.Narrow()
@@ -99,7 +85,7 @@ func (sg *saga) restartIfOutdated() (isRestarted bool) {
 }
 
 func (sg *saga) loadSearched() *attempt {
-	if sg.rows.search.InShadow {
+	if sg.rows.Search.InShadow {
 		return sg.planner.bindShadow().loadRows(countFree)
 	}
 	return sg.planner.loadAttempt(slotInForce, countFree)
@@ -107,13 +93,13 @@ func (sg *saga) loadSearched() *attempt {
 
 // searchAgain follows a refused claim. Others have taken stock, so all that the search knows may be out of date.
 func (sg *saga) searchAgain() {
-	sg.rows.search.Frontier.Reopen()
+	sg.rows.Search.Frontier.Reopen()
 	sg.askPlaces(true)
 }
 
 // askPlaces asks the SKUs about the named places, at once or after a pause.
 func (sg *saga) askPlaces(withSurveys bool) {
-	s := sg.rows.search
+	s := sg.rows.Search
 	s.Surveys, sg.head.State, sg.head.Pending = withSurveys, Asking, 0
 	_, isQuote := sg.c.(*quoteRun)
 	if isQuote || s.Offers == 0 || s.Offers+sg.countOffers() <= maxStepOffers {
@@ -126,12 +112,12 @@ func (sg *saga) askPlaces(withSurveys bool) {
 
 // countOffers bounds the offers that the named places make.
 func (sg *saga) countOffers() int64 {
-	return int64(len(sg.rows.search.Frontier.Named) * sg.rows.countDemands())
+	return int64(len(sg.rows.Search.Frontier.Named) * sg.rows.CountDemands())
 }
 
 // resumeSearch ends a pause.
 func (sg *saga) resumeSearch() {
-	s := sg.rows.search
+	s := sg.rows.Search
 	if timers, ok := sg.c.(operators.Deferring); ok && s.Cause != nil {
 		timers.RestoreCause(*s.Cause)
 	}
@@ -141,7 +127,7 @@ func (sg *saga) resumeSearch() {
 
 // sendQuestions asks each SKU that has given a survey. The others have listed all their places already.
 func (sg *saga) sendQuestions() {
-	s := sg.rows.search
+	s := sg.rows.Search
 	s.Question++
 	s.Offers += sg.countOffers()
 	if s.Surveys || s.Frontier.HasDropped {
@@ -150,12 +136,12 @@ func (sg *saga) sendQuestions() {
 	question := &event.PlaceQuestion{Locations: s.Frontier.Named, WithEmpty: sg.needsEmptyShelves(),
 		Survey: s.Surveys, Numbered: sg.shared.load().firstQuestion.Numbered, After: s.Frontier.After}
 	sg.askSKUs(event.AvailabilityRequested{Round: s.Question, Search: question}, func(row string) bool {
-		res := sg.rows.editResource(row)
+		res := sg.rows.EditResource(row)
 		if res.Survey == nil {
 			return false
 		}
-		res.State = resourceAsked
-		sg.rows.setResource(res)
+		res.State = orderrow.ResourceAsked
+		sg.rows.SetResource(res)
 		return true
 	})
 	if sg.head.Pending == 0 { // they have failed
@@ -167,33 +153,13 @@ func (sg *saga) sendQuestions() {
 // holds its last units, or because a rule about its line adds to the cost of its place.
 func (sg *saga) needsEmptyShelves() bool {
 	hasRules := func(p *event.Policy) bool { return p != nil && len(p.Allocation.Rules) > 0 }
-	return sg.head.extras().Store != "" || sg.head.extras().Held || hasRules(sg.planner.attemptPolicy()) || sg.rows.search.InShadow && hasRules(sg.shared.load().shadow)
+	return sg.head.ReadExtras().Store != "" || sg.head.ReadExtras().Held || hasRules(sg.planner.attemptPolicy()) || sg.rows.Search.InShadow && hasRules(sg.shared.load().shadow)
 }
 
 // forgetCapacities deletes the answers of the places that have left the market.
 func (sg *saga) forgetCapacities() {
-	sg.rows.resources.deleteWhere(func(r *Resource) bool {
-		key := resourceOf(r.Key)
-		return !isStock(r.Key) && !hold.IsLoadsKey(key) && !sg.rows.search.Frontier.IsNamed(key[:strings.LastIndexByte(key, '/')])
+	sg.rows.DeleteResources(func(r *Resource) bool {
+		key := orderrow.ResourceOf(r.Key)
+		return !orderrow.IsStock(r.Key) && !hold.IsLoadsKey(key) && !sg.rows.Search.Frontier.IsNamed(key[:strings.LastIndexByte(key, '/')])
 	})
-}
-
-// applySurvey notes what an answer has for a search, and begins one if need be.
-func (w *orderRows) applySurvey(res *Resource, e *event.AvailabilityAnswered) {
-	if e.Survey != nil || e.Fault != "" {
-		res.Survey = e.Survey
-	}
-	res.Loads = e.Loads
-	w.openSearch()
-	if e.Overflow {
-		w.search.HasOverflow = true
-	}
-}
-
-// openSearch gives the attempt a search, unless it has one.
-func (w *orderRows) openSearch() {
-	if w.search == nil {
-		w.searchMemory = Search{}
-		w.search = &w.searchMemory
-	}
 }

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
 )
@@ -17,8 +18,8 @@ func (d *decision) settleClaims() {
 	for i := range d.skus {
 		s := &d.skus[i]
 		if !d.isGranted(s.resource) {
-			if s.resource.State == resourceClaimed && s.resource.Round == d.head.Round {
-				d.requester.releaseClaim(kindStock+s.Name, reasonReplan, nil)
+			if s.resource.State == orderrow.ResourceClaimed && s.resource.Round == d.head.Round {
+				d.requester.releaseClaim(orderrow.KindStock+s.Name, reasonReplan, nil)
 			}
 			d.dropParts(s, func(event.Part) bool { return true })
 			continue
@@ -31,7 +32,7 @@ func (d *decision) settleClaims() {
 			return !d.capacityGranted(k)
 		})
 		if len(lost) > 0 {
-			d.requester.releaseClaim(kindStock+s.Name, reasonReplan, lost)
+			d.requester.releaseClaim(orderrow.KindStock+s.Name, reasonReplan, lost)
 		}
 	}
 	if d.extras.Held {
@@ -47,7 +48,7 @@ func (d *decision) settleClaims() {
 			d.fallBackOnHeld()
 		}
 	}
-	if d.rows.resources.count() > len(d.skus) {
+	if d.rows.CountResources() > len(d.skus) {
 		d.releaseUnusedCapacities()
 	}
 	for i := range d.skus {
@@ -61,18 +62,18 @@ func (d *decision) settleClaims() {
 
 func (d *decision) releaseUnusedCapacities() {
 	used := d.usedPlaces()
-	for _, r := range d.rows.listResources(nil, kindCapacity) {
-		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.market.Places[k].Capacity == r.Key }) {
-			d.releaseCapacity(resourceOf(r.Key))
+	for _, r := range d.rows.ListResources(nil, orderrow.KindCapacity) {
+		if !slices.ContainsFunc(used, func(k int) bool { return orderrow.KindCapacity+d.market.Places[k].Capacity == r.Key }) {
+			d.releaseCapacity(orderrow.ResourceOf(r.Key))
 		}
 	}
 }
 
 func (d *decision) isGranted(r *Resource) bool {
-	if r.State == resourceClaimed && planted.Is("allocation: no answer in time taken for a grant") {
+	if r.State == orderrow.ResourceClaimed && planted.Is("allocation: no answer in time taken for a grant") {
 		return r.Round == d.head.Round
 	}
-	return r.State == resourceGranted && r.Round == d.head.Round
+	return r.State == orderrow.ResourceGranted && r.Round == d.head.Round
 }
 
 // capacityGranted reports whether a place may send a parcel. One that was unlimited when its goods
@@ -86,7 +87,7 @@ func (d *decision) capacityGranted(k int) bool {
 		return !d.isCapacityClaimed(p.Location)
 	}
 	for day := range state.Time(sourcing.MaxParcelDays) {
-		r, _ := d.rows.readResource(kindCapacity + hold.CapacityKey(p.Location, d.head.Started+day*state.Day))
+		r, _ := d.rows.ReadResource(orderrow.KindCapacity + hold.CapacityKey(p.Location, d.head.Started+day*state.Day))
 		if r.Round == d.head.Round {
 			return false
 		}
@@ -95,7 +96,7 @@ func (d *decision) capacityGranted(k int) bool {
 }
 
 func (d *decision) parcelGranted(p *sourcing.Place) bool {
-	r, _ := d.rows.readResource(kindCapacity + p.Capacity)
+	r, _ := d.rows.ReadResource(orderrow.KindCapacity + p.Capacity)
 	return d.isGranted(&r)
 }
 
@@ -103,7 +104,7 @@ func (d *decision) parcelGranted(p *sourcing.Place) bool {
 func (d *decision) releaseStock() {
 	for i := range d.skus {
 		if s := &d.skus[i]; s.hasParts() {
-			d.requester.releaseClaim(kindStock+s.Name, reasonReplan, nil)
+			d.requester.releaseClaim(orderrow.KindStock+s.Name, reasonReplan, nil)
 		}
 	}
 	d.clearParts()
@@ -111,9 +112,9 @@ func (d *decision) releaseStock() {
 
 // releaseCapacity releases the claim on an unused parcel.
 func (d *decision) releaseCapacity(key string) {
-	r, _ := d.rows.readResource(kindCapacity + key)
-	if r.Round == d.head.Round && (r.State == resourceGranted || r.State == resourceClaimed) {
-		d.requester.releaseClaim(kindCapacity+key, reasonReplan, nil)
+	r, _ := d.rows.ReadResource(orderrow.KindCapacity + key)
+	if r.Round == d.head.Round && (r.State == orderrow.ResourceGranted || r.State == orderrow.ResourceClaimed) {
+		d.requester.releaseClaim(orderrow.KindCapacity+key, reasonReplan, nil)
 	}
 }
 
@@ -140,8 +141,8 @@ func (d *decision) dropParts(s *skuDemand, fn func(p event.Part) bool) []event.H
 
 // isCapacityClaimed reports whether this round has claimed a parcel of a location, on any day.
 func (a *attempt) isCapacityClaimed(location string) bool {
-	return slices.ContainsFunc(a.rows.listResources(nil, kindCapacity), func(r *Resource) bool {
-		key := resourceOf(r.Key)
+	return slices.ContainsFunc(a.rows.ListResources(nil, orderrow.KindCapacity), func(r *Resource) bool {
+		key := orderrow.ResourceOf(r.Key)
 		return r.Round == a.head.Round && key[:strings.LastIndexByte(key, '/')] == location
 	})
 }

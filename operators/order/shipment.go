@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -20,7 +21,7 @@ import (
 // shipping books the goods that have left, in a parcel or with their customer.
 type shipping struct {
 	*call
-	rows        *orderRows
+	rows        *orderrow.Rows
 	shared      *sharedCache
 	totals      *totalSender
 	changes     *changeLog
@@ -63,12 +64,12 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		changed, err = sh.shipSubstitutes(&s, changed)
 	}
 	if err == nil && s.hasExcess {
-		err = sh.rows.checkWorth()
+		err = sh.rows.CheckWorth()
 	}
 	if err != nil {
 		return err
 	}
-	if sh.head.extras().WithoutStock {
+	if sh.head.ReadExtras().WithoutStock {
 		changed = sh.shipWithoutStock(&s, changed)
 	}
 	if s.sum.sum.Lines == 0 && sh.level >= feature.ShipmentsAsSent {
@@ -89,7 +90,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		sh.reporter.countShipment(p.Time, s.sent.listChanged(), changed, 1)
 	}
 	s.sum.emit()
-	if x := sh.head.extras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {
+	if x := sh.head.ReadExtras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {
 		if err := sh.recordShipment(&s); err != nil {
 			return err
 		}
@@ -100,7 +101,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 // applyCumulative books those goods of a shipment that earlier ones have not.
 func (sh *shipping) applyCumulative(p *Parked) error {
 	var tally trade.ShipmentTally
-	lines, followsCancellation := sh.rows.listLines(nil), sh.documentLog.LatestCancellation(sh.c) < p.Time
+	lines, followsCancellation := sh.rows.ListLines(nil), sh.documentLog.LatestCancellation(sh.c) < p.Time
 	for _, l := range lines {
 		tally.AddLine(event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}, l.Shipped, l.Reserved()+l.Unshipped)
 		for _, part := range l.Parts {
@@ -151,7 +152,7 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 		}
 		got := s.sent.takeParts(l, units, false, at)
 		if l.WithoutStock {
-			got = takeUnits(&l.Unshipped, units)
+			got = orderrow.TakeUnits(&l.Unshipped, units)
 		} else if got < units && (len(p.Lines) > 0 || !reservedThere) {
 			ordered := l.Quantity
 			got += sh.shipUnreserved(s, l, units-got)
@@ -177,17 +178,17 @@ func (sh *shipping) rejectShipment(l *Line, units, got int64) error {
 // guessUnits says what a shipment without lines means at a location where nothing is reserved.
 func (sh *shipping) guessUnits(lines []Line, location string) func(*Line) int64 {
 	former := func(l *Line) int64 {
-		if sh.rows.isEdited() { // an edit may have removed units that had left
-			return l.formerAt(location)
+		if sh.rows.IsEdited() { // an edit may have removed units that had left
+			return l.FormerAt(location)
 		}
-		return min(l.formerAt(location), l.Quantity-l.Shipped)
+		return min(l.FormerAt(location), l.Quantity-l.Shipped)
 	}
 	allocated := func(l *Line) int64 { return l.Reserved() + l.Expired }
 	isAny := func(units func(*Line) int64) bool {
 		return slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && units(&l) > 0 })
 	}
 	switch {
-	case sh.level < feature.ShipmentsAsSent || location == "" || isAny(former) || sh.rows.hasShipped():
+	case sh.level < feature.ShipmentsAsSent || location == "" || isAny(former) || sh.rows.HasShipped():
 		return former
 	case isAny(allocated):
 		return allocated
@@ -203,8 +204,8 @@ func (sh *shipping) addShipped(s *shipment, l *Line, units int64, changed []even
 	l.Shipped += units
 	l.ShippedAt = max(l.ShippedAt, s.p.Time)
 	s.sum.addLine(units, l.UnitPrice, l.Decimals)
-	sh.rows.setLine(l)
-	return l.appendNotice(changed, units, l.UnitPrice)
+	sh.rows.SetLine(l)
+	return l.AppendNotice(changed, units, l.UnitPrice)
 }
 
 // shipUnreserved ships units that are not reserved at the shipment's location, and returns how many. They replace
@@ -222,7 +223,7 @@ func (sh *shipping) shipUnreserved(s *shipment, l *Line, units int64) int64 {
 		rest := from.Quantity - s.elsewhere.takeParts(l, from.Quantity, true, anyPart)
 		rest -= sh.releaser.cancelBackorder(l, rest)
 		for _, bucket := range []*int64{&l.Expired, &l.Failed, &l.Cancelled} {
-			rest -= takeUnits(bucket, rest)
+			rest -= orderrow.TakeUnits(bucket, rest)
 		}
 		sh.totals.restoreUnits(l, rest)
 	}
@@ -255,7 +256,7 @@ func (s *shipment) noteUnreserved(before, l *Line, location string) {
 	l.Excess, l.Substituted = l.Excess+note.Excess, min(l.Substituted, l.Cancelled)
 	s.unreserved[l.Line] = note
 	s.hasExcess = s.hasExcess || note.Excess > 0
-	s.added = l.appendNotice(s.added, note.Excess+note.Cancelled+before.Failed-l.Failed, l.UnitPrice)
+	s.added = l.AppendNotice(s.added, note.Excess+note.Cancelled+before.Failed-l.Failed, l.UnitPrice)
 	if !slices.Contains(s.withoutParcel, location) {
 		s.withoutParcel = append(s.withoutParcel, location)
 	}
@@ -274,13 +275,13 @@ func (u *releaseBatch) addUnclaimed(l *Line, part event.HoldPart) {
 
 // shipWithoutStock lets fees and discounts go with the first goods, since no warehouse lists them.
 func (sh *shipping) shipWithoutStock(s *shipment, changed []event.Line) []event.Line {
-	lines := sh.rows.copyLines()
-	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.roomFor(kindShipped) > 0 })) {
+	lines := sh.rows.CopyLines()
+	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.RoomFor(kindShipped) > 0 })) {
 		return changed
 	}
 	for i := range lines {
 		if l := &lines[i]; l.Unshipped > 0 && !slices.ContainsFunc(changed, func(c event.Line) bool { return c.Line == l.Line }) {
-			changed = sh.addShipped(s, l, takeUnits(&l.Unshipped, l.Unshipped), changed)
+			changed = sh.addShipped(s, l, orderrow.TakeUnits(&l.Unshipped, l.Unshipped), changed)
 		}
 	}
 	return changed
@@ -319,13 +320,13 @@ func (sh *shipping) recordShipment(s *shipment) error {
 func (sh *shipping) countParcel(s *shipment, location string) {
 	l := sh.Locations.Get(sh.c, location)
 	claimed := slices.ContainsFunc(s.sent.attempts, func(t attemptLines) bool {
-		return sh.parcels.Stored(sh.c, parcelRow(t.attempt, location)) != nil
+		return sh.parcels.Stored(sh.c, orderrow.ParcelRow(t.attempt, location)) != nil
 	})
 	if l == nil || l.DailyCapacity == 0 || claimed {
 		return
 	}
 	day := int64(s.p.Time / state.Day)
-	if shared := sh.shared.load(); shared.policy.Allocation.LocalDays || shared.network.HasServices() || sh.head.extras().Pickup != nil {
+	if shared := sh.shared.load(); shared.policy.Allocation.LocalDays || shared.network.HasServices() || sh.head.ReadExtras().Pickup != nil {
 		day, _ = shared.network.Zones.LocalTime(l.Timezone, s.p.Time)
 	}
 	key := hold.CapacityKey(location, state.Time(day)*state.Day)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -29,7 +30,7 @@ func (a *attempt) describeFailure() string {
 		return a.describeShortage(s)
 	case a.market.UsableUnits(near) == 0:
 		return a.market.DescribeOffer(near, s.SKU)
-	case s.resource.State == resourceRefused:
+	case s.resource.State == orderrow.ResourceRefused:
 		return a.describeShortage(s)
 	}
 	return "can't be filled whole"
@@ -42,7 +43,7 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	if s.resource.Fault != "" {
 		return "fault:" + s.resource.Fault
 	}
-	if s.resource.State == resourceAsked || a.timedOut && a.rows.search != nil && a.head.State != Holding {
+	if s.resource.State == orderrow.ResourceAsked || a.timedOut && a.rows.Search != nil && a.head.State != Holding {
 		return whyTimedOut
 	}
 	if len(s.Offers) == 0 && s.Survey == nil && len(s.Listed) == 0 {
@@ -58,7 +59,7 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 		}
 	}
 	switch {
-	case s.resource.State == resourceRefused:
+	case s.resource.State == orderrow.ResourceRefused:
 		return "taken by others"
 	case usable > 0 && a.timedOut && a.c.Level() >= feature.TimeoutReason:
 		return whyTimedOut

@@ -22,12 +22,12 @@ func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
 func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
 	locations, items := []string{""}, map[string][]event.StatisticItem{}
 	for _, sent := range lines {
-		if l, _ := rp.rows.readLine(sent.Line); l.WithoutStock {
+		if l, _ := rp.rows.ReadLine(sent.Line); l.WithoutStock {
 			items[""] = append(items[""], newStatisticItem(&l, sent.Quantity, sign))
 		}
 	}
 	for _, sent := range goods {
-		l, _ := rp.rows.readLine(sent.Line)
+		l, _ := rp.rows.ReadLine(sent.Line)
 		for _, p := range sent.Parts {
 			if items[p.Location] == nil && (p.Location != "" || rp.level < feature.UnplacedShipments) {
 				locations = append(locations, p.Location)
@@ -44,11 +44,11 @@ func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, line
 // reportDemand tells the destination's catchment of an online order, served or not.
 func (rp *reporter) reportDemand() {
 	h := &rp.head
-	if h.Attempt > 1 || h.Destination == nil || rp.head.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
+	if h.Attempt > 1 || h.Destination == nil || rp.head.IsReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
 		return
 	}
 	e := &event.DemandObserved{Lat: blurDegrees(h.Destination.Lat), Lon: blurDegrees(h.Destination.Lon)}
-	for _, l := range rp.rows.listLines(nil) {
+	for _, l := range rp.rows.ListLines(nil) {
 		if !l.WithoutStock {
 			e.Items = append(e.Items, event.ItemDemand{SKU: l.SKU, Online: l.Quantity})
 		}
@@ -58,8 +58,8 @@ func (rp *reporter) reportDemand() {
 
 // sampleOrder tells package bidprice where orders go. The destination must have coordinates.
 func (rp *reporter) sampleOrder(skus int) {
-	if to := rp.head.Destination; rp.head.Attempt == 1 && rp.head.extras().Pickup == nil && skus > 0 &&
-		rp.shared.load().demandMap.Wants(rp.c.Key()) && !rp.head.isReservation() {
+	if to := rp.head.Destination; rp.head.Attempt == 1 && rp.head.ReadExtras().Pickup == nil && skus > 0 &&
+		rp.shared.load().demandMap.Wants(rp.c.Key()) && !rp.head.IsReservation() {
 		rp.Sampled.Emit(rp.c, event.DestinationsKey, &event.OrderSampled{Lat: blurDegrees(to.Lat), Lon: blurDegrees(to.Lon), SKUs: int64(skus)})
 	}
 }

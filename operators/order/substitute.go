@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -25,7 +26,7 @@ const (
 
 // shipSubstitutes cancels the replaced units, and ships each substitute as a new line.
 func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.Line, error) {
-	all := sh.rows.listLines(nil)
+	all := sh.rows.ListLines(nil)
 	if err := sh.checkKeptLines(len(all) + len(s.p.Substitutes)); err != nil {
 		return nil, err
 	}
@@ -71,9 +72,9 @@ func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []
 	}
 	cancelled, released := sh.totals.newTotal(trade.OutcomeCancelled), sh.totals.newTotal(trade.OutcomeReleased)
 	for _, g := range given {
-		l, _ := sh.rows.readLine(g.Line)
-		if l.WithoutStock || g.Quantity > l.roomFor(kindShipped) {
-			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.roomFor(kindShipped)-l.Unshipped)
+		l, _ := sh.rows.ReadLine(g.Line)
+		if l.WithoutStock || g.Quantity > l.RoomFor(kindShipped) {
+			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.RoomFor(kindShipped)-l.Unshipped)
 		}
 		rest := g.Quantity
 		for _, at := range []func(*ReservedPart) bool{func(r *ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {
@@ -82,12 +83,12 @@ func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []
 		}
 		released.addLine(g.Quantity-rest, l.UnitPrice, l.Decimals)
 		rest -= sh.releaser.cancelBackorder(&l, rest)
-		rest -= takeUnits(&l.Expired, rest)
+		rest -= orderrow.TakeUnits(&l.Expired, rest)
 		l.Failed, l.Cancelled, l.Substituted = l.Failed-rest, l.Cancelled+g.Quantity, l.Substituted+g.Quantity
-		sh.rows.setLine(&l)
+		sh.rows.SetLine(&l)
 		cancelled.addLine(g.Quantity, l.UnitPrice, l.Decimals)
 		paid += event.Amount(l.UnitPrice, g.Quantity, l.Decimals)
-		s.removed = l.appendNotice(s.removed, g.Quantity-rest, l.UnitPrice) // failed units never counted as bought
+		s.removed = l.AppendNotice(s.removed, g.Quantity-rest, l.UnitPrice) // failed units never counted as bought
 		s.substituted = append(s.substituted, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity})
 	}
 	cancelled.emit()

@@ -6,61 +6,10 @@ import (
 	"anabranch.dev/state"
 )
 
-// An order's terms are stored or answered in three places: its head and the answer to a lookup, which are here, and
+// An order's terms are stored or answered in three places: the answer to a lookup, which is here, its head, in package orderrow, and
 // a parked edit, in package terms. Their layouts are released, so each has fields of its own for the terms.
 // A new term gets a field in [Extras], [Edit] and [State], and a line in the two functions that follow each of them.
 // A term that is a string or a list must also be counted by [Head.MostBytes].
-
-// Extras is the part of a head that most orders do without.
-type Extras struct {
-	Pickup       *event.Pickup `v:"pickup"`        // as it was placed
-	Store        string        `v:"store"`         // of the pickup, once it is known
-	Service      string        `v:"service"`       // the only one that may deliver
-	Reservation  string        `v:"reservation"`   // the last that it was to take over
-	Owner        string        `v:"owner"`         // of a reservation; empty in an order
-	Bundles      bool          `v:"bundles"`       // it has had lines that are parts of one
-	WithoutStock bool          `v:"without_stock"` // it has had such lines
-	Changes      int64         `v:"changes"`       // rows of its history
-	Credited     bool          `v:"credited"`      // it was placed while credit was on
-	Unrefunded   state.Decimal `v:"unrefunded"`    // if it is credited: by how much returns were paid back below the ordered price
-
-	// Of the running attempt.
-	Held      bool       `v:"held"`      // some demands have held units
-	Preferred string     `v:"preferred"` // the place that serves, if it has everything
-	Now       state.Time `v:"now"`       // from when dates count; 0: Started
-
-	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
-
-	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
-	IndexedFrom   int64  `v:"indexed_from" since:"feature.SteppedScans" rare:"true"` // see [changeLog.indexEntry]; 0 if no entry is
-	// All shipments after its first [maxInferredAttempts] attempts have entered the history. An order that was beyond it below the level lacks this.
-	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
-
-	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see delayed.go
-}
-
-// storeTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
-// Extras are touched only for a term that changes, so that most orders have none.
-func (h *Head) storeTerms(t *terms.Terms) {
-	h.Channel, h.Currency, h.Location, h.Staff = t.Channel, t.Currency, t.Location, t.Staff
-	h.Destination, h.PromisedBy, h.Backorder = t.Destination, t.PromisedBy, t.Backorder
-	x := h.extras()
-	if !t.HasDelivery(x.Pickup, x.Service) {
-		h.setDelivery(t.Pickup, t.Service)
-	}
-	if t.LocationGroup != x.LocationGroup {
-		h.editExtras().LocationGroup = t.LocationGroup
-	}
-}
-
-// readTerms sets all terms but the lines and the buyer to those of the head. It fills t in place because
-// every attempt does so.
-func (h *Head) readTerms(t *terms.Terms) {
-	x := h.extras()
-	t.Channel, t.Currency, t.Location, t.Staff = h.Channel, h.Currency, h.Location, h.Staff
-	t.Destination, t.PromisedBy, t.Backorder = h.Destination, h.PromisedBy, h.Backorder
-	t.Pickup, t.Service, t.Reservation, t.LocationGroup = x.Pickup, x.Service, x.Reservation, x.LocationGroup
-}
 
 // State answers a [Question].
 type State struct {
@@ -89,15 +38,15 @@ type State struct {
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 }
 
-// storeTerms shows all terms but the lines and the buyer.
-func (s *State) storeTerms(t *terms.Terms) {
+// StoreTerms shows all terms but the lines and the buyer.
+func (s *State) StoreTerms(t *terms.Terms) {
 	s.Origin, s.Currency = event.Origin{Channel: t.Channel, Location: t.Location, Staff: t.Staff}, t.Currency
 	s.Destination, s.PromisedBy, s.Backorder = t.Destination, t.PromisedBy, t.Backorder
 	s.Pickup, s.Service, s.Reservation, s.LocationGroup = newPickupState(t.Pickup), t.Service, t.Reservation, t.LocationGroup
 }
 
-// readTerms sets all terms but the lines and the buyer to those that are shown.
-func (s *State) readTerms(t *terms.Terms) {
+// ReadTerms sets all terms but the lines and the buyer to those that are shown.
+func (s *State) ReadTerms(t *terms.Terms) {
 	t.Channel, t.Currency, t.Location, t.Staff = s.Origin.Channel, s.Currency, s.Origin.Location, s.Origin.Staff
 	t.Destination, t.PromisedBy, t.Backorder = s.Destination, s.PromisedBy, s.Backorder
 	t.Pickup, t.Service, t.Reservation, t.LocationGroup = s.Pickup.asPlaced(), s.Service, s.Reservation, s.LocationGroup

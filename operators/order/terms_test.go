@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
 
@@ -29,17 +30,11 @@ func setExample(t *testing.T, v reflect.Value) {
 	}
 }
 
-// editHolder gives an edit the method names of the other holders.
-type editHolder struct{ Edit }
-
-func (e *editHolder) storeTerms(t *terms.Terms) { e.StoreTerms(t) }
-func (e *editHolder) readTerms(t *terms.Terms)  { e.ReadTerms(t) }
-
 // Each term comes back from each place that is to hold it.
 func TestEveryTermIsStored(t *testing.T) {
 	type holder interface {
-		storeTerms(*terms.Terms)
-		readTerms(*terms.Terms)
+		StoreTerms(*terms.Terms)
+		ReadTerms(*terms.Terms)
 	}
 	for field := range reflect.TypeFor[terms.Terms]().Fields() {
 		tag := field.Tag.Get("term")
@@ -51,15 +46,15 @@ func TestEveryTermIsStored(t *testing.T) {
 			holders = append(holders, new(Head))
 		}
 		if tag != "fixed" {
-			holders = append(holders, new(editHolder))
+			holders = append(holders, new(Edit))
 		}
 		var set terms.Terms
 		setExample(t, reflect.ValueOf(&set).Elem().FieldByName(field.Name))
 		for _, h := range holders {
 			for _, want := range []terms.Terms{set, {}} { // an edit may take a term away again
 				var got terms.Terms
-				h.storeTerms(&want)
-				h.readTerms(&got)
+				h.StoreTerms(&want)
+				h.ReadTerms(&got)
 				if !reflect.DeepEqual(got, want) {
 					t.Errorf("%s in %T is read as %+v; want %+v", field.Name, h, got, want)
 				}
@@ -71,7 +66,7 @@ func TestEveryTermIsStored(t *testing.T) {
 func TestEveryFieldOfALineIsStored(t *testing.T) {
 	var want event.Line
 	setExample(t, reflect.ValueOf(&want).Elem())
-	if got := ListOrdered([]Line{newLine(&want)}); len(got) != 1 || got[0] != want {
+	if got := ListOrdered([]Line{orderrow.NewLine(&want)}); len(got) != 1 || got[0] != want {
 		t.Errorf("the line is read as %+v; want %+v", got, want)
 	}
 }

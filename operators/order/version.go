@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -23,17 +24,6 @@ const (
 	CodeEditOutdated = "edit_outdated"
 )
 
-// Version is the newest version of an order. Only an order that came in several has the row.
-type Version struct {
-	Time    state.Time `v:"time"`  // event time
-	Goods   uint64     `v:"goods"` // this and the next: see [terms.Hashes]
-	Content uint64     `v:"content"`
-	Edits   int64      `v:"edits"`   // accepted so far
-	Applied int64      `v:"applied"` // the last edit that took effect: later ones are parked
-}
-
-const rowVersion = "version"
-
 // Kinds of documents by which the versions of an order are recognised.
 const (
 	kindVersionID      = "version id"
@@ -44,7 +34,7 @@ const (
 // versionLog remembers the versions in which an order has come, and compares a further one with them.
 type versionLog struct {
 	*call
-	rows        *orderRows
+	rows        *orderrow.Rows
 	parking     *parking
 	documentLog *documentLog
 
@@ -80,8 +70,8 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 		return r // most repeats are, and nothing else counts for them
 	}
 
-	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.isReservation(), vl.rows.hasShipped()
-	r.IsImported, r.WasClosed = vl.level >= feature.TableChanges && h.extras().Imported != "", vl.documentLog.LatestClosing(vl.c) != 0
+	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.IsReservation(), vl.rows.HasShipped()
+	r.IsImported, r.WasClosed = vl.level >= feature.TableChanges && h.ReadExtras().Imported != "", vl.documentLog.LatestClosing(vl.c) != 0
 	if vl.level >= feature.OrderChanges {
 		r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
 	}
@@ -93,7 +83,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	r.KnownGoods = r.sent.Goods == r.newest.Goods || vl.hasSeen(kindVersionGoods, r.sent.Goods)
 	r.KnownContent = vl.hasSeen(kindVersionContent, r.sent.Content)
 	r.Unchanged = r.sent.Content == r.newest.Content && !vl.changesUnhashed(&r)
-	r.SaysReopen = r.SaysReopen && !vl.documentLog.KeepsCancellation(vl.c, r.Repeat, h.extras().Imported == ImportedPast)
+	r.SaysReopen = r.SaysReopen && !vl.documentLog.KeepsCancellation(vl.c, r.Repeat, h.ReadExtras().Imported == ImportedPast)
 	return r
 }
 
@@ -103,8 +93,8 @@ func (vl *versionLog) changesUnhashed(r *repeat) bool {
 		return true
 	}
 	// Another reservation is of use only to an order that may still lack units.
-	namesAnother := r.terms.Reservation != "" && r.terms.Reservation != vl.head.extras().Reservation
-	return namesAnother && (vl.head.State != Decided || vl.rows.hasFailed())
+	namesAnother := r.terms.Reservation != "" && r.terms.Reservation != vl.head.ReadExtras().Reservation
+	return namesAnother && (vl.head.State != Decided || vl.rows.HasFailed())
 }
 
 func (vl *versionLog) hasSeen(kind string, hash uint64) bool {
@@ -115,7 +105,7 @@ func (vl *versionLog) hasSeen(kind string, hash uint64) bool {
 func (vl *versionLog) findLatestTime(newest *Version) state.Time {
 	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
 	latest := max(newest.Time, retried.Time, vl.documentLog.LatestClosing(vl.c))
-	if vl.head.isReservation() { // a version from before its end must not revive it
+	if vl.head.IsReservation() { // a version from before its end must not revive it
 		latest = max(latest, vl.documentLog.LatestDocument(vl.c, kindCancelled, ""))
 	}
 	return latest
@@ -155,7 +145,7 @@ func (vl *versionLog) recordNewest(r *repeat) *Parked {
 	vl.recordReplaced(&r.newest)
 	v := r.sent
 	v.Edits, v.Applied = r.newest.Edits+1, r.newest.Applied
-	vl.versions.Set(vl.c, rowVersion, v)
+	vl.versions.Set(vl.c, orderrow.VersionKey, v)
 	edit := &Edit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
 	edit.StoreTerms(&r.terms)
 	return &Parked{Kind: kindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
@@ -173,11 +163,11 @@ func (vl *versionLog) recordReplaced(v *Version) {
 // readVersion returns the newest version. The first is derived from the order, so that placing
 // one need not hash it.
 func (vl *versionLog) readVersion() Version {
-	if v, edited := vl.versions.Get(vl.r, rowVersion); edited {
+	if v, edited := vl.versions.Get(vl.r, orderrow.VersionKey); edited {
 		return v
 	}
-	t := terms.Terms{Lines: ListOrdered(vl.rows.copyLines())}
-	vl.head.readTerms(&t)
+	t := terms.Terms{Lines: ListOrdered(vl.rows.CopyLines())}
+	vl.head.ReadTerms(&t)
 	return newVersion(&t, vl.head.Placed)
 }
 
@@ -202,12 +192,12 @@ func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	if vl.head.State != Decided {
 		return false, vl.parking.HasCancellation(vl.c)
 	}
-	cancelled = isCancelled(vl.rows.listLines(nil))
+	cancelled = isCancelled(vl.rows.ListLines(nil))
 	if !vl.parking.HasQueue(vl.c) {
 		return cancelled, false
 	}
 	// A reopening may still be among the parked events. Its time alone can't tell, since a later cancellation may have the same.
-	v, _ := vl.versions.Get(vl.r, rowVersion)
+	v, _ := vl.versions.Get(vl.r, orderrow.VersionKey)
 	isReopening := v.Applied < v.Edits && vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= max(at, 1)
 	return cancelled && !isReopening, vl.parking.HasCancellation(vl.c)
 }

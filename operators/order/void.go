@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 )
 
@@ -42,7 +43,7 @@ func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) 
 // voider takes a shipment back.
 type voider struct {
 	*call
-	rows        *orderRows
+	rows        *orderrow.Rows
 	shared      *sharedCache
 	totals      *totalSender
 	changes     *changeLog
@@ -74,7 +75,7 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 	var locations []string
 	released := vd.totals.newTotal(trade.OutcomeReleased)
 	for _, c := range shipped {
-		l, _ := vd.rows.readLine(c.Line)
+		l, _ := vd.rows.ReadLine(c.Line)
 		if out := l.Shipped - l.Returned; c.Quantity > out {
 			return operators.Rejectf(CodeVoidExceeds, "line %d: %d voided, %d are out", c.Line, c.Quantity, out)
 		}
@@ -82,30 +83,30 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 		l.Shipped, l.Quantity, l.Excess, l.Cancelled = l.Shipped-c.Quantity, l.Quantity-excess, l.Excess-excess, l.Cancelled+c.Cancelled
 		addDifference(&unshipped, &Line{Quantity: c.Quantity, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
 		addDifference(&ordered, &Line{Quantity: before.Quantity, UnitPrice: l.UnitPrice}, &Line{Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
-		removed = l.appendNotice(removed, excess+c.Cancelled, l.UnitPrice)
+		removed = l.AppendNotice(removed, excess+c.Cancelled, l.UnitPrice)
 		for _, part := range c.Parts {
 			vd.MoveGoods.Emit(vd.c, l.SKU, &event.GoodsMoved{SKU: l.SKU, Kind: "void", Location: part.Location, Pool: part.Pool, Quantity: part.Quantity, Time: p.Time})
 			locations = append(locations, part.Location)
 		}
-		vd.rows.setLine(&l)
-		vd.rows.addDemand(&l, c.Quantity-excess-c.Cancelled, false)
+		vd.rows.SetLine(&l)
+		vd.rows.AddDemand(&l, c.Quantity-excess-c.Cancelled, false)
 		released.addLine(c.Quantity-excess-c.Cancelled, l.UnitPrice, l.Decimals)
 	}
 	for _, c := range substituted {
-		l, _ := vd.rows.readLine(c.Line)
-		units := takeUnits(&l.Substituted, c.Quantity)
+		l, _ := vd.rows.ReadLine(c.Line)
+		units := orderrow.TakeUnits(&l.Substituted, c.Quantity)
 		l.Cancelled -= units
 		addDifference(&uncancelled, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
-		added = l.appendNotice(added, units, l.UnitPrice)
-		vd.rows.addDemand(&l, units, false)
+		added = l.AppendNotice(added, units, l.UnitPrice)
+		vd.rows.AddDemand(&l, units, false)
 	}
-	feesReturn := vd.head.extras().WithoutStock && !vd.rows.hasShipped() // they have gone with the first goods
-	for _, l := range vd.rows.copyLines() {
+	feesReturn := vd.head.ReadExtras().WithoutStock && !vd.rows.HasShipped() // they have gone with the first goods
+	for _, l := range vd.rows.CopyLines() {
 		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && feesReturn {
 			addDifference(&unshipped, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
-			fees = l.appendNotice(fees, units, l.UnitPrice)
-			vd.rows.setLine(&l)
+			fees = l.AppendNotice(fees, units, l.UnitPrice)
+			vd.rows.SetLine(&l)
 		}
 	}
 	vd.reporter.noteShippers(shipped, -1)
@@ -118,9 +119,9 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 	vd.totals.correctTotal(trade.OutcomeCancelled, uncancelled)
 	released.emit()
 	vd.changes.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: shipped})
-	if vd.rows.countDemands() > 0 {
+	if vd.rows.CountDemands() > 0 {
 		if len(slices.Compact(locations)) == 1 {
-			vd.head.editExtras().Preferred = locations[0]
+			vd.head.EditExtras().Preferred = locations[0]
 		}
 		vd.saga.scheduleAttempt()
 	}
@@ -160,13 +161,13 @@ func (vd *voider) listsSubstitutedParcel(p *Parked) bool {
 	shipped, substituted := vd.findShipment(p.Document)
 	listed, all, ordered := map[string]int64{}, map[string]int64{}, map[string]int64{}
 	for _, g := range p.Lines {
-		if l, _ := vd.rows.readLine(g.Line); !l.WithoutStock {
+		if l, _ := vd.rows.ReadLine(g.Line); !l.WithoutStock {
 			listed[g.SKU] += g.Quantity
 		}
 	}
 	for _, c := range shipped {
 		all[c.SKU] += c.Quantity
-		if l, _ := vd.rows.readLine(c.Line); l.Replaces == "" {
+		if l, _ := vd.rows.ReadLine(c.Line); l.Replaces == "" {
 			ordered[c.SKU] += c.Quantity
 		}
 	}
@@ -208,7 +209,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 		return nil, err
 	}
 	last := vd.head.Attempt
-	if vd.head.extras().ListsShipments { // this one has left before it did
+	if vd.head.ReadExtras().ListsShipments { // this one has left before it did
 		last = maxInferredAttempts
 	}
 	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisionsUpTo(vd.c, &vd.head, last)
@@ -226,7 +227,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 		switch {
 		case c.Quantity == 0 || l.WithoutStock:
 			continue
-		case partsSum(c.Parts) == c.Quantity:
+		case orderrow.SumParts(c.Parts) == c.Quantity:
 		case len(c.Parts) == 1 || len(c.Parts) > 1 && p.Location != "":
 			c.Parts = []event.Part{{Location: c.Parts[0].Location, Pool: c.Parts[0].Pool, Quantity: c.Quantity}}
 		case p.Location != "" && int64(len(decisions)) == last:

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/policy"
 )
@@ -38,19 +39,19 @@ func (o *Allocation) explainLoss(r operators.Reader, d *DecisionState, location 
 	}
 	order, _ := o.openOrder(operators.NewDryRun(r, 0))
 	past := order.planner.bindPolicy(p, slotInForce)
-	past.c, past.level, past.head, past.extras = order.c, order.level, &order.head, order.head.extras()
+	past.c, past.level, past.head, past.extras = order.c, order.level, &order.head, order.head.ReadExtras()
 	past.fillRequest(countFree)
 	m := &past.market
 	m.Started, m.Now, m.MayBeRejected, m.CapacitiesAsked = d.Decision.Time, d.Decision.Time, d.Decision.Attempt > 1, false
-	a.Because = explanation.DescribeLoss(m.AssessAlone(order.c, &order.shared.load().network, location), d.Decision.Cost.Total, order.rows.listAllocated(d))
+	a.Because = explanation.DescribeLoss(m.AssessAlone(order.c, &order.shared.load().network, location), d.Decision.Cost.Total, listAllocated(&order.rows, d))
 	return a
 }
 
 // listAllocated returns what a decision has allocated of each line.
-func (w *orderRows) listAllocated(d *DecisionState) (lines []sourcing.Units) {
+func listAllocated(w *orderrow.Rows, d *DecisionState) (lines []sourcing.Units) {
 	for _, l := range d.Lines {
-		line, _ := w.readLine(l.Line)
-		if units := partsSum(l.Parts); units > 0 {
+		line, _ := w.ReadLine(l.Line)
+		if units := orderrow.SumParts(l.Parts); units > 0 {
 			lines = append(lines, sourcing.Units{Quantity: units, Decimals: line.Decimals})
 		}
 	}

@@ -1,4 +1,4 @@
-package order
+package orderrow
 
 import "slices"
 
@@ -12,25 +12,25 @@ type QuoteState struct {
 	Search    Search     `v:"search"`
 }
 
-// suspendQuote returns nil unless the order searches.
-func (w *orderRows) suspendQuote() *QuoteState {
-	if w.search == nil {
+// SuspendQuote returns nil unless the order searches.
+func (w *Rows) SuspendQuote() *QuoteState {
+	if w.Search == nil {
 		return nil
 	}
-	s := &QuoteState{Head: w.head, Lines: w.copyLines(), Search: *w.search}
-	for _, d := range w.listDemands(nil, "") {
+	s := &QuoteState{Head: *w.Head, Lines: w.CopyLines(), Search: *w.Search}
+	for _, d := range w.ListDemands(nil, "") {
 		s.Demands = append(s.Demands, *d)
 	}
-	for _, r := range w.listResources(nil, "") {
+	for _, r := range w.ListResources(nil, "") {
 		s.Resources = append(s.Resources, *r)
 	}
 	return s
 }
 
-// resumeQuote stores a suspended order in a new dry run.
-func (w *orderRows) resumeQuote(s *QuoteState) {
-	w.head, w.searchMemory = s.Head, s.Search
-	w.search = &w.searchMemory
+// ResumeQuote stores a suspended order in a new dry run.
+func (w *Rows) ResumeQuote(s *QuoteState) {
+	*w.Head, w.searchMemory = s.Head, s.Search
+	w.Search = &w.searchMemory
 	w.lines.items, w.demands.items, w.resources.items = slices.Clone(s.Lines), slices.Clone(s.Demands), slices.Clone(s.Resources)
-	w.storeOrder()
+	w.Store()
 }

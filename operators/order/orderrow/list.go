@@ -1,4 +1,4 @@
-package order
+package orderrow
 
 import (
 	"math"
@@ -7,9 +7,9 @@ import (
 	"anabranch.dev/operators"
 )
 
-// list is a sorted list of [orderRows]: a slice while the order is small, a table once it is large.
+// list is a sorted list of [Rows]: a slice while the order is small, a table once it is large.
 type list[R any] struct {
-	owner *orderRows
+	owner *Rows
 	items []R
 	table operators.Table[R]
 	keyOf func(*R) itemKey
@@ -57,7 +57,7 @@ func (l *list[R]) search(k itemKey) (at int, found bool) {
 }
 
 func (l *list[R]) get(k itemKey) (item R, found bool) {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		return l.table.Get(l.owner.r, l.rowOf(k))
 	}
 	if at, found := l.search(k); found {
@@ -69,7 +69,7 @@ func (l *list[R]) get(k itemKey) (item R, found bool) {
 // edit returns an item to be changed and then set, or nil. It is valid until the list's next use.
 func (l *list[R]) edit(k itemKey) *R {
 	l.edited = nil
-	if l.owner.large {
+	if l.owner.IsLarge {
 		if stored := l.table.Stored(l.owner.r, l.rowOf(k)); stored != nil {
 			l.copy = *stored
 			return &l.copy
@@ -81,7 +81,7 @@ func (l *list[R]) edit(k itemKey) *R {
 }
 
 func (l *list[R]) set(k itemKey, item *R) {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		l.table.Set(l.owner.c, l.rowOf(k), *item)
 		return
 	}
@@ -103,7 +103,7 @@ func (l *list[R]) insert(k itemKey, item *R) {
 }
 
 func (l *list[R]) count() int {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		return l.table.Count(l.owner.r)
 	}
 	return len(l.items)
@@ -111,7 +111,7 @@ func (l *list[R]) count() int {
 
 // scan visits the items from a key on, until fn returns false.
 func (l *list[R]) scan(from itemKey, fn func(*R) bool) {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		l.table.ScanFrom(l.owner.r, "", l.rowOf(from), func(_ string, item *R) bool { return fn(item) })
 		return
 	}
@@ -120,7 +120,7 @@ func (l *list[R]) scan(from itemKey, fn func(*R) bool) {
 }
 
 func (l *list[R]) appendAll(to []*R) []*R {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		return l.appendRows(to, itemKey{}, nil)
 	}
 	for i := range l.items {
@@ -131,7 +131,7 @@ func (l *list[R]) appendAll(to []*R) []*R {
 
 // appendRange appends the items from one key up to, but without, another.
 func (l *list[R]) appendRange(to []*R, from, until itemKey) []*R {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		return l.appendRows(to, from, new(until))
 	}
 	for at, _ := l.search(from); at < len(l.items) && l.keyOf(&l.items[at]).isBefore(until); at++ {
@@ -153,7 +153,7 @@ func (l *list[R]) appendRows(to []*R, from itemKey, until *itemKey) []*R {
 }
 
 func (l *list[R]) deleteWhere(matches func(*R) bool) {
-	if l.owner.large {
+	if l.owner.IsLarge {
 		l.table.DeleteKeys(l.owner.c, l.table.KeysWhere(l.owner.r, matches))
 		return
 	}
@@ -162,7 +162,7 @@ func (l *list[R]) deleteWhere(matches func(*R) bool) {
 
 func (l *list[R]) clear() {
 	l.items = l.items[:0]
-	if l.owner.large {
+	if l.owner.IsLarge {
 		l.table.DeletePrefix(l.owner.c, "")
 	}
 }

@@ -1,4 +1,4 @@
-package order
+package orderrow
 
 import (
 	"testing"
@@ -32,7 +32,7 @@ func TestHeadKnowsItsSize(t *testing.T) {
 				Failed: n, Cancelled: n, Expired: n, Shipped: n, Returned: n, ShippedAt: state.Time(n),
 				Parts: []ReservedPart{{Attempt: n, Round: n, Location: name(), Pool: name(), Quantity: n, Expires: state.Time(n)}}})
 			s.Demands = append(s.Demands, Demand{SKU: name(), Line: n, Quantity: n, Parts: []event.Part{{Location: name(), Pool: name(), Quantity: n}}})
-			s.Resources = append(s.Resources, Resource{Key: name(), State: resourceUnusable, Round: n, Fault: name(),
+			s.Resources = append(s.Resources, Resource{Key: name(), State: ResourceUnusable, Round: n, Fault: name(),
 				Places: []event.Available{{Location: name(), Pool: name(), OnHand: n, Reserved: n, Withheld: n, SafetyStock: n, ATP: n,
 					Confidence: decimal("confidence"), Undecided: n}},
 				Inbound: []event.Inbound{{Location: name(), Pool: name(), Quantity: n, Arrives: state.Time(n)}}})

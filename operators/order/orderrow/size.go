@@ -1,4 +1,4 @@
-package order
+package orderrow
 
 import (
 	"anabranch.dev/internal/feature"
@@ -7,24 +7,24 @@ import (
 
 // Bounds of a small order.
 const (
-	maxSmallLines   = 8  // while it is being decided: every answer rewrites the row
+	MaxSmallLines   = 8  // while it is being decided: every answer rewrites the row
 	maxDecidedLines = 64 // afterwards
 	maxSmallBytes   = 40 << 10
 )
 
-func (w *orderRows) fitsHead() bool {
+func (w *Rows) fitsHead() bool {
 	n := len(w.lines.items)
-	return (n <= maxSmallLines || n <= maxDecidedLines && w.head.State == Decided) && w.smallBytes() <= maxSmallBytes
+	return (n <= MaxSmallLines || n <= maxDecidedLines && w.Head.State == Decided) && w.smallBytes() <= maxSmallBytes
 }
 
-func (w *orderRows) smallBytes() int {
+func (w *Rows) smallBytes() int {
 	s := Small{Lines: w.lines.items, Demands: w.demands.items, Resources: w.resources.items, Plan: w.plan}
 	return s.maxBytes()
 }
 
 // spillLegacy must follow every change of a small order. Below feature.CompactOrders an order is large as
 // soon as it outgrows its row, even if it would fit again when the call ends.
-func (w *orderRows) spillLegacy() {
+func (w *Rows) spillLegacy() {
 	if w.level < feature.CompactOrders && w.smallBytes() > maxSmallBytes {
 		w.spill()
 	}
@@ -94,6 +94,3 @@ func (h *Head) MostBytes() int {
 	}
 	return n
 }
-
-// MostBytes implements [operators.Sized].
-func (e *Explanation) MostBytes() int { return 32 + len(e.Facts) }

@@ -1,0 +1,84 @@
+package orderrow
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+)
+
+// Demand is what the running attempt wants for one line, and what is claimed
+// for it in this round.
+type Demand struct {
+	SKU      string       `v:"sku"`
+	Line     int64        `v:"line"`
+	Quantity int64        `v:"quantity"`
+	Waited   bool         `v:"waited"` // was backordered
+	Parts    []event.Part `v:"parts"`
+	Decimals int64        `v:"decimals" since:"feature.Decimals"` // of Quantity and Parts
+
+	Held    []ReservedPart `v:"held" since:"feature.OrderChanges" rare:"true"`    // of Quantity: what the order holds already; see ../held.go
+	Kept    []ReservedPart `v:"kept" since:"feature.OrderChanges" rare:"true"`    // of Held: what this round's plan uses, beside Parts
+	Forgone int64          `v:"forgone" since:"feature.OrderChanges" rare:"true"` // of Quantity: what this round does not try for; see ../bundle.go
+}
+
+func (d *Demand) AssignedUnits() int64 { return SumParts(d.Parts) + SumReserved(d.Kept) }
+
+// ListUnkept returns the held units of a demand that are not kept.
+func (d *Demand) ListUnkept() []ReservedPart {
+	rest := slices.Clone(d.Held)
+	for _, k := range d.Kept {
+		for i := range rest {
+			if rest[i].Attempt == k.Attempt && rest[i].Decision == k.Decision && rest[i].IsAt(k.Place()) {
+				k.Quantity -= TakeUnits(&rest[i].Quantity, k.Quantity)
+			}
+		}
+	}
+	return slices.DeleteFunc(rest, func(p ReservedPart) bool { return p.Quantity == 0 })
+}
+
+// States of a resource in the running attempt.
+const (
+	ResourceAsked    = "asked"
+	ResourceKnown    = "known"    // its availability is known, nothing is claimed
+	ResourceClaimed  = "claimed"  // this round's claim is out
+	ResourceGranted  = "granted"  // this round's claim is granted
+	ResourceRefused  = "refused"  // this round's claim is refused
+	ResourceUnusable = "unusable" // it can't answer
+)
+
+// Resource is an SKU, or a place's capacity, in the running attempt.
+type Resource struct {
+	Key     string            `v:"key"` // kind and key
+	State   string            `v:"state"`
+	Round   int64             `v:"round"` // of its claim
+	Final   bool              `v:"final"` // the grant decides it
+	Fault   string            `v:"fault"`
+	Places  []event.Available `v:"places"`
+	Inbound []event.Inbound   `v:"inbound"`
+
+	Survey *event.StockSurvey `v:"survey" since:"feature.PlaceSearch" rare:"true"` // of an SKU whose Places are only the named ones
+	Loads  []string           `v:"loads" since:"feature.PlaceSearch" rare:"true"`  // of a [hold.LoadsKey]
+}
+
+// IsClaimed reports whether this round's claim is out.
+func (r *Resource) IsClaimed(h *Head) bool { return r.State == ResourceClaimed && r.Round == h.Round }
+
+// Plan holds the packed facts of the running round's plan.
+type Plan struct {
+	Facts []byte `v:"facts"`
+}
+
+// TakeUnits takes up to units from a bucket and returns how many.
+func TakeUnits(bucket *int64, units int64) int64 {
+	units = min(units, *bucket)
+	*bucket -= units
+	return units
+}
+
+func SumParts(parts []event.Part) int64 {
+	var n int64
+	for i := range parts {
+		n += parts[i].Quantity
+	}
+	return n
+}

@@ -1,0 +1,7 @@
+// Package orderrow says how an order is stored, and gives a call its working copy ([Rows]). It decides nothing and
+// sends nothing: package order does.
+//
+// The layouts of its rows are released, so a new field needs a feature level. Start at [Head] and [Line].
+package orderrow
+
+//go:generate go run anabranch.dev/internal/visitgen .

@@ -1,0 +1,42 @@
+package orderrow
+
+import "anabranch.dev/operators/order/trade"
+
+// Row keys. Numbers have a fixed width so that rows are in their order.
+const (
+	HeadKey = "head"
+	rowPlan = "plan"
+
+	KindStock    = "1/" // resources are asked in row order: stock first,
+	KindCapacity = "2/" // then capacities
+	kindsEnd     = "3"
+)
+
+func IsStock(row string) bool { return row[:len(KindStock)] == KindStock }
+
+// ResourceOf is the SKU or capacity in a resource's key.
+func ResourceOf(row string) string { return row[len(KindStock):] }
+
+// DecisionRow is the key of an attempt's decision. That of the first, which all orders have, is short.
+func DecisionRow(attempt int64) string {
+	if attempt == 1 {
+		return ""
+	}
+	return trade.ZeroPad(attempt, 6)
+}
+
+func LineRow(line int64) string { return trade.ZeroPad(line, 10) }
+
+func DemandRow(sku string, line int64) string { return DemandPrefix(sku) + LineRow(line) }
+
+// DemandPrefix ends in a zero byte, which no SKU contains, so that the lines of
+// an SKU stand together and in order.
+func DemandPrefix(sku string) string { return sku + "\x00" }
+
+func ParcelRow(attempt int64, location string) string {
+	return trade.ZeroPad(attempt, 6) + "/" + location
+}
+
+func ExplanationRow(attempt, chunk int64) string {
+	return trade.ZeroPad(attempt, 6) + "/" + trade.ZeroPad(chunk, 6)
+}
