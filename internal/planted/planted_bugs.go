@@ -111,6 +111,7 @@ var PeopleBugs = []string{
 // CouponBugs show only where coupons are granted.
 var CouponBugs = []string{
 	"coupon: a granted unit goes back to the budget",
+	"coupon: a reopened order leaves its coupon free",
 	"coupon: a merge forgets the alias's coupons",
 }
 

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
@@ -97,6 +98,11 @@ type Allocation struct {
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
+	// For coupons.
+	CouponUsed operators.In[event.CouponUse]                         `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
+	Coupons    couponuse.Book                                        `opts:"part"`
+	fateQuery  operators.Query[operators.NoQuestion, couponuse.Fate] `name:"fate" call:"answerFate"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`

@@ -40,6 +40,7 @@ func (o *Order) bindParts(a *Allocation) {
 		Acceptances: a.Acceptances, LowScores: a.LowScores}
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
 
+	o.coupons = &a.Coupons
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
 	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,

@@ -59,7 +59,11 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 	}
 	order, known := o.openOrder(c)
 	if !known || order.head.State != Decided {
-		return o.parking.ParkEvent(c, p, known)
+		if err := o.parking.ParkEvent(c, p, known); err != nil {
+			return err
+		}
+		order.reportToCoupons(known)
+		return nil
 	}
 	// A timer has just decided the order, and its parked events follow in the next entry. What undoes or repeats one must not pass it.
 	// Once they may take several steps, no event does.

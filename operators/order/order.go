@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -27,6 +28,7 @@ type Order struct {
 	notifier notifier
 	reporter reporter
 	releaser releaser
+	coupons  *couponuse.Book
 
 	// The attempt.
 	requester requester
@@ -84,6 +86,7 @@ func (o *Order) save() {
 	if o.head.ReadExtras().Credited && o.head.State == Decided {
 		o.reporter.stateSale()
 	}
+	o.reportToCoupons(true)
 	o.rows.Store()
 }
 

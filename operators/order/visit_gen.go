@@ -124,6 +124,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Complained.Since = feature.PlaceScores
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.shippers = operators.Keeps[Shipper](d, "shippers", operators.Lifetime(Lifetime))
+	o.CouponUsed = operators.On(d, "coupon.used", o.addCoupon)
+	o.CouponUsed.Since = feature.CouponReturns
+	o.Coupons.Declare(d)
+	o.fateQuery = operators.Answers(d, "fate", o.answerFate)
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.Imported = operators.On(d, "order.imported", o.importEvent)
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.OrderImported); return e.Order }}

@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )
 
@@ -112,7 +113,7 @@ func (a *actionAPI) postActions(ctx context.Context, in *backend.EventBody) (*ro
 	if q.Context != nil {
 		trigger = q.Context.toFact(&p.Profile)
 	}
-	next, err := a.ranker.rankActions(ctx, &p.Profile, trigger, connectors.Linearizable)
+	next, err := a.ranker.rankActions(ctx, &p.Profile, p.Timeline, trigger, connectors.Linearizable)
 	return route.EncodeAnswer("answer", next, p.index, err)
 }
 
@@ -181,8 +182,14 @@ type actionRanker struct {
 
 // rankActions queries a customer's actions. It follows aliases, and looks up the stock that the action
 // stage asks for.
-func (a *actionRanker) rankActions(ctx context.Context, p *event.CustomerProfile, trigger *event.Fact, consistency connectors.Consistency) (*Actions, error) {
+func (a *actionRanker) rankActions(ctx context.Context, p *event.CustomerProfile, timeline []event.Fact, trigger *event.Fact,
+	consistency connectors.Consistency) (*Actions, error) {
 	q := &action.NextQuestion{Asked: event.ActionTriggered{Trigger: *trigger, Portrait: *p}}
+	if profile.NeedsComplaint(trigger) {
+		contact := *trigger
+		contact.Time = p.Last
+		q.Asked.Complaint = profile.FindComplaint(timeline, &contact)
+	}
 	customer := p.Customer
 	var answer *action.NextAnswer
 	for range maxQuestions {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -12,10 +13,11 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/state"
 )
 
-// couponAPI redeems coupons for a till.
+// couponAPI checks and redeems coupons for a till.
 type couponAPI struct {
 	cluster connectors.Cluster
 	intake  *backend.Intake
@@ -33,6 +35,43 @@ func addCouponRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "POST /v1/redemptions", Rule: access.Allow(access.ScopeOwn, access.RoleOrders),
 		ID: "redeem-coupon", Summary: "Redeem a coupon's code and learn whether it is accepted",
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.DescribeAnswer(q, "Redemption")}, a.redeemCoupon)
+	route.Add(r, route.Route{Pattern: "POST /v1/coupon-checks", Rule: access.Allow(access.ScopeAny, access.RoleOrders), ReadsOnly: true,
+		ID: "check-coupon", Summary: "Learn whether a coupon's code would be accepted, without spending it",
+		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.RegisterSchema("CouponCheck", contract.OutputSchema(new(coupon.Check)))}, a.checkCoupon)
+}
+
+// checkCoupon only reads. It is a POST so that the code stays out of URLs, which proxies log.
+func (a *couponAPI) checkCoupon(ctx context.Context, in *quoteInput) (*route.RawResponse, error) {
+	const what = "check"
+	e, redeemed, err := decodeCommand[event.CouponRedeemed](a.intake, in.RawBody, in.Headers, "coupon.redeemed")
+	if err != nil {
+		return nil, err
+	}
+	id := redeemed.Coupon()
+	if id == "" {
+		index, err := backend.ReadAppliedIndex(ctx, a.cluster)
+		return route.EncodeAnswer(what, &coupon.Check{Reason: coupon.ReasonUnknown}, index, err)
+	}
+	q := &coupon.CheckQuestion{Time: e.Time, Order: redeemed.Order, VoidOrder: a.findVoidOrder(ctx, id)}
+	answer, index, err := backend.Query[coupon.CheckAnswer](ctx, a.stages, "coupon", "check", id, q, in.Consistency)
+	if err != nil {
+		return nil, problem.Of(what, err)
+	}
+	return route.EncodeAnswer(what, &answer.Check, index, nil)
+}
+
+// findVoidOrder returns the [event.RedemptionRequested.VoidOrder] for a coupon. A failed query must not stop a
+// till, and nodes of an older release fail both. The coupon then asks the order itself, for the next attempt.
+func (a *couponAPI) findVoidOrder(ctx context.Context, id string) string {
+	answer, _, err := backend.Query[coupon.CheckAnswer](ctx, a.stages, "coupon", "check", id, &coupon.CheckQuestion{}, connectors.Stale)
+	if err != nil || answer.Unfollowed == "" {
+		return ""
+	}
+	fate, _, err := backend.Query[couponuse.Fate](ctx, a.stages, "allocation", "fate", answer.Unfollowed, &operators.NoQuestion{}, connectors.Linearizable)
+	if err != nil || !fate.Void {
+		return ""
+	}
+	return answer.Unfollowed
 }
 
 // redeemCoupon answers a till. The coupon keeps each answer under the event's source and id, so a
@@ -55,6 +94,7 @@ func (a *couponAPI) redeemCoupon(ctx context.Context, in *orderBody) (*route.Raw
 		index, err := backend.ReadAppliedIndex(ctx, a.cluster)
 		return route.EncodeAnswer(what, coupon.DeclineUnknown(request, e.Time), index, err)
 	}
+	request.VoidOrder = a.findVoidOrder(ctx, request.Coupon)
 	// The request goes straight to the coupon, so that its answer is there once it is applied.
 	direct := e
 	direct.Type, direct.Payload = "redemption.requested", state.Nested{Value: request}

@@ -85,7 +85,7 @@ func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*rout
 	if err := a.audit.RecordCustomers(ctx, revealed...); err != nil {
 		return nil, err
 	}
-	next, err := a.ranker.rankActions(ctx, &p.Profile, defaultTrigger(&p.Profile), in.Consistency)
+	next, err := a.ranker.rankActions(ctx, &p.Profile, p.Timeline, defaultTrigger(&p.Profile), in.Consistency)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-// Package retailcmd is the command line of the retail topology. It adds get, order,
+// Package retailcmd is the command line of the retail topology. It adds get, order, coupon,
 // action, erase, policy and import to the commands of package cli, the sample shop to dev, and
 // the stock and order invariants to verify.
 //
@@ -39,7 +39,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 			Example: "--name till-7 --roles stock,orders --locations riverside",
 		},
 		LookupViews: lookupViews,
-		Commands:    []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy(), newImport()},
+		Commands:    []*cobra.Command{newGet(), newReport(), newOrder(), newCoupon(), newAction(), newErase(), newPolicy(), newImport()},
 	}
 }
 

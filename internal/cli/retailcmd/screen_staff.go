@@ -34,6 +34,12 @@ var staffLines = map[string]lineFormat{
 		}
 		return "bundled", fmt.Sprintf("coupons for %s on entering %s", strings.Join(brands, ", "), r.District)
 	}),
+	"coupon.returned": describeAs(func(r *event.CouponMoved) (string, string) {
+		return "returned", nameCoupon(r.Campaign, "") + " is back from order " + r.Order
+	}),
+	"coupon.retaken": describeAs(func(r *event.CouponMoved) (string, string) {
+		return "retaken", nameCoupon(r.Campaign, "") + " counts again for order " + r.Order
+	}),
 	"coupon.accepted": describeAs(func(r *event.Redemption) (string, string) { return "redeemed", describeRedemption(r) }),
 	"coupon.declined": describeAs(func(r *event.Redemption) (string, string) { return "declined", describeRedemption(r) }),
 	"credit.booked":   describeAs(describeBooking),

@@ -22,16 +22,17 @@ var couponCampaigns = []event.Campaign{
 const couponsOpen = state.Day
 
 // Coupons is a workload in which people claim and redeem coupons, while their identifiers are linked,
-// split and erased.
+// split and erased, and their orders fail, are cancelled and are reopened.
 type Coupons struct {
 	crowd
 	claims      map[string]event.Identifier // by event id
 	redemptions map[string]bool             // event ids
+	orders      map[string]*couponOrder     // by number
 }
 
 // RunCoupons runs a seed with the given number of random actions.
 func RunCoupons(cfg sim.Config, actions int) (*sim.Report, error) {
-	w := &Coupons{claims: map[string]event.Identifier{}, redemptions: map[string]bool{}}
+	w := &Coupons{claims: map[string]event.Identifier{}, redemptions: map[string]bool{}, orders: map[string]*couponOrder{}}
 	return w.runWorkload(cfg, actions, w)
 }
 
@@ -40,6 +41,9 @@ func (w *Coupons) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bo
 	rules := event.DefaultCouponsPolicy()
 	rules.Enabled = true
 	if !w.awaitPolicy(now, emit, &event.PolicyPublished{Name: policy.NameCoupons, Coupons: rules}, func() { w.openCampaigns(now, emit) }) {
+		return true
+	}
+	if r.IntN(4) > 0 { // the pauses leave time for coupons to come back and be used again
 		return true
 	}
 	return w.sendActions(r, now, emit, func(who event.Identifier) {
@@ -52,6 +56,7 @@ func (w *Coupons) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bo
 
 // openCampaigns sends the campaigns and their probes.
 func (w *Coupons) openCampaigns(now state.Time, emit func(sim.Input)) {
+	w.stockCouponGoods(now, emit)
 	for _, k := range couponCampaigns {
 		k.Coupons, k.From = true, now-couponsOpen
 		w.sendEvent(emit, retail.TopicReference, "campaign", now, &k, 0)
@@ -61,18 +66,27 @@ func (w *Coupons) openCampaigns(now state.Time, emit func(sim.Input)) {
 	}
 }
 
-// Delivered implements sim.Workload. Half of the coupons are redeemed, online and at a till at once.
+// Delivered implements sim.Workload. Most coupons are redeemed for an order, and some at a till at the same time.
 func (w *Coupons) Delivered(rec *operators.Record, r *rand.Rand, now state.Time, emit func(sim.Input)) {
 	switch e := rec.Payload.Value.(type) {
 	case *event.CouponRefused:
 		w.noteAnswer(e.Claim.ID)
+	case *event.CouponMoved:
+		if rec.Type == "coupon.returned" && w.left > 0 {
+			w.orderWithCoupon(r, now, emit, e.Coupon)
+		}
+	case *event.AllocationReleased:
+		if o := w.orders[e.Order]; o.cancelled && !o.reopened && w.left > 0 && r.IntN(2) == 0 {
+			w.reopenOrder(r, now, emit, o)
+		}
 	case *event.CouponGranted:
-		if r.IntN(2) == 0 || w.left == 0 { // a run does not wait for what is sent after its last action
+		if r.IntN(4) == 0 || w.left == 0 { // a run does not wait for what is sent after its last action
 			return
 		}
-		used := &event.CouponRedeemed{Code: e.Coupon, Channel: "own_online"}
-		w.sendEvent(emit, retail.TopicInteractions, "coupon.redeemed", now, used, randomDelay(r))
-		w.redemptions[w.lastSent().ID] = true
+		w.orderWithCoupon(r, now, emit, e.Coupon)
+		if r.IntN(3) > 0 {
+			return
+		}
 		w.n++
 		till := w.newEvent("redemption.requested", now, nil)
 		till.Payload.Value = &event.RedemptionRequested{Coupon: e.Coupon, Source: till.Source, ID: till.ID, Location: locationName(1)}

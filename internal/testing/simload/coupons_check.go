@@ -17,8 +17,9 @@ import (
 type couponRecords struct {
 	counts   map[string]*coupon.Counts // by campaign
 	answers  map[string]int            // by the id of a claim or redemption
-	accepted map[string]int            // by coupon
-	flagged  map[string]bool           // coupons
+	uses     map[string]int            // that count, by coupon
+	accepted []*event.Redemption
+	flagged  map[string]bool // coupons
 	granted  []*event.CouponGranted
 	erased   map[string]bool // the customer ids of those who were erased
 }
@@ -31,11 +32,7 @@ func (w *Coupons) Check(f *sim.Final) []error {
 			errs = append(errs, fmt.Errorf("%s (claimed by %q) has %d answers; want one", id, w.claims[id].Value, out.answers[id]))
 		}
 	}
-	for _, g := range out.granted {
-		if out.accepted[g.Coupon] > 1 {
-			errs = append(errs, fmt.Errorf("coupon %s was accepted %d times", g.Coupon, out.accepted[g.Coupon]))
-		}
-	}
+	errs = append(errs, w.checkUses(f, out)...)
 	for i := range couponCampaigns {
 		errs = slices.Concat(errs, checkBudget(f, &couponCampaigns[i], out), w.checkLimit(f, &couponCampaigns[i], out))
 	}
@@ -43,7 +40,7 @@ func (w *Coupons) Check(f *sim.Final) []error {
 }
 
 func (w *Coupons) readRecords(f *sim.Final) (out *couponRecords, errs []error) {
-	out = &couponRecords{counts: map[string]*coupon.Counts{}, answers: map[string]int{}, accepted: map[string]int{}, flagged: map[string]bool{}, erased: map[string]bool{}}
+	out = &couponRecords{counts: map[string]*coupon.Counts{}, answers: map[string]int{}, uses: map[string]int{}, flagged: map[string]bool{}, erased: map[string]bool{}}
 	for _, k := range couponCampaigns {
 		out.counts[k.Campaign] = &coupon.Counts{}
 	}
@@ -65,10 +62,16 @@ func (w *Coupons) readRecords(f *sim.Final) (out *couponRecords, errs []error) {
 		case *event.CouponFlagged:
 			out.counts[e.Campaign].Flagged++
 			out.flagged[e.Coupon] = true
+		case *event.CouponMoved:
+			errs = append(errs, w.noteMove(f, out, rec.Type == "coupon.returned", e)...)
 		case *event.Redemption:
 			if out.answers[e.Request.ID]++; e.Accepted {
 				out.counts[e.Campaign].Redeemed++
-				out.accepted[e.Coupon]++
+				out.accepted = append(out.accepted, e)
+				out.uses[e.Coupon]++
+				if out.uses[e.Coupon] > 1 {
+					errs = append(errs, fmt.Errorf("coupon %s was accepted while it was in use", e.Coupon))
+				}
 			} else if e.Reason == coupon.ReasonRedeemed {
 				out.counts[e.Campaign].Declined++
 			} else {

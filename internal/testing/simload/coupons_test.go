@@ -12,7 +12,7 @@ import (
 func TestCoupons(t *testing.T) {
 	tier.Require(t, tier.CI)
 	runCrowd(t, runCoupons, "coupon.granted", "coupon.flagged", "coupon.accepted", "coupon.declined", "refused: budget", "refused: limit",
-		"refused: erased", "wallets erased")
+		"refused: erased", "wallets erased", "coupon.returned", "coupon.retaken", "retaken too late")
 }
 
 // In this seed, campaigns wait at one group for the backlog of another, whose new leader waits for reference data.

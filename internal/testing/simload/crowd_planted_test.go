@@ -10,11 +10,12 @@ import (
 	"anabranch.dev/internal/testing/sim"
 )
 
-// TestPlantedBugsOfCoupons checks that the checks of budgets and of limits each find their bug.
+// TestPlantedBugsOfCoupons checks that the checks of budgets, of orders and of limits each find their bug.
 func TestPlantedBugsOfCoupons(t *testing.T) {
 	findPlantedBugs(t, planted.CouponBugs, runCoupons, map[string]string{
-		"coupon: a granted unit goes back to the budget": "above the budget",
-		"coupon: a merge forgets the alias's coupons":    "and not flagged",
+		"coupon: a granted unit goes back to the budget":  "above the budget",
+		"coupon: a reopened order leaves its coupon free": "its orders and tills leave",
+		"coupon: a merge forgets the alias's coupons":     "and not flagged",
 	})
 }
 

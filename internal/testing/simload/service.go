@@ -28,6 +28,7 @@ type Service struct {
 	rules    *event.ServicePolicy
 	contacts map[string]*sentContact // by name
 	open     []string                // the names in the events for which no resolution was sent
+	signOuts map[string]int          // by agent
 }
 
 // sentContact is what was sent under a contact's name.
@@ -45,7 +46,7 @@ func RunService(cfg sim.Config, actions int) (*sim.Report, error) {
 	if cfg.Seed%4 == 0 {
 		rules.Timeout = 3 * state.Second
 	}
-	w := &Service{rules: rules, contacts: map[string]*sentContact{}}
+	w := &Service{rules: rules, contacts: map[string]*sentContact{}, signOuts: map[string]int{}}
 	return w.runWorkload(cfg, actions, w)
 }
 
@@ -62,6 +63,9 @@ func (w *Service) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bo
 			w.sendEvent(emit, retail.TopicInteractions, "agent.dedicated", at, &event.AgentDedicated{Customer: []event.Identifier{who}, Staff: agent.Staff}, randomDelay(r))
 		case n < 3:
 			agent.Available, agent.Suspended = r.IntN(4) > 0, r.IntN(4) == 0
+			if !agent.Available {
+				w.signOuts[agent.Staff]++
+			}
 			w.sendEvent(emit, retail.TopicInteractions, "agent.status", at, &agent, randomDelay(r))
 		case n < 8 && len(w.open) > 0:
 			w.resolveContact(r, at, emit)

@@ -23,13 +23,13 @@ const (
 type routedContact struct {
 	place    string // an agent, inQueue or withRobot; empty after its end
 	end      string // the reason, if the last record is an end
-	routings int    // each needs an event of its own
+	routings int    // each needs an event of its own, unless an agent's leaving explains it
 	named    bool   // a record has named its customer
 }
 
 // Check compares the records of a cluster at rest with what was sent, and with the desk.
 func (w *Service) Check(f *sim.Final) []error {
-	routed, errs := readContacts(f)
+	routed, errs := w.readContacts(f)
 	places := map[string][]string{} // the names of the contacts in each, sorted
 	for _, name := range slices.Sorted(maps.Keys(w.contacts)) {
 		got, sent := routed[name], w.contacts[name]
@@ -41,8 +41,9 @@ func (w *Service) Check(f *sim.Final) []error {
 	return slices.Concat(errs, checkAgents(f, places), checkTickets(f, places), findErasedPersons(f, nil, retail.StageContact, retail.StageDesk))
 }
 
-func readContacts(f *sim.Final) (routed map[string]routedContact, errs []error) {
+func (w *Service) readContacts(f *sim.Final) (routed map[string]routedContact, errs []error) {
 	routed = map[string]routedContact{}
+	left := map[[2]string]int{} // how often a contact has left an agent
 	for _, rec := range f.Records {
 		k, continues := routed[rec.Key], false
 		switch e := rec.Payload.Value.(type) {
@@ -70,7 +71,10 @@ func readContacts(f *sim.Final) (routed map[string]routedContact, errs []error) 
 		default:
 			continue
 		}
-		if !continues {
+		if from := [2]string{rec.Key, routed[rec.Key].place}; !continues && left[from] < w.signOuts[from[1]] {
+			f.Counts["left by its agent"]++
+			left[from]++
+		} else if !continues {
 			k.routings++
 		}
 		routed[rec.Key] = k
@@ -113,6 +117,8 @@ func checkAgents(f *sim.Final, places map[string][]string) (errs []error) {
 		switch {
 		case load > a.Capacity:
 			errs = append(errs, fmt.Errorf("%s has %q, above the capacity of %d", a.Staff, places[a.Staff], a.Capacity))
+		case load > 0 && line.Status != "available" && line.Status != "suspended":
+			errs = append(errs, fmt.Errorf("%s has signed out, and still has %q", a.Staff, places[a.Staff]))
 		case load != line.Load:
 			errs = append(errs, fmt.Errorf("%s has %q, and the desk counts %d", a.Staff, places[a.Staff], line.Load))
 		case load < a.Capacity && line.Status == "available" && awaited:

@@ -12,7 +12,7 @@ import (
 func TestService(t *testing.T) {
 	tier.Require(t, tier.CI)
 	runCrowd(t, runService, "contact.queued", "assigned: own_agent", "assigned: exclusive_agent", "assigned: robot", "assigned: skill_group",
-		"assigned: queue", "ended: resolved", "ended: expired", "ended: queue_full", "erased in the queue")
+		"assigned: queue", "ended: resolved", "ended: expired", "ended: queue_full", "erased in the queue", "left by its agent")
 }
 
 func runService(seed uint64) (*sim.Report, error) {

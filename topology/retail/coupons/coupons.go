@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/ordering"
 	"anabranch.dev/topology/retail/proposals"
 )
 
@@ -29,6 +30,7 @@ var aside = topology.Aside()
 
 // Attach implements [topology.Feature].
 func (f *Feature) Attach(b *topology.Builder) {
+	orders := topology.Include(b, &ordering.Feature{})
 	people := topology.Include(b, &customers.Feature{})
 	topology.Include(b, &proposals.Feature{}) // it publishes the campaigns
 
@@ -40,6 +42,8 @@ func (f *Feature) Attach(b *topology.Builder) {
 
 	f.connectCustomers(b, people)
 	f.connectWallets(b)
+	topology.Connect(b, f.coupon.Used, orders.Allocation.CouponUsed, aside)
+	topology.Connect(b, orders.Allocation.Coupons.Changed, f.coupon.Changed, aside)
 }
 
 // connectCustomers leads claims, redemptions, and customers' merges and splits to the stages that answer.

@@ -20,6 +20,7 @@
   const outcomes = [
     ["granted", "Granted"],
     ["redeemed", "Redeemed"],
+    ["returned", "Came back"],
     ["refused", "Claims refused"],
     ["declined", "Declined at a till"],
     ["flagged", "Above the limit"],

@@ -1,0 +1,40 @@
+package retailcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/operators/coupon"
+)
+
+const couponCheckExample = "  anabranch coupon check 5X2M9QHT0VDC7KAW3RZE81NB4G"
+
+func newCoupon() *cobra.Command {
+	return ui.NewGroup("coupon", "Check coupons", couponCheckExample, newCouponCheck())
+}
+
+func newCouponCheck() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "check CODE",
+		Short:   "Show whether a coupon's code would be accepted, without spending it",
+		Example: couponCheckExample,
+		Args:    cobra.ExactArgs(1),
+	}
+	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return printAnswer(cmd.Context(), c, out, api.Post(map[string]string{"code": args[0]}, "coupon-checks"), renderCouponCheck)
+	}
+	return cmd
+}
+
+func renderCouponCheck(a *coupon.Check, w *ui.Page) {
+	if a.Accepted {
+		w.Printf("would be accepted until %s\n", a.ValidUntil)
+	} else {
+		w.Printf("would be declined: %s\n", a.Reason)
+	}
+	if a.Campaign != "" {
+		w.Printf("%s, id %s\n", nameCoupon(a.Campaign, a.Brand), a.Coupon)
+	}
+}
