@@ -110,6 +110,7 @@ func TestOutputExamples(t *testing.T) {
 	}
 	missing := maps.Clone(samples)
 	delete(missing, "allocation.failed") // as allocation.decided
+	delete(missing, "coupon.retaken")    // as coupon.returned
 	delete(missing, "coupon.declined")   // as coupon.accepted
 	delete(missing, "alert.extended")    // as alert.withdrawn
 	// As with inputs, only shared events need an example. An operator's own has its generated schema.

@@ -29,6 +29,12 @@ func newSuite(t *testing.T, groups int) *operatortest.Suite {
 	suite.Print = map[string][]string{"customer.value": {}, "action.offered": {}, "action.suppressed": {},
 		"customer.merged": {"customer", "loser"}, "customer.split": {"customer", "other"}, "coupon.accepted": answer, "coupon.declined": answer,
 		"coupon.granted": {"coupon", "customer", "campaign", "brand"}, "coupon.refused": {"reason", "customer", "campaign"}}
+	suite.Print["coupon.returned"] = []string{"coupon", "order", "uses"}
+	suite.Print["coupon.retaken"] = suite.Print["coupon.returned"]
+	for _, quiet := range []string{"stock.level", "stock.alert", "price.suggested", "worklist.suggested", "order.changed",
+		"allocation.decided", "allocation.failed", "allocation.released"} {
+		suite.Print[quiet] = []string{}
+	}
 	return suite
 }
 

@@ -88,6 +88,7 @@ func NewSuite(plan *topology.Plan, groups int) *operatortest.Suite {
 			"allocation.released": {"order", "attempt", "reason", "lines.line", "lines.parts"},
 			"action.offered":      {"action", "to", "trigger", "message", "policy", "valid_until", "causes", "level"},
 			"action.suppressed":   {"action", "trigger", "reason", "cap"},
+			"action.withdrawn":    {"action", "reason"},
 			"alert.withdrawn":     {"kind", "document", "tags.epc", "remaining"},
 			"execution.alert":     {"location", "score", "bar", "weakest"},
 			"credit.booked":       {"sale", "reason", "amount", "online", "offline", "entries.account", "entries.role", "entries.amount"},
