@@ -87,6 +87,13 @@ func LevelOf(r Reader) uint8 {
 	return feature.Newest
 }
 
+// IsFoundedSince reports whether the cluster was founded at a feature level or later, as opposed to upgraded to it.
+// The answer is the same in every group, and never changes. Clusters that were founded below level 7 answer false.
+func IsFoundedSince(r Reader, level uint64) bool {
+	group, ok := unwrapReader(r).(interface{ FoundedAt() uint64 })
+	return ok && group.FoundedAt() >= level
+}
+
 // Context is one call of a handler.
 type Context interface {
 	Reader

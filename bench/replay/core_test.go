@@ -94,7 +94,7 @@ func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan,
 	}
 	m.open()
 	t.Cleanup(m.closeStore)
-	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: level}}})
+	m.apply([]core.Item{{Control: core.NewFoundingRaise(level)}})
 	return m
 }
 

@@ -90,6 +90,7 @@ var layers = []struct {
 	{"topology/retail/...", []string{"state", "operators/...", "topology/...", "engine/core"}},
 	{"engine/layout", []string{"state"}},
 	{"engine/core", []string{"state", "operators", "topology", "engine/layout"}},
+	{"engine/core/internal/wiring", []string{"operators", "topology"}},
 	{"engine/core/internal/...", []string{"state", "operators", "engine/core/internal/..."}},
 	{"engine/leader", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/raftlog", []string{"state", "internal/metrics", "internal/reclaim", "internal/stored"}},

@@ -91,24 +91,3 @@ func (c *call) hasMessageTo(stage *topology.Stage, key string) bool {
 	}
 	return false
 }
-
-// findDirectAnswerPort returns the port that answers out's requests. It returns nil if more
-// than the two stages are involved, because the others would miss a direct call.
-func findDirectAnswerPort(plan *topology.Plan, out *operators.OutPort, level uint8) *operators.OutPort {
-	onlyTarget := func(out *operators.OutPort) *operators.InPort {
-		_, erases := out.New().(operators.Erasing)
-		if targets := plan.TargetsAt(out, level); len(targets) == 1 && plan.SinkOf(out) == nil && !erases {
-			return targets[0]
-		}
-		return nil
-	}
-	in := onlyTarget(out)
-	if in == nil || in.Refuse == nil || in.Stage == out.Stage {
-		return nil
-	}
-	answer := answerPortOf(in)
-	if back := onlyTarget(answer); back == nil || back.Stage != out.Stage {
-		return nil
-	}
-	return answer
-}

@@ -27,6 +27,7 @@ func (s browsedStore) Cell(id state.CellID) state.Cell { return s.rows.Cell(id) 
 func NewBrowser(cfg Config, rows state.Browser) *Browser {
 	t := newTxn(cfg, browsedStore{rows: rows})
 	t.logTime, t.level = rowOr(t.groupCell, tabGroup, "", groupRow{}).LogTime, uint8(rowOr(t.groupCell, tabLevel, "", levelRow{FirstLevel}).Level)
+	t.loadFounding()
 	return &Browser{rows, t, loadPlacement(t), &broadcasts{txn: t}, map[state.StageID]*any{}}
 }
 

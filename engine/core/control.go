@@ -38,7 +38,7 @@ func (c *Core) applyControl(k *Control) {
 	case ControlMembers:
 		r.Code = c.membership.replaceMembers(k.Members)
 	case ControlRaise:
-		r.Code = c.level.raiseTo(k.Level)
+		r.Code = c.level.applyRaise(k)
 	case ControlRewind:
 		r.Code = c.rewindLogTime(state.Time(k.To))
 	case ControlSkip:

@@ -34,6 +34,7 @@
 //	decisions     decision.go    record numbers, decision ids and their index
 //	conflater     conflate.go    the latest record per key of conflated sinks
 //	triage        internal/      which dead letter a full shard gives up
+//	wiring        internal/      how a plan's ports are connected
 //	deadLetters   deadletter.go  messages that failed
 //	letterSearch  deadletter_search.go  the search of dead letters for erased names
 //	erasures      erasure.go     the last erasure and unfinished ones

@@ -51,6 +51,7 @@ func (e *UnknownLevel) Unwrap() error { return ErrLevelUnknown }
 func loadFeatureLevel(t *txn) *featureLevel {
 	level := rowOr(t.groupCell, tabLevel, "", levelRow{FirstLevel}).Level
 	t.setWriteLevel(level)
+	t.loadFounding()
 	return &featureLevel{t, level}
 }
 

@@ -17,7 +17,7 @@ import (
 //	split by shard   pending and conflated records, the decision index, queued timers
 //	rebuilt          reminders
 //	copied           broadcast tables, which are the same everywhere; the first group's topics
-//	merged           log time, watermarks, feature level, the last erasure, going live
+//	merged           log time, watermarks, feature and founding level, the last erasure, going live
 //	left to an heir  counters, and the dead letters and records of the group's own shard
 //	dropped          placements, members, and the numbers of lanes and broadcasts
 //
@@ -37,6 +37,7 @@ type oldGroup struct {
 	shards    []state.Shard // without the group shard
 	index     uint64
 	level     uint64
+	foundedAt uint64
 	inBlocks  bool
 	logTime   state.Time
 	position  uint64
@@ -60,6 +61,7 @@ func (r *Regrouping) AddGroup(old *Core) error {
 	t, shards := old.txn, old.Shards()
 	g := &oldGroup{shards: shards[:len(shards)-1], index: t.store.Applied(), level: old.Level(), inBlocks: t.inBlocks, logTime: t.logTime,
 		position: old.outbox.position, erased: old.erasures.last, goingLive: old.timers.goingLive, topics: old.Topics(), visible: old.watermarks.listVisible()}
+	g.foundedAt = t.foundedAt
 	g.sought = old.erasures.search.listNames(old.erasures.search.head.Last)
 	for _, topic := range old.watermarks.topics {
 		g.local = append(g.local, old.watermarks.localTime(topic))
@@ -164,6 +166,7 @@ func (r *Regrouping) mergeClocks(c *Core) {
 	for _, g := range r.groups {
 		c.level.raiseTo(max(c.level.inForce, g.level))
 		c.txn.setWriteLevel(c.level.inForce)
+		c.level.recordFounding(g.foundedAt)
 		c.txn.advanceLogTime(max(c.txn.logTime, g.logTime))
 		c.outbox.position = max(c.outbox.position, g.position)
 		if g.inBlocks {

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"anabranch.dev/engine/core/internal/wiring"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -77,7 +78,7 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 	for _, s := range plan.Stages {
 		for _, in := range s.Decl.Ins {
 			if in.Refuse != nil {
-				isAnswer[answerPortOf(in)] = true
+				isAnswer[wiring.AnswerPortOf(in)] = true
 			}
 		}
 	}
@@ -100,7 +101,7 @@ func (r *router) ensureRoute(out *operators.OutPort) *route {
 	if via := r.routes[key]; via != nil {
 		return via
 	}
-	via := &route{routeKey: key, sink: plan.SinkOf(out), answer: findDirectAnswerPort(plan, out, r.level), addsDepth: !r.isAnswer[out]}
+	via := &route{routeKey: key, sink: plan.SinkOf(out), answer: wiring.FindDirectAnswerPort(plan, out, r.level), addsDepth: !r.isAnswer[out]}
 	_, erases := out.New().(operators.Erasing)
 	for _, in := range plan.TargetsAt(out, r.level) {
 		via.targets = append(via.targets, target{in, plan.Stage(in.Stage), !erases})
@@ -110,14 +111,9 @@ func (r *router) ensureRoute(out *operators.OutPort) *route {
 	via.together = len(via.targets) > 0 && via.targets[0].stage.Together
 	_, via.sized = out.New().(operators.Sized)
 	_, sums := out.New().(operators.Summable)
-	via.summable = sums && len(via.targets) == 1 && via.addsDepth && !reachesClock(plan, via.targets[0].stage, r.level, map[*topology.Stage]bool{})
+	via.summable = sums && len(via.targets) == 1 && via.addsDepth && !wiring.ReachesClock(plan, via.targets[0].stage, r.level, map[*topology.Stage]bool{})
 	r.routes[key] = via
 	return via
-}
-
-func answerPortOf(request *operators.InPort) *operators.OutPort {
-	out, _, _ := request.Refuse(request.New(), "")
-	return out
 }
 
 // isLocal reports whether a message may bypass its lane.

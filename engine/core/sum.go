@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // This file adds up [operators.Summable] events for [router], from feature.Blocks on.
@@ -25,17 +24,6 @@ type pendingSum struct {
 
 // maxPendingSums keeps the search short. Events beyond it are sent one by one.
 const maxPendingSums = 32
-
-// reachesClock reports whether a stage or one downstream has an event clock. A sum would come late there.
-func reachesClock(plan *topology.Plan, s *topology.Stage, level uint8, seen map[*topology.Stage]bool) bool {
-	if seen[s] {
-		return false
-	}
-	seen[s] = true
-	return s.HasClock() || slices.ContainsFunc(s.Decl.Outs, func(out *operators.OutPort) bool {
-		return slices.ContainsFunc(plan.TargetsAt(out, level), func(in *operators.InPort) bool { return reachesClock(plan, plan.Stage(in.Stage), level, seen) })
-	})
-}
 
 // addToSum returns false if the event has to be sent as it is.
 func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, event state.Visitable) bool {

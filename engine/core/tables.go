@@ -25,7 +25,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, keymeta.TabNumber, keymeta.TabNumberList,
 		tabTimer, keymeta.TabLegacy, tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, keymeta.TabCell,
-	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead, tabErasedName, tabLastChange})
+	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead, tabErasedName, tabLastChange, tabFounded})
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.

@@ -17,6 +17,7 @@ type txn struct {
 	codec      state.Codec // cfg.Codec, for this goroutine
 	stages     map[state.StageID]*topology.Stage
 	groupShard state.Shard
+	foundedAt  uint64 // the row of tabFounded, or 0
 
 	index            uint64
 	level            uint8 // feature level that the entry writes in

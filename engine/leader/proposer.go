@@ -71,7 +71,7 @@ func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *P
 	}
 	p.pace = pace{intake: in, lanes: sent, enabled: cfg.Reads && !p.replay, several: cfg.Groups > 1, now: s.Now, leaps: s.GoingLive}
 	if cfg.Level > s.Level {
-		p.QueueControl(&core.Control{Kind: core.ControlRaise, Level: cfg.Level})
+		p.QueueControl(core.NewFoundingRaise(cfg.Level))
 	}
 	return p
 }

@@ -220,12 +220,15 @@ const (
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
+	FoundingLevel     = 7 // a cluster knows that it was founded at this level or later, and then has other built-in policies
+	HistoryCounts     = 7 // imported history counts in the reports of sales, whatever the policy says
 	ImportDetails     = 7 // the mark of an import holds its time, buyer, currency and other fields, and a repeat must equal them
 	ImportRehearsal   = 7 // the check of an import can try its rows on a scratch copy of the state
 	KeptInterests     = 7 // a customer's purchases do not push out their views, carts and favourites
 	LargeShipments    = 7 // every order that was accepted can be carried to its end
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
+	OffAnswers        = 7 // an event for a feature that is off gets an answer that says so
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount

@@ -27,6 +27,7 @@
 // event that changed nothing, and "dead letter CODE at STAGE". Further
 // directives:
 //
+//	new-cluster                    first in a story: the cluster is new, not upgraded
 //	clock +5m                      step the clock; timers that are due fire
 //	clock-behind +1h               a backlog follows, until the clock has reached that time
 //	repeat event=E times=N every=1s … the same event N times, the clock in step;

@@ -116,6 +116,17 @@ func (r *Rig) Raise(level uint64) error {
 	return nil
 }
 
+// MarkNewCluster makes the rig a cluster that was founded at its level; see [operators.IsFoundedSince].
+// Call it before the first event. Without it a rig is an upgraded cluster.
+func (r *Rig) MarkNewCluster() error {
+	for _, g := range r.groups {
+		if _, err := r.runEntry(g, core.Item{Control: core.NewFoundingRaise(g.core.Level())}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (r *Rig) groupOfKey(stage, key string) *group {
 	return r.groupOf(r.sharding.ShardOf(key, r.plan.IsTogether(stage)))
 }

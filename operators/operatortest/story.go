@@ -122,6 +122,8 @@ func (s *Story) runDirective(d *datadriven.TestData) (string, error) {
 	switch d.Cmd {
 	case "clock", "clock-behind":
 		return s.setClock(d)
+	case "new-cluster":
+		return "", s.MarkNewCluster()
 	case "repeat":
 		return s.repeatEvent(d)
 	case "show":

@@ -118,7 +118,7 @@ type Answer struct {
 }
 
 func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error) {
-	standard := Default(r.Key())
+	standard := BuiltIn(r, r.Key())
 	if standard == nil {
 		return nil, nil
 	}
@@ -138,7 +138,7 @@ func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error)
 	return a, nil
 }
 
-// Default is the built-in version 0 of a policy, or nil for an unknown name.
+// Default is the built-in version 0 of a policy in an upgraded cluster, or nil for an unknown name. See [BuiltIn].
 func Default(name string) *event.Policy {
 	switch name {
 	case NameAllocation:

@@ -8,8 +8,9 @@ import (
 // NameReports names the policy that says what is counted for reports.
 const NameReports = "reports"
 
+var builtInReports = newBuiltIns(NameReports)
+
 // CountsSales reports whether sales are summed for reports.
 func CountsSales(r operators.Reader, policies operators.Broadcast[event.Policy]) bool {
-	p := policies.Get(r, NameReports)
-	return p != nil && p.Reports.CountSales
+	return builtInReports.findInForce(r, policies).Reports.CountSales
 }

@@ -27,6 +27,8 @@ type Config struct {
 	Content uint64
 	// Unreserved reserves no shards whatever the content, for what shows only if orders cross groups.
 	Unreserved bool
+	// NeverNew makes the cluster count as upgraded. Otherwise it is new in every run without [Upgrades].
+	NeverNew bool
 	// Calm leaves the input topics unchanged, so no input is lost.
 	Calm bool
 	// Lossy repeatedly destroys all nodes but one and recovers from it. It implies Calm and

@@ -55,8 +55,11 @@ func (w *world) pickBuildLevel() uint64 {
 // foundingEntry is the first entry of a group. As in a new cluster, it raises the group to the level
 // of the build that forms it.
 func (w *world) foundingEntry() []byte {
-	raise := core.Control{Kind: core.ControlRaise, Level: w.builds[0]}
-	return w.encodeEntry(&core.Entry{Level: core.FirstLevel, Items: []core.Item{{Control: &raise}}})
+	raise := core.NewFoundingRaise(w.builds[0])
+	if w.cfg.NeverNew {
+		raise = &core.Control{Kind: core.ControlRaise, Level: w.builds[0]}
+	}
+	return w.encodeEntry(&core.Entry{Level: core.FirstLevel, Items: []core.Item{{Control: raise}}})
 }
 
 // levelInForce is the highest level on any live replica. Messages between groups are

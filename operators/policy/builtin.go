@@ -1,0 +1,44 @@
+package policy
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// IsNewCluster reports whether the cluster has the built-in policies of [NewClusterDefault].
+// An upgraded cluster keeps those of [Default], because its programs rely on them.
+func IsNewCluster(r operators.Reader) bool { return operators.IsFoundedSince(r, feature.FoundingLevel) }
+
+// BuiltIn is version 0 of a policy in the reader's cluster, or nil for an unknown name.
+func BuiltIn(r operators.Reader, name string) *event.Policy {
+	if IsNewCluster(r) {
+		return NewClusterDefault(name)
+	}
+	return Default(name)
+}
+
+// NewClusterDefault is version 0 of a policy in a new cluster, or nil for an unknown name.
+func NewClusterDefault(name string) *event.Policy {
+	p := Default(name)
+	if name == NameReports {
+		p.Reports.CountSales = true
+	}
+	return p
+}
+
+// builtIns holds both versions 0 of a policy, so that a handler need not build one.
+type builtIns struct{ upgraded, founded *event.Policy }
+
+func newBuiltIns(name string) builtIns { return builtIns{Default(name), NewClusterDefault(name)} }
+
+// findInForce returns the published policy, or else the cluster's built-in one. It must not be modified.
+func (b builtIns) findInForce(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
+	if published := policies.Get(r, b.upgraded.Name); published != nil {
+		return published
+	}
+	if IsNewCluster(r) {
+		return b.founded
+	}
+	return b.upgraded
+}
