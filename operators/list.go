@@ -28,6 +28,9 @@ type Filter struct {
 	Values     []string // all that there are, if they are few
 }
 
+// FilterOn is the only value of a filter that is a switch. On the command line it may be left out.
+const FilterOn = "true"
+
 // FilterLocation is the filter by which a token that is limited to locations sees only its own items.
 const FilterLocation = "location"
 

@@ -66,6 +66,7 @@ var layers = []struct {
 	{"operators/order/trade", []string{"state", "operators", "operators/event", "operators/policy", "operators/rfid/epc", "operators/order/terms"}},
 	{"operators/order/intake", []string{"state", "operators", "operators/event", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/orderrow", []string{"state", "operators", "operators/event", "operators/order/explanation", "operators/order/intake", "operators/order/sourcing", "operators/order/terms", "operators/order/trade"}},
+	{"operators/order/deadline", []string{"state", "operators", "operators/event", "operators/reference", "operators/order/orderrow", "operators/order/sourcing"}},
 	{"operators/order/importmark", []string{"state", "operators", "operators/event", "operators/identity", "operators/order/intake", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/till", []string{"state", "operators", "operators/event", "operators/identity", "operators/policy", "operators/reference", "operators/order/terms", "operators/order/trade", "operators/rehearsal", "operators/order/importmark"}},
 	{"operators/order", []string{"state", "operators", "operators/event", "operators/placeset", "operators/bidprice", "operators/hold", "operators/reference", "operators/policy", "operators/identity", "operators/rehearsal"}},

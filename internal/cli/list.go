@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/operators"
 )
 
 // addLists adds the command list, if the plan has lists and the program no command of that name.
@@ -39,10 +41,15 @@ func (p *Program) newListCommand(l httpapi.List) *cobra.Command {
 		Long: help + ".\nRepeat a filter for any of several values. Over HTTP this is GET /v1/" + l.Name + "."}
 	flags := cmd.Flags()
 	for _, f := range l.Filters {
+		name := strings.ReplaceAll(f.Name, "_", "-")
+		if slices.Equal(f.Values, []string{operators.FilterOn}) {
+			flags.Bool(name, false, f.Help)
+			continue
+		}
 		if f.Values != nil {
 			f.Help += ": " + strings.Join(f.Values, ", ")
 		}
-		flags.StringArray(strings.ReplaceAll(f.Name, "_", "-"), nil, f.Help)
+		flags.StringArray(name, nil, f.Help)
 	}
 	flags.String("prefix", "", "only items whose id begins with this")
 	flags.String("from", "", "only items of this date or time, or later")

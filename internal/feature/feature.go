@@ -216,6 +216,7 @@ const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
@@ -224,6 +225,7 @@ const (
 	HistoryCounts     = 7 // imported history counts in the reports of sales, whatever the policy says
 	ImportDetails     = 7 // the mark of an import holds its time, buyer, currency and other fields, and a repeat must equal them
 	ImportRehearsal   = 7 // the check of an import can try its rows on a scratch copy of the state
+	Interventions     = 7 // a person can move, hold and release an order, and have it sourced again
 	KeptInterests     = 7 // a customer's purchases do not push out their views, carts and favourites
 	LargeShipments    = 7 // every order that was accepted can be carried to its end
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name

@@ -104,6 +104,9 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 
 func describeStockAlert(a *event.StockAlert, decimals int64) string {
 	units := func(n int64) string { return fmt.Sprintf("%d", event.InUnits(n, decimals)) }
+	if step := event.DescribeOverdue(a.Kind); step != "" {
+		return "Order " + a.Document + " was not " + step + " in time."
+	}
 	switch a.Kind {
 	case event.AlertDiscrepancy:
 		return "The book said " + units(a.Expected) + ", and " + units(a.Found) + " were found."

@@ -55,6 +55,9 @@ type OrderChanged struct {
 	Because  string        `v:"because"`  // a short explanation for people to read
 	Until    state.Time    `v:"until"`    // for `ready`, how long the store keeps the goods
 	Lines    []ChangedLine `v:"lines"`    // the lines that the change is about
+
+	Author string `v:"author" since:"feature.Interventions" rare:"true"` // the person who has stepped in. `document` is then the id of their event
+	Reason string `v:"reason" since:"feature.Interventions" rare:"true"` // why the order was to be moved, held or released
 }
 
 // Outcome is the kind of change, by which metrics count the record.

@@ -30,6 +30,8 @@ type PolicyPublished struct {
 	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"` // see docs/reference/policies.md#reports
 
 	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"` // see docs/reference/policies.md#worklists
+
+	Deadlines *DeadlinesPolicy `v:"deadlines" since:"feature.Deadlines" rare:"true"` // see docs/reference/policies.md#deadlines
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -54,6 +56,9 @@ func (e *PolicyPublished) PresetSections(has func(section string) bool) {
 	}
 	if has("worklists") {
 		e.Worklists = DefaultWorklistsPolicy()
+	}
+	if has("deadlines") {
+		e.Deadlines = DefaultDeadlinesPolicy()
 	}
 	if has("segments") {
 		e.Segments = DefaultSegmentsPolicy()
@@ -101,6 +106,8 @@ type Policy struct {
 	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"`
 
 	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"`
+
+	Deadlines *DeadlinesPolicy `v:"deadlines" since:"feature.Deadlines" rare:"true"`
 }
 
 // AllocationPolicy says what it costs to serve an order from a place, and which places an order may not use. See

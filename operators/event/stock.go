@@ -209,6 +209,8 @@ type StockAlert struct {
 	Quantity int64          `v:"quantity" since:"feature.Proposals"` // for `replenish`, the units to order. In alerts about supply, the supplier order's units that were cut or are late
 	Outlook  *Outlook       `v:"outlook" since:"feature.Proposals"`  // for `replenish` and `slow_seller`, the forecast
 	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`   // for `price_diverges`, the channels' prices, the lowest first
+
+	Due state.Time `v:"due" since:"feature.Deadlines" rare:"true"` // for a missed deadline, when the step was due. `document` is then the order
 }
 
 // StockThere is a place and pool that has what another one lacks.

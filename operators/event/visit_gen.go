@@ -1000,12 +1000,21 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).String(x.Change).Int(int64(x.At)).String(x.Document).String(x.Location).String(x.Because).Int(int64(x.Until)).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "") {
+			e.End(e.Fields(2).String(x.Author).String(x.Reason))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Order).String(&x.Change).Int((*int64)(&x.At)).String(&x.Document).String(&x.Location).String(&x.Because).Int((*int64)(&x.Until))
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Author).String(&x.Reason)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Change)+len(x.Document)+len(x.Location)+len(x.Because)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "") {
+			b.Add(10 + len(x.Author) + len(x.Reason))
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("change", &x.Change)
@@ -1015,6 +1024,10 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Time("until", &x.Until)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Author != "" || x.Reason != "") {
+			v.String("author", &x.Author)
+			v.String("reason", &x.Reason)
+		}
 	}
 }
 
@@ -1834,6 +1847,27 @@ func (x *OrdersCounted) Visit(v state.Visitor) {
 		v.Int("unnamed", &x.Unnamed)
 		v.Int("found", &x.Found)
 		v.Int("visits", &x.Visits)
+	}
+}
+
+func (x *DeadlinesPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Bool(x.Enabled).Int(int64(x.AcceptWithin)).Int(int64(x.ShipWithin)).Int(int64(x.ReadyWithin)).Int(int64(x.CollectWithin)).Int(int64(x.Grace)).
+			Int(int64(x.Lead)).String(x.SourceAgain))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Bool(&x.Enabled).Int((*int64)(&x.AcceptWithin)).Int((*int64)(&x.ShipWithin)).Int((*int64)(&x.ReadyWithin)).Int((*int64)(&x.CollectWithin)).
+			Int((*int64)(&x.Grace)).Int((*int64)(&x.Lead)).String(&x.SourceAgain)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(60 + len(x.SourceAgain))
+	} else {
+		v.Bool("enabled", &x.Enabled)
+		v.Time("accept_within_us", &x.AcceptWithin)
+		v.Time("ship_within_us", &x.ShipWithin)
+		v.Time("ready_within_us", &x.ReadyWithin)
+		v.Time("collect_within_us", &x.CollectWithin)
+		v.Time("grace_us", &x.Grace)
+		v.Time("lead_us", &x.Lead)
+		v.String("source_again", &x.SourceAgain)
 	}
 }
 
@@ -3093,6 +3127,40 @@ func (x *MarkLeft) Visit(v state.Visitor) {
 	}
 }
 
+func (x *OrderIntervened) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).String(x.Action).String(x.Author).String(x.Reason).String(x.To).String(x.From).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).String(&x.Action).String(&x.Author).String(&x.Reason).String(&x.To).String(&x.From)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Order)+len(x.Action)+len(x.Author)+len(x.Reason)+len(x.To)+len(x.From)).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("action", &x.Action)
+		v.String("author", &x.Author)
+		v.String("reason", &x.Reason)
+		v.String("to", &x.To)
+		v.String("from", &x.From)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *MovedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Line).Int(x.Quantity))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Line).Int(&x.Quantity)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("line", &x.Line)
+		v.Int("quantity", &x.Quantity)
+	}
+}
+
 func (x *Neighbours) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.SKU).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Popularity)).Int(int64(x.Repeat)).
@@ -3653,29 +3721,32 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
+		}
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -3711,35 +3782,41 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
+		}
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3753,29 +3830,32 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
 	}
 }
@@ -3787,29 +3867,32 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
+		}
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -3845,35 +3928,41 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
+		}
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3889,29 +3978,32 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
 	}
 }
@@ -6785,6 +6877,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		if e.Level() >= feature.Proposals {
 			e.End(e.Fields(3).Int(x.Quantity).Optional(e, x.Outlook != nil, x.Outlook).Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }))
 		}
+		if e.Level() >= feature.Deadlines && (x.Due != 0) {
+			e.End(e.Fields(1).Int(int64(x.Due)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Kind).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Expected).Int(&x.Found).String(&x.Document).Int(&x.Here).
 			Int(&x.SafetyStock).Int(&x.Elsewhere)
@@ -6801,6 +6896,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 			state.VisitOptional(v, "outlook", &x.Outlook)
 			state.VisitStructs(v, "prices", &x.Prices)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Due))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(80+len(x.Kind)+len(x.SKU)+len(x.Location)+len(x.Pool)+len(x.Document)+len(x.Staff)).
 			AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
@@ -6812,6 +6910,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.Proposals {
 			b.Add(19).AddStruct(x.Outlook != nil, x.Outlook).AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
+		}
+		if b.Level() >= feature.Deadlines && (x.Due != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("kind", &x.Kind)
@@ -6837,6 +6938,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 			v.Int("quantity", &x.Quantity)
 			state.VisitOptional(v, "outlook", &x.Outlook)
 			state.VisitStructs(v, "prices", &x.Prices)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Due != 0) {
+			v.Time("due", &x.Due)
 		}
 	}
 }
@@ -7052,6 +7156,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(OrderCancelled) },
 	func() state.Visitable { return new(OrderCollected) },
 	func() state.Visitable { return new(OrderHeader) },
+	func() state.Visitable { return new(OrderIntervened) },
 	func() state.Visitable { return new(OrderLine) },
 	func() state.Visitable { return new(OrderPlaced) },
 	func() state.Visitable { return new(OrderProgress) },

@@ -33,6 +33,7 @@ var Vocabularies = map[string]*vocabulary.Vocabulary{
 	"service_outcome": keepOthers("solved", "refunded", "given_up"),
 
 	"alert_outcome":    refuseOthers("bought", "declined", "not_met", "ignored"),
+	"intervention":     refuseOthers(InterventionMove, InterventionHold, InterventionRelease, InterventionSource),
 	"proposal_kind":    refuseOthers(ProposalKinds...),
 	"proposal_outcome": refuseOthers(ProposalAccepted, ProposalDeclined),
 	"reader_role":      refuseOthers(RoleShelf, RoleFitting, RoleTill, RoleExit, RoleDock),
@@ -51,6 +52,7 @@ var Vocabularies = map[string]*vocabulary.Vocabulary{
 	"segment_purpose":  refuseOthers(ConsentPurposes...),
 	"shelves_book":     refuseOthers(BookNever, BookFullCounts, BookCounts, BookAlways),
 	"shelves_tagged":   refuseOthers(TaggedSeen, TaggedCategory, TaggedGTIN),
+	"source_again":     refuseOthers(SourceNever, SourceForPromise, SourceAlways),
 	"stage":            refuseOthers(Stages...),
 	"trend":            refuseOthers(Trends...),
 	"trigger":          refuseOthers(Triggers...),

@@ -43,6 +43,12 @@ const (
 	Decided   = orderrow.Decided
 )
 
+// These say how an order was imported.
+const (
+	ImportedPast = orderrow.ImportedPast
+	ImportedOpen = orderrow.ImportedOpen
+)
+
 // These are the types of explanations.
 type (
 	Decision        = explanation.Decision

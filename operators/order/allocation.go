@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
@@ -97,6 +98,12 @@ type Allocation struct {
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
+	// For deadlines, and for people who step in.
+	Intervened      operators.In[event.OrderIntervened]  `call:"intervene" topic:"sales" key:"e.Order" opts:"after_backlog" since:"feature.Interventions"`
+	Alert           operators.Out[event.StockAlert]      `name:"stock.alert" topic:"alerts" since:"feature.Deadlines"`
+	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.Deadlines"` // key decision id
+	misses          operators.Table[deadline.Miss]       `name:"misses" lifetime:"Lifetime"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`

@@ -81,6 +81,10 @@ func (a *attempt) fillRequest(undecided sourcing.Undecided) {
 	r.HoldsUnits, r.Store, r.Preferred = x.Held, x.Store, x.Preferred
 	r.Started, r.Now = h.Started, cmp.Or(x.Now, h.Started)
 	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.State != Asking
+	r.Move = nil
+	if x.Move != nil {
+		a.narrowToMove(x.Move)
+	}
 }
 
 func (a *attempt) fillSKUs() {
@@ -127,6 +131,9 @@ func (a *attempt) fillSearch() {
 	m.Occupied = 0
 	pin(m.Store)
 	pin(m.Preferred)
+	if m.Move != nil {
+		pin(m.Move.To)
+	}
 	for i := range a.skus {
 		s := &a.skus[i]
 		s.Survey = s.resource.Survey

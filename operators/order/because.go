@@ -17,6 +17,18 @@ func (d *decision) describeDecision() string {
 	if !d.market.Priced || !d.sparesStock() {
 		text = d.describeOutcome(d.allocated, d.backordered, d.open)
 	}
+	switch move := d.extras.Move; {
+	case move == nil:
+	case move.To != "":
+		text = move.Describe()
+	case d.allocated < d.market.Wanted:
+		text = move.Describe() + "; no other place has the rest"
+	default:
+		text = move.Describe() + "; " + text
+	}
+	if d.extras.Hold != nil {
+		text += "; on hold"
+	}
 	if d.market.Rest().IsCut && d.open+d.backordered > 0 {
 		text += "; " + sourcing.WhyCut
 	}

@@ -2,6 +2,7 @@ package order
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -22,7 +23,11 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products}
 	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
 	o.lister = lister{decisionLog: &o.decisionLog, shippers: o.shippers, heads: o.heads, buyerKeys: o.buyerKeys,
-		lineRows: o.lineRows, rejections: o.rejections}
+		lineRows: o.lineRows, rejections: o.rejections, inspector: deadline.Inspector{Misses: o.misses, Progress: o.progress}}
+}
+
+func (o *Allocation) newDeadlinePlanner() deadline.Planner {
+	return deadline.Planner{Locations: o.Locations, Services: o.Services, Misses: o.misses}
 }
 
 func (o *Allocation) bindRows(rows *orderrow.Rows, head *Head) {
@@ -39,6 +44,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
 		Acceptances: a.Acceptances, LowScores: a.LowScores}
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
+	o.shared.data.deadlines = a.newDeadlinePlanner()
 
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
@@ -51,6 +57,7 @@ func (o *Order) bindParts(a *Allocation) {
 		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
 		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,
 		expiryTimer: a.expiryTimer}
+	o.watcher = watcher{call: c, rows: &o.rows, shared: &o.shared, misses: a.misses, progress: a.progress, expiryTimer: a.expiryTimer}
 
 	o.requester = requester{call: c, rows: &o.rows, AskStock: a.AskStock, HoldStock: a.HoldStock, DecideStock: a.DecideStock,
 		ReleaseStock: a.ReleaseStock, AskCapacity: a.AskCapacity, HoldCapacity: a.HoldCapacity,
@@ -64,7 +71,7 @@ func (o *Order) bindParts(a *Allocation) {
 		AskBackorder: a.AskBackorder, DecideCapacity: a.DecideCapacity, Resume: a.Resume, Decided: a.Decided,
 		DecisionFailed: a.DecisionFailed, decisions: a.decisions, explanations: a.explanations, deliveries: a.deliveries,
 		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.stepTimer, expiryTimer: a.expiryTimer,
-		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs}
+		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs, changes: &o.changes, watcher: &o.watcher}
 	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
 		stepTimer: a.stepTimer}
@@ -87,7 +94,7 @@ func (o *Order) bindParts(a *Allocation) {
 		releaser: &o.releaser, progress: a.progress}
 	o.shipping = shipping{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser, matcher: &o.matcher, documentLog: &a.documentLog,
-		SettleCapacity: a.SettleCapacity, Locations: a.Locations, Products: a.Products, parcels: a.parcels}
+		SettleCapacity: a.SettleCapacity, Locations: a.Locations, Products: a.Products, parcels: a.parcels, watcher: &o.watcher}
 	o.voider = voider{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, saga: &o.saga, matcher: &o.matcher, documentLog: &a.documentLog,
 		decisionLog: &a.decisionLog, MoveGoods: a.MoveGoods, documents: a.documents}
@@ -96,6 +103,10 @@ func (o *Order) bindParts(a *Allocation) {
 	o.reallocator = reallocator{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
 		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
 		rejections: a.rejections, expiryTimer: a.expiryTimer}
+	o.mover = mover{call: c, rows: &o.rows, saga: &o.saga}
+	o.intervener = intervener{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, releaser: &o.releaser, mover: &o.mover}
+	o.enforcer = enforcer{watcher: &o.watcher, changes: &o.changes, mover: &o.mover, parking: &a.parking, Alert: a.Alert,
+		AlertRegistered: a.AlertRegistered, PlaceServed: a.PlaceServed, PlaceObserved: a.PlaceObserved}
 	o.importer = importer{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,

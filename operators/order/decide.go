@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
@@ -26,6 +27,8 @@ type decision struct {
 	releaser  *releaser
 	requester *requester
 	parking   *parking
+	changes   *changeLog
+	watcher   *watcher
 
 	Reserved        operators.Out[event.ReservationDecided]
 	DecideStock     operators.Out[event.HoldDecided]
@@ -83,9 +86,19 @@ func (d *decision) decideAttempt(a *attempt) {
 		d.sums[i].begin(d.totals, name)
 	}
 	d.settleClaims()
-	expires := operators.Present(d.c) + a.policy.Allocation.ReservationTTL // nobody can ship before the decision is out
+	if move := a.extras.Move; move != nil {
+		if len(d.usedPlaces()) == 0 {
+			d.abandonMove(move)
+			return
+		}
+		d.takeMovedUnits(move)
+	}
+	present := operators.Present(d.c)
+	expires := present + a.policy.Allocation.ReservationTTL // nobody can ship before the decision is out
 	if d.head.IsReservation() {
 		expires = d.head.PromisedBy
+	} else if a.extras.Hold != nil {
+		expires = max(expires, a.extras.Hold.Until)
 	}
 	if a.extras.Held {
 		d.releaseHeld()
@@ -100,7 +113,14 @@ func (d *decision) decideAttempt(a *attempt) {
 	if a.market.IsDated() || a.extras.Pickup != nil {
 		d.writeDeliveries()
 	}
+	due := expires
+	if d.watcher.isOn() {
+		due = d.dateParts(present, expires)
+	}
 	d.publishDecision()
+	if a.extras.Hold != nil && d.allocated > 0 {
+		d.repeatHold(a.extras.Hold)
+	}
 	d.notifier.notifyBuyer(d.lost)
 	if a.policy.Allocation.OnlineDemand {
 		d.reporter.reportDemand()
@@ -108,7 +128,7 @@ func (d *decision) decideAttempt(a *attempt) {
 	if d.shared.load().samplesOrders && a.market.HasDistances() {
 		d.reporter.sampleOrder(len(a.skus))
 	}
-	d.finishAttempt(expires)
+	d.finishAttempt(expires, due)
 }
 
 // writeSKU writes the lines of an SKU: what is reserved, what waits for supply,
@@ -137,6 +157,9 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		line.Waiting -= want.Quantity
 		line.Backordered += later
 		line.Failed += open
+		if later > 0 && d.level >= feature.Deadlines {
+			line.SupplyDue = deadline.FindSupplyDue(s.Inbound, d.head.PromisedBy, d.c.LogTime())
+		}
 		d.rows.SetLine(line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
@@ -275,8 +298,9 @@ func (d *decision) emitRecord(e *event.AllocationDecided) string {
 	return d.Decided.Emit(d.c, e.Order, e)
 }
 
-// finishAttempt clears the attempt's rows, then requests backorders and resumes parked events.
-func (d *decision) finishAttempt(expires state.Time) {
+// finishAttempt clears the attempt's rows, then requests backorders and resumes parked events. What it has reserved
+// expires at one time, and is first due at another.
+func (d *decision) finishAttempt(expires, due state.Time) {
 	d.orderTimer.Clear(d.c, timerOrder)
 	d.stepTimer.Clear(d.c, timerStep)
 	if d.head.Extras != nil {
@@ -292,7 +316,10 @@ func (d *decision) finishAttempt(expires state.Time) {
 	}
 	if d.allocated > 0 && (d.head.Expiry == 0 || expires < d.head.Expiry) {
 		d.head.Expiry = expires
-		d.expiryTimer.Set(d.c, timerExpiry, expires)
+		d.expiryTimer.Set(d.c, timerExpiry, due)
+	}
+	if d.head.Attempt > 1 { // earlier attempts have deadlines too
+		d.watcher.noteChange()
 	}
 	if d.newBackorder { // older backorders keep their deadline
 		d.promiseTimer.Set(d.c, timerPromise, cmp.Or(d.head.PromisedBy, d.c.LogTime()+WaitLifetime))
@@ -318,7 +345,7 @@ func (d *decision) finishExtras() {
 	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
 		x.Store = d.market.Places[used[0]].Location
 	}
-	x.Held, x.Preferred, x.Now, x.IsDelayed = false, "", 0, false
+	x.Held, x.Preferred, x.Now, x.IsDelayed, x.Move = false, "", 0, false, nil
 	if *x == (Extras{}) {
 		d.head.Extras = nil
 	}

@@ -1,7 +1,7 @@
 // Package order decides where each order is served from and follows it afterwards ([Allocation]), and keeps the
 // idempotency keys of commands ([Requests]). It keeps no stock: packages inventory and hold do.
 //
-// Its child orderrow says how an order is stored. The other children know nothing of that:
+// Its child orderrow says how an order is stored, and deadline by when its places must act. The other children know nothing of that:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - sourcing prices the places that could serve it, and chooses among them.
@@ -31,7 +31,8 @@
 // Every call works on an [Order] (order.go), which lists the parts that do this work.
 // Later events enter through fulfilment.go. Cancellations are in cancel.go, shipments in shipment.go and void.go,
 // returns in returns.go, and new versions in version.go and edit.go. A rejection, a shortfall or new supply starts
-// another attempt for the affected units only (reallocate.go).
+// another attempt for the affected units only (reallocate.go). A missed deadline (watch.go, overdue.go) or a person
+// (intervene.go) starts one that gives nothing up before it has found another place (move.go).
 //
 // What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go,
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.

@@ -51,7 +51,7 @@ func weighPart(location, pool string) int { return 20 + len(location) + len(pool
 
 func weighParts(parts []ReservedPart) (bytes int) {
 	for _, p := range parts {
-		bytes += weighPart(p.Location, p.Pool)
+		bytes += weighPart(p.Location, p.Pool) + p.WeighDates()
 	}
 	return bytes
 }

@@ -17,12 +17,6 @@ import (
 // This file takes in orders that another system has served. Nothing is decided or published for them, and no stock
 // moves. Such an order counts as shipped when it was placed, unless it is imported as open (imported_open.go).
 
-// How an order was imported.
-const (
-	ImportedPast = "history"
-	ImportedOpen = "open"
-)
-
 func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) error {
 	order, known := o.openOrder(c)
 	switch {

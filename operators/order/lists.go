@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -23,6 +24,8 @@ func (o *Allocation) Lists() []operators.List {
 		Name: "orders", Help: "Orders, by the time at which they were placed", Read: o.lister.addOrderItem,
 		NewItem: func() state.Visitable { return new(OrderItem) },
 		Filters: []operators.Filter{{Name: "state", Help: "that some of its units are in", Values: orderStates[:]}, locationFilter, skuFilter,
+			{Name: "at_risk", Help: "only those that need a person", Values: []string{operators.FilterOn}},
+			{Name: "risk", Help: "for which it needs a person", Values: deadline.Risks},
 			{Name: "channel", Help: "in which it was placed", Values: event.ChannelClasses[:]},
 			{Name: operators.FilterCustomer, Help: "the id of the buyer, whom an order knows for 62 days"}},
 	}, {
@@ -43,6 +46,8 @@ type OrderItem struct {
 	Lines    int64         `v:"lines"`
 	Amount   state.Decimal `v:"amount"` // as ordered. From feature.WideSums on it fits, and older nodes read nothing wider
 	Currency string        `v:"currency"`
+
+	Risks []string `v:"risks" since:"feature.Deadlines" rare:"true"` // why it needs a person
 }
 
 // countLine adds a line to the sums, and returns the states of its units as bits.
@@ -60,6 +65,7 @@ func (item *OrderItem) countLine(l *Line) (states uint) {
 // lister shows orders and decisions in lists.
 type lister struct {
 	decisionLog *decisionLog
+	inspector   deadline.Inspector
 
 	shippers   operators.Table[Shipper]
 	heads      operators.Table[Head]
@@ -155,9 +161,23 @@ func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
 			item.States = append(item.States, name)
 		}
 	}
+	item.Risks = tagRisks(to, ls.inspector.FindRisks(r, h, lines))
 	if to.IsWanted() {
 		to.Show(new(item))
 	}
+}
+
+func tagRisks(to operators.Listing, found deadline.Findings) []string {
+	for _, risk := range found.Risks {
+		to.Tag("risk", risk)
+	}
+	if len(found.Risks) > 0 {
+		to.Tag("at_risk", operators.FilterOn)
+	}
+	if found.Until != 0 {
+		to.ReadAgain(found.Until)
+	}
+	return found.Risks
 }
 
 // DecisionItem is a decision in a list.

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -31,6 +32,7 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		for i := range line.Parts {
 			p := &line.Parts[i]
 			p.Attempt, p.Decision = p.DecidedBy(), 0
+			p.Since, p.Planned, p.Service = 0, 0, "" // the deadlines show what follows from them
 		}
 		a.Lines = append(a.Lines, line)
 	}
@@ -41,6 +43,10 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		describePickup(order, a.Pickup)
 	}
 	a.History, a.Parked, a.Imported = order.ListHistory(), o.parking.CountParked(r), order.Head.ReadExtras().Imported
+	planner := o.newDeadlinePlanner()
+	planner.Policy = policy.Deadlines(r, o.Policies)
+	a.Deadlines, a.Hold = planner.ListDeadlines(r, order), head.ReadExtras().Hold
+	a.Risks = o.lister.inspector.FindRisks(r, head, order.CopyLines()).Risks
 	return a, nil
 }
 

@@ -108,6 +108,9 @@ func (rp *reporter) observeDeadline(location string, attempt int64, done state.T
 	if !rp.shared.load().scoresOn {
 		return
 	}
+	if rp.level >= feature.Deadlines && rp.rows.ReadProgress(location).Blamed >= max(1, attempt) { // it has counted as late already
+		return
+	}
 	due, rows := rp.head.PromisedBy, trade.ZeroPad(attempt, 6)
 	if rp.level < feature.SteppedScans || attempt == 0 { // the last of all attempts counts
 		rows = ""

@@ -27,6 +27,7 @@ type Order struct {
 	notifier notifier
 	reporter reporter
 	releaser releaser
+	watcher  watcher
 
 	// The attempt.
 	requester requester
@@ -47,6 +48,9 @@ type Order struct {
 	returns     orderReturns
 	reallocator reallocator
 	importer    importer
+	mover       mover
+	intervener  intervener
+	enforcer    enforcer
 
 	expiryTimer operators.Timer
 }
@@ -123,6 +127,8 @@ func (o *Order) applyEvent(p *Parked) error {
 		err = o.returns.applyReturn(p)
 	case kindEdited:
 		err = o.editor.applyEdit(p)
+	case kindIntervened:
+		err = o.intervener.applyIntervention(p)
 	case kindShortfall:
 		o.reallocator.applyShortfall(p)
 	case kindReady:
@@ -140,6 +146,7 @@ func (o *Order) applyEvent(p *Parked) error {
 		o.head.Expiry = 0
 		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
+	o.watcher.noteChange()
 	o.save()
 	return nil
 }

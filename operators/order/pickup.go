@@ -3,6 +3,7 @@ package order
 import (
 	"cmp"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -66,10 +67,15 @@ func (pk *picking) applyProgress(p *Parked) error {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
 	for _, location := range locations {
-		if old, _ := pk.progress.Get(pk.c, location); old.Attempt >= newest[location] && (old.Ready || !ready) {
+		progress := pk.rows.ReadProgress(location)
+		if progress.Attempt >= newest[location] && (progress.Ready || !ready) {
 			continue
 		}
-		pk.progress.Set(pk.c, location, Progress{Attempt: pk.head.Attempt, Ready: ready})
+		progress.Attempt, progress.Ready = pk.head.Attempt, ready
+		if ready && pk.level >= feature.Deadlines {
+			progress.ReadyAt = operators.Present(pk.c)
+		}
+		pk.progress.Set(pk.c, location, progress)
 		change := event.OrderChanged{Change: event.ChangePicking, At: p.Time, Location: location}
 		if ready {
 			change.Change = event.ChangeReady

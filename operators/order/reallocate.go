@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -116,6 +117,15 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	if !known || order.head.Expiry == 0 {
 		return nil
 	}
+	if order.level >= feature.Deadlines && !order.head.IsReservation() { // deadlines share this timer; see watch.go
+		hasChanged := order.enforcer.reviewDeadlines()
+		if hasChanged {
+			order.save()
+		}
+		if c.LogTime() < order.head.Expiry {
+			return nil
+		}
+	}
 	now := min(c.LogTime(), c.Watermark())
 	if order.head.State != Decided || now < order.head.Expiry {
 		delay := recheckDelay
@@ -126,6 +136,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 		return nil
 	}
 	order.reallocator.releaseExpired(now)
+	order.watcher.noteChange()
 	order.save()
 	return nil
 }
@@ -163,6 +174,8 @@ func (ra *reallocator) releaseExpired(now state.Time) {
 	ra.head.Expiry = next
 	if next != 0 {
 		ra.expiryTimer.Set(ra.c, timerExpiry, next)
+	} else if ra.level >= feature.Deadlines { // the review of its deadlines has set it
+		ra.expiryTimer.Clear(ra.c, timerExpiry)
 	}
 }
 

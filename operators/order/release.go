@@ -281,13 +281,10 @@ func (rl *releaser) cancelBackorder(l *Line, units int64) int64 {
 
 // setExpiry makes all that is reserved expire at one time.
 func (rl *releaser) setExpiry(at state.Time) {
-	for _, l := range rl.rows.CopyLines() {
-		l.Parts = slices.Clone(l.Parts)
-		for i := range l.Parts {
-			l.Parts[i].Expires = at
-		}
-		rl.rows.SetLine(&l)
+	if hold := rl.head.ReadExtras().Hold; hold != nil {
+		at = max(at, hold.Until)
 	}
+	rl.rows.EditParts(func(p *ReservedPart) { p.Expires = at })
 	if rl.head.Reserved > 0 {
 		rl.head.Expiry = at
 		rl.expiryTimer.Set(rl.c, timerExpiry, at)

@@ -100,7 +100,8 @@ func (sg *saga) startRound(a *attempt) {
 
 // comparesShadow reports whether the next round is the one that a shadow policy is compared with.
 func (sg *saga) comparesShadow() bool {
-	return sg.head.Round == 0 && !sg.head.ReadExtras().Held && !sg.head.IsReservation()
+	x := sg.head.ReadExtras()
+	return sg.head.Round == 0 && !x.Held && x.Move == nil && !sg.head.IsReservation()
 }
 
 // claimPlan is startRound once the plan is chosen.

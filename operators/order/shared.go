@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/policy"
 )
@@ -18,6 +19,7 @@ type sharedData struct {
 	samplesOrders  bool // for bid prices
 	demandMap      *bidprice.DemandMap
 	network        sourcing.Network
+	deadlines      deadline.Planner
 	firstQuestion  *event.PlaceQuestion // of an attempt to its SKUs. It is replaced, never changed
 }
 
@@ -47,6 +49,7 @@ func (sc *sharedCache) refreshShared() {
 		s.scoresOn = policy.Scores(sc.r, sc.Policies).Scores.Enabled
 		s.creditOn = policy.Credit(sc.r, sc.Policies).Credit.Enabled
 		s.countsSales = policy.CountsSales(sc.r, sc.Policies)
+		s.deadlines.Policy = policy.Deadlines(sc.r, sc.Policies)
 		s.samplesOrders = policy.FindBidPricing(sc.r, sc.Policies) != nil
 		if s.samplesOrders {
 			s.demandMap = sc.DemandMap.Get(sc.r, event.DestinationsKey)

@@ -28,6 +28,7 @@ type shipping struct {
 	notifier    *notifier
 	reporter    *reporter
 	releaser    *releaser
+	watcher     *watcher
 	matcher     *lineMatcher
 	documentLog *documentLog
 
@@ -85,6 +86,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s.sent.sendParcels(p.Document)
 	s.elsewhere.releaseParts(reasonElsewhere)
 	s.sent.creditPlaces()
+	sh.watcher.noteShipment(&s.sent)
 	sh.reporter.observeShipment(&s)
 	if sh.shared.load().countsSales {
 		sh.reporter.countShipment(p.Time, s.sent.listChanged(), changed, 1)

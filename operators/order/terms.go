@@ -2,6 +2,8 @@ package order
 
 import (
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
@@ -36,6 +38,10 @@ type State struct {
 	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
 
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
+
+	Deadlines []deadline.Deadline `v:"deadlines" since:"feature.Deadlines" rare:"true"` // the open ones
+	Risks     []string            `v:"risks" since:"feature.Deadlines" rare:"true"`     // why it needs a person
+	Hold      *orderrow.Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 }
 
 // StoreTerms shows all terms but the lines and the buyer.

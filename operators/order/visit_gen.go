@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
@@ -65,6 +66,11 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.Alert = operators.Emits[event.StockAlert](d, "stock.alert")
+	o.Alert.Sink = &operators.Sink{Topic: "alerts"}
+	o.Alert.Since = feature.Deadlines
+	o.AlertRegistered = operators.Emits[event.AlertRegistered](d, "alert.told")
+	o.AlertRegistered.Since = feature.Deadlines
 	o.Sampled = operators.Emits[event.OrderSampled](d, "order.sampled")
 	o.Sampled.Since = feature.BidPrices
 	o.ImportHold = operators.Emits[event.HoldImported](d, "hold.imported")
@@ -124,6 +130,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Complained.Since = feature.PlaceScores
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.shippers = operators.Keeps[Shipper](d, "shippers", operators.Lifetime(Lifetime))
+	o.Intervened = operators.On(d, operators.InputType[event.OrderIntervened](), o.intervene)
+	o.Intervened.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderIntervened); return e.Order }, AfterBacklog: true}
+	o.Intervened.Since = feature.Interventions
+	o.misses = operators.Keeps[deadline.Miss](d, "misses", operators.Lifetime(Lifetime))
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.Imported = operators.On(d, "order.imported", o.importEvent)
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.OrderImported); return e.Order }}
@@ -276,14 +286,23 @@ func (x *OrderItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Order).Int(int64(x.Placed)).Strings(e, x.States).String(x.Channel).String(x.Location).Strings(e, x.ServedBy).Int(x.Lines).
 			Int(int64(x.Amount)).String(x.Currency))
+		if e.Level() >= feature.Deadlines && (len(x.Risks) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Risks))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int((*int64)(&x.Placed))
 		state.VisitStrings(v, "states", &x.States)
 		d.Fields(2).String(&x.Channel).String(&x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
 		d.Fields(3).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitStrings(v, "risks", &x.Risks)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy)
+		if b.Level() >= feature.Deadlines && (len(x.Risks) > 0) {
+			b.Add(5).AddStrings(x.Risks)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Time("placed", &x.Placed)
@@ -294,6 +313,9 @@ func (x *OrderItem) Visit(v state.Visitor) {
 		v.Int("lines", &x.Lines)
 		v.Decimal("amount", &x.Amount)
 		v.String("currency", &x.Currency)
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Risks) > 0) {
+			state.VisitStrings(v, "risks", &x.Risks)
+		}
 	}
 }
 
@@ -643,12 +665,18 @@ func (x *State) Visit(v state.Visitor) {
 			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "") {
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
 			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
 				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
 			e.End(e.Fields(1).String(x.LocationGroup))
+		}
+		if e.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			e.End(e.Fields(2).Structs(e, len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).Strings(e, x.Risks))
+		}
+		if e.Level() >= feature.Interventions && (x.Hold != nil) {
+			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
@@ -667,16 +695,29 @@ func (x *State) Visit(v state.Visitor) {
 		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
 			d.Fields(1).String(&x.LocationGroup)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitStructs(v, "deadlines", &x.Deadlines)
+			state.VisitStrings(v, "risks", &x.Risks)
+		}
+		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
+			state.VisitOptional(v, "hold", &x.Hold)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "") {
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
 			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
 				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
 			b.Add(5 + len(x.LocationGroup))
+		}
+		if b.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			b.Add(10).AddStructs(len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).AddStrings(x.Risks)
+		}
+		if b.Level() >= feature.Interventions && (x.Hold != nil) {
+			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -692,7 +733,7 @@ func (x *State) Visit(v state.Visitor) {
 		v.Int("reserved", &x.Reserved)
 		state.VisitStructs(v, "lines", &x.Lines)
 		state.VisitStructs(v, "decisions", &x.Decisions)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "") {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
@@ -700,8 +741,15 @@ func (x *State) Visit(v state.Visitor) {
 			v.Int("parked", &x.Parked)
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
 			v.String("location_group", &x.LocationGroup)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			state.VisitStructs(v, "deadlines", &x.Deadlines)
+			state.VisitStrings(v, "risks", &x.Risks)
+		}
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil) {
+			state.VisitOptional(v, "hold", &x.Hold)
 		}
 	}
 }

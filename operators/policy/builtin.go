@@ -21,8 +21,11 @@ func BuiltIn(r operators.Reader, name string) *event.Policy {
 // NewClusterDefault is version 0 of a policy in a new cluster, or nil for an unknown name.
 func NewClusterDefault(name string) *event.Policy {
 	p := Default(name)
-	if name == NameReports {
+	switch name {
+	case NameReports:
 		p.Reports.CountSales = true
+	case NameDeadlines:
+		p.Deadlines.SourceAgain = event.SourceForPromise
 	}
 	return p
 }

@@ -65,6 +65,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		Identity: e.Identity, Stock: e.Stock, Credit: e.Credit, Service: e.Service, Coupons: e.Coupons, Scores: e.Scores, Traits: e.Traits,
 		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists,
 	}
+	if e.Deadlines != nil {
+		p.Deadlines = completeDeadlines(c, *e.Deadlines)
+	}
 	if p.Actions != nil && c.Level() >= feature.ZoneNames {
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)
@@ -165,6 +168,10 @@ func Default(name string) *event.Policy {
 		return &event.Policy{Name: name, Segments: event.DefaultSegmentsPolicy()}
 	case NameWorklists:
 		return &event.Policy{Name: name, Worklists: event.DefaultWorklistsPolicy()}
+	case NameDeadlines:
+		p := event.DefaultDeadlinesPolicy()
+		p.SourceAgain = event.SourceNever
+		return &event.Policy{Name: name, Deadlines: p}
 	case NameReports:
 		return &event.Policy{Name: name, Reports: &event.ReportsPolicy{}}
 	}

@@ -45,6 +45,7 @@ func (k *checker) listSections(e *event.PolicyPublished) []section {
 		{NameSegments, feature.Segments, e.Segments != nil, func() { k.checkSegments(e.Segments) }},
 		{NameReports, feature.Statistics, e.Reports != nil, func() {}},
 		{NameWorklists, feature.Worklists, e.Worklists != nil, func() { k.checkWorklists(e.Worklists) }},
+		{NameDeadlines, feature.Deadlines, e.Deadlines != nil, func() { k.checkDeadlines(e.Deadlines) }},
 	}, func(s section) bool { return k.level < s.since })
 }
 

@@ -40,6 +40,9 @@ func addChangeRoutes(r *route.Router, parts backend.Parts) {
 		route.Add(r, route.Route{Pattern: "PUT /v1/orders/{order}", Rule: rule,
 			ID: "edit-order", Summary: "Edit an order and get it as it is then",
 			Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.editOrder)
+		route.Add(r, route.Route{Pattern: "POST /v1/orders/{order}/interventions", Rule: rule,
+			ID: "intervene-in-order", Summary: "Move, hold or release an order, or source it again, and get it as it is then",
+			Request: describeBodyWithoutOrder(r.Schemas, parts.Plan, "order.intervened", "InterventionBody"), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.intervene)
 	}
 	if q := findShipped(parts.Plan, "allocation", "reservation"); q != nil {
 		route.Add(r, route.Route{Pattern: "POST /v1/reservations", Rule: rule,
@@ -64,7 +67,7 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 	}
 	placed.Edit = true
 	readOrder := func() (*route.RawResponse, error) {
-		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *order.State) bool { return s.State == order.Decided && s.Parked == 0 })
+		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, isAtRest)
 	}
 	if _, err := readOrder(); err != nil { // a parked edit could be refused after its answer
 		return nil, err
@@ -74,6 +77,8 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 	}
 	return submitAndRead(ctx, a.cluster, "edit of order "+in.Order, e, readOrder)
 }
+
+func isAtRest(s *order.State) bool { return s.State == order.Decided && s.Parked == 0 }
 
 // placeReservation responds with the reservation once it is decided. Its number makes asking again safe.
 func (a *changeAPI) placeReservation(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
@@ -114,13 +119,17 @@ func awaitAnswer[A any, P interface {
 
 // describeOrderBody returns the schema of an order whose number may be left out.
 func describeOrderBody(schemas *route.Schemas, plan *topology.Plan) *huma.Schema {
-	in := plan.Input("order.placed")
+	return describeBodyWithoutOrder(schemas, plan, "order.placed", "OrderBody")
+}
+
+func describeBodyWithoutOrder(schemas *route.Schemas, plan *topology.Plan, eventType, schemaName string) *huma.Schema {
+	in := plan.Input(eventType)
 	if in == nil || contract.RequestSchema(in) == nil {
 		return route.AnyObject()
 	}
 	body := contract.RequestSchema(in)
 	body.Required = slices.DeleteFunc(body.Required, func(name string) bool { return name == "order" })
-	return schemas.RegisterSchema("OrderBody", body)
+	return schemas.RegisterSchema(schemaName, body)
 }
 
 // addMember gives an event's payload a member that it lacks. What is no JSON object is left to the decoder.

@@ -52,7 +52,8 @@ func answerAfterApply(what string, answer *route.RawResponse, err error) (*route
 }
 
 // orderConflicts are the codes of what is refused because of the state of its order or reservation.
-var orderConflicts = []string{order.CodeOrderCancelled, order.CodeOrderReused, order.CodeOrderPicked, order.CodeEditOutdated, order.CodeReservationReused}
+var orderConflicts = []string{order.CodeOrderCancelled, order.CodeOrderReused, order.CodeOrderPicked, order.CodeEditOutdated, order.CodeReservationReused,
+	order.CodeInterventionRefused}
 
 // problemOfOrder is [problem.OfReply], with 409 for a conflict.
 func problemOfOrder(r connectors.Reply) *problem.Problem {

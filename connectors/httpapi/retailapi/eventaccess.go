@@ -43,6 +43,8 @@ func (k *eventCheck) checkEvent(ctx context.Context, e *operators.Event) error {
 	switch v := e.Payload.Value.(type) { // those that their own location does not decide
 	case *event.OrderCancelled:
 		return k.checkOrigin(ctx, v.Order, false)
+	case *event.OrderIntervened:
+		return k.checkOrigin(ctx, v.Order, false)
 	case *event.ReservationCancelled:
 		return k.checkOrigin(ctx, order.ReservationPrefix+v.Reservation, false)
 	case *event.AlertAcknowledged:

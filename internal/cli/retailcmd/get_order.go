@@ -17,6 +17,12 @@ func renderOrder(o *order.State, w *ui.Page) {
 	if terms := describeTerms(o); terms != "" {
 		w.Println(terms)
 	}
+	if h := o.Hold; h != nil {
+		w.Printf("on hold since %s, by %s: %s\n", formatDate(h.Since), h.Author, h.Reason)
+	}
+	if len(o.Risks) > 0 {
+		w.Println("at risk: " + strings.Join(o.Risks, ", "))
+	}
 	w.Println()
 	columns := []string{">LINE", "SKU", ">QUANTITY", ">PRICE", ">WAITING", ">BACKORDERED", ">FAILED", ">SHIPPED", ">CANCELLED", ">EXPIRED", ">RETURNED", "RESERVED"}
 	if slices.ContainsFunc(o.Lines, func(l order.Line) bool { return describeLine(&l) != "" }) {
@@ -36,7 +42,11 @@ func renderOrder(o *order.State, w *ui.Page) {
 	for _, e := range o.History {
 		history.AddRow(e.Change, e.At.String(), e.Document, describeChange(&e))
 	}
-	w.PrintFilledTables(tabulateDecisions(o.Decisions), tabulateDeliveries(o.Decisions...), history)
+	deadlines := ui.NewTable("DEADLINE", "LOCATION", "DUE", "SOURCED AGAIN")
+	for _, d := range o.Deadlines {
+		deadlines.AddRow(d.Step, d.Location, formatDate(d.Due), formatDate(d.MovesAt))
+	}
+	w.PrintFilledTables(tabulateDecisions(o.Decisions), tabulateDeliveries(o.Decisions...), deadlines, history)
 }
 
 // describeTerms says how and by when the order is to reach its customer, if it has asked for anything.
@@ -72,6 +82,7 @@ func describeLine(l *order.Line) string {
 
 func describeChange(e *event.OrderChanged) string {
 	text := joinNonEmpty(joinNonEmpty(prefixText("at ", e.Location), " ", prefixText("until ", formatDate(e.Until))), ": ", e.Because)
+	text = joinNonEmpty(joinNonEmpty(prefixText("by ", e.Author), ": ", e.Reason), "; ", text)
 	for _, l := range e.Lines {
 		text = joinNonEmpty(text, "; ", joinNonEmpty(fmt.Sprintf("%d × %s", l.Quantity, l.SKU), ": ", formatParts(l.Parts)))
 	}

@@ -19,9 +19,9 @@ import (
 
 // newOrder groups the commands that submit orders through the HTTP API.
 func newOrder() *cobra.Command {
-	return ui.NewGroup("order", "Place orders",
+	return ui.NewGroup("order", "Place orders, and step in when one needs a person",
 		"  anabranch order place -f order.json",
-		newOrderPlace())
+		newOrderPlace(), newOrderMove(), newOrderSource(), newOrderHold(), newOrderRelease())
 }
 
 func newOrderPlace() *cobra.Command {

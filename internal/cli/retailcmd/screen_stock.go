@@ -84,6 +84,9 @@ func (s *screen) printFormatted(value []byte) (bool, error) {
 }
 
 func describeStockAlert(r *event.StockAlert) (what, text string) {
+	if step := event.DescribeOverdue(r.Kind); step != "" {
+		return "overdue", "order " + r.Document + " was not " + step + " in time"
+	}
 	switch r.Kind {
 	case event.AlertDiscrepancy:
 		return "discrepancy", joinNonEmpty(fmt.Sprintf("%s: %d in the book, %d found", r.SKU, r.Expected, r.Found), "; look at ", r.Zone)

@@ -42,6 +42,8 @@ type Parked struct {
 	WithoutOrder bool       // a return that names none, and so is never parked
 	Renewed      bool       // see [DocumentLog.isRenewed]
 	Behind       state.Time // if it is parked, it waits behind the events up to this time, though its own is earlier
+
+	Intervention *event.OrderIntervened `v:"intervention" since:"feature.Interventions" rare:"true"` // without its lines
 }
 
 // Parking keeps the events that wait for their order or for its decision. The order applies them.

@@ -32,6 +32,10 @@ type Extras struct {
 	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
+
+	WasOverdue bool  `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
+	Move       *Move `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
+	Hold       *Hold `v:"hold" since:"feature.Interventions" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
@@ -83,3 +87,9 @@ func (h *Head) MarkDelayed() {
 }
 
 func (h *Head) IsPostponed() bool { return h.State == Starting && h.ReadExtras().IsDelayed }
+
+// How an order was imported.
+const (
+	ImportedPast = "history"
+	ImportedOpen = "open"
+)

@@ -1,6 +1,11 @@
 package orderrow
 
-import "slices"
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
+)
 
 // What the list methods return must not be changed, and is valid until the next item of its kind is set.
 
@@ -72,4 +77,29 @@ func (w *Rows) CopyAnswers() {
 		r := &w.resources.items[i]
 		r.Places = slices.Clone(r.Places)
 	}
+}
+
+// EditParts changes every reserved part.
+func (w *Rows) EditParts(change func(*ReservedPart)) {
+	for _, l := range w.CopyLines() {
+		l.Parts = slices.Clone(l.Parts)
+		for i := range l.Parts {
+			change(&l.Parts[i])
+		}
+		w.SetLine(&l)
+	}
+}
+
+// ListReserved returns what is reserved and where, by line.
+func (w *Rows) ListReserved() (lines []event.ChangedLine) {
+	for _, l := range w.ListLines(nil) {
+		reserved := event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Reserved()}
+		for i := range l.Parts {
+			reserved.Parts = trade.AddPart(reserved.Parts, l.Parts[i].Place())
+		}
+		if reserved.Quantity > 0 {
+			lines = append(lines, reserved)
+		}
+	}
+	return lines
 }

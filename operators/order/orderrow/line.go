@@ -36,6 +36,8 @@ type Line struct {
 	Excess       int64         `v:"excess" since:"feature.Bundles" rare:"true"`      // of Quantity: shipped, but never ordered
 	Substituted  int64         `v:"substituted" since:"feature.Bundles" rare:"true"` // of Cancelled: something else was shipped
 	Replaces     string        `v:"replaces" since:"feature.Bundles" rare:"true"`    // of a substitute: the ordered SKU
+
+	SupplyDue state.Time `v:"supply_due" since:"feature.Deadlines" rare:"true"` // by when the goods of its backorder should have come
 }
 
 // NewLine returns an ordered line, whose units the caller must put somewhere. [ListOrdered] undoes it.
@@ -61,6 +63,11 @@ type ReservedPart struct {
 	Expires  state.Time `v:"expires"`
 
 	Decision int64 `v:"decision" since:"feature.OrderChanges" rare:"true"` // a later attempt that has kept it
+
+	// What its deadlines count from.
+	Since   state.Time `v:"since" since:"feature.Deadlines" rare:"true"`   // when the location was told; 0: when the order was placed
+	Planned state.Time `v:"planned" since:"feature.Deadlines" rare:"true"` // the ships_by or ready_at of its decision
+	Service string     `v:"service" since:"feature.Deadlines" rare:"true"`
 }
 
 // DecidedBy is the attempt whose decision names the part. It is negative for units that were just taken over.

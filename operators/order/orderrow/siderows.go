@@ -25,6 +25,10 @@ type Rejection struct {
 type Progress struct {
 	Attempt int64 `v:"attempt"`
 	Ready   bool  `v:"ready"`
+
+	ReadyAt state.Time `v:"ready_at" since:"feature.Deadlines" rare:"true"` // when the customer was told
+	Shipped int64      `v:"shipped" since:"feature.Deadlines" rare:"true"`  // the order's attempt when the location last sent a part of it
+	Blamed  int64      `v:"blamed" since:"feature.Deadlines" rare:"true"`   // the last attempt for which a missed deadline has lowered its score
 }
 
 // Version is the newest version of an order. Only an order that came in several has the row.

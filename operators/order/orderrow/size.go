@@ -37,14 +37,14 @@ func (s *Small) maxBytes() int {
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		n += len(l.SKU)
-		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" {
+		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 {
 			n += partBytes(l.Replaces, "")
 		}
 		if l.Bundle != nil {
 			n += partBytes(l.Bundle.SKU, "")
 		}
 		for j := range l.Parts {
-			n += partBytes(l.Parts[j].Location, l.Parts[j].Pool)
+			n += partBytes(l.Parts[j].Location, l.Parts[j].Pool) + l.Parts[j].WeighDates()
 		}
 		for j := range l.Former {
 			n += partBytes(l.Former[j].Location, l.Former[j].Pool)
@@ -57,7 +57,7 @@ func (s *Small) maxBytes() int {
 			n += partBytes(d.Parts[j].Location, d.Parts[j].Pool)
 		}
 		for j := range d.Held {
-			n += 3 * partBytes(d.Held[j].Location, d.Held[j].Pool) // it may be kept in two steps
+			n += 3 * (partBytes(d.Held[j].Location, d.Held[j].Pool) + d.Held[j].WeighDates()) // it may be kept in two steps
 		}
 	}
 	for i := range s.Resources {
@@ -76,6 +76,14 @@ func (s *Small) maxBytes() int {
 	return n
 }
 
+// WeighDates returns the bytes that a part's dates add to it.
+func (p *ReservedPart) WeighDates() int {
+	if p.Since == 0 && p.Planned == 0 {
+		return 0
+	}
+	return 24 + len(p.Service)
+}
+
 // partBytes is an upper bound for a list entry that names a place.
 func partBytes(location, pool string) int { return len(location) + len(pool) + 80 }
 
@@ -88,6 +96,7 @@ func (h *Head) MostBytes() int {
 	}
 	if x := h.Extras; x != nil {
 		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred) + len(x.LocationGroup)
+		n += x.Move.mostBytes() + x.Hold.mostBytes()
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()

@@ -106,17 +106,23 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
 		}
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
+		}
+		if e.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil) {
+			e.End(e.Fields(2).Bool(x.WasOverdue).Optional(e, x.Move != nil, x.Move))
+		}
+		if e.Level() >= feature.Interventions && (x.Hold != nil) {
+			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -134,19 +140,32 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsDelayed)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.WasOverdue)
+			state.VisitOptional(v, "move", &x.Move)
+		}
+		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
+			state.VisitOptional(v, "hold", &x.Hold)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			b.Add(10)
 		}
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil) {
+			b.Add(6).AddStruct(x.Move != nil, x.Move)
+		}
+		if b.Level() >= feature.Interventions && (x.Hold != nil) {
+			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -162,18 +181,25 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			v.Int("indexed_from", &x.IndexedFrom)
 			v.Bool("lists_shipments", &x.ListsShipments)
 		}
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed) {
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
 			v.Bool("delayed", &x.IsDelayed)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.WasOverdue || x.Move != nil || x.Hold != nil) {
+			v.Bool("was_overdue", &x.WasOverdue)
+			state.VisitOptional(v, "move", &x.Move)
+		}
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil) {
+			state.VisitOptional(v, "hold", &x.Hold)
 		}
 	}
 }
@@ -274,8 +300,11 @@ func (x *Line) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "") {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0) {
 			e.End(e.Fields(6).Bool(x.WithoutStock).Int(x.Unshipped).Optional(e, x.Bundle != nil, x.Bundle).Int(x.Excess).Int(x.Substituted).String(x.Replaces))
+		}
+		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0) {
+			e.End(e.Fields(1).Int(int64(x.SupplyDue)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Waiting).Int(&x.Backordered).Int(&x.Failed).Int(&x.Cancelled).
@@ -290,14 +319,20 @@ func (x *Line) Visit(v state.Visitor) {
 			state.VisitOptional(v, "bundle", &x.Bundle)
 			d.Fields(3).Int(&x.Excess).Int(&x.Substituted).String(&x.Replaces)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.SupplyDue))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(114+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
 			AddStructs(len(x.Former), func(i int) state.Visitable { return &x.Former[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "") {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0) {
 			b.Add(38+len(x.Replaces)).AddStruct(x.Bundle != nil, x.Bundle)
+		}
+		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.Int("line", &x.Line)
@@ -317,13 +352,16 @@ func (x *Line) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "") {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			v.Int("unshipped", &x.Unshipped)
 			state.VisitOptional(v, "bundle", &x.Bundle)
 			v.Int("excess", &x.Excess)
 			v.Int("substituted", &x.Substituted)
 			v.String("replaces", &x.Replaces)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0) {
+			v.Time("supply_due", &x.SupplyDue)
 		}
 	}
 }
@@ -346,18 +384,27 @@ func (x *FormerPart) Visit(v state.Visitor) {
 func (x *ReservedPart) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Int(x.Attempt).Int(x.Round).String(x.Location).String(x.Pool).Int(x.Quantity).Int(int64(x.Expires)))
-		if e.Level() >= feature.OrderChanges && (x.Decision != 0) {
+		if e.Level() >= feature.OrderChanges && (x.Decision != 0 || x.Since != 0 || x.Planned != 0 || x.Service != "") {
 			e.End(e.Fields(1).Int(x.Decision))
+		}
+		if e.Level() >= feature.Deadlines && (x.Since != 0 || x.Planned != 0 || x.Service != "") {
+			e.End(e.Fields(3).Int(int64(x.Since)).Int(int64(x.Planned)).String(x.Service))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Int(&x.Attempt).Int(&x.Round).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Expires))
 		if d.Level() >= feature.OrderChanges && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.Decision)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.Since)).Int((*int64)(&x.Planned)).String(&x.Service)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(46 + len(x.Location) + len(x.Pool))
-		if b.Level() >= feature.OrderChanges && (x.Decision != 0) {
+		if b.Level() >= feature.OrderChanges && (x.Decision != 0 || x.Since != 0 || x.Planned != 0 || x.Service != "") {
 			b.Add(9)
+		}
+		if b.Level() >= feature.Deadlines && (x.Since != 0 || x.Planned != 0 || x.Service != "") {
+			b.Add(23 + len(x.Service))
 		}
 	} else {
 		v.Int("attempt", &x.Attempt)
@@ -366,9 +413,49 @@ func (x *ReservedPart) Visit(v state.Visitor) {
 		v.String("pool", &x.Pool)
 		v.Int("quantity", &x.Quantity)
 		v.Time("expires", &x.Expires)
-		if v.Level() >= feature.OrderChanges && state.VisitsRare(v, x.Decision != 0) {
+		if v.Level() >= feature.OrderChanges && state.VisitsRare(v, x.Decision != 0 || x.Since != 0 || x.Planned != 0 || x.Service != "") {
 			v.Int("decision", &x.Decision)
 		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Since != 0 || x.Planned != 0 || x.Service != "") {
+			v.Time("since", &x.Since)
+			v.Time("planned", &x.Planned)
+			v.String("service", &x.Service)
+		}
+	}
+}
+
+func (x *Move) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.To).Strings(e, x.From).Bool(x.TakesUnreserved).Bool(x.ChangesStore).String(x.Author).String(x.Reason).String(x.Document))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.To)
+		state.VisitStrings(v, "from", &x.From)
+		d.Fields(5).Bool(&x.TakesUnreserved).Bool(&x.ChangesStore).String(&x.Author).String(&x.Reason).String(&x.Document)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27 + len(x.To) + len(x.Author) + len(x.Reason) + len(x.Document)).AddStrings(x.From)
+	} else {
+		v.String("to", &x.To)
+		state.VisitStrings(v, "from", &x.From)
+		v.Bool("takes_unreserved", &x.TakesUnreserved)
+		v.Bool("changes_store", &x.ChangesStore)
+		v.String("author", &x.Author)
+		v.String("reason", &x.Reason)
+		v.String("document", &x.Document)
+	}
+}
+
+func (x *Hold) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Author).String(x.Reason).Int(int64(x.Since)).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Author).String(&x.Reason).Int((*int64)(&x.Since)).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Author) + len(x.Reason))
+	} else {
+		v.String("author", &x.Author)
+		v.String("reason", &x.Reason)
+		v.Time("since", &x.Since)
+		v.Time("until", &x.Until)
 	}
 }
 
@@ -462,13 +549,27 @@ func (x *Rejection) Visit(v state.Visitor) {
 func (x *Progress) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(x.Attempt).Bool(x.Ready))
+		if e.Level() >= feature.Deadlines && (x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0) {
+			e.End(e.Fields(3).Int(int64(x.ReadyAt)).Int(x.Shipped).Int(x.Blamed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Attempt).Bool(&x.Ready)
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.ReadyAt)).Int(&x.Shipped).Int(&x.Blamed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10)
+		if b.Level() >= feature.Deadlines && (x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0) {
+			b.Add(27)
+		}
 	} else {
 		v.Int("attempt", &x.Attempt)
 		v.Bool("ready", &x.Ready)
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0) {
+			v.Time("ready_at", &x.ReadyAt)
+			v.Int("shipped", &x.Shipped)
+			v.Int("blamed", &x.Blamed)
+		}
 	}
 }
 

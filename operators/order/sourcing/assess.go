@@ -1,6 +1,7 @@
 package sourcing
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/feature"
@@ -114,8 +115,8 @@ func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 
 // excludePlace tries the reasons for leaving out a place that is priced and scheduled, and adds the costs of rules and of rejections.
 func (a *assessor) excludePlace(p *Place) {
-	if a.MayBeRejected && a.Order.IsRejectedBy(p.Location) {
-		p.Why = whyRejected
+	if a.MayBeRejected {
+		p.Why = cmp.Or(a.excludeForPast(p.Location), p.Why)
 	}
 	if a.LocationGroup != "" && p.Why == "" && !slices.Contains(p.row.Groups, a.LocationGroup) {
 		p.Why = whyOtherGroup
@@ -190,7 +191,7 @@ func (a *assessor) applyAcceptance(p *Place) {
 	}
 	pol := a.Policy
 	p.Risk = pol.RejectionCost * (rates.UsualAcceptance - at.Probability) / state.One
-	if at.Probability < pol.AcceptanceFloor && (p.Why == "" || p.Why == WhyCapacity) {
+	if at.Probability < pol.AcceptanceFloor && (p.Why == "" || p.Why == WhyCapacity) && !a.isNamed(p.Location) {
 		p.Why = whyAcceptance
 	}
 }

@@ -27,6 +27,7 @@ type Request struct {
 
 	Store     string // of the pickup, once it is known
 	Preferred string // the place that serves, if it has everything
+	Move      *Move  // nil unless the attempt moves units
 
 	Started state.Time // the day from which it takes capacity, unless it has a schedule
 	Now     state.Time // from when a schedule counts

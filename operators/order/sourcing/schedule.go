@@ -67,7 +67,7 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 		case try > 0 && a.promisedBy() != 0 && a.promisedBy() < from:
 			why = WhyLate
 		}
-		if why == WhyLate && packed {
+		if why == WhyLate && (packed || a.isNamed(p.Location)) {
 			why = ""
 		}
 		if why != "" && try == 0 {

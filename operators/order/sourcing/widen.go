@@ -70,6 +70,9 @@ func (m *Market) Widen(choice *Choice) Step {
 		w.nameLocation(location)
 	}
 	isSettled := m.Store != "" || m.hasPreferred // no other place may serve
+	if m.Move != nil && m.Move.To != "" {
+		isSettled = true
+	}
 	if !isSettled {
 		w.nameUnnumbered()
 		w.nameSuppliers()

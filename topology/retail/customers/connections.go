@@ -95,5 +95,6 @@ func (f *Feature) connectActions(b *topology.Builder, orders *ordering.Feature) 
 func (f *Feature) connectScores(b *topology.Builder, orders *ordering.Feature) {
 	topology.Connect(b, f.Interactions.OrderComplained, orders.Allocation.Complained, aside)
 	topology.Connect(b, f.Interactions.PlaceObserved, orders.Acceptance.Observed, aside)
+	topology.Connect(b, orders.Allocation.AlertRegistered, f.Alert.Registered, aside)
 	topology.Connect(b, orders.Acceptance.AlertRegistered, f.Alert.Registered, aside)
 }

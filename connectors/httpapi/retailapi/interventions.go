@@ -1,0 +1,62 @@
+package retailapi
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+)
+
+// intervene responds with the order once a person's wish has taken effect, and with 409 if it could not.
+func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawResponse, error) {
+	e, wish, err := decodeCommand[event.OrderIntervened](a.intake, addMember(in.RawBody, "order", in.Order), in.Headers, "order.intervened")
+	if err != nil {
+		return nil, err
+	}
+	if wish.Order != in.Order {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+wish.Order+", the path of order "+in.Order)
+	}
+	if fault := wish.FindFault(); fault != "" {
+		return nil, problem.New(http.StatusUnprocessableEntity, order.CodeInterventionRefused, fault)
+	}
+	var history []event.OrderChanged
+	readOrder := func() (*route.RawResponse, error) {
+		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *order.State) bool {
+			history = s.History
+			return isAtRest(s)
+		})
+	}
+	if _, err := readOrder(); err != nil { // so that it is hardly ever parked, and a refusal comes with its reason
+		return nil, err
+	}
+	if err := a.intake.CheckRights(ctx, []operators.Event{e}); err != nil {
+		return nil, err
+	}
+	answer, err := submitAndRead(ctx, a.cluster, wish.Action+" of order "+in.Order, e, readOrder)
+	if err != nil {
+		return nil, err
+	}
+	if obstacle := findObstacle(history, e.ID); obstacle != "" {
+		return nil, problem.New(http.StatusConflict, order.CodeInterventionRefused, "the order stays as it was: "+obstacle)
+	}
+	return answer, nil
+}
+
+// findObstacle returns why the intervention with an id has had no effect, or "".
+func findObstacle(history []event.OrderChanged, id string) string {
+	for _, entry := range slices.Backward(history) {
+		switch {
+		case entry.Author == "" || entry.Document != id:
+		case entry.Change == event.ChangeNotMoved:
+			return entry.Because
+		default:
+			return ""
+		}
+	}
+	return "another event came first, and a dead letter says why this one no longer fits"
+}

@@ -1,0 +1,70 @@
+package event
+
+import (
+	"fmt"
+	"strings"
+
+	"anabranch.dev/operators"
+)
+
+// OrderIntervened ("order.intervened") says that a person wants an order moved, held, released or sourced again.
+type OrderIntervened struct {
+	_ operators.Input `type:"order.intervened"`
+
+	Order  string `v:"order" privacy:"shown" rules:"required,key"`                 // the order number
+	Action string `v:"action" privacy:"shown" rules:"required,words=intervention"` // what is to be done; see docs/reference/features/deadlines.md#step-in
+	Author string `v:"author" privacy:"remark" rules:"required"`                   // who has decided it, at most 512 bytes
+	Reason string `v:"reason" privacy:"remark" rules:"required"`                   // why, at most 512 bytes. It stays with the order, so it must not name the customer
+
+	To    string      `v:"to" privacy:"shown" rules:"key"`   // for `move`, the location that is to serve the units
+	From  string      `v:"from" privacy:"shown" rules:"key"` // for `move` and `source`, only the units that are reserved at this location
+	Lines []MovedLine `v:"lines"`                            // for `move` and `source`, only these lines
+}
+
+// MovedLine names units of an order that are to be served from elsewhere.
+type MovedLine struct {
+	Line     int64 `v:"line" privacy:"shown" rules:"required"` // its number, as the order's lookup shows it
+	Quantity int64 `v:"quantity" privacy:"shown"`              // default: all that can be moved
+}
+
+// What a person can do with an order.
+const (
+	InterventionMove    = "move"
+	InterventionHold    = "hold"
+	InterventionRelease = "release"
+	InterventionSource  = "source"
+)
+
+// The changes of an order that follow from a deadline or an intervention.
+const (
+	ChangeOverdue      = "overdue"
+	ChangeMoved        = "moved"
+	ChangeNotMoved     = "not_moved"
+	ChangeHeld         = "held"
+	ChangeHoldReleased = "hold_released"
+)
+
+// FindFault says why an intervention could apply to no order, or returns "".
+func (e *OrderIntervened) FindFault() string {
+	moves := e.Action == InterventionMove || e.Action == InterventionSource
+	switch {
+	case !moves && e.Action != InterventionHold && e.Action != InterventionRelease:
+		return "the action is none of move, hold, release and source"
+	case strings.TrimSpace(e.Author) == "" || strings.TrimSpace(e.Reason) == "" || max(len(e.Author), len(e.Reason)) > MaxText:
+		return fmt.Sprintf("it needs an author and a reason, of at most %d bytes each", MaxText)
+	case (e.Action == InterventionMove) != (e.To != ""):
+		return "a move names its location in to, and no other action does"
+	case !moves && (e.From != "" || len(e.Lines) > 0):
+		return "an order is held and released as a whole, so leave out from and lines"
+	case e.To != "" && e.To == e.From:
+		return "from and to are the same location"
+	}
+	seen := map[int64]bool{}
+	for _, l := range e.Lines {
+		if l.Line < 1 || l.Quantity < 0 || seen[l.Line] {
+			return fmt.Sprintf("line %d: name each line once, by its number, and with no negative quantity", l.Line)
+		}
+		seen[l.Line] = true
+	}
+	return ""
+}

@@ -1,0 +1,78 @@
+package deadline
+
+import (
+	"cmp"
+
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+)
+
+// The steps that have a deadline.
+const (
+	StepAccept  = "accept"
+	StepShip    = "ship"
+	StepReady   = "ready"
+	StepCollect = "collect"
+)
+
+// Task is what one decision asks of one location.
+type Task struct {
+	Location   string
+	Attempt    int64
+	Step       string // that ends it: ship, ready or collect
+	IsAccepted bool
+
+	Since   state.Time // from when its time counts
+	Planned state.Time // the decision's ships_by or ready_at, or 0
+	Service string
+	Promise state.Time // 0 if there is none, or it is kept
+	Expires state.Time
+
+	FollowsMiss bool // another place has lost the order for a deadline
+}
+
+// NewTask returns the task of a part about which its location has reported nothing.
+func NewTask(h *orderrow.Head, p *orderrow.ReservedPart) Task {
+	x := h.ReadExtras()
+	t := Task{Location: p.Location, Attempt: p.DecidedBy(), Step: StepShip, Since: cmp.Or(p.Since, h.Placed), Planned: p.Planned, Service: p.Service,
+		Promise: h.PromisedBy, Expires: p.Expires, FollowsMiss: x.WasOverdue}
+	if x.Pickup != nil {
+		t.Step = StepReady
+	}
+	return t
+}
+
+// ListTasks returns the open tasks of a decided order, in the order of its lines. An order on hold has none.
+func ListTasks(rows *orderrow.Rows) (tasks []Task) {
+	x := rows.Head.ReadExtras()
+	if x.Hold != nil || rows.Head.IsReservation() {
+		return nil
+	}
+	type key struct {
+		location string
+		attempt  int64
+	}
+	seen := map[key]bool{}
+	for _, l := range rows.ListLines(nil) {
+		for i := range l.Parts {
+			p := &l.Parts[i]
+			isInherited := x.Imported != "" && p.Since == 0 // another system gave it to the location, on terms of its own
+			k := key{p.Location, p.DecidedBy()}
+			if isInherited || seen[k] {
+				continue
+			}
+			seen[k] = true
+			t := NewTask(rows.Head, p)
+			t.applyProgress(rows.ReadProgress(p.Location))
+			tasks = append(tasks, t)
+		}
+	}
+	return tasks
+}
+
+func (t *Task) applyProgress(p orderrow.Progress) {
+	t.IsAccepted = t.Attempt <= max(p.Attempt, p.Shipped)
+	if t.Step == StepReady && p.Ready && t.Attempt <= p.Attempt {
+		t.Step, t.Since, t.Planned, t.Promise = StepCollect, max(t.Since, p.ReadyAt), 0, 0
+	}
+}

@@ -1,0 +1,122 @@
+package order
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+)
+
+// CodeInterventionRefused refuses what a person wants done with an order.
+//
+// Dead letter: An intervention's fields do not fit its action, or the order has nothing that it could apply to.
+// Remedy: Look at the order, and send another.
+const CodeInterventionRefused = "intervention_refused"
+
+const kindIntervened = "intervened" // Document is the event's id, and Parts are its lines
+
+// Limit (retention): How long an order on hold keeps its reservations.
+// Beyond: They expire, and the order stays listed as at risk.
+const longestHold = 365 * state.Day
+
+// intervene leads to [intervener.applyIntervention], once the order is decided.
+func (o *Allocation) intervene(c operators.Context, e *event.OrderIntervened) error {
+	if fault := e.FindFault(); fault != "" {
+		return refuseIntervention(fault)
+	}
+	head := o.heads.Stored(c, orderrow.HeadKey)
+	switch {
+	case head == nil || head.IsReservation(): // a person has seen the order, so this can't have overtaken it
+		return operators.Rejectf(CodeOrderUnknown, "there is no order %s", c.Key())
+	case head.ReadExtras().Imported == ImportedPast:
+		return refuseIntervention("it was imported as history")
+	}
+	p := &Parked{Kind: kindIntervened, Document: c.Cause().ID, Intervention: new(*e)}
+	p.Intervention.Lines = nil // a parked event spreads its parts over rows
+	for _, l := range e.Lines {
+		p.Parts = append(p.Parts, event.HoldPart{Line: l.Line, Quantity: l.Quantity})
+	}
+	return o.applyOrPark(c, p)
+}
+
+func refuseIntervention(obstacle string) error {
+	return operators.Rejectf(CodeInterventionRefused, "%s", operators.Public(obstacle))
+}
+
+// intervener does what a person wants done with a decided order.
+type intervener struct {
+	*call
+	rows     *orderrow.Rows
+	shared   *sharedCache
+	changes  *changeLog
+	releaser *releaser
+	mover    *mover
+}
+
+func (in *intervener) applyIntervention(p *Parked) error {
+	e := p.Intervention
+	change := event.OrderChanged{At: p.Time, Document: p.Document, Author: e.Author, Reason: e.Reason}
+	switch e.Action {
+	case event.InterventionHold:
+		return in.holdOrder(change)
+	case event.InterventionRelease:
+		return in.releaseOrder(change)
+	}
+	move := &orderrow.Move{To: e.To, Author: e.Author, Reason: e.Reason, Document: p.Document}
+	if e.From != "" {
+		move.From = []string{e.From}
+	}
+	if obstacle := in.mover.beginMove(move, p.Parts); obstacle != "" {
+		return refuseIntervention(obstacle)
+	}
+	return nil
+}
+
+// holdOrder tells the order's places to stop, and keeps its goods.
+func (in *intervener) holdOrder(change event.OrderChanged) error {
+	isOwed := func(l *Line) bool { return l.CountUnreserved() > 0 }
+	switch {
+	case in.head.ReadExtras().Hold != nil:
+		return refuseIntervention("it is on hold already")
+	case in.head.Reserved == 0 && !slices.ContainsFunc(in.rows.ListLines(nil), isOwed):
+		return refuseIntervention("all its units have left or are cancelled")
+	}
+	hold := &orderrow.Hold{Author: change.Author, Reason: change.Reason, Since: change.At, Until: in.c.LogTime() + longestHold}
+	in.head.EditExtras().Hold = hold
+	in.releaser.setExpiry(hold.Until)
+	change.Change, change.Lines = event.ChangeHeld, in.rows.ListReserved()
+	in.changes.publishChange(change)
+	return nil
+}
+
+// releaseOrder ends a hold. Deadlines and expiry count anew, since the places could not work meanwhile.
+func (in *intervener) releaseOrder(change event.OrderChanged) error {
+	if in.head.ReadExtras().Hold == nil {
+		return refuseIntervention("it is not on hold")
+	}
+	x, now, rules := in.head.EditExtras(), operators.Present(in.c), in.shared.load().policy.Allocation
+	x.Hold = nil
+	in.rows.EditParts(func(p *ReservedPart) { p.Since = now })
+	lasts := rules.ReservationTTL
+	if x.Pickup != nil && in.rows.ReadProgress(x.Store).Ready {
+		lasts = cmp.Or(rules.PickupWindow, defaultPickupWindow)
+	}
+	in.releaser.setExpiry(now + lasts)
+	change.Change, change.Lines = event.ChangeHoldReleased, in.rows.ListReserved()
+	in.changes.publishChange(change)
+	return nil
+}
+
+// repeatHold tells the places that a decision has just named that the order is on hold.
+func (d *decision) repeatHold(hold *orderrow.Hold) {
+	change := event.OrderChanged{Change: event.ChangeHeld, At: hold.Since, Author: hold.Author, Reason: hold.Reason}
+	for _, l := range d.lines {
+		if len(l.Parts) > 0 {
+			change.Lines = append(change.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: orderrow.SumParts(l.Parts), Parts: l.Parts})
+		}
+	}
+	d.changes.publishChange(change)
+}

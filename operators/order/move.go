@@ -1,0 +1,160 @@
+package order
+
+import (
+	"slices"
+	"strconv"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/trade"
+)
+
+// A move is an attempt for units that are not waiting: they are reserved somewhere, or have failed, expired or are
+// backordered. It claims new units like any attempt, so it can't oversell. Only its decision takes the old ones off the
+// lines, and only as many as it was granted. So a move that finds no place changes nothing and publishes no decision.
+
+// Reasons for which a move releases units.
+const (
+	reasonOverdue = "overdue"
+	reasonMoved   = "moved"
+)
+
+// mover begins moves.
+type mover struct {
+	*call
+	rows *orderrow.Rows
+	saga *saga
+}
+
+// beginMove starts an attempt for the movable units of some lines, or with none of all. If it can't, it changes
+// nothing and says why.
+func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart) (obstacle string) {
+	demands, obstacle := m.ListDemands(mv.rows, only)
+	if obstacle != "" {
+		return obstacle
+	}
+	for i := range demands {
+		mv.rows.SetDemand(&demands[i])
+	}
+	mv.head.EditExtras().Move = m
+	mv.saga.scheduleAttempt()
+	return ""
+}
+
+// narrowToMove tells sourcing where a move may go.
+func (a *attempt) narrowToMove(m *orderrow.Move) {
+	r := &a.market.Request
+	r.Move, r.Backorder = &sourcing.Move{To: m.To, From: m.From}, false
+	if m.ChangesStore {
+		r.Store = m.To
+	}
+	if r.PromisedBy <= r.Now { // every place is late by now, and late is better than never
+		r.PromisedBy = 0
+	}
+}
+
+// takeMovedUnits turns as many units into waiting ones as the move has found a place for. From there on the decision
+// is like any other.
+func (d *decision) takeMovedUnits(m *orderrow.Move) {
+	left, released := d.releaser.newReleaseBatch(), d.totals.newTotal(trade.OutcomeReleased)
+	var moved []event.ChangedLine
+	var revived revival
+	for i := range d.skus {
+		s := &d.skus[i]
+		s.lines = slices.DeleteFunc(s.lines, func(want Demand) bool { return len(want.Parts) == 0 })
+		for j := range s.lines {
+			want := &s.lines[j]
+			want.Quantity, want.Forgone = want.AssignedUnits(), 0
+			l, _ := d.rows.ReadLine(want.Line)
+			rest := want.Quantity
+			if m.TakesUnreserved {
+				rest -= revived.takeFailed(&l, rest)
+				rest -= orderrow.TakeUnits(&l.Expired, rest)
+				rest -= d.releaser.cancelBackorder(&l, rest)
+			}
+			released.addLine(left.takeParts(&l, rest, true, m.Takes), l.UnitPrice, l.Decimals)
+			l.AddFormer(d.c, left.taken, false)
+			l.Waiting += want.Quantity
+			d.rows.SetLine(&l)
+			moved = append(moved, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: want.Quantity, Parts: slices.Clone(want.Parts)})
+		}
+	}
+	if len(revived.lines) > 0 {
+		d.bookRevival(&revived)
+	}
+	reason := reasonMoved
+	if m.Author == "" {
+		reason, d.head.EditExtras().WasOverdue = reasonOverdue, true
+	}
+	d.changes.recordMove(m, event.ChangeMoved, "", moved)
+	left.releaseParts(reason)
+	released.emit()
+	d.rememberMove(m, reason)
+}
+
+// rememberMove keeps later attempts from undoing a move.
+func (d *decision) rememberMove(m *orderrow.Move, reason string) {
+	if m.To == "" {
+		for _, location := range m.From {
+			d.rejections.Set(d.c, location, Rejection{Attempt: d.head.Attempt - 1, Reason: reason})
+		}
+		return
+	}
+	d.rejections.Delete(d.c, m.To)
+	if m.ChangesStore {
+		d.head.EditExtras().Store = m.To
+	}
+}
+
+// revival collects the failed units that count as bought again.
+type revival struct {
+	lines  []event.Line
+	failed event.TotalsAdded // negative
+}
+
+func (r *revival) takeFailed(l *Line, units int64) int64 {
+	before := Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}
+	units = orderrow.TakeUnits(&l.Failed, units)
+	addDifference(&r.failed, &before, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+	r.lines = l.AppendNotice(r.lines, units, l.UnitPrice)
+	return units
+}
+
+// bookRevival also brings back the fees and discounts that have failed with the goods.
+func (d *decision) bookRevival(r *revival) {
+	for _, l := range d.rows.CopyLines() {
+		if l.WithoutStock {
+			d.rows.AddDemand(&l, r.takeFailed(&l, l.Failed), false)
+		}
+	}
+	d.totals.correctTotal(trade.OutcomeFailed, r.failed)
+	notice := &Parked{Time: d.head.Placed, Document: "attempt " + strconv.FormatInt(d.head.Attempt, 10) + " adds"}
+	if err := d.notifier.notifyCustomer(notice, factPlaced, r.lines); err != nil {
+		panic("order: a notice can always be parked: " + err.Error())
+	}
+}
+
+// abandonMove ends a move that has found no place.
+func (d *decision) abandonMove(m *orderrow.Move) {
+	obstacle := "no other place can serve it"
+	if m.To != "" {
+		obstacle = d.market.DescribeNamed()
+	}
+	if d.timedOut {
+		obstacle = whyTimedOut
+	}
+	d.changes.recordMove(m, event.ChangeNotMoved, obstacle, nil)
+	d.finishAttempt(0, 0)
+}
+
+// recordMove enters the end of a move into the history. One that a person has asked for is published too.
+func (cl *changeLog) recordMove(m *orderrow.Move, change, obstacle string, lines []event.ChangedLine) {
+	e := event.OrderChanged{Change: change, At: cl.c.LogTime(), Document: m.Document, Location: m.To, Because: obstacle, Lines: lines,
+		Author: m.Author, Reason: m.Reason}
+	if m.Author == "" {
+		cl.recordChange(e)
+		return
+	}
+	cl.publishChange(e)
+}

@@ -1,0 +1,89 @@
+package orderrow
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Move makes the running attempt one that seeks another place for units. They stay as they are until it has found one.
+type Move struct {
+	To   string   `v:"to"`   // the only location that may serve them, or ""
+	From []string `v:"from"` // the locations that they are to leave, sorted; with To, none means any
+
+	TakesUnreserved bool `v:"takes_unreserved"` // failed, expired and backordered units are moved, and before others
+	ChangesStore    bool `v:"changes_store"`    // the customer is to collect the order wherever it goes
+
+	Author   string `v:"author"` // empty if a deadline was missed
+	Reason   string `v:"reason"`
+	Document string `v:"document"` // the id of the intervention
+}
+
+// MaxLeft bounds [Move.From], which the head must have room for.
+//
+// Limit (orders): Locations that one attempt takes an order's units away from.
+// Beyond (steps): A deadline moves the others next. A person is asked to name a location or lines.
+const MaxLeft = 32
+
+// Takes reports whether a part is one of those that are to be moved.
+func (m *Move) Takes(p *ReservedPart) bool {
+	if len(m.From) > 0 {
+		return slices.Contains(m.From, p.Location)
+	}
+	return m.To != "" && p.Location != m.To
+}
+
+// CountMovable returns how many of a line's units the move could be about.
+func (m *Move) CountMovable(l *Line) (units int64) {
+	if m.TakesUnreserved {
+		units = l.CountUnreserved()
+	}
+	for i := range l.Parts {
+		if m.Takes(&l.Parts[i]) {
+			units += l.Parts[i].Quantity
+		}
+	}
+	return units
+}
+
+// CountUnreserved returns the goods that are still owed, and that no place holds.
+func (l *Line) CountUnreserved() int64 {
+	if l.WithoutStock {
+		return 0
+	}
+	return l.Failed + l.Expired + l.Backordered
+}
+
+// Describe says who has moved the units and why, for the decision's reason.
+func (m *Move) Describe() string {
+	switch {
+	case m.Author == "":
+		return "sourced again: " + m.Reason
+	case m.To == "":
+		return "sourced again by " + m.Author + ": " + m.Reason
+	}
+	return "moved to " + m.To + " by " + m.Author + ": " + m.Reason
+}
+
+func (m *Move) mostBytes() int {
+	if m == nil {
+		return 0
+	}
+	return (len(m.From) + 8) * (event.MaxText + 8)
+}
+
+// Hold says that a person has stopped the work on an order.
+type Hold struct {
+	Author string     `v:"author"`
+	Reason string     `v:"reason"`
+	Since  state.Time `v:"since"`
+	Until  state.Time `v:"until"` // when its reservations expire after all
+}
+
+func (h *Hold) mostBytes() int {
+	if h == nil {
+		return 0
+	}
+	return 64 + len(h.Author) + len(h.Reason)
+}

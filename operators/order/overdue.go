@@ -1,0 +1,106 @@
+package order
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+)
+
+// enforcer acts on missed deadlines: it alerts the location, and later seeks another place and lowers the first one's score.
+type enforcer struct {
+	*watcher
+	changes *changeLog
+	mover   *mover
+	parking *parking
+
+	Alert           operators.Out[event.StockAlert]
+	AlertRegistered operators.Out[event.AlertRegistered]
+	PlaceServed     operators.Out[event.PlaceServed]
+	PlaceObserved   operators.Out[event.PlaceObserved]
+}
+
+// reviewDeadlines does what is due and sets the timer again. It reports whether the order has changed.
+//
+// It acts only once all is known that the location has reported. Otherwise an outage of the cluster or of Kafka
+// would have orders shipped twice.
+func (en *enforcer) reviewDeadlines() (hasChanged bool) {
+	c := en.c
+	if operators.Backlog(c) > 0 || en.head.State != Decided || en.parking.CountParked(c) > 0 {
+		en.wakeAt(operators.Present(c) + state.Second)
+		return false
+	}
+	known := min(c.LogTime(), c.Watermark())
+	list := en.listDeadlines()
+	for i := range list {
+		if d := &list[i]; d.Due <= known && en.misses.Stored(c, d.MissRow()) == nil {
+			en.raiseAlert(d)
+			hasChanged = true
+		}
+	}
+	if hasChanged { // the grace counts from the alert
+		list = en.listDeadlines()
+	}
+	overdue := slices.DeleteFunc(slices.Clone(list), func(d deadline.Deadline) bool { return d.MovesAt == 0 || d.MovesAt > known })
+	if len(overdue) > 0 {
+		en.seekOtherPlaces(overdue[:min(len(overdue), orderrow.MaxLeft)])
+		en.wakeAt(c.LogTime() + state.Second)
+		return true
+	}
+	next := en.findNext(list)
+	if next <= c.LogTime() { // it waits for the watermark, and asks less often the longer that stands still
+		next = c.LogTime() + max(state.Second, min(next-known, recheckDelay), min((c.LogTime()-next)/4, 10*recheckDelay))
+	}
+	en.wakeAt(next)
+	return hasChanged
+}
+
+// alertKeyPrefix keeps these alerts apart from those that other stages number by SKU or location.
+const alertKeyPrefix = "order/"
+
+func (en *enforcer) raiseAlert(d *deadline.Deadline) {
+	alert := &event.StockAlert{Kind: d.AlertKind(), Location: d.Location, Document: en.c.Key(), Due: d.Due}
+	id := en.Alert.Emit(en.c, alertKeyPrefix+en.c.Key(), alert)
+	en.AlertRegistered.Emit(en.c, id, event.RegisterStockAlert(en.level, id, alert))
+	en.misses.Set(en.c, d.MissRow(), deadline.Miss{Kind: alert.Kind, Alerted: en.c.LogTime()})
+	en.changes.recordChange(event.OrderChanged{Change: event.ChangeOverdue, At: d.Due, Location: d.Location, Because: describeMiss(d)})
+}
+
+func describeMiss(d *deadline.Deadline) string {
+	return "not " + event.DescribeOverdue(d.AlertKind()) + " in time"
+}
+
+// seekOtherPlaces starts an attempt for all that the locations of some deadlines hold.
+func (en *enforcer) seekOtherPlaces(overdue []deadline.Deadline) {
+	move := &orderrow.Move{Reason: describeMiss(&overdue[0]) + " at " + overdue[0].Location}
+	for i := range overdue {
+		d := &overdue[i]
+		miss, _ := en.misses.Get(en.c, d.MissRow())
+		miss.Sought = en.c.LogTime()
+		en.misses.Set(en.c, d.MissRow(), miss)
+		en.lowerScore(d)
+		move.From = append(move.From, d.Location)
+	}
+	slices.Sort(move.From)
+	move.From = slices.Compact(move.From)
+	if obstacle := en.mover.beginMove(move, nil); obstacle != "" {
+		en.changes.recordMove(move, event.ChangeNotMoved, obstacle, nil)
+	}
+}
+
+// lowerScore counts a task once as rejected and late, whether or not another place is found.
+func (en *enforcer) lowerScore(d *deadline.Deadline) {
+	progress := en.rows.ReadProgress(d.Location)
+	if d.IsExcused || progress.Blamed >= d.Attempt {
+		return
+	}
+	progress.Blamed = d.Attempt
+	en.progress.Set(en.c, d.Location, progress)
+	en.PlaceServed.Emit(en.c, d.Location, &event.PlaceServed{Location: d.Location, Rejected: true})
+	if en.shared.load().scoresOn {
+		en.PlaceObserved.Emit(en.c, d.Location, event.ObserveCase(event.ObservedDeadline, true))
+	}
+}

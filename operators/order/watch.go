@@ -1,0 +1,134 @@
+package order
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+)
+
+// An order has one timer for its deadlines and its expiry, so deadlines add no timer to it, and one that is served in
+// time never wakes. Invariant: that timer is due no later than the next deadline. Waking too early is harmless.
+
+// watcher keeps the timer and the misses in step with the order. overdue.go has what happens when a deadline passes.
+type watcher struct {
+	*call
+	rows   *orderrow.Rows
+	shared *sharedCache
+
+	misses      operators.Table[deadline.Miss]
+	progress    operators.Table[Progress]
+	expiryTimer operators.Timer
+}
+
+// isOn reports whether the order can have deadlines.
+func (w *watcher) isOn() bool {
+	return w.shared.load().deadlines.Policy != nil && !w.head.IsReservation()
+}
+
+// wakeAt sets the timer for a time, or for the expiry if that is earlier.
+func (w *watcher) wakeAt(at state.Time) { w.expiryTimer.Set(w.c, timerExpiry, min(at, w.head.Expiry)) }
+
+// noteChange follows a change of the order's parts, progress or promise.
+func (w *watcher) noteChange() {
+	switch {
+	case w.head.Reserved == 0 || !w.isOn():
+		w.dropMisses(nil)
+	case w.head.State != Decided: // its decision comes here again
+	case w.rows.IsLarge: // many events about single lines share one walk over all
+		w.wakeAt((w.c.LogTime()/state.Second + 1) * state.Second)
+	default:
+		w.wakeAt(w.findNext(w.listDeadlines()))
+	}
+}
+
+// listDeadlines returns the order's deadlines, and forgets the misses that are none any more.
+func (w *watcher) listDeadlines() []deadline.Deadline {
+	list := w.shared.load().deadlines.ListDeadlines(w.c, w.rows)
+	w.dropMisses(list)
+	return list
+}
+
+// dropMisses deletes all misses but those of some deadlines that have passed.
+func (w *watcher) dropMisses(open []deadline.Deadline) {
+	if !w.misses.HasRows(w.c) {
+		return
+	}
+	isMissed := map[string]bool{}
+	for i := range open {
+		isMissed[open[i].MissRow()] = open[i].Due <= w.c.LogTime()
+	}
+	w.misses.DeleteKeys(w.c, slices.DeleteFunc(w.misses.Keys(w.c, ""), func(row string) bool { return isMissed[row] }))
+}
+
+// findNext returns when there is next something to do: an alert, a move, or the expiry.
+func (w *watcher) findNext(list []deadline.Deadline) state.Time {
+	next := w.head.Expiry
+	for i := range list {
+		d := &list[i]
+		if !w.misses.HasRows(w.c) || w.misses.Stored(w.c, d.MissRow()) == nil {
+			next = min(next, d.Due)
+		} else if d.MovesAt != 0 {
+			next = min(next, d.MovesAt)
+		}
+	}
+	return next
+}
+
+// noteShipment lets a location that has sent some units count as having accepted the others.
+func (w *watcher) noteShipment(sent *releaseBatch) {
+	if w.head.Reserved == 0 || !w.isOn() {
+		return
+	}
+	for _, claim := range sent.claims {
+		for _, part := range claim.parts {
+			if p := w.rows.ReadProgress(part.Location); p.Shipped != w.head.Attempt {
+				p.Shipped = w.head.Attempt
+				w.progress.Set(w.c, part.Location, p)
+			}
+		}
+	}
+}
+
+// promptDecision is how soon after its order a first decision must come for its parts to do without a time of their own.
+const promptDecision = 10 * state.Second
+
+// dateParts gives the decision's parts the times that their deadlines count from. After a first decision it returns
+// the earliest deadline, which it has at hand without a look at the order's rows.
+func (d *decision) dateParts(present, expires state.Time) (due state.Time) {
+	common := ReservedPart{Attempt: d.head.Attempt, Expires: expires}
+	if d.head.Attempt > 1 || present > d.head.Placed+promptDecision {
+		common.Since = present
+	}
+	if common.Since != 0 || len(d.dates) > 0 {
+		d.writeDates(common.Since)
+	}
+	due = expires
+	for _, k := range d.usedPlaces() {
+		place, part := &d.market.Places[k], common
+		part.Location = place.Location
+		part.Planned, part.Service = place.DescribePlan()
+		task := deadline.NewTask(d.head, &part)
+		due = min(due, d.shared.data.deadlines.FindFirstDue(d.c, &task, place.ReadLocation()))
+	}
+	return due
+}
+
+func (d *decision) writeDates(since state.Time) {
+	for i := range d.lines {
+		line := d.rows.EditLine(d.lines[i].Line)
+		if d.rows.IsLarge { // a stored row must not change; a small order's parts are this call's own
+			line.Parts = slices.Clone(line.Parts)
+		}
+		for j := range line.Parts {
+			p := &line.Parts[j]
+			if k, known := d.market.FindPlace(p.Location); known && p.DecidedBy() == d.head.Attempt {
+				p.Since = since
+				p.Planned, p.Service = d.market.Places[k].DescribePlan()
+			}
+		}
+		d.rows.SetLine(line)
+	}
+}
