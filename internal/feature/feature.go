@@ -228,11 +228,14 @@ const (
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
+	ShipToStore       = 7 // a pickup may be shipped to its store from elsewhere
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount
 	Spellings         = 7 // stored consents, and words that a policy defines, match regardless of case and blanks
 	SteppedLetters    = 7 // an erasure searches the dead letters in steps
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
+	UnfitPlaces       = 7 // closed and deleted places serve no order, and those without coordinates rank last
+	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
 	WideSums          = 7 // sums of money and units do not wrap
 )

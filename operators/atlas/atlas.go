@@ -15,17 +15,19 @@ import (
 // Without Numbers it has no places, and only its Edition follows the locations.
 type Atlas struct {
 	Locations operators.Broadcast[event.Location]
+	Deletions operators.Broadcast[reference.Deletion] // may be left out
 	Numbers   operators.Broadcast[placeset.Number]
 
 	Places  []Place      // by number
 	Located placeset.Set // those that have coordinates
-	Edition uint64       // changes whenever a location or a number may have
+	Deleted placeset.Set
+	Edition uint64 // changes whenever a location or a number may have
 
 	byName  map[string]int
 	groups  map[string]placeset.Set // by location group
 	regions []region                // the first is the whole
 
-	numbersSeen, locationsSeen operators.TableVersion
+	numbersSeen, locationsSeen, deletionsSeen operators.TableVersion
 }
 
 // Place is a numbered location.
@@ -43,13 +45,17 @@ type Place struct {
 func (a *Atlas) Refresh(r operators.Reader) {
 	isRenumbered := a.Numbers.ReadPort != nil && a.numbersSeen.Update(r, a.Numbers.ReadPort)
 	isRedescribed := a.locationsSeen.Update(r, a.Locations.ReadPort)
+	hasOtherDeletions := a.Deletions.ReadPort != nil && a.deletionsSeen.Update(r, a.Deletions.ReadPort)
 	if isRenumbered {
 		a.readNumbers(r)
 	}
-	if !isRenumbered && !isRedescribed {
+	if !isRenumbered && !isRedescribed && !hasOtherDeletions {
 		return
 	}
 	a.Edition++
+	if a.Deletions.ReadPort != nil {
+		a.Deleted = CollectRows(a.Deleted[:0], a, r, a.Deletions)
+	}
 	if hasMoved := a.readLocations(r); hasMoved || isRenumbered {
 		a.buildTree()
 	}

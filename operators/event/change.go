@@ -55,6 +55,8 @@ type OrderChanged struct {
 	Because  string        `v:"because"`  // a short explanation for people to read
 	Until    state.Time    `v:"until"`    // for `ready`, how long the store keeps the goods
 	Lines    []ChangedLine `v:"lines"`    // the lines that the change is about
+
+	Transfer string `v:"transfer" since:"feature.ShipToStore" rare:"true"` // for `sent_to_store`, the number of the transfer in which the goods travel
 }
 
 // Outcome is the kind of change, by which metrics count the record.
@@ -79,6 +81,7 @@ const (
 	ChangeReaddressed   = "readdressed"
 	ChangeReopened      = "reopened"
 	ChangePicking       = "picking"
+	ChangeSentToStore   = "sent_to_store"
 	ChangeReady         = "ready"
 	ChangeCollected     = "collected"
 	ChangePickupExpired = "pickup_expired"

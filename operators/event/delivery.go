@@ -25,7 +25,12 @@ type DeliveryService struct {
 // Pickup says that the customer collects the goods at a store.
 type Pickup struct {
 	Location string `v:"location" privacy:"shown" rules:"key"` // the store; default: the one nearest to `destination` that has everything
+
+	ShipToStore bool `v:"ship_to_store" since:"feature.ShipToStore" rare:"true"` // true lets other places send the store what it lacks. It needs `location`; see docs/reference/features/orders.md#ship-to-store
 }
+
+// MayBeShipped reports whether there is a pickup, and other places may send goods to its store.
+func (p *Pickup) MayBeShipped() bool { return p != nil && p.ShipToStore }
 
 // Delivery says how and when the goods of one place reach the customer.
 type Delivery struct {

@@ -175,6 +175,8 @@ type HoldReleased struct {
 	Reason   string     `v:"reason"` // replan, cancelled, rejected, shortfall, expired
 	Number   int64      `v:"number"` // counts the order's releases from 1; 0 where all of the hold is given back
 	Parts    []HoldPart `v:"parts"`
+
+	NotFoundAt state.Time `v:"not_found_at" since:"feature.UnfoundUnits" rare:"true"` // when the place failed to find the parts, if it did
 }
 
 // HoldSettled ("hold.settled", order → resource) says that parts have left: what
@@ -247,7 +249,7 @@ type BackorderTerms struct {
 
 // NamedStore returns the only location that can serve the order, or "".
 func (t *BackorderTerms) NamedStore() string {
-	if t.Pickup == nil {
+	if t.Pickup == nil || t.Pickup.ShipToStore {
 		return ""
 	}
 	return t.Pickup.Location

@@ -122,7 +122,7 @@ type OrderRejected struct {
 	Order    string `v:"order" privacy:"shown" rules:"required,key"`    // the order number
 	Document string `v:"document" privacy:"shown" rules:"key"`          // the rejection's own number, which tells it from an equal one
 	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location that can't serve the order
-	Reason   string `v:"reason" privacy:"reason"`                       // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Reason   string `v:"reason" privacy:"reason"`                       // a code, not free text. It decides whether the units are promised again; see docs/reference/topics/sales.md#orderrejected
 	Lines    []Line `v:"lines" rules:"discounts"`                       // default: everything that is reserved there
 }
 

@@ -143,7 +143,9 @@ func (tx *txn) updateSafetyAlert(sh *shelf) {
 // recoveryLevel is the number of free units that clears a safety stock alert.
 func recoveryLevel(safety int64) int64 { return safety + max(1, safety/4) }
 
-func freeUnits(row *Shelf) int64 { return row.OnHand - row.Withheld - row.Marks.Reserved }
+func freeUnits(row *Shelf) int64 {
+	return row.OnHand - row.Withheld - row.Marks.Reserved - row.NotFound.CountUnits()
+}
 
 func neverStocked(row *Shelf) bool { return row.Counted == 0 && row.Moved == 0 }
 

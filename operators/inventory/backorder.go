@@ -20,6 +20,7 @@ func (w *waker) openQueue() *backorder.Waker {
 		w.queue.Screen.Policies = o.Policies
 		n := &w.queue.Screen.Network
 		n.Locations, n.Products, n.Services, n.Rates = o.Locations, o.Products, o.Services, o.ExchangeRates
+		n.Atlas.Deletions = o.Deletions
 		n.Acceptances, n.LowScores, n.Atlas.Locations = o.Acceptances, o.LowScores, o.Locations
 	}
 	return w.queue

@@ -54,7 +54,7 @@ func (tx *txn) describeShelves(buffer []event.Available, rows []*Shelf) []event.
 		at := &all[i]
 		at.Location, at.Pool, at.OnHand, at.Withheld = row.Location, row.Pool, row.OnHand, row.Withheld
 		at.Reserved, at.Undecided, at.Confidence, at.BidPrice = row.Marks.Reserved, row.Marks.Undecided, row.Confidence(), 0
-		if at.SafetyStock, at.ATP = rules.safety, max(0, rules.undoubtedUnits(row)-at.Reserved); row.Doubt != 0 {
+		if at.SafetyStock, at.ATP = rules.safety, max(0, rules.undoubtedUnits(row)-at.Reserved); row.isDoubted() {
 			at.SafetyStock, at.ATP = rules.keptBack(row), rules.atp(row)
 		}
 	}
@@ -302,10 +302,16 @@ func (o *Operator) releaseHold(c operators.Context, e *event.HoldReleased) error
 	}
 	release := *e
 	release.Parts = tx.resolvePools(e.Parts)
+	if e.Attempt > event.ConsignmentClaims {
+		release.Parts = consigner{tx}.releaseEarmarked(&release)
+		if len(release.Parts) == 0 {
+			return nil
+		}
+	}
 	given, decided := o.book.ReleaseHold(c, tx, &release)
 	tx.replan = !decided || e.Reason == ReasonReplan
 	if e.Reason == ReasonRejected {
-		tx.doubtRejected(given)
+		tx.doubtRejected(given, e.NotFoundAt)
 	}
 	return tx.commit()
 }
@@ -317,7 +323,7 @@ const (
 )
 
 // doubtRejected lowers the confidence of places that could not find what they hold.
-func (tx *txn) doubtRejected(given []event.HoldPart) {
+func (tx *txn) doubtRejected(given []event.HoldPart, notFoundAt state.Time) {
 	for i, p := range given {
 		sh := tx.loadShelf(hold.Place{Location: p.Location, Pool: p.Pool})
 		units, again := int64(0), false
@@ -329,6 +335,9 @@ func (tx *txn) doubtRejected(given []event.HoldPart) {
 		}
 		if again {
 			continue
+		}
+		if notFoundAt != 0 {
+			sh.row.NotFound = sh.row.NotFound.AfterSearch(units, notFoundAt, sh.row.Counted)
 		}
 		if sh.row.Discrepant {
 			tx.addDoubt(sh)

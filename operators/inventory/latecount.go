@@ -113,8 +113,7 @@ func (ct *counter) addToPendingCount(sh *shelf, units int64, at state.Time) {
 // finishCount applies a count with the movements that are left, and alerts if it differs from the book.
 func (ct *counter) finishCount(sh *shelf, k *PendingCount) {
 	opening := neverStocked(&sh.row)
-	ct.applyCount(sh, k.Book, k.Through, k.Document)
-	sh.row.Counted = k.Time
+	ct.applyCount(sh, k.Book, k.Time, k.Through, k.Document)
 	expected := k.Quantity - sh.row.Difference
 	if ct.c.Level() >= feature.Deficits {
 		expected = max(0, expected) // a deficit had its own alert

@@ -29,6 +29,9 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 		tx.absorbIntoCount(sh, units)
 		return
 	}
+	if sh.row.NotFound != nil && units < 0 {
+		sh.row.NotFound = sh.row.NotFound.AfterRemoval(-units, sh.row.OnHand, at, account == &tx.accounts.Shrink)
+	}
 	if account != &tx.accounts.Shrink && account != &tx.accounts.Found {
 		sh.carried, sh.carriedAt = sh.carried+units, at
 	}
@@ -164,7 +167,8 @@ func (tx *txn) checkCountTime(sh *shelf, at state.Time) error {
 	return nil
 }
 
-func (tx *txn) applyCount(sh *shelf, counted int64, at state.Time, document string) {
+// applyCount books a count that was made at one time, and has been carried forward to another.
+func (tx *txn) applyCount(sh *shelf, counted int64, countedAt, at state.Time, document string) {
 	sh.counted = true
 	onHand, found, foundBefore, foundAt := tx.replayMovements(sh, counted, at)
 	change := onHand - sh.row.OnHand
@@ -179,9 +183,10 @@ func (tx *txn) applyCount(sh *shelf, counted int64, at state.Time, document stri
 	}
 	row := &sh.row
 	row.OnHand, row.Found, row.FoundAt = onHand, found, foundAt
-	row.Counted, row.CountDocument, row.Difference = at, document, difference
+	row.Counted, row.CountDocument, row.Difference = countedAt, document, difference
 	row.Doubt, row.Discrepant = 0, false
-	if found > 0 {
+	row.NotFound = row.NotFound.AfterCount(-change, countedAt)
+	if found > 0 || row.NotFound != nil {
 		row.Doubt, row.Discrepant = DoubtStep, true
 	}
 }

@@ -179,6 +179,9 @@ func (o *Operator) moveTracedGoods(c operators.Context, e *event.GoodsMoved) err
 		account = &tx.accounts.Shrink
 	}
 	tx.bookMovement(sh, account, event.StepSign(e.Kind)*e.Quantity, e.Time)
+	if account == &tx.accounts.Supplier && e.Quantity > 0 {
+		sh.row.NotFound = sh.row.NotFound.AfterReceipt(event.StepSign(e.Kind)*e.Quantity, e.Time)
+	}
 	return tx.commit()
 }
 
@@ -209,14 +212,21 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 	}
 	if e.Transfer == "" {
 		tx.bookMovement(sh, &tx.accounts.Supplier, e.Quantity, c.EventTime())
+		sh.row.NotFound = sh.row.NotFound.AfterReceipt(e.Quantity, c.EventTime())
 		tx.notifyGates(sh, 0, event.GoodsBooked{Kind: event.BookedReceipt, Document: e.Document, Quantity: e.Quantity, Time: c.EventTime()})
 		return tx.commit()
 	}
 	t, _ := o.transfers.Get(c, e.Transfer)
+	if t.Earmark != nil && t.Location == e.Location { // its order expects it in this pool
+		sh = tx.resolveShelf(t.Location, t.Pool)
+	}
 	scanned := min(e.Quantity, t.Scanned)
 	units := e.Quantity - scanned
 	if units > 0 {
 		tx.bookMovement(sh, &tx.accounts.InTransit, units, c.EventTime())
+	}
+	if t.Earmark == nil {
+		sh.row.NotFound = sh.row.NotFound.AfterReceipt(units, c.EventTime())
 	}
 	t.Document = e.Transfer
 	tx.notifyGates(sh, t.expectedUnits(), event.GoodsBooked{Kind: event.BookedTransferIn, Document: e.Transfer,
@@ -266,7 +276,11 @@ func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf)
 	if tx.c.Level() >= feature.Lists && t.Sent+t.Received == 0 {
 		t.Began = tx.c.EventTime()
 	}
+	received := t.Received
 	change(&t)
+	if t.Earmark != nil { // goods that were received elsewhere become a shortfall, unless the store has others
+		t.Earmark = tx.o.book.ClaimArrived(tx.c, tx, t.Earmark, hold.Place{Location: t.Location, Pool: t.Pool}, t.Received-received)
+	}
 	excess := max(0, t.Received-t.Sent) - t.Excess
 	t.Excess += excess
 	tx.accounts.Found -= excess
@@ -361,8 +375,6 @@ func (o *Operator) receiveScanned(c operators.Context, e *event.TransferScanned)
 		return nil
 	}
 	tx := o.beginTxn(c)
-	sh := tx.loadShelf(hold.Place{Location: t.Location, Pool: t.Pool})
-	tx.bookMovement(sh, &tx.accounts.InTransit, units, e.Time)
-	tx.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned+units }, sh)
+	consigner{tx}.receiveUnreported(t, units, e.Time)
 	return tx.commit()
 }

@@ -61,9 +61,10 @@ func (fd *finder) findStocked() *stockedPlaces {
 	}
 	chain, s := &fd.chain, &fd.stocked
 	chain.atlas.Locations, chain.atlas.Numbers = fd.o.Locations, fd.o.index.Numbers
+	chain.atlas.Deletions = fd.o.Deletions
 	chain.atlas.Refresh(fd.c)
 	*s = stockedPlaces{tx: fd.txn, chain: chain, table: fd.indexer.readTable(), set: s.set, shelves: s.shelves[:0]}
-	s.set = s.set.CopyOf(s.table.stocked)
+	s.set = s.set.CopyOf(s.table.stocked).Without(chain.atlas.Deleted)
 	if s.set.End() > len(chain.atlas.Places) { // a recovery has lost some numbers
 		return nil
 	}

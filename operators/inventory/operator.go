@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/backorder"
+	"anabranch.dev/operators/inventory/notfound"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
@@ -34,6 +35,7 @@ type Operator struct {
 	HoldReleased   operators.In[event.HoldReleased]          `name:"hold.released" call:"releaseHold"`
 	HoldSettled    operators.In[event.HoldSettled]           `name:"hold.settled" call:"settleHold"`
 	HoldMoved      operators.In[event.HoldMoved]             `name:"hold.moved" call:"moveHold" since:"feature.Reservations"`
+	Consigned      operators.In[event.ConsignmentMoved]      `name:"consignment.moved" call:"moveConsignment" since:"feature.ShipToStore"`
 	BackorderAsked operators.In[event.BackorderRequested]    `name:"backorder.asked" call:"updateBackorder"`
 
 	Answered        operators.Out[event.AvailabilityAnswered] `name:"availability.answered"`                             // key order
@@ -52,9 +54,10 @@ type Operator struct {
 	Listed         operators.Out[event.ShelfItem]     `name:"item.listed"`   // key location
 	Compared       operators.Out[event.ItemCompared]  `name:"item.compared"` // key session
 
-	Locations operators.Broadcast[event.Location] `name:"locations"`
-	Products  operators.Broadcast[event.Product]  `name:"products"`
-	Policies  operators.Broadcast[event.Policy]   `name:"policies"`
+	Locations operators.Broadcast[event.Location]     `name:"locations"`
+	Deletions operators.Broadcast[reference.Deletion] `name:"deleted_locations"`
+	Products  operators.Broadcast[event.Product]      `name:"products"`
+	Policies  operators.Broadcast[event.Policy]       `name:"policies"`
 	// Acceptances are of the places that have a low acceptance.
 	Acceptances operators.Broadcast[event.Acceptance] `name:"acceptances"`
 
@@ -236,6 +239,8 @@ type Shelf struct {
 	// LevelNumber is the sequence number of its last stock.level. It stays 0 in a shelf that was made below feature.ShelfNumbers,
 	// whose numbers the engine keeps.
 	LevelNumber uint64 `v:"level_number" since:"feature.ShelfNumbers" rare:"true"`
+	// NotFound is the part of OnHand that the location has looked for in vain.
+	NotFound *notfound.Mark `v:"not_found" since:"feature.UnfoundUnits" rare:"true"`
 }
 
 // Confidence is how far the book is to be trusted.
@@ -294,6 +299,8 @@ type Transfer struct {
 
 	From  string     `v:"from" since:"feature.Lists" rare:"true"`  // the location of its first consignment
 	Began state.Time `v:"began" since:"feature.Lists" rare:"true"` // event time
+
+	Earmark *hold.Earmark `v:"earmark" since:"feature.ShipToStore" rare:"true"` // of a consignment
 }
 
 // Coming is how much of a transfer is still to come.

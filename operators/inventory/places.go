@@ -74,6 +74,9 @@ func (q *StockQuestion) leastUnits() int64 {
 }
 
 func (fd *finder) isAskedFor(s *Shelf, q *StockQuestion, now state.Time) bool {
+	if q.leastUnits() > 0 && fd.isDeleted(s.Location) {
+		return false
+	}
 	return fd.rules.atp(s) >= q.leastUnits() && fd.isInGroup(s.Location, q.LocationGroup) &&
 		(!q.Open || fd.zones.IsOpenStore(fd.c, fd.o.lookupLocation(fd.c, s.Location), now))
 }
@@ -124,7 +127,10 @@ func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) Stoc
 	o, r := fd.o, fd.c
 	p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
 		Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: fd.rules.safety, ATP: fd.rules.atp(s), Deficit: s.Found,
-		Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance}
+		Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance, NotFound: s.NotFound.CountUnits()}
+	if fd.isDeleted(s.Location) {
+		p.IsDeleted, p.ATP = true, 0
+	}
 	if o.unseen.HasRows(r) {
 		mark, _ := o.unseen.Get(r, s.place().Key())
 		p.Missing = mark.Units

@@ -70,6 +70,9 @@ type StockPlace struct {
 	Deficit     int64         `v:"deficit" since:"feature.Deficits"`          // taken beyond the book; additions settle it first
 
 	Hours *PlaceHours `v:"hours" since:"feature.DeliveryServices" rare:"true"` // of a described location
+
+	NotFound  int64 `v:"not_found" since:"feature.UnfoundUnits" rare:"true"` // not promised, because the location could not find them for an order
+	IsDeleted bool  `v:"deleted" since:"feature.UnfitPlaces" rare:"true"`    // the location is deleted, so it promises nothing
 }
 
 // LedgerQuestion ("ledger") asks for an SKU's accounts and holds.
@@ -127,7 +130,7 @@ func (fd *finder) findNearby(e *event.StockRequested) *event.StockFound {
 	var open []event.StockNear // with OpenFirst
 	for _, row := range shelves {
 		atp := rules.atp(row)
-		if atp <= 0 {
+		if atp <= 0 || fd.isDeleted(row.Location) {
 			continue
 		}
 		l := o.lookupLocation(r, row.Location)

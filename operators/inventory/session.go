@@ -270,7 +270,7 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 			loss -= max(0, units)
 		}
 		came, left := v.tx.sumMovements(shelves[i:i+1], asOf)
-		v.tx.applyCount(sh, max(0, was-loss-came+left), asOf, document)
+		v.tx.applyCount(sh, max(0, was-loss-came+left), asOf, asOf, document)
 		b.Gap -= sh.row.OnHand - was
 	}
 }

@@ -63,6 +63,9 @@ func (o *Operator) answerStorefront(r operators.Reader, q *AvailabilityQuestion)
 
 // sumLocation returns a location's ATP, if possible from the index.
 func (fd *finder) sumLocation(location string, status indexState) (atp int64) {
+	if fd.isDeleted(location) {
+		return 0
+	}
 	if number := fd.o.index.Numbers.Get(fd.c, location); status == indexBuilt && number != nil {
 		if entry := fd.o.index.readEntry(fd.c, int(number.Number)); entry != 0 && entry&entryInexact == 0 {
 			return entry.units()
@@ -74,6 +77,10 @@ func (fd *finder) sumLocation(location string, status indexState) (atp int64) {
 		}
 	}
 	return atp
+}
+
+func (fd *finder) isDeleted(location string) bool {
+	return fd.anyDeleted && fd.o.Deletions.Get(fd.c, location) != nil
 }
 
 // isInGroup reports whether a location is in a location group. All are in the one without a name.
@@ -100,7 +107,7 @@ func (fd *finder) sumGroup(group string, unitsOf func(*Shelf) int64) (units, sto
 		for _, s := range pools {
 			here += max(0, unitsOf(s))
 		}
-		if here > 0 && fd.isInGroup(pools[0].Location, group) {
+		if here > 0 && fd.isInGroup(pools[0].Location, group) && !fd.isDeleted(pools[0].Location) {
 			units, stocked = units+here, stocked+1
 		}
 	}

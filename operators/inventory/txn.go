@@ -29,6 +29,7 @@ type txn struct {
 	zones          reference.TimeZones
 	distances      reference.Distances
 	version        operators.BroadcastVersion
+	anyDeleted     bool // some location is
 	scoresOn       bool
 	policy         *event.AllocationPolicy // of that version
 	followedGroups []string                // of the stock policy
@@ -92,6 +93,8 @@ func (o *Operator) beginRead(c operators.Context) *txn {
 		tx.policy, tx.sku = policy.Allocation(c, o.Policies).Allocation, ""
 		tx.scoresOn = policy.Scores(c, o.Policies).Scores.Enabled
 		tx.followedGroups = policy.Stock(c, o.Policies).Stock.FollowedGroups
+		_, deletion := o.Deletions.First(c, "")
+		tx.anyDeleted = deletion != nil
 		tx.pricing = policy.FindBidPricing(c, o.Policies)
 	}
 	if sku := c.Key(); sku != tx.sku {
@@ -134,11 +137,13 @@ func (o *Operator) rulesUnder(r operators.Reader, p *event.AllocationPolicy) rul
 // reservableUnits is how many units of a shelf may be reserved at all.
 func (rs *rules) reservableUnits(s *Shelf) int64 {
 	units := rs.undoubtedUnits(s)
-	if s.Doubt > 0 && units > 0 {
+	if s.isDoubted() && units > 0 {
 		units -= rs.doubtDiscount(units, s)
 	}
 	return units
 }
+
+func (s *Shelf) isDoubted() bool { return s.Doubt != 0 || s.NotFound != nil }
 
 // undoubtedUnits is reservableUnits before the discount for doubt.
 func (rs *rules) undoubtedUnits(s *Shelf) int64 {
@@ -151,11 +156,11 @@ func (rs *rules) undoubtedUnits(s *Shelf) int64 {
 	return max(0, s.OnHand-s.Withheld-rs.safety)
 }
 
-// doubtDiscount is how many of a shelf's units not to promise because of doubt: those whose tags are
-// missing, and a share of the others, rounded up.
+// doubtDiscount is how many of a shelf's units not to promise because of doubt: those that were not found
+// or whose tags are missing, which may be the same, and a share of the others, rounded up.
 func (rs *rules) doubtDiscount(units int64, s *Shelf) int64 {
 	mark, _ := rs.unseen.Get(rs.reader, operators.RowKey(s.Location, s.Pool))
-	missing := min(units, mark.Units)
+	missing := min(units, max(mark.Units, s.NotFound.CountUnits()))
 	units -= missing
 	share := int64(rs.weight * s.Doubt / state.One)
 	whole, rest := units/int64(state.One), units%int64(state.One)
@@ -164,7 +169,7 @@ func (rs *rules) doubtDiscount(units int64, s *Shelf) int64 {
 
 // keptBack is what of a shelf's free units is not promised for safety or doubt.
 func (rs *rules) keptBack(s *Shelf) int64 {
-	if s.Doubt == 0 {
+	if !s.isDoubted() {
 		return rs.safety
 	}
 	return rs.safety + rs.doubtDiscount(max(0, s.OnHand-s.Withheld-rs.safety), s)

@@ -45,7 +45,8 @@ type Operator struct {
 	StaffIndex operators.Publication[StaffRef]       `name:"owners"`    // rows: [IdentifierPrefix] and the employee
 	Gates      operators.Publication[Gate]           `name:"gates"`     // see [GateIndex]
 
-	Members operators.Publication[Member] `name:"location_groups" since:"feature.LocationGroups"`
+	Deletions operators.Publication[Deletion] `name:"deleted_locations" since:"feature.UnfitPlaces"` // row: location
+	Members   operators.Publication[Member]   `name:"location_groups" since:"feature.LocationGroups"`
 
 	ExchangeRate  operators.In[event.ExchangeRate]          `call:"updateExchangeRate" topic:"reference" key:"ExchangeRateKey(e)" since:"feature.HomeCurrency"`
 	ExchangeRates operators.Publication[event.ExchangeRate] `name:"exchange_rates" since:"feature.HomeCurrency"`                                // see [Convert]
@@ -117,6 +118,9 @@ func (o *Operator) updateLocation(c operators.Context, e *event.Location) error 
 	})
 	if newest {
 		o.indexGroups(c, before, e)
+	}
+	if newest && c.Level() >= feature.UnfitPlaces {
+		o.markDeletion(c, e)
 	}
 	if newest && c.Level() >= feature.EPCIS {
 		updateIndex(o, c, o.Sites, listSiteRows(e), Site{Location: e.Location})

@@ -25,6 +25,9 @@ func DescribeLoss(p *sourcing.Place, chosen state.Decimal, allocated []sourcing.
 	if len(allocated) == 0 {
 		return "nothing excludes it, so it had nothing to promise or no parcel left" + unknown
 	}
+	if drawback := p.DescribeDrawback(); drawback != "" {
+		return "it ranks last for " + drawback + unknown
+	}
 	if cost := p.PriceAlone(allocated); cost > chosen {
 		return fmt.Sprintf("alone it would cost at least %s, which is dearer by %s", cost, cost-chosen)
 	}

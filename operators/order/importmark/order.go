@@ -72,6 +72,9 @@ func hashDelivery(e *event.OrderPlaced) uint64 {
 	if e.Pickup != nil {
 		pickup = "at " + e.Pickup.Location
 	}
+	if e.Pickup.MayBeShipped() {
+		pickup += ", shipped there"
+	}
 	if e.PromisedBy == 0 && !e.Backorder && pickup+e.Service+e.LocationGroup+e.Reservation == "" {
 		return 0
 	}

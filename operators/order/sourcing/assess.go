@@ -18,15 +18,22 @@ const (
 	whyConfidence = "confidence"
 	whyAcceptance = "acceptance"
 	whyOtherGroup = "other_group" // the order names a location group that it is not in
-	whyLowScore   = "low_service_score"
+	whyDeleted    = "deleted"
 	WhyCapacity   = "capacity"
 	WhyShort      = "short"
 	RulePrefix    = "rule:"
 
+	// Places of a better rank have enough.
+	whyLowScore      = "low_service_score"
+	whyNoDistance    = "no_distance"
+	whyClosedForDays = "closed_for_days"
+
 	// It can't keep the promise.
-	WhyLate      = "late"
-	whyNoService = "no_service"
-	whyNoRate    = "no_rate"
+	WhyClosed      = "closed"
+	whyStoreClosed = "store_closed" // the one that it would ship a pickup to
+	WhyLate        = "late"
+	whyNoService   = "no_service"
+	whyNoRate      = "no_rate"
 
 	// One place is to serve the whole order, and it is another.
 	WhyOtherStore      = "other_store"
@@ -51,26 +58,33 @@ type assessor struct {
 	hasOptions   bool // every place needs [assessor.admitOptions] and a schedule
 	dated        bool // every parcel needs one of services
 	services     []*event.DeliveryService
+	store        *event.Location // of a pickup that may be shipped there, or nil
+	minded       traits
+	anyRanked    bool // some place so far has another rank than the usual
 }
 
 // prepare works out what is the same for all places.
 func (a *assessor) prepare(wanted int64) {
 	a.wanted, a.dated = wanted, false
+	a.store, a.anyRanked = nil, false
+	if a.Pickup.MayBeShipped() {
+		a.aimAtStore()
+	}
 	if a.Rules != nil {
 		a.rules.begin(a.r, a.network.Products, a.Request)
 	}
-	if len(a.network.services) > 0 || a.Service != "" {
+	if len(a.network.services) > 0 || a.Service != "" || a.store != nil {
 		a.listServices()
 	}
 	a.pricePerKM = a.Policy.ShippingPerKM
-	if a.Pickup != nil {
+	if a.isCollectedAtSource() {
 		a.pricePerKM = 0
 	}
 	a.hasOptions = a.dated || a.Policy.LocalDays || a.Pickup != nil || a.HoldsUnits || a.Preferred != "" || a.IsReservation
 
 	d := a.Destination // it may be only a region
 	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
-	a.hasPosition = false
+	a.hasPosition, a.minded = false, a.listMinded()
 	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
 }
 
@@ -104,7 +118,10 @@ func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 			p.Why = a.schedulePlace(p, loc, supplied)
 		}
 	} else if loc.DailyCapacity > 0 {
-		a.pickParcelDay(p, a.Policy.CapacityPrice)
+		p.Why = a.scheduleLimited(p, supplied)
+	}
+	if p.traits&a.minded != 0 {
+		a.vetPlace(p, &p.hours, max(a.Now, supplied))
 	}
 	a.pricePlace(p, own)
 	if a.mayExclude || loc.Owner != "" || p.Free == 0 {
@@ -198,11 +215,23 @@ func (a *assessor) applyAcceptance(p *Place) {
 // MaxParcelDays is the number of days whose capacity an order may use, within its promise date.
 const MaxParcelDays = 3
 
+// scheduleLimited finds the day whose capacity a place without options takes. Only closed days make it need a schedule.
+func (a *assessor) scheduleLimited(p *Place, supplied state.Time) (why string) {
+	if len(p.row.Closed) > 0 && a.Level >= feature.UnfitPlaces {
+		return a.schedulePlace(p, p.row, supplied)
+	}
+	a.pickParcelDay(p, a.Policy.CapacityPrice)
+	return ""
+}
+
 // pickParcelDay picks the first day that has a parcel left or has not been asked yet.
 func (a *assessor) pickParcelDay(p *Place, price state.Decimal) {
 	for day := range state.Time(MaxParcelDays) {
 		at := a.Started + day*state.Day
 		if by := a.PromisedBy; day > 0 && by != 0 && by/state.Day < at/state.Day {
+			return
+		}
+		if midnight := at / state.Day * state.Day; day > 0 && a.opensTooLate(midnight, a.findStart(p.row, midnight)) {
 			return
 		}
 		if a.tryParcelDay(p, hold.CapacityKey(p.Location, at), price) {

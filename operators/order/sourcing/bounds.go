@@ -51,6 +51,9 @@ func (b *bounds) begin(m *Market, laterDays int) {
 	b.market, b.chain = m, network.refreshChain(m.Policy.Currency)
 	b.request, b.assessor = m.Request, m.assessor
 	b.request.Preferred, b.request.HoldsUnits, b.request.Rules = "", false, nil // such places are always asked
+	if m.Pickup.MayBeShipped() {                                                // so is the store, which must not stand for the others of its calendar
+		b.request.Store = ""
+	}
 	b.assessor.Request = &b.request
 	b.timetable.begin(&b.assessor, b.chain, laterDays)
 	b.leastShipping = b.findLeastShipping()
@@ -154,8 +157,8 @@ func (b *bounds) pricePlace(place int, metres int64) (cost state.Decimal, isIn b
 
 // assessPlace takes the steps of [assessor.assessPlace]. The result is valid until the next.
 func (b *bounds) assessPlace(place int, metres int64) *Place {
-	a, at, p := &b.assessor, &b.assessor.network.Atlas.Places[place], &b.place
-	b.site.Location, b.site.row = at.Location, rowOf(at)
+	a, p := &b.assessor, &b.place
+	a.network.describeNumbered(&b.site, place)
 	*p = Place{Site: &b.site, Metres: metres, Free: unlimited, Added: p.Added[:0]}
 	own := ownCosts{shipping: p.row.ShippingCost, handling: p.row.HandlingCost}
 	if a.needsOptions(p.row) {
@@ -167,6 +170,9 @@ func (b *bounds) assessPlace(place int, metres int64) *Place {
 		} else {
 			p.Why = WhyLate // or full; nobody reads the reason
 		}
+	}
+	if p.traits&a.minded != 0 {
+		a.vetPlace(p, &b.chain.hours[b.chain.calendarOf[place]], a.Now)
 	}
 	a.pricePlace(p, own)
 	a.excludePlace(p)

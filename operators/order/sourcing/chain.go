@@ -24,8 +24,12 @@ type chain struct {
 	anyPriced  bool // some place names a currency
 
 	// Places with one calendar send a parcel on the same days, by the same services.
-	calendarOf []int32 // by place
-	calendars  int
+	calendarOf    []int32 // by place
+	calendars     int
+	hours         []opening // by calendar
+	anyClosedDays bool
+
+	ranked [4]rankedSets // by whether an order minds distances, and closed days
 
 	verdicts map[ruleFacts][]verdict // see [bounds.applyRules]
 }
@@ -66,6 +70,7 @@ func (c *chain) numberCalendars(a *atlas.Atlas, services []*event.DeliveryServic
 	}
 	numbers := map[string]int32{}
 	var key []byte
+	c.anyClosedDays = false
 	c.calendarOf = slices.Grow(c.calendarOf[:0], len(a.Places))
 	for n := range a.Places {
 		row := rowOf(&a.Places[n])
@@ -74,6 +79,8 @@ func (c *chain) numberCalendars(a *atlas.Atlas, services []*event.DeliveryServic
 			key = strconv.AppendBool(key, set.Has(n))
 		}
 		key = operators.AppendRowKey(key, row.Timezone)
+		key = operators.AppendRowKey(operators.AppendRowKey(key, row.Opens), row.Closes)
+		c.anyClosedDays = c.anyClosedDays || len(row.Closed) > 0
 		for _, day := range row.Closed {
 			key = operators.AppendRowKey(key, day)
 		}
@@ -85,6 +92,7 @@ func (c *chain) numberCalendars(a *atlas.Atlas, services []*event.DeliveryServic
 		c.calendarOf = append(c.calendarOf, number)
 	}
 	c.calendars = len(numbers)
+	c.hours = make([]opening, c.calendars)
 }
 
 // collectNumbers adds to a set those of some locations that have a number.

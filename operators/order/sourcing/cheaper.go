@@ -54,6 +54,9 @@ func (w *widener) findPlacesWith(unitsOf func(sku int) int64) placeset.Set {
 func (w *widener) priceLeastParcel(units int64) state.Decimal {
 	pol := w.m.Policy
 	shipping := min(w.bounds.leastShipping, pol.ShippingPerParcel) // a parcel that is packed already may have no service
+	if w.m.Pickup.MayBeShipped() {                                 // the store's own goods need none
+		shipping = 0
+	}
 	return shipping + pol.HandlingPerUnit*state.Decimal(units/event.Scale(w.m.Decimals))
 }
 

@@ -22,7 +22,7 @@ func (a *assessor) pricePlace(p *Place, own ownCosts) {
 	p.Handling = pol.HandlingPerUnit + own.handling
 	p.Distance = reference.PriceDistance(a.pricePerKM, p.Metres)
 	switch {
-	case a.Pickup != nil && !own.lackRate:
+	case a.isCollectedAt(p.Location) && !own.lackRate:
 		p.Shipping = 0
 	case p.Schedule != nil && p.Schedule.Service != nil:
 		p.Shipping = p.Schedule.price + own.shipping
@@ -91,8 +91,11 @@ func (a *assessor) admitOptions(p *Place, own ownCosts) (_ ownCosts, why string)
 	}
 	shipping, knownShipping := a.convertCost(own.shipping, currency)
 	handling, knownHandling := a.convertCost(own.handling, currency)
-	if a.Pickup != nil {
+	if a.isCollectedAt(p.Location) {
 		why, knownShipping = a.excludeStore(p), true
+	}
+	if a.store != nil && p.Location == a.Store {
+		p.rank, a.anyRanked = rankOwnStore, true
 	}
 	if !knownShipping || !knownHandling {
 		own.lackRate = true

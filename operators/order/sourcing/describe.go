@@ -15,11 +15,19 @@ func (m *Market) NearestOffer(s *SKU) *Offer {
 	var best *Offer
 	for i := range s.Offers {
 		f := &s.Offers[i]
-		if f.Why != WhyOtherStore && (best == nil || m.Places[f.Place].Metres < m.Places[best.Place].Metres) {
+		if f.Why != WhyOtherStore && (best == nil || m.Places[f.Place].isNearerThan(&m.Places[best.Place])) {
 			best = f
 		}
 	}
 	return best
+}
+
+// isNearerThan takes an unknown distance for the longest.
+func (p *Place) isNearerThan(q *Place) bool {
+	if p.LacksDistance() != q.LacksDistance() {
+		return q.LacksDistance()
+	}
+	return p.Metres < q.Metres
 }
 
 // DescribeOffer describes what one place has and why that is not enough.
@@ -31,7 +39,7 @@ func (m *Market) DescribeOffer(f *Offer, s *SKU) string {
 		describeStock(f.At, m.countDoubted(f.At, s), s.Decimals))
 }
 
-// countDoubted is the part of what a place keeps back that is no safety stock: units whose tags are
+// countDoubted is the part of what a place keeps back that is no safety stock: units that were not found or whose tags are
 // missing, and the discount for low confidence. Answers carry only the sum.
 func (m *Market) countDoubted(at *event.Available, s *SKU) int64 {
 	if at.Confidence == state.One || m.Level < feature.DoubtedStock {

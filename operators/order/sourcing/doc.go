@@ -4,10 +4,10 @@
 //
 //  1. [Market.Load] gathers the places that the SKUs name (offers.go), and has each assessed (assess.go). A place
 //     gets its costs (cost.go) and its dates (schedule.go), or a reason why it is out, which may be a rule of the
-//     policy (rules.go).
+//     policy (rules.go), or that it is closed or deleted (vet.go).
 //  2. [Market.Choose] finds the places that fill most at the lowest cost (search.go). Sets of places are compared
 //     (split.go) only if a split could beat the best single place. Bid prices add to the costs (opportunity.go), and
-//     a low service score outranks them (ranklast.go).
+//     a drawback such as a low service score outweighs them (ranklast.go).
 //  3. [Market.Distribute] divides the demand among the chosen places.
 //
 // The result depends only on the request, the offers and the broadcast tables, and ties fall to the first location by

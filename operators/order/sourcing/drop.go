@@ -9,12 +9,12 @@ import (
 // each step prices it again and the order stores it. So a place leaves once it is known that no later choice needs it. These stay:
 //
 //   - The places of the plan, and those that the order has pinned.
-//   - For each SKU, enough places to fill it without those that rank last. If there are not enough, all that have any,
+//   - For each SKU, enough places to fill it with the ranks that the order settles for. If there are not enough, all that have any,
 //     even if they are full or only others' undecided holds stand for it. Otherwise a later choice could fill less.
 //   - For each part of a few units, its best places. Otherwise a later split could miss its best partner.
 //   - The best single places, and an excluded one for each SKU without any, for the explanation.
 //
-// If the order settles for later days or low scores, or stock is lost, that no longer holds, and [Frontier.Reopen] lets all be named again.
+// If the order settles for later days or worse ranks, or stock is lost, that no longer holds, and [Frontier.Reopen] lets all be named again.
 
 // maxUndropped is how many places a market may have before any leaves.
 const maxUndropped = 24
@@ -80,9 +80,10 @@ func (w *widener) thinOut() {
 // keepSuppliers keeps the places that one SKU needs.
 func (w *widener) keepSuppliers(i int) {
 	sku, want, open := &w.m.SKUs[i], &w.m.problem.wants[i], w.quantityOf(i)
-	if w.sumGoodSupply(want) < open {
+	needed, isFilled := w.m.findNeededRank(sku, sku.Quantity)
+	if !isFilled || needed > rank(w.frontier.Rank) {
 		for _, f := range sku.Offers {
-			if potentialATP(f.At) > 0 && (f.Why == "" || f.Why == WhyCapacity || f.Why == whyLowScore) {
+			if potentialATP(f.At) > 0 && (f.Why == "" || f.Why == WhyCapacity || isOutranked(f.Why)) {
 				w.keeps[f.Place] = true
 			}
 		}
@@ -93,7 +94,7 @@ func (w *widener) keepSuppliers(i int) {
 	}
 	for _, keptOnly := range [...]bool{true, false} {
 		for _, a := range want.supply {
-			if open > 0 && w.keeps[a.place] == keptOnly && !w.m.Places[a.place].ranksLast {
+			if open > 0 && w.keeps[a.place] == keptOnly && w.m.Places[a.place].rank <= needed {
 				w.keeps[a.place], open = true, open-a.quantity
 			}
 		}

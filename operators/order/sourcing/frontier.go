@@ -27,7 +27,7 @@ type Frontier struct {
 
 	// What the order settles for, because it can't be filled otherwise.
 	LaterDays int64 `v:"later_days"` // a place that is full may send so many days later
-	LowScores bool  `v:"low_scores"` // places that rank last are named too
+	Rank      int64 `v:"rank"`       // places up to this rank are named too
 
 	// What is done only once.
 	HasTriedNearest bool `v:"has_tried_nearest"` // see [widener.nameNearParts]

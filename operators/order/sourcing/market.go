@@ -25,8 +25,8 @@ type Market struct {
 	Priced      bool    // some SKU has bid prices that count
 	IsTrimmed   bool    // the SKUs have listed more than [MaxPlaces]
 
-	// NeedsLowScore says that the last choice can't do without a place that ranks last.
-	NeedsLowScore bool
+	// NeedsLastRanked says that the last choice can't do without a place that ranks last.
+	NeedsLastRanked bool
 
 	sites    siteList
 	assessor assessor
@@ -143,9 +143,9 @@ func isPlain(offers []Offer, floor state.Decimal) bool {
 
 // Choose finds the plan that fills most at the lowest cost. The result is valid until the next one.
 func (m *Market) Choose() *Choice {
-	m.NeedsLowScore = false
-	if m.assessor.network.anyLowScore {
-		m.NeedsLowScore = m.PassOverLowScores()
+	m.NeedsLastRanked = false
+	if m.HasRanks() {
+		m.NeedsLastRanked = m.PassOverOutranked()
 	}
 	m.buildProblem()
 	m.chosen = true

@@ -24,12 +24,13 @@ type Network struct {
 	Atlas atlas.Atlas // of a large chain; otherwise it is empty
 
 	chain     chain
-	lowPlaces placeset.Set // the numbered places that rank last
+	lowPlaces placeset.Set // the numbered places that have a low score
 
 	servicesSeen, lowScoresSeen operators.TableVersion
 
 	anyLowAcceptance bool                     // mostly there is none, and then no place needs to be looked up
-	anyLowScore      bool                     // some place ranks last
+	anyLowScore      bool                     // some place has one
+	anyLocated       bool                     // some place has coordinates; otherwise none ranks last for lacking them
 	services         []*event.DeliveryService // by name
 	sites            map[string]*Site
 	first            Site   // heads the chain of next pointers, and is no place itself
@@ -44,9 +45,10 @@ type Site struct {
 
 	row        *event.Location    // [unknownPlace] if there is none
 	position   reference.Position // of row
-	ranksLast  bool               // its service score is below the bar
-	generation uint64             // in which those were read
-	next       *Site              // followed it in an earlier answer, so probably will again; it sorts after this one
+	traits     traits
+	hours      opening
+	generation uint64 // in which those were read
+	next       *Site  // followed it in an earlier answer, so probably will again; it sorts after this one
 
 	load  uint64 // number of the last load that listed it
 	place int    // its position in that list
@@ -66,6 +68,13 @@ func (n *Network) Refresh(r operators.Reader, scoresOn bool) {
 	n.anyLowAcceptance, n.anyLowScore = lowAcceptance != nil, scoresOn && lowScore != nil
 	n.Atlas.Refresh(r)
 
+	if n.Atlas.Edition != edition {
+		n.anyLocated = false
+		n.Locations.Scan(r, "", func(_ string, l *event.Location) bool {
+			n.anyLocated = traitsOf(l)&lacksPosition == 0
+			return !n.anyLocated
+		})
+	}
 	isRescored := n.lowScoresSeen.Update(r, n.LowScores.ReadPort)
 	if isRescored || n.anyLowScore != hadLowScore || n.Atlas.Edition != edition {
 		n.generation++
@@ -86,8 +95,22 @@ func (n *Network) Refresh(r operators.Reader, scoresOn bool) {
 // HasServices reports whether any delivery service is described.
 func (n *Network) HasServices() bool { return len(n.services) > 0 }
 
-// HasLowScores reports whether any place ranks last.
-func (n *Network) HasLowScores() bool { return n.anyLowScore }
+// describeNumbered makes a site stand for a numbered place, without looking anything up.
+func (n *Network) describeNumbered(s *Site, place int) {
+	at := &n.Atlas.Places[place]
+	s.Location, s.row = at.Location, rowOf(at)
+	s.setTraits(n.lowPlaces.Has(place), n.Atlas.Deleted.Has(place))
+}
+
+func (s *Site) setTraits(isLow, isGone bool) {
+	s.traits = traitsOf(s.row)
+	if isLow {
+		s.traits |= hasLowScore
+	}
+	if isGone {
+		s.traits |= isDeleted
+	}
+}
 
 // beginLoad starts a new list of sites.
 func (n *Network) beginLoad() {
@@ -113,7 +136,8 @@ func (n *Network) findSite(r operators.Reader, location string, before *Site) *S
 			found.position = reference.NewPosition(row.Lat, row.Lon)
 		}
 		found.row, found.generation = row, n.generation
-		found.ranksLast = n.anyLowScore && n.LowScores.Get(r, location) != nil
+		found.hours = opening{}
+		found.setTraits(n.anyLowScore && n.LowScores.Get(r, location) != nil, n.Atlas.Deletions.Get(r, location) != nil)
 	}
 	if before != nil && before.Location < location {
 		before.next = found

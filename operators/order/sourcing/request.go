@@ -115,6 +115,7 @@ type Place struct {
 	Free          int64         // parcels left, or -1 when it is not limited
 	offered       int64         // if it is limited: units it could promise if it were not
 	triedDays     int8          // how many capacities it has turned to, with this one
+	rank          rank
 
 	// The market only clears these two. They are here because a lookup for each would cost every order.
 	Units  int64 // that the caller takes from it, in [Market.Decimals]

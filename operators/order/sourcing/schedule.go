@@ -16,6 +16,7 @@ type Schedule struct {
 	Leaves  state.Time
 	Arrives state.Time // or is ready for pickup
 
+	ready state.Time    // at the store that it is shipped to, or 0
 	price state.Decimal // the service's, in the currency of the costs
 	day   int64         // the local day whose capacity it takes
 }
@@ -24,7 +25,7 @@ type Schedule struct {
 // to a region without one can't be kept, so that is dated too, and every place is out.
 func (a *assessor) listServices() {
 	a.services, a.dated = a.services[:0], false
-	if a.Pickup != nil {
+	if a.isCollectedAtSource() {
 		return
 	}
 	region := ""
@@ -35,6 +36,9 @@ func (a *assessor) listServices() {
 		if (len(s.Regions) == 0 || slices.Contains(s.Regions, region)) && (a.Service == "" || a.Service == s.Service) {
 			a.services = append(a.services, s)
 		}
+	}
+	if a.store != nil && len(a.services) == 0 {
+		a.assumeService()
 	}
 	a.dated = a.dated || len(a.services) > 0 || a.Service != ""
 }
@@ -57,15 +61,21 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 	packed := supplied == 0 && p.Location == a.Preferred // its parcel was counted, and no other is faster
 	limited := loc.DailyCapacity > 0 && supplied == 0 && !packed && !a.IsReservation && !(a.HoldsUnits && a.Order.HasOwnParcel(p.Location))
 	for try := range MaxParcelDays {
-		s := new(Schedule)
-		s.day, _ = zones.LocalTime(zone, from)
+		s, start := new(Schedule), from
+		if !packed && (a.dated || limited) {
+			start = a.findStart(loc, from)
+		}
+		s.day, _ = zones.LocalTime(zone, start)
 		switch {
-		case a.Pickup != nil:
+		case a.isCollectedAt(p.Location):
 			why = a.schedulePickup(s, loc, from)
 		case a.dated:
-			why = a.pickService(s, p.Location, loc, from)
+			why = a.pickService(s, p.Location, loc, start)
 		case try > 0 && a.promisedBy() != 0 && a.promisedBy() < from:
 			why = WhyLate
+		}
+		if why == "" && a.opensTooLate(from, start) {
+			why = WhyClosed
 		}
 		if why == WhyLate && packed {
 			why = ""
@@ -98,13 +108,18 @@ func (a *assessor) pickService(best *Schedule, location string, loc *event.Locat
 		s, runs := scheduleService(&a.network.Zones, service, loc, from)
 		price, priced := a.convertCost(service.Price, service.Currency)
 		s.price = price
+		if runs && a.store != nil {
+			s.ready = a.findReadyTime(s.Arrives)
+		}
 		switch {
 		case !runs:
-		case a.promisedBy() != 0 && s.Arrives > a.promisedBy():
+		case a.promisedBy() != 0 && max(s.Arrives, s.ready) > a.promisedBy():
 			why = WhyLate
 			if late.Service == nil || s.Arrives < late.Arrives {
 				late = s
 			}
+		case a.store != nil && a.isStoreClosed(s.Arrives):
+			why = whyStoreClosed
 		case !priced:
 			why = whyNoRate
 		case best.Service == nil || s.price < best.price || s.price == best.price && s.Arrives < best.Arrives:
@@ -188,5 +203,5 @@ func (m *Market) DescribeDelivery(p *Place) (d event.Delivery, isDated bool) {
 		return event.Delivery{Location: p.Location, ReadyAt: s.Arrives}, true
 	}
 	return event.Delivery{Location: p.Location, Service: s.Service.Service, Price: s.Service.Price,
-		Currency: cmp.Or(s.Service.Currency, m.CostCurrency()), ShipsBy: s.Leaves, ArrivesBy: s.Arrives}, true
+		Currency: cmp.Or(s.Service.Currency, m.CostCurrency()), ShipsBy: s.Leaves, ArrivesBy: s.Arrives, ReadyAt: s.ready}, true
 }

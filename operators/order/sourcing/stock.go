@@ -126,7 +126,7 @@ func (m *Market) NearestWithAll() int { return m.findNearest(m.findPlacesWithAll
 func (m *Market) findNearest(among []bool) int {
 	best := -1
 	for k, counts := range among {
-		if counts && (best < 0 || m.Places[k].Metres < m.Places[best].Metres) {
+		if counts && (best < 0 || m.Places[k].isNearerThan(&m.Places[best])) {
 			best = k
 		}
 	}
@@ -143,8 +143,8 @@ func (m *Market) KeepOnePlace() {
 		}
 		return
 	}
-	if m.assessor.network.anyLowScore {
-		m.passOverLowStores()
+	if m.HasRanks() {
+		m.passOverOutrankedStores()
 	}
 	hasAll := m.findPlacesWithAll()
 	m.excludeOthers(m.findNearest(hasAll), func(k int) string {

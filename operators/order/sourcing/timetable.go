@@ -55,7 +55,7 @@ func (t *timetable) begin(a *assessor, c *chain, laterDays int) {
 // nil if there is none, and otherwise valid until the next call.
 func (t *timetable) pickDay(place int) (_ *parcelDay, capacityPrice state.Decimal) {
 	calendar, limit := &t.calendars[t.chain.calendarOf[place]], t.chain.limits[place]
-	if calendar.edition != t.edition || t.request.Pickup != nil { // a pickup also depends on the opening hours
+	if calendar.edition != t.edition || t.request.isCollectedAtSource() { // a pickup also depends on the opening hours
 		calendar.edition, calendar.planned = t.edition, 0
 	}
 	for try := 0; try <= t.laterDays; try++ {
@@ -80,7 +80,7 @@ func (t *timetable) pickDay(place int) (_ *parcelDay, capacityPrice state.Decima
 // hasOneDay reports whether every place that is not full takes the parcel on one and the same day, as in most chains.
 // [timetable.priceLoad] then does the work of pickDay.
 func (t *timetable) hasOneDay() bool {
-	if t.chain.calendars != 1 || t.laterDays > 0 || t.request.Pickup != nil {
+	if t.chain.calendars != 1 || t.laterDays > 0 || t.request.isCollectedAtSource() {
 		return false
 	}
 	t.pickDay(0) // which plans the day
@@ -125,7 +125,7 @@ func (t *timetable) planDay(at *atlas.Place, fullDays int) parcelDay {
 	if t.assessor.needsOptions(&row) {
 		why = t.assessor.schedulePlace(&p, &row, 0)
 	} else {
-		t.assessor.pickParcelDay(&p, 0)
+		why = t.assessor.scheduleLimited(&p, 0)
 	}
 	day := parcelDay{isOpen: why == "" && (fullDays == 0 || t.probe.askedDays > fullDays), schedule: p.Schedule}
 	if day.isOpen && p.Capacity != "" {

@@ -103,8 +103,11 @@ func (s *Screen) Admits(c operators.Context, t *event.BackorderTerms, sku *SKU, 
 		Terms: terms.Terms{Channel: t.Channel, Currency: t.Currency, Location: t.Location, Destination: t.Destination,
 			PromisedBy: t.PromisedBy, Pickup: t.Pickup, Service: t.Service, LocationGroup: t.LocationGroup},
 		Order: &s.order, Policy: s.policy, Rules: s.rules.Compile(&s.compiler, s.policy), Level: c.Level(),
-		KnownBuyer: t.KnownBuyer, LineCount: t.Lines, IsReservation: t.IsReservation, Store: t.NamedStore(),
+		KnownBuyer: t.KnownBuyer, LineCount: t.Lines, IsReservation: t.IsReservation,
 		Started: c.LogTime(), Now: operators.Present(c), MayBeRejected: len(t.RejectedBy) > 0, CapacitiesAsked: true,
+	}
+	if t.Pickup != nil {
+		m.Store = t.Pickup.Location
 	}
 	why := m.assessor.exclusionReason(m.AssessAlone(c, &s.Network, at.Location), at, sku)
 	if m.Rules != nil {
@@ -113,8 +116,8 @@ func (s *Screen) Admits(c operators.Context, t *event.BackorderTerms, sku *SKU, 
 	return why == ""
 }
 
-// FindNewParcelDay returns when orders can next use another day of a location's capacity: at its midnight or that of UTC, or
-// at the cutoff of a service.
+// FindNewParcelDay returns when orders can next use another day of a location's capacity: at its midnight or that of UTC,
+// when it closes, or at the cutoff of a service.
 func (s *Screen) FindNewParcelDay(l *event.Location, now state.Time) state.Time {
 	zones := &s.Network.Zones
 	today, _ := zones.LocalTime(l.Timezone, now)
@@ -125,6 +128,9 @@ func (s *Screen) FindNewParcelDay(l *event.Location, now state.Time) state.Time 
 		}
 	}
 	noteMinute(24 * 60)
+	if closes, hasHours := reference.ParseMinute(l.Closes); hasHours {
+		noteMinute(closes)
+	}
 	for _, service := range s.Network.services {
 		cutoff, _ := reference.ParseMinute(cmp.Or(service.Cutoff, "24:00"))
 		noteMinute(cutoff)

@@ -16,7 +16,7 @@ import (
 // A place outside could change it in three ways, which are tried in this order:
 //
 //  1. It has an SKU of which the market has too little (cover.go). If none has, the order settles for later days, and then
-//     for low scores, as it does in a small chain.
+//     for worse ranks, as it does in a small chain.
 //  2. It may have all that can be filled, and its bound is below the plan's cost (cheaper.go).
 //  3. It may have a part of a few units, and its bound is below what that part costs in the market (partition.go). For more
 //     than [MaxExactUnits] nobody knows a quick way, and only the nearest places are tried.
@@ -35,9 +35,10 @@ type widener struct {
 	choice   *Choice
 	bounds   bounds
 
-	skus []stockedPlaces // as the market's
-	seen placeset.Set    // named now or before
-	low  placeset.Set    // the places that rank last
+	skus   []stockedPlaces // as the market's
+	seen   placeset.Set    // named now or before
+	low    placeset.Set    // the places that rank last
+	ranked *rankedSets
 
 	// The step so far.
 	kept      []string // of the named
@@ -69,7 +70,10 @@ func (m *Market) Widen(choice *Choice) Step {
 	for _, location := range m.Pinned {
 		w.nameLocation(location)
 	}
-	isSettled := m.Store != "" || m.hasPreferred // no other place may serve
+	if m.Pickup.MayBeShipped() && w.hasQuestion() { // others are needed only for what the store lacks
+		return w.takeStep()
+	}
+	isSettled := m.Store != "" && m.isCollectedAtSource() || m.hasPreferred // no other place may serve
 	if !isSettled {
 		w.nameUnnumbered()
 		w.nameSuppliers()
@@ -101,7 +105,8 @@ func (m *Market) Widen(choice *Choice) Step {
 
 func (w *widener) begin(m *Market, choice *Choice) {
 	f, network := m.Frontier, m.assessor.network
-	w.m, w.frontier, w.choice, w.low = m, f, choice, network.lowPlaces
+	w.ranked = w.bounds.chain.findRankedSets(&w.bounds.assessor)
+	w.m, w.frontier, w.choice, w.low = m, f, choice, w.ranked.after[rankUsual]
 	w.names, w.after, w.loads, w.isCut, w.isPaged = w.names[:0], f.After, nil, false, false
 	w.isCrowded, f.Rest = false, Rest{}
 	w.seen = collectNumbers(w.seen.Unpack(f.Dropped), &network.Atlas, f.Named)
@@ -112,13 +117,12 @@ func (w *widener) begin(m *Market, choice *Choice) {
 		s.readSurvey(sku, network, f.After)
 		s.all = s.all.Without(w.seen)
 		s.some = network.Atlas.KeepGroup(s.some.CopyOf(s.all), m.LocationGroup)
-		supply, quantity := want.sumSupply(), w.quantityOf(i)
-		s.target, s.lacks = min(want.quantity, supply), w.sumGoodSupply(want) < quantity
-		if s.lacks && f.LowScores {
-			s.lacks = supply < quantity
-		} else {
-			s.some = s.some.Without(w.low)
+		needed, isFilled := m.findNeededRank(sku, sku.Quantity)
+		s.target, s.lacks = min(want.quantity, want.sumSupply()), !isFilled || needed > rank(f.Rank)
+		if s.lacks {
+			needed = rank(f.Rank)
 		}
+		s.some = w.ranked.keepUpTo(s.some, needed)
 		s.plenty = s.plenty.And(s.some)
 	}
 	w.kept = w.listKept()
@@ -128,16 +132,6 @@ func (w *widener) begin(m *Market, choice *Choice) {
 // quantityOf returns what the order wants of an SKU, in the market's decimals.
 func (w *widener) quantityOf(sku int) int64 {
 	return w.m.SKUs[sku].Quantity * w.m.ScaleOf(&w.m.SKUs[sku])
-}
-
-// sumGoodSupply sums the supply of the places that do not rank last.
-func (w *widener) sumGoodSupply(of *want) (units int64) {
-	for _, a := range of.supply {
-		if !w.m.Places[a.place].ranksLast {
-			units += a.quantity
-		}
-	}
-	return units
 }
 
 // Bounds of the places that one ranking names.
@@ -227,7 +221,7 @@ func (w *widener) namePassedOver() {
 func (w *widener) nameNearerStores() {
 	limit, set := atlas.NoLimit, w.findPlacesWith(w.quantityOf)
 	if best := w.choice.Best.Places; len(best) > 0 {
-		if p := &w.m.Places[best[0]]; !p.ranksLast || w.frontier.LowScores {
+		if p := &w.m.Places[best[0]]; p.rank <= rank(w.frontier.Rank) {
 			limit = atlas.Ranked{Location: p.Location, Cost: state.Decimal(p.Metres)}
 		}
 	}
@@ -236,24 +230,25 @@ func (w *widener) nameNearerStores() {
 
 // relaxTerms settles for the next best thing, if the order can't be filled and that may help.
 func (w *widener) relaxTerms() (_ Step, isRelaxed bool) {
-	if w.choice.Best.Filled == w.m.Wanted && !w.m.NeedsLowScore {
+	if w.choice.Best.Filled == w.m.Wanted && !w.m.NeedsLastRanked {
 		return Step{}, false
 	}
 	f := w.frontier
 	mayWait := f.HasDropped && (w.bounds.chain.anyLimited || f.After != "") || slices.ContainsFunc(w.m.Places, func(p Place) bool { return p.Why == WhyCapacity })
-	mayRankLast := f.HasDropped && len(w.low) > 0
+	worse := w.ranked.after[f.Rank]
+	mayRankLast := f.HasDropped && len(worse) > 0
 	for i := range w.skus {
 		s := &w.skus[i]
 		mayWait = mayWait || w.bounds.chain.anyLimited && s.all.End() > 0 // as in a small chain, all lines may then wait
-		mayRankLast = mayRankLast || s.lacks && s.all.Overlaps(w.low)
+		mayRankLast = mayRankLast || s.lacks && s.all.Overlaps(worse)
 	}
 	switch {
 	case w.hasLostStock():
 		f.Losses++
 	case mayWait && f.LaterDays < MaxParcelDays-1:
 		f.LaterDays++
-	case mayRankLast && !f.LowScores:
-		f.LowScores = true
+	case mayRankLast:
+		f.Rank = int64(w.ranked.findNext(rank(f.Rank)))
 	default:
 		return Step{}, false
 	}

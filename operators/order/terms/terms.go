@@ -103,6 +103,9 @@ func (t *Terms) Hash() Hashes {
 	} else if t.Service != "" {
 		h.Content += event.HashContent(nil, "service", t.Service)
 	}
+	if t.Pickup.MayBeShipped() {
+		h.Content += event.HashContent(nil, "ship_to_store")
+	}
 	if t.LocationGroup != "" {
 		h.Content += event.HashContent(nil, "location_group", t.LocationGroup)
 	}

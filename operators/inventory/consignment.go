@@ -1,0 +1,79 @@
+package inventory
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
+)
+
+// consigner books the goods that go to the store of a pickup. They are a transfer with an earmark, which
+// [txn.updateTransfer] turns into a claim as they arrive. It has no date, so no backorder counts on it.
+type consigner struct{ *txn }
+
+func (o *Operator) moveConsignment(c operators.Context, e *event.ConsignmentMoved) error {
+	cs := consigner{o.beginTxn(c)}
+	t, isKnown := o.transfers.Get(c, event.NameConsignment(e.Order, e.Claim))
+	switch {
+	case e.Step == event.ConsignmentSent && t.Earmark == nil:
+		cs.sendGoods(t, e)
+	case !isKnown || t.Earmark == nil:
+		return nil
+	case e.Step == event.ConsignmentArrived:
+		cs.receiveUnreported(t, t.Coming()-t.Earmark.Lost, e.Time)
+	case e.Step == event.ConsignmentVoided:
+		cs.takeBack(t, e)
+	}
+	return cs.commit()
+}
+
+func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
+	to, next := cs.resolveShelf(e.Location, e.Pool), t
+	next.Document, next.Known, next.Began = event.NameConsignment(e.Order, e.Claim), true, e.Time
+	next.From, next.Location, next.Pool = e.Parts[0].From.Location, to.at.Location, to.at.Pool
+	for _, p := range e.Parts {
+		from := cs.resolveShelf(p.From.Location, p.From.Pool)
+		cs.o.book.SettleHold(cs.c, cs.txn, e.Order, p.Attempt, []event.HoldPart{p.From})
+		cs.bookMovement(from, &cs.accounts.InTransit, -p.From.Quantity, e.Time)
+		cs.announceTransfer(&next, from, to, &event.StockTransferred{Document: next.Document, Quantity: p.From.Quantity})
+		next.Sent += p.From.Quantity
+	}
+	// A receipt may have overtaken the shipment.
+	next.Earmark = cs.o.book.ClaimArrived(cs.c, cs.txn, hold.NewEarmark(e), to.at, t.Received)
+	cs.updateTransfer(t, func(t *Transfer) { *t = next }, to)
+}
+
+// takeBack returns what is still in transit to where it was sent from.
+func (cs consigner) takeBack(t Transfer, e *event.ConsignmentMoved) {
+	var back int64
+	for _, p := range e.Parts {
+		units := min(p.From.Quantity, t.Coming()-back)
+		cs.bookMovement(cs.resolveShelf(p.From.Location, p.From.Pool), &cs.accounts.InTransit, units, e.Time)
+		back += units
+	}
+	cs.updateTransfer(t, func(t *Transfer) { t.Sent -= back }, cs.resolveShelf(t.Location, t.Pool))
+}
+
+// receiveUnreported books units of a transfer that have arrived without a receipt. One that follows adds nothing.
+func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
+	if units <= 0 {
+		return
+	}
+	sh := cs.loadShelf(hold.Place{Location: t.Location, Pool: t.Pool})
+	cs.bookMovement(sh, &cs.accounts.InTransit, units, at)
+	if t.Earmark == nil {
+		sh.row.NotFound = sh.row.NotFound.AfterReceipt(units, at)
+	}
+	cs.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned+units }, sh)
+}
+
+// releaseEarmarked lets parts that are on their way arrive as free stock, and returns the others.
+func (cs consigner) releaseEarmarked(e *event.HoldReleased) (others []event.HoldPart) {
+	t, _ := cs.o.transfers.Get(cs.c, event.NameConsignment(e.Order, e.Attempt))
+	if t.Earmark == nil {
+		return e.Parts
+	}
+	t.Earmark, others = t.Earmark.Without(e.Parts, e.NotFoundAt != 0)
+	cs.o.transfers.Set(cs.c, t.Document, t)
+	return others
+}
