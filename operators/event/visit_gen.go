@@ -1000,12 +1000,21 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).String(x.Change).Int(int64(x.At)).String(x.Document).String(x.Location).String(x.Because).Int(int64(x.Until)).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.ShipToStore && (x.Transfer != "") {
+			e.End(e.Fields(1).String(x.Transfer))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Order).String(&x.Change).Int((*int64)(&x.At)).String(&x.Document).String(&x.Location).String(&x.Because).Int((*int64)(&x.Until))
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Transfer)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Change)+len(x.Document)+len(x.Location)+len(x.Because)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.ShipToStore && (x.Transfer != "") {
+			b.Add(5 + len(x.Transfer))
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("change", &x.Change)
@@ -1015,6 +1024,9 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Time("until", &x.Until)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Transfer != "") {
+			v.String("transfer", &x.Transfer)
+		}
 	}
 }
 
@@ -1035,6 +1047,42 @@ func (x *ChangedLine) Visit(v state.Visitor) {
 		state.VisitStructs(v, "parts", &x.Parts)
 		v.Int("excess", &x.Excess)
 		v.Int("cancelled", &x.Cancelled)
+	}
+}
+
+func (x *ConsignmentMoved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Claim).String(x.Step).String(x.Location).String(x.Pool).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Order).Int(&x.Claim).String(&x.Step).String(&x.Location).String(&x.Pool)
+		state.VisitStructs(v, "parts", &x.Parts)
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Order)+len(x.Step)+len(x.Location)+len(x.Pool)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("claim", &x.Claim)
+		v.String("step", &x.Step)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		state.VisitStructs(v, "parts", &x.Parts)
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *ConsignedPart) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.From).Int(x.Attempt).Bool(x.IsSpare))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "from", &x.From)
+		d.Fields(2).Int(&x.Attempt).Bool(&x.IsSpare)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.From)
+	} else {
+		state.VisitStruct(v, "from", &x.From)
+		v.Int("attempt", &x.Attempt)
+		v.Bool("spare", &x.IsSpare)
 	}
 }
 
@@ -1868,12 +1916,24 @@ func (x *DeliveryService) Visit(v state.Visitor) {
 func (x *Pickup) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Location))
+		if e.Level() >= feature.ShipToStore && (x.ShipToStore) {
+			e.End(e.Fields(1).Bool(x.ShipToStore))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Location)
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.ShipToStore)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Location))
+		if b.Level() >= feature.ShipToStore && (x.ShipToStore) {
+			b.Add(1)
+		}
 	} else {
 		v.String("location", &x.Location)
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.ShipToStore) {
+			v.Bool("ship_to_store", &x.ShipToStore)
+		}
 	}
 }
 
@@ -2408,11 +2468,20 @@ func (x *HoldReleased) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).String(x.Reason).Int(x.Number).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		if e.Level() >= feature.UnfoundUnits && (x.NotFoundAt != 0) {
+			e.End(e.Fields(1).Int(int64(x.NotFoundAt)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).String(&x.Reason).Int(&x.Number)
 		state.VisitStructs(v, "parts", &x.Parts)
+		if d.Level() >= feature.UnfoundUnits && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.NotFoundAt))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(47+len(x.Order)+len(x.Resource)+len(x.Reason)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		if b.Level() >= feature.UnfoundUnits && (x.NotFoundAt != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Int("attempt", &x.Attempt)
@@ -2421,6 +2490,9 @@ func (x *HoldReleased) Visit(v state.Visitor) {
 		v.String("reason", &x.Reason)
 		v.Int("number", &x.Number)
 		state.VisitStructs(v, "parts", &x.Parts)
+		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFoundAt != 0) {
+			v.Time("not_found_at", &x.NotFoundAt)
+		}
 	}
 }
 

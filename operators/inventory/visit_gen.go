@@ -71,11 +71,14 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.HoldSettled = operators.On(d, "hold.settled", o.settleHold)
 	o.HoldMoved = operators.On(d, "hold.moved", o.moveHold)
 	o.HoldMoved.Since = feature.Reservations
+	o.Consigned = operators.On(d, "consignment.moved", o.moveConsignment)
+	o.Consigned.Since = feature.ShipToStore
 	o.BackorderAsked = operators.On(d, "backorder.asked", o.updateBackorder)
 	o.Seen = operators.On(d, "item.seen", o.recordPresence)
 	o.ItemCounted = operators.OnRequest(d, "item.counted", o.compareCount, o.Compared, refuseCount)
 	o.IndexRequested = operators.On(d, "index.requested", o.listOnRequest)
 	o.Locations = operators.Reads[event.Location](d, "locations")
+	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Acceptances = operators.Reads[event.Acceptance](d, "acceptances")
@@ -502,11 +505,14 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShelfMovements {
 			e.End(e.Fields(1).String(x.Movements))
 		}
-		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0) {
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil) {
 			e.End(e.Fields(1).Int(x.Demands))
 		}
-		if e.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0) {
+		if e.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0 || x.NotFound != nil) {
 			e.End(e.Fields(1).Uint(x.LevelNumber))
+		}
+		if e.Level() >= feature.UnfoundUnits && (x.NotFound != nil) {
+			e.End(e.Fields(1).Optional(e, x.NotFound != nil, x.NotFound))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Withheld).Int(&x.InTransit)
@@ -525,6 +531,9 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if d.Level() >= feature.ShelfNumbers && d.VisitsRare(false) {
 			d.Fields(1).Uint(&x.LevelNumber)
 		}
+		if d.Level() >= feature.UnfoundUnits && d.VisitsRare(false) {
+			state.VisitOptional(v, "not_found", &x.NotFound)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(120+len(x.Location)+len(x.Pool)+len(x.CountDocument)).AddStruct(true, &x.Marks)
 		if b.Level() >= feature.ShelfSupply {
@@ -533,11 +542,14 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if b.Level() >= feature.ShelfMovements {
 			b.Add(5 + len(x.Movements))
 		}
-		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0) {
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0) {
+		if b.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0 || x.NotFound != nil) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.UnfoundUnits && (x.NotFound != nil) {
+			b.Add(5).AddStruct(x.NotFound != nil, x.NotFound)
 		}
 	} else {
 		v.String("location", &x.Location)
@@ -562,11 +574,14 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if v.Level() >= feature.ShelfMovements {
 			v.String("movements", &x.Movements)
 		}
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.LevelNumber != 0) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil) {
 			v.Int("demands", &x.Demands)
 		}
-		if v.Level() >= feature.ShelfNumbers && state.VisitsRare(v, x.LevelNumber != 0) {
+		if v.Level() >= feature.ShelfNumbers && state.VisitsRare(v, x.LevelNumber != 0 || x.NotFound != nil) {
 			v.Uint("level_number", &x.LevelNumber)
+		}
+		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFound != nil) {
+			state.VisitOptional(v, "not_found", &x.NotFound)
 		}
 	}
 }
@@ -656,8 +671,11 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Int(x.Scanned))
 		}
-		if e.Level() >= feature.Lists && (x.From != "" || x.Began != 0) {
+		if e.Level() >= feature.Lists && (x.From != "" || x.Began != 0 || x.Earmark != nil) {
 			e.End(e.Fields(2).String(x.From).Int(int64(x.Began)))
+		}
+		if e.Level() >= feature.ShipToStore && (x.Earmark != nil) {
+			e.End(e.Fields(1).Optional(e, x.Earmark != nil, x.Earmark))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Document).Bool(&x.Known).String(&x.Location).String(&x.Pool).Int(&x.Sent).Int(&x.Received).Int(&x.Excess).Int((*int64)(&x.Arrives))
@@ -667,13 +685,19 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if d.Level() >= feature.Lists && d.VisitsRare(false) {
 			d.Fields(2).String(&x.From).Int((*int64)(&x.Began))
 		}
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			state.VisitOptional(v, "earmark", &x.Earmark)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Lists && (x.From != "" || x.Began != 0) {
+		if b.Level() >= feature.Lists && (x.From != "" || x.Began != 0 || x.Earmark != nil) {
 			b.Add(14 + len(x.From))
+		}
+		if b.Level() >= feature.ShipToStore && (x.Earmark != nil) {
+			b.Add(5).AddStruct(x.Earmark != nil, x.Earmark)
 		}
 	} else {
 		v.String("document", &x.Document)
@@ -687,9 +711,12 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if v.Level() >= feature.Gates {
 			v.Int("scanned", &x.Scanned)
 		}
-		if v.Level() >= feature.Lists && state.VisitsRare(v, x.From != "" || x.Began != 0) {
+		if v.Level() >= feature.Lists && state.VisitsRare(v, x.From != "" || x.Began != 0 || x.Earmark != nil) {
 			v.String("from", &x.From)
 			v.Time("began", &x.Began)
+		}
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Earmark != nil) {
+			state.VisitOptional(v, "earmark", &x.Earmark)
 		}
 	}
 }
@@ -882,8 +909,14 @@ func (x *StockPlace) Visit(v state.Visitor) {
 		if e.Level() >= feature.Deficits {
 			e.End(e.Fields(1).Int(x.Deficit))
 		}
-		if e.Level() >= feature.DeliveryServices && (x.Hours != nil) {
+		if e.Level() >= feature.DeliveryServices && (x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
 			e.End(e.Fields(1).Optional(e, x.Hours != nil, x.Hours))
+		}
+		if e.Level() >= feature.UnfoundUnits && (x.NotFound != 0 || x.IsDeleted) {
+			e.End(e.Fields(1).Int(x.NotFound))
+		}
+		if e.Level() >= feature.UnfitPlaces && (x.IsDeleted) {
+			e.End(e.Fields(1).Bool(x.IsDeleted))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(13).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.InTransit).Int(&x.SafetyStock).Int(&x.ATP).
@@ -897,6 +930,12 @@ func (x *StockPlace) Visit(v state.Visitor) {
 		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
 			state.VisitOptional(v, "hours", &x.Hours)
 		}
+		if d.Level() >= feature.UnfoundUnits && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.NotFound)
+		}
+		if d.Level() >= feature.UnfitPlaces && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsDeleted)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(101 + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.ShelfObservations {
@@ -905,8 +944,14 @@ func (x *StockPlace) Visit(v state.Visitor) {
 		if b.Level() >= feature.Deficits {
 			b.Add(9)
 		}
-		if b.Level() >= feature.DeliveryServices && (x.Hours != nil) {
+		if b.Level() >= feature.DeliveryServices && (x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
 			b.Add(5).AddStruct(x.Hours != nil, x.Hours)
+		}
+		if b.Level() >= feature.UnfoundUnits && (x.NotFound != 0 || x.IsDeleted) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.UnfitPlaces && (x.IsDeleted) {
+			b.Add(1)
 		}
 	} else {
 		v.String("location", &x.Location)
@@ -928,8 +973,14 @@ func (x *StockPlace) Visit(v state.Visitor) {
 		if v.Level() >= feature.Deficits {
 			v.Int("deficit", &x.Deficit)
 		}
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Hours != nil) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
 			state.VisitOptional(v, "hours", &x.Hours)
+		}
+		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFound != 0 || x.IsDeleted) {
+			v.Int("not_found", &x.NotFound)
+		}
+		if v.Level() >= feature.UnfitPlaces && state.VisitsRare(v, x.IsDeleted) {
+			v.Bool("deleted", &x.IsDeleted)
 		}
 	}
 }

@@ -6,11 +6,13 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
@@ -54,6 +56,11 @@ type Allocation struct {
 	SettleStock       operators.Out[event.HoldSettled]           `name:"hold.settled"`
 	MoveGoods         operators.Out[event.GoodsMoved]            `name:"goods.moved"`
 	AskBackorder      operators.Out[event.BackorderRequested]    `name:"backorder.asked"`
+
+	// For places that can't serve, and pickups that are shipped to their store.
+	Deletions operators.Broadcast[reference.Deletion] `name:"deleted_locations"`
+	Consign   operators.Out[event.ConsignmentMoved]   `name:"consignment.moved" since:"feature.ShipToStore"`
+	consigned operators.Table[consignment.Goods]      `name:"consigned" lifetime:"Lifetime"`
 
 	// With the capacities.
 	CapacityAnswered operators.In[event.AvailabilityAnswered]   `name:"capacity.answered" call:"takeCapacityAnswer"`

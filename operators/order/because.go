@@ -55,10 +55,12 @@ func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
 func (a *attempt) describeSources() string {
 	used := a.usedPlaces()
 	switch x := a.extras; {
-	case x.Held && slices.ContainsFunc(used, func(k int) bool { return a.market.Places[k].Why == sourcing.WhyLate }):
+	case x.Held && slices.ContainsFunc(used, func(k int) bool { return sourcing.IsTooLate(a.market.Places[k].Why) }):
 		return "kept, although no place can keep the promise"
 	case a.market.SeeksStore():
 		return "pickup at the nearest store that has everything"
+	case x.Pickup.MayBeShipped() && (len(used) > 1 || a.market.Places[used[0]].Location != x.Store):
+		return "pickup, shipped to its store"
 	case x.Pickup != nil:
 		return "pickup at its store"
 	case x.Preferred != "" && len(used) == 1 && a.market.Places[used[0]].Location == x.Preferred:
@@ -70,7 +72,7 @@ func (a *attempt) describeSources() string {
 		}
 		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
 	}
-	if a.market.HasDistances() && !a.market.Rest().HasNearer && (a.market.IsNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
+	if a.market.HasDistances() && !a.market.Places[used[0]].LacksDistance() && !a.market.Rest().HasNearer && (a.market.IsNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
 		return explanation.BecauseNearest
 	}
 	return explanation.BecauseCheapest

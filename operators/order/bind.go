@@ -2,6 +2,7 @@ package order
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -39,6 +40,8 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
 		Acceptances: a.Acceptances, LowScores: a.LowScores}
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
+	o.shared.data.network.Atlas.Deletions = a.Deletions
+	o.consignments = consignment.Book{Rows: &o.rows, Goods: a.consigned, Parcels: a.parcels, Progress: a.progress, Moved: a.Consign}
 
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
@@ -84,13 +87,13 @@ func (o *Order) bindParts(a *Allocation) {
 		Products: a.Products, rejections: a.rejections, versions: a.versions, removals: a.removals,
 		promiseTimer: a.promiseTimer}
 	o.picking = picking{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, reporter: &o.reporter,
-		releaser: &o.releaser, progress: a.progress}
+		releaser: &o.releaser, consignments: &o.consignments, progress: a.progress}
 	o.shipping = shipping{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser, matcher: &o.matcher, documentLog: &a.documentLog,
-		SettleCapacity: a.SettleCapacity, Locations: a.Locations, Products: a.Products, parcels: a.parcels}
+		consignments: &o.consignments, SettleCapacity: a.SettleCapacity, Locations: a.Locations, Products: a.Products, parcels: a.parcels}
 	o.voider = voider{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, saga: &o.saga, matcher: &o.matcher, documentLog: &a.documentLog,
-		decisionLog: &a.decisionLog, MoveGoods: a.MoveGoods, documents: a.documents}
+		decisionLog: &a.decisionLog, releaser: &o.releaser, consignments: &o.consignments, MoveGoods: a.MoveGoods, documents: a.documents}
 	o.returns = orderReturns{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter,
 		matcher: &o.matcher, returnBooker: &a.returnBooker, Products: a.Products, Policies: a.Policies}
 	o.reallocator = reallocator{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,

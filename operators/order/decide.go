@@ -210,9 +210,9 @@ func (d *decision) writeParcels() {
 
 // publishDecision emits the decision and stores its explanation.
 func (d *decision) publishDecision() {
-	anyLowScore := d.shared.load().network.HasLowScores() && d.allocated > 0
-	if anyLowScore { // an earlier call may have made the choice
-		d.market.PassOverLowScores()
+	anyRanked := d.market.HasRanks() && d.allocated > 0
+	if anyRanked { // an earlier call may have made the choice
+		d.market.PassOverOutranked()
 	}
 	for i := 0; i < len(d.skus) && (d.market.AnyExcluded || d.allocated == 0); i++ { // the reason names the nearest first
 		d.market.SortOffersByDistance(d.skus[i].SKU)
@@ -223,8 +223,8 @@ func (d *decision) publishDecision() {
 	d.adoptPlan(d.row.Plan)
 	d.row.Cost = d.assignedCost()
 	d.row.Because = d.describeDecision()
-	if anyLowScore {
-		d.row.Because += d.market.DescribeLowScores()
+	if anyRanked {
+		d.row.Because += d.market.DescribeRanks()
 	}
 	d.row.Time = d.c.LogTime()
 	d.row.Failed = d.allocated == 0 && d.backordered == 0 && !d.servesWithoutStock

@@ -44,6 +44,9 @@ func (d *decision) writeDeliveries() {
 			})
 		}
 	}
+	if d.extras.Pickup.MayBeShipped() {
+		sourcing.AlignReadyTimes(d.dates)
+	}
 	if len(d.dates) > 0 && !d.head.IsReservation() {
 		d.storeDeliveries()
 	}

@@ -33,7 +33,7 @@
 // returns in returns.go, and new versions in version.go and edit.go. A rejection, a shortfall or new supply starts
 // another attempt for the affected units only (reallocate.go).
 //
-// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go,
+// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go, tostore.go with package consignment,
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served.

@@ -150,7 +150,7 @@ func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
 		return false
 	}
 	return slices.ContainsFunc(s.Offers, func(f sourcing.Offer) bool {
-		return f.At.Location == h.Location && f.At.Pool == h.Pool && (f.Why == "" || f.Why == sourcing.WhyCapacity || named && (f.Why == sourcing.WhyLate || f.Why == sourcing.WhyIncomplete))
+		return f.At.Location == h.Location && f.At.Pool == h.Pool && (f.Why == "" || f.Why == sourcing.WhyCapacity || named && (sourcing.IsTooLate(f.Why) || f.Why == sourcing.WhyIncomplete))
 	})
 }
 

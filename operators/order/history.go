@@ -57,7 +57,7 @@ const maxUnindexed = 64
 //
 // Invariant: from [Extras.IndexedFrom] on, the index has every such entry since the last void of its document.
 func (cl *changeLog) indexEntry(e *event.OrderChanged, x *Extras) {
-	isOfParcel := e.Change == event.ChangeShipped || e.Change == event.ChangeSubstituted || e.Change == event.ChangeVoided
+	isOfParcel := e.Change == event.ChangeShipped || e.Change == event.ChangeSubstituted || e.Change == event.ChangeVoided || e.Change == event.ChangeSentToStore
 	if x.Changes <= maxUnindexed || cl.level < feature.SteppedScans {
 		return
 	}

@@ -91,8 +91,10 @@ type DecisionState struct {
 type PickupState struct {
 	Location  string     `v:"location"` // empty if no store was found
 	Nearest   bool       `v:"nearest"`  // the order has named no store
-	State     string     `v:"state"`    // deciding, reserved, picking, ready, collected, expired, backordered, cancelled or failed
+	State     string     `v:"state"`    // deciding, reserved, picking, sent_to_store, ready, collected, expired, backordered, cancelled or failed
 	CollectBy state.Time `v:"collect_by"`
+
+	ShipToStore bool `v:"ship_to_store" since:"feature.ShipToStore" rare:"true"`
 }
 
 // newPickupState shows a pickup as it was placed. It returns nil for none.
@@ -100,7 +102,7 @@ func newPickupState(p *event.Pickup) *PickupState {
 	if p == nil {
 		return nil
 	}
-	return &PickupState{Location: p.Location, Nearest: p.Location == ""}
+	return &PickupState{Location: p.Location, Nearest: p.Location == "", ShipToStore: p.ShipToStore}
 }
 
 // asPlaced undoes [newPickupState].
@@ -111,7 +113,7 @@ func (s *PickupState) asPlaced() *event.Pickup {
 	case s.Nearest:
 		return &event.Pickup{}
 	}
-	return &event.Pickup{Location: s.Location}
+	return &event.Pickup{Location: s.Location, ShipToStore: s.ShipToStore}
 }
 
 // describePickup adds where the order's pickup stands.
@@ -119,9 +121,12 @@ func describePickup(w *orderrow.Rows, s *PickupState) {
 	s.Location, s.State = w.Head.ReadExtras().Store, describeFate(w, event.ChangeCollected)
 	if w.HasPicked() {
 		s.State = event.ChangePicking
-		if w.ReadProgress(s.Location).Ready {
+		if w.ReadProgress(s.Location).Ready && !w.HasLeg(orderrow.ToBeSent) {
 			s.State, s.CollectBy = event.ChangeReady, w.Head.Expiry
 		}
+	}
+	if w.HasLeg(orderrow.OnItsWay) {
+		s.State = event.ChangeSentToStore
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -27,6 +28,8 @@ type Order struct {
 	notifier notifier
 	reporter reporter
 	releaser releaser
+
+	consignments consignment.Book
 
 	// The attempt.
 	requester requester
@@ -102,6 +105,8 @@ func (o *Order) applyEvent(p *Parked) error {
 	case kindShipped:
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
+		} else if x := o.head.ReadExtras(); x.Pickup.MayBeShipped() && p.Location != x.Store {
+			err = o.shipping.sendToStore(p)
 		} else if p.Cumulative && len(p.Lines) > 0 {
 			err = o.shipping.applyCumulative(p)
 		} else {

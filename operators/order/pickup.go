@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -12,7 +13,7 @@ import (
 // Codes of pickups, and of news about picking, that can't be applied.
 const (
 	// Dead letter: The pickup's store is not described or is a web shop, there is neither a store nor a position, or
-	// the order names a `service` too.
+	// the order names a `service` too. Or it says `ship_to_store` and names no store.
 	// Remedy: Describe the location and redrive, or correct the order.
 	CodePickupInvalid = "pickup_invalid"
 	// Dead letter: An order is collected that is no pickup. Or it has no store, and the event names none.
@@ -46,13 +47,19 @@ type picking struct {
 	reporter *reporter
 	releaser *releaser
 
-	progress operators.Table[Progress]
+	consignments *consignment.Book
+	progress     operators.Table[Progress]
 }
 
 // applyProgress notes that locations pick their part of the order, or have it ready. News that the
 // shipment has overtaken, and news of an earlier step, changes nothing.
 func (pk *picking) applyProgress(p *Parked) error {
 	newest, ready := map[string]int64{}, p.Kind == kindPicked
+	x, hasArrived := pk.head.ReadExtras(), false
+	if ready && x.Consigned > 0 {
+		hasArrived = pk.consignments.Receive(pk.c, cmp.Or(p.Location, x.Store), p.Time)
+	}
+	awaitsGoods := x.Pickup.MayBeShipped() && pk.rows.HasLeg(orderrow.ToBeSent)
 	var locations []string
 	for _, l := range pk.rows.ListLines(nil) {
 		for _, part := range l.Parts {
@@ -62,10 +69,12 @@ func (pk *picking) applyProgress(p *Parked) error {
 			newest[part.Location] = max(newest[part.Location], part.DecidedBy())
 		}
 	}
-	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
+	if len(locations) == 0 && !hasArrived && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
 	for _, location := range locations {
+		ready := ready && !(awaitsGoods && location == x.Store) // the customer is called once, when all is there
+		callsCustomer := ready && x.Pickup != nil && !awaitsGoods
 		if old, _ := pk.progress.Get(pk.c, location); old.Attempt >= newest[location] && (old.Ready || !ready) {
 			continue
 		}
@@ -74,10 +83,10 @@ func (pk *picking) applyProgress(p *Parked) error {
 		if ready {
 			change.Change = event.ChangeReady
 		}
-		if ready && pk.head.ReadExtras().Pickup != nil {
+		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
 			pk.reporter.observeDeadline(location, newest[location], p.Time)
 		}
-		if !ready || pk.head.ReadExtras().Pickup == nil {
+		if !callsCustomer {
 			pk.changes.recordChange(change)
 			continue
 		}
@@ -101,6 +110,12 @@ func (sh *shipping) applyCollection(p *Parked) error {
 	}
 	if p.Location == "" {
 		return operators.Rejectf(CodeNotAPickup, "no store was found for the order: name the location at which it was collected")
+	}
+	if x := sh.head.ReadExtras(); p.Location == x.Store && len(p.Substitutes) == 0 && sh.rows.HasLeg(orderrow.ToBeSent) && !sh.rows.HasLeg(orderrow.OnItsWay, orderrow.AtStore) {
+		// The goods must have been sent, although nobody has said so.
+		if err := sh.sendToStore(&Parked{Kind: kindShipped, Time: p.Time}); err != nil {
+			return err
+		}
 	}
 	if err := sh.applyShipment(p); err != nil {
 		return err

@@ -116,6 +116,8 @@ func (pc *placer) checkOptions(t *terms.Terms) error {
 		return nil
 	case t.Service != "":
 		return operators.Rejectf(CodePickupInvalid, "a pickup has no delivery service, but this names %s", t.Service)
+	case t.Pickup.Location == "" && t.Pickup.ShipToStore:
+		return operators.Rejectf(CodePickupInvalid, "ship_to_store needs pickup.location")
 	case t.Pickup.Location == "" && (t.Destination == nil || t.Destination.Lat == 0 && t.Destination.Lon == 0):
 		return operators.Rejectf(CodePickupInvalid, "name pickup.location, or destination.lat and lon to find the nearest store")
 	case t.Pickup.Location == "":

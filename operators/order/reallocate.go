@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -53,6 +54,9 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 	}
 	ra.rejections.Set(ra.c, p.Location, Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
 	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
+	if ra.level >= feature.UnfoundUnits && event.MeansNotFound(p.Reason) {
+		u.notFoundAt = p.Time
+	}
 	u.releaseParts(reasonRejected)
 	released.emit()
 	ra.saga.scheduleAttempt()

@@ -49,6 +49,8 @@ type releaseBatch struct {
 	byHold   map[claimKey]int // positions in claims, of all but the first few
 	attempts []attemptLines
 	taken    []event.HoldPart // by the last takeParts
+
+	notFoundAt state.Time // when their place failed to find the parts, if it did
 }
 
 type claimKey struct {
@@ -156,7 +158,7 @@ func (u *releaseBatch) releaseClaims(reason string) {
 		u.head.Releases++
 		u.ReleaseStock.Emit(u.c, k.sku, &event.HoldReleased{
 			Order: u.c.Key(), Attempt: k.attempt, Round: k.round, Resource: k.sku, Reason: reason,
-			Number: u.head.Releases, Parts: k.parts,
+			Number: u.head.Releases, Parts: k.parts, NotFoundAt: u.notFoundAt,
 		})
 	}
 }

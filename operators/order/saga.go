@@ -89,7 +89,7 @@ func (sg *saga) nextRound() {
 // undecided holds of other orders would fill more, it queues behind them.
 func (sg *saga) startRound(a *attempt) {
 	result := a.choosePlan()
-	if result.Best.Filled < a.market.Wanted || a.market.NeedsLowScore { // a place that is full today may do better
+	if result.Best.Filled < a.market.Wanted || a.market.NeedsLastRanked { // a place that is full today may do better
 		if keys := sg.listLaterCapacities(a); len(keys) > 0 {
 			sg.askCapacities(keys)
 			return

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -31,6 +32,7 @@ type shipping struct {
 	matcher     *lineMatcher
 	documentLog *documentLog
 
+	consignments   *consignment.Book
 	SettleCapacity operators.Out[event.HoldSettled]
 	Locations      operators.Broadcast[event.Location]
 	Products       operators.Broadcast[event.Product]
@@ -79,6 +81,9 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there")
 	}
 
+	if x := sh.head.ReadExtras(); x.Consigned > 0 && slices.ContainsFunc(s.sent.claims, func(k claimParts) bool { return x.IsOnItsWay(k.attempt) }) {
+		sh.consignments.Receive(sh.c, x.Store, p.Time) // what is handed over has arrived
+	}
 	if !planted.Is("allocation: goods that were not reserved stay on the shelf") || s.unreserved == nil {
 		s.sent.settleParts(p)
 	}

@@ -7,8 +7,10 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -34,6 +36,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.SettleStock = operators.Emits[event.HoldSettled](d, "hold.settled")
 	o.MoveGoods = operators.Emits[event.GoodsMoved](d, "goods.moved")
 	o.AskBackorder = operators.Emits[event.BackorderRequested](d, "backorder.asked")
+	o.Consign = operators.Emits[event.ConsignmentMoved](d, "consignment.moved")
+	o.Consign.Since = feature.ShipToStore
 	o.AskCapacity = operators.Emits[event.AvailabilityRequested](d, "capacity.asked")
 	o.HoldCapacity = operators.Emits[event.HoldRequested](d, "capacity.hold.asked")
 	o.DecideCapacity = operators.Emits[event.HoldDecided](d, "capacity.hold.decided")
@@ -113,6 +117,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.StockHeld = operators.On(d, "hold.answered", o.takeStockHold)
 	o.Shortfall = operators.On(d, "shortfall.found", o.handleShortfall)
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.handleSupply)
+	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
+	o.consigned = operators.Keeps[consignment.Goods](d, "consigned", operators.Lifetime(Lifetime))
 	o.CapacityAnswered = operators.On(d, "capacity.answered", o.takeCapacityAnswer)
 	o.CapacityHeld = operators.On(d, "capacity.hold.answered", o.takeCapacityHold)
 	o.ReturnMatched = operators.On(d, "return.matched", o.bookMatchedReturn)
@@ -387,15 +393,27 @@ func (x *DecisionState) Visit(v state.Visitor) {
 func (x *PickupState) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Location).Bool(x.Nearest).String(x.State).Int(int64(x.CollectBy)))
+		if e.Level() >= feature.ShipToStore && (x.ShipToStore) {
+			e.End(e.Fields(1).Bool(x.ShipToStore))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Location).Bool(&x.Nearest).String(&x.State).Int((*int64)(&x.CollectBy))
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.ShipToStore)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20 + len(x.Location) + len(x.State))
+		if b.Level() >= feature.ShipToStore && (x.ShipToStore) {
+			b.Add(1)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.Bool("nearest", &x.Nearest)
 		v.String("state", &x.State)
 		v.Time("collect_by", &x.CollectBy)
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.ShipToStore) {
+			v.Bool("ship_to_store", &x.ShipToStore)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -49,19 +50,24 @@ type voider struct {
 	changes     *changeLog
 	notifier    *notifier
 	reporter    *reporter
+	releaser    *releaser
 	saga        *saga
 	matcher     *lineMatcher
 	documentLog *documentLog
 	decisionLog *decisionLog
 
-	MoveGoods operators.Out[event.GoodsMoved]
-	documents operators.Table[Document]
+	consignments *consignment.Book
+	MoveGoods    operators.Out[event.GoodsMoved]
+	documents    operators.Table[Document]
 }
 
 // applyVoid puts a shipment's goods back on their shelves, and allocates the ordered ones again.
 func (vd *voider) applyVoid(p *Parked) (err error) {
 	if err := vd.checkVoid(p); err != nil {
 		return err
+	}
+	if vd.head.ReadExtras().Consigned > 0 && vd.isConsignment(p.Document) {
+		return vd.voidConsignment(p)
 	}
 	shipped, substituted := vd.findShipment(p.Document)
 	if shipped == nil {

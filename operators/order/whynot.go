@@ -28,7 +28,7 @@ func (o *Allocation) explainLoss(r operators.Reader, d *DecisionState, location 
 		}
 		return a
 	}
-	if o.Locations.Get(r, location) == nil {
+	if o.Locations.Get(r, location) == nil && o.Deletions.Get(r, location) == nil {
 		a.Because = "it is not listed, and reference data describe no location of this name"
 		return a
 	}

@@ -62,6 +62,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Sites = operators.Publishes[Site](d, "sites")
 	o.StaffIndex = operators.Publishes[StaffRef](d, "owners")
 	o.Gates = operators.Publishes[Gate](d, "gates")
+	o.Deletions = operators.Publishes[Deletion](d, "deleted_locations")
+	o.Deletions.Since = feature.UnfitPlaces
 	o.Members = operators.Publishes[Member](d, "location_groups")
 	o.Members.Since = feature.LocationGroups
 	o.ExchangeRate = operators.On(d, operators.InputType[event.ExchangeRate](), o.updateExchangeRate)
@@ -76,6 +78,18 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.weighedQuery = operators.Answers(d, "weighed", o.answerWeighed)
 	o.latest = operators.Keeps[Latest](d, "latest", operators.MaxRows(1))
 	o.indexed = operators.Keeps[Indexed](d, "indexed", operators.MaxRows(maxOwn), operators.Erase("remains"))
+}
+
+func (x *Deletion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
 }
 
 func (x *Conversion) Visit(v state.Visitor) {

@@ -64,6 +64,12 @@ func renderStock(s *inventory.StockAnswer, w *ui.Page) {
 		if p.Missing > 0 {
 			onHand += fmt.Sprintf(" (%d missing)", p.Missing)
 		}
+		if p.NotFound > 0 {
+			onHand += fmt.Sprintf(" (%d not found)", p.NotFound)
+		}
+		if p.IsDeleted {
+			onHand += " (location deleted)"
+		}
 		if p.Deficit > 0 {
 			onHand += fmt.Sprintf(" (deficit %d)", p.Deficit)
 		}

@@ -31,6 +31,9 @@ type Extras struct {
 	// All shipments after its first [maxInferredAttempts] attempts have entered the history. An order that was beyond it below the level lacks this.
 	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
 
+	Consigned int64 `v:"consigned" since:"feature.ShipToStore" rare:"true"` // shipments to the store of its pickup
+	Arrived   int64 `v:"arrived" since:"feature.ShipToStore" rare:"true"`   // of those, the first ones
+
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
 }
 

@@ -106,14 +106,17 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
+		}
+		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
+			e.End(e.Fields(2).Int(x.Consigned).Int(x.Arrived))
 		}
 		if e.Level() >= feature.DelayedOrders && (x.IsDelayed) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
@@ -131,19 +134,25 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
 			d.Fields(2).Int(&x.IndexedFrom).Bool(&x.ListsShipments)
 		}
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			d.Fields(2).Int(&x.Consigned).Int(&x.Arrived)
+		}
 		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsDelayed)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			b.Add(10)
+		}
+		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
+			b.Add(18)
 		}
 		if b.Level() >= feature.DelayedOrders && (x.IsDelayed) {
 			b.Add(1)
@@ -162,15 +171,19 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.IsDelayed) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
 			v.Int("indexed_from", &x.IndexedFrom)
 			v.Bool("lists_shipments", &x.ListsShipments)
+		}
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed) {
+			v.Int("consigned", &x.Consigned)
+			v.Int("arrived", &x.Arrived)
 		}
 		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed) {
 			v.Bool("delayed", &x.IsDelayed)

@@ -41,6 +41,9 @@ const (
 	whyPackedElsewhere = "packed_elsewhere" // the goods of a voided shipment are ready at another
 )
 
+// IsTooLate reports whether a reason says only that the place can't serve in time.
+func IsTooLate(why string) bool { return why == WhyLate || why == WhyClosed }
+
 // assessor prices or excludes one place at a time for a request. What it says of a place does not depend
 // on any other, except that all share the bound on the work of rules.
 type assessor struct {

@@ -10,14 +10,14 @@ import (
 func (x *Frontier) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).Strings(e, x.Named).Bytes(x.Dropped).Bool(x.HasDropped).Bool(x.IsCrowded).Bytes(x.Relied).String(x.After).Int(x.Steps).Int(x.Losses).
-			Int(x.Room).Int(x.LaterDays).Bool(x.LowScores).Bool(x.HasTriedNearest).Bool(x.HasExplained).Struct(e, &x.Rest))
+			Int(x.Room).Int(x.LaterDays).Int(x.Rank).Bool(x.HasTriedNearest).Bool(x.HasExplained).Struct(e, &x.Rest))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStrings(v, "named", &x.Named)
 		d.Fields(12).Bytes(&x.Dropped).Bool(&x.HasDropped).Bool(&x.IsCrowded).Bytes(&x.Relied).String(&x.After).Int(&x.Steps).Int(&x.Losses).Int(&x.Room).
-			Int(&x.LaterDays).Bool(&x.LowScores).Bool(&x.HasTriedNearest).Bool(&x.HasExplained)
+			Int(&x.LaterDays).Int(&x.Rank).Bool(&x.HasTriedNearest).Bool(&x.HasExplained)
 		state.VisitStruct(v, "rest", &x.Rest)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(66+len(x.Dropped)+len(x.Relied)+len(x.After)).AddStrings(x.Named).AddStruct(true, &x.Rest)
+		b.Add(74+len(x.Dropped)+len(x.Relied)+len(x.After)).AddStrings(x.Named).AddStruct(true, &x.Rest)
 	} else {
 		state.VisitStrings(v, "named", &x.Named)
 		v.Bytes("dropped", &x.Dropped)
@@ -29,7 +29,7 @@ func (x *Frontier) Visit(v state.Visitor) {
 		v.Int("losses", &x.Losses)
 		v.Int("room", &x.Room)
 		v.Int("later_days", &x.LaterDays)
-		v.Bool("low_scores", &x.LowScores)
+		v.Int("rank", &x.Rank)
 		v.Bool("has_tried_nearest", &x.HasTriedNearest)
 		v.Bool("has_explained", &x.HasExplained)
 		state.VisitStruct(v, "rest", &x.Rest)

@@ -103,6 +103,7 @@ func (f *Feature) connectHolds(b *topology.Builder) {
 	topology.Connect(b, f.Allocation.ReleaseStock, f.Inventory.HoldReleased)
 	topology.Connect(b, f.Allocation.SettleStock, f.Inventory.HoldSettled)
 	topology.Connect(b, f.Allocation.MoveStock, f.Inventory.HoldMoved)
+	topology.Connect(b, f.Allocation.Consign, f.Inventory.Consigned)
 	topology.Connect(b, f.Allocation.AskBackorder, f.Inventory.BackorderAsked)
 	topology.Connect(b, f.Inventory.Answered, f.Allocation.StockAnswered)
 	topology.Connect(b, f.Inventory.HoldAnswered, f.Allocation.StockHeld)

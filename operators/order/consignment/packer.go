@@ -1,0 +1,189 @@
+package consignment
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// TakeFunc takes up to some units off a line's parts that match, and returns how many.
+type TakeFunc func(l *orderrow.Line, units int64, newest bool, matches func(*orderrow.ReservedPart) bool) int64
+
+// Packer turns the lines of one shipment into a consignment.
+type Packer struct {
+	// How the order ends what it holds or waits for. The caller sets these.
+	TakeSent, TakeReplaced TakeFunc
+	CancelBackorder        func(l *orderrow.Line, units int64) int64
+
+	AtStore orderrow.ReservedPart // what the parts become, without quantity and decision
+	Lines   []event.ChangedLine   // what has left where
+	Revived []event.Line          // of that, what was reserved nowhere and now is
+	Unlost  []event.Line          // of that, what had failed
+
+	IsAwaited bool // the order wants some of it
+
+	c        operators.Context
+	book     *Book
+	head     *orderrow.Head
+	shipment *intake.Parked
+	skus     []string
+	parts    map[string][]event.ConsignedPart // by SKU
+}
+
+// NewPacker begins the order's next consignment. store is nil if it is not described any more.
+func (b *Book) NewPacker(c operators.Context, shipment *intake.Parked, store *event.Location, expires state.Time) *Packer {
+	x := b.Rows.Head.ReadExtras()
+	k := &Packer{c: c, book: b, head: b.Rows.Head, shipment: shipment, parts: map[string][]event.ConsignedPart{}}
+	k.AtStore = orderrow.ReservedPart{Attempt: event.ConsignmentClaims + x.Consigned + 1, Round: 1, Location: x.Store, Pool: "store", Expires: expires}
+	if store != nil && len(store.Pools) > 0 {
+		k.AtStore.Pool = store.Pools[0]
+	}
+	return k
+}
+
+// Pack takes the given units of some lines, and stores these. It returns the number of a line that has fewer to send, or 0.
+func (k *Packer) Pack(lines []orderrow.Line, given []event.Line) (exceeded int64) {
+	countMeant := k.guessUnits(lines)
+	for i := range lines {
+		l, units := &lines[i], given[i].Quantity
+		switch {
+		case len(k.shipment.Lines) == 0:
+			units = countMeant(l)
+		case k.shipment.Cumulative:
+			units = min(units-l.Shipped-sumParts(l, isConsigned), countMeant(l))
+		}
+		if l.WithoutStock || units <= 0 {
+			continue
+		}
+		k.Lines = append(k.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: units})
+		units -= k.packReserved(l, units)
+		if units > 0 && k.shipment.Location != "" {
+			units -= k.packUnreserved(l, units)
+		}
+		if units > 0 {
+			return l.Line
+		}
+		k.book.Rows.SetLine(l)
+	}
+	return 0
+}
+
+// guessUnits says what a shipment without lines means: what is reserved at its location, or else what was, or
+// else all that is to be sent, provided that nothing has been yet.
+func (k *Packer) guessUnits(lines []orderrow.Line) func(*orderrow.Line) int64 {
+	reserved := func(l *orderrow.Line) int64 { return sumParts(l, k.isAtSource) }
+	former := func(l *orderrow.Line) int64 { return min(l.FormerAt(k.shipment.Location), l.Quantity) }
+	isAny := func(units func(*orderrow.Line) int64) bool {
+		return slices.ContainsFunc(lines, func(l orderrow.Line) bool { return units(&l) > 0 })
+	}
+	switch {
+	case isAny(reserved):
+		return reserved
+	case isAny(former) || k.head.ReadExtras().Consigned > 0:
+		return former
+	}
+	return func(l *orderrow.Line) int64 { return sumParts(l, k.isUnsent) }
+}
+
+func isConsigned(p *orderrow.ReservedPart) bool { return p.Attempt > event.ConsignmentClaims }
+
+func (k *Packer) isUnsent(p *orderrow.ReservedPart) bool {
+	return k.head.FindLeg(p) == orderrow.ToBeSent
+}
+
+func (k *Packer) isAtSource(p *orderrow.ReservedPart) bool {
+	return k.isUnsent(p) && (k.shipment.Location == "" || k.shipment.Location == p.Location)
+}
+
+func sumParts(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (units int64) {
+	for i := range l.Parts {
+		if matches(&l.Parts[i]) {
+			units += l.Parts[i].Quantity
+		}
+	}
+	return units
+}
+
+// takeEach takes up to some units of the parts that match, and returns what it took of each.
+func takeEach(take TakeFunc, l *orderrow.Line, units int64, matches func(*orderrow.ReservedPart) bool) (taken []orderrow.ReservedPart) {
+	for _, p := range l.Parts {
+		if units > 0 && matches(&p) {
+			p.Quantity = take(l, min(units, p.Quantity), false, func(q *orderrow.ReservedPart) bool { return *q == p })
+			taken, units = append(taken, p), units-p.Quantity
+		}
+	}
+	return taken
+}
+
+func (k *Packer) packReserved(l *orderrow.Line, units int64) (packed int64) {
+	for _, p := range takeEach(k.TakeSent, l, units, k.isAtSource) {
+		k.addGoods(l, p.Place(), event.ConsignedPart{Attempt: p.Attempt})
+		k.reserveAtStore(l, p.Quantity, p.DecidedBy())
+		packed += p.Quantity
+	}
+	return packed
+}
+
+// packUnreserved packs units that are not reserved at the shipment's location. They replace those that are yet to be sent
+// from elsewhere, backordered, expired or failed. Further ones are spare, if the location was once asked for them.
+func (k *Packer) packUnreserved(l *orderrow.Line, units int64) (packed int64) {
+	from := event.Part{Location: k.shipment.Location, Pool: k.shipment.Pool}
+	notePool := func(pool string, _ int64) { from.Pool = cmp.Or(from.Pool, pool) }
+	former := l.TakeFormer(from.Location, units, false, notePool)
+	former += l.TakeFormer(from.Location, units-former, true, notePool)
+
+	var replaced int64
+	for _, p := range takeEach(k.TakeReplaced, l, units, k.isUnsent) { // their place may send them all the same
+		l.AddFormer(k.c, []event.HoldPart{{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity}}, false)
+		replaced += p.Quantity
+	}
+	wanted := replaced + k.CancelBackorder(l, units-replaced)
+	wanted += orderrow.TakeUnits(&l.Expired, units-wanted)
+	failed := orderrow.TakeUnits(&l.Failed, units-wanted)
+	wanted += failed
+	k.Revived = l.AppendNotice(k.Revived, wanted-replaced, l.UnitPrice)
+	k.Unlost = l.AppendNotice(k.Unlost, failed, l.UnitPrice)
+
+	if wanted > 0 {
+		from.Quantity = wanted
+		k.addGoods(l, from, event.ConsignedPart{})
+		k.reserveAtStore(l, wanted, k.head.Attempt)
+	}
+	if former > wanted {
+		from.Quantity = former - wanted
+		k.addGoods(l, from, event.ConsignedPart{IsSpare: true})
+		k.Lines[len(k.Lines)-1].Cancelled = from.Quantity
+	}
+	return max(wanted, former)
+}
+
+// addGoods completes a part by where it is from, and adds it to the current line.
+func (k *Packer) addGoods(l *orderrow.Line, from event.Part, p event.ConsignedPart) {
+	if k.parts[l.SKU] == nil {
+		k.skus = append(k.skus, l.SKU)
+	}
+	p.From = event.HoldPart{Line: l.Line, Location: from.Location, Pool: from.Pool, Quantity: from.Quantity}
+	k.parts[l.SKU] = append(k.parts[l.SKU], p)
+	shown := &k.Lines[len(k.Lines)-1]
+	shown.Parts = trade.AddPart(shown.Parts, from)
+}
+
+func (k *Packer) reserveAtStore(l *orderrow.Line, units, decision int64) {
+	part := k.AtStore
+	part.Quantity, part.Decision = units, decision
+	l.Parts = append(slices.Clip(l.Parts), part)
+	k.head.Reserved += units
+	k.IsAwaited = true
+	// Whatever ends the part takes it out of the store's parcel, if the same decision has one there.
+	row := orderrow.ParcelRow(decision, part.Location)
+	if parcel, isLimited := k.book.Parcels.Get(k.c, row); isLimited {
+		parcel.Reserved += units
+		k.book.Parcels.Set(k.c, row, parcel)
+	}
+}

@@ -1,0 +1,41 @@
+package orderrow
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+)
+
+// Leg is how far a reserved part has come on its way to the store of a pickup.
+type Leg int
+
+// The legs, in their order.
+const (
+	NoPickup Leg = iota // it leaves its location for the customer
+	ToBeSent            // its location has yet to ship it to the store
+	OnItsWay            // its location is the store, which has not said that it is ready
+	AtStore
+)
+
+// FindLeg returns the leg of one of the order's parts.
+func (h *Head) FindLeg(p *ReservedPart) Leg {
+	switch x := h.ReadExtras(); {
+	case x.Pickup == nil:
+		return NoPickup
+	case x.IsOnItsWay(p.Attempt):
+		return OnItsWay
+	case x.Pickup.ShipToStore && p.Location != x.Store:
+		return ToBeSent
+	}
+	return AtStore
+}
+
+// IsOnItsWay reports whether a claim is that of a consignment which has not arrived.
+func (x *Extras) IsOnItsWay(claim int64) bool { return claim > event.ConsignmentClaims+x.Arrived }
+
+// HasLeg reports whether any reserved part is on one of some legs.
+func (w *Rows) HasLeg(legs ...Leg) bool {
+	return slices.ContainsFunc(w.ListLines(nil), func(l *Line) bool {
+		return slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return slices.Contains(legs, w.Head.FindLeg(&p)) })
+	})
+}

@@ -1,0 +1,81 @@
+package order
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/trade"
+)
+
+// sendToStore books a shipment to the store of a pickup; see package consignment.
+func (sh *shipping) sendToStore(p *Parked) error {
+	if len(p.Substitutes) > 0 {
+		return operators.Rejectf(CodeSubstituteInvalid, "send substitutes to the store with stock.transferred, and name them in order.collected")
+	}
+	lines, given, err := sh.matcher.matchLines(p)
+	if err != nil {
+		return err
+	}
+	store, sent, replaced := sh.head.ReadExtras().Store, sh.releaser.newReleaseBatch(), sh.releaser.newReleaseBatch()
+	expires := max(operators.Present(sh.c), sh.head.PromisedBy) + sh.shared.load().policy.Allocation.ReservationTTL
+	k := sh.consignments.NewPacker(sh.c, p, sh.Locations.Get(sh.c, store), expires)
+	k.TakeSent, k.TakeReplaced, k.CancelBackorder = sent.takeParts, replaced.takeParts, sh.releaser.cancelBackorder
+	exceeded := k.Pack(lines, given)
+	switch {
+	case exceeded != 0:
+		return operators.Rejectf(CodeShipExceeds, "line %d: more than was to be sent to %s; book the rest with stock.transferred", exceeded, store)
+	case len(k.Lines) == 0 && p.Cumulative:
+		return nil
+	case len(k.Lines) == 0:
+		return operators.Rejectf(CodeShipExceeds, "nothing is left to be sent to %s; report the handover as order.collected", store)
+	}
+	sh.consignments.Send(sh.c, k, intake.TrimDocument(p.Document), p.Time)
+	sent.sendParcels(p.Document)
+	sent.creditPlaces()
+	replaced.releaseParts(reasonElsewhere)
+	if len(sent.attempts) > 0 && p.Location != "" {
+		sh.reporter.observeDeadline(p.Location, sent.attempts[0].attempt, p.Time)
+	}
+	if k.IsAwaited { // what the store holds waits for them
+		sh.releaser.setExpiry(expires)
+	}
+	revived := sh.totals.newTotal(trade.OutcomeAllocated)
+	for _, l := range k.Revived {
+		revived.addLine(l.Quantity, l.UnitPrice, l.Decimals)
+	}
+	revived.emit()
+	sh.changes.publishChange(event.OrderChanged{Change: event.ChangeSentToStore, At: p.Time, Document: p.Document, Location: store,
+		Lines: k.Lines, Transfer: event.NameConsignment(sh.c.Key(), k.AtStore.Attempt)})
+	return sh.notifier.notifyCustomer(&Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.Unlost)
+}
+
+// isConsignment reports whether the last shipment with a document went to the store.
+func (vd *voider) isConsignment(document string) (is bool) {
+	for _, e := range vd.changes.listEntries(document) {
+		is = e.Change == event.ChangeSentToStore || is && e.Change != event.ChangeShipped
+	}
+	return is
+}
+
+// voidConsignment puts goods that were on their way back on their shelves, and allocates them again.
+func (vd *voider) voidConsignment(p *Parked) error {
+	claims, source := vd.consignments.Void(vd.c, p.Document, p.Time)
+	if len(claims) == 0 {
+		return operators.Rejectf(CodeVoidExceeds, "shipment %q has arrived at the store", p.Document)
+	}
+	u, released := vd.releaser.newReleaseBatch(), vd.totals.newTotal(trade.OutcomeReleased)
+	for _, l := range vd.rows.CopyLines() {
+		units := u.takeParts(&l, l.Reserved(), true, func(r *ReservedPart) bool { return claims[r.Attempt] })
+		released.addLine(units, l.UnitPrice, l.Decimals)
+		vd.rows.AddDemand(&l, units, false)
+	}
+	u.releaseClaims(reasonCancelled)
+	u.shrinkParcels(reasonCancelled)
+	released.emit()
+	vd.changes.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: u.listChanged()})
+	if vd.rows.CountDemands() > 0 {
+		vd.head.EditExtras().Preferred = source
+		vd.saga.scheduleAttempt()
+	}
+	return nil
+}
