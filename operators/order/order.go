@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -28,6 +29,8 @@ type Order struct {
 	reporter reporter
 	releaser releaser
 	watcher  watcher
+
+	consignments consignment.Book
 
 	// The attempt.
 	requester requester
@@ -106,6 +109,8 @@ func (o *Order) applyEvent(p *Parked) error {
 	case kindShipped:
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
+		} else if x := o.head.ReadExtras(); x.Pickup.MayBeShipped() && p.Location != x.Store {
+			err = o.shipping.sendToStore(p)
 		} else if p.Cumulative && len(p.Lines) > 0 {
 			err = o.shipping.applyCumulative(p)
 		} else {
