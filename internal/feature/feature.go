@@ -224,15 +224,18 @@ const (
 	ImportRehearsal   = 7 // the check of an import can try its rows on a scratch copy of the state
 	KeptInterests     = 7 // a customer's purchases do not push out their views, carts and favourites
 	LargeShipments    = 7 // every order that was accepted can be carried to its end
+	LateReturns       = 7 // a return that is late, or at a location that takes none, is booked and raises an alert
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount
 	Spellings         = 7 // stored consents, and words that a policy defines, match regardless of case and blanks
+	SpreadDiscounts   = 7 // orders and receipts spread their discounts over their lines by one rule
 	SteppedLetters    = 7 // an erasure searches the dead letters in steps
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
+	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
 	WideSums          = 7 // sums of money and units do not wrap
 )

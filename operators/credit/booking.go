@@ -14,10 +14,23 @@ import (
 // listShares divides a sale among the roles, and each role's part among its parties. The originator gets
 // the rest: the parts of roles that nobody has, and what rounding leaves. So the shares sum to 1 exactly.
 func (s *Sale) listShares() []event.CreditShare {
-	if s.worth() == 0 {
+	worth := s.worth()
+	if worth >= 0 {
+		return s.divideAmount(worth)
+	}
+	// A refund is rounded as the sale that it undoes.
+	shares := s.divideAmount(-worth)
+	for i := range shares {
+		shares[i].Amount = -shares[i].Amount
+	}
+	return shares
+}
+
+func (s *Sale) divideAmount(worth state.Decimal) []event.CreditShare {
+	if worth == 0 {
 		return nil
 	}
-	shares := append(make([]event.CreditShare, 0, len(s.Parties)), s.Parties[0].newShare(state.One, s.worth()))
+	shares := append(make([]event.CreditShare, 0, len(s.Parties)), s.Parties[0].newShare(state.One, worth))
 	for i, part := range s.Split.ByRole() {
 		var weights, before state.Decimal
 		if event.CreditRoles[i] == event.CreditFulfiller {
@@ -28,7 +41,7 @@ func (s *Sale) listShares() []event.CreditShare {
 				weights += p.Weight
 			}
 		}
-		amount := event.ShareOf(s.worth(), 0, *part, state.One)
+		amount := event.ShareOf(worth, 0, *part, state.One)
 		for _, p := range s.Parties[1:] {
 			if p.Role == event.CreditRoles[i] && *part > 0 {
 				x := p.newShare(event.ShareOf(*part, before, p.Weight, weights), event.ShareOf(amount, before, p.Weight, weights))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -55,10 +56,12 @@ type Sale struct {
 
 	Waiting bool  `v:"waiting"` // for its first touches, to spare a booking that would be corrected at once
 	Version int64 `v:"version"` // of its touches
+
+	Exchanged state.Decimal `v:"exchanged" since:"feature.TillRefunds" rare:"true"` // see [event.SaleStated]
 }
 
-// worth is never negative, though a discount may outlast its goods.
-func (s *Sale) worth() state.Decimal { return max(0, s.Sold-s.Returned) }
+// worth is negative only by what a receipt pays back for other sales, though a discount may exceed its goods.
+func (s *Sale) worth() state.Decimal { return max(-s.Exchanged, s.Sold-s.Returned) }
 
 // Reasons of a booking.
 const (
@@ -68,6 +71,14 @@ const (
 	reasonReturned     = "returned"
 	reasonReattributed = "reattributed"
 )
+
+// findFirstReason returns the reason of a sale's first booking.
+func (s *Sale) findFirstReason() string {
+	if s.worth() < 0 {
+		return reasonReturned
+	}
+	return reasonSold
+}
 
 func (o *Ledger) applyStatement(c operators.Context, e *event.SaleStated) error {
 	if stored := o.sales.Stored(c, ""); stored == nil || stored.Time != e.Time { // the number may be used again in the end
@@ -98,9 +109,9 @@ func (o *Ledger) openSale(c operators.Context, e *event.SaleStated) {
 	p := policy.Credit(c, o.Policies)
 	s := &Sale{Time: e.Time, Location: e.Location, Currency: e.Currency, Sold: e.Sold, Backordered: e.Backordered, Returned: e.Returned,
 		Parties: append([]Party{o.Reference.findOriginator(c, e)}, o.Reference.listFulfillers(c, e)...),
-		Policy:  p.Version, Split: p.Credit.Split, BothTargets: p.Credit.BothTargets, Waiting: e.Buyer != ""}
+		Policy:  p.Version, Split: p.Credit.Split, BothTargets: p.Credit.BothTargets, Waiting: e.Buyer != "", Exchanged: e.Exchanged}
 	if !s.Waiting {
-		o.bookChange(c, &Sale{}, s, reasonSold)
+		o.bookChange(c, &Sale{}, s, s.findFirstReason())
 		return
 	}
 	o.sales.Put(c, "", s)
@@ -119,7 +130,10 @@ func (o *Ledger) askBuyer(c operators.Context, e *event.SaleStated, s *Sale, ope
 func (o *Ledger) applyRefund(c operators.Context, e *event.SaleRefunded) error {
 	if before := o.loadBooked(c); before != nil {
 		s := *before
-		s.Returned = max(0, min(s.Returned+e.Amount, s.Sold)) // a return may state any prices and discounts
+		s.Returned += e.Amount
+		if c.Level() < feature.SpreadDiscounts { // the receipt passes on any prices and discounts that a return states
+			s.Returned = max(0, min(s.Returned, s.Sold))
+		}
 		o.bookChange(c, before, &s, reasonReturned)
 	}
 	return nil
@@ -159,7 +173,7 @@ func (o *Ledger) loadBooked(c operators.Context) *Sale {
 func (o *Ledger) bookWaiting(c operators.Context, s Sale) *Sale {
 	s.Waiting = false
 	o.waitTimer.Clear(c, "")
-	o.bookChange(c, &Sale{}, &s, reasonSold)
+	o.bookChange(c, &Sale{}, &s, s.findFirstReason())
 	return &s
 }
 
@@ -186,7 +200,7 @@ func (o *Ledger) querySale(r operators.Reader, q *SaleQuestion) (*SaleAnswer, er
 	if s == nil || s.Waiting {
 		return nil, nil
 	}
-	return &SaleAnswer{Sale: r.Key(), Time: s.Time, Currency: s.Currency, Amount: s.worth(), Returned: max(0, s.Sold) - s.worth(),
+	return &SaleAnswer{Sale: r.Key(), Time: s.Time, Currency: s.Currency, Amount: s.worth(), Returned: max(-s.Exchanged, s.Sold) - s.worth(),
 		Online: s.countsFor(targetOnline), Offline: s.countsFor(targetOffline), Policy: s.Policy,
 		Shares: slices.DeleteFunc(s.listShares(), func(x event.CreditShare) bool { return x.Role != cmp.Or(q.Role, x.Role) })}, nil
 }

@@ -32,7 +32,7 @@ const (
 func (s *Sale) findEffort() string {
 	isElsewhere := func(p Party) bool { return p.Role == event.CreditFulfiller && p.Account != locationPrefix+s.Location }
 	switch originator := &s.Parties[0]; {
-	case s.worth() == 0 || !strings.HasPrefix(originator.Account, staffPrefix):
+	case s.worth() <= 0 || !strings.HasPrefix(originator.Account, staffPrefix):
 		return ""
 	case originator.Target == targetOffline && s.Location != "" && slices.ContainsFunc(s.Parties, isElsewhere):
 		return effortSaved

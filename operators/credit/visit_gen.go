@@ -249,14 +249,23 @@ func (x *Sale) Visit(v state.Visitor) {
 		e.End(e.Fields(12).Int(int64(x.Time)).String(x.Location).String(x.Currency).Int(int64(x.Sold)).Int(int64(x.Backordered)).Int(int64(x.Returned)).
 			Structs(e, len(x.Parties), func(i int) state.Visitable { return &x.Parties[i] }).Int(x.Policy).Struct(e, &x.Split).Bool(x.BothTargets).Bool(x.Waiting).
 			Int(x.Version))
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+			e.End(e.Fields(1).Int(int64(x.Exchanged)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Int((*int64)(&x.Time)).String(&x.Location).String(&x.Currency).Int((*int64)(&x.Sold)).Int((*int64)(&x.Backordered)).Int((*int64)(&x.Returned))
 		state.VisitStructs(v, "parties", &x.Parties)
 		d.Fields(1).Int(&x.Policy)
 		state.VisitStruct(v, "split", &x.Split)
 		d.Fields(3).Bool(&x.BothTargets).Bool(&x.Waiting).Int(&x.Version)
+		if d.Level() >= feature.TillRefunds && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Exchanged))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(76+len(x.Location)+len(x.Currency)).AddStructs(len(x.Parties), func(i int) state.Visitable { return &x.Parties[i] }).AddStruct(true, &x.Split)
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.String("location", &x.Location)
@@ -270,6 +279,9 @@ func (x *Sale) Visit(v state.Visitor) {
 		v.Bool("both_targets", &x.BothTargets)
 		v.Bool("waiting", &x.Waiting)
 		v.Int("version", &x.Version)
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0) {
+			v.Decimal("exchanged", &x.Exchanged)
+		}
 	}
 }
 

@@ -43,6 +43,8 @@ type SaleStated struct {
 	Backordered state.Decimal `v:"backordered"` // of Sold
 	Returned    state.Decimal `v:"returned"`
 	Fulfillers  []Fulfiller   `v:"fulfillers"` // by location
+
+	Exchanged state.Decimal `v:"exchanged" since:"feature.TillRefunds" rare:"true"` // what a receipt pays back for goods of other sales; Sold is without it
 }
 
 // Fulfiller is a location with the price of the goods that it serves.

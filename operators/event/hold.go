@@ -203,6 +203,8 @@ type GoodsMoved struct {
 	Quantity int64      `v:"quantity"`
 	Time     state.Time `v:"time"` // when they moved; 0: the event time
 	EPCs     []string   `v:"epcs" since:"feature.Gates"`
+
+	IsLate bool `v:"late" since:"feature.LateReturns" rare:"true"` // they came back after their return period
 }
 
 // ShortfallFound ("shortfall.found", SKU → order) says that reserved goods are

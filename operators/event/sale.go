@@ -8,14 +8,14 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReturnReceived ("return.received") says that goods came back, to any location that takes returns.
+// ReturnReceived ("return.received") says that goods came back, to any location.
 type ReturnReceived struct {
 	_ operators.Input `type:"return.received"`
 
 	Order    string   `wire:"order" privacy:"shown" rules:"key"`             // empty for a return without an order
 	Document string   `wire:"document" privacy:"shown" rules:"required,key"` // the return's own number
 	Channel  string   `wire:"channel" privacy:"shown" rules:"channel"`       // the sales channel
-	Location string   `wire:"location" privacy:"shown" rules:"required,key"` // where it was received; a known location must have `takes_returns`
+	Location string   `wire:"location" privacy:"shown" rules:"required,key"` // where it was received; a known location without `takes_returns` raises an alert
 	Pool     string   `wire:"pool" privacy:"shown" rules:"key"`              // default: the location's first pool, or `store`
 	Currency string   `wire:"currency" privacy:"shown" rules:"currency"`     // a return without an order or a known receipt counts in the totals only if it has one
 	Lines    []Line   `wire:"lines" rules:"required,discounts,refund"`       // the goods that came back; see docs/reference/topics/sales.md#lines

@@ -194,7 +194,8 @@ type StockAlert struct {
 	// those of an `unsold_exit` beyond 500 follow in `alert.extended`.
 	Found int64 `v:"found"`
 	// For `discrepancy` and `delivery_mismatch`, the number of the count, transfer or delivery, if there is one. In
-	// alerts about supply, the supplier order's number.
+	// alerts about supply, the supplier order's number. In alerts about returns, the return's `document`, after its
+	// order and a slash if it names one, or `receipt/` and the receipt on which the goods came back.
 	Document    string       `v:"document"`
 	Here        int64        `v:"here"`                                   // for `out_of_stock`, `below_safety`, `bundle_stock`, `replenish` and `slow_seller`, the units that are free at this place
 	SafetyStock int64        `v:"safety_stock"`                           // for `below_safety`, the safety stock
@@ -206,7 +207,7 @@ type StockAlert struct {
 
 	Gate *GateReport `v:"gate" since:"feature.Gates"` // for `unsold_exit` and `delivery_mismatch`, what the exit or dock door saw
 
-	Quantity int64          `v:"quantity" since:"feature.Proposals"` // for `replenish`, the units to order. In alerts about supply, the supplier order's units that were cut or are late
+	Quantity int64          `v:"quantity" since:"feature.Proposals"` // for `replenish`, the units to order. In alerts about supply, the supplier order's units that were cut or are late. In alerts about returns, the units that came back
 	Outlook  *Outlook       `v:"outlook" since:"feature.Proposals"`  // for `replenish` and `slow_seller`, the forecast
 	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`   // for `price_diverges`, the channels' prices, the lowest first
 }
@@ -236,6 +237,9 @@ const (
 	AlertMisplaced   = "misplaced"    // tags lie in a zone where they don't belong
 	AlertBelowSafety = "below_safety" // what is free has fallen below the safety stock
 	AlertBundleStock = "bundle_stock" // a product with stock has become a bundle
+
+	AlertReturnLate      = "return_late"       // goods came back after their return period
+	AlertReturnsNotTaken = "returns_not_taken" // goods came back at a location that takes no returns
 
 	AlertSupplyReduced = "supply_reduced" // a supplier order was cut, and backorders wait for more than is due
 	AlertSupplyDelayed = "supply_delayed" // a supplier order was postponed while backorders wait

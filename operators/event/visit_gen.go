@@ -1245,13 +1245,22 @@ func (x *SaleStated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Int(int64(x.Time)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).String(x.Buyer).Int(int64(x.Sold)).
 			Int(int64(x.Backordered)).Int(int64(x.Returned)).Structs(e, len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] }))
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+			e.End(e.Fields(1).Int(int64(x.Exchanged)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Int((*int64)(&x.Time)).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency).String(&x.Buyer).Int((*int64)(&x.Sold)).
 			Int((*int64)(&x.Backordered)).Int((*int64)(&x.Returned))
 		state.VisitStructs(v, "fulfillers", &x.Fulfillers)
+		if d.Level() >= feature.TillRefunds && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Exchanged))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(66+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Buyer)).
 			AddStructs(len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] })
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.String("channel", &x.Channel)
@@ -1263,6 +1272,9 @@ func (x *SaleStated) Visit(v state.Visitor) {
 		v.Decimal("backordered", &x.Backordered)
 		v.Decimal("returned", &x.Returned)
 		state.VisitStructs(v, "fulfillers", &x.Fulfillers)
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0) {
+			v.Decimal("exchanged", &x.Exchanged)
+		}
 	}
 }
 
@@ -2450,15 +2462,24 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Strings(e, x.EPCs))
 		}
+		if e.Level() >= feature.LateReturns && (x.IsLate) {
+			e.End(e.Fields(1).Bool(x.IsLate))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.SKU).String(&x.Kind).String(&x.Document).Int(&x.Line).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time))
 		if d.Level() >= feature.Gates {
 			state.VisitStrings(v, "epcs", &x.EPCs)
 		}
+		if d.Level() >= feature.LateReturns && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsLate)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.SKU) + len(x.Kind) + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(5).AddStrings(x.EPCs)
+		}
+		if b.Level() >= feature.LateReturns && (x.IsLate) {
+			b.Add(1)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -2471,6 +2492,9 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		if v.Level() >= feature.Gates {
 			state.VisitStrings(v, "epcs", &x.EPCs)
+		}
+		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.IsLate) {
+			v.Bool("late", &x.IsLate)
 		}
 	}
 }

@@ -140,6 +140,19 @@ func (tx *txn) updateSafetyAlert(sh *shelf) {
 	}
 }
 
+// alertReturn reports the rules that a return has broken. Every route of a return ends here.
+func (tx *txn) alertReturn(at hold.Place, e *event.GoodsMoved) {
+	if tx.c.Level() < feature.LateReturns {
+		return
+	}
+	if e.IsLate {
+		tx.emitAlert(at, &event.StockAlert{Kind: event.AlertReturnLate, Document: e.Document, Quantity: e.Quantity})
+	}
+	if l := tx.o.lookupLocation(tx.c, at.Location); l != nil && !l.TakesReturns {
+		tx.emitAlert(at, &event.StockAlert{Kind: event.AlertReturnsNotTaken, Document: e.Document, Quantity: e.Quantity})
+	}
+}
+
 // recoveryLevel is the number of free units that clears a safety stock alert.
 func recoveryLevel(safety int64) int64 { return safety + max(1, safety/4) }
 

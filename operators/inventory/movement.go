@@ -153,6 +153,7 @@ func (o *Operator) moveGoods(c operators.Context, e *event.GoodsMoved) error {
 		tx.bookMovement(sh, &tx.accounts.Sold, -e.Quantity, at)
 		return tx.commit()
 	}
+	tx.alertReturn(sh.at, e)
 	tx.accounts.Sold -= e.Quantity
 	tx.accounts.Returned += e.Quantity
 	if !tx.rules.inspect {

@@ -62,7 +62,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 	for i := range booked.Lines {
 		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, booked.Lines[i].SKU))
 	}
-	until := max(c.EventTime()+state.Time(min(days, maxContentDays))*state.Day, c.LogTime()+ReceiptLifetime)
+	until := max(c.EventTime()+findRetention(c.Level(), days), c.LogTime()+ReceiptLifetime)
 	until += state.Time(trade.HashID(c.Key())) * state.Second % state.Day
 	o.storeContents(c, e, booked.Lines, noteBundles(resolved), until)
 	if buyer := identity.Anchor(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); buyer != nil {
@@ -109,7 +109,7 @@ func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines
 	o.reportPastDemand(c, e.Location, sold, 1)
 	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, returned)
 	if policy.CountsSales(c, o.Policies) {
-		o.countSale(c, &booked)
+		o.countSale(c, &booked, lines)
 	}
 	if len(sold) > 0 {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))

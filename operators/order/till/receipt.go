@@ -67,7 +67,7 @@ func hashSale(lines []event.Line) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// ReceiptContent is a chunk of a sale's lines, kept for the return period. It names no
+// ReceiptContent is a chunk of a sale's lines, kept for returns. It names no
 // person: the buyer is kept as a case, where an erasure finds them.
 type ReceiptContent struct {
 	Location string       `v:"location"`
@@ -75,6 +75,8 @@ type ReceiptContent struct {
 	Lines    []event.Line `v:"lines"` // with parts in place of bundles
 
 	Notes []LineNote `v:"notes" since:"feature.TillReceipts" rare:"true"` // none, or one for each line
+
+	Reclaimed *trade.Reclaimed `v:"reclaimed" since:"feature.SpreadDiscounts" rare:"true"` // in the first chunk, once a return has met a discount
 }
 
 // LineNote says of which bundle a sold line is a part, and how much of it has come back.
@@ -101,9 +103,12 @@ func noteBundles(lines []event.ResolvedLine) (notes []LineNote) {
 const (
 	contentLines = 64 // fit into a row even with the longest SKUs
 	// Limit (retention, days): A sale's location, currency and lines. They are kept for the longest return period of
-	// its products, but at most this long.
+	// its products and the time for late returns, but at most this long.
 	// Beyond: A return that names a forgotten receipt is booked as a return without an order.
 	maxContentDays = 365 // as long as a case is kept
+	// Limit (retention, days): A sale's lines and buyer after its return period, for late returns.
+	// Beyond: A return is booked as a return without an order, and raises its alert.
+	lateReturnDays = 14
 
 	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].
 	// No limit: [maxRaisedRows] replaces it from feature.LargeShipments on.
@@ -116,7 +121,15 @@ const (
 	maxPastRows = maxContentRows / 2
 )
 
-// storeSale keeps a receipt, and its content until the longest return period of its lines ends. Bundles
+// findRetention returns how long the content of a sale with a return period is kept.
+func findRetention(level uint8, days int64) state.Time {
+	if level >= feature.LateReturns {
+		days += lateReturnDays
+	}
+	return state.Time(min(days, maxContentDays)) * state.Day
+}
+
+// storeSale keeps a receipt, and its content for as long as any of its lines is expected back. Bundles
 // are kept as the parts that were sold, beside the hash of the lines that were sent.
 func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote) {
 	var days int64
@@ -126,11 +139,12 @@ func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []e
 	for i := range notes {
 		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, lines[i].SKU))
 	}
-	until := max(c.LogTime(), c.EventTime()) + state.Time(min(days, maxContentDays))*state.Day
-	if c.Level() >= feature.OneRowReceipts && notes == nil && len(e.Lines) <= contentLines && until < c.LogTime()+ReceiptLifetime {
+	from := max(c.LogTime(), c.EventTime())
+	periodEnd, until := from+state.Time(min(days, maxContentDays))*state.Day, from+findRetention(c.Level(), days)
+	if c.Level() >= feature.OneRowReceipts && notes == nil && len(e.Lines) <= contentLines && periodEnd < c.LogTime()+ReceiptLifetime {
 		o.receipts.Put(c, rowReceipt, &Receipt{Time: c.EventTime(), Booked: c.LogTime(),
 			Content: &ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: e.Lines}})
-		o.receiptTimer.Set(c, "", until)
+		o.receiptTimer.Set(c, "", periodEnd)
 	} else {
 		o.storeReceipt(c, e)
 		o.storeContents(c, e, lines, notes, until)
@@ -168,6 +182,7 @@ func (o *Sales) storeContents(c operators.Context, e *event.SaleCompleted, lines
 func (o *Sales) expireReceipt(c operators.Context, _ string) error {
 	r, _ := o.receipts.Get(c, rowReceipt)
 	if r.Content != nil {
+		o.keepForLateReturns(c, &r)
 		o.receipts.Set(c, rowReceipt, Receipt{Time: r.Time, Sold: r.hashContent(), Booked: r.Booked})
 		// A sale that was stamped ahead of log time stays within the age limit of events for longer.
 		o.receiptTimer.Set(c, "", r.Booked+ReceiptLifetime+state.ExpiryGrain)
@@ -175,6 +190,16 @@ func (o *Sales) expireReceipt(c operators.Context, _ string) error {
 		o.receipts.Delete(c, rowReceipt)
 	}
 	return nil
+}
+
+// keepForLateReturns gives a receipt's content a row of its own, since another sale may soon have the number.
+func (o *Sales) keepForLateReturns(c operators.Context, r *Receipt) {
+	if c.Level() < feature.LateReturns {
+		return
+	}
+	prefix := r.Time.String() + "/"
+	o.contents.Set(c, prefix+trade.ZeroPad(0, 3), *r.Content)
+	o.expiryTimer.Set(c, prefix, c.LogTime()+lateReturnDays*state.Day)
 }
 
 func (o *Sales) deleteContents(c operators.Context, prefix string) error {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
@@ -40,7 +41,16 @@ type ReturnMatched struct {
 	Detail   string               `v:"detail"` // only for a direct claim
 	Return   event.ReturnReceived `v:"return"`
 	Currency string               `v:"currency"` // the receipt's
-	Goods    []trade.GoodsLine    `v:"goods"`    // none if the receipt is unknown
+	Goods    []trade.GoodsLine    `v:"goods"`    // none if the receipt's lines are unknown
+
+	Sold state.Time `v:"sold" since:"feature.LateReturns" rare:"true"` // 0 if the receipt is unknown
+}
+
+// FindSaleTime returns from when the return period counts. For a receipt that is unknown, as old ones are, that is
+// when its day has ended in every time zone.
+func (e *ReturnMatched) FindSaleTime() state.Time {
+	day, _ := reference.ParseDay(e.Return.ReceiptDay)
+	return cmp.Or(e.Sold, state.Time(day+1)*state.Day+12*state.Hour)
 }
 
 func refuseReturn(e *ReturnClaimed, code string) (string, *ReturnMatched) {
@@ -66,8 +76,11 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 	if sale == nil {
 		return nil
 	}
+	if c.Level() >= feature.LateReturns {
+		answer.Sold = sale.time
+	}
 	if sale.lines == nil { // only the time is left, or the sale is older than feature.SaleContent
-		return o.checkPeriod(c, trade.ReadLoneRefund(c.Level(), e.Lines), sale.time)
+		return o.checkPeriod(c, e.Lines, sale.time)
 	}
 	// A repeat that is sent before the first is answered is not known at the return's own key yet.
 	content := trade.HashDocument(trade.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
@@ -79,26 +92,32 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		e = new(*e)
 		e.Lines = trade.ReadRefund(e.Lines, sale.listSold(), true)
 	}
-	goods, err := sale.takeLines(&e.ReturnReceived)
+	goods, credit, err := sale.takeLines(c.Level(), &e.ReturnReceived)
 	if err := cmp.Or(err, o.checkPeriod(c, e.Lines, sale.time)); err != nil {
 		return err
 	}
 	o.returns.Set(c, row, trade.Document{Time: c.EventTime()})
 	o.storeReturned(c, sale)
-	o.stateRefund(c, sale.time, goods)
+	o.stateRefund(c, sale.time, credit)
 	if operators.Scratch[salesScratch](c).scores.IsOn(c, o.Policies) && !operators.IsImport(c) {
 		o.PlaceObserved.Emit(c, e.ReceiptLocation, event.ObserveFault(event.ObservedRefund, "receipt", e.Receipt, e.ReceiptDay))
 	}
 	for i := range goods {
 		p := o.Products.Get(c, goods[i].SKU)
 		goods[i].WithoutStock = goods[i].Quantity == 0 || p != nil && p.WithoutStock
-		o.notifyRefund(c, e, sale, row, &goods[i], p)
+		if !goods[i].IsEmpty() {
+			o.notifyRefund(c, e, sale, row, &goods[i], p)
+		}
 	}
 	answer.Currency, answer.Goods = sale.currency, goods
 	return nil
 }
 
+// checkPeriod refuses a late return at the levels that do not book it.
 func (o *Sales) checkPeriod(c operators.Context, lines []event.Line, sold state.Time) error {
+	if c.Level() >= feature.LateReturns {
+		return nil
+	}
 	for _, l := range lines {
 		if days := trade.ReturnDays(c, o.Products, o.Policies, l.SKU); l.UnitPrice >= 0 && c.EventTime() > sold+state.Time(days)*state.Day {
 			return operators.Rejectf(trade.CodeReturnLate, "line %d: more than %d days after the sale", l.Line, days)
@@ -139,7 +158,11 @@ func (o *Sales) storeReturned(c operators.Context, sale *storedSale) {
 	notes := sale.notes
 	for i, chunk := range sale.chunks {
 		n := len(chunk.Lines)
-		if !slices.Equal(chunk.Notes, notes[:n]) && slices.ContainsFunc(notes[:n], func(x LineNote) bool { return x.Returned > 0 }) {
+		hasChanged := !slices.Equal(chunk.Notes, notes[:n]) && slices.ContainsFunc(notes[:n], func(x LineNote) bool { return x.Returned > 0 })
+		if i == 0 && sale.reclaimed != nil {
+			chunk.Reclaimed, hasChanged = sale.reclaimed, true
+		}
+		if hasChanged {
 			chunk.Notes = notes[:n]
 			if sale.rows[i] != "" {
 				o.contents.Set(c, sale.rows[i], chunk)

@@ -3,6 +3,7 @@ package till
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
@@ -17,9 +18,11 @@ type storedSale struct {
 	chunks   []ReceiptContent
 
 	lines []event.Line
-	notes []LineNote       // one for each line
-	paid  []state.Decimal  // for each line of sold goods
-	bySKU map[string][]int // those lines; see [storedSale.indexGoods]
+	notes []LineNote // one for each line
+
+	basket    trade.Basket     // of those lines
+	bySKU     map[string][]int // see [trade.Basket.IndexGoods]
+	reclaimed *trade.Reclaimed // to be stored; nil if there is nothing to remember
 }
 
 func (s *storedSale) addChunk(row string, chunk *ReceiptContent) {
@@ -39,83 +42,109 @@ func (s *storedSale) listSold() []event.Line {
 	return sold
 }
 
-// indexGoods lists the lines of sold goods under their SKU, and parts also under their bundle's. What was
-// sold by itself comes first, so that a bundle is broken up last.
-func (s *storedSale) indexGoods() {
-	s.paid, s.bySKU = make([]state.Decimal, len(s.lines)), map[string][]int{}
-	for _, parts := range []bool{false, true} {
-		for i := range s.lines {
-			if l, bundle := &s.lines[i], s.notes[i].Bundle; l.IsSold() && parts == (bundle != "") {
-				s.paid[i], s.bySKU[l.SKU] = event.LineAmount(l), append(s.bySKU[l.SKU], i)
-				if parts {
-					s.bySKU[bundle] = append(s.bySKU[bundle], i)
-				}
-			}
+// newBasket spreads the discounts of a receipt. It has no notes, or one for each line.
+func newBasket(lines []event.Line, notes []LineNote) trade.Basket {
+	basket := make(trade.Basket, len(lines))
+	for i, l := range lines {
+		basket[i] = trade.Item{Line: l, Sold: l.Quantity}
+	}
+	for i, note := range notes {
+		basket[i].Bundle, basket[i].Returned = note.Bundle, note.Returned
+	}
+	basket.SpreadDiscounts()
+	return basket
+}
+
+// takeLines returns the goods of a return, numbered anew, and the credit that they take back. It notes them as returned.
+func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (goods []trade.GoodsLine, credit state.Decimal, err error) {
+	s.basket = newBasket(s.lines, s.notes)
+	s.bySKU = s.basket.IndexGoods()
+	isPriced := e.Currency == "" || e.Currency == s.currency // prices in another currency are not used
+	take := s.takeRefund
+	if level < feature.SpreadDiscounts {
+		take = s.takeLegacyRefund
+	}
+	lines, credit, err := take(e.Lines, isPriced)
+	for i := range lines {
+		lines[i].Line = int64(i + 1)
+	}
+	return trade.ListGoods(lines), credit, err
+}
+
+func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {
+	discounts := s.indexDiscounts()
+	for _, l := range sent {
+		if discount, isNamed := discounts[l.SKU]; isNamed && l.UnitPrice == 0 && s.bySKU[l.SKU] == nil {
+			l.UnitPrice, l.Quantity, l.Decimals = discount.UnitPrice, min(l.Quantity, discount.Quantity), discount.Decimals
+		}
+		first := len(lines)
+		lines, err = s.takeLine(lines, &l)
+		switch {
+		case err != nil:
+			return nil, 0, err
+		case isPriced && l.UnitPrice > 0:
+			setAmount(lines[first:], event.LineAmount(&l))
+		case !isPriced && l.UnitPrice < 0:
+			lines[first].Amount = 0
 		}
 	}
+	var reclaimed trade.Reclaimed
+	if stored := s.chunks[0].Reclaimed; stored != nil {
+		reclaimed = *stored
+	} else { // what came back at an earlier level is taken to have had its share
+		_, reclaimed.Taken = s.basket.SumShares()
+	}
+	credit = s.basket.PayBack(&reclaimed, lines)
+	if len(discounts) > 0 {
+		s.reclaimed = &reclaimed
+	}
+	return lines, credit, nil
 }
 
-// deductDiscounts takes a discount off the goods of its SKU, and what is left of all discounts off all goods.
-func (s *storedSale) deductDiscounts() {
-	var skus []string
-	discounts, all := map[string]state.Decimal{}, make([]int, len(s.lines))
-	for i := range s.lines {
-		if l := &s.lines[i]; l.Quantity > 0 && l.UnitPrice < 0 {
-			skus = append(skus, l.SKU)
-			discounts[l.SKU] -= event.LineAmount(l)
-		}
-		all[i] = i
-	}
-	var general state.Decimal
-	for _, sku := range slices.Compact(slices.Sorted(slices.Values(skus))) {
-		general += s.deductFrom(s.bySKU[sku], discounts[sku])
-	}
-	s.deductFrom(all, general)
-}
-
-// deductFrom lowers what was paid for some lines in proportion, and returns what is beyond their worth.
-func (s *storedSale) deductFrom(lines []int, discount state.Decimal) (left state.Decimal) {
-	var worth, before state.Decimal
-	for _, i := range lines {
-		worth += s.paid[i]
-	}
-	deducted := min(discount, worth)
-	for _, i := range lines {
-		share := event.ShareOf(deducted, before, s.paid[i], worth)
-		before += s.paid[i]
-		s.paid[i] -= share
-	}
-	return discount - deducted
-}
-
-// takeLines returns the goods of a return, numbered anew, and notes them as returned. Prices in another
-// currency than the receipt's are not used.
-func (s *storedSale) takeLines(e *event.ReturnReceived) (goods []trade.GoodsLine, err error) {
-	isPriced := e.Currency == "" || e.Currency == s.currency
-	s.indexGoods()
-	if !isPriced || !slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.UnitPrice < 0 }) {
-		s.deductDiscounts()
-	}
-	for _, l := range e.Lines {
-		first := len(goods)
-		if l.UnitPrice < 0 {
-			if isPriced {
-				goods = append(goods, trade.NewGoodsLine(event.ResolvedLine{Line: l}))
-			}
-		} else if goods, err = s.takeLine(goods, &l); err != nil {
-			return nil, err
-		} else if isPriced && l.UnitPrice > 0 {
-			setAmount(goods[first:], event.LineAmount(&l))
+// indexDiscounts returns the first discount of each SKU.
+func (s *storedSale) indexDiscounts() map[string]event.Line {
+	discounts := map[string]event.Line{}
+	for _, l := range slices.Backward(s.lines) {
+		if trade.IsDiscount(l) {
+			discounts[l.SKU] = l
 		}
 	}
-	for i := range goods {
-		goods[i].Line = int64(i + 1)
-	}
-	return goods, nil
+	return discounts
 }
 
-// takeLine appends the goods of a return's line, from the first lines of the receipt that have any left.
-func (s *storedSale) takeLine(goods []trade.GoodsLine, l *event.Line) ([]trade.GoodsLine, error) {
+// takeLegacyRefund prices each return as if no other had named a discount.
+func (s *storedSale) takeLegacyRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {
+	spreads := !isPriced || !slices.ContainsFunc(sent, trade.IsDiscount)
+	for _, l := range sent {
+		if l.UnitPrice < 0 && !isPriced {
+			continue
+		}
+		first := len(lines)
+		lines, err = s.takeLine(lines, &l)
+		if err != nil {
+			return nil, 0, err
+		}
+		for i := first; spreads && i < len(lines); i++ {
+			back := &lines[i]
+			item := &s.basket[back.Item]
+			back.Amount = event.ShareOf(max(0, item.Paid), item.Returned, back.Quantity, item.Quantity)
+			item.Returned += back.Quantity
+		}
+		if isPriced && l.UnitPrice > 0 {
+			setAmount(lines[first:], event.LineAmount(&l))
+		}
+	}
+	for i := range lines {
+		credit += lines[i].Amount
+	}
+	return lines, credit, nil
+}
+
+// takeLine appends the goods of a return's line at their price before discounts, from the first lines of the receipt that have any left.
+func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line) ([]trade.RefundLine, error) {
+	if l.UnitPrice < 0 {
+		return append(goods, trade.RefundLine{GoodsLine: trade.NewGoodsLine(event.ResolvedLine{Line: *l})}), nil
+	}
 	sold, wanted := s.bySKU[l.SKU], l.Quantity
 	if sold == nil {
 		return nil, operators.Rejectf(trade.CodeLineUnknown, "line %d: the receipt has not sold SKU %q", l.Line, l.SKU)
@@ -136,8 +165,9 @@ func (s *storedSale) takeLine(goods []trade.GoodsLine, l *event.Line) ([]trade.G
 		}
 		for _, i := range sold[:n] {
 			if part, back := &s.lines[i], units*s.unitsIn(i, bundle); back > 0 {
-				goods = append(goods, trade.GoodsLine{SKU: part.SKU, Quantity: back, Decimals: part.Decimals, Bundle: bundle,
-					Amount: event.ShareOf(s.paid[i], s.notes[i].Returned, back, part.Quantity)})
+				taken := trade.GoodsLine{SKU: part.SKU, Quantity: back, Decimals: part.Decimals, Bundle: bundle,
+					Amount: s.basket[i].PriceOf(s.notes[i].Returned, back)}
+				goods = append(goods, trade.RefundLine{GoodsLine: taken, Item: i})
 				s.notes[i].Returned += back
 			}
 		}
@@ -157,17 +187,13 @@ func (s *storedSale) unitsIn(line int, bundle string) int64 {
 	return s.notes[line].Each
 }
 
-// setAmount shares the amount that a return states among its goods, in proportion to what was paid.
-func setAmount(goods []trade.GoodsLine, amount state.Decimal) {
-	var paid, before state.Decimal
+// setAmount shares the amount that a return states among its goods, in proportion to their own.
+func setAmount(goods []trade.RefundLine, amount state.Decimal) {
+	weights := make([]state.Decimal, len(goods))
 	for i := range goods {
-		paid += goods[i].Amount
+		weights[i] = goods[i].Amount
 	}
-	if paid == 0 {
-		goods[0].Amount = amount
-		return
-	}
-	for i := range goods {
-		goods[i].Amount, before = event.ShareOf(amount, before, goods[i].Amount, paid), before+goods[i].Amount
+	for i, share := range trade.Divide(amount, weights) {
+		goods[i].Amount, goods[i].IsPriced = share, true
 	}
 }

@@ -1,6 +1,9 @@
 package till
 
 import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -11,31 +14,61 @@ import (
 
 // This file tells the ledger of credit and the daily sums what receipts are worth.
 
-// stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one.
+// stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one, even below 0.
 func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
 	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
 		Buyer: identity.AnchorKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken))}
 	for i := range e.Lines {
-		s.Sold += event.LineAmount(&e.Lines[i])
+		if l := &e.Lines[i]; l.Quantity < 0 && c.Level() >= feature.TillRefunds { // weighed goods are rounded as when they were sold
+			s.Sold -= trade.NewGoodsLine(event.ResolvedLine{Line: *l}).Amount
+		} else {
+			s.Sold += event.LineAmount(l)
+		}
 	}
+	s.Exchanged = sumExchanged(c.Level(), e.Lines)
 	s.Fulfillers = []event.Fulfiller{{Location: e.Location, Amount: s.Sold}}
+	if s.Exchanged > 0 { // the location has its part in a refund too
+		s.Fulfillers[0].Amount = max(s.Sold, s.Exchanged)
+	}
 	o.Stated.Emit(c, event.ReceiptSale(c.Key(), s.Time), s)
 }
 
+// sumExchanged returns what a receipt pays back for goods that come back on it.
+func sumExchanged(level uint8, lines []event.Line) (sum state.Decimal) {
+	for i := range lines {
+		if lines[i].Quantity < 0 && level >= feature.TillRefunds {
+			sum += trade.NewGoodsLine(event.ResolvedLine{Line: lines[i]}).Amount
+		}
+	}
+	return max(0, sum)
+}
+
 // stateRefund sends what a return has paid back. It does so after credit is switched off too.
-func (o *Sales) stateRefund(c operators.Context, sold state.Time, goods []trade.GoodsLine) {
+func (o *Sales) stateRefund(c operators.Context, sold state.Time, amount state.Decimal) {
 	if o.Policies.Get(c, policy.NameCredit) == nil || operators.IsImport(c) {
 		return
 	}
-	e := new(event.SaleRefunded)
-	for i := range goods {
-		e.Amount += goods[i].Amount
-	}
-	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sold), e)
+	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sold), &event.SaleRefunded{Amount: amount})
 }
 
 // countSale counts what a receipt sells.
-func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted) {
+func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine) {
 	s := event.Statistic{Subject: event.StatisticSales, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
-	trade.CountGoods(c, o.Statistics, s, c.EventTime(), trade.ListPositiveGoods(e.Lines))
+	var goods []trade.GoodsLine
+	if c.Level() >= feature.SpreadDiscounts && slices.ContainsFunc(e.Lines, trade.IsDiscount) {
+		goods = listPaidGoods(newBasket(e.Lines, noteBundles(resolved)))
+	}
+	if goods == nil { // there is no discount, or nothing to spread it over
+		goods = trade.ListPositiveGoods(e.Lines)
+	}
+	trade.CountGoods(c, o.Statistics, s, c.EventTime(), goods)
+}
+
+func listPaidGoods(basket trade.Basket) (goods []trade.GoodsLine) {
+	for _, l := range basket {
+		if l.IsSold() {
+			goods = append(goods, trade.GoodsLine{SKU: l.SKU, Quantity: l.Quantity, Decimals: l.Decimals, Amount: l.Paid})
+		}
+	}
+	return goods
 }

@@ -130,7 +130,7 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		memory.creditOn, memory.countsSales = policy.Credit(c, o.Policies).Credit.Enabled, policy.CountsSales(c, o.Policies)
 	}
 	if memory.countsSales {
-		o.countSale(c, booked)
+		o.countSale(c, booked, resolved)
 	}
 	if sells {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
@@ -140,6 +140,8 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		if memory.scores.IsOn(c, o.Policies) {
 			o.PlaceObserved.Emit(c, e.Location, event.ObserveCase(event.ObservedSale, len(e.Customer) == 0))
 		}
+	} else if memory.creditOn && sumExchanged(c.Level(), e.Lines) > 0 {
+		o.stateSale(c, e)
 	}
 	if c.Level() >= feature.SaleContent {
 		o.storeSale(c, e, booked.Lines, noteBundles(resolved))

@@ -98,8 +98,11 @@ func (x *Receipt) Visit(v state.Visitor) {
 func (x *ReceiptContent) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Location).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.TillReceipts && (len(x.Notes) > 0) {
+		if e.Level() >= feature.TillReceipts && (len(x.Notes) > 0 || x.Reclaimed != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.Notes), func(i int) state.Visitable { return &x.Notes[i] }))
+		}
+		if e.Level() >= feature.SpreadDiscounts && (x.Reclaimed != nil) {
+			e.End(e.Fields(1).Optional(e, x.Reclaimed != nil, x.Reclaimed))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Location).String(&x.Currency)
@@ -107,17 +110,26 @@ func (x *ReceiptContent) Visit(v state.Visitor) {
 		if d.Level() >= feature.TillReceipts && d.VisitsRare(false) {
 			state.VisitStructs(v, "notes", &x.Notes)
 		}
+		if d.Level() >= feature.SpreadDiscounts && d.VisitsRare(false) {
+			state.VisitOptional(v, "reclaimed", &x.Reclaimed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15+len(x.Location)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.TillReceipts && (len(x.Notes) > 0) {
+		if b.Level() >= feature.TillReceipts && (len(x.Notes) > 0 || x.Reclaimed != nil) {
 			b.Add(5).AddStructs(len(x.Notes), func(i int) state.Visitable { return &x.Notes[i] })
+		}
+		if b.Level() >= feature.SpreadDiscounts && (x.Reclaimed != nil) {
+			b.Add(5).AddStruct(x.Reclaimed != nil, x.Reclaimed)
 		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, len(x.Notes) > 0) {
+		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, len(x.Notes) > 0 || x.Reclaimed != nil) {
 			state.VisitStructs(v, "notes", &x.Notes)
+		}
+		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Reclaimed != nil) {
+			state.VisitOptional(v, "reclaimed", &x.Reclaimed)
 		}
 	}
 }
@@ -141,18 +153,30 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Code).String(x.Detail).Struct(e, &x.Return).String(x.Currency).
 			Structs(e, len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] }))
+		if e.Level() >= feature.LateReturns && (x.Sold != 0) {
+			e.End(e.Fields(1).Int(int64(x.Sold)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Code).String(&x.Detail)
 		state.VisitStruct(v, "return", &x.Return)
 		d.Fields(1).String(&x.Currency)
 		state.VisitStructs(v, "goods", &x.Goods)
+		if d.Level() >= feature.LateReturns && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Sold))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Code)+len(x.Detail)+len(x.Currency)).AddStruct(true, &x.Return).AddStructs(len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] })
+		if b.Level() >= feature.LateReturns && (x.Sold != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("code", &x.Code)
 		v.String("detail", &x.Detail)
 		state.VisitStruct(v, "return", &x.Return)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "goods", &x.Goods)
+		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.Sold != 0) {
+			v.Time("sold", &x.Sold)
+		}
 	}
 }

@@ -49,6 +49,9 @@ func NewGoodsLine(l event.ResolvedLine) GoodsLine {
 	return g
 }
 
+// IsEmpty reports whether the line is a discount of which nothing was left to take back.
+func (l GoodsLine) IsEmpty() bool { return l.Quantity == 0 && l.Amount == 0 }
+
 // ListResolved returns what [event.ResolveLines] has returned for some lines, or else those.
 func ListResolved(resolved []event.ResolvedLine, lines []event.Line) []event.ResolvedLine {
 	if resolved == nil {
@@ -153,6 +156,11 @@ func ReturnDays(c operators.Context, products operators.Broadcast[event.Product]
 		return min(p.ReturnDays, maxReturnDays)
 	}
 	return policy.Allocation(c, policies).Allocation.ReturnDays
+}
+
+// IsLate reports whether an SKU that left at one time comes back at another after its return period.
+func IsLate(c operators.Context, products operators.Broadcast[event.Product], policies operators.Broadcast[event.Policy], sku string, left, back state.Time) bool {
+	return back > left+state.Time(ReturnDays(c, products, policies, sku))*state.Day
 }
 
 // LineEPCs returns the EPCs of a line. Below feature.Gates the log drops them, but the leader may still

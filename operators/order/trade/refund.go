@@ -124,10 +124,11 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 }
 
 // ReadEarlyRefund is [ReadLoneRefund] for a return whose receipt is not known, and may still be on its way. It may name
-// nothing but that receipt's discount, which must not become stock. So only a product's price can be a refund.
+// nothing but that receipt's discount, which must not become stock. So it keeps its signs, unless a line has a
+// positive price, or a product has a negative one.
 func ReadEarlyRefund(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) []event.Line {
-	isProduct := func(l event.Line) bool { return l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
-	if !HasMinusSign(c.Level(), lines) || !slices.ContainsFunc(lines, isProduct) {
+	showsGoods := func(l event.Line) bool { return l.UnitPrice > 0 || l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
+	if !HasMinusSign(c.Level(), lines) || !slices.ContainsFunc(lines, showsGoods) {
 		return lines
 	}
 	return ReadLoneRefund(c.Level(), lines)

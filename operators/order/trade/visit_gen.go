@@ -49,3 +49,17 @@ func (x *GoodsLine) Visit(v state.Visitor) {
 		v.String("bundle", &x.Bundle)
 	}
 }
+
+func (x *Reclaimed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Taken)).Int(int64(x.Named)).Int(int64(x.Priced)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Taken)).Int((*int64)(&x.Named)).Int((*int64)(&x.Priced))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Decimal("taken", &x.Taken)
+		v.Decimal("named", &x.Named)
+		v.Decimal("priced", &x.Priced)
+	}
+}

@@ -1,0 +1,136 @@
+package trade
+
+import (
+	"maps"
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Basket is the lines of one purchase, with parts in place of bundles. It says what was paid for each, whether
+// the purchase is an order or a receipt. docs/reference/features/money.md has the rule.
+type Basket []Item
+
+// Item is a line of a [Basket].
+type Item struct {
+	event.Line
+	Bundle   string        // the SKU of the bundle that it is a part of
+	Sold     int64         // of Quantity; an order may have lost the others
+	Returned int64         // of Sold
+	Paid     state.Decimal // for all of Quantity; below 0 if the discounts exceed the whole purchase
+}
+
+// IsDiscount reports whether a line gives a discount, rather than taking one back.
+func IsDiscount(l event.Line) bool { return l.Quantity > 0 && l.UnitPrice < 0 }
+
+// IndexGoods lists the lines of sold goods under their SKU, and parts also under their bundle's. What was
+// sold by itself comes first, so that a return breaks a bundle up last.
+func (b Basket) IndexGoods() map[string][]int {
+	bySKU := map[string][]int{}
+	for _, parts := range []bool{false, true} {
+		for i := range b {
+			if l := &b[i]; l.IsSold() && parts == (l.Bundle != "") {
+				bySKU[l.SKU] = append(bySKU[l.SKU], i)
+				if parts {
+					bySKU[l.Bundle] = append(bySKU[l.Bundle], i)
+				}
+			}
+		}
+	}
+	return bySKU
+}
+
+// SpreadDiscounts sets what was paid. It takes a discount off the goods of its SKU, and what is left of all
+// discounts off all goods and fees.
+func (b Basket) SpreadDiscounts() {
+	var all []int
+	discounts := map[string]state.Decimal{}
+	for i := range b {
+		switch l := &b[i]; {
+		case l.IsSold():
+			l.Paid = event.LineAmount(&l.Line)
+			all = append(all, i)
+		case IsDiscount(l.Line):
+			discounts[l.SKU] -= event.LineAmount(&l.Line)
+		}
+	}
+	if len(discounts) == 0 {
+		return
+	}
+	var general state.Decimal
+	bySKU := b.IndexGoods()
+	for _, sku := range slices.Sorted(maps.Keys(discounts)) {
+		own := min(discounts[sku], b.sumPaid(bySKU[sku]))
+		b.deductFrom(bySKU[sku], own)
+		general += discounts[sku] - own
+	}
+	b.deductFrom(all, general)
+}
+
+func (b Basket) sumPaid(lines []int) (paid state.Decimal) {
+	for _, i := range lines {
+		paid += b[i].Paid
+	}
+	return paid
+}
+
+// deductFrom lowers what was paid for some lines in proportion.
+func (b Basket) deductFrom(lines []int, discount state.Decimal) {
+	weights := make([]state.Decimal, len(lines))
+	for k, i := range lines {
+		weights[k] = b[i].Paid
+	}
+	for k, share := range Divide(discount, weights) {
+		b[lines[k]].Paid -= share
+	}
+}
+
+// Divide returns shares that add up to an amount exactly. If all weights are 0, the first takes it. Nothing may be negative.
+func Divide(amount state.Decimal, weights []state.Decimal) []state.Decimal {
+	var whole, before state.Decimal
+	for _, weight := range weights {
+		whole += weight
+	}
+	shares := make([]state.Decimal, len(weights))
+	for i, weight := range weights {
+		shares[i] = event.ShareOf(amount, before, weight, whole)
+		before += weight
+	}
+	if whole == 0 && len(shares) > 0 {
+		shares[0] = amount
+	}
+	return shares
+}
+
+// SumDiscounts returns what the discount lines give, as a positive amount.
+func (b Basket) SumDiscounts() (sum state.Decimal) {
+	for i := range b {
+		if IsDiscount(b[i].Line) {
+			sum -= event.LineAmount(&b[i].Line)
+		}
+	}
+	return sum
+}
+
+// PriceOf returns the price before discounts of some units, which follow so many others.
+func (l *Item) PriceOf(before, units int64) state.Decimal {
+	return l.shareAmount(event.LineAmount(&l.Line), before, units)
+}
+
+// DiscountOf returns the share that those units have of the discounts.
+func (l *Item) DiscountOf(before, units int64) state.Decimal {
+	return l.PriceOf(before, units) - l.shareAmount(l.Paid, before, units)
+}
+
+// shareAmount gives nothing to units that the line does not have, or to a line that sells nothing.
+func (l *Item) shareAmount(amount state.Decimal, before, units int64) state.Decimal {
+	units = min(units, l.Quantity-before)
+	switch {
+	case !l.IsSold() || units <= 0:
+		return 0
+	case amount < 0:
+		return -event.ShareOf(-amount, before, units, l.Quantity)
+	}
+	return event.ShareOf(amount, before, units, l.Quantity)
+}
