@@ -19,7 +19,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
-		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products}
+		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products, Policies: o.Policies}
 	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
 	o.lister = lister{decisionLog: &o.decisionLog, shippers: o.shippers, heads: o.heads, buyerKeys: o.buyerKeys,
 		lineRows: o.lineRows, rejections: o.rejections}

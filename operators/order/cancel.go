@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -32,7 +33,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		return err
 	}
 	u, sum, released := cn.releaser.newReleaseBatch(), cn.totals.newTotal(trade.OutcomeCancelled), cn.totals.newTotal(trade.OutcomeReleased)
-	var changed []event.Line
+	var cancelled, changed []event.Line
 	for i := range lines {
 		l := &lines[i]
 		left := l.Quantity - l.Shipped - l.Cancelled
@@ -54,6 +55,9 @@ func (cn *canceller) applyCancel(p *Parked) error {
 
 		l.Cancelled += units
 		sum.addLine(units, given[i].UnitPrice, l.Decimals)
+		if cn.head.ReadExtras().WithoutStock {
+			cancelled = l.AppendNotice(cancelled, units, given[i].UnitPrice)
+		}
 		bought := units
 		units -= cn.releaser.cancelBackorder(l, units) + orderrow.TakeUnits(&l.Unshipped, units)
 		got := u.takeParts(l, units, true, anyPart)
@@ -77,6 +81,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 	if err := trade.CheckMatchedWorth(cn.level, given); err != nil {
 		return err
 	}
+	money.NoteCancellation(cn.level, cn.rows, cancelled, changed)
 	sum.emit()
 	released.emit()
 	return cn.notifier.notifyCustomer(p, "order.cancelled", changed)

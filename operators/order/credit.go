@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/state"
 )
 
@@ -25,13 +26,15 @@ func (rp *reporter) stateSale() {
 		e.Fulfillers[at].Amount += amount
 	}
 	lines := rp.rows.ListLines(nil)
-	lostGoods := hasLostAllGoods(lines)
+	countOwed := (*Line).CountSold
+	if hasLostAllGoods(lines) { // nobody owes a fee for nothing
+		countOwed = func(l *Line) int64 { return l.Shipped }
+	}
+	if spread := money.Load(rp.level, rp.rows); spread != nil {
+		e.Sold = spread.CorrectWorth(countOwed)
+	}
 	for _, l := range lines {
-		units := l.CountSold()
-		if lostGoods { // nobody owes a fee for nothing
-			units = l.Shipped
-		}
-		e.Sold += event.Amount(l.UnitPrice, units, l.Decimals)
+		e.Sold += event.Amount(l.UnitPrice, countOwed(l), l.Decimals)
 		e.Backordered += event.Amount(l.UnitPrice, l.Backordered, l.Decimals)
 		e.Returned += event.Amount(l.UnitPrice, l.Returned, l.Decimals)
 		for _, p := range l.Parts {

@@ -8,6 +8,7 @@
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
 //   - importmark says whether an imported row is new, known or a conflict.
+//   - money says what its units are worth once the discounts are spread over them.
 //   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
 // # The life of an order

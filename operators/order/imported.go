@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
@@ -157,10 +158,10 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	if err != nil {
 		return err
 	}
-	fact, outcome, apply := "return.received", trade.OutcomeReturned, im.returnPastUnits
+	fact, outcome, apply := "order.cancelled", trade.OutcomeCancelled, im.cancelPastUnits
 	switch p.Kind {
-	case kindCancelled:
-		fact, outcome, apply = "order.cancelled", trade.OutcomeCancelled, im.cancelPastUnits
+	case kindReturned:
+		return im.returnPastLines(p, given)
 	case kindShipped:
 		fact, outcome, apply = event.FactShipped, trade.OutcomeShipped, im.shipPastUnits
 	}
@@ -185,8 +186,8 @@ func (im *importer) applyPastDocument(p *Parked) error {
 		return err
 	}
 	sum.emit()
-	if p.Kind == kindReturned {
-		im.returnBooker.countReturn(im.c, p, im.head.Currency, trade.ListPositiveGoods(changed))
+	if p.Kind == kindCancelled {
+		money.NoteCancellation(im.level, im.rows, changed, changed)
 	} else if p.Kind == kindShipped && policy.CountsSales(im.c, im.Policies) {
 		im.reporter.countShipment(p.Time, sent, changed, 1)
 	}
@@ -266,13 +267,16 @@ func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error
 	return units, nil
 }
 
-func (im *importer) returnPastUnits(l *Line, units int64, p *Parked) (int64, error) {
-	if err := im.returns.checkReturn(l, units, p.Time); err != nil {
-		return 0, err
+func (im *importer) returnPastLines(p *Parked, given []event.Line) error {
+	lines := make([]Line, len(given))
+	for i, g := range given {
+		lines[i], _ = im.rows.ReadLine(g.Line)
+		if err := im.returns.checkReturn(&lines[i], g.Quantity, p.Time); err != nil {
+			return err
+		}
+		im.reportPastDemand(&lines[i], p.Location, -g.Quantity, 0)
 	}
-	l.Returned += units
-	im.reportPastDemand(l, p.Location, -units, 0)
-	return units, nil
+	return im.returns.bookRefund(p, lines, given, false)
 }
 
 func (im *importer) reportPastDemand(l *Line, location string, units, demands int64) {

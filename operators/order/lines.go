@@ -24,7 +24,7 @@ type lineMatcher struct {
 
 // matchLines returns the order lines that an event names, or all, in row order, with the event's
 // version of each. There, quantity 0 means all that is left, and the price defaults to the
-// order's.
+// order's, except in a return.
 func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
 		n := lm.rows.CountLines()
@@ -70,7 +70,7 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 		if given[i].Decimals != l.Decimals {
 			return nil, nil, operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", l.Line, given[i].Decimals, l.Decimals)
 		}
-		if given[i].UnitPrice == 0 {
+		if given[i].UnitPrice == 0 && p.Kind != kindReturned {
 			given[i].UnitPrice = l.UnitPrice
 		}
 		lines = append(lines, l)

@@ -172,8 +172,23 @@ const kindNotice = intake.KindNotice
 // factPlaced is the kind of fact for units that an edit adds.
 const factPlaced = "order.placed"
 
+// notifyRefund reports returned lines with what was paid back, which need not be a multiple of their units.
+func (nt *notifier) notifyRefund(p *Parked, goods []GoodsLine) {
+	notice := *p
+	notice.Kind, notice.Lines = kindNotice+"return.received", nil
+	var amounts []state.Decimal
+	for _, g := range goods {
+		if !g.IsEmpty() {
+			notice.Lines = append(notice.Lines, event.Line{Line: g.Line, SKU: g.SKU, Quantity: max(1, g.Quantity), Decimals: g.Decimals})
+			amounts = append(amounts, g.Amount)
+		}
+	}
+	nt.emitFacts(&notice, amounts...)
+}
+
 // emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
-func (nt *notifier) emitFacts(p *Parked) {
+// If there are amounts, they replace those of the lines.
+func (nt *notifier) emitFacts(p *Parked, amounts ...state.Decimal) {
 	if !nt.head.Known || nt.hasOutlivedBuyer(p.Time) {
 		return
 	}
@@ -196,7 +211,11 @@ func (nt *notifier) emitFacts(p *Parked) {
 		}
 		if !f.IsJoined() {
 			f.ID += operators.RowKey(strconv.FormatInt(lines[0].Line, 10))
-			f.NarrowTo(nt.itemOf(&lines[0]))
+			amount := event.LineAmount(&lines[0])
+			if len(amounts) > 0 {
+				amount, amounts = amounts[0], amounts[1:]
+			}
+			f.NarrowTo(nt.itemAt(&lines[0], amount))
 		}
 		if f.IsJoined() || lines[0].Quantity != 0 {
 			out.Emit(nt.c, to, e)
@@ -229,7 +248,11 @@ func (nt *notifier) joinLines(f *event.Fact, lines []event.Line) {
 }
 
 func (nt *notifier) itemOf(l *event.Line) event.FactItem {
-	return event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), nt.Products.Get(nt.c, l.SKU))
+	return nt.itemAt(l, event.LineAmount(l))
+}
+
+func (nt *notifier) itemAt(l *event.Line, amount state.Decimal) event.FactItem {
+	return event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), amount, nt.Products.Get(nt.c, l.SKU))
 }
 
 // hasOutlivedBuyer reports whether a past order would have forgotten its buyer by a time, had it come as a live event.

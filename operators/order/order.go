@@ -81,6 +81,9 @@ func (o *Allocation) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
+	if o.head.ReadExtras().WithoutStock && o.head.State == Decided {
+		o.settleDiscounts()
+	}
 	if o.head.ReadExtras().Credited && o.head.State == Decided {
 		o.reporter.stateSale()
 	}

@@ -3,8 +3,10 @@ package order
 import (
 	"cmp"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
@@ -16,8 +18,8 @@ import (
 const (
 	CodeReturnExceeds = trade.CodeReturnExceeds // more than was shipped or sold and has not come back
 	CodeReturnLate    = trade.CodeReturnLate    // after the product's return days
-	// Dead letter: The location does not take returns.
-	// Remedy: Set its `takes_returns` and redrive.
+	// Dead letter: Below feature level 7, the location does not take returns.
+	// Remedy: Redrive at level 7, which books the return and raises an alert.
 	CodeNoReturns = "returns_not_taken"
 
 	// Dead letter: A return names both an order and a receipt. See
@@ -29,8 +31,8 @@ const (
 	CodeDayInvalid = "day_invalid"
 )
 
-// receiveReturn takes goods back, at any place that takes returns, whatever channel
-// they were sold in.
+// receiveReturn takes goods back, at any place, whatever channel they were sold in. They are there, so a rule
+// that they break is no reason to refuse them: their SKU raises an alert.
 func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived) error {
 	if err := cmp.Or(
 		event.CheckName("document", e.Document),
@@ -39,7 +41,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	); err != nil {
 		return err
 	}
-	if l := o.Locations.Get(c, e.Location); l != nil && !l.TakesReturns {
+	if l := o.Locations.Get(c, e.Location); l != nil && !l.TakesReturns && c.Level() < feature.LateReturns {
 		return operators.Rejectf(CodeNoReturns, "location %s", e.Location)
 	}
 	switch {
@@ -48,7 +50,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	case e.Order != "":
 		return o.applyOrPark(c, newReturn(c, e))
 	}
-	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), trade.ReadLoneRefund(c.Level(), e.Lines))
+	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), trade.ReadLoneRefund(c.Level(), e.Lines), 0)
 }
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
@@ -68,6 +70,7 @@ type returnBooker struct {
 	Statistics  operators.Out[event.StatisticAdded]
 	Locations   operators.Broadcast[event.Location]
 	Products    operators.Broadcast[event.Product]
+	Policies    operators.Broadcast[event.Policy]
 }
 
 // claimReturn asks a return's receipt what comes back. The document is recorded only with the answer, so that
@@ -117,15 +120,18 @@ func (rb *returnBooker) bookAnswer(c operators.Context, e *ReturnMatched) error 
 		return nil
 	}
 	p := newReturn(c, &e.Return)
-	if len(e.Goods) == 0 {
-		return rb.returnWithoutOrder(c, p, trade.ReadEarlyRefund(c, rb.Products, p.Lines))
+	switch {
+	case len(e.Goods) > 0:
+		p.Currency = e.Currency
+		return rb.bookReturn(c, p, e.Goods, e.Sold)
+	case e.Sold != 0: // only the time of the receipt is left, so it is not on its way
+		return rb.returnWithoutOrder(c, p, trade.ReadLoneRefund(c.Level(), p.Lines), e.Sold)
 	}
-	p.Currency = e.Currency
-	return rb.bookReturn(c, p, e.Goods)
+	return rb.returnWithoutOrder(c, p, trade.ReadEarlyRefund(c, rb.Products, p.Lines), e.FindDayEnd())
 }
 
 // returnWithoutOrder books a return whose key is its own document or an unknown order. In lines, only discounts are negative.
-func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, lines []event.Line) error {
+func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, lines []event.Line, sold state.Time) error {
 	if p.Currency != "" {
 		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
@@ -139,11 +145,11 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, lines
 	for _, l := range trade.ListResolved(resolved, lines) {
 		goods = append(goods, trade.NewGoodsLine(l))
 	}
-	return rb.bookReturn(c, p, goods)
+	return rb.bookReturn(c, p, goods, sold)
 }
 
-// bookReturn moves the goods of a return that no order knows of, unless it is a repeat.
-func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []GoodsLine) error {
+// bookReturn moves the goods of a return that no order knows of, unless it is a repeat. sold is 0 if it names no sale.
+func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []GoodsLine, sold state.Time) error {
 	row, used := rb.documentLog.FindReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
@@ -159,6 +165,7 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []Goods
 		for ; n == 0 || n < len(rest) && rest[0].Bundle != "" && rest[n].Bundle == rest[0].Bundle; n++ {
 			named.Quantity += rest[n].Quantity
 		}
+		m.IsLate = sold != 0 && c.Level() >= feature.LateReturns && trade.IsLate(c, rb.Products, rb.Policies, named.SKU, sold, c.EventTime())
 		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.TakeEPCs(&named))
 		rest = rest[n:]
 	}
@@ -168,9 +175,9 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []Goods
 }
 
 // moveBack moves a line's goods to the place that received them.
-func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, number string, epcs trade.ReturnedEPCs) {
+func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, isLate bool, epcs trade.ReturnedEPCs) {
 	rb.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
-		SKU: l.SKU, Kind: "return", Document: number, Line: l.Line,
+		SKU: l.SKU, Kind: "return", Document: c.Key() + "/" + p.Document, Line: l.Line, IsLate: isLate,
 		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.TakeEPCs(l),
 	})
 }
@@ -189,58 +196,73 @@ type orderReturns struct {
 	Policies operators.Broadcast[event.Policy]
 }
 
-// applyReturn takes goods of an order back: at most what was shipped and has
-// not come back, within the product's return days.
+// applyReturn takes goods of an order back: at most what was shipped and has not come back.
 func (rt *orderReturns) applyReturn(p *Parked) error {
 	lines, given, err := rt.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}
-	sum := rt.totals.newTotal(trade.OutcomeReturned)
 	epcs := trade.GroupEPCs(p.Tags)
-	var changed []event.Line
 	for i := range lines {
 		l := &lines[i]
 		if err := rt.checkReturn(l, given[i].Quantity, p.Time); err != nil {
 			return err
 		}
-		l.Returned += given[i].Quantity
-		rt.noteRefund(l, &given[i], p.Currency)
-		sum.addLine(given[i].Quantity, given[i].UnitPrice, l.Decimals)
-		changed = l.AppendNotice(changed, given[i].Quantity, given[i].UnitPrice)
-		rt.rows.SetLine(l)
 		if !l.WithoutStock {
-			rt.returnBooker.moveBack(rt.c, p, &event.Line{Line: l.Line, SKU: l.SKU, Quantity: given[i].Quantity}, rt.c.Key()+"/"+p.Document, epcs)
+			rt.returnBooker.moveBack(rt.c, p, &given[i], rt.isLate(l, p.Time), epcs)
 		}
 	}
-	if err := trade.CheckMatchedWorth(rt.level, given); err != nil {
+	return rt.bookRefund(p, lines, given, true)
+}
+
+// bookRefund notes lines as returned, and tells totals, reports and the buyer what is paid back.
+func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, isLive bool) error {
+	var listed []event.Line // at the stated prices, or else at the order's
+	sum := rt.totals.newTotal(trade.OutcomeReturned)
+	for i, g := range given {
+		price := cmp.Or(g.UnitPrice, lines[i].UnitPrice)
+		listed = lines[i].AppendNotice(listed, g.Quantity, price)
+		sum.addLine(g.Quantity, price, lines[i].Decimals)
+	}
+	if err := trade.CheckMatchedWorth(rt.level, listed); err != nil {
 		return err
 	}
-	sum.emit()
-	rt.reporter.observeRefund(changed)
-	rt.returnBooker.countReturn(rt.c, p, rt.head.Currency, trade.ListPositiveGoods(changed))
-	return rt.notifier.notifyCustomer(p, "return.received", changed)
+	goods := money.TakeBack(rt.level, rt.rows, lines, given, p.Currency)
+	spreads := rt.level >= feature.SpreadDiscounts
+	if spreads {
+		trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
+	} else {
+		sum.emit()
+	}
+	if isLive {
+		rt.reporter.observeRefund(listed)
+	}
+	rt.returnBooker.countReturn(rt.c, p, rt.head.Currency, goods)
+	if !spreads {
+		return rt.notifier.notifyCustomer(p, "return.received", listed)
+	}
+	rt.notifier.notifyRefund(p, goods)
+	return nil
 }
 
 func (rt *orderReturns) checkReturn(l *Line, units int64, at state.Time) error {
+	if l.UnitPrice < 0 && rt.level >= feature.SpreadDiscounts && l.Shipped+l.Cancelled > 0 { // several returns may each name a part of it
+		return nil
+	}
 	if left := l.Shipped - l.Returned; units > left {
 		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
 	}
-	if l.ShippedAt == rt.head.Placed && rt.head.ReadExtras().Imported == ImportedOpen { // nobody has said when it left
-		return nil
-	}
-	if days := trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
-		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
+	if rt.level < feature.LateReturns && rt.isLate(l, at) {
+		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU))
 	}
 	return nil
 }
 
-// noteRefund remembers if only part of the price of a line, or of a discount, is taken back with its units.
-func (rt *orderReturns) noteRefund(l *Line, returned *event.Line, currency string) {
-	price := min(max(returned.UnitPrice, min(0, l.UnitPrice)), max(0, l.UnitPrice))
-	if rt.head.ReadExtras().Credited && price != l.UnitPrice && cmp.Or(currency, rt.head.Currency) == rt.head.Currency {
-		rt.head.EditExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
+func (rt *orderReturns) isLate(l *Line, at state.Time) bool {
+	if l.ShippedAt == rt.head.Placed && rt.head.ReadExtras().Imported == ImportedOpen { // nobody has said when it left
+		return false
 	}
+	return trade.IsLate(rt.c, rt.Products, rt.Policies, l.SKU, l.ShippedAt, at)
 }
 
 func (rb *returnBooker) countReturn(c operators.Context, p *Parked, currency string, goods []GoodsLine) {

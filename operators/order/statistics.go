@@ -3,27 +3,35 @@ package order
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/state"
 )
 
 // This file sends shipments to the daily sums that reports read, and destinations to those who forecast demand.
 
 // newStatisticItem counts units of a line, or with a sign of -1 takes them back. A discount has no units.
-func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
+func newStatisticItem(spread *money.Spread, l *Line, units, sign int64) event.StatisticItem {
 	item := event.StatisticItem{SKU: l.SKU, Amount: state.Decimal(sign) * event.Amount(l.UnitPrice, units, l.Decimals)}
 	if l.UnitPrice >= 0 {
 		item.Count = sign * event.WholeUnits(units, l.Decimals)
+	}
+	if spread != nil {
+		item.Amount += spread.CountParcel(l.Line, units, sign)
 	}
 	return item
 }
 
 // countShipment counts a parcel, or with a sign of -1 its void. Goods count where they have left. Of lines, it takes
-// only fees and discounts, which have no fulfiller.
+// only fees, which have no fulfiller, and the discounts that are not spread.
 func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
 	locations, items := []string{""}, map[string][]event.StatisticItem{}
+	spread := money.Load(rp.level, rp.rows)
 	for _, sent := range lines {
 		if l, _ := rp.rows.ReadLine(sent.Line); l.WithoutStock {
-			items[""] = append(items[""], newStatisticItem(&l, sent.Quantity, sign))
+			item := newStatisticItem(spread, &l, sent.Quantity, sign)
+			if spread == nil || l.UnitPrice >= 0 {
+				items[""] = append(items[""], item)
+			}
 		}
 	}
 	for _, sent := range goods {
@@ -32,13 +40,17 @@ func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, line
 			if items[p.Location] == nil && (p.Location != "" || rp.level < feature.UnplacedShipments) {
 				locations = append(locations, p.Location)
 			}
-			items[p.Location] = append(items[p.Location], newStatisticItem(&l, p.Quantity, sign))
+			items[p.Location] = append(items[p.Location], newStatisticItem(spread, &l, p.Quantity, sign))
 		}
 	}
 	for _, location := range locations {
-		s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: rp.head.Location, Channel: rp.head.Channel, Currency: rp.head.Currency}
-		s.EmitItems(rp.c, rp.Statistics, at, items[location]...)
+		rp.countSales(at, location, items[location]...)
 	}
+}
+
+func (rp *reporter) countSales(at state.Time, location string, items ...event.StatisticItem) {
+	s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: rp.head.Location, Channel: rp.head.Channel, Currency: rp.head.Currency}
+	s.EmitItems(rp.c, rp.Statistics, at, items...)
 }
 
 // reportDemand tells the destination's catchment of an online order, served or not.

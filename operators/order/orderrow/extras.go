@@ -32,6 +32,8 @@ type Extras struct {
 	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
+
+	Discounts *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.

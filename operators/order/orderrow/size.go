@@ -88,6 +88,9 @@ func (h *Head) MostBytes() int {
 	}
 	if x := h.Extras; x != nil {
 		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred) + len(x.LocationGroup)
+		if x.Discounts != nil {
+			n += maxDiscountsBytes
+		}
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()

@@ -19,7 +19,7 @@ func (o *Sales) Lists() []operators.List {
 	}}
 }
 
-// SaleItem is a till's receipt in a list. Its lines are known until its return period ends.
+// SaleItem is a till's receipt in a list. Its lines are known for as long as they are kept for returns.
 type SaleItem struct {
 	Receipt  string        `v:"receipt"`
 	Time     state.Time    `v:"time"`

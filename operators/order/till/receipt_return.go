@@ -46,11 +46,11 @@ type ReturnMatched struct {
 	Sold state.Time `v:"sold" since:"feature.LateReturns" rare:"true"` // 0 if the receipt is unknown
 }
 
-// FindSaleTime returns from when the return period counts. For a receipt that is unknown, as old ones are, that is
-// when its day has ended in every time zone.
-func (e *ReturnMatched) FindSaleTime() state.Time {
+// FindDayEnd returns when the day that the return names has ended in every time zone. It stands for the time of a
+// receipt that is unknown, as old ones are.
+func (e *ReturnMatched) FindDayEnd() state.Time {
 	day, _ := reference.ParseDay(e.Return.ReceiptDay)
-	return cmp.Or(e.Sold, state.Time(day+1)*state.Day+12*state.Hour)
+	return state.Time(day+1)*state.Day + 12*state.Hour
 }
 
 func refuseReturn(e *ReturnClaimed, code string) (string, *ReturnMatched) {

@@ -1,0 +1,115 @@
+package money
+
+import (
+	"cmp"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// TakeBack notes units of an order's lines as returned, and says what is paid back for each. given has the
+// return's version of each line, with a price of 0 if it states none.
+func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, currency string) []trade.GoodsLine {
+	isPriced := cmp.Or(currency, rows.Head.Currency) == rows.Head.Currency // prices in another currency are not used
+	var goods []trade.GoodsLine
+	var unrefunded state.Decimal
+	if level < feature.SpreadDiscounts {
+		goods, unrefunded = priceLegacyRefund(lines, given, isPriced)
+	} else {
+		goods, unrefunded = priceRefund(Load(level, rows), lines, given, isPriced)
+	}
+	for i, l := range lines {
+		l.Returned += countTaken(&l, &given[i])
+		rows.SetLine(&l)
+	}
+	if unrefunded != 0 && rows.Head.ReadExtras().Credited {
+		rows.Head.EditExtras().Unrefunded += unrefunded
+	}
+	return goods
+}
+
+// countTaken allows for a discount line, of which each return may name a part.
+func countTaken(l *orderrow.Line, given *event.Line) int64 {
+	return min(given.Quantity, l.Shipped-l.Returned)
+}
+
+// newGoodsLine returns units of a line at the stated price, or else at the order's.
+func newGoodsLine(l *orderrow.Line, given event.Line) trade.GoodsLine {
+	given.UnitPrice, given.Decimals = cmp.Or(given.UnitPrice, l.UnitPrice), l.Decimals
+	return trade.NewGoodsLine(event.ResolvedLine{Line: given, WithoutStock: l.WithoutStock})
+}
+
+// priceRefund also returns by how much less than the ordered prices the credit falls. s is nil without a discount.
+func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced bool) (_ []trade.GoodsLine, unrefunded state.Decimal) {
+	back := make([]trade.RefundLine, len(lines))
+	for i, g := range given {
+		l := &lines[i]
+		if isDiscount(l) { // it is no goods, whatever its sign
+			g.UnitPrice = min(g.UnitPrice, -g.UnitPrice)
+		}
+		back[i] = trade.RefundLine{GoodsLine: newGoodsLine(l, g), IsPriced: g.UnitPrice != 0}
+		if !isPriced {
+			back[i].Amount, back[i].IsPriced = 0, false
+		}
+		unrefunded += event.Amount(l.UnitPrice, l.Returned+countTaken(l, &g), l.Decimals) - event.Amount(l.UnitPrice, l.Returned, l.Decimals)
+	}
+	if s != nil {
+		unrefunded -= s.payBack(back)
+	} else {
+		unrefunded -= payBackPlain(lines, back)
+	}
+	return trade.ListGoods(back), unrefunded
+}
+
+// payBackPlain needs none of the order's other lines.
+func payBackPlain(lines []orderrow.Line, back []trade.RefundLine) (credit state.Decimal) {
+	basket := make(trade.Basket, len(lines))
+	for i := range lines {
+		basket[i], back[i].Item = newItem(&lines[i]), i
+	}
+	basket.SpreadDiscounts()
+	return basket.PayBack(new(trade.Reclaimed), back)
+}
+
+func (s *Spread) payBack(back []trade.RefundLine) (credit state.Decimal) {
+	for i := range back {
+		back[i].Item = s.positions[back[i].Line]
+	}
+	for i := range s.lines {
+		if isDiscount(&s.lines[i]) { // one that was cancelled is still the order's, and not the return's own
+			s.sold[i] = s.ordered[i]
+		}
+	}
+	reclaimed := s.readReclaimed()
+	credit = s.sold.PayBack(&reclaimed, back)
+	s.row.Reclaimed = &reclaimed
+	s.storeRow()
+	return credit
+}
+
+// readReclaimed allows for the returns of earlier levels, which took back only what they stated.
+func (s *Spread) readReclaimed() trade.Reclaimed {
+	if s.row.Reclaimed != nil {
+		return *s.row.Reclaimed
+	}
+	_, due := s.sold.SumShares()
+	unrefunded := s.head.ReadExtras().Unrefunded
+	named := max(0, s.sumBooked(countReturned)+min(0, unrefunded))
+	return trade.Reclaimed{Taken: named, Named: named, Priced: min(max(0, unrefunded), due)}
+}
+
+// priceLegacyRefund takes each line by itself.
+func priceLegacyRefund(lines []orderrow.Line, given []event.Line, isPriced bool) (goods []trade.GoodsLine, unrefunded state.Decimal) {
+	for i, g := range given {
+		l := &lines[i]
+		goods = append(goods, newGoodsLine(l, g))
+		price := min(max(cmp.Or(g.UnitPrice, l.UnitPrice), min(0, l.UnitPrice)), max(0, l.UnitPrice))
+		if isPriced {
+			unrefunded += event.Amount(l.UnitPrice-price, g.Quantity, l.Decimals)
+		}
+	}
+	return goods, unrefunded
+}

@@ -1,0 +1,130 @@
+package money
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// Spread is where an order's discounts are, as its lines stood when it was loaded.
+type Spread struct {
+	head      *orderrow.Head
+	lines     []orderrow.Line // as a receipt would list them
+	positions map[int64]int   // by line number
+	ordered   trade.Basket    // as if all units were sold
+	sold      trade.Basket    // with the discounts that are left
+
+	row               orderrow.Discounts // a copy; see [Spread.storeRow]
+	cancelled, failed state.Decimal      // the discounts that have lapsed with such units
+}
+
+// Load returns nil for an order that has never had both goods and a discount.
+func Load(level uint8, rows *orderrow.Rows) *Spread {
+	x := rows.Head.ReadExtras()
+	if !x.WithoutStock || level < feature.SpreadDiscounts {
+		return nil
+	}
+	lines := rows.ListLines(nil)
+	isGoods := func(l *orderrow.Line) bool { return !isDiscount(l) }
+	if x.Discounts == nil && !(slices.ContainsFunc(lines, isDiscount) && slices.ContainsFunc(lines, isGoods)) {
+		return nil
+	}
+	s := &Spread{head: rows.Head, positions: make(map[int64]int, len(lines))}
+	slices.SortStableFunc(lines, func(a, b *orderrow.Line) int { return cmp.Compare(a.DescribeSent().Line, b.DescribeSent().Line) })
+	for i, l := range lines {
+		s.lines, s.ordered = append(s.lines, *l), append(s.ordered, newItem(l))
+		s.positions[l.Line] = i
+	}
+	if x.Discounts != nil {
+		s.row = *x.Discounts
+	}
+	s.ordered.SpreadDiscounts()
+	s.spreadRest(s.deductLapsed())
+	return s
+}
+
+func isDiscount(l *orderrow.Line) bool { return l.UnitPrice < 0 }
+
+// newItem leaves out the units that a substitute has replaced, so that it takes over their part of the discounts.
+func newItem(l *orderrow.Line) trade.Item {
+	line := event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity - l.Substituted, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
+	item := trade.Item{Line: line, Sold: l.CountSold(), Returned: l.Returned}
+	if l.Bundle != nil {
+		item.Bundle = l.Bundle.SKU
+	}
+	return item
+}
+
+// deductLapsed finds the discounts that have lapsed, and returns the rest. The units of a line count in the order
+// sold, expired, failed, cancelled.
+func (s *Spread) deductLapsed() (rest state.Decimal) {
+	var expired, failed, cancelled state.Decimal
+	for i := range s.lines {
+		l, item := &s.lines[i], &s.ordered[i]
+		expired += item.DiscountOf(item.Sold, l.Expired)
+		failed += item.DiscountOf(item.Sold+l.Expired, l.Failed)
+		cancelled += item.DiscountOf(l.Quantity-l.Cancelled, l.Cancelled)
+	}
+	// An edit may have taken cancelled units off the order, and with them what their cancellation had said.
+	named := s.sumBooked(countCancelled)
+	s.row.Kept, s.row.Waived = min(s.row.Kept, named), min(s.row.Waived, cancelled)
+
+	rest = s.ordered.SumDiscounts()
+	s.cancelled = min(rest, max(cancelled-s.row.Waived, named-s.row.Kept))
+	rest -= s.cancelled
+	s.failed = min(rest, max(failed, s.sumBooked(countFailed)))
+	return max(0, rest-s.failed-expired)
+}
+
+// spreadRest gives the sold units the discounts that are left. These are their own shares, unless a cancellation
+// has taken more or less than those of its goods.
+func (s *Spread) spreadRest(rest state.Decimal) {
+	s.sold = s.ordered
+	if own, _ := s.ordered.SumShares(); own == rest {
+		return
+	}
+	remaining := slices.Clone(s.ordered)
+	for i := range remaining {
+		remaining[i].Quantity = remaining[i].Sold
+	}
+	remaining.SpreadDiscounts()
+	standing, _ := remaining.SumShares()
+	weights := make([]state.Decimal, len(remaining))
+	for i, l := range remaining {
+		weights[i] = l.PriceOf(0, l.Sold)
+		if standing > 0 { // the discount lines that still stand say which goods they are for
+			weights[i] = l.DiscountOf(0, l.Sold)
+		}
+	}
+	for i, share := range trade.Divide(rest, weights) {
+		remaining[i].Paid = remaining[i].PriceOf(0, remaining[i].Sold) - share
+	}
+	s.sold = remaining
+}
+
+func countCancelled(l *orderrow.Line) int64 { return l.Cancelled }
+func countFailed(l *orderrow.Line) int64    { return l.Failed }
+func countShipped(l *orderrow.Line) int64   { return l.Shipped }
+func countReturned(l *orderrow.Line) int64  { return l.Returned }
+
+// sumBooked returns what some units of the discount lines themselves are booked with, as a positive amount.
+func (s *Spread) sumBooked(count func(*orderrow.Line) int64) (sum state.Decimal) {
+	for i := range s.lines {
+		if l := &s.lines[i]; isDiscount(l) {
+			sum -= event.Amount(l.UnitPrice, count(l), l.Decimals)
+		}
+	}
+	return sum
+}
+
+// storeRow writes the working copy into the head, unless there has never been anything to remember.
+func (s *Spread) storeRow() {
+	if s.head.ReadExtras().Discounts != nil || s.row != (orderrow.Discounts{}) {
+		s.head.EditExtras().Discounts = new(s.row)
+	}
+}
