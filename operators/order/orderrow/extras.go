@@ -36,9 +36,10 @@ type Extras struct {
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
 
-	WasOverdue bool  `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
-	Move       *Move `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
-	Hold       *Hold `v:"hold" since:"feature.Interventions" rare:"true"`
+	WasOverdue bool       `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
+	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
+	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
+	Discounts  *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
