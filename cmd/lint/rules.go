@@ -69,6 +69,7 @@ var layers = []struct {
 	{"operators/order/orderrow", []string{"state", "operators", "operators/event", "operators/order/explanation", "operators/order/intake", "operators/order/sourcing", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/deadline", []string{"state", "operators", "operators/event", "operators/reference", "operators/order/orderrow", "operators/order/sourcing"}},
 	{"operators/order/consignment", []string{"state", "operators", "operators/event", "operators/order/intake", "operators/order/orderrow", "operators/order/trade"}},
+	{"operators/order/couponuse", []string{"state", "operators", "operators/event", "operators/order/intake", "operators/order/orderrow"}},
 	{"operators/order/importmark", []string{"state", "operators", "operators/event", "operators/identity", "operators/order/intake", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/money", []string{"state", "operators/event", "operators/order/orderrow", "operators/order/trade"}},
 	{"operators/order/till", []string{"state", "operators", "operators/event", "operators/identity", "operators/policy", "operators/reference", "operators/order/terms", "operators/order/trade", "operators/rehearsal", "operators/order/importmark"}},

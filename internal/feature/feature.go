@@ -217,8 +217,11 @@ const (
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
+	CaseLapse         = 7 // a service case lapses when its customer stays silent
+	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
+	Exchanges         = 7 // an exchange is found from a contact's order, and products may list their sizes
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
 	FoundingLevel     = 7 // a cluster knows that it was founded at this level or later, and then has other built-in policies
@@ -233,6 +236,8 @@ const (
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	OffAnswers        = 7 // an event for a feature that is off gets an answer that says so
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
+	RepeatGoods       = 7 // goods that are bought again and again do not rest after a purchase
+	ServingStaff      = 7 // the contacts of an agent who signs out are routed again, and an agent is nobody's store associate
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	ShipToStore       = 7 // a pickup may be shipped to its store from elsewhere
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount
@@ -245,5 +250,6 @@ const (
 	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
 	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
+	WelcomeOnce       = 7 // an action may be offered once per customer, as the built-in welcome is
 	WideSums          = 7 // sums of money and units do not wrap
 )

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
+	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
@@ -111,6 +112,10 @@ type Allocation struct {
 	Alert           operators.Out[event.StockAlert]      `name:"stock.alert" topic:"alerts" since:"feature.Deadlines"`
 	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.Deadlines"` // key decision id
 	misses          operators.Table[deadline.Miss]       `name:"misses" lifetime:"Lifetime"`
+	// For coupons.
+	CouponUsed operators.In[event.CouponUse]                         `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
+	Coupons    couponuse.Book                                        `opts:"part"`
+	fateQuery  operators.Query[operators.NoQuestion, couponuse.Fate] `name:"fate" call:"answerFate"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`
