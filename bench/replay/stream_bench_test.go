@@ -20,6 +20,7 @@ var streamLoads = []eventLoad{
 	streamLoad("count", retail.TopicStock, 1000, 2*shopSKUs*shopPlaces, newCounts),
 	streamLoad("sale", retail.TopicSales, 20, 60_000, newSales),
 	streamLoad("credited", retail.TopicSales, 20, 60_000, newSales).withCredit(),
+	newShipmentLoad(),
 	streamLoad("read", retail.TopicRFID, 200, 30_000, newReads),
 	streamLoad("link", retail.TopicIdentities, 200, 10_000, newLinks).afterViews(visitors / 2),
 	{name: "single", topic: retail.TopicSales, skus: shopSKUs, places: shopPlaces, perEntry: 1, interval: state.Millisecond, warmup: 50_000,
@@ -37,6 +38,22 @@ const (
 func streamLoad(name, topic string, perSecond, warmup int, newEvents func() eventMaker) eventLoad {
 	return eventLoad{name: name, topic: topic, skus: shopSKUs, places: shopPlaces, perEntry: linesPerEntry, interval: state.Second / state.Time(perSecond),
 		warmup: warmup, prepare: (*machine).describeShop, newEvents: newEvents}
+}
+
+// newShipmentLoad ships the orders that its warm-up has placed.
+func newShipmentLoad() eventLoad {
+	const orders = 20_000
+	load := streamLoad("shipment", retail.TopicSales, 20, orders+orders/2, func() eventMaker {
+		newOrder := orderLoad{skus: shopSKUs, lines: 1}.newOrders()
+		return func(n int) (string, state.Visitable) {
+			if n < orders {
+				return newOrder(n)
+			}
+			return "order.shipped", &event.OrderShipped{Order: "o" + strconv.Itoa(1e8+n-orders), Document: "1"}
+		}
+	})
+	load.maxEvents = orders / 2
+	return load
 }
 
 // describeShop adds a product for each SKU, and at each place a beacon for each zone and a reader in the fitting room.
