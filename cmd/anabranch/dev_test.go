@@ -202,12 +202,10 @@ func TestDevOnKafka(t *testing.T) {
 func TestDevDeadLetters(t *testing.T) {
 	d := process.StartDev(t, "--no-sample")
 	now := time.Now().UTC().Format(time.RFC3339Nano)
-	place := func(id string, takes bool) string {
-		return fmt.Sprintf(`{"id":%q,"source":"erp","type":"location","time":%q,"location":"kiosk","kind":"store","channel":"own_store","takes_returns":%v}`, id, now, takes)
+	stock := func(kind string) string {
+		return fmt.Sprintf(`{"id":%[1]q,"source":"erp","type":%[1]q,"time":%q,"document":"B-1","location":"kiosk","sku":"mug-1","quantity":1}`, kind, now)
 	}
-	d.Submit(place("l-1", false))
-	d.Submit(fmt.Sprintf(`{"id":"r-1","source":"pos","type":"return.received","time":%q,"document":"B-1","channel":"own_store","location":"kiosk","currency":"CNY",
-		"lines":[{"line":1,"sku":"mug-1","quantity":1,"unit_price":"9.00"}]}`, now))
+	d.Submit(stock("stock.released"))
 	var list struct {
 		DeadLetters []struct{ ID, Code, Type string } `json:"dead_letters"`
 	}
@@ -215,16 +213,17 @@ func TestDevDeadLetters(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &list); err != nil || code != ui.ExitOK {
 		t.Fatalf("dead-letters list = %d: %s", code, out)
 	}
-	if len(list.DeadLetters) != 1 || list.DeadLetters[0].Code != "returns_not_taken" || list.DeadLetters[0].Type != "return.received" {
-		t.Fatalf("dead letters = %+v; want the return", list.DeadLetters)
+	if len(list.DeadLetters) != 1 || list.DeadLetters[0].Code != "not_withheld" || list.DeadLetters[0].Type != "stock.released" {
+		t.Fatalf("dead letters = %+v; want the release", list.DeadLetters)
 	}
 	code, out = d.RunCommand("dead-letters", "redrive", list.DeadLetters[0].ID)
-	again := regexp.MustCompile(`dead_letter +returns_not_taken +(\S+)`).FindStringSubmatch(out)
+	again := regexp.MustCompile(`dead_letter +not_withheld +(\S+)`).FindStringSubmatch(out)
 	if code != ui.ExitFailed || again == nil {
 		t.Fatalf("redrive before it is mended = %d: %s", code, out)
 	}
 	id := again[1]
-	d.Submit(place("l-2", true))
+	d.Submit(stock("stock.received"))
+	d.Submit(stock("stock.withheld"))
 	if code, out := d.RunCommand("dead-letters", "redrive", id); code != ui.ExitOK || !strings.Contains(out, "applied") {
 		t.Errorf("redrive after it is mended = %d: %s", code, out)
 	}
@@ -232,7 +231,7 @@ func TestDevDeadLetters(t *testing.T) {
 		t.Errorf("the dead letter is still there: %d: %s", code, out)
 	}
 	if code, out := d.RunCommand("get", "stock", "mug-1"); code != ui.ExitOK || !strings.Contains(out, "kiosk") {
-		t.Errorf("get stock = %d: %s; want the returned unit", code, out)
+		t.Errorf("get stock = %d: %s; want the released unit", code, out)
 	}
 }
 

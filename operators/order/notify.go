@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -173,13 +174,13 @@ const kindNotice = intake.KindNotice
 const factPlaced = "order.placed"
 
 // notifyRefund reports returned lines with what was paid back, which need not be a multiple of their units.
-func (nt *notifier) notifyRefund(p *Parked, goods []GoodsLine) {
+func (nt *notifier) notifyRefund(p *Parked, goods []trade.RefundLine) {
 	notice := *p
 	notice.Kind, notice.Lines = kindNotice+"return.received", nil
 	var amounts []state.Decimal
 	for _, g := range goods {
 		if !g.IsEmpty() {
-			notice.Lines = append(notice.Lines, event.Line{Line: g.Line, SKU: g.SKU, Quantity: max(1, g.Quantity), Decimals: g.Decimals})
+			notice.Lines = append(notice.Lines, event.Line{Line: g.Line, SKU: g.SKU, Quantity: g.CountUndone()})
 			amounts = append(amounts, g.Amount)
 		}
 	}
@@ -212,12 +213,12 @@ func (nt *notifier) emitFacts(p *Parked, amounts ...state.Decimal) {
 		if !f.IsJoined() {
 			f.ID += operators.RowKey(strconv.FormatInt(lines[0].Line, 10))
 			amount := event.LineAmount(&lines[0])
-			if len(amounts) > 0 {
-				amount, amounts = amounts[0], amounts[1:]
+			if amounts != nil {
+				amount = amounts[len(p.Lines)-len(lines)]
 			}
 			f.NarrowTo(nt.itemAt(&lines[0], amount))
 		}
-		if f.IsJoined() || lines[0].Quantity != 0 {
+		if f.IsJoined() || lines[0].Quantity != 0 || amounts != nil {
 			out.Emit(nt.c, to, e)
 		}
 		lines = lines[f.CountLines():]

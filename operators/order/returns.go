@@ -227,7 +227,8 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 	if err := trade.CheckMatchedWorth(rt.level, listed); err != nil {
 		return err
 	}
-	goods := money.TakeBack(rt.level, rt.rows, lines, given, p.Currency)
+	refund := money.TakeBack(rt.level, rt.rows, lines, given, p.Currency)
+	goods := trade.ListGoods(refund)
 	spreads := rt.level >= feature.SpreadDiscounts
 	if spreads {
 		trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
@@ -241,7 +242,7 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 	if !spreads {
 		return rt.notifier.notifyCustomer(p, "return.received", listed)
 	}
-	rt.notifier.notifyRefund(p, goods)
+	rt.notifier.notifyRefund(p, refund)
 	return nil
 }
 

@@ -13,6 +13,6 @@ import (
 func TestStories(t *testing.T) {
 	plan := storytest.BuildPlan(t, &ordering.Feature{})
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		operatortest.Run(t, path, &operatortest.Suite{Plan: plan, Print: map[string][]string{"stock.level": {}, "stock.alert": {}}})
+		operatortest.Run(t, path, &operatortest.Suite{Plan: plan, Print: map[string][]string{"stock.level": {}, "stock.alert": {"kind"}}})
 	})
 }

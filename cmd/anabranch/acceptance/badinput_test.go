@@ -108,13 +108,12 @@ func badInputs() []bad {
 		{code: "clock_behind", topic: "stock", document: count, old: `"time":"`, new: `"time":"` + at(-40*24*time.Hour) + `","was":"`},
 		{code: "missing_field", topic: "stock", document: stock("stock.adjusted", `"sku":"A","quantity":3`)},
 		{code: "document_missing", topic: "stock", document: stock("stock.transferred", `"sku":"A","location":"shop","to":"kiosk","quantity":1`), old: `,"document":"doc-`, new: `,"paper":"doc-`},
-		{code: "not_withheld", topic: "stock", document: stock("stock.released", `"sku":"A","location":"shop","pool":"store","quantity":3`)},
+		{code: "not_withheld", topic: "stock", document: stock("stock.released", `"sku":"A","location":"kiosk","pool":"store","quantity":1`)},
 		{code: "line_unknown", topic: "sales", document: about("order.cancelled", 1), old: `"line":1`, new: `"line":2`},
 		{code: "cancel_exceeds", topic: "sales", document: about("order.cancelled", 3)},
 		{code: "ship_exceeds", topic: "sales", document: func(id string) string { return after("order.shipped", id, "first", "ship-1", 9) }},
 		{code: "reject_exceeds", topic: "sales", document: about("order.rejected", 9)},
 		{code: "return_exceeds", topic: "sales", document: about("return.received", 4)},
-		{code: "returns_not_taken", topic: "sales", document: about("return.received", 1), old: `"shop"`, new: `"kiosk"`},
 	}
 }
 
@@ -235,11 +234,13 @@ func redrive(t *testing.T, d *process.Dev, s *shop, found map[string]letter) {
 		by[l.Code] = l
 	}
 	before := d.Status()
-	s.send("reference", location("kiosk", true))
+	for _, kind := range []string{"stock.received", "stock.withheld"} {
+		s.send("stock", envelope(kind, kind)+`"sku":"A","location":"kiosk","pool":"store","quantity":1,"document":"mend"}`)
+	}
 	s.flush()
 	settle(t, d, s.sent())
 
-	mended, left := by["returns_not_taken"], by["ship_exceeds"]
+	mended, left := by["not_withheld"], by["ship_exceeds"]
 	code, out := d.RunCommand("dead-letters", "redrive", mended.ID, "-o", "json")
 	if results := redriven(t, out); code != 0 || results[0].Outcome != "applied" {
 		t.Errorf("redrive of what was mended = %d: %s", code, out)
@@ -266,18 +267,18 @@ func redrive(t *testing.T, d *process.Dev, s *shop, found map[string]letter) {
 	var stock struct {
 		Places []struct {
 			Location string
-			OnHand   int64 `json:"on_hand"`
+			ATP      int64
 		}
 	}
 	if err := d.Get("/v1/stock/A", &stock); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range stock.Places {
-		if p.Location == "kiosk" && p.OnHand == 1 {
+		if p.Location == "kiosk" && p.ATP == 1 {
 			return
 		}
 	}
-	t.Errorf("stock = %+v; want the returned unit at the kiosk", stock)
+	t.Errorf("stock = %+v; want the released unit at the kiosk", stock)
 }
 
 type redriveResult struct{ ID, Outcome, Code string }

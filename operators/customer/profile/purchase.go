@@ -27,9 +27,17 @@ type Purchase struct {
 func purchaseOf(f *event.Fact, item *event.FactItem, amount state.Decimal) Purchase {
 	units := max(1, min(saturatingAbs(item.Quantity), maxUnits))
 	if f.Ordered != 0 {
+		if isPartOfUnit(f, item) {
+			units = 0
+		}
 		return Purchase{Day: dayOf(f.Ordered), Brand: item.Brand, Units: -units, Refunded: amount}
 	}
 	return Purchase{Day: dayOf(f.Time), Brand: item.Brand, Last: f.Time, Units: units, Spent: amount}
+}
+
+// isPartOfUnit reports whether a return is of weighed goods, of which the customer keeps as many whole units as before.
+func isPartOfUnit(f *event.Fact, item *event.FactItem) bool {
+	return item.Quantity == 0 && item.SKU != "" && f.Kind == "return.received" && f.Source == event.SourceAllocation
 }
 
 func (x *Purchase) compareKey(o *Purchase) int {

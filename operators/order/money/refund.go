@@ -12,9 +12,9 @@ import (
 
 // TakeBack notes units of an order's lines as returned, and says what is paid back for each. given has the
 // return's version of each line, with a price of 0 if it states none.
-func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, currency string) []trade.GoodsLine {
+func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, currency string) []trade.RefundLine {
 	isPriced := cmp.Or(currency, rows.Head.Currency) == rows.Head.Currency // prices in another currency are not used
-	var goods []trade.GoodsLine
+	var goods []trade.RefundLine
 	var unrefunded state.Decimal
 	if level < feature.SpreadDiscounts {
 		goods, unrefunded = priceLegacyRefund(lines, given, isPriced)
@@ -43,7 +43,7 @@ func newGoodsLine(l *orderrow.Line, given event.Line) trade.GoodsLine {
 }
 
 // priceRefund also returns by how much less than the ordered prices the credit falls. s is nil without a discount.
-func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced bool) (_ []trade.GoodsLine, unrefunded state.Decimal) {
+func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced bool) (_ []trade.RefundLine, unrefunded state.Decimal) {
 	back := make([]trade.RefundLine, len(lines))
 	for i, g := range given {
 		l := &lines[i]
@@ -61,7 +61,7 @@ func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced 
 	} else {
 		unrefunded -= payBackPlain(lines, back)
 	}
-	return trade.ListGoods(back), unrefunded
+	return back, unrefunded
 }
 
 // payBackPlain needs none of the order's other lines.
@@ -102,10 +102,10 @@ func (s *Spread) readReclaimed() trade.Reclaimed {
 }
 
 // priceLegacyRefund takes each line by itself.
-func priceLegacyRefund(lines []orderrow.Line, given []event.Line, isPriced bool) (goods []trade.GoodsLine, unrefunded state.Decimal) {
+func priceLegacyRefund(lines []orderrow.Line, given []event.Line, isPriced bool) (goods []trade.RefundLine, unrefunded state.Decimal) {
 	for i, g := range given {
 		l := &lines[i]
-		goods = append(goods, newGoodsLine(l, g))
+		goods = append(goods, trade.RefundLine{GoodsLine: newGoodsLine(l, g)})
 		price := min(max(cmp.Or(g.UnitPrice, l.UnitPrice), min(0, l.UnitPrice)), max(0, l.UnitPrice))
 		if isPriced {
 			unrefunded += event.Amount(l.UnitPrice-price, g.Quantity, l.Decimals)

@@ -109,7 +109,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 			o.notifyRefund(c, e, sale, row, &goods[i], p)
 		}
 	}
-	answer.Currency, answer.Goods = sale.currency, goods
+	answer.Currency, answer.Goods = sale.currency, trade.ListGoods(goods)
 	return nil
 }
 
@@ -177,11 +177,11 @@ func (o *Sales) storeReturned(c operators.Context, sale *storedSale) {
 }
 
 // notifyRefund sends the fact of a returned line to the receipt's case, which alone knows the buyer.
-func (o *Sales) notifyRefund(c operators.Context, e *ReturnClaimed, sale *storedSale, id string, l *trade.GoodsLine, p *event.Product) {
+func (o *Sales) notifyRefund(c operators.Context, e *ReturnClaimed, sale *storedSale, id string, l *trade.RefundLine, p *event.Product) {
 	msg := &event.ActivityRecorded{Fact: event.Fact{
 		Kind: "return.received", Time: c.EventTime(), Source: event.SourceAllocation, ID: operators.RowKey(e.Receipt, id, strconv.FormatInt(l.Line, 10)),
 		Channel: e.Channel, Location: e.Location, Currency: sale.currency, Receipt: e.Receipt, Ordered: sale.time,
 	}}
-	msg.Fact.NarrowTo(event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), l.Amount, p))
+	msg.Fact.NarrowTo(event.NewFactItem(l.SKU, l.CountUndone(), l.Amount, p))
 	o.Refunded.Emit(c, receiptCase(sale.time, c.Key()), msg)
 }

@@ -56,7 +56,7 @@ func newBasket(lines []event.Line, notes []LineNote) trade.Basket {
 }
 
 // takeLines returns the goods of a return, numbered anew, and the credit that they take back. It notes them as returned.
-func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (goods []trade.GoodsLine, credit state.Decimal, err error) {
+func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.RefundLine, credit state.Decimal, err error) {
 	s.basket = newBasket(s.lines, s.notes)
 	s.bySKU = s.basket.IndexGoods()
 	isPriced := e.Currency == "" || e.Currency == s.currency // prices in another currency are not used
@@ -68,7 +68,7 @@ func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (goods []tr
 	for i := range lines {
 		lines[i].Line = int64(i + 1)
 	}
-	return trade.ListGoods(lines), credit, err
+	return lines, credit, err
 }
 
 func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {

@@ -1,6 +1,9 @@
 package trade
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
 
 // This file says what a return pays back. A discount can come back with its goods, in a price that the return
 // states, or as a line of its own. A purchase remembers how much has, so that none comes back twice.
@@ -19,6 +22,13 @@ type RefundLine struct {
 	IsPriced  bool // the return states the amount of these goods
 
 	price, share state.Decimal // of its goods in the purchase: before discounts, and of the discounts
+	kept         int64         // the quantity of those goods that the buyer still has
+}
+
+// CountUndone returns how many whole units of the purchase the line undoes. Weighed goods are rounded up, so
+// their pieces would otherwise undo more than was bought.
+func (l *RefundLine) CountUndone() int64 {
+	return event.WholeUnits(l.kept+l.Quantity, l.Decimals) - event.WholeUnits(l.kept, l.Decimals)
 }
 
 func (l *RefundLine) isDiscount() bool { return l.Quantity == 0 }
@@ -66,6 +76,7 @@ func (b Basket) PayBack(r *Reclaimed, lines []RefundLine) (credit state.Decimal)
 func (l *Item) takeBack(back *RefundLine) {
 	back.price, back.share = l.PriceOf(l.Returned, back.Quantity), l.DiscountOf(l.Returned, back.Quantity)
 	l.Returned += back.Quantity
+	back.kept = l.Sold - l.Returned
 	if !back.IsPriced {
 		back.Amount = back.price
 	}

@@ -15,6 +15,8 @@ const names = new Map(
     discrepancy: "Stock differs from the book",
     out_of_stock: "Sold out",
     below_safety: "Running low",
+    return_late: "Returned late",
+    returns_not_taken: "Returned where none are taken",
     unsold_exit: "Unsold goods left the store",
     delivery_mismatch: "Delivery differs",
     price_diverges: "Prices differ",

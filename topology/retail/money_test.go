@@ -1,0 +1,174 @@
+package retail_test
+
+import (
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/state"
+)
+
+const halfOff = " bag@100 coat@100 promo@-100"
+
+// tellSteps begins at the released level if one of the steps is "upgrade".
+func tellSteps(t *testing.T, isOrder bool, steps string) *moneyShop {
+	level := uint64(feature.Newest)
+	if strings.Contains(steps, "upgrade") {
+		level = feature.SpreadDiscounts - 1
+	}
+	s := openMoneyShop(t, level, 1, isOrder)
+	for step := range strings.SplitSeq(steps, "; ") {
+		if step != "upgrade" {
+			s.tellStep(step)
+		} else if err := s.Raise(feature.Newest); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return s
+}
+
+func TestDiscountComesBackOnce(t *testing.T) {
+	for steps, returned := range map[string]state.Decimal{
+		"return bag":                                  50,
+		"return bag promo":                            0,
+		"return promo; return bag":                    0,
+		"return bag; return promo":                    0,
+		"return bag; return coat promo":               100,
+		"return bag; return coat; return promo":       100,
+		"return bag promo; return coat promo":         100,
+		"return bag promo@-20":                        80,
+		"return bag promo@-20; return coat":           100,
+		"return promo@-50; return bag":                50,
+		"return bag; return promo@-50":                50,
+		"return bag; return coat promo@-50":           100,
+		"return bag promo@-50; return coat promo@-50": 100,
+		"return bag@50; return coat":                  100,
+		"return bag@30; return coat":                  80,
+		"return bag@70; return coat@100 promo":        70,
+		"return bag coat promo@-110":                  90,
+		"upgrade; return bag":                         50,
+		"return bag; upgrade; return coat":            100,
+		"return bag@50; upgrade; return coat":         100,
+		"return bag; upgrade; return coat promo":      100,
+	} {
+		for _, isOrder := range []bool{true, false} {
+			tellSteps(t, isOrder, "buy"+halfOff+"; "+steps).wantSums(steps, expectSums(100*state.One, returned*state.One))
+		}
+	}
+}
+
+func TestDiscountFollowsTheGoodsOfAnOrder(t *testing.T) {
+	const place, short = "place" + halfOff + "; ", "place rare@100 coat@100 promo@-100; "
+	for steps, want := range map[string]struct{ sold, returned state.Decimal }{
+		place + "cancel bag; ship":                                               {50, 0},
+		place + "cancel bag; ship; return coat":                                  {50, 50},
+		place + "cancel bag; ship; return coat promo":                            {50, 50},
+		place + "cancel bag@50; ship":                                            {50, 0},
+		place + "cancel bag@90; ship; return coat":                               {10, 10},
+		place + "cancel bag promo@-100; ship; return coat":                       {100, 100},
+		place + "cancel bag promo@-20; ship; return coat":                        {20, 20},
+		place + "cancel bag; cancel promo@-100; ship":                            {100, 0},
+		place + "cancel bag coat":                                                {0, 0},
+		place + "cancel bag; cancel":                                             {0, 0},
+		place + "cancel bag; ship bag coat":                                      {100, 0},
+		place + "cancel bag@50; cancel; edit" + halfOff + "; ship":               {100, 0},
+		place + "cancel bag; edit coat@100 promo@-50; ship":                      {50, 0},
+		place + "ship bag; cancel":                                               {50, 0},
+		place + "ship bag; return bag; ship coat":                                {100, 50},
+		place + "ship; void; cancel bag; ship":                                   {50, 0},
+		place + "ship; edit" + halfOff + " pot@200; ship; return bag":            {300, 75},
+		place + "edit bag@100 coat@100; ship; return bag":                        {200, 100},
+		place + "ship bag; upgrade; ship coat; return bag":                       {100, 50},
+		place + "cancel bag; upgrade; ship":                                      {50, 0},
+		place + "ship; return bag promo; upgrade; return coat":                   {100, 100},
+		short + "ship; return coat":                                              {50, 50},
+		short + "edit coat@100 promo@-30; ship":                                  {70, 0},
+		"place rare@100 promo@-10":                                               {0, 0},
+		"place bag@100 bag@-10 coat@100 coat@-40; cancel bag; ship; return coat": {60, 60},
+	} {
+		got := tellSteps(t, true, steps).wantSums(steps, expectSums(want.sold*state.One, want.returned*state.One))
+		isLate := strings.Contains(steps, "cancel bag; ship bag") // the totals have it both as cancelled and as shipped
+		if open := got["ordered"] - got["cancelled"] - got["failed"] - got["sold"]; open != 0 && !isLate {
+			t.Errorf("%s: the totals leave %s open; want 0", steps, open)
+		}
+	}
+	tellSteps(t, true, place+"ship bag").wantSums("one of two parcels", moneySums{"sold": 50 * state.One, "sales of bag": 50 * state.One, "credit of sales": 100 * state.One})
+}
+
+func TestRefundAtATillTakesBackCredit(t *testing.T) {
+	for steps, left := range map[string]state.Decimal{
+		"buy coat@200; till coat*-1@200":                             0,
+		"buy coat@200 promo@-40; till coat*-1@200 promo*-1@-40":      0,
+		"buy coat@200; till coat*-1@200 bag@80":                      80,
+		"till coat@200; buy coat*-1@200 bag@280; return bag":         0,
+		"till coat@200; buy coat*-1@200 bag@200; return bag":         0,
+		"buy coat@200; upgrade; till coat*-1@200":                    0,
+		"till coat@200; buy coat*-1@200 bag@80; upgrade; return bag": 200, // that exchange was booked with 0, and stays so
+	} {
+		tellSteps(t, false, steps).wantSums(steps, moneySums{"credit of sales": left * state.One, "credit of staff:G1": left * state.One * 3 / 4})
+	}
+}
+
+func (s *moneyShop) wantOnHand(sku, location string, want int64) {
+	s.t.Helper()
+	var got int64
+	if stock, _ := s.ask("inventory", "stock", sku, new(inventory.StockQuestion)).(*inventory.StockAnswer); stock != nil {
+		for _, p := range stock.Places {
+			if p.Location == location {
+				got += p.OnHand
+			}
+		}
+	}
+	if got != want {
+		s.t.Errorf("%s at %s = %d; want %d", sku, location, got, want)
+	}
+}
+
+func (s *moneyShop) wantAlerts(published string, late, notTaken int) {
+	s.t.Helper()
+	if strings.Count(published, event.AlertReturnLate) != late || strings.Count(published, event.AlertReturnsNotTaken) != notTaken {
+		s.t.Errorf("published %s; want %d late returns and %d that are not taken", published, late, notTaken)
+	}
+}
+
+func (s *moneyShop) passDays(days int) {
+	for range days {
+		s.tellDirective("clock +1d")
+	}
+}
+
+func TestReturnThatBreaksARuleIsBooked(t *testing.T) {
+	for _, isOrder := range []bool{true, false} {
+		for _, upgrade := range []string{"", "; upgrade"} {
+			s := tellSteps(t, isOrder, "buy bag@100 coat*3@100 promo@-200"+upgrade)
+			s.passDays(15)
+			s.wantAlerts(s.tellStep("return bag coat"), 1, 0)
+			s.passDays(17)
+			s.wantAlerts(s.tellStep("kiosk coat"), 1, 1)
+			s.wantSums("late returns", moneySums{"returned": 150 * state.One, "credit of sales": 50 * state.One})
+			if newest := s.readAnn().Last; upgrade == "" && newest < s.Now()-state.Day {
+				t.Errorf("Ann's last act is of %s; want her late return", newest)
+			}
+			s.passDays(20) // the receipt is forgotten
+			s.wantAlerts(s.tellStep("kiosk coat"), 1, 1)
+			s.wantAlerts(s.tellDirective("return document=X location=kiosk line=1 sku=coat quantity=1"), 0, 1)
+			s.wantAlerts(s.tellDirective("sell receipt=X location=kiosk line=1 sku=coat quantity=-1 unit_price=1"), 0, 1)
+			s.wantOnHand("coat", "kiosk", 4)
+		}
+	}
+}
+
+func TestCreditNoteWithoutTheLinesOfItsReceipt(t *testing.T) {
+	s := tellSteps(t, false, "return hat@-100 promo@10")
+	s.wantSums("an unknown receipt", moneySums{"returned": 90 * state.One})
+	s.tellStep("return promo@-10")
+	s.wantOnHand("hat", "S1", 1)
+	s.wantOnHand("promo", "S1", 0)
+
+	s = tellSteps(t, false, "buy bag@100")
+	s.passDays(29) // only the time of the receipt is left
+	s.tellStep("return hat@-100")
+	s.wantOnHand("hat", "S1", 1)
+}
