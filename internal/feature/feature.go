@@ -216,19 +216,25 @@ const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
+	FoundingLevel     = 7 // a cluster knows that it was founded at this level or later, and then has other built-in policies
+	HistoryCounts     = 7 // imported history counts in the reports of sales, whatever the policy says
 	ImportDetails     = 7 // the mark of an import holds its time, buyer, currency and other fields, and a repeat must equal them
 	ImportRehearsal   = 7 // the check of an import can try its rows on a scratch copy of the state
+	Interventions     = 7 // a person can move, hold and release an order, and have it sourced again
 	KeptInterests     = 7 // a customer's purchases do not push out their views, carts and favourites
 	LargeShipments    = 7 // every order that was accepted can be carried to its end
 	LateReturns       = 7 // a return that is late, or at a location that takes none, is booked and raises an alert
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
+	OffAnswers        = 7 // an event for a feature that is off gets an answer that says so
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
+	ShipToStore       = 7 // a pickup may be shipped to its store from elsewhere
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount
 	Spellings         = 7 // stored consents, and words that a policy defines, match regardless of case and blanks
 	SpreadDiscounts   = 7 // orders and receipts spread their discounts over their lines by one rule
@@ -236,6 +242,8 @@ const (
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
 	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
+	UnfitPlaces       = 7 // closed and deleted places serve no order, and those without coordinates rank last
+	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
 	WideSums          = 7 // sums of money and units do not wrap
 )

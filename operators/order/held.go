@@ -51,7 +51,7 @@ func weighPart(location, pool string) int { return 20 + len(location) + len(pool
 
 func weighParts(parts []ReservedPart) (bytes int) {
 	for _, p := range parts {
-		bytes += weighPart(p.Location, p.Pool)
+		bytes += weighPart(p.Location, p.Pool) + p.WeighDates()
 	}
 	return bytes
 }
@@ -150,7 +150,7 @@ func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
 		return false
 	}
 	return slices.ContainsFunc(s.Offers, func(f sourcing.Offer) bool {
-		return f.At.Location == h.Location && f.At.Pool == h.Pool && (f.Why == "" || f.Why == sourcing.WhyCapacity || named && (f.Why == sourcing.WhyLate || f.Why == sourcing.WhyIncomplete))
+		return f.At.Location == h.Location && f.At.Pool == h.Pool && (f.Why == "" || f.Why == sourcing.WhyCapacity || named && (sourcing.IsTooLate(f.Why) || f.Why == sourcing.WhyIncomplete))
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -27,6 +28,9 @@ type Order struct {
 	notifier notifier
 	reporter reporter
 	releaser releaser
+	watcher  watcher
+
+	consignments consignment.Book
 
 	// The attempt.
 	requester requester
@@ -47,6 +51,9 @@ type Order struct {
 	returns     orderReturns
 	reallocator reallocator
 	importer    importer
+	mover       mover
+	intervener  intervener
+	enforcer    enforcer
 
 	expiryTimer operators.Timer
 }
@@ -105,6 +112,8 @@ func (o *Order) applyEvent(p *Parked) error {
 	case kindShipped:
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
+		} else if x := o.head.ReadExtras(); x.Pickup.MayBeShipped() && p.Location != x.Store {
+			err = o.shipping.sendToStore(p)
 		} else if p.Cumulative && len(p.Lines) > 0 {
 			err = o.shipping.applyCumulative(p)
 		} else {
@@ -126,6 +135,8 @@ func (o *Order) applyEvent(p *Parked) error {
 		err = o.returns.applyReturn(p)
 	case kindEdited:
 		err = o.editor.applyEdit(p)
+	case kindIntervened:
+		err = o.intervener.applyIntervention(p)
 	case kindShortfall:
 		o.reallocator.applyShortfall(p)
 	case kindReady:
@@ -143,6 +154,7 @@ func (o *Order) applyEvent(p *Parked) error {
 		o.head.Expiry = 0
 		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
+	o.watcher.noteChange()
 	o.save()
 	return nil
 }

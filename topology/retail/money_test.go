@@ -5,8 +5,10 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
@@ -95,6 +97,34 @@ func TestDiscountFollowsTheGoodsOfAnOrder(t *testing.T) {
 		}
 	}
 	tellSteps(t, true, place+"ship bag").wantSums("one of two parcels", moneySums{"sold": 50 * state.One, "sales of bag": 50 * state.One, "credit of sales": 100 * state.One})
+}
+
+func TestImportedOrderSpreadsItsDiscount(t *testing.T) {
+	pot := []event.Line{{Line: 1, SKU: "pot", Quantity: 1}}
+	placed := &event.OrderPlaced{Order: "P", Channel: "own_store", Currency: "CNY", Lines: pricePots(100, -150)}
+	placed.Lines[0].Quantity = 3
+	importRows := func(rows ...event.OrderImported) *moneyShop {
+		s := openMoneyShop(t, feature.Newest, 3, true)
+		for _, row := range rows {
+			row.Order = "P"
+			if _, err := s.Rig.Tell("order.imported", &row, operatortest.Envelope{Source: operators.ImportSource}); err != nil {
+				t.Fatal(err)
+			}
+			s.tellDirective("clock +1s")
+		}
+		return s
+	}
+	past := importRows(event.OrderImported{Placed: placed},
+		event.OrderImported{Cancelled: &event.OrderCancelled{Order: "P", Lines: pot}},
+		event.OrderImported{Shipped: &event.OrderShipped{Order: "P", Location: "S1"}},
+		event.OrderImported{Returned: &event.ReturnReceived{Order: "P", Document: "R", Location: "S1", Lines: pot}})
+	past.tellStep("return pot")
+	past.wantSums("a past order", moneySums{"cancelled": 50 * state.One, "sold": 100 * state.One, "sales": 100 * state.One, "returned": 100 * state.One})
+
+	half := event.OpenLine{Shipped: []event.Part{{Location: "S1", Quantity: 1}}, Reserved: []event.Part{{Location: "S1", Quantity: 2}}}
+	open := importRows(event.OrderImported{Placed: placed, Open: []event.OpenLine{half, {}}})
+	open.tellStep("ship")
+	open.wantSums("the rest of an open order", moneySums{"sold": 100 * state.One, "sales": 100 * state.One})
 }
 
 func TestRefundAtATillTakesBackCredit(t *testing.T) {

@@ -96,7 +96,7 @@ type SKU struct {
 
 func skuOf(f *event.Fact, item *event.FactItem) SKU {
 	s := SKU{SKU: item.SKU, Brand: item.Brand, Category: item.Category, Last: f.Time}
-	units := max(1, min(saturatingAbs(item.Quantity), maxUnits))
+	units := countUnits(f, item)
 	switch f.Kind {
 	case "product.viewed", "code.scanned":
 		s.Viewed = 1
