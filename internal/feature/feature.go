@@ -249,6 +249,9 @@ const (
 	UnfitPlaces       = 7 // closed and deleted places serve no order, and those without coordinates rank last
 	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
 	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
+	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
+	UnfitPlaces       = 7 // closed and deleted places serve no order, and those without coordinates rank last
+	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales
 	WelcomeOnce       = 7 // an action may be offered once per customer, as the built-in welcome is
 	WideSums          = 7 // sums of money and units do not wrap

@@ -25,11 +25,19 @@ type Purchase struct {
 
 // purchaseOf converts a fact. A refund is booked on the day of its order.
 func purchaseOf(f *event.Fact, item *event.FactItem, amount state.Decimal) Purchase {
-	units := max(1, min(saturatingAbs(item.Quantity), maxUnits))
+	units := countUnits(f, item)
 	if f.Ordered != 0 {
 		return Purchase{Day: dayOf(f.Ordered), Brand: item.Brand, Units: -units, Refunded: amount}
 	}
 	return Purchase{Day: dayOf(f.Time), Brand: item.Brand, Last: f.Time, Units: units, Spent: amount}
+}
+
+// countUnits counts at least one, except for a return of weighed goods that leaves the customer as many whole units as before.
+func countUnits(f *event.Fact, item *event.FactItem) int64 {
+	if item.Quantity == 0 && item.SKU != "" && f.Kind == "return.received" && f.Source == event.SourceAllocation {
+		return 0
+	}
+	return max(1, min(saturatingAbs(item.Quantity), maxUnits))
 }
 
 func (x *Purchase) compareKey(o *Purchase) int {

@@ -40,6 +40,10 @@ type Extras struct {
 	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
 	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 	Discounts  *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
+	Discounts  *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
+	WasOverdue bool       `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
+	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
+	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
