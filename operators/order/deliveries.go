@@ -45,7 +45,8 @@ func (d *decision) writeDeliveries() {
 		}
 	}
 	if d.extras.Pickup.MayBeShipped() {
-		sourcing.AlignReadyTimes(d.dates)
+		x := d.head.EditExtras()
+		x.ReadyAt = max(x.ReadyAt, sourcing.AlignReadyTimes(d.dates))
 	}
 	if len(d.dates) > 0 && !d.head.IsReservation() {
 		d.storeDeliveries()

@@ -32,6 +32,7 @@ func (sh *shipping) sendToStore(p *Parked) error {
 	sh.consignments.Send(sh.c, k, intake.TrimDocument(p.Document), p.Time)
 	sent.sendParcels(p.Document)
 	sent.creditPlaces()
+	sh.watcher.noteShipment(sent)
 	replaced.releaseParts(reasonElsewhere)
 	if len(sent.attempts) > 0 && p.Location != "" {
 		sh.reporter.observeDeadline(p.Location, sent.attempts[0].attempt, p.Time)

@@ -140,6 +140,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Intervened.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderIntervened); return e.Order }, AfterBacklog: true}
 	o.Intervened.Since = feature.Interventions
 	o.misses = operators.Keeps[deadline.Miss](d, "misses", operators.Lifetime(Lifetime))
+	o.CouponUsed = operators.On(d, "coupon.used", o.addCoupon)
+	o.CouponUsed.Since = feature.CouponReturns
+	o.Coupons.Declare(d)
+	o.fateQuery = operators.Answers(d, "fate", o.answerFate)
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.Imported = operators.On(d, "order.imported", o.importEvent)
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.OrderImported); return e.Order }}

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
 )
 
@@ -69,7 +70,7 @@ func (p *Planner) AppendDeadlines(list []Deadline, r operators.Reader, t *Task) 
 		accept.MovesAt = p.planMove(r, c, t, &accept, never)
 		list = append(list, accept)
 	}
-	if t.Step != StepCollect { // that is up to the customer
+	if t.Step != StepCollect && !t.AwaitsParcel { // those are up to the customer and the carrier
 		last.MovesAt = p.planMove(r, c, t, &last, p.planRescue(c, t, latest))
 	}
 	return append(list, last)
@@ -104,6 +105,9 @@ func (p *Planner) findDue(c *calendar, t *Task, latest state.Time) state.Time {
 	}
 	if within == 0 {
 		return latest
+	}
+	if t.AwaitsParcel {
+		return c.addOpenTime(max(t.Since, t.Planned), within, latest)
 	}
 	return min(latest, max(t.Planned, c.addOpenTime(t.Since, within, latest)))
 }
@@ -148,14 +152,18 @@ func (p *Planner) findEnd(r operators.Reader, c *calendar, t *Task) state.Time {
 		return t.Expires
 	}
 	end := min(t.Promise, t.Expires)
-	if t.Service == "" {
-		return end
+	var service *event.DeliveryService
+	arrivesBy := t.Promise
+	if t.GoesToStore && t.Planned != 0 { // the store needs its day too
+		service, arrivesBy = &sourcing.AssumedService, t.Promise-state.Day
 	}
-	service := p.Services.Get(r, t.Service)
+	if t.Service != "" {
+		service = p.Services.Get(r, t.Service)
+	}
 	if service == nil {
 		return end
 	}
-	leaves := c.findLastDeparture(service, t.Planned, t.Promise, end)
+	leaves := c.findLastDeparture(service, t.Planned, arrivesBy, end)
 	if leaves <= t.Since { // it has left during a hold
 		return t.Since
 	}

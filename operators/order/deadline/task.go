@@ -28,7 +28,9 @@ type Task struct {
 	Promise state.Time // 0 if there is none, or it is kept
 	Expires state.Time
 
-	FollowsMiss bool // another place has lost the order for a deadline
+	GoesToStore  bool // its parcel is for the store of a pickup
+	AwaitsParcel bool // it is that of such a store, which is not to blame if the parcel is late
+	FollowsMiss  bool // another place has lost the order for a deadline
 }
 
 // NewTask returns the task of a part about which its location has reported nothing.
@@ -36,7 +38,13 @@ func NewTask(h *orderrow.Head, p *orderrow.ReservedPart) Task {
 	x := h.ReadExtras()
 	t := Task{Location: p.Location, Attempt: p.DecidedBy(), Step: StepShip, Since: cmp.Or(p.Since, h.Placed), Planned: p.Planned, Service: p.Service,
 		Promise: h.PromisedBy, Expires: p.Expires, FollowsMiss: x.WasOverdue}
-	if x.Pickup != nil {
+	switch leg := h.FindLeg(p); {
+	case leg == orderrow.NoPickup:
+	case leg == orderrow.ToBeSent:
+		t.GoesToStore = true
+	case x.Consigned > 0:
+		t.Step, t.Planned, t.AwaitsParcel = StepReady, x.ReadyAt, true
+	default:
 		t.Step = StepReady
 	}
 	return t
@@ -53,12 +61,13 @@ func ListTasks(rows *orderrow.Rows) (tasks []Task) {
 		attempt  int64
 	}
 	seen := map[key]bool{}
+	storeWaits := x.Pickup.MayBeShipped() && rows.HasLeg(orderrow.ToBeSent) // it can't call the customer yet
 	for _, l := range rows.ListLines(nil) {
 		for i := range l.Parts {
 			p := &l.Parts[i]
 			isInherited := x.Imported != "" && p.Since == 0 // another system gave it to the location, on terms of its own
 			k := key{p.Location, p.DecidedBy()}
-			if isInherited || seen[k] {
+			if isInherited || seen[k] || storeWaits && p.Location == x.Store {
 				continue
 			}
 			seen[k] = true

@@ -31,19 +31,17 @@ type Extras struct {
 	// All shipments after its first [maxInferredAttempts] attempts have entered the history. An order that was beyond it below the level lacks this.
 	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
 
-	Consigned int64 `v:"consigned" since:"feature.ShipToStore" rare:"true"` // shipments to the store of its pickup
-	Arrived   int64 `v:"arrived" since:"feature.ShipToStore" rare:"true"`   // of those, the first ones
+	Consigned int64      `v:"consigned" since:"feature.ShipToStore" rare:"true"` // shipments to the store of its pickup
+	Arrived   int64      `v:"arrived" since:"feature.ShipToStore" rare:"true"`   // of those, the first ones
+	ReadyAt   state.Time `v:"ready_at" since:"feature.ShipToStore" rare:"true"`  // when the store is expected to have all ready
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
 
-	WasOverdue bool       `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
-	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
-	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
-	Discounts  *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
-	Discounts  *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
-	WasOverdue bool       `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
-	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
-	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
+	WasOverdue bool  `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
+	Move       *Move `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
+	Hold       *Hold `v:"hold" since:"feature.Interventions" rare:"true"`
+
+	Discounts *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.

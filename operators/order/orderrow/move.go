@@ -28,6 +28,9 @@ const MaxLeft = 32
 
 // Takes reports whether a part is one of those that are to be moved.
 func (m *Move) Takes(p *ReservedPart) bool {
+	if p.Attempt > event.ConsignmentClaims { // it has been sent to the store of its pickup
+		return false
+	}
 	if len(m.From) > 0 {
 		return slices.Contains(m.From, p.Location)
 	}

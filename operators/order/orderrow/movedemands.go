@@ -84,7 +84,7 @@ func (m *Move) settleStore(rows *Rows, reserved int64) (obstacle string) {
 	x := rows.Head.ReadExtras()
 	staysAtStore := m.To == "" && len(m.From) == 0 || m.To != "" && m.To == x.Store
 	switch {
-	case x.Pickup == nil || staysAtStore:
+	case x.Pickup == nil || x.Pickup.ShipToStore || staysAtStore:
 		return ""
 	case m.To == "" && x.Pickup.Location != "":
 		return "the customer has chosen the store, so only a move to a named one can change it"

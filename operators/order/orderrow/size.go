@@ -100,10 +100,6 @@ func (h *Head) MostBytes() int {
 		if x.Discounts != nil {
 			n += maxDiscountsBytes
 		}
-		if x.Discounts != nil {
-			n += maxDiscountsBytes
-		}
-		n += x.Move.mostBytes() + x.Hold.mostBytes()
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()

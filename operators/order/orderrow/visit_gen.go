@@ -102,30 +102,56 @@ func (x *Plan) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Discounts) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Int(int64(x.Cancelled)).Int(int64(x.Failed)).Int(int64(x.Shipped)).Int(int64(x.Counted)).Int(int64(x.Spent)).Int(x.Notices).
+			Int(int64(x.Kept)).Int(int64(x.Waived)).Optional(e, x.Reclaimed != nil, x.Reclaimed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Int((*int64)(&x.Cancelled)).Int((*int64)(&x.Failed)).Int((*int64)(&x.Shipped)).Int((*int64)(&x.Counted)).Int((*int64)(&x.Spent)).Int(&x.Notices).
+			Int((*int64)(&x.Kept)).Int((*int64)(&x.Waived))
+		state.VisitOptional(v, "reclaimed", &x.Reclaimed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(77).AddStruct(x.Reclaimed != nil, x.Reclaimed)
+	} else {
+		v.Decimal("cancelled", &x.Cancelled)
+		v.Decimal("failed", &x.Failed)
+		v.Decimal("shipped", &x.Shipped)
+		v.Decimal("counted", &x.Counted)
+		v.Decimal("spent", &x.Spent)
+		v.Int("notices", &x.Notices)
+		v.Decimal("kept", &x.Kept)
+		v.Decimal("waived", &x.Waived)
+		state.VisitOptional(v, "reclaimed", &x.Reclaimed)
+	}
+}
+
 func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
 		}
-		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
-			e.End(e.Fields(2).Int(x.Consigned).Int(x.Arrived))
+		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(3).Int(x.Consigned).Int(x.Arrived).Int(int64(x.ReadyAt)))
 		}
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
 		}
-		if e.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if e.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			e.End(e.Fields(2).Bool(x.WasOverdue).Optional(e, x.Move != nil, x.Move))
 		}
-		if e.Level() >= feature.Interventions && (x.Hold != nil) {
+		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil) {
 			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
+		}
+		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil) {
+			e.End(e.Fields(1).Optional(e, x.Discounts != nil, x.Discounts))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -141,7 +167,7 @@ func (x *Extras) Visit(v state.Visitor) {
 			d.Fields(2).Int(&x.IndexedFrom).Bool(&x.ListsShipments)
 		}
 		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
-			d.Fields(2).Int(&x.Consigned).Int(&x.Arrived)
+			d.Fields(3).Int(&x.Consigned).Int(&x.Arrived).Int((*int64)(&x.ReadyAt))
 		}
 		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsDelayed)
@@ -153,28 +179,34 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
 			state.VisitOptional(v, "hold", &x.Hold)
 		}
+		if d.Level() >= feature.SpreadDiscounts && d.VisitsRare(false) {
+			state.VisitOptional(v, "discounts", &x.Discounts)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			b.Add(10)
 		}
-		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
-			b.Add(18)
+		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(27)
 		}
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if b.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			b.Add(6).AddStruct(x.Move != nil, x.Move)
 		}
-		if b.Level() >= feature.Interventions && (x.Hold != nil) {
+		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil) {
 			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
+		}
+		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil) {
+			b.Add(5).AddStruct(x.Discounts != nil, x.Discounts)
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -190,29 +222,33 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			v.Int("indexed_from", &x.IndexedFrom)
 			v.Bool("lists_shipments", &x.ListsShipments)
 		}
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			v.Int("consigned", &x.Consigned)
 			v.Int("arrived", &x.Arrived)
+			v.Time("ready_at", &x.ReadyAt)
 		}
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			v.Bool("delayed", &x.IsDelayed)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.WasOverdue || x.Move != nil || x.Hold != nil) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
 			v.Bool("was_overdue", &x.WasOverdue)
 			state.VisitOptional(v, "move", &x.Move)
 		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil) {
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil) {
 			state.VisitOptional(v, "hold", &x.Hold)
+		}
+		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil) {
+			state.VisitOptional(v, "discounts", &x.Discounts)
 		}
 	}
 }

@@ -23,12 +23,12 @@ func (a *assessor) aimAtStore() {
 	a.Destination = &event.Destination{Lat: a.store.Lat, Lon: a.store.Lon, Region: a.store.Region}
 }
 
-// assumedTransitDays is how long goods travel to a store that no delivery service delivers to.
-const assumedTransitDays = 2
+// AssumedService says how goods travel to a store that no delivery service delivers to. It is never changed.
+var AssumedService = event.DeliveryService{Days: 2}
 
 // assumeService gives the order a service without a name, so that its customer is still told a date.
 func (a *assessor) assumeService() {
-	a.services = append(a.services, &event.DeliveryService{Days: assumedTransitDays, Price: a.Policy.ShippingPerParcel})
+	a.services = append(a.services, &event.DeliveryService{Days: AssumedService.Days, Price: a.Policy.ShippingPerParcel})
 }
 
 // findReadyTime returns when the store has goods ready that arrive at a time.
@@ -44,8 +44,8 @@ func (a *assessor) isStoreClosed(arrives state.Time) bool {
 }
 
 // AlignReadyTimes gives all goods of a decision the time at which the last are ready, apart from those that wait for supply.
-func AlignReadyTimes(dates []event.Delivery) {
-	var last state.Time
+// It returns that time.
+func AlignReadyTimes(dates []event.Delivery) (last state.Time) {
 	for _, d := range dates {
 		if !d.Backordered {
 			last = max(last, d.ReadyAt)
@@ -54,4 +54,5 @@ func AlignReadyTimes(dates []event.Delivery) {
 	for i := range dates {
 		dates[i].ReadyAt = max(dates[i].ReadyAt, last)
 	}
+	return last
 }
