@@ -32,6 +32,7 @@ type eventLoad struct {
 	prepare      func(*machine)
 	newEvents    func() eventMaker
 	maxEvents    int                             // if set, the load becomes another after so many
+	followers    int                             // events about an order after its placement
 	isSoldOut    bool                            // every order must fail
 	ask          func(*machine, state.Visitable) // if set, it gets each event instead of the log
 }
@@ -39,7 +40,7 @@ type eventLoad struct {
 // eventMaker returns the type and payload of the n-th event. It is called for each in turn.
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
-var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), streamLoads)
+var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), streamLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
@@ -148,7 +149,7 @@ func (r *loadRun) checkApplied() {
 	if r.load.isSoldOut {
 		expected, unexpected = r.failed, r.decided
 	}
-	if eventType, _ := r.makeEvent(r.made); unexpected > 0 || len(r.dead) > 0 || eventType == "order.placed" && expected != r.made {
+	if eventType, _ := r.makeEvent(r.made); unexpected > 0 || len(r.dead) > 0 || eventType == "order.placed" && expected*(1+r.load.followers) != r.made {
 		r.t.Fatalf("%d decisions after %d events, %d failed, dead letters %v", r.decided, r.made, r.failed, r.dead)
 	}
 }
@@ -185,6 +186,10 @@ func (m *machine) awaitWriter() {
 func skuName(i int) string   { return "sku-" + strconv.Itoa(i) }
 func placeName(i int) string { return "place-" + strconv.Itoa(i) }
 
+func describePlace(p int) *event.Location {
+	return &event.Location{Location: placeName(p), Kind: "store", Lat: state.Decimal(30_000_000 + p%8*900_000), Lon: state.Decimal(110_000_000 + p*150_000)}
+}
+
 // stockShop describes the places and counts enough of each SKU at each of them.
 func (m *machine) stockShop(load eventLoad) {
 	topics := []string{retail.TopicReference, retail.TopicStock}
@@ -193,8 +198,7 @@ func (m *machine) stockShop(load eventLoad) {
 	}
 	m.openTopics(topics...)
 	for p := range load.places {
-		m.applyBytes(m.encodeEvents(retail.TopicReference, "location", loadStart, &event.Location{Location: placeName(p), Kind: "store",
-			Lat: state.Decimal(30_000_000 + p%8*900_000), Lon: state.Decimal(110_000_000 + p*150_000)}))
+		m.applyBytes(m.encodeEvents(retail.TopicReference, "location", loadStart, describePlace(p)))
 	}
 	for i := range load.skus {
 		var counts []state.Visitable

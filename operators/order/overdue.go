@@ -35,12 +35,7 @@ func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 	}
 	known := min(c.LogTime(), c.Watermark())
 	list := en.listDeadlines()
-	for i := range list {
-		if d := &list[i]; d.Due <= known && en.misses.Stored(c, d.MissRow()) == nil {
-			en.raiseAlert(d)
-			hasChanged = true
-		}
-	}
+	hasChanged = en.recordMisses(list, known)
 	if hasChanged { // the grace counts from the alert
 		list = en.listDeadlines()
 	}
@@ -58,6 +53,24 @@ func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 	return hasChanged
 }
 
+// recordMisses notes the deadlines that have newly passed by a time, and reports whether there were any. A location
+// with units of several decisions gets one alert for them.
+func (en *enforcer) recordMisses(list []deadline.Deadline, by state.Time) bool {
+	isAlerted := map[[2]string]bool{}
+	for i := range list {
+		d := &list[i]
+		if d.Due > by || en.misses.Stored(en.c, d.MissRow()) != nil {
+			continue
+		}
+		en.misses.Set(en.c, d.MissRow(), deadline.Miss{Kind: d.AlertKind(), Alerted: en.c.LogTime()})
+		if subject := [2]string{d.Location, d.Step}; !isAlerted[subject] {
+			isAlerted[subject] = true
+			en.raiseAlert(d)
+		}
+	}
+	return len(isAlerted) > 0
+}
+
 // alertKeyPrefix keeps these alerts apart from those that other stages number by SKU or location.
 const alertKeyPrefix = "order/"
 
@@ -65,7 +78,6 @@ func (en *enforcer) raiseAlert(d *deadline.Deadline) {
 	alert := &event.StockAlert{Kind: d.AlertKind(), Location: d.Location, Document: en.c.Key(), Due: d.Due}
 	id := en.Alert.Emit(en.c, alertKeyPrefix+en.c.Key(), alert)
 	en.AlertRegistered.Emit(en.c, id, event.RegisterStockAlert(en.level, id, alert))
-	en.misses.Set(en.c, d.MissRow(), deadline.Miss{Kind: alert.Kind, Alerted: en.c.LogTime()})
 	en.changes.recordChange(event.OrderChanged{Change: event.ChangeOverdue, At: d.Due, Location: d.Location, Because: describeMiss(d)})
 }
 
