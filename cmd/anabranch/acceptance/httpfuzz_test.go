@@ -59,6 +59,11 @@ var eventBodies = map[string][]string{
 		{"id":"f-%d-2","type":"reservation.cancelled","reservation":"C-%d","owner":"web"}]`,
 	},
 	"edit-order": {`{"channel":"own_online","location":"riverside","currency":"CNY","lines":[{"line":1,"sku":"glasses-7","quantity":%d,"unit_price":"899.00"}]}`},
+	"intervene-in-order": {
+		`{"action":"hold","author":"s-%d","reason":"under review"}`,
+		`{"action":"release","author":"s-%d","reason":"cleared"}`,
+		`{"action":"move","to":"harbour","lines":[{"line":1,"quantity":1}],"author":"s-%d","reason":"nearer"}`,
+	},
 	"quote-order": {
 		`{"channel":"own_online","currency":"CNY","destination":{"lat":52.5,"lon":13.4,"region":"de"},"promised_by":"%tomorrow","backorder":true,"lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}`,
 		`{"channel":"own_online","currency":"CNY","pickup":{"location":"riverside"},"reservation":"C-0","lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}`,

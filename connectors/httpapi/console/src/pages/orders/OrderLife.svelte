@@ -26,8 +26,11 @@
       places: decision.places.filter((place) => place.chosen).map((place) => place.location),
       decision: decision.id,
     }));
-    for (const { at, change, because, location } of order.history ?? [])
-      all.push({ at, code: change, text: formatSentence(because), places: location ? [location] : [] });
+    for (const { at, change, because, location, author, reason } of order.history ?? []) {
+      const sentences = [author ? `by ${author}: ${reason}` : (reason ?? ""), because].filter(Boolean);
+      const text = sentences.map((sentence) => formatSentence(sentence)).join(" ");
+      all.push({ at, code: change, text, places: location ? [location] : [] });
+    }
     // An ordinary shipment is only recorded on its lines.
     for (const { shipped_at: at } of order.lines) {
       if (at && !all.some((step) => step.at === at && !step.decision)) all.push({ at, code: "shipped" });

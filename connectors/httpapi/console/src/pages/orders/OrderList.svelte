@@ -17,7 +17,7 @@
     <Cell label="Order" wide><Ref kind="order" id={order.order} /></Cell>
     <Cell label="Outcome">
       <div class="inline">
-        {#each order.states as code (code)}<Badge {code} />{/each}
+        {#each new Set([...order.states, ...(order.risks ?? [])]) as code (code)}<Badge {code} />{/each}
       </div>
     </Cell>
     <Cell label="Placed"><Time at={order.placed} /></Cell><Cell label="Channel" value={nameCode(order.channel)} />

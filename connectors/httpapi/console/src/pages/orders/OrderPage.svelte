@@ -59,6 +59,12 @@
                   <Time at={order.pickup.collect_by} />
                 </Fact>{:else}<Fact label="Goes to region">{order.destination?.region || "–"}</Fact>{/if}
               <Fact label="Promised by"><Time at={order.promised_by} /></Fact>
+              {#each order.deadlines ?? [] as deadline, index (index)}
+                <Fact label="{nameCode(deadline.step)} by">
+                  <Time at={deadline.due} />, at <Ref kind="place" id={deadline.location} />
+                </Fact>
+              {/each}
+              {#if order.risks}<Fact label="At risk">{order.risks.map((risk) => nameCode(risk)).join(", ")}</Fact>{/if}
             </Facts>
           </Card>
           <OrderLife {order} {shown} /><Deliveries deliveries={explanation.value?.decision.deliveries} />

@@ -17,6 +17,7 @@
         ...route.paging,
         consistency,
         state: route.filter("state"),
+        at_risk: route.filter("at_risk"),
         location: route.filter("location"),
         sku: route.filter("sku"),
         channel: route.filter("channel"),
@@ -39,6 +40,9 @@
       label="Channel"
       codes={salesChannels}
     />
+    <a class="button" href={route.linkWith({ at_risk: route.query.at_risk ? "" : "true", after: "" })}>
+      {route.query.at_risk ? "Show those on schedule too" : "Show only those at risk"}
+    </a>
     {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>Show all customers</a>{/if}
   </div>
   <Card><OrderList from={orders} /></Card>

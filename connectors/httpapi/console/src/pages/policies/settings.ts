@@ -6,6 +6,7 @@ export type PolicyVersion = Schemas["Policy"]["current"];
 
 export const policyPurposes = new Map([
   ["allocation", "Which place serves an order, and what that costs."],
+  ["deadlines", "How long a place may take over an order."],
   ["stock", "Shelves, gates and proposals."],
   ["worklists", "How much a place is asked to do in a day."],
   ["identity", "When two identifiers are one person."],
