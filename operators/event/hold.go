@@ -175,6 +175,8 @@ type HoldReleased struct {
 	Reason   string     `v:"reason"` // replan, cancelled, rejected, shortfall, expired
 	Number   int64      `v:"number"` // counts the order's releases from 1; 0 where all of the hold is given back
 	Parts    []HoldPart `v:"parts"`
+
+	NotFoundAt state.Time `v:"not_found_at" since:"feature.UnfoundUnits" rare:"true"` // when the place failed to find the parts, if it did
 }
 
 // HoldSettled ("hold.settled", order → resource) says that parts have left: what
@@ -203,6 +205,8 @@ type GoodsMoved struct {
 	Quantity int64      `v:"quantity"`
 	Time     state.Time `v:"time"` // when they moved; 0: the event time
 	EPCs     []string   `v:"epcs" since:"feature.Gates"`
+
+	IsLate bool `v:"late" since:"feature.LateReturns" rare:"true"` // they came back after their return period
 }
 
 // ShortfallFound ("shortfall.found", SKU → order) says that reserved goods are
@@ -247,7 +251,7 @@ type BackorderTerms struct {
 
 // NamedStore returns the only location that can serve the order, or "".
 func (t *BackorderTerms) NamedStore() string {
-	if t.Pickup == nil {
+	if t.Pickup == nil || t.Pickup.ShipToStore {
 		return ""
 	}
 	return t.Pickup.Location

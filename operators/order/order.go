@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
@@ -28,7 +29,10 @@ type Order struct {
 	notifier notifier
 	reporter reporter
 	releaser releaser
-	coupons  *couponuse.Book
+	watcher  watcher
+
+	consignments consignment.Book
+	coupons      *couponuse.Book
 
 	// The attempt.
 	requester requester
@@ -49,6 +53,9 @@ type Order struct {
 	returns     orderReturns
 	reallocator reallocator
 	importer    importer
+	mover       mover
+	intervener  intervener
+	enforcer    enforcer
 
 	expiryTimer operators.Timer
 }
@@ -83,6 +90,9 @@ func (o *Allocation) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
+	if o.head.ReadExtras().WithoutStock && o.head.State == Decided {
+		o.settleDiscounts()
+	}
 	if o.head.ReadExtras().Credited && o.head.State == Decided {
 		o.reporter.stateSale()
 	}
@@ -105,6 +115,8 @@ func (o *Order) applyEvent(p *Parked) error {
 	case kindShipped:
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
+		} else if x := o.head.ReadExtras(); x.Pickup.MayBeShipped() && p.Location != x.Store {
+			err = o.shipping.sendToStore(p)
 		} else if p.Cumulative && len(p.Lines) > 0 {
 			err = o.shipping.applyCumulative(p)
 		} else {
@@ -126,6 +138,8 @@ func (o *Order) applyEvent(p *Parked) error {
 		err = o.returns.applyReturn(p)
 	case kindEdited:
 		err = o.editor.applyEdit(p)
+	case kindIntervened:
+		err = o.intervener.applyIntervention(p)
 	case kindShortfall:
 		o.reallocator.applyShortfall(p)
 	case kindReady:
@@ -143,6 +157,7 @@ func (o *Order) applyEvent(p *Parked) error {
 		o.head.Expiry = 0
 		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
+	o.watcher.noteChange()
 	o.save()
 	return nil
 }

@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -53,6 +54,9 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 	}
 	ra.rejections.Set(ra.c, p.Location, Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
 	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
+	if ra.level >= feature.UnfoundUnits && event.MeansNotFound(p.Reason) {
+		u.notFoundAt = p.Time
+	}
 	u.releaseParts(reasonRejected)
 	released.emit()
 	ra.saga.scheduleAttempt()
@@ -116,6 +120,15 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	if !known || order.head.Expiry == 0 {
 		return nil
 	}
+	if order.level >= feature.Deadlines && !order.head.IsReservation() { // deadlines share this timer; see watch.go
+		hasChanged := order.enforcer.reviewDeadlines()
+		if hasChanged {
+			order.save()
+		}
+		if c.LogTime() < order.head.Expiry {
+			return nil
+		}
+	}
 	now := min(c.LogTime(), c.Watermark())
 	if order.head.State != Decided || now < order.head.Expiry {
 		delay := recheckDelay
@@ -126,6 +139,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 		return nil
 	}
 	order.reallocator.releaseExpired(now)
+	order.watcher.noteChange()
 	order.save()
 	return nil
 }
@@ -163,6 +177,8 @@ func (ra *reallocator) releaseExpired(now state.Time) {
 	ra.head.Expiry = next
 	if next != 0 {
 		ra.expiryTimer.Set(ra.c, timerExpiry, next)
+	} else if ra.level >= feature.Deadlines { // the review of its deadlines has set it
+		ra.expiryTimer.Clear(ra.c, timerExpiry)
 	}
 }
 

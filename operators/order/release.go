@@ -49,6 +49,8 @@ type releaseBatch struct {
 	byHold   map[claimKey]int // positions in claims, of all but the first few
 	attempts []attemptLines
 	taken    []event.HoldPart // by the last takeParts
+
+	notFoundAt state.Time // when their place failed to find the parts, if it did
 }
 
 type claimKey struct {
@@ -156,7 +158,7 @@ func (u *releaseBatch) releaseClaims(reason string) {
 		u.head.Releases++
 		u.ReleaseStock.Emit(u.c, k.sku, &event.HoldReleased{
 			Order: u.c.Key(), Attempt: k.attempt, Round: k.round, Resource: k.sku, Reason: reason,
-			Number: u.head.Releases, Parts: k.parts,
+			Number: u.head.Releases, Parts: k.parts, NotFoundAt: u.notFoundAt,
 		})
 	}
 }
@@ -281,13 +283,10 @@ func (rl *releaser) cancelBackorder(l *Line, units int64) int64 {
 
 // setExpiry makes all that is reserved expire at one time.
 func (rl *releaser) setExpiry(at state.Time) {
-	for _, l := range rl.rows.CopyLines() {
-		l.Parts = slices.Clone(l.Parts)
-		for i := range l.Parts {
-			l.Parts[i].Expires = at
-		}
-		rl.rows.SetLine(&l)
+	if hold := rl.head.ReadExtras().Hold; hold != nil {
+		at = max(at, hold.Until)
 	}
+	rl.rows.EditParts(func(p *ReservedPart) { p.Expires = at })
 	if rl.head.Reserved > 0 {
 		rl.head.Expiry = at
 		rl.expiryTimer.Set(rl.c, timerExpiry, at)

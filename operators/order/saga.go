@@ -89,7 +89,7 @@ func (sg *saga) nextRound() {
 // undecided holds of other orders would fill more, it queues behind them.
 func (sg *saga) startRound(a *attempt) {
 	result := a.choosePlan()
-	if result.Best.Filled < a.market.Wanted || a.market.NeedsLowScore { // a place that is full today may do better
+	if result.Best.Filled < a.market.Wanted || a.market.NeedsLastRanked { // a place that is full today may do better
 		if keys := sg.listLaterCapacities(a); len(keys) > 0 {
 			sg.askCapacities(keys)
 			return
@@ -100,7 +100,8 @@ func (sg *saga) startRound(a *attempt) {
 
 // comparesShadow reports whether the next round is the one that a shadow policy is compared with.
 func (sg *saga) comparesShadow() bool {
-	return sg.head.Round == 0 && !sg.head.ReadExtras().Held && !sg.head.IsReservation()
+	x := sg.head.ReadExtras()
+	return sg.head.Round == 0 && !x.Held && x.Move == nil && !sg.head.IsReservation()
 }
 
 // claimPlan is startRound once the plan is chosen.

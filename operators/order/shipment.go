@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -28,9 +29,11 @@ type shipping struct {
 	notifier    *notifier
 	reporter    *reporter
 	releaser    *releaser
+	watcher     *watcher
 	matcher     *lineMatcher
 	documentLog *documentLog
 
+	consignments   *consignment.Book
 	SettleCapacity operators.Out[event.HoldSettled]
 	Locations      operators.Broadcast[event.Location]
 	Products       operators.Broadcast[event.Product]
@@ -79,12 +82,16 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there")
 	}
 
+	if x := sh.head.ReadExtras(); x.Consigned > 0 && slices.ContainsFunc(s.sent.claims, func(k claimParts) bool { return x.IsOnItsWay(k.attempt) }) {
+		sh.consignments.Receive(sh.c, x.Store, p.Time) // what is handed over has arrived
+	}
 	if !planted.Is("allocation: goods that were not reserved stay on the shelf") || s.unreserved == nil {
 		s.sent.settleParts(p)
 	}
 	s.sent.sendParcels(p.Document)
 	s.elsewhere.releaseParts(reasonElsewhere)
 	s.sent.creditPlaces()
+	sh.watcher.noteShipment(&s.sent)
 	sh.reporter.observeShipment(&s)
 	if sh.shared.load().countsSales {
 		sh.reporter.countShipment(p.Time, s.sent.listChanged(), changed, 1)

@@ -27,6 +27,7 @@ type Request struct {
 
 	Store     string // of the pickup, once it is known
 	Preferred string // the place that serves, if it has everything
+	Move      *Move  // nil unless the attempt moves units
 
 	Started state.Time // the day from which it takes capacity, unless it has a schedule
 	Now     state.Time // from when a schedule counts
@@ -115,6 +116,7 @@ type Place struct {
 	Free          int64         // parcels left, or -1 when it is not limited
 	offered       int64         // if it is limited: units it could promise if it were not
 	triedDays     int8          // how many capacities it has turned to, with this one
+	rank          rank
 
 	// The market only clears these two. They are here because a lookup for each would cost every order.
 	Units  int64 // that the caller takes from it, in [Market.Decimals]
