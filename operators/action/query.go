@@ -42,7 +42,7 @@ func (o *Operator) queryNext(r operators.Reader, q *NextQuestion) (*NextAnswer, 
 	if asked.Trigger.Time == 0 {
 		asked.Trigger.Time = r.LogTime()
 	}
-	tx := &txn{head: head, request: asked}
+	tx := &txn{head: head, request: asked, isQuery: true}
 	tx.loadRules(o, r, operators.LevelOf(r))
 	tx.matchRules(o, r, operators.NewDryRun(r, 0).Level())
 	a := &NextAnswer{Customer: r.Key(), Policy: tx.policyRef(), SurvivorID: head.SurvivorID, Awaits: head.PendingHandovers > 0}

@@ -109,7 +109,7 @@ func (s *randomShop) openShop(rule event.ActionRule) {
 		rule.Rule, rule.Action, rule.Purpose, rule.To = "thanks", "thank", event.PurposeService, event.ToCustomer
 		rule.Valid, rule.Propensity, rule.Context, rule.Lever = state.Day, state.One/2, state.One, state.One
 		p := *policy.Default(policy.NameActions).Actions
-		p.Rules = append(slices.Clip(p.Rules), rule)
+		p.Rules[len(p.Rules)-1] = rule // in place of the welcome, which earlier levels refuse
 		s.tellEvent("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &p})
 	}
 }

@@ -9,7 +9,9 @@ import (
 )
 
 func publishedActions() *event.PolicyPublished {
-	return &event.PolicyPublished{Name: policy.NameActions, Actions: policy.Default(policy.NameActions).Actions}
+	p := policy.Default(policy.NameActions).Actions
+	p.Rules[len(p.Rules)-1].Once = event.OncePerTrigger // so that every feature level takes the welcome
+	return &event.PolicyPublished{Name: policy.NameActions, Actions: p}
 }
 
 func TestDefaultActionsAreGood(t *testing.T) {

@@ -43,7 +43,7 @@ func (w *Coupons) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bo
 	if !w.awaitPolicy(now, emit, &event.PolicyPublished{Name: policy.NameCoupons, Coupons: rules}, func() { w.openCampaigns(now, emit) }) {
 		return true
 	}
-	if r.IntN(4) > 0 { // the pauses leave time for coupons to come back and be used again
+	if r.IntN(12) > 0 { // the pauses leave time for coupons to come back and be used again
 		return true
 	}
 	return w.sendActions(r, now, emit, func(who event.Identifier) {
@@ -76,7 +76,7 @@ func (w *Coupons) Delivered(rec *operators.Record, r *rand.Rand, now state.Time,
 			w.orderWithCoupon(r, now, emit, e.Coupon)
 		}
 	case *event.AllocationReleased:
-		if o := w.orders[e.Order]; o.cancelled && !o.reopened && w.left > 0 && r.IntN(2) == 0 {
+		if o := w.orders[e.Order]; o.cancelled && !o.reopened && w.left > 0 && r.IntN(3) > 0 {
 			w.reopenOrder(r, now, emit, o)
 		}
 	case *event.CouponGranted:

@@ -53,7 +53,7 @@ func (w *Coupons) orderWithCoupon(r *rand.Rand, now state.Time, emit func(sim.In
 func (w *Coupons) reopenOrder(r *rand.Rand, now state.Time, emit func(sim.Input), o *couponOrder) {
 	again := o.placed
 	again.Reopen, o.reopened = true, true
-	w.sendEvent(emit, retail.TopicSales, "order.placed", now, &again, randomDelay(r))
+	w.sendEvent(emit, retail.TopicSales, "order.placed", now, &again, randomDelay(r)+state.Time(r.IntN(2))*state.Second)
 }
 
 // countUses returns how many redemptions of each coupon must count in the end, by what was sent and allocated. It
