@@ -73,7 +73,7 @@ func (w *chainWorld) listStocked(sku, group string, lat, lon state.Decimal) (she
 	for _, p := range w.places {
 		for pool, free := range p.shelves[sku] {
 			s, l := modelShelf{place: p, pool: pool, atp: free - w.safety, metres: -1}, p.row()
-			if s.atp <= 0 || group != "" && !slices.Contains(l.Groups, group) {
+			if s.atp <= 0 || p.Deleted || group != "" && !slices.Contains(l.Groups, group) {
 				continue
 			}
 			if l.Lat != 0 || l.Lon != 0 {

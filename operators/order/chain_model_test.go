@@ -61,6 +61,7 @@ const dollarsPerEuro = 2
 type modelOffer struct {
 	place        *modelPlace
 	metres       int64
+	rank         int
 	day          int64 // whose capacity it takes
 	parcel, unit state.Decimal
 	units        []int64         // by line
@@ -71,16 +72,27 @@ func weekdayOf(day int64) string {
 	return strings.ToLower((state.Time(day) * state.Day).Wall().Weekday().String()[:3])
 }
 
-// schedule returns the day on which a place would take a parcel that is ready on a day, and what shipping costs.
-func (m *chainModel) schedule(o *event.OrderPlaced, pol *modelPolicy, p *modelPlace, ready int64, isFirst bool) (day int64, price state.Decimal, inTime bool) {
-	if o.Pickup == nil && len(m.services) == 0 {
-		return ready, pol.ShippingPerParcel, isFirst || o.PromisedBy == 0 || state.Time(ready)*state.Day <= o.PromisedBy
-	}
-	for day = ready; slices.Contains(p.row().Closed, weekdayOf(day)); {
+func (p *modelPlace) findOpenDay(day int64) int64 {
+	for slices.Contains(p.row().Closed, weekdayOf(day)) || slices.Contains(p.row().Closed, reference.FormatDay(day)) {
 		day++
 	}
-	if o.Pickup != nil {
+	return day
+}
+
+func isCollectedAt(o *event.OrderPlaced, p *modelPlace) bool {
+	return o.Pickup != nil && (!o.Pickup.ShipToStore || o.Pickup.Location == p.Location.Location)
+}
+
+// schedule returns the day on which a place would take a parcel that is ready on a day, and what shipping costs.
+func (m *chainModel) schedule(o *event.OrderPlaced, pol *modelPolicy, p *modelPlace, ready int64) (day int64, price state.Decimal, inTime bool) {
+	day = p.findOpenDay(ready)
+	switch {
+	case state.Time(day-ready)*state.Day > pol.ReservationTTL:
+		return day, 0, false
+	case isCollectedAt(o, p):
 		return day, 0, true
+	case len(m.services) == 0:
+		return day, pol.ShippingPerParcel, o.PromisedBy == 0 || state.Time(day)*state.Day <= o.PromisedBy
 	}
 	for _, s := range m.services {
 		collects := len(s.Locations) == 0 || slices.Contains(s.Locations, p.Location.Location)
@@ -95,7 +107,7 @@ func (m *chainModel) schedule(o *event.OrderPlaced, pol *modelPolicy, p *modelPl
 func (m *chainModel) priceParcel(f *modelOffer, o *event.OrderPlaced, pol *modelPolicy, laterDays int) bool {
 	limit := f.place.row().DailyCapacity
 	for try, ready := 0, m.today; try <= laterDays; try++ {
-		day, price, inTime := m.schedule(o, pol, f.place, ready, try == 0)
+		day, price, inTime := m.schedule(o, pol, f.place, ready)
 		if !inTime {
 			return false
 		}
@@ -114,13 +126,13 @@ func (m *chainModel) priceParcel(f *modelOffer, o *event.OrderPlaced, pol *model
 func isOut(o *event.OrderPlaced, pol *modelPolicy, p *modelPlace) bool {
 	l := p.row()
 	switch {
-	case p.acceptance != 0 && p.acceptance < pol.AcceptanceFloor:
+	case p.Deleted, p.acceptance != 0 && p.acceptance < pol.AcceptanceFloor:
 		return true
 	case slices.ContainsFunc(pol.Franchises, func(r event.OwnerRule) bool { return r.Owner == l.Owner && slices.Contains(r.Channels, o.Channel) }):
 		return true
 	case o.LocationGroup != "" && !slices.Contains(l.Groups, o.LocationGroup):
 		return true
-	case o.Pickup == nil:
+	case o.Pickup == nil || o.Pickup.ShipToStore:
 		return false
 	case o.Pickup.Location != "":
 		return o.Pickup.Location != p.Location.Location
@@ -128,9 +140,25 @@ func isOut(o *event.OrderPlaced, pol *modelPolicy, p *modelPlace) bool {
 	return l.Kind == "warehouse" || l.Lat == 0 && l.Lon == 0
 }
 
+func (m *chainModel) rankPlace(o *event.OrderPlaced, p *modelPlace) (rank int) {
+	if o.Pickup.MayBeShipped() && isCollectedAt(o, p) {
+		return -1
+	}
+	if p.isLow {
+		rank++
+	}
+	if o.Destination != nil && p.row().Lat == 0 && slices.ContainsFunc(m.places, func(q *modelPlace) bool { return q.row().Lat != 0 }) {
+		rank += 10
+	}
+	if o.PromisedBy == 0 && p.findOpenDay(m.today) > m.today+3 {
+		rank += 100
+	}
+	return rank
+}
+
 // makeOffer returns nil for a place that is out.
 func (m *chainModel) makeOffer(o *event.OrderPlaced, pol *modelPolicy, p *modelPlace, laterDays int) *modelOffer {
-	l, f := p.row(), &modelOffer{place: p}
+	l, f := p.row(), &modelOffer{place: p, rank: m.rankPlace(o, p)}
 	if to := o.Destination; to != nil && (l.Lat != 0 || l.Lon != 0) {
 		f.metres = reference.Metres(l.Lat, l.Lon, to.Lat, to.Lon)
 	}
@@ -141,7 +169,7 @@ func (m *chainModel) makeOffer(o *event.OrderPlaced, pol *modelPolicy, p *modelP
 	if pol.Currency != "" && l.Currency == "USD" {
 		shipping, handling = shipping/dollarsPerEuro, handling/dollarsPerEuro
 	}
-	if f.unit = pol.HandlingPerUnit + handling; o.Pickup == nil {
+	if f.unit = pol.HandlingPerUnit + handling; !isCollectedAt(o, p) {
 		f.parcel += shipping + pol.ShippingPerKM*state.Decimal(f.metres)/1000
 	}
 	if p.acceptance != 0 {
@@ -186,7 +214,7 @@ func (m *chainModel) offerLine(f *modelOffer, o *event.OrderPlaced, pol *modelPo
 	f.parcel, f.units, f.bids = f.parcel+ruleCost, append(f.units, units), append(f.bids, bid)
 }
 
-// listOffers returns the offers of the earliest days on which places with a good score can fill an order, or else of the last.
+// listOffers returns the offers of the earliest days on which places without drawbacks can fill an order, or else of the last.
 func (m *chainModel) listOffers(o *event.OrderPlaced, pol *modelPolicy) (offers []*modelOffer) {
 	for laterDays, isFilled := 0, false; laterDays < 3 && !isFilled; laterDays++ {
 		offers = offers[:0]
@@ -200,15 +228,18 @@ func (m *chainModel) listOffers(o *event.OrderPlaced, pol *modelPolicy) (offers 
 		}
 		isFilled = true
 		for i, line := range o.Lines {
-			var good int64
-			for _, f := range offers {
-				if !f.place.isLow {
-					good += f.units[i]
+			var good, better int64
+			for _, rank := range []int{-1, 0, 1, 10, 11, 100, 101, 110, 111} {
+				isNeeded := better < line.Quantity
+				for _, f := range offers {
+					if f.rank == rank && isNeeded {
+						better += f.units[i]
+					} else if f.rank == rank {
+						f.units[i] = 0
+					}
 				}
-			}
-			for _, f := range offers {
-				if f.place.isLow && good >= line.Quantity {
-					f.units[i] = 0
+				if rank == 0 {
+					good = better
 				}
 			}
 			isFilled = isFilled && good >= line.Quantity
@@ -219,10 +250,7 @@ func (m *chainModel) listOffers(o *event.OrderPlaced, pol *modelPolicy) (offers 
 
 func keepNearestStore(o *event.OrderPlaced, offers []*modelOffer) []*modelOffer {
 	offers = slices.DeleteFunc(offers, func(f *modelOffer) bool { return !f.hasAll(quantitiesOf(o)) })
-	if slices.ContainsFunc(offers, func(f *modelOffer) bool { return !f.place.isLow }) {
-		offers = slices.DeleteFunc(offers, func(f *modelOffer) bool { return f.place.isLow })
-	}
-	slices.SortStableFunc(offers, func(a, b *modelOffer) int { return cmp.Compare(a.metres, b.metres) })
+	slices.SortStableFunc(offers, func(a, b *modelOffer) int { return cmp.Or(a.rank-b.rank, cmp.Compare(a.metres, b.metres)) })
 	return offers[:min(1, len(offers))]
 }
 

@@ -60,6 +60,7 @@ func checkRandomChain(t *testing.T, seed uint64, larger *largeSplits, checkBetwe
 		t.Fatal(err)
 	}
 	w.formGroups()
+	w.addDrawbacks()
 	for n := 0; n < orders && len(faults) == 0; n++ {
 		o := w.drawOrder(n)
 		for _, fault := range w.checkOrder(o, larger) {
@@ -202,7 +203,7 @@ func (d *modelDecision) checkReason(from []string, because string) string {
 	}
 	chosen := d.offers[slices.IndexFunc(d.offers, func(f *modelOffer) bool { return f.place.Location.Location == from[0] })]
 	for _, f := range d.offers {
-		if f.metres < chosen.metres && f.hasAll(d.units) {
+		if f.metres < chosen.metres && f.place.row().Lat != 0 && f.hasAll(d.units) {
 			return fmt.Sprintf("the reason is %q, but %s is nearer", because, f.place.Location.Location)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/ordering"
@@ -202,6 +203,26 @@ func (w *chainWorld) formGroups() {
 	}
 }
 
+// addDrawbacks closes some places, and takes the coordinates of others. It repeats the deletions, which an earlier feature level has not marked.
+func (w *chainWorld) addDrawbacks() {
+	rarity := pickOne(w.random, 2, 10, 1_000_000)
+	for _, p := range w.places {
+		isClosed, isUnlocated := w.oneIn(rarity), w.oneIn(rarity)
+		if isClosed {
+			p.Closed = nil
+			for day := range pickOne[int64](w.random, 1, 4, 30) {
+				p.Closed = append(p.Closed, reference.FormatDay(w.today+day))
+			}
+		}
+		if isUnlocated {
+			p.Lat, p.Lon = 0, 0
+		}
+		if isClosed || isUnlocated || p.Deleted {
+			w.sendEvent("location", new(p.Location))
+		}
+	}
+}
+
 func (w *chainWorld) stockChain(places []*modelPlace) {
 	for sku := range chainSKUs {
 		share, shelved := pickOne(w.random, 1, 0.6, 0.3, 0.1, 0.02, 0.003, 0), pickOne(w.random, 1, 0.2, 0)
@@ -310,6 +331,9 @@ func (w *chainWorld) drawOrder(number int) *event.OrderPlaced {
 		o.Pickup = &event.Pickup{}
 	case w.oneIn(10) && store.isDescribed && store.Kind == "store":
 		o.Pickup, o.Destination = &event.Pickup{Location: store.Location.Location}, nil
+	case w.oneIn(6) && store.row().Lat != 0 && len(store.Closed) < 30:
+		o.Pickup = &event.Pickup{Location: store.Location.Location, ShipToStore: true}
+		o.Destination = &event.Destination{Lat: store.Lat, Lon: store.Lon} // for the model
 	case w.oneIn(3) && o.Destination != nil:
 		o.PromisedBy = state.Time(w.today+pickOne[int64](r, 2, 3, 5))*state.Day + state.Hour
 	}

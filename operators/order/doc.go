@@ -7,6 +7,7 @@
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
+//   - consignment follows the goods that are shipped to the store of a pickup.
 //   - importmark says whether an imported row is new, known or a conflict.
 //   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
@@ -33,7 +34,7 @@
 // returns in returns.go, and new versions in version.go and edit.go. A rejection, a shortfall or new supply starts
 // another attempt for the affected units only (reallocate.go).
 //
-// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go, tostore.go with package consignment,
+// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go, tostore.go,
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served.

@@ -13,7 +13,7 @@ import (
 )
 
 // verify fails if anything in state or output is not as it must be.
-func (n *network) verify(t *testing.T, seed uint64) {
+func (n *network) verify(t *testing.T, seed uint64, versions ...*event.OrderPlaced) {
 	t.Helper()
 	view := check.View{Reader: n.Store.View(), Shards: []state.Shard{0}}
 	vs, err := check.State(n.Plan, []check.View{view}, true)
@@ -21,6 +21,9 @@ func (n *network) verify(t *testing.T, seed uint64) {
 		t.Fatal(err)
 	}
 	out := check.NewOutput()
+	for _, e := range versions {
+		out.AddVersion(e)
+	}
 	for _, r := range n.Records {
 		out.Add(r)
 	}

@@ -106,6 +106,10 @@ func (o *Output) addChange(r *operators.Record) {
 	case *event.ReservationReleased:
 		o.checkRelease(&event.AllocationReleased{Order: r.Key, Attempt: e.Attempt, Lines: e.Lines})
 	case *event.OrderChanged:
+		for i := 0; i < len(e.Lines) && e.Change == event.ChangeSentToStore; i++ {
+			l := &e.Lines[i]
+			o.trackOrder(e.Order).parts[outputPart{line: l.Line, location: e.Location}] += l.Quantity - l.Cancelled
+		}
 		// A new address and a cancellation release what they take back. A void does not, since it had shipped.
 		for i := 0; i < len(e.Lines) && e.Change == event.ChangeVoided; i++ {
 			l := &e.Lines[i]
@@ -279,6 +283,12 @@ func (o *Output) checkRelease(e *event.AllocationReleased) {
 		for _, p := range l.Parts {
 			at := outputPart{e.Attempt, l.Line, p.Location, p.Pool}
 			s.parts[at] -= p.Quantity
+			// What was sent to a store is released there. Its record names no attempt and no pool.
+			sent := outputPart{line: l.Line, location: p.Location}
+			if units := min(-s.parts[at], s.parts[sent]); units > 0 {
+				s.parts[at] += units
+				s.parts[sent] -= units
+			}
 			s.takeBack(l.Line, l.SKU, p.Quantity)
 			if p.Quantity <= 0 || s.parts[at] < 0 {
 				o.violations.addf(CodeRelease, e.Order, "attempt %d line %d: %d released at %s, %d more than allocated",

@@ -77,6 +77,19 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 			vs.addf(CodeUndecided, sku, "claim of order %s attempt %d is %s", claim.Order, claim.Attempt, claim.State)
 		}
 	})
+	forEachRow(c, "transfers", func(_ string, t *inventory.Transfer) {
+		if t.Earmark == nil {
+			return
+		}
+		var units int64
+		for _, l := range t.Earmark.Lines {
+			held[reservation{t.Earmark.Order, sku, t.Location, t.Pool, t.Earmark.Claim, l.Line}] += l.Quantity
+			units += l.Quantity
+		}
+		if quiet && units > t.Coming() {
+			vs.addf(CodeMarks, sku, "transfer %s: %d earmarked, %d to come", t.Document, units, t.Coming())
+		}
+	})
 	var onHand, inTransit int64
 	checkShelf := func(_ string, s *inventory.Shelf) {
 		at := hold.Place{Location: s.Location, Pool: s.Pool}

@@ -16,6 +16,11 @@ const reasons = new Map(
     acceptance: "The place rejects orders too often.",
     confidence: "The stock figure is too doubtful. A count would help.",
     late: "The goods would come later than promised.",
+    closed: "The place does not open in time.",
+    deleted: "The place has been deleted.",
+    store_closed: "The store of the pickup is closed or deleted.",
+    closed_for_days: "It is closed for days, and other places have enough.",
+    no_distance: "It has no coordinates, and other places have enough.",
     no_service: "No delivery service goes from there to the customer.",
     no_rate: "The exchange rate for the place’s costs is missing.",
     other_store: "The customer collects at another store.",
@@ -60,7 +65,8 @@ export function listTerms(terms: Terms) {
   return termNames.map(([term, name]) => ({ name, size: Number(terms[term]), text: formatMoney(terms[term]) }));
 }
 
-type Holding = Pick<Schemas["Stock"]["places"][number], "on_hand" | "atp" | "reserved" | "withheld" | "safety_stock">;
+type Place = Schemas["Stock"]["places"][number];
+type Holding = Pick<Place, "on_hand" | "atp" | "reserved" | "withheld" | "safety_stock"> & { not_found?: number };
 
 /** Says what a place has, and what keeps that from being promised. */
 export function describeHolding(stock: Holding, decimals = 0): string {
@@ -70,6 +76,7 @@ export function describeHolding(stock: Holding, decimals = 0): string {
     free: stock.atp,
     promised: stock.reserved,
     "held back": stock.withheld,
+    "not found": stock.not_found ?? 0,
     "kept as safety stock": safety,
   })
     .filter(([, quantity]) => quantity > 0)
