@@ -56,6 +56,8 @@ type OrderChanged struct {
 	Until    state.Time    `v:"until"`    // for `ready`, how long the store keeps the goods
 	Lines    []ChangedLine `v:"lines"`    // the lines that the change is about
 
+	Author   string `v:"author" since:"feature.Interventions" rare:"true"` // the person who has stepped in. `document` is then the id of their event
+	Reason   string `v:"reason" since:"feature.Interventions" rare:"true"` // why the order was to be moved, held or released
 	Transfer string `v:"transfer" since:"feature.ShipToStore" rare:"true"` // for `sent_to_store`, the number of the transfer in which the goods travel
 }
 

@@ -8,6 +8,20 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *Complaint) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Strings(e, x.SKUs).Int(x.Size))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(1).Int(&x.Size)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStrings(x.SKUs)
+	} else {
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.Int("size", &x.Size)
+	}
+}
+
 func (x *Reminder) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Rule).Struct(e, &x.Trigger).Strings(e, x.Causes).Int(int64(x.Due)).String(x.Awaits).Bool(x.Owned))
@@ -396,13 +410,25 @@ func (x *Contact) Visit(v state.Visitor) {
 func (x *AlertedCause) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Cause).Int(int64(x.Time)))
+		if e.Level() >= feature.WelcomeOnce && (x.Lasting) {
+			e.End(e.Fields(1).Bool(x.Lasting))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Cause).Int((*int64)(&x.Time))
+		if d.Level() >= feature.WelcomeOnce && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Lasting)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14 + len(x.Cause))
+		if b.Level() >= feature.WelcomeOnce && (x.Lasting) {
+			b.Add(1)
+		}
 	} else {
 		v.String("cause", &x.Cause)
 		v.Time("time", &x.Time)
+		if v.Level() >= feature.WelcomeOnce && state.VisitsRare(v, x.Lasting) {
+			v.Bool("lasting", &x.Lasting)
+		}
 	}
 }
 
@@ -1000,18 +1026,27 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).String(x.Change).Int(int64(x.At)).String(x.Document).String(x.Location).String(x.Because).Int(int64(x.Until)).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "" || x.Transfer != "") {
+			e.End(e.Fields(2).String(x.Author).String(x.Reason))
+		}
 		if e.Level() >= feature.ShipToStore && (x.Transfer != "") {
 			e.End(e.Fields(1).String(x.Transfer))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Order).String(&x.Change).Int((*int64)(&x.At)).String(&x.Document).String(&x.Location).String(&x.Because).Int((*int64)(&x.Until))
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Author).String(&x.Reason)
+		}
 		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Transfer)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Change)+len(x.Document)+len(x.Location)+len(x.Because)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "" || x.Transfer != "") {
+			b.Add(10 + len(x.Author) + len(x.Reason))
+		}
 		if b.Level() >= feature.ShipToStore && (x.Transfer != "") {
 			b.Add(5 + len(x.Transfer))
 		}
@@ -1024,6 +1059,10 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Time("until", &x.Until)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Author != "" || x.Reason != "" || x.Transfer != "") {
+			v.String("author", &x.Author)
+			v.String("reason", &x.Reason)
+		}
 		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Transfer != "") {
 			v.String("transfer", &x.Transfer)
 		}
@@ -1132,10 +1171,19 @@ func (x *LikedBrand) Visit(v state.Visitor) {
 func (x *RedemptionRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Coupon).String(x.Source).String(x.ID).String(x.Channel).String(x.Location).String(x.Order).String(x.Receipt).Bool(x.Offline))
+		if e.Level() >= feature.CouponReturns && (x.VoidOrder != "") {
+			e.End(e.Fields(1).String(x.VoidOrder))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Coupon).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).String(&x.Order).String(&x.Receipt).Bool(&x.Offline)
+		if d.Level() >= feature.CouponReturns && d.VisitsRare(false) {
+			d.Fields(1).String(&x.VoidOrder)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36 + len(x.Coupon) + len(x.Source) + len(x.ID) + len(x.Channel) + len(x.Location) + len(x.Order) + len(x.Receipt))
+		if b.Level() >= feature.CouponReturns && (x.VoidOrder != "") {
+			b.Add(5 + len(x.VoidOrder))
+		}
 	} else {
 		v.String("coupon", &x.Coupon)
 		v.String("source", &x.Source)
@@ -1145,6 +1193,9 @@ func (x *RedemptionRequested) Visit(v state.Visitor) {
 		v.String("order", &x.Order)
 		v.String("receipt", &x.Receipt)
 		v.Bool("offline", &x.Offline)
+		if v.Level() >= feature.CouponReturns && state.VisitsRare(v, x.VoidOrder != "") {
+			v.String("void_order", &x.VoidOrder)
+		}
 	}
 }
 
@@ -1289,17 +1340,73 @@ func (x *DistrictCampaign) Visit(v state.Visitor) {
 	}
 }
 
+func (x *CouponUse) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Coupon).String(x.Order).String(x.Use).Bool(x.Void))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Coupon).String(&x.Order).String(&x.Use).Bool(&x.Void)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16 + len(x.Coupon) + len(x.Order) + len(x.Use))
+	} else {
+		v.String("coupon", &x.Coupon)
+		v.String("order", &x.Order)
+		v.String("use", &x.Use)
+		v.Bool("void", &x.Void)
+	}
+}
+
+func (x *CouponMoved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Coupon).String(x.Campaign).String(x.Order).Int(x.Uses).Int(int64(x.ValidUntil)).Struct(e, &x.Request))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Coupon).String(&x.Campaign).String(&x.Order).Int(&x.Uses).Int((*int64)(&x.ValidUntil))
+		state.VisitStruct(v, "request", &x.Request)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Coupon)+len(x.Campaign)+len(x.Order)).AddStruct(true, &x.Request)
+	} else {
+		v.String("coupon", &x.Coupon)
+		v.String("campaign", &x.Campaign)
+		v.String("order", &x.Order)
+		v.Int("uses", &x.Uses)
+		v.Time("valid_until", &x.ValidUntil)
+		state.VisitStruct(v, "request", &x.Request)
+	}
+}
+
+func (x *DeletedCampaign) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Time)).Int(int64(x.Logged)).Bool(x.Revived))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Time)).Int((*int64)(&x.Logged)).Bool(&x.Revived)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19)
+	} else {
+		v.Time("time", &x.Time)
+		v.Time("logged", &x.Logged)
+		v.Bool("revived", &x.Revived)
+	}
+}
+
 func (x *SaleStated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Int(int64(x.Time)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).String(x.Buyer).Int(int64(x.Sold)).
 			Int(int64(x.Backordered)).Int(int64(x.Returned)).Structs(e, len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] }))
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+			e.End(e.Fields(1).Int(int64(x.Exchanged)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Int((*int64)(&x.Time)).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency).String(&x.Buyer).Int((*int64)(&x.Sold)).
 			Int((*int64)(&x.Backordered)).Int((*int64)(&x.Returned))
 		state.VisitStructs(v, "fulfillers", &x.Fulfillers)
+		if d.Level() >= feature.TillRefunds && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Exchanged))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(66+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Buyer)).
 			AddStructs(len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] })
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.String("channel", &x.Channel)
@@ -1311,6 +1418,9 @@ func (x *SaleStated) Visit(v state.Visitor) {
 		v.Decimal("backordered", &x.Backordered)
 		v.Decimal("returned", &x.Returned)
 		state.VisitStructs(v, "fulfillers", &x.Fulfillers)
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0) {
+			v.Decimal("exchanged", &x.Exchanged)
+		}
 	}
 }
 
@@ -1691,6 +1801,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.KeptInterests {
 			e.End(e.Fields(1).Bytes(x.Earlier))
 		}
+		if e.Level() >= feature.CaseLapse {
+			e.End(e.Fields(1).Int(int64(x.CaseContacted)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStruct(v, "value", &x.Value)
@@ -1713,6 +1826,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if d.Level() >= feature.KeptInterests {
 			d.Fields(1).Bytes(&x.Earlier)
 		}
+		if d.Level() >= feature.CaseLapse {
+			d.Fields(1).Int((*int64)(&x.CaseContacted))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(102+len(x.Customer)+len(x.Timezone)).AddStruct(true, &x.Value).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
@@ -1725,6 +1841,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.KeptInterests {
 			b.Add(5 + len(x.Earlier))
+		}
+		if b.Level() >= feature.CaseLapse {
+			b.Add(9)
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -1751,6 +1870,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if v.Level() >= feature.KeptInterests {
 			v.Bytes("earlier", &x.Earlier)
 		}
+		if v.Level() >= feature.CaseLapse {
+			v.Time("case_contacted", &x.CaseContacted)
+		}
 	}
 }
 
@@ -1774,11 +1896,20 @@ func (x *Interest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Bool(x.Favourite).Int(x.InCart).Int(x.Bought).Int(int64(x.Last)).
 			Int(int64(x.LastBought)))
+		if e.Level() >= feature.RepeatGoods && (x.Regular) {
+			e.End(e.Fields(1).Bool(x.Regular))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Bool(&x.Favourite).Int(&x.InCart).Int(&x.Bought).
 			Int((*int64)(&x.Last)).Int((*int64)(&x.LastBought))
+		if d.Level() >= feature.RepeatGoods && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Regular)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(70 + len(x.SKU) + len(x.Brand) + len(x.Category))
+		if b.Level() >= feature.RepeatGoods && (x.Regular) {
+			b.Add(1)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("brand", &x.Brand)
@@ -1790,6 +1921,9 @@ func (x *Interest) Visit(v state.Visitor) {
 		v.Int("bought", &x.Bought)
 		v.Time("last", &x.Last)
 		v.Time("last_bought", &x.LastBought)
+		if v.Level() >= feature.RepeatGoods && state.VisitsRare(v, x.Regular) {
+			v.Bool("regular", &x.Regular)
+		}
 	}
 }
 
@@ -1882,6 +2016,27 @@ func (x *OrdersCounted) Visit(v state.Visitor) {
 		v.Int("unnamed", &x.Unnamed)
 		v.Int("found", &x.Found)
 		v.Int("visits", &x.Visits)
+	}
+}
+
+func (x *DeadlinesPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Bool(x.Enabled).Int(int64(x.AcceptWithin)).Int(int64(x.ShipWithin)).Int(int64(x.ReadyWithin)).Int(int64(x.CollectWithin)).Int(int64(x.Grace)).
+			Int(int64(x.Lead)).String(x.SourceAgain))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Bool(&x.Enabled).Int((*int64)(&x.AcceptWithin)).Int((*int64)(&x.ShipWithin)).Int((*int64)(&x.ReadyWithin)).Int((*int64)(&x.CollectWithin)).
+			Int((*int64)(&x.Grace)).Int((*int64)(&x.Lead)).String(&x.SourceAgain)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(60 + len(x.SourceAgain))
+	} else {
+		v.Bool("enabled", &x.Enabled)
+		v.Time("accept_within_us", &x.AcceptWithin)
+		v.Time("ship_within_us", &x.ShipWithin)
+		v.Time("ready_within_us", &x.ReadyWithin)
+		v.Time("collect_within_us", &x.CollectWithin)
+		v.Time("grace_us", &x.Grace)
+		v.Time("lead_us", &x.Lead)
+		v.String("source_again", &x.SourceAgain)
 	}
 }
 
@@ -2522,15 +2677,24 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Strings(e, x.EPCs))
 		}
+		if e.Level() >= feature.LateReturns && (x.IsLate) {
+			e.End(e.Fields(1).Bool(x.IsLate))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.SKU).String(&x.Kind).String(&x.Document).Int(&x.Line).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time))
 		if d.Level() >= feature.Gates {
 			state.VisitStrings(v, "epcs", &x.EPCs)
 		}
+		if d.Level() >= feature.LateReturns && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsLate)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.SKU) + len(x.Kind) + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(5).AddStrings(x.EPCs)
+		}
+		if b.Level() >= feature.LateReturns && (x.IsLate) {
+			b.Add(1)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -2543,6 +2707,9 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		if v.Level() >= feature.Gates {
 			state.VisitStrings(v, "epcs", &x.EPCs)
+		}
+		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.IsLate) {
+			v.Bool("late", &x.IsLate)
 		}
 	}
 }
@@ -3165,6 +3332,40 @@ func (x *MarkLeft) Visit(v state.Visitor) {
 	}
 }
 
+func (x *OrderIntervened) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).String(x.Action).String(x.Author).String(x.Reason).String(x.To).String(x.From).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).String(&x.Action).String(&x.Author).String(&x.Reason).String(&x.To).String(&x.From)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Order)+len(x.Action)+len(x.Author)+len(x.Reason)+len(x.To)+len(x.From)).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("action", &x.Action)
+		v.String("author", &x.Author)
+		v.String("reason", &x.Reason)
+		v.String("to", &x.To)
+		v.String("from", &x.From)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *MovedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Line).Int(x.Quantity))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Line).Int(&x.Quantity)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("line", &x.Line)
+		v.Int("quantity", &x.Quantity)
+	}
+}
+
 func (x *Neighbours) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.SKU).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Popularity)).Int(int64(x.Repeat)).
@@ -3725,29 +3926,32 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
+		}
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -3783,35 +3987,41 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
+		}
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3825,29 +4035,32 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
 	}
 }
@@ -3859,29 +4072,32 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
+		}
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -3917,35 +4133,41 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
+		}
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3961,29 +4183,32 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil) {
+			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
 	}
 }
@@ -4688,13 +4913,22 @@ func (x *ServicePolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Bool(x.Enabled).Strings(e, x.RobotKinds).Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).
 			Int(int64(x.OwnAgent)).Int(int64(x.FormerAgent)).Int(int64(x.Timeout)).Int(int64(x.SaleWindow)).Int(x.Capacity).Int(x.MaxWaiting))
+		if e.Level() >= feature.CaseLapse && (x.CaseLapse != 0) {
+			e.End(e.Fields(1).Int(int64(x.CaseLapse)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.Enabled)
 		state.VisitStrings(v, "robot_kinds", &x.RobotKinds)
 		state.VisitStructs(v, "groups", &x.Groups)
 		d.Fields(6).Int((*int64)(&x.OwnAgent)).Int((*int64)(&x.FormerAgent)).Int((*int64)(&x.Timeout)).Int((*int64)(&x.SaleWindow)).Int(&x.Capacity).Int(&x.MaxWaiting)
+		if d.Level() >= feature.CaseLapse && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.CaseLapse))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(65).AddStrings(x.RobotKinds).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] })
+		if b.Level() >= feature.CaseLapse && (x.CaseLapse != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Bool("enabled", &x.Enabled)
 		state.VisitStrings(v, "robot_kinds", &x.RobotKinds)
@@ -4705,6 +4939,9 @@ func (x *ServicePolicy) Visit(v state.Visitor) {
 		v.Time("sale_window_us", &x.SaleWindow)
 		v.Int("capacity", &x.Capacity)
 		v.Int("max_waiting", &x.MaxWaiting)
+		if v.Level() >= feature.CaseLapse && state.VisitsRare(v, x.CaseLapse != 0) {
+			v.Time("case_lapse_us", &x.CaseLapse)
+		}
 	}
 }
 
@@ -5334,8 +5571,11 @@ func (x *Product) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
 			e.End(e.Fields(2).Bool(x.WithoutStock).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		}
+		if e.Level() >= feature.Exchanges && (len(x.Sizes) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Sizes))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).String(&x.GTIN).String(&x.Brand).String(&x.Category)
@@ -5348,14 +5588,20 @@ func (x *Product) Visit(v state.Visitor) {
 			d.Fields(1).Bool(&x.WithoutStock)
 			state.VisitStructs(v, "parts", &x.Parts)
 		}
+		if d.Level() >= feature.Exchanges && d.VisitsRare(false) {
+			state.VisitStrings(v, "sizes", &x.Sizes)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(67+len(x.SKU)+len(x.GTIN)+len(x.Brand)+len(x.Category)+len(x.Currency)).
 			AddStructs(len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
 			b.Add(6).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		}
+		if b.Level() >= feature.Exchanges && (len(x.Sizes) > 0) {
+			b.Add(5).AddStrings(x.Sizes)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -5372,9 +5618,12 @@ func (x *Product) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			state.VisitStructs(v, "parts", &x.Parts)
+		}
+		if v.Level() >= feature.Exchanges && state.VisitsRare(v, len(x.Sizes) > 0) {
+			state.VisitStrings(v, "sizes", &x.Sizes)
 		}
 	}
 }
@@ -6857,6 +7106,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		if e.Level() >= feature.Proposals {
 			e.End(e.Fields(3).Int(x.Quantity).Optional(e, x.Outlook != nil, x.Outlook).Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }))
 		}
+		if e.Level() >= feature.Deadlines && (x.Due != 0) {
+			e.End(e.Fields(1).Int(int64(x.Due)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Kind).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Expected).Int(&x.Found).String(&x.Document).Int(&x.Here).
 			Int(&x.SafetyStock).Int(&x.Elsewhere)
@@ -6873,6 +7125,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 			state.VisitOptional(v, "outlook", &x.Outlook)
 			state.VisitStructs(v, "prices", &x.Prices)
 		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Due))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(80+len(x.Kind)+len(x.SKU)+len(x.Location)+len(x.Pool)+len(x.Document)+len(x.Staff)).
 			AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
@@ -6884,6 +7139,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.Proposals {
 			b.Add(19).AddStruct(x.Outlook != nil, x.Outlook).AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
+		}
+		if b.Level() >= feature.Deadlines && (x.Due != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("kind", &x.Kind)
@@ -6909,6 +7167,9 @@ func (x *StockAlert) Visit(v state.Visitor) {
 			v.Int("quantity", &x.Quantity)
 			state.VisitOptional(v, "outlook", &x.Outlook)
 			state.VisitStructs(v, "prices", &x.Prices)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Due != 0) {
+			v.Time("due", &x.Due)
 		}
 	}
 }
@@ -7124,6 +7385,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(OrderCancelled) },
 	func() state.Visitable { return new(OrderCollected) },
 	func() state.Visitable { return new(OrderHeader) },
+	func() state.Visitable { return new(OrderIntervened) },
 	func() state.Visitable { return new(OrderLine) },
 	func() state.Visitable { return new(OrderPlaced) },
 	func() state.Visitable { return new(OrderProgress) },

@@ -33,13 +33,14 @@ var Vocabularies = map[string]*vocabulary.Vocabulary{
 	"service_outcome": keepOthers("solved", "refunded", "given_up"),
 
 	"alert_outcome":    refuseOthers("bought", "declined", "not_met", "ignored"),
+	"intervention":     refuseOthers(InterventionMove, InterventionHold, InterventionRelease, InterventionSource),
 	"proposal_kind":    refuseOthers(ProposalKinds...),
 	"proposal_outcome": refuseOthers(ProposalAccepted, ProposalDeclined),
 	"reader_role":      refuseOthers(RoleShelf, RoleFitting, RoleTill, RoleExit, RoleDock),
 
 	// These are of policies.
 	"action_about":     refuseOthers(AboutTrigger, AboutInterests, AboutExchange, AboutNew),
-	"action_once":      refuseOthers(OncePerVisit, OncePerItem, OncePerCase, OncePerOrder, OncePerTrigger),
+	"action_once":      refuseOthers(OncePerVisit, OncePerItem, OncePerCase, OncePerOrder, OncePerTrigger, OncePerCustomer),
 	"action_purpose":   refuseOthers(PurposeMarketing, PurposeService),
 	"action_to":        refuseOthers(ToGuide, ToAgent, ToCustomer),
 	"coupons_offline":  refuseOthers(OfflineDecline, OfflineAccept),
@@ -51,6 +52,7 @@ var Vocabularies = map[string]*vocabulary.Vocabulary{
 	"segment_purpose":  refuseOthers(ConsentPurposes...),
 	"shelves_book":     refuseOthers(BookNever, BookFullCounts, BookCounts, BookAlways),
 	"shelves_tagged":   refuseOthers(TaggedSeen, TaggedCategory, TaggedGTIN),
+	"source_again":     refuseOthers(SourceNever, SourceForPromise, SourceAlways),
 	"stage":            refuseOthers(Stages...),
 	"trend":            refuseOthers(Trends...),
 	"trigger":          refuseOthers(Triggers...),

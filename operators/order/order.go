@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
+	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -28,8 +29,10 @@ type Order struct {
 	notifier notifier
 	reporter reporter
 	releaser releaser
+	watcher  watcher
 
 	consignments consignment.Book
+	coupons      *couponuse.Book
 
 	// The attempt.
 	requester requester
@@ -50,6 +53,9 @@ type Order struct {
 	returns     orderReturns
 	reallocator reallocator
 	importer    importer
+	mover       mover
+	intervener  intervener
+	enforcer    enforcer
 
 	expiryTimer operators.Timer
 }
@@ -84,9 +90,13 @@ func (o *Allocation) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
+	if o.head.ReadExtras().WithoutStock && o.head.State == Decided {
+		o.settleDiscounts()
+	}
 	if o.head.ReadExtras().Credited && o.head.State == Decided {
 		o.reporter.stateSale()
 	}
+	o.reportToCoupons(true)
 	o.rows.Store()
 }
 
@@ -128,6 +138,8 @@ func (o *Order) applyEvent(p *Parked) error {
 		err = o.returns.applyReturn(p)
 	case kindEdited:
 		err = o.editor.applyEdit(p)
+	case kindIntervened:
+		err = o.intervener.applyIntervention(p)
 	case kindShortfall:
 		o.reallocator.applyShortfall(p)
 	case kindReady:
@@ -145,6 +157,7 @@ func (o *Order) applyEvent(p *Parked) error {
 		o.head.Expiry = 0
 		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
+	o.watcher.noteChange()
 	o.save()
 	return nil
 }

@@ -65,6 +65,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		Identity: e.Identity, Stock: e.Stock, Credit: e.Credit, Service: e.Service, Coupons: e.Coupons, Scores: e.Scores, Traits: e.Traits,
 		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists,
 	}
+	if e.Deadlines != nil {
+		p.Deadlines = completeDeadlines(c, *e.Deadlines)
+	}
 	if p.Actions != nil && c.Level() >= feature.ZoneNames {
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)
@@ -118,9 +121,12 @@ type Answer struct {
 }
 
 func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error) {
-	standard := Default(r.Key())
+	standard := BuiltIn(r, r.Key())
 	if standard == nil {
 		return nil, nil
+	}
+	if r.Key() == NameActions {
+		standard = findBuiltInActions(r)
 	}
 	a := &Answer{Current: *standard, Shadow: o.shadowState(r)}
 	if n, ok := o.newest.Get(r, rowNewest); ok && n.InForce > 0 {
@@ -138,7 +144,7 @@ func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error)
 	return a, nil
 }
 
-// Default is the built-in version 0 of a policy, or nil for an unknown name.
+// Default is the built-in version 0 of a policy in an upgraded cluster, or nil for an unknown name. See [BuiltIn].
 func Default(name string) *event.Policy {
 	switch name {
 	case NameAllocation:
@@ -165,6 +171,10 @@ func Default(name string) *event.Policy {
 		return &event.Policy{Name: name, Segments: event.DefaultSegmentsPolicy()}
 	case NameWorklists:
 		return &event.Policy{Name: name, Worklists: event.DefaultWorklistsPolicy()}
+	case NameDeadlines:
+		p := event.DefaultDeadlinesPolicy()
+		p.SourceAgain = event.SourceNever
+		return &event.Policy{Name: name, Deadlines: p}
 	case NameReports:
 		return &event.Policy{Name: name, Reports: &event.ReportsPolicy{}}
 	}

@@ -77,7 +77,7 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 		if why == "" && a.opensTooLate(from, start) {
 			why = WhyClosed
 		}
-		if why == WhyLate && packed {
+		if why == WhyLate && (packed || a.isNamed(p.Location)) {
 			why = ""
 		}
 		if why != "" && try == 0 {

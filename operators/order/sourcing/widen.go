@@ -74,6 +74,9 @@ func (m *Market) Widen(choice *Choice) Step {
 		return w.takeStep()
 	}
 	isSettled := m.Store != "" && m.isCollectedAtSource() || m.hasPreferred // no other place may serve
+	if m.Move != nil && m.Move.To != "" {
+		isSettled = true
+	}
 	if !isSettled {
 		w.nameUnnumbered()
 		w.nameSuppliers()
