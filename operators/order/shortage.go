@@ -54,7 +54,7 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	for i := range s.Offers {
 		f := &s.Offers[i]
 		usable += a.market.UsableUnits(f)
-		if objection == "" && f.At.ATP > 0 && f.Why != sourcing.WhyOtherStore {
+		if objection == "" && a.market.ExplainsShortage(f) {
 			objection = f.Why
 		}
 	}

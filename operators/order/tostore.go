@@ -17,7 +17,8 @@ func (sh *shipping) sendToStore(p *Parked) error {
 		return err
 	}
 	store, sent, replaced := sh.head.ReadExtras().Store, sh.releaser.newReleaseBatch(), sh.releaser.newReleaseBatch()
-	expires := max(operators.Present(sh.c), sh.head.PromisedBy) + sh.shared.load().policy.Allocation.ReservationTTL
+	kept := max(sh.shared.load().policy.Allocation.ReservationTTL, defaultPickupWindow) // a short reservation must not end on the road
+	expires := max(operators.Present(sh.c)+kept, sh.head.PromisedBy+kept, sh.head.Expiry)
 	k := sh.consignments.NewPacker(sh.c, p, sh.Locations.Get(sh.c, store), expires)
 	k.TakeSent, k.TakeReplaced, k.CancelBackorder = sent.takeParts, replaced.takeParts, sh.releaser.cancelBackorder
 	exceeded := k.Pack(lines, given)

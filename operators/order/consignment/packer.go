@@ -182,7 +182,10 @@ func (k *Packer) reserveAtStore(l *orderrow.Line, units, decision int64) {
 	k.IsAwaited = true
 	// Whatever ends the part takes it out of the store's parcel, if the same decision has one there.
 	row := orderrow.ParcelRow(decision, part.Location)
-	if parcel, isLimited := k.book.Parcels.Get(k.c, row); isLimited {
+	switch parcel, isLimited := k.book.Parcels.Get(k.c, row); {
+	case isLimited && parcel.Reserved == 0 && !parcel.Shipped: // it has given its capacity back
+		k.book.Parcels.Delete(k.c, row)
+	case isLimited:
 		parcel.Reserved += units
 		k.book.Parcels.Set(k.c, row, parcel)
 	}

@@ -30,6 +30,14 @@ func (p *Place) isNearerThan(q *Place) bool {
 	return p.Metres < q.Metres
 }
 
+// ExplainsShortage reports whether an offer would have served but for its reason. A rejection may have taken its units off the ATP.
+func (m *Market) ExplainsShortage(f *Offer) bool {
+	if f.Why == whyRejected && m.Level >= feature.UnfoundUnits {
+		return f.At.OnHand > f.At.Reserved
+	}
+	return f.At.ATP > 0 && f.Why != WhyOtherStore
+}
+
 // DescribeOffer describes what one place has and why that is not enough.
 func (m *Market) DescribeOffer(f *Offer, s *SKU) string {
 	if f.Why != "" {
