@@ -105,7 +105,7 @@ func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAske
 	}
 	a := &event.StockAlert{Kind: event.AlertOutOfStock, Here: max(0, here), Elsewhere: others.unlistedATP}
 	for _, row := range others.shelves {
-		if atp := tx.rules.atp(row); atp > 0 && (row.Location != at.Location || row.Pool != at.Pool) {
+		if atp := tx.rules.atp(row); atp > 0 && (row.Location != at.Location || row.Pool != at.Pool) && !tx.finder.isDeleted(row.Location) {
 			a.Elsewhere += atp
 			a.Places = append(a.Places, event.StockThere{Location: row.Location, Pool: row.Pool, ATP: atp})
 		}

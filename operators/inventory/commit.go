@@ -135,8 +135,14 @@ func (tx *txn) reclaimShortfalls() {
 }
 
 func (tx *txn) emitShortfall(claim *hold.Claim, parts []event.HoldPart) {
+	left := sumUnits(claim.Parts) - sumUnits(parts)
+	if claim.Attempt > event.ConsignmentClaims { // such a claim grows, but its order tells shortfalls apart by what is left
+		if t, _ := tx.o.transfers.Get(tx.c, event.NameConsignment(claim.Order, claim.Attempt)); t.Earmark != nil {
+			left += sumUnits(t.Earmark.Lines)
+		}
+	}
 	tx.o.Shortfall.Emit(tx.c, claim.Order, &event.ShortfallFound{Order: claim.Order, Attempt: claim.Attempt,
-		SKU: tx.c.Key(), Left: sumUnits(claim.Parts) - sumUnits(parts), Parts: parts})
+		SKU: tx.c.Key(), Left: left, Parts: parts})
 }
 
 func sumUnits(parts []event.HoldPart) (n int64) {
