@@ -16,7 +16,7 @@ func TestShipToStoreKeepsEveryUnit(t *testing.T) {
 	for _, number := range []string{"O1", "O2", "O3"} { // orders are edited and reopened, so only their releases are bounded
 		largest = append(largest, newOrder(number, event.Line{SKU: "A", Quantity: 99}, event.Line{SKU: "B", Quantity: 99}))
 	}
-	for seed := range uint64(tier.Pick(t, 300, 1_500, 10_000)) {
+	for seed := range uint64(tier.Pick(t, 300, 3_000, 10_000)) {
 		n := newNetwork(plan, seed)
 		for i, name := range []string{"shop", "dc", "far"} {
 			n.Tell("location", &event.Location{Location: name, DailyCapacity: n.Rand.Int64N(4)})
