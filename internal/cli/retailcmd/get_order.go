@@ -105,6 +105,9 @@ func tabulateDeliveries(decisions ...order.DecisionRow) *ui.Table {
 			if d.Service != "" {
 				by, dates = fmt.Sprintf("%s, %s %s", d.Service, d.Price, d.Currency), "ships by "+formatDate(d.ShipsBy)+", arrives by "+formatDate(d.ArrivesBy)
 			}
+			if d.ShipsBy != 0 && d.ReadyAt != 0 {
+				by, dates = "parcel to the store", "ships by "+formatDate(d.ShipsBy)+", ready at "+formatDate(d.ReadyAt)
+			}
 			if d.Backordered {
 				dates += ", if the supply comes"
 			}

@@ -14,7 +14,7 @@
         <Fact label={delivery.service ? `By ${delivery.service} from` : "Pickup at"}>
           <Ref kind="place" id={delivery.location} />
         </Fact><Fact label={delivery.service ? "Arrives by" : "Ready at"}>
-          <Time at={delivery.arrives_by ?? delivery.ready_at} />
+          <Time at={delivery.ready_at ?? delivery.arrives_by} />
         </Fact>
       </Facts>{/each}
   </Card>{/if}
