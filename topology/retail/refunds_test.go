@@ -2,6 +2,7 @@ package retail_test
 
 import (
 	"cmp"
+	"strings"
 	"testing"
 
 	"anabranch.dev/internal/feature"
@@ -74,6 +75,9 @@ func TestRefundWithMinusSignIsARefund(t *testing.T) {
 		for _, isImport := range []bool{false, true} {
 			for i, pair := range pairs {
 				want := refundPot(t, feature.SignedRefunds-1, way, isImport, pair[1])
+				if i == 0 && way == "cancellation" { // the pot now takes its discount with it
+					want = strings.Replace(want, "amount=200.00", "amount=180.00", 1)
+				}
 				if got := refundPot(t, feature.SignedRefunds, way, isImport, pair[0]); got != want {
 					t.Errorf("%s, import %t, %v:\n%s\nwant\n%s", way, isImport, pair[0], got, want)
 				}

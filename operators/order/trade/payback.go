@@ -1,6 +1,8 @@
 package trade
 
 import (
+	"slices"
+
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -105,6 +107,7 @@ func deductShares(lines []RefundLine, ahead, left state.Decimal, isLast bool) (t
 			unpriced = append(unpriced, l)
 		}
 	}
+	slices.SortStableFunc(unpriced, func(a, b *RefundLine) int { return a.Item - b.Item }) // however the return lists them
 	for _, l := range unpriced {
 		covered := min(ahead, max(0, l.share))
 		ahead -= covered
