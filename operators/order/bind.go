@@ -49,6 +49,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network.Atlas.Deletions = a.Deletions
 	o.consignments = consignment.Book{Rows: &o.rows, Goods: a.consigned, Parcels: a.parcels, Progress: a.progress, Moved: a.Consign}
 
+	o.coupons = &a.Coupons
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
 	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
+	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -31,6 +32,7 @@ type Order struct {
 	watcher  watcher
 
 	consignments consignment.Book
+	coupons      *couponuse.Book
 
 	// The attempt.
 	requester requester
@@ -94,6 +96,7 @@ func (o *Order) save() {
 	if o.head.ReadExtras().Credited && o.head.State == Decided {
 		o.reporter.stateSale()
 	}
+	o.reportToCoupons(true)
 	o.rows.Store()
 }
 

@@ -96,10 +96,10 @@ func (h *Head) MostBytes() int {
 	}
 	if x := h.Extras; x != nil {
 		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred) + len(x.LocationGroup)
+		n += x.Move.mostBytes() + x.Hold.mostBytes()
 		if x.Discounts != nil {
 			n += maxDiscountsBytes
 		}
-		n += x.Move.mostBytes() + x.Hold.mostBytes()
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()
