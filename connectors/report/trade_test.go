@@ -26,12 +26,12 @@ func TestSalesFollowShipmentsAndVoids(t *testing.T) {
 	s.expectSums(q, "[]")
 	s.send("order.shipped", `"order":"A","document":"1"`)
 	s.send("order.shipped", `"order":"A","document":"1"`)
-	s.expectSums(q, "[[ EUR 1 3.00] [depot EUR 2 20.00]]")
+	s.expectSums(q, "[[ EUR 1 5.00] [depot EUR 2 18.00]]")
 	s.send("shipment.voided", `"order":"A","document":"1"`)
 	s.send("order.shipped", `"order":"A","document":"2","location":"shop"`)
-	s.expectSums(q, "[[ EUR 1 3.00] [depot EUR 0 0.00] [shop EUR 2 20.00]]")
+	s.expectSums(q, "[[ EUR 1 5.00] [depot EUR 0 0.00] [shop EUR 2 18.00]]")
 	s.expectSums(Question{Measure: "sales-by-origin"}, "[[web EUR 3 23.00]]")
-	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{Total}, Places: []string{"shop"}}, "[[EUR 2 20.00]]")
+	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{Total}, Places: []string{"shop"}}, "[[EUR 2 18.00]]")
 }
 
 func TestLargeAmountsAndReturnsOfReceipts(t *testing.T) {

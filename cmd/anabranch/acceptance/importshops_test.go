@@ -90,11 +90,11 @@ var shopOrders = []struct {
 	},
 	{
 		// S00001  3 units  2×18×0.9 + 25 = 57.40, without the section and the delivery
-		// S00003  3        3×40 − 10 = 110, without the down payment; one lamp of 40 has left
+		// S00003  3        3×40 − 10 = 110, without the down payment; one lamp has left, for a third of that
 		// S00005  2        2×7.50 = 15, without a buyer; it has not left
 		// S00002 is a quotation, and S00004 cancelled.
 		file: "odoo-orders.csv", flags: "--set currency=USD --timezone America/Phoenix", status: "Locked",
-		totals:    map[string]string{"ordered": "8 182.40", "shipped": "4 97.40"},
+		totals:    map[string]string{"ordered": "8 182.40", "shipped": "4 94.066667"},
 		purchases: map[string]int{"email/ann@example.org": 1, "account/Birch%20Ltd": 1},
 	},
 	{

@@ -207,21 +207,34 @@ func (b *batchCount) fulfillerOf(sale *batchEvent, sku string) string {
 
 func (b *batchCount) handOver(sale, e *batchEvent) {
 	fulfillers := map[string]bool{}
-	for _, l := range sale.Lines {
+	for i, l := range sale.Lines {
 		if l.Quantity < 0 {
 			b.countReturn(sale, l)
-		} else if from := b.fulfillerOf(sale, l.SKU); l.Quantity > 0 {
+		} else if from := b.fulfillerOf(sale, l.SKU); l.Quantity > 0 && l.Price >= 0 {
 			fulfillers[from] = true
 			for measure, place := range map[string]string{"sales-by-origin": sale.Location, "sales-by-fulfiller": from} {
 				labels := b.label(place, b.dayAt(from, e.Time), "origin", sale.Location, "fulfiller", from, "channel", sale.Channel, "currency", sale.Currency, "sku", l.SKU)
 				delete(labels, "sku")
-				b.add(measure, labels, batchFigures{"units": l.Quantity * oneIf(l.Price >= 0), "amount": l.Quantity * l.Price})
+				b.add(measure, labels, batchFigures{"units": l.Quantity, "amount": l.Quantity*l.Price - sale.sumShares(i+1) + sale.sumShares(i)})
 			}
 		}
 	}
 	for from := range fulfillers {
 		b.observe(from, e, "served")
 	}
+}
+
+// sumShares returns what the first lines of a sale get of its discounts, which name no SKU in this load.
+func (e *batchEvent) sumShares(lines int) float64 {
+	var discount, first, all int64
+	for i, l := range e.Lines {
+		cents := int64(math.Round(max(0, l.Quantity) * l.Price * 100))
+		discount, all = discount-min(0, cents), all+max(0, cents)
+		if i < lines {
+			first = all
+		}
+	}
+	return float64(discount*10_000*first/all) / 1e6
 }
 
 // credit books the lines of e by the default split.
