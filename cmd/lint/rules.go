@@ -68,6 +68,7 @@ var layers = []struct {
 	{"operators/order/orderrow", []string{"state", "operators", "operators/event", "operators/order/explanation", "operators/order/intake", "operators/order/sourcing", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/importmark", []string{"state", "operators", "operators/event", "operators/identity", "operators/order/intake", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/money", []string{"state", "operators/event", "operators/order/orderrow", "operators/order/trade"}},
+	{"operators/order/pastsales", []string{"state", "operators", "operators/event", "operators/order/importmark", "operators/order/intake", "operators/order/money", "operators/order/orderrow", "operators/order/trade"}},
 	{"operators/order/till", []string{"state", "operators", "operators/event", "operators/identity", "operators/policy", "operators/reference", "operators/order/terms", "operators/order/trade", "operators/rehearsal", "operators/order/importmark"}},
 	{"operators/order", []string{"state", "operators", "operators/event", "operators/placeset", "operators/bidprice", "operators/hold", "operators/reference", "operators/policy", "operators/identity", "operators/rehearsal"}},
 	{"operators/activity", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/identity"}},

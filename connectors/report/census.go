@@ -70,7 +70,7 @@ func (c *census) compileSegments(r operators.Reader) (err error) {
 	if name := c.filters[bySegment]; name != "" && !slices.Contains(names, name) {
 		return refusef("there is no segment %q; the policy segments declares %s", name, cmp.Or(strings.Join(names, ", "), "none"))
 	}
-	c.warnIf(names == nil, "No segment is declared. Publish the policy segments.")
+	c.warnIf(names == nil, "%s", policy.FindSwitch("segments").Explain())
 	c.segmenter, err = policy.NewSegmenter(p)
 	if err != nil {
 		return err

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/state"
 )
@@ -44,7 +43,7 @@ var points = &measure{
 
 func readPostings(add func(*scan, *fact, *credit.DaySum)) func(*scan, operators.Reader) (readKey, error) {
 	return func(s *scan, r operators.Reader) (readKey, error) {
-		s.warnIf(!policy.Credit(r, s.findPolicies()).Credit.Enabled, "Credit is switched off. Publish the policy credit with enabled: true.")
+		s.warnIfOff(r, "credit")
 		staff := findBroadcast[event.Staff](s, "staff")
 		return readRows(s, "days", func(r operators.Reader, p *credit.DaySum) {
 			kind, name, _ := strings.Cut(r.Key(), ":")
@@ -76,7 +75,7 @@ var scores = &measure{
 	},
 	limits: []string{fmt.Sprintf("Evidence loses half its weight in %d days, and is kept for %d.", rates.HalfLife, rates.DaysKept)},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
-		s.warnIf(!policy.Scores(r, s.findPolicies()).Scores.Enabled, "Scores are switched off, so only shipments and rejections count. Publish the policy scores with enabled: true.")
+		s.warnIfOff(r, "scores")
 		query := s.plan.Query(s.measure.stage, "scores")
 		return func(r operators.Reader) error {
 			answer, err := query.Ask(r, &operators.NoQuestion{})

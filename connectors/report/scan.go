@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -204,7 +205,7 @@ func readRows[R any](s *scan, name string, fn func(r operators.Reader, stored *R
 }
 
 func readRowsOf[R any](plan *topology.Plan, stage, name string, fn func(r operators.Reader, stored *R)) readKey {
-	table := operators.Table[R]{Spec: plan.Table(state.TableID(state.IDOf(stage + "/" + name)))}
+	table := findTable[R](plan, stage, name)
 	return func(r operators.Reader) error {
 		table.Scan(r, "", func(_ string, stored *R) bool {
 			fn(r, stored)
@@ -212,6 +213,10 @@ func readRowsOf[R any](plan *topology.Plan, stage, name string, fn func(r operat
 		})
 		return nil
 	}
+}
+
+func findTable[R any](plan *topology.Plan, stage, name string) operators.Table[R] {
+	return operators.Table[R]{Spec: plan.Table(state.TableID(state.IDOf(stage + "/" + name)))}
 }
 
 // findBroadcast must be called within the view, which turns a panic into an error.
@@ -235,4 +240,10 @@ func countIf(holds bool) int64 {
 		return 1
 	}
 	return 0
+}
+
+// warnIfOff says how to switch on the feature that a measure needs.
+func (s *scan) warnIfOff(r operators.Reader, name string) {
+	feature := policy.FindSwitch(name)
+	s.warnIf(feature.IsOff(r, s.findPolicies()), "%s", feature.Explain())
 }

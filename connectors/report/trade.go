@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
@@ -103,7 +102,7 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 		limits: []string{describeRetention(statistics.DaysKept),
 			"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."},
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
-			s.warnIf(!policy.CountsSales(r, s.findPolicies()), "Sales are not being counted. Publish the policy reports with count_sales: true.")
+			s.warnIfOff(r, "sales-reports")
 			return readSums(event.StatisticSales, "sums", place)(s, r)
 		},
 	}
@@ -142,17 +141,23 @@ func readSums(subject, table string, place dimension) func(*scan, operators.Read
 		s.finish = func() {
 			s.warnIf(overflowed, "A place had more than %d combinations on one day. The details of the rest read %s, and filters miss them.", statistics.MaxSums, statistics.Other)
 		}
-		read := readRows(s, table, func(_ operators.Reader, sum *statistics.Sum) {
+		add := func(sum *statistics.Sum) {
 			x := &sum.Statistic
 			f := fact{byPlace: x.Location, byFulfiller: x.Location, byOrigin: x.Origin, byDay: sum.Day, byChannel: x.Channel, byCurrency: x.Currency,
 				byBrand: sum.Brand, byCategory: sum.Category, bySKU: sum.SKU, byKind: x.Kind, byReason: x.Reason, byTerm: x.Term}
 			f[byPlace], overflowed = f[place], overflowed || x.Reason == statistics.Other
 			s.addAmount(&f, sum.Amount, sum.Count)
-		})
+		}
+		read := readRows(s, table, func(_ operators.Reader, sum *statistics.Sum) { add(sum) })
+		sales := findTable[statistics.Sales](s.plan, s.measure.stage, "sales")
 		return func(r operators.Reader) error {
 			if !strings.HasPrefix(r.Key(), subject+"/") {
 				return nil
 			}
+			sales.Scan(r, "", func(row string, value *statistics.Sales) bool {
+				add(statistics.ReadSum(r.Key(), row, value))
+				return true
+			})
 			return read(r)
 		}, nil
 	}

@@ -59,3 +59,21 @@ func TestTooManyTerms(t *testing.T) {
 		t.Errorf("10 MB of terms = %v; want a refusal", err)
 	}
 }
+
+func TestSalesWithAwkwardOrTooManyDetails(t *testing.T) {
+	s := openShop(t)
+	s.send("policy.published", `"name":"reports","reports":{"count_sales":true}`)
+	sell := func(receipt int, brand, category string) {
+		s.send("product", `"sku":"%d","brand":"%s","category":"%s"`, receipt, brand, category)
+		s.send("sale.completed", `"receipt":"%d","channel":"own_store","location":"a/b","currency":"EUR","lines":[{"line":1,"sku":"%[1]d","quantity":1,"unit_price":"1"}]`, receipt)
+	}
+	long := strings.Repeat("x", 200)
+	sell(-1, long, long)
+	sell(-2, long, long)
+	sell(-3, `a\u001fb`, "c")
+	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{"place", "category"}}, "[[a/b c EUR 1 1.00] [a/b "+long+" EUR 2 2.00]]")
+	for i := range statistics.MaxSums {
+		sell(i, "", fmt.Sprint(i))
+	}
+	s.expectSums(Question{Measure: "sales-by-fulfiller", Filters: map[string]string{"category": statistics.Other}}, "[[a/b EUR 2 2.00]]")
+}

@@ -216,6 +216,7 @@ const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	CompactSales      = 7 // the daily sums of sales are stored in short rows
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
@@ -229,7 +230,7 @@ const (
 	LateReturns       = 7 // a return that is late, or at a location that takes none, is booked and raises an alert
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
-	OffAnswers        = 7 // an event for a feature that is off gets an answer that says so
+	OffAnswers        = 7 // a claim is refused while coupons are off, instead of getting no answer
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount

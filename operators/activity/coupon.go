@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -8,9 +9,17 @@ import (
 
 // requestCoupon passes a claim on to the customer's wallet, if its campaign grants coupons.
 func (o *Interactions) requestCoupon(c operators.Context, e *event.CouponClaimed) {
-	if o.CouponCampaigns.Get(c, e.Campaign) != nil && policy.Coupons(c, o.Policies).Coupons.Enabled {
-		o.emitRequest(c, e.Customer, &event.CustomerRequest{Claim: &event.CouponClaim{Campaign: e.Campaign, Brand: e.Brand,
-			Channel: e.Channel, Location: e.Location, District: e.District}})
+	if o.CouponCampaigns.Get(c, e.Campaign) == nil {
+		return
+	}
+	r := &event.CustomerRequest{Claim: &event.CouponClaim{Campaign: e.Campaign, Brand: e.Brand,
+		Channel: e.Channel, Location: e.Location, District: e.District}}
+	switch {
+	case policy.Coupons(c, o.Policies).Coupons.Enabled:
+		o.emitRequest(c, e.Customer, r)
+	case c.Level() >= feature.OffAnswers: // the refusal is the same for everybody, so no customer is looked for
+		r.Source, r.ID, r.Time = c.Cause().Source, c.Cause().ID, c.EventTime()
+		o.Requests.DeliverUnnamed(c, r, event.ReasonFeatureOff)
 	}
 }
 

@@ -86,7 +86,11 @@ func brandOf(k *event.Campaign, claim *event.CouponClaim) string {
 func (tx *txn) refuseClaim(r *event.CustomerRequest, reason string) {
 	claim := r.Claim
 	brand := brandOf(tx.o.Campaigns.Get(tx.c, claim.Campaign), claim)
-	tx.o.Refused.Emit(tx.c, tx.recordKey(), &event.CouponRefused{Reason: reason, Customer: r.Customer, Campaign: claim.Campaign, Brand: brand,
+	detail := ""
+	if reason == event.ReasonFeatureOff { // it is stored, so other words need a feature level
+		detail = "coupons are switched off: run 'anabranch policy enable coupons', and claim again with a new id"
+	}
+	tx.o.Refused.Emit(tx.c, tx.recordKey(), &event.CouponRefused{Reason: reason, Detail: detail, Customer: r.Customer, Campaign: claim.Campaign, Brand: brand,
 		Channel: claim.Channel, Location: claim.Location, District: claim.District, Claim: event.EventRef{Source: r.Source, ID: r.ID}})
 	tx.o.Count.Emit(tx.c, claim.Campaign, &Counted{Place: cmp.Or(claim.Location, claim.District, claim.Channel), Brand: brand, Counts: Counts{Refused: 1}})
 }

@@ -129,7 +129,12 @@ type CouponRefused struct {
 	Location string   `v:"location"` // the claim's location
 	District string   `v:"district"` // the claim's district
 	Claim    EventRef `v:"claim"`    // the `coupon.claimed` that is answered. Match by this field, because the `cause` of a claim that has waited is another event
+
+	Detail string `v:"detail" since:"feature.OffAnswers" rare:"true"` // for `feature_off`: how to switch coupons on
 }
+
+// ReasonFeatureOff refuses a claim while coupons are switched off.
+const ReasonFeatureOff = "feature_off"
 
 // CouponsBundled ("coupon.bundled") lists the coupon set that a customer got on entering a district.
 type CouponsBundled struct {

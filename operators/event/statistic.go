@@ -9,10 +9,10 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReportsPolicy switches on the counts for reports that add work to every sale. See
+// ReportsPolicy says whether live sales are counted for reports. Imported history counts either way. See
 // docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
-	CountSales bool `v:"count_sales"` // shipments and till sales are summed by origin and by fulfiller
+	CountSales bool `v:"count_sales"` // shipments and till sales are summed by origin and by fulfiller; a new cluster begins with true
 }
 
 // Subjects of a [Statistic].
@@ -23,6 +23,9 @@ const (
 	StatisticSearches = "searches" // that found nothing
 )
 
+// KindRecount is the kind of sales that were imported below feature.HistoryCounts, and may have been counted then.
+const KindRecount = "recount"
+
 // Statistic says what is counted. It names no person.
 type Statistic struct {
 	Subject  string `v:"subject"`
@@ -30,7 +33,7 @@ type Statistic struct {
 	Origin   string `v:"origin"`   // where a sale was taken
 	Channel  string `v:"channel"`
 	Currency string `v:"currency"`
-	Kind     string `v:"kind"` // of feedback
+	Kind     string `v:"kind"` // of feedback, or [KindRecount]
 	Reason   string `v:"reason"`
 	Term     string `v:"term"` // of a search
 }
@@ -52,10 +55,36 @@ type StatisticItem struct {
 // EmitItems sends items to the stage of statistics, in messages of bounded size. Each key gets one day, so that
 // earlier days can leave memory.
 func (s Statistic) EmitItems(c operators.Context, out operators.Out[StatisticAdded], at state.Time, items ...StatisticItem) {
-	const itemsPerMessage = 256
 	for some := range slices.Chunk(items, itemsPerMessage) {
-		out.Emit(c, s.Subject+"/"+strconv.FormatInt(int64(at/state.Day), 10)+"/"+s.Location, &StatisticAdded{Statistic: s, Time: at, Items: some})
+		out.Emit(c, string(s.appendKey(make([]byte, 0, 64), at)), &StatisticAdded{Statistic: s, Time: at, Items: some})
 	}
+}
+
+// No limit: further items go into further messages.
+const itemsPerMessage = 256
+
+func (s *Statistic) appendKey(b []byte, at state.Time) []byte {
+	b = append(append(b, s.Subject...), '/')
+	b = strconv.AppendInt(b, int64(at/state.Day), 10)
+	return append(append(b, '/'), s.Location...)
+}
+
+// StatisticSlabs spares the allocations of a statistic that every sale sends. Keep it in [operators.Scratch].
+type StatisticSlabs struct {
+	Items    operators.Slab[StatisticItem]
+	messages operators.Slab[StatisticAdded]
+	keys     operators.TextSlab
+}
+
+// EmitItems is [Statistic.EmitItems].
+func (m *StatisticSlabs) EmitItems(c operators.Context, out operators.Out[StatisticAdded], s *Statistic, at state.Time, items []StatisticItem) {
+	if len(items) == 0 || len(items) > itemsPerMessage {
+		s.EmitItems(c, out, at, items...)
+		return
+	}
+	e := m.messages.New()
+	e.Statistic, e.Time, e.Items = *s, at, items
+	out.Emit(c, m.keys.New(s.appendKey(make([]byte, 0, 64), at)), e)
 }
 
 // NormaliseQuery folds blanks and ASCII case. Unicode's case tables may differ between builds.

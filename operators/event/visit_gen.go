@@ -1142,11 +1142,20 @@ func (x *CouponRefused) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Reason).String(x.Customer).String(x.Campaign).String(x.Brand).String(x.Channel).String(x.Location).String(x.District).
 			Struct(e, &x.Claim))
+		if e.Level() >= feature.OffAnswers && (x.Detail != "") {
+			e.End(e.Fields(1).String(x.Detail))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Reason).String(&x.Customer).String(&x.Campaign).String(&x.Brand).String(&x.Channel).String(&x.Location).String(&x.District)
 		state.VisitStruct(v, "claim", &x.Claim)
+		if d.Level() >= feature.OffAnswers && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Detail)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(40+len(x.Reason)+len(x.Customer)+len(x.Campaign)+len(x.Brand)+len(x.Channel)+len(x.Location)+len(x.District)).AddStruct(true, &x.Claim)
+		if b.Level() >= feature.OffAnswers && (x.Detail != "") {
+			b.Add(5 + len(x.Detail))
+		}
 	} else {
 		v.String("reason", &x.Reason)
 		v.String("customer", &x.Customer)
@@ -1156,6 +1165,9 @@ func (x *CouponRefused) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		v.String("district", &x.District)
 		state.VisitStruct(v, "claim", &x.Claim)
+		if v.Level() >= feature.OffAnswers && state.VisitsRare(v, x.Detail != "") {
+			v.String("detail", &x.Detail)
+		}
 	}
 }
 

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"errors"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/pastsales"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
@@ -26,12 +28,32 @@ const (
 
 func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) error {
 	order, known := o.openOrder(c)
+	how := order.head.ReadExtras().Imported
+	if how == "" || c.Level() < feature.HistoryCounts {
+		return o.importRow(c, order, e, known)
+	}
+	sales := order.importer.newSalesCounter()
+	sales.AdoptOrder(how == ImportedOpen, order.importer.readPastShipped)
+	if e.Shipped != nil {
+		sales.RecountShipment(newPastShipment(c, e.Shipped))
+	}
+	err := o.importRow(c, order, e, known)
+	if errors.Is(err, operators.ErrDuplicate) {
+		return operators.ErrDuplicateNoted // what was just counted stays
+	}
+	return err
+}
+
+func newPastShipment(c operators.Context, s *event.OrderShipped) *Parked {
+	return &Parked{Kind: kindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
+}
+
+func (o *Allocation) importRow(c operators.Context, order *Order, e *event.OrderImported, known bool) error {
 	switch {
 	case e.Cancelled != nil:
 		return order.importDocument(&Parked{Kind: kindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
 	case e.Shipped != nil:
-		s := e.Shipped
-		return order.importDocument(&Parked{Kind: kindShipped, Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}, known)
+		return order.importDocument(newPastShipment(c, e.Shipped), known)
 	case e.Returned != nil:
 		return order.importDocument(newReturn(c, e.Returned), known)
 	}
@@ -74,6 +96,10 @@ type importer struct {
 	expiryTimer operators.Timer
 }
 
+func (im *importer) newSalesCounter() pastsales.Counter {
+	return pastsales.Counter{Call: im.c, Rows: im.rows, Marks: im.marks, Out: im.reporter.Statistics}
+}
+
 func (im *importer) importPlacement(imported *event.OrderImported, known bool) error {
 	c, t := im.c, terms.Of(imported.Placed)
 	if err := im.marks.MarkPlacement(c, imported); err != nil {
@@ -109,6 +135,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 		im.reportPastDemand(l, location, l.Quantity, 1)
 	}
 	sum.emit()
+	im.newSalesCounter().CountChange(nil)
 	if t.Location != "" {
 		im.Counted.Emit(c, t.Location, event.CountOrder(t.Location, t.Channel, im.head.Placed, t.Customer))
 	}
@@ -168,6 +195,12 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	sum := im.totals.newTotal(outcome)
 	var changed []event.Line
 	var sent []event.ChangedLine
+	var moved []pastsales.Units
+	var worth pastsales.Worth
+	sales := im.newSalesCounter()
+	if p.Kind == kindCancelled {
+		worth = sales.ReadWorth()
+	}
 	for _, g := range given {
 		l, _ := im.rows.ReadLine(g.Line)
 		units, err := apply(&l, g.Quantity, p)
@@ -178,6 +211,10 @@ func (im *importer) applyPastDocument(p *Parked) error {
 		price := cmp.Or(g.UnitPrice, l.UnitPrice)
 		sum.addLine(units, price, l.Decimals)
 		changed = l.AppendNotice(changed, units, price)
+		if p.Kind == kindShipped && units > 0 {
+			named := im.readPastShipped(&l)
+			moved = append(moved, pastsales.Units{Line: l.Line, From: named - units, Until: named})
+		}
 		if p.Kind == kindShipped && units > 0 && !l.WithoutStock {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
 		}
@@ -186,9 +223,13 @@ func (im *importer) applyPastDocument(p *Parked) error {
 		return err
 	}
 	sum.emit()
-	if p.Kind == kindCancelled {
+	switch {
+	case p.Kind == kindCancelled:
 		money.NoteCancellation(im.level, im.rows, changed, changed)
-	} else if p.Kind == kindShipped && policy.CountsSales(im.c, im.Policies) {
+		sales.CountChange(worth)
+	case im.level >= feature.HistoryCounts:
+		sales.MoveShipped(p, moved)
+	case policy.CountsSales(im.c, im.Policies):
 		im.reporter.countShipment(p.Time, sent, changed, 1)
 	}
 	return im.notifier.notifyCustomer(p, fact, changed)

@@ -24,6 +24,12 @@ func newStatisticItem(spread *money.Spread, l *Line, units, sign int64) event.St
 // countShipment counts a parcel, or with a sign of -1 its void. Goods count where they have left. Of lines, it takes
 // only fees, which have no fulfiller, and the discounts that are not spread.
 func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
+	if len(goods) == 1 && len(goods[0].Parts) == 1 && goods[0].Parts[0].Location != "" && !rp.head.ReadExtras().WithoutStock {
+		// The most common parcel has nothing to sort by location.
+		l, _ := rp.rows.ReadLine(goods[0].Line)
+		rp.countSales(at, goods[0].Parts[0].Location, newStatisticItem(nil, &l, goods[0].Parts[0].Quantity, sign))
+		return
+	}
 	locations, items := []string{""}, map[string][]event.StatisticItem{}
 	spread := money.Load(rp.level, rp.rows)
 	for _, sent := range lines {

@@ -18,6 +18,8 @@ type Operator struct {
 	Compared  operators.In[event.ShadowCompared]  `name:"shadow.compared" call:"recordComparison"`
 	Policies  operators.Publication[event.Policy] `name:"policies"` // rows: name, name/shadow, name/version
 
+	InForce operators.Broadcast[event.Policy] `name:"policies"`
+
 	BeginWalk operators.Out[event.SegmentWalk] `name:"segments.walk" since:"feature.Segments"`
 
 	history     operators.Table[event.Policy] `name:"history" rows:"KeptVersions+1"` // row: version, 12 digits
@@ -25,7 +27,8 @@ type Operator struct {
 	shadows     operators.Table[Shadow]       `name:"shadows" rows:"1"`
 	differences operators.Table[Difference]   `name:"differences" rows:"KeptDifferences"` // row: number, modulo what is kept
 
-	policyQuery operators.Query[Question, Answer] `name:"policy" call:"queryPolicy" route:"/v1/policies/{name}" help:"The policy in force"`
+	policyQuery operators.Query[Question, Answer]                `name:"policy" call:"queryPolicy" route:"/v1/policies/{name}" help:"The policy in force"`
+	offQuery    operators.Query[operators.NoQuestion, OffAnswer] `name:"off" call:"queryOff"`
 }
 
 // CodeInvalid is the code of a refused policy.

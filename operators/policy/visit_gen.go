@@ -18,12 +18,14 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Published.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.PolicyPublished); return e.Name }}
 	o.Compared = operators.On(d, "shadow.compared", o.recordComparison)
 	o.Policies = operators.Publishes[event.Policy](d, "policies")
+	o.InForce = operators.Reads[event.Policy](d, "policies")
 	o.history = operators.Keeps[event.Policy](d, "history", operators.MaxRows(KeptVersions+1))
 	o.newest = operators.Keeps[Newest](d, "newest", operators.MaxRows(1))
 	o.shadows = operators.Keeps[Shadow](d, "shadows", operators.MaxRows(1))
 	o.differences = operators.Keeps[Difference](d, "differences", operators.MaxRows(KeptDifferences))
 	o.policyQuery = operators.Answers(d, "policy", o.queryPolicy)
 	o.policyQuery.Lookup = &operators.Lookup{Route: "/v1/policies/{name}", Help: "The policy in force"}
+	o.offQuery = operators.Answers(d, "off", o.queryOff)
 }
 
 func (x *Newest) Visit(v state.Visitor) {
@@ -138,5 +140,15 @@ func (x *ShadowState) Visit(v state.Visitor) {
 		state.VisitStruct(v, "policy", &x.Policy)
 		state.VisitStruct(v, "counts", &x.Counts)
 		state.VisitStructs(v, "differences", &x.Differences)
+	}
+}
+
+func (x *OffAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Names))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Names)
+	} else {
+		state.VisitStrings(v, "names", &x.Names)
 	}
 }

@@ -25,8 +25,9 @@ type Operator struct {
 	Locations operators.Broadcast[event.Location] `name:"locations"`
 	Products  operators.Broadcast[event.Product]  `name:"products"`
 
-	sums     operators.Table[Sum] `name:"sums" lifetime:"DaysKept*state.Day"`           // row: see [Sum.rowKey]
-	searches operators.Table[Sum] `name:"searches" lifetime:"SearchDaysKept*state.Day"` // likewise
+	sums     operators.Table[Sum]   `name:"sums" lifetime:"DaysKept*state.Day"`           // row: see [Sum.rowKey]
+	searches operators.Table[Sum]   `name:"searches" lifetime:"SearchDaysKept*state.Day"` // likewise
+	sales    operators.Table[Sales] `name:"sales" lifetime:"DaysKept*state.Day"`          // row: see sales.go
 }
 
 // Limits of the sums.
@@ -61,6 +62,24 @@ func (s *Sum) rowKey() string {
 	return operators.RowNumber(event.HashContent(nil, s.Day, s.SKU, s.Brand, s.Category, x.Origin, x.Channel, x.Currency, x.Kind, x.Reason, x.Term))
 }
 
+// scratch is the memory that the calls share.
+type scratch struct {
+	zones reference.TimeZones
+	row   []byte
+
+	day  int64  // counted from 1970
+	date string // of that day
+}
+
+// formatDay returns the local date. Most events have that of the event before.
+func (m *scratch) formatDay(zone string, at state.Time) string {
+	day, _ := m.zones.LocalTime(zone, at)
+	if day != m.day || m.date == "" {
+		m.day, m.date = day, m.zones.LocalDate(zone, at)
+	}
+	return m.date
+}
+
 func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error {
 	zone, table := "", o.sums
 	if l := o.Locations.Get(c, cmp.Or(e.Statistic.Location, e.Statistic.Origin)); l != nil {
@@ -69,7 +88,12 @@ func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error 
 	if e.Statistic.Subject == event.StatisticSearches {
 		table = o.searches
 	}
-	day := operators.Scratch[reference.TimeZones](c).LocalDate(zone, e.Time)
+	memory := operators.Scratch[scratch](c)
+	day := memory.formatDay(zone, e.Time)
+	if e.Statistic.Subject == event.StatisticSales && c.Level() >= feature.CompactSales {
+		o.addSales(c, memory, e, day)
+		return nil
+	}
 	for _, item := range e.Items {
 		s := Sum{Statistic: e.Statistic, Day: day, Count: item.Count}
 		if e.Statistic.Subject != event.StatisticSales {

@@ -152,8 +152,9 @@ func TestShipmentWithoutLocationCountsOnce(t *testing.T) {
 		s.importRow("applied", state.Day, "order.imported", orderPots("A", 3))
 		s.importRow("applied", 0, "order.imported", shipPots("D", 3))
 		var got int64
-		err := s.rig.Rows("statistics", fmt.Sprintf("sales/%d/", importDay/state.Day), func(_ *state.Table, _ string, v state.Visitable) {
-			got += v.(*statistics.Sum).Count
+		key := fmt.Sprintf("sales/%d/", importDay/state.Day)
+		err := s.rig.Rows("statistics", key, func(_ *state.Table, row string, v state.Visitable) {
+			got += statistics.ReadSum(key, row, v).Count
 		})
 		if err != nil || got != want {
 			t.Errorf("level %d: %d units sold, %v; want %d", level, got, err, want)

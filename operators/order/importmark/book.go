@@ -13,6 +13,8 @@ type Mark struct {
 	Content uint64     `v:"content" since:"feature.DocumentContent"` // a hash of its lines
 
 	Details *Details `v:"details" since:"feature.ImportDetails" rare:"true"`
+
+	IsRecounted bool `v:"recounted" since:"feature.HistoryCounts" rare:"true"` // see recount.go
 }
 
 // Book is the part of a stage that keeps the marks of one order or receipt number. A method that marks something returns

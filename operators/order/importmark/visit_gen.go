@@ -25,8 +25,11 @@ func (x *Mark) Visit(v state.Visitor) {
 		if e.Level() >= feature.DocumentContent {
 			e.End(e.Fields(1).Uint(x.Content))
 		}
-		if e.Level() >= feature.ImportDetails && (x.Details != nil) {
+		if e.Level() >= feature.ImportDetails && (x.Details != nil || x.IsRecounted) {
 			e.End(e.Fields(1).Optional(e, x.Details != nil, x.Details))
+		}
+		if e.Level() >= feature.HistoryCounts && (x.IsRecounted) {
+			e.End(e.Fields(1).Bool(x.IsRecounted))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Time))
@@ -36,21 +39,30 @@ func (x *Mark) Visit(v state.Visitor) {
 		if d.Level() >= feature.ImportDetails && d.VisitsRare(false) {
 			state.VisitOptional(v, "details", &x.Details)
 		}
+		if d.Level() >= feature.HistoryCounts && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsRecounted)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
 		if b.Level() >= feature.DocumentContent {
 			b.Add(9)
 		}
-		if b.Level() >= feature.ImportDetails && (x.Details != nil) {
+		if b.Level() >= feature.ImportDetails && (x.Details != nil || x.IsRecounted) {
 			b.Add(5).AddStruct(x.Details != nil, x.Details)
+		}
+		if b.Level() >= feature.HistoryCounts && (x.IsRecounted) {
+			b.Add(1)
 		}
 	} else {
 		v.Time("time", &x.Time)
 		if v.Level() >= feature.DocumentContent {
 			v.Uint("content", &x.Content)
 		}
-		if v.Level() >= feature.ImportDetails && state.VisitsRare(v, x.Details != nil) {
+		if v.Level() >= feature.ImportDetails && state.VisitsRare(v, x.Details != nil || x.IsRecounted) {
 			state.VisitOptional(v, "details", &x.Details)
+		}
+		if v.Level() >= feature.HistoryCounts && state.VisitsRare(v, x.IsRecounted) {
+			v.Bool("recounted", &x.IsRecounted)
 		}
 	}
 }

@@ -128,3 +128,8 @@ func (s *Spread) storeRow() {
 		s.head.EditExtras().Discounts = new(s.row)
 	}
 }
+
+// DiscountOf returns the share of a line's first sold units in the discounts.
+func (s *Spread) DiscountOf(line, units int64) state.Decimal {
+	return s.sold[s.positions[line]].DiscountOf(0, units)
+}

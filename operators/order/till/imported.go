@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -37,7 +38,11 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 		return o.importReturn(c, imported.Returned)
 	}
 	_, err := event.CheckReceiptLines(e.Lines, c.Level())
-	if err := cmp.Or(err, o.markSale(c, e)); err != nil {
+	err = cmp.Or(err, o.markSale(c, e))
+	if errors.Is(err, operators.ErrDuplicate) && c.Level() >= feature.HistoryCounts {
+		return o.recountSale(c, e)
+	}
+	if err != nil {
 		return err
 	}
 	e = trade.ReadReceiptRefund(c.Level(), e)
@@ -70,6 +75,24 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 			Fact: event.Fact{Case: receiptCase(c.EventTime(), c.Key()), Time: c.EventTime(), Until: until}})
 	}
 	return nil
+}
+
+// recountSale answers a known sale. If an earlier release has imported it, the reports may still lack it.
+func (o *Sales) recountSale(c operators.Context, e *event.SaleCompleted) error {
+	booked := *trade.ReadReceiptRefund(c.Level(), e)
+	resolved, err := event.ResolveLines(c, o.Products, booked.Lines)
+	if err != nil { // its products have changed since, so it counts as it was written
+		resolved = nil
+	}
+	sold, isDue := o.Marks.ClaimSaleRecount(c, e)
+	if isDue {
+		resolved, booked.Lines = trade.ListResolved(resolved, booked.Lines), nil
+		for _, l := range resolved {
+			booked.Lines = append(booked.Lines, l.Line)
+		}
+		o.countSaleAs(c, event.KindRecount, sold, &booked, resolved)
+	}
+	return operators.ErrDuplicateNoted
 }
 
 // markSale stores the mark of a sale, unless an import or a live event has brought it before.
@@ -108,7 +131,7 @@ func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	o.reportPastDemand(c, e.Location, sold, 1)
 	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, returned)
-	if policy.CountsSales(c, o.Policies) {
+	if c.Level() >= feature.HistoryCounts || policy.CountsSales(c, o.Policies) {
 		o.countSale(c, &booked, lines)
 	}
 	if len(sold) > 0 {

@@ -53,15 +53,34 @@ func (o *Sales) stateRefund(c operators.Context, sold state.Time, amount state.D
 
 // countSale counts what a receipt sells.
 func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine) {
-	s := event.Statistic{Subject: event.StatisticSales, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
-	var goods []trade.GoodsLine
-	if c.Level() >= feature.SpreadDiscounts && slices.ContainsFunc(e.Lines, trade.IsDiscount) {
-		goods = listPaidGoods(newBasket(e.Lines, noteBundles(resolved)))
+	o.countSaleAs(c, "", c.EventTime(), e, resolved)
+}
+
+// countSaleAs takes the kind of the statistic, and its time.
+func (o *Sales) countSaleAs(c operators.Context, kind string, at state.Time, e *event.SaleCompleted, resolved []event.ResolvedLine) {
+	s := event.Statistic{Subject: event.StatisticSales, Kind: kind, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
+	if slices.ContainsFunc(e.Lines, trade.IsDiscount) {
+		trade.CountGoods(c, o.Statistics, s, at, listDiscountedGoods(c.Level(), e.Lines, resolved))
+		return
 	}
-	if goods == nil { // there is no discount, or nothing to spread it over
-		goods = trade.ListPositiveGoods(e.Lines)
+	slabs := &operators.Scratch[salesScratch](c).statistics
+	items := slabs.Items.Make(len(e.Lines))[:0]
+	for i := range e.Lines {
+		if l := &e.Lines[i]; l.Quantity > 0 {
+			items = append(items, event.StatisticItem{SKU: l.SKU, Count: event.WholeUnits(l.Quantity, l.Decimals), Amount: event.LineAmount(l)})
+		}
 	}
-	trade.CountGoods(c, o.Statistics, s, c.EventTime(), goods)
+	slabs.EmitItems(c, o.Statistics, &s, at, items)
+}
+
+func listDiscountedGoods(level uint8, lines []event.Line, resolved []event.ResolvedLine) (goods []trade.GoodsLine) {
+	if level >= feature.SpreadDiscounts {
+		goods = listPaidGoods(newBasket(lines, noteBundles(resolved)))
+	}
+	if goods == nil { // there is nothing to spread the discounts over
+		goods = trade.ListPositiveGoods(lines)
+	}
+	return goods
 }
 
 func listPaidGoods(basket trade.Basket) (goods []trade.GoodsLine) {

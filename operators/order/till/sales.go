@@ -78,6 +78,10 @@ type salesScratch struct {
 
 	policies              operators.BroadcastVersion // of what follows
 	creditOn, countsSales bool
+
+	statistics event.StatisticSlabs
+	movements  operators.Slab[event.GoodsMoved]
+	totals     operators.Slab[event.TotalsAdded]
 }
 
 // ReceiptKey is the location and number of a sale's receipt: tills of two places may count alike.
@@ -153,17 +157,21 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 
 // bookPlainLines books a receipt that only sells goods from a shelf, as most do.
 func (o *Sales) bookPlainLines(c operators.Context, e *event.SaleCompleted) {
-	total := event.TotalsAdded{Currency: e.Currency, Outcome: trade.OutcomeSold, Documents: 1, Lines: int64(len(e.Lines))}
+	memory := operators.Scratch[salesScratch](c)
+	total := memory.totals.New()
+	*total = event.TotalsAdded{Currency: e.Currency, Outcome: trade.OutcomeSold, Documents: 1, Lines: int64(len(e.Lines))}
 	for i := range e.Lines {
 		l := &e.Lines[i]
 		total.Units += event.WholeUnits(l.Quantity, l.Decimals)
 		total.Amount += event.LineAmount(l)
-		o.Moved.Emit(c, l.SKU, &event.GoodsMoved{
+		moved := memory.movements.New()
+		*moved = event.GoodsMoved{
 			SKU: l.SKU, Kind: "sale", Document: e.Receipt, Line: l.Line,
 			Location: e.Location, Pool: e.Pool, Quantity: l.Quantity, EPCs: trade.LineEPCs(c, e.EPCs, i),
-		})
+		}
+		o.Moved.Emit(c, l.SKU, moved)
 	}
-	o.Totals.Emit(c, e.Currency, &total)
+	o.Totals.Emit(c, e.Currency, total)
 }
 
 // bookMixedLines books any other receipt. It returns it with parts in place of bundles, and reports whether it sells anything.

@@ -1,0 +1,67 @@
+package pastsales
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
+)
+
+// Below feature.HistoryCounts, units without a shipment were never counted, and shipments only if the policy said so.
+// The former are counted when any row of their order comes. The latter need their own row again, since only that
+// has their day and location.
+
+// nameDueRow names the mark that holds how many units of a line await the recount of their shipments.
+func nameDueRow(line int64) string { return "recount/" + operators.RowNumber(uint64(line)) }
+
+// AdoptOrder counts the units without a shipment of an order that was imported below the level. It does nothing for any
+// other order, or a second time. countNamed returns how many units of a line imported shipments have named.
+func (k Counter) AdoptOrder(isOpen bool, countNamed func(*orderrow.Line) int64) {
+	isDue := k.Marks.ClaimOrderRecount(k.Call)
+	if !isDue {
+		return
+	}
+	spread := k.loadSpread()
+	var items []event.StatisticItem
+	for _, l := range k.Rows.ListLines(nil) {
+		named := countNamed(l)
+		if named > 0 {
+			k.Marks.Rows.Set(k.Call, nameDueRow(l.Line), importmark.Mark{Content: uint64(named)})
+		}
+		mayHaveShippedLive := isOpen && l.ShippedAt > k.Rows.Head.Placed
+		if named < l.Shipped && !mayHaveShippedLive {
+			items = append(items, priceBetween(spread, l, named, l.Shipped))
+		}
+	}
+	k.emitItems("", "", k.Rows.Head.Placed, items)
+}
+
+// RecountShipment offers the reports a known shipment, if it was imported below the level and comes again for the
+// first time. Its units go to the lines that await some, because returns may since have used up the room that
+// matched them at first.
+func (k Counter) RecountShipment(p *intake.Parked) {
+	isDue := k.Marks.ClaimDocumentRecount(k.Call, p)
+	if !isDue {
+		return
+	}
+	// A bundle's parts each take their own share of its quantity.
+	type part struct{ sent, sku string }
+	sent, taken := trade.SumBySKU(p.Lines), map[part]int64{}
+	var shipped []Units
+	for _, l := range k.Rows.ListLines(nil) {
+		due, _ := k.Marks.Rows.Get(k.Call, nameDueRow(l.Line))
+		left, known := int64(due.Content), l.DescribeSent()
+		units := left // a shipment without lines has all that is left
+		if len(p.Lines) > 0 {
+			units = min(left, sent[known.SKU]*known.Each-taken[part{known.SKU, l.SKU}])
+		}
+		if units > 0 {
+			taken[part{known.SKU, l.SKU}] += units
+			k.Marks.Rows.Set(k.Call, nameDueRow(l.Line), importmark.Mark{Content: uint64(left - units)})
+			shipped = append(shipped, Units{l.Line, left - units, left})
+		}
+	}
+	k.countParcel(event.KindRecount, p, shipped)
+}

@@ -1,0 +1,96 @@
+package policy
+
+import (
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Switches lists every feature that can be off. The API's answers, the reports, the cluster's status and the command
+// "policy enable" all follow it. It must not be modified.
+var Switches = []Switch{
+	{
+		Name: "sales-reports", Policy: NameReports, Field: "count_sales",
+		WhileOff: "live sales are not counted for reports",
+		IsOn:     func(p *event.Policy) bool { return p.Reports.CountSales },
+	},
+	{
+		Name: "coupons", Policy: NameCoupons, Field: "enabled",
+		WhileOff: "no coupon is granted",
+		IsOn:     func(p *event.Policy) bool { return p.Coupons.Enabled },
+		Paths:    []string{"/v1/campaigns", "/v1/campaigns/{campaign}", "/v1/coupons/{coupon}"},
+		Serves: func(e state.Visitable) bool {
+			campaign, isCampaign := e.(*event.Campaign)
+			return isCampaign && campaign.Coupons || isEvent[*event.CouponClaimed](e)
+		},
+	},
+	{
+		Name: "credit", Policy: NameCredit, Field: "enabled",
+		WhileOff: "sales and referrals are credited to nobody",
+		IsOn:     func(p *event.Policy) bool { return p.Credit.Enabled },
+		Paths:    []string{"/v1/credits", "/v1/credits/{sale}", "/v1/accounts/{account}", "/v1/staff/{id}"},
+		Serves: func(e state.Visitable) bool {
+			scan, isScan := e.(*event.CodeScanned)
+			return isScan && len(scan.Referrer) > 0
+		},
+	},
+	{
+		Name: "service", Policy: NameService, Field: "enabled",
+		WhileOff: "contacts are not routed to agents",
+		IsOn:     func(p *event.Policy) bool { return p.Service.Enabled },
+		Paths:    []string{"/v1/service", "/v1/agents/{id}", "/v1/contacts"},
+		Serves: func(e state.Visitable) bool {
+			return isEvent[*event.ServiceContacted](e) || isEvent[*event.AgentStatus](e) || isEvent[*event.AgentDedicated](e)
+		},
+	},
+	{
+		Name: "scores", Policy: NameScores, Field: "enabled",
+		WhileOff: "scores are incomplete and have no effect",
+		IsOn:     func(p *event.Policy) bool { return p.Scores.Enabled },
+		Paths:    []string{"/v1/scores/{location}"},
+	},
+	{
+		Name: "traits", Policy: NameTraits, Field: "enabled", Example: "age_band=18-34,35-plus",
+		WhileOff: "traits are neither taken nor shown",
+		IsOn:     func(p *event.Policy) bool { return p.Traits.Enabled },
+		Serves:   isEvent[*event.TraitsChanged],
+	},
+	{
+		Name: "segments", Policy: NameSegments, Field: "declared", Example: "buyers=customer.purchases > 0",
+		WhileOff: "no segment is declared",
+		IsOn:     func(p *event.Policy) bool { return len(p.Segments.Declared) > 0 },
+	},
+	{
+		Name: "bid-prices", Policy: NameAllocation, Field: "bid_prices.enabled",
+		WhileOff: "bid prices steer no order",
+		IsOn:     func(p *event.Policy) bool { return UsesBidPrices(p.Allocation) },
+		Paths:    []string{"/v1/bids/{sku}"},
+		Serves:   isEvent[*event.StockValued],
+	},
+	{
+		Name: "online-demand", Policy: NameAllocation, Field: "online_demand",
+		WhileOff: "online orders shape no store's assortment",
+		IsOn:     func(p *event.Policy) bool { return p.Allocation.OnlineDemand },
+	},
+	{
+		Name: "proposals", Policy: NameStock, Field: "proposals.enabled",
+		WhileOff: "no stock proposals are made",
+		IsOn:     func(p *event.Policy) bool { return p.Stock.Proposals.Enabled },
+		Paths:    []string{"/v1/proposals", "/v1/worklists/{location}"},
+		Serves:   isEvent[*event.ProposalAnswered],
+	},
+	{
+		Name: "worklists", Policy: NameWorklists, Field: "enabled",
+		WhileOff: "daily worklists are not written to Kafka",
+		IsOn:     func(p *event.Policy) bool { return p.Worklists.Enabled },
+	},
+	{
+		Name: "availability-topic", Policy: NameStock, Field: "followed_groups", Example: "north",
+		WhileOff: "no location group's stock goes to Kafka",
+		IsOn:     func(p *event.Policy) bool { return len(p.Stock.FollowedGroups) > 0 },
+	},
+}
+
+func isEvent[E state.Visitable](e state.Visitable) bool {
+	_, is := e.(E)
+	return is
+}
