@@ -79,10 +79,13 @@ func (r *reader) makeRow(from origin, text []byte, cells *record) (*Row, error) 
 	}
 	if time.Kind != wire.Absent {
 		row.Time, _ = wire.ParseTime(string(bytes.TrimSpace(time.Bytes()))) // the node says what is wrong with it
-	} else if row.Time = r.config.chooseTime(row.Type); row.Time != 0 {
-		time = wire.NewValue(wire.Text, []byte(row.Time.String()))
-	} else if row.Type == TypeCount {
-		return row, errCountTime
+	} else {
+		row.Time = r.config.chooseTime(row.Type)
+		if row.Time != 0 {
+			time = wire.NewValue(wire.Text, []byte(row.Time.String()))
+		} else if row.Type == TypeCount {
+			return row, errCountTime
+		}
 	}
 	if currency := readMember(e, "currency"); cells != nil && currency != "" {
 		cells.checkCurrency(currency)

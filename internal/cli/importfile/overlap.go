@@ -29,7 +29,7 @@ func (f *overlapFinder) findOverlaps(rows []tableRow) []overlap {
 	findBlock := func(i int) int { return blocks[i] }
 	// All rows come again further down. An unused column may have changed, such as the number of the row.
 	size := len(rows) - slices.Index(blocks, blocks[len(rows)-1])
-	if size < len(rows) && len(rows)%size == 0 && slices.Equal(used[size:], used[:len(rows)-size]) {
+	if size < len(rows) && isCutEvery(blocks, size) && slices.Equal(used[size:], used[:len(rows)-size]) {
 		return pairRows(rows, func(i int) uint64 { return used[i] }, findBlock)
 	}
 	if first.isScoped { // a till writes a row for each scan, and the rows of several tills are mixed
@@ -39,6 +39,17 @@ func (f *overlapFinder) findOverlaps(rows []tableRow) []overlap {
 		return overlaps
 	}
 	return pairRows(rows, func(i int) uint64 { return whole[i] }, func(i int) int { return i })
+}
+
+// isCutEvery reports whether the rows fall into copies of a size, each of which begins a block. Equal rows that
+// stand together were scanned twice.
+func isCutEvery(blocks []int, size int) bool {
+	for i := size; i < len(blocks); i += size {
+		if blocks[i] == blocks[i-1] {
+			return false
+		}
+	}
+	return len(blocks)%size == 0
 }
 
 // isMultiplied reports whether there are several different rows, and each comes equally often and more than once.

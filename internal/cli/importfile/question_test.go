@@ -99,6 +99,7 @@ func TestOneNumberTwice(t *testing.T) {
 		{flags: "history", text: "order,time,sku\nA,2024-03-01 09:00,x\nB,2024-03-01 10:00,x\nA,2024-03-01 17:00,y\n", want: "doubt f:4"},
 		{flags: "history repeated-rows=drop", text: orderHeader + a + b + orderHeader + "A,2024-03-01,x,3,2\n" + b, want: "sku:x,quantity:3 … sku:y … !line:3"},
 		{flags: "history", text: "receipt,time,sku\n" + strings.Repeat("1,2024-03-01,x\n2,2024-03-01,x\n", 3), want: "doubt f:6"},
+		{flags: "history", text: "receipt,time,sku\nR1,2024-03-01,x\nR1,2024-03-01,x\nR2,2024-03-01,y\nR1,2024-03-01,x\n", want: "line:3 … !doubt"},
 		{flags: "history repeated-rows=keep", text: orderHeader + a + other + a, want: "line:2"},
 	})
 }

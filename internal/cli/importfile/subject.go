@@ -34,7 +34,7 @@ func (r *reader) reviewSubjects() error {
 	}
 	r.addRowNotes(s.notes)
 	if s.hasShipments && s.unshipped > 0 || s.hasUnshippedRows {
-		r.addNote("the history has no shipment for %d of its orders, which count as shipped, but not in the reports of sales; import those that are still open with --open-orders", s.unshipped)
+		r.addNote("the history has no shipment for %d of its orders, which count as shipped on their own day, without a fulfiller; import those that are still open with --open-orders", s.unshipped)
 	}
 	return err
 }
