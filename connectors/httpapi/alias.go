@@ -96,3 +96,6 @@ func ListRoles() []Role { return access.ListRoles() }
 
 // APISource is the source of events that name none.
 const APISource = backend.APISource
+
+// FeatureOff says that a feature is switched off.
+type FeatureOff = route.FeatureOff

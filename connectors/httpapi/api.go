@@ -129,7 +129,7 @@ func buildRouter(mux *http.ServeMux, tokens access.TokenSet, cfg Config) (*route
 
 	clusterapi.AddRoutes(r, cluster, cfg.Audit, cfg.Brokers)
 	addTokenRoute(r, cluster, cfg.Audit != nil)
-	(&eventAPI{cluster: cluster, intake: intake}).addRoute(r, plan, policy)
+	(&eventAPI{cluster: cluster, intake: intake, switches: &r.Switches}).addRoute(r, plan, policy)
 	(&deadLetterAPI{cluster: cluster, audit: cfg.Audit}).addRoutes(r)
 	feeds := &feedHub{cluster: cluster, encoder: cfg.Encoder, listOwners: policy.ListRecordOwners}
 	(&liveAPI{feeds: feeds, recordRules: listRecordRules(plan, policy), audit: cfg.Audit}).addRoute(r, plan, liveExample)

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 
 	"anabranch.dev/connectors/httpapi/backend"
@@ -88,10 +89,17 @@ func (a *eventAPI) submitRun(ctx context.Context, run [][]operators.Event) ([]*r
 
 func addOutcome(all, one *route.Response[outcomeBody]) {
 	outcomes := append(all.Body.Events, one.Body)
+	off := slices.Clone(all.Body.Off)
+	for _, feature := range one.Body.Off {
+		if !slices.Contains(off, feature) {
+			off = append(off, feature)
+		}
+	}
 	if len(outcomes) == 1 || outcomeRank[one.Body.Outcome] > outcomeRank[all.Body.Outcome] {
 		all.Body = one.Body
 	}
 	all.Index, all.Body.Events = max(all.Index, one.Index), outcomes
+	all.Body.Off = off
 }
 
 // outcomeRank says whose outcome stands for a batch: that of the first member of the highest rank.

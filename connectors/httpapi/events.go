@@ -20,8 +20,9 @@ import (
 
 // eventAPI takes events of any type in. It answers once they are replicated.
 type eventAPI struct {
-	cluster connectors.Cluster
-	intake  *backend.Intake
+	cluster  connectors.Cluster
+	intake   *backend.Intake
+	switches *route.Switches
 }
 
 // addRoute admits whoever may send some event. Each event has a rule of its own, which the document shows too.
@@ -94,7 +95,12 @@ func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Ev
 			reply = next
 		}
 	}
-	return outcomeOf(reply), nil
+	answer := outcomeOf(reply)
+	answer.Body.Off = a.switches.ListOffFor(ctx, events[0].Payload.Value)
+	if len(answer.Body.Off) > 0 { // older clients show only the detail
+		answer.Body.Detail = cmp.Or(answer.Body.Detail, answer.Body.Off[0].Detail)
+	}
+	return answer, nil
 }
 
 // outcomeBody is the JSON form of a Reply.
@@ -103,7 +109,9 @@ type outcomeBody struct {
 	Code       string `json:"code,omitempty" doc:"why it was dead-lettered or refused; if ignored, what it is counted as"`
 	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter"`
 	Decision   string `json:"decision,omitempty" doc:"id of the decision"`
-	Detail     string `json:"detail,omitempty" doc:"the code explained, for people"`
+	Detail     string `json:"detail,omitempty" doc:"the code explained, or that a feature is off, for people"`
+
+	Off []route.FeatureOff `json:"off,omitempty" doc:"the features that the event is for, and that are switched off"`
 
 	// Handlers set these only for members of a batch: the router adds those of the whole.
 	UnknownFields     []string `json:"unknown_fields,omitempty" doc:"that were ignored, such as lines[].colour"`

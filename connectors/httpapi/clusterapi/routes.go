@@ -12,7 +12,7 @@ import (
 // AddRoutes adds all routes but those of [AddErasureRoutes]. brokers are the node's Kafka addresses,
 // which the status shows to producers.
 func AddRoutes(r *route.Router, cluster connectors.Cluster, audit access.AuditFunc, brokers []string) {
-	status := &statusAPI{cluster: cluster, brokers: brokers}
+	status := &statusAPI{cluster: cluster, brokers: brokers, switches: &r.Switches}
 	status.addRoutes(r)
 	(&placementAPI{cluster: cluster, status: status}).addRoutes(r)
 	(&memberAPI{cluster: cluster}).addRoutes(r)

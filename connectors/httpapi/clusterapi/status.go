@@ -15,8 +15,9 @@ import (
 
 // statusAPI shows the cluster, and changes nothing.
 type statusAPI struct {
-	cluster connectors.Cluster
-	brokers []string
+	cluster  connectors.Cluster
+	brokers  []string
+	switches *route.Switches
 }
 
 func (a *statusAPI) addRoutes(r *route.Router) {
@@ -71,6 +72,9 @@ func (a *statusAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Respons
 	nodes, err := a.cluster.Nodes(ctx)
 	body := clusterOf(s, nodes, err)
 	body.Brokers = a.brokers
+	if body.LevelInForce > 0 { // before that there is no group to ask
+		body.Off = a.switches.ListOff(ctx)
+	}
 	return &route.Response[ClusterBody]{Index: backend.AppliedOf(s), Body: body}, nil
 }
 

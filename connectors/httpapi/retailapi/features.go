@@ -12,6 +12,7 @@ import (
 func Features() []httpapi.Feature {
 	return []httpapi.Feature{
 		{Domain: newDomain()},
+		{AddRoutes: addSwitches},
 		{AddRoutes: addStockRoutes},
 		{AddRoutes: addAvailabilityRoutes},
 		{AddRoutes: addTagRoutes},

@@ -17,6 +17,7 @@ type requestContext struct {
 	broken   bool
 	verbatim bool // see [Route]
 	unknown  UnknownNames
+	off      []FeatureOff
 }
 
 // humaContext lets huma.Context be embedded without hiding its method Context.
@@ -51,10 +52,10 @@ func (r *requestContext) SetStatus(status int) {
 
 // BodyWriter implements huma.Context.
 func (r *requestContext) BodyWriter() io.Writer {
-	if r.verbatim || r.unknown.Fields == nil && r.unknown.Parameters == nil {
+	if r.verbatim || r.unknown.Fields == nil && r.unknown.Parameters == nil && r.off == nil {
 		return r.humaContext.BodyWriter()
 	}
-	return namingWriter{r.humaContext.BodyWriter(), &r.unknown}
+	return namingWriter{r.humaContext.BodyWriter(), remarks{&r.unknown, r.off}}
 }
 
 func (r *requestContext) correctStatus(status int) int {

@@ -51,10 +51,17 @@ func Add[I, O any](r *Router, route Route, handle func(context.Context, *I) (*O,
 	}
 	op := r.newOperation(route)
 	op.Middlewares = huma.Middlewares{func(ctx huma.Context, next func(huma.Context)) { r.gate.prepareRequest(&route, ctx, next) }}
+	isSwitched := op.Method == http.MethodGet && r.Switches.isSwitched(op.Path)
+	if isSwitched {
+		op.Middlewares = append(op.Middlewares, r.Switches.noteOff)
+	}
 	huma.Register(r.huma, op, handle)
 	registered := findOperation(r.Document(), op.Method, op.Path)
 	r.Schemas.documentOperation(registered, &route)
 	r.Schemas.AllowUnknownNames(registered)
+	if isSwitched {
+		r.Schemas.allowOff(registered)
+	}
 	return registered
 }
 

@@ -36,6 +36,8 @@ type Config struct {
 type Router struct {
 	// Schemas describes the bodies that huma can't derive from Go types.
 	Schemas *Schemas
+	// Switches are the features that can be off. They must be set before their routes are added.
+	Switches Switches
 
 	plan     *topology.Plan
 	huma     huma.API

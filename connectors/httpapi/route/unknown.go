@@ -52,25 +52,36 @@ func (u *UnknownNames) setHeaders(ctx huma.Context) {
 
 // AllowUnknownNames adds the members of [UnknownNames] to an operation's answers that allow no others.
 func (s *Schemas) AllowUnknownNames(op *huma.Operation) {
+	names := &huma.Schema{Type: huma.TypeArray, Items: &huma.Schema{Type: huma.TypeString}, Description: "of the request, which were ignored"}
+	s.allowMember(op, "unknown_fields", names)
+	s.allowMember(op, "unknown_parameters", names)
+}
+
+func (s *Schemas) allowMember(op *huma.Operation, name string, member *huma.Schema) {
 	for _, response := range op.Responses {
 		for _, content := range response.Content {
 			schema := content.Schema
 			if schema != nil && schema.Ref != "" {
 				schema = s.registry.SchemaFromRef(schema.Ref)
 			}
-			if schema == nil || schema.AdditionalProperties != false || schema.Properties["unknown_fields"] != nil {
+			if schema == nil || schema.AdditionalProperties != false || schema.Properties[name] != nil {
 				continue
 			}
-			names := &huma.Schema{Type: huma.TypeArray, Items: &huma.Schema{Type: huma.TypeString}, Description: "of the request, which were ignored"}
-			schema.Properties["unknown_fields"], schema.Properties["unknown_parameters"] = names, names
+			schema.Properties[name] = member
 		}
 	}
 }
 
-// namingWriter puts unknown names first in a JSON object, which must come in one write.
+// remarks are what an answer says about its request.
+type remarks struct {
+	*UnknownNames
+	Off []FeatureOff `json:"off,omitempty"`
+}
+
+// namingWriter puts remarks first in a JSON object, which must come in one write.
 type namingWriter struct {
 	body    io.Writer
-	unknown *UnknownNames
+	remarks remarks
 }
 
 // Write implements io.Writer.
@@ -79,7 +90,7 @@ func (w namingWriter) Write(object []byte) (int, error) {
 	if !isObject {
 		return w.body.Write(object)
 	}
-	named, err := json.Marshal(w.unknown)
+	named, err := json.Marshal(w.remarks)
 	if err != nil {
 		return 0, err
 	}

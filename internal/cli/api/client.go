@@ -39,11 +39,14 @@ type Client struct {
 	dial              func(ctx context.Context, network, address string) (net.Conn, error)
 	http              *http.Client     // created by the first request
 	bearer            *bearerTransport // nil without a token
+
+	notes func() io.Writer // where to say that a feature is off; may be nil
+	noted []string
 }
 
 // AddClientFlags gives a command the flags that say how to reach a node.
 func AddClientFlags(cmd *cobra.Command) *Client {
-	c := &Client{dial: new(net.Dialer).DialContext}
+	c := &Client{dial: new(net.Dialer).DialContext, notes: cmd.ErrOrStderr}
 	cmd.Flags().StringVar(&c.Addr, "addr", "localhost:8470", "HTTP address of a running node; several, separated by commas, are tried in turn")
 	cmd.Flags().StringVar(&c.tokenFile, "token-file", "", "file with the API token")
 	cmd.Flags().StringVar(&c.caFile, "ca-file", "", "PEM certificates to trust for https addresses, instead of the system's")
@@ -97,7 +100,18 @@ func (c *Client) sendTo(ctx context.Context, method, addr, path string, body []b
 	if err != nil {
 		return nil, explainTransportError(addr, err)
 	}
+	c.printNotes(resp.Header.Values("Anabranch-Off"))
 	return c.readAnswer(addr, resp)
+}
+
+// printNotes prints each note once, however many requests a command makes.
+func (c *Client) printNotes(notes []string) {
+	for _, note := range notes {
+		if c.notes != nil && !slices.Contains(c.noted, note) {
+			c.noted = append(c.noted, note)
+			ui.Printf(c.notes(), "note: %s\n", note)
+		}
+	}
 }
 
 func (c *Client) readAnswer(addr string, resp *http.Response) ([]byte, error) {

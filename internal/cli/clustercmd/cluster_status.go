@@ -28,7 +28,7 @@ hold only the response of the node at --addr.
 
 BEHIND is the number of log entries that a replica has yet to apply. CLOCK is how far
 a node's clock is ahead of the queried node's. LEVEL is the highest feature level that
-its build supports.
+its build supports. The last table lists the features that are switched off.
 
 The exit code is 3 if a member reports that it is not ready, as on /readyz, unless it
 is only catching up.`,
@@ -76,6 +76,15 @@ func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
 	w.Printf("\n%s\n", ui.Lines(diagnosis))
 	w.PrintTable(nodeTable(s))
 	w.PrintFilledTables(replicaTable(s), inputTable(s)) // empty before the cluster is formed
+	w.PrintFilledTables(offTable(s))
+}
+
+func offTable(s clusterStatus) *ui.Table {
+	t := ui.NewTable("SWITCHED OFF", "EFFECT", "TO SWITCH IT ON")
+	for _, off := range s.Off {
+		t.AddRow(off.Feature, off.Effect, off.Command)
+	}
+	return t
 }
 
 // describeMoves says how far the replicas are in following the nodes, or returns "" if none has to move.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/internal/cli/ui"
@@ -20,6 +21,7 @@ type importResult struct {
 	Notes     []string             `json:"notes"`
 	Doubts    []*importfile.Doubt  `json:"doubts,omitempty"`
 	Preview   *importfile.Preview  `json:"preview"`
+	Off       []httpapi.FeatureOff `json:"off,omitempty"`
 }
 
 type importCount struct {

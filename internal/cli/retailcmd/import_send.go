@@ -152,6 +152,13 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 	case status.Clock != node.ClockReplay && !r.logTime.IsZero():
 		return ui.Usagef("--log-time needs a cluster on the replay clock")
 	}
+	r.result.Off = status.Off
+	for _, off := range status.Off {
+		ui.Printf(r.errs, "switched off: %s; to change that, run: %s\n", off.Effect, off.Command)
+	}
+	if status.Ready && status.LevelInForce < feature.HistoryCounts {
+		r.addNote("until 'anabranch cluster upgrade' has run, history may not count in the reports of sales; import it again afterwards")
+	}
 	r.rehearses = r.result.DryRun && status.LevelInForce >= feature.ImportRehearsal
 	if r.result.DryRun && !r.rehearses {
 		r.addNote("until 'anabranch cluster upgrade' has run, a dry run does not compare the rows with earlier imports")

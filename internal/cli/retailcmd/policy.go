@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/internal/cli/ui"
 )
 
-// newPolicy groups the policy commands. Only publish changes the cluster; check needs no
+// newPolicy groups the policy commands. Only publish and enable change the cluster; check needs no
 // node.
 func newPolicy() *cobra.Command {
 	cmd := &cobra.Command{
@@ -23,7 +23,7 @@ one person) and stock (tags, shelves, gates and proposals). See docs/guides/poli
 for the steps, and docs/reference/policies.md for all policies and their fields.`,
 		Example: "  anabranch policy get allocation -o json",
 	}
-	cmd.AddCommand(newPolicyGet(), newPolicyHistory(), newPolicyDiff(), newPolicyCheck(), newPolicyPublish())
+	cmd.AddCommand(newPolicyGet(), newPolicyHistory(), newPolicyDiff(), newPolicyCheck(), newPolicyPublish(), newPolicyEnable())
 	return cmd
 }
 

@@ -15,6 +15,7 @@
   import Page from "$ui/Page.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Ref from "$ui/Ref.svelte";
+  import SwitchedOff from "$ui/SwitchedOff.svelte";
   import AnswerProposal from "./AnswerProposal.svelte";
   import Worklist from "./Worklist.svelte";
 
@@ -37,6 +38,7 @@
 </script>
 
 <Page title="Proposals" about="What to move, reorder or reprice. A proposal goes away when its cause does.">
+<SwitchedOff answer={proposals.value} />
   <div class="fields"><PlaceFilter /></div>
   <Card
     title="Worklist"

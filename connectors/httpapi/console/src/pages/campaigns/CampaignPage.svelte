@@ -11,6 +11,7 @@
   import Loaded from "$ui/Loaded.svelte";
   import Page from "$ui/Page.svelte";
   import Pager from "$ui/Pager.svelte";
+  import SwitchedOff from "$ui/SwitchedOff.svelte";
   import Table from "$ui/Table.svelte";
 
   let { id }: { id: string } = $props();
@@ -27,6 +28,7 @@
 </script>
 
 <Page title="Campaign {id}">
+<SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(campaign)}
       <Card>

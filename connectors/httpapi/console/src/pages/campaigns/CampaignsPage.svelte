@@ -8,12 +8,14 @@
   import List from "$ui/List.svelte";
   import Page from "$ui/Page.svelte";
   import Ref from "$ui/Ref.svelte";
+  import SwitchedOff from "$ui/SwitchedOff.svelte";
   import Time from "$ui/Time.svelte";
 
   const campaigns = new Poll((consistency) => get("/v1/campaigns", { ...route.paging, consistency }));
 </script>
 
 <Page title="Campaigns" about="Campaigns that grant coupons, or have yet to end.">
+<SwitchedOff answer={campaigns.value} />
   <div class="fields"><Filter name="prefix" label="Campaign" /></div>
   <Card>
     <List

@@ -9,6 +9,7 @@
   import Page from "$ui/Page.svelte";
   import Time from "$ui/Time.svelte";
   import Activity from "./Activity.svelte";
+  import FeaturesOff from "./FeaturesOff.svelte";
   import Findings from "./Findings.svelte";
   import Groups from "./Groups.svelte";
   import Inputs from "./Inputs.svelte";
@@ -36,6 +37,6 @@
         <Nodes {cluster} />{#if cluster.layout}<Layout
             layout={cluster.layout}
             nodes={cluster.nodes ?? []}
-          />{/if}<Groups {cluster} /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
+          />{/if}<Groups {cluster} /><FeaturesOff /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
   </Loaded>
 </Page>

@@ -9,6 +9,7 @@
   import Page from "$ui/Page.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
+  import FeaturesOff from "../cluster/FeaturesOff.svelte";
   import { policyPurposes } from "./settings";
 
   const policies = new Poll(async () => ({ items: (await get("/v1/policies")).policies ?? [] }), { everyMs: 30_000 });
@@ -33,4 +34,5 @@
         />{/snippet}
     </List>
   </Card>
+  <FeaturesOff />
 </Page>

@@ -8,6 +8,7 @@
   import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import Page from "$ui/Page.svelte";
+  import SwitchedOff from "$ui/SwitchedOff.svelte";
   import Contacts from "./Contacts.svelte";
 
   let { id }: { id: string } = $props();
@@ -15,6 +16,7 @@
 </script>
 
 <Page title="Agent {id}">
+<SwitchedOff answer={answer.value} />
   {#snippet actions()}<a class="button" href={linkTo("staff", id)}>Show credit and alerts</a>{/snippet}
   <Card>
     <Loaded from={answer}>

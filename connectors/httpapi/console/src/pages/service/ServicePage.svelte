@@ -9,9 +9,9 @@
   import Fact from "$ui/Fact.svelte";
   import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
-  import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
   import Ref from "$ui/Ref.svelte";
+  import SwitchedOff from "$ui/SwitchedOff.svelte";
   import Table from "$ui/Table.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import Contacts from "./Contacts.svelte";
@@ -20,12 +20,10 @@
 </script>
 
 <Page title="Service" about="Who is waiting for help, and who is free to give it.">
+<SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(service)}
-      {#if !service.enabled}<Notice tone="info" title="Service routing is switched off">
-          Switch it on in the service policy to give contacts to agents.
-        </Notice>{/if}
-      <Card>
+            <Card>
         <Facts>
           <Fact label="Waiting" figure={service.waiting} /><Fact label="With an agent" figure={service.load} /><Fact
             label="Resolved by agents"

@@ -37,6 +37,6 @@
           text: formatMoney(credit.roles[role]),
         }))}
       />
-    {:else}<Empty text="No sale has been credited. Credit is booked while the credit policy is switched on." />{/each}
+    {:else}<Empty text="No sale has been credited. Credit is booked only after “anabranch policy enable credit”." />{/each}
   </Loaded>
 </Card>

@@ -1,0 +1,80 @@
+package route
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"anabranch.dev/state"
+)
+
+// Switch is a feature that can be off, with the requests that are then told so.
+type Switch struct {
+	Off    FeatureOff
+	Paths  []string                     // of GET routes
+	Serves func(e state.Visitable) bool // whether an event is for the feature; it may be nil
+}
+
+// FeatureOff says that a feature is switched off.
+type FeatureOff struct {
+	Feature string `json:"feature"`
+	Effect  string `json:"effect" doc:"what does not happen while it is off"`
+	Command string `json:"command" doc:"that switches it on"`
+	Detail  string `json:"detail" doc:"all of that in sentences"`
+}
+
+// Switches knows which of a server's features are off. Its zero value has none.
+type Switches struct {
+	All []Switch
+	// ReadOff returns the names of those that are off. It returns none if it can't tell at once, because no request
+	// may fail or hang for the sake of a remark.
+	ReadOff func(ctx context.Context) []string
+}
+
+// ListOff returns all features that are off.
+func (s *Switches) ListOff(ctx context.Context) []FeatureOff {
+	return s.listWhere(ctx, func(Switch) bool { return true })
+}
+
+// ListOffFor returns those that an event is sent for.
+func (s *Switches) ListOffFor(ctx context.Context, e state.Visitable) []FeatureOff {
+	return s.listWhere(ctx, func(x Switch) bool { return x.Serves != nil && x.Serves(e) })
+}
+
+// listWhere asks the cluster only if some feature matches.
+func (s *Switches) listWhere(ctx context.Context, matches func(Switch) bool) (off []FeatureOff) {
+	if !slices.ContainsFunc(s.All, matches) {
+		return nil
+	}
+	names := s.ReadOff(ctx)
+	for _, x := range s.All {
+		if matches(x) && slices.Contains(names, x.Off.Feature) {
+			off = append(off, x.Off)
+		}
+	}
+	return off
+}
+
+// isSwitched reports whether a GET route shows a feature that can be off.
+func (s *Switches) isSwitched(path string) bool {
+	return slices.ContainsFunc(s.All, func(x Switch) bool { return slices.Contains(x.Paths, path) })
+}
+
+// noteOff is the middleware of such a route. Its answer then names what is off, even if it is a problem.
+func (s *Switches) noteOff(ctx huma.Context, next func(huma.Context)) {
+	path := ctx.Operation().Path
+	off := s.listWhere(ctx.Context(), func(x Switch) bool { return slices.Contains(x.Paths, path) })
+	for _, feature := range off {
+		ctx.AppendHeader("Anabranch-Off", feature.Detail)
+	}
+	ctx.(*requestContext).off = off
+	next(ctx)
+}
+
+// allowOff adds the member off to an operation's answers.
+func (s *Schemas) allowOff(op *huma.Operation) {
+	item := s.registry.Schema(reflect.TypeFor[FeatureOff](), true, "")
+	s.allowMember(op, "off", &huma.Schema{Type: huma.TypeArray, Items: item, Description: "the features that the route needs, and that are switched off"})
+}
