@@ -6,11 +6,15 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/consignment"
+	"anabranch.dev/operators/order/couponuse"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
 )
@@ -55,6 +59,11 @@ type Allocation struct {
 	MoveGoods         operators.Out[event.GoodsMoved]            `name:"goods.moved"`
 	AskBackorder      operators.Out[event.BackorderRequested]    `name:"backorder.asked"`
 
+	// For places that can't serve, and pickups that are shipped to their store.
+	Deletions operators.Broadcast[reference.Deletion] `name:"deleted_locations"`
+	Consign   operators.Out[event.ConsignmentMoved]   `name:"consignment.moved" since:"feature.ShipToStore"`
+	consigned operators.Table[consignment.Goods]      `name:"consigned" lifetime:"Lifetime"`
+
 	// With the capacities.
 	CapacityAnswered operators.In[event.AvailabilityAnswered]   `name:"capacity.answered" call:"takeCapacityAnswer"`
 	CapacityHeld     operators.In[event.HoldAnswered]           `name:"capacity.hold.answered" call:"takeCapacityHold"`
@@ -97,6 +106,16 @@ type Allocation struct {
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
+	// For deadlines, and for people who step in.
+	Intervened      operators.In[event.OrderIntervened]  `call:"intervene" topic:"sales" key:"e.Order" opts:"after_backlog" since:"feature.Interventions"`
+	Alert           operators.Out[event.StockAlert]      `name:"stock.alert" topic:"alerts" since:"feature.Deadlines"`
+	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.Deadlines"` // key decision id
+	misses          operators.Table[deadline.Miss]       `name:"misses" lifetime:"Lifetime"`
+	// For coupons.
+	CouponUsed operators.In[event.CouponUse]                         `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
+	Coupons    couponuse.Book                                        `opts:"part"`
+	fateQuery  operators.Query[operators.NoQuestion, couponuse.Fate] `name:"fate" call:"answerFate"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`

@@ -68,6 +68,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		Identity: e.Identity, Stock: e.Stock, Credit: e.Credit, Service: e.Service, Coupons: e.Coupons, Scores: e.Scores, Traits: e.Traits,
 		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists,
 	}
+	if e.Deadlines != nil {
+		p.Deadlines = completeDeadlines(c, *e.Deadlines)
+	}
 	if p.Actions != nil && c.Level() >= feature.ZoneNames {
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)
@@ -125,6 +128,9 @@ func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error)
 	if standard == nil {
 		return nil, nil
 	}
+	if r.Key() == NameActions {
+		standard = findBuiltInActions(r)
+	}
 	a := &Answer{Current: *standard, Shadow: o.shadowState(r)}
 	if n, ok := o.newest.Get(r, rowNewest); ok && n.InForce > 0 {
 		a.Current, _ = o.history.Get(r, versionRow(n.InForce))
@@ -168,6 +174,10 @@ func Default(name string) *event.Policy {
 		return &event.Policy{Name: name, Segments: event.DefaultSegmentsPolicy()}
 	case NameWorklists:
 		return &event.Policy{Name: name, Worklists: event.DefaultWorklistsPolicy()}
+	case NameDeadlines:
+		p := event.DefaultDeadlinesPolicy()
+		p.SourceAgain = event.SourceNever
+		return &event.Policy{Name: name, Deadlines: p}
 	case NameReports:
 		return &event.Policy{Name: name, Reports: &event.ReportsPolicy{}}
 	}
