@@ -22,6 +22,10 @@ var eventsOfFeatures = map[string][]string{
 
 func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 	d := process.StartDev(t, "--no-sample", "--clock", "replay") // which switches nothing on
+	process.WaitUntil(t, time.Minute, "a status with the features", func() bool {
+		var status httpapi.ClusterBody
+		return d.Get("/v1/cluster", &status) == nil && len(status.Off) > 0
+	})
 	runOK := func(args ...string) string {
 		t.Helper()
 		code, output := d.RunCommand(args...)

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
 )
 
 // statusAPI shows the cluster, and changes nothing.
@@ -72,7 +73,7 @@ func (a *statusAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Respons
 	nodes, err := a.cluster.Nodes(ctx)
 	body := clusterOf(s, nodes, err)
 	body.Brokers = a.brokers
-	if body.LevelInForce > 0 { // before that there is no group to ask
+	if body.Ready && body.LevelInForce > feature.First { // a node that is starting would answer from an empty or old state
 		body.Off = a.switches.ListOff(ctx)
 	}
 	return &route.Response[ClusterBody]{Index: backend.AppliedOf(s), Body: body}, nil
