@@ -38,7 +38,7 @@
 </script>
 
 <Page title="Proposals" about="What to move, reorder or reprice. A proposal goes away when its cause does.">
-<SwitchedOff answer={proposals.value} />
+  <SwitchedOff answer={proposals.value} />
   <div class="fields"><PlaceFilter /></div>
   <Card
     title="Worklist"

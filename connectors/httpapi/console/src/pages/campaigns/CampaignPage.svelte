@@ -29,7 +29,7 @@
 </script>
 
 <Page title="Campaign {id}">
-<SwitchedOff answer={answer.value} />
+  <SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(campaign)}
       <Card>

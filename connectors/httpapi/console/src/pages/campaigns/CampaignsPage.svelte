@@ -15,7 +15,7 @@
 </script>
 
 <Page title="Campaigns" about="Campaigns that grant coupons, or have yet to end.">
-<SwitchedOff answer={campaigns.value} />
+  <SwitchedOff answer={campaigns.value} />
   <div class="fields"><Filter name="prefix" label="Campaign" /></div>
   <Card>
     <List

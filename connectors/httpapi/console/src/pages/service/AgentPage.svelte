@@ -16,7 +16,7 @@
 </script>
 
 <Page title="Agent {id}">
-<SwitchedOff answer={answer.value} />
+  <SwitchedOff answer={answer.value} />
   {#snippet actions()}<a class="button" href={linkTo("staff", id)}>Show credit and alerts</a>{/snippet}
   <Card>
     <Loaded from={answer}>

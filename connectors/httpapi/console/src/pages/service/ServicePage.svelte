@@ -20,10 +20,10 @@
 </script>
 
 <Page title="Service" about="Who is waiting for help, and who is free to give it.">
-<SwitchedOff answer={answer.value} />
+  <SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(service)}
-            <Card>
+      <Card>
         <Facts>
           <Fact label="Waiting" figure={service.waiting} /><Fact label="With an agent" figure={service.load} /><Fact
             label="Resolved by agents"

@@ -37,6 +37,8 @@
           text: formatMoney(credit.roles[role]),
         }))}
       />
-    {:else}<Empty text="No sale has been credited. Credit is booked only after “anabranch policy enable credit”." />{/each}
+    {:else}<Empty
+        text="No sale has been credited. Credit is booked only after “anabranch policy enable credit”."
+      />{/each}
   </Loaded>
 </Card>
