@@ -100,7 +100,7 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCategory, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
 		figures: []figure{newCount("units", 0, "Units that have left"), newAmount(1, "Their price after discounts, before returns")},
 		limits: []string{describeRetention(statistics.DaysKept),
-			"An order counts when it ships, and only while the policy reports says count_sales. Its fees have no fulfiller."},
+			"Live sales count only while the policy reports says count_sales. An order counts when it ships. Its fees have no fulfiller."},
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
 			s.warnIfOff(r, "sales-reports")
 			return readSums(event.StatisticSales, "sums", place)(s, r)

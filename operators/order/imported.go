@@ -24,14 +24,14 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 	order, known := o.openOrder(c)
 	how := order.head.ReadExtras().Imported
 	if how == "" || c.Level() < feature.HistoryCounts {
-		return o.importRow(c, order, e, known)
+		return order.importRow(e, known)
 	}
 	sales := order.importer.newSalesCounter()
 	sales.AdoptOrder(how == ImportedOpen, order.importer.readPastShipped)
 	if e.Shipped != nil {
 		sales.RecountShipment(newPastShipment(c, e.Shipped))
 	}
-	err := o.importRow(c, order, e, known)
+	err := order.importRow(e, known)
 	if errors.Is(err, operators.ErrDuplicate) {
 		return operators.ErrDuplicateNoted // what was just counted stays
 	}
@@ -42,26 +42,26 @@ func newPastShipment(c operators.Context, s *event.OrderShipped) *Parked {
 	return &Parked{Kind: kindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
 }
 
-func (o *Allocation) importRow(c operators.Context, order *Order, e *event.OrderImported, known bool) error {
+func (o *Order) importRow(e *event.OrderImported, known bool) error {
 	switch {
 	case e.Cancelled != nil:
-		return order.importDocument(&Parked{Kind: kindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
+		return o.importDocument(&Parked{Kind: kindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
 	case e.Shipped != nil:
-		return order.importDocument(newPastShipment(c, e.Shipped), known)
+		return o.importDocument(newPastShipment(o.c, e.Shipped), known)
 	case e.Returned != nil:
-		return order.importDocument(newReturn(c, e.Returned), known)
+		return o.importDocument(newReturn(o.c, e.Returned), known)
 	}
-	err := order.importer.importPlacement(e, known)
+	err := o.importer.importPlacement(e, known)
 	if len(e.Open) > 0 && (err == nil || errors.Is(err, operators.ErrDuplicate)) {
-		err = order.importer.importOpenLines(e)
+		err = o.importer.importOpenLines(e)
 	}
 	if err != nil {
 		return err
 	}
-	if order.head.State == Decided {
-		o.parking.ResumeParked(c)
+	if o.head.State == Decided {
+		o.importer.parking.ResumeParked(o.c)
 	}
-	order.save()
+	o.save()
 	return nil
 }
 

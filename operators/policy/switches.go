@@ -14,6 +14,12 @@ var Switches = []Switch{
 		IsOn:     func(p *event.Policy) bool { return p.Reports.CountSales },
 	},
 	{
+		Name: "deadlines", Policy: NameDeadlines, Field: "enabled",
+		WhileOff: "nobody is told of an overdue order",
+		IsOn:     func(p *event.Policy) bool { return p.Deadlines.Enabled },
+		Paths:    []string{"/v1/orders?at_risk"},
+	},
+	{
 		Name: "coupons", Policy: NameCoupons, Field: "enabled",
 		WhileOff: "no coupon is granted",
 		IsOn:     func(p *event.Policy) bool { return p.Coupons.Enabled },

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/testing/process"
@@ -38,6 +39,7 @@ func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 		t.Errorf("a new cluster does not count sales:\n%s", status)
 	}
 	publishPolicy(t, d, "reports", jsonObject{"count_sales": false})
+	publishPolicy(t, d, "deadlines", jsonObject{"enabled": false})
 	publishPolicy(t, d, "worklists", jsonObject{"enabled": false})
 	publishPolicy(t, d, "stock", jsonObject{"book": "counts", "proposals": jsonObject{"enabled": false}})
 
@@ -45,6 +47,9 @@ func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 	expectHints := func(s policy.Switch, want bool) {
 		answers := map[string]string{"status": runOK("cluster", "status")}
 		for _, path := range s.Paths {
+			if strings.Contains(path, "?") {
+				path += "=true"
+			}
 			var body struct{ Off []httpapi.FeatureOff }
 			err := d.Get(regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "x"), &body)
 			answers[path] = fmt.Sprint(body, err)

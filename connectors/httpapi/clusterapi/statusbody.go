@@ -61,7 +61,7 @@ type ClusterBody struct {
 	Alarms []AlarmBody `json:"alarms,omitempty" doc:"of the node that answers"`
 	// What is wrong in the whole cluster, worst first. `cluster status` lists it above its tables. Healthy: empty.
 	Problems []Finding `json:"problems" doc:"what is wrong in the whole cluster, worst first"`
-	// The features that are switched off, each with its `feature`, `effect`, `command` and `detail`. It is absent if none is, or if the node
+	// The features that are switched off. It is absent if none is, or if the node
 	// is not ready or cannot read the policies at once. See docs/guides/policies.md#switch-a-feature-on.
 	Off []route.FeatureOff `json:"off,omitempty"`
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -13,13 +14,13 @@ import (
 // Switch is a feature that can be off, with the requests that are then told so.
 type Switch struct {
 	Off    FeatureOff
-	Paths  []string                     // of GET routes
+	Paths  []string                     // of GET routes; PATH?NAME is for the requests with that parameter
 	Serves func(e state.Visitable) bool // whether an event is for the feature; it may be nil
 }
 
 // FeatureOff says that a feature is switched off.
 type FeatureOff struct {
-	Feature string `json:"feature"`
+	Feature string `json:"feature" doc:"its name"`
 	Effect  string `json:"effect" doc:"what does not happen while it is off"`
 	Command string `json:"command" doc:"that switches it on"`
 	Detail  string `json:"detail" doc:"all of that in sentences"`
@@ -59,13 +60,20 @@ func (s *Switches) listWhere(ctx context.Context, matches func(Switch) bool) (of
 
 // isSwitched reports whether a GET route shows a feature that can be off.
 func (s *Switches) isSwitched(path string) bool {
-	return slices.ContainsFunc(s.All, func(x Switch) bool { return slices.Contains(x.Paths, path) })
+	return slices.ContainsFunc(s.All, func(x Switch) bool { return x.hasPath(path, func(string) bool { return true }) })
+}
+
+func (x *Switch) hasPath(path string, hasParameter func(name string) bool) bool {
+	return slices.ContainsFunc(x.Paths, func(own string) bool {
+		own, parameter, _ := strings.Cut(own, "?")
+		return own == path && (parameter == "" || hasParameter(parameter))
+	})
 }
 
 // noteOff is the middleware of such a route. Its answer then names what is off, even if it is a problem.
 func (s *Switches) noteOff(ctx huma.Context, next func(huma.Context)) {
-	path := ctx.Operation().Path
-	off := s.listWhere(ctx.Context(), func(x Switch) bool { return slices.Contains(x.Paths, path) })
+	hasParameter := func(name string) bool { return ctx.Query(name) != "" }
+	off := s.listWhere(ctx.Context(), func(x Switch) bool { return x.hasPath(ctx.Operation().Path, hasParameter) })
 	for _, feature := range off {
 		ctx.AppendHeader("Anabranch-Off", feature.Detail)
 	}
