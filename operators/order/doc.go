@@ -4,6 +4,7 @@
 // Its child orderrow says how an order is stored, and deadline by when its places must act. The other children know nothing of that:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
+//   - pastsales counts an imported order in the reports of sales.
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.

@@ -110,7 +110,10 @@ func (s *moneyShop) readSums() moneySums {
 		sums[name] += amount
 	}
 	read := func(stage, key string) {
-		err := s.Rows(stage, key, func(_ *state.Table, _ string, row state.Visitable) {
+		err := s.Rows(stage, key, func(_ *state.Table, name string, row state.Visitable) {
+			if sum := statistics.ReadSum(key, name, row); sum != nil {
+				row = sum
+			}
 			switch row := row.(type) {
 			case *statistics.Total:
 				add(strings.Replace(row.Outcome, "shipped", "sold", 1), row.Amount)

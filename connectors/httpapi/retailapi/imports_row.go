@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -81,6 +82,9 @@ func (a *importAPI) decodeRow(in *ImportRow) *pastRow {
 		content, err := wire.MarshalJSON(e.Payload.Value)
 		if err != nil {
 			return row.refuse(problem.CodeInternal, err.Error())
+		}
+		if a.mayNeedRecount(e.Type) {
+			content = append(content, event.KindRecount...)
 		}
 		sum := sha256.Sum256(strconv.AppendInt(append(content, e.Type...), int64(e.Time), 10))
 		e.Source, e.ID = operators.ImportSource, hex.EncodeToString(sum[:10])
@@ -170,4 +174,14 @@ func (r *pastRow) addOpenLines(lines []ImportLine) error {
 		e.Open = append(e.Open, open)
 	}
 	return nil
+}
+
+// mayNeedRecount reports whether a row needs another id than it had below feature.HistoryCounts. With the same id, a
+// repeat soon after the upgrade would be dropped before the reports of sales could gain it. Its mark still makes it known.
+func (a *importAPI) mayNeedRecount(eventType string) bool {
+	if eventType != "order.imported" && eventType != "sale.imported" {
+		return false
+	}
+	levels, ok := a.cluster.(connectors.LevelReader)
+	return ok && levels.ReadLevel() >= feature.HistoryCounts
 }

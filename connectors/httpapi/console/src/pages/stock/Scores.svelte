@@ -30,6 +30,6 @@
             </Cell><Cell label="Target" numeric value={formatShare(term.target)} />{/snippet}
         </Table>{/each}
     {:else}<Empty
-        text="This place has no scores. They are kept while the scores policy is switched on."
+        text="This place has no scores. They are kept only after “anabranch policy enable scores”."
       />{/if}{/snippet}
 </Loaded>

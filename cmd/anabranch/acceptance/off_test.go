@@ -1,0 +1,86 @@
+package acceptance
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/operators/policy"
+)
+
+// eventsOfFeatures has the fields of events that must be told when their feature is off.
+var eventsOfFeatures = map[string][]string{
+	"coupons": {`"type":"campaign","campaign":"K","coupons":true,"budget":5`, `"type":"coupon.claimed","campaign":"K"`},
+	"credit":  {`"type":"code.scanned","code":"c","referrer":[{"type":"loyalty","value":"r"}]`},
+	"service": {`"type":"service.contacted","case":"1","medium":"chat","kind":"question"`, `"type":"agent.dedicated","staff":"an"`},
+}
+
+func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
+	d := process.StartDev(t, "--no-sample", "--clock", "replay") // which switches nothing on
+	process.WaitUntil(t, time.Minute, "a status with the features", func() bool {
+		var status httpapi.ClusterBody
+		return d.Get("/v1/cluster", &status) == nil && len(status.Off) > 0
+	})
+	runOK := func(args ...string) string {
+		t.Helper()
+		code, output := d.RunCommand(args...)
+		if code != 0 {
+			t.Fatalf("%v = %d: %s", args, code, output)
+		}
+		return output
+	}
+	if status := runOK("cluster", "status"); strings.Contains(status, "sales-reports") {
+		t.Errorf("a new cluster does not count sales:\n%s", status)
+	}
+	publishPolicy(t, d, "reports", jsonObject{"count_sales": false})
+	publishPolicy(t, d, "deadlines", jsonObject{"enabled": false})
+	publishPolicy(t, d, "worklists", jsonObject{"enabled": false})
+	publishPolicy(t, d, "stock", jsonObject{"book": "counts", "proposals": jsonObject{"enabled": false}})
+
+	file, sent := filepath.Join(t.TempDir(), "event.json"), 0
+	expectHints := func(s policy.Switch, want bool) {
+		answers := map[string]string{"status": runOK("cluster", "status")}
+		for _, path := range s.Paths {
+			if strings.Contains(path, "?") {
+				path += "=true"
+			}
+			var body struct{ Off []httpapi.FeatureOff }
+			err := d.Get(regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "x"), &body)
+			answers[path] = fmt.Sprint(body, err)
+		}
+		for _, fields := range eventsOfFeatures[s.Name] {
+			sent++
+			text := fmt.Appendf(nil, `{"id":"%d","source":"test","time":"2026-01-01T00:00:00Z","customer":[{"type":"loyalty","value":"m"}],%s}`, sent, fields)
+			if err := os.WriteFile(file, text, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			answers[fields] = runOK("event", "send", "--now", "-f", file)
+		}
+		for what, answer := range answers {
+			if strings.Contains(answer, s.Command()) != want {
+				t.Errorf("%s = %s; want %q in it: %v", what, answer, s.Command(), want)
+			}
+		}
+	}
+	for _, s := range policy.Switches {
+		expectHints(s, true)
+		args := []string{"policy", "enable", s.Name}
+		if s.Example != "" {
+			args = append(args, "--declare", s.Example)
+		}
+		runOK(args...)
+		expectHints(s, false)
+		if again := runOK(args...); !strings.Contains(again, "is on already") {
+			t.Errorf("%v again = %s; want no new version", args, again)
+		}
+	}
+	if stock := runOK("policy", "get", "stock"); !strings.Contains(stock, "book: counts") {
+		t.Errorf("the policy has lost a setting:\n%s", stock)
+	}
+}
