@@ -137,6 +137,7 @@ var layers = []struct {
 	{"internal/userplan", []string{"topology", "connectors/httpapi", "connectors/wire", "internal/assembly", "internal/cli"}},
 	{"internal/fit/...", []string{"state", "operators/...", "internal/textfile"}},
 	{"internal/testing/simload", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim", "connectors", "connectors/wire", "connectors/wire/retailwire"}},
+	{"internal/testing/simload/badday", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim"}},
 	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/layout", "engine/leader", "connectors"}},
 	{"internal/testing/rfidsim", []string{"state", "operators/...", "topology/..."}},
 	{"internal/testing/apachekafka", []string{"internal/authority", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},

@@ -97,6 +97,14 @@ var OrderBugs = []string{
 	"allocation: goods that were not reserved stay on the shelf",
 }
 
+// BadDayBugs show only where stores and customers leave the usual course of an order.
+var BadDayBugs = []string{
+	"deadline: a location that has picked is not watched",
+	"deadline: a miss outlasts its task",
+	"money: a refund ignores the discount",
+	"coupon: one lost line gives the coupon back",
+}
+
 // ServiceBugs show only where service contacts are routed.
 var ServiceBugs = []string{
 	"service: a new status forgets the load",
@@ -161,7 +169,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, LayoutBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, LayoutBugs, BacklogBugs, RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

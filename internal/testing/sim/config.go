@@ -41,6 +41,12 @@ type Config struct {
 	Resizes bool
 	// Outage, if set, takes the whole cluster down once.
 	Outage *Outage
+	// Warmup is how long after the start no fault is injected, so that a workload can set its policies.
+	Warmup state.Time
+	// Spacing multiplies the pauses between faults, shard moves and calls of Produce, for a run that lasts minutes. 0 means 1.
+	Spacing int
+	// Lateness is how far watermarks trail the input. 0 means the core's default.
+	Lateness state.Time
 	// Without lists the [FaultKinds] to disable.
 	Without []string
 	// SkipReapplying leaves out the checks that apply each log again (V1, V12 and a part of V6). They
@@ -57,6 +63,7 @@ func (c Config) withDefaults() Config {
 	c.Groups = cmp.Or(c.Groups, 1)
 	c.Replicas = cmp.Or(c.Replicas, 3)
 	c.Shards = cmp.Or(c.Shards, 16)
+	c.Spacing = cmp.Or(c.Spacing, 1)
 	c.Clock = cmp.Or(c.Clock, core.ClockWall)
 	c.Content = cmp.Or(c.Content, c.Seed)
 	c.ReplayCommand = cmp.Or(c.ReplayCommand, fmt.Sprintf("go run ./cmd/anabranch sim --seed %d --groups %d", c.Seed, c.Groups))

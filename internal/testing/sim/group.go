@@ -58,7 +58,7 @@ func newGroup(w *world, id int) *group {
 
 func (w *world) coreConfig(group int, life, knows uint64) core.Config {
 	return core.Config{Plan: w.plan, Codec: w.codec, Shards: w.cfg.Shards, Reserved: w.sharding.Reserved, Group: group, Groups: w.cfg.Groups,
-		GroupOf: w.initialGroup, Incarnation: life, Knows: knows, Clock: w.cfg.Clock, Fields: w.deadLetterFields}
+		GroupOf: w.initialGroup, Incarnation: life, Knows: knows, Clock: w.cfg.Clock, Lateness: w.cfg.Lateness, Fields: w.deadLetterFields}
 }
 
 // electLeader makes a random live replica the leader of a new term. The old leader does

@@ -25,7 +25,7 @@ func (w *world) scheduleMoves() {
 	if !w.moving {
 		return
 	}
-	w.runAfter(w.randomTime(100*state.Millisecond, state.Second), func() {
+	w.runAfter(w.randomTime(100*state.Millisecond, state.Second)*state.Time(w.cfg.Spacing), func() {
 		if w.healed == 0 {
 			w.moveShard()
 			w.scheduleMoves()

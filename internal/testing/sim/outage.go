@@ -22,7 +22,7 @@ func (c Config) withOutage() Config {
 // hasFaults reports whether faults may be injected now.
 func (w *world) hasFaults() bool {
 	o := w.cfg.Outage
-	return w.healed == 0 && (o == nil || o.Lasts > 0 && w.now >= epoch+o.After+o.Lasts)
+	return w.healed == 0 && w.now >= epoch+w.cfg.Warmup && (o == nil || o.Lasts > 0 && w.now >= epoch+o.After+o.Lasts)
 }
 
 // isDown reports whether the outage is under way.

@@ -57,7 +57,7 @@ func (w *world) stretch(d, factor state.Time) state.Time {
 	if w.isResizing() {
 		return d * factor
 	}
-	return d
+	return d * state.Time(w.cfg.Spacing)
 }
 
 func (w *world) scheduleResizes() {

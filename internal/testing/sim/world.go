@@ -71,12 +71,15 @@ func Run(cfg Config, workload Workload, checkers ...Checker) (report *Report, er
 		}
 	}()
 	w := newWorld(cfg, workload)
+	if watcher, is := workload.(Watcher); is {
+		watcher.Watch(Live{w})
+	}
 	w.scheduleFirstSteps()
 	for !w.done && len(w.errs) == 0 && len(w.queue) > 0 {
 		s := heap.Pop(&w.queue).(step)
 		w.now = s.at
 		s.fn()
-		if w.steps++; w.steps > maxSteps {
+		if w.steps++; w.steps > maxSteps*cfg.Spacing {
 			w.failf("V13: %d steps and no end: %s", w.steps, w.pendingWork())
 		}
 	}

@@ -1,0 +1,67 @@
+package badday_test
+
+import (
+	"flag"
+	"fmt"
+	"runtime/debug"
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/internal/testing/simload/badday"
+)
+
+// usualSeeds take every path, and bring each policy together with each number of groups.
+const usualSeeds = 9
+
+var (
+	first = flag.Uint64("first", 1, "the first seed")
+	seeds = flag.Uint64("seeds", usualSeeds, "the number of seeds")
+)
+
+// runDay lets the seeds take turns with 1, 2 and 4 groups.
+func runDay(seed uint64) (*sim.Report, error) {
+	return badday.Run(sim.Config{Seed: seed, Groups: []int{4, 1, 2}[seed%3], Replicas: 2, SkipReapplying: seed%10 != 1,
+		ReplayCommand: fmt.Sprintf("go test ./internal/testing/simload/badday -first %d -seeds 1", seed)})
+}
+
+func listPaths() []string {
+	paths := []string{"leader crashed", "node crashed", "leader changed", "cluster down", "broker away", "move done",
+		"fee", "discount on one product", "discount on the basket", "coupon.returned", "coupon.retaken", "coupon used again",
+		"cancelled whole", "cancelled in part", "collected what was shipped to the store",
+		"return against an order", "return against a receipt", "late return against an order", "late return against a receipt",
+		"return as a negative line", "return without a document", "returns_not_taken at ignores",
+		"never listed", "at its promise: served or cancelled", "at its promise: listed"}
+	for prefix, names := range map[string]string{
+		"task: ":                  "warehouse serves ignores picks rejects closes late",
+		"overdue: ":               "ignores picks closes late",
+		"released: ":              "cancelled rejected overdue moved shipped_elsewhere expired",
+		"changed: ":               "ready collected pickup_expired sent_to_store held hold_released moved not_moved",
+		"person: ":                "move source hold release",
+		"allocated after it was ": "failed backordered",
+		"listed: ":                "accept_overdue ship_overdue ready_overdue collect_overdue supply_overdue failed expired held promise_passed",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			paths = append(paths, prefix+name)
+		}
+	}
+	return paths
+}
+
+// TestBadDay runs the days, and wants every path taken in them.
+func TestBadDay(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the heap is small
+	total, err := sim.RunSeeds(t.Context(), *first, *seeds, runDay, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Log(total.String())
+	if *first != 1 || *seeds < usualSeeds {
+		return
+	}
+	for _, path := range listPaths() {
+		if total.Counts[path] == 0 {
+			t.Errorf("never happened: %s", path)
+		}
+	}
+}

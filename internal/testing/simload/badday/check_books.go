@@ -1,0 +1,184 @@
+package badday
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/statistics"
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/check"
+)
+
+// check judges the day, once the cluster is at rest.
+func (s *shop) check(f *sim.Final) []error {
+	s.readRecords()
+	for _, o := range s.orders {
+		s.checkListed(o)
+		s.checkUnlisted(o)
+		s.checkStopped(o)
+		s.ledger.closeOrder(o)
+	}
+	for at, units := range s.shelves {
+		s.ledger.add(at.nameAccount(), units, 0)
+	}
+	for name, n := range s.alerts {
+		s.ledger.add(name, n, 0)
+		s.counts[name] += n
+	}
+	books := ledger{}
+	s.sumRows(f, books)
+	s.sumRecords(f, books)
+	s.sumAnswers(f, books)
+	s.compareBooks(books)
+	s.checkCoupons(f)
+	s.checkState(f)
+	maps.Copy(f.Counts, s.counts)
+	return s.errs
+}
+
+func (at shelf) nameAccount() string { return "stock of " + at.sku + " at " + at.location }
+
+func narrow(wide state.WideDecimal) state.Decimal {
+	amount, _ := wide.Narrow()
+	return amount
+}
+
+// sumRows adds the stock, and the daily sums that reports show.
+func (s *shop) sumRows(f *sim.Final, books ledger) {
+	addShelf := func(sku string, row *inventory.Shelf) {
+		books.add(shelf{sku, row.Location}.nameAccount(), row.OnHand-row.Found, 0)
+		books.add("stock in transit", row.InTransit, 0)
+	}
+	for shard := range state.Shard(f.Config.Shards) {
+		err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {
+			switch row := v.(type) {
+			case *inventory.Shelf:
+				addShelf(id.Key, row)
+			case *inventory.Shelves:
+				for i := range row.List {
+					addShelf(id.Key, &row.List[i])
+				}
+			case *statistics.Sum:
+				books.add(nameReportRow(row.Statistic.Subject, row.Brand, row.Statistic.Location, row.Statistic.Origin), row.Count, narrow(row.Amount))
+			}
+			return true
+		})
+		if err != nil {
+			s.failf("read shard %d: %w", shard, err)
+		}
+	}
+}
+
+// sumRecords adds each sale's credit and the alerts about returns.
+func (s *shop) sumRecords(f *sim.Final, books ledger) {
+	for _, rec := range f.Records {
+		switch e := rec.Payload.Value.(type) {
+		case *event.CreditBooked:
+			for _, entry := range e.Entries {
+				if entry.Account != allSales {
+					books.add(accountCredit+e.Sale, 0, entry.Amount)
+				}
+			}
+		case *event.StockAlert:
+			if strings.HasPrefix(e.Kind, "return") {
+				books.add(e.Kind+" at "+e.Location, 1, 0)
+			}
+		case *operators.DeadLetter:
+			s.checkDeadLetter(e)
+		}
+	}
+}
+
+// checkDeadLetter allows only the refusals of what moves no goods and no money, and may have crossed a change of its order.
+func (s *shop) checkDeadLetter(e *operators.DeadLetter) {
+	o := s.byNumber[e.Key]
+	switch {
+	case o == nil:
+		s.failf("%s of %s is refused with %s: %v", e.Type, e.Key, e.Code, e.Fields)
+	case !o.wasMoved || !slices.Contains([]string{"intervention_refused", "nothing_reserved", "reject_exceeds"}, e.Code):
+		s.failf("%s of %s is refused with %s: %v%s", e.Type, e.Key, e.Code, e.Fields, o.story)
+	}
+}
+
+// sumAnswers adds the totals, the credit of all sales and the customers' values.
+func (s *shop) sumAnswers(f *sim.Final, books ledger) {
+	for _, t := range query[statistics.TotalsAnswer](s, f, retail.StageTotals, "totals", currency, &statistics.TotalsQuestion{}).Outcomes {
+		// These count the cluster's attempts, of which the shop has no knowledge of its own.
+		if !slices.Contains([]string{"allocated", "backordered", "released"}, t.Outcome) {
+			books.add(accountTotal+t.Outcome, t.Units, narrow(t.Amount))
+		}
+	}
+	for _, c := range query[credit.AccountAnswer](s, f, retail.StageAccount, "account", allSales, &credit.AccountQuestion{}).Credit {
+		books.add(accountCredit+allSales, 0, narrow(c.Amount))
+	}
+	for n := range buyers {
+		key := event.IdentifierKey(identify(nameBuyer(n))[0])
+		home := query[identity.Status](s, f, retail.StageIdentifier, "place", key, &identity.Question{}).Home
+		view := query[customer.View](s, f, retail.StageCustomer, "customer", home, &customer.Question{Identifier: key})
+		books.add(accountSpending+nameBuyer(n), 0, view.Profile.Value.Terms.Behaviour)
+	}
+}
+
+// compareBooks wants every account equal to the millionth. Only a customer's value may be half a cent off, since it decays.
+func (s *shop) compareBooks(books ledger) {
+	for account := range s.ledger {
+		books.add(account, 0, 0)
+	}
+	for _, account := range slices.Sorted(maps.Keys(books)) {
+		got, want := books[account], s.ledger[account]
+		var tolerance state.Decimal
+		if strings.HasPrefix(account, accountSpending) {
+			tolerance = state.One / 200
+		}
+		if got.units != want.units || max(got.amount-want.amount, want.amount-got.amount) > tolerance {
+			s.failf("%s is %d units and %s; the ledger has %d and %s%s", account, got.units, got.amount, want.units, want.amount, s.tellOrders(account))
+		}
+	}
+}
+
+// tellOrders returns the stories of the orders behind a sale's or a buyer's account.
+func (s *shop) tellOrders(account string) (stories string) {
+	for _, o := range s.orders {
+		if account == accountCredit+o.sale || account == accountSpending+o.buyer {
+			stories += o.story
+		}
+	}
+	return stories
+}
+
+// checkState wants that orders and stock agree about what is held, and that nothing is oversold.
+func (s *shop) checkState(f *sim.Final) {
+	var views []check.View
+	for i, g := range f.Groups {
+		views = append(views, check.View{Reader: g.View, Shards: []state.Shard{core.GroupShard(f.Config.Shards, i)}})
+	}
+	for shard := range state.Shard(f.Config.Shards) {
+		view := &views[f.GroupOf(shard)]
+		view.Shards = append(view.Shards, shard)
+	}
+	violations, err := check.State(f.Plan, views, true)
+	if err != nil || len(violations) > 0 {
+		s.failf("state: %v (error: %v)", violations, err)
+	}
+}
+
+// query asks the cluster at rest. If there is no answer, the run fails and an empty one stands in.
+func query[A any](s *shop, f *sim.Final, stage, name, key string, question state.Visitable) *A {
+	found, err := f.Groups[f.GroupOf(f.ShardOf(stage, key))].Core.Query(stage, name, key, question)
+	answer, ok := any(found).(*A)
+	if !ok {
+		s.failf("query %s of %s has no answer (error: %v)", name, key, err)
+		return new(A)
+	}
+	return answer
+}
