@@ -43,9 +43,13 @@ type Config struct {
 	Outage *Outage
 	// Warmup is how long after the start no fault is injected, so that a workload can set its policies.
 	Warmup state.Time
-	// Spacing multiplies the pauses between faults, shard moves and calls of Produce, for a run that lasts minutes. 0 means 1.
+	// Spacing multiplies the pauses between faults, shard moves and calls of Produce, and messages go wrong in only one of
+	// so many seconds. It is for a workload that lasts minutes and needs the cluster to keep up. 0 means 1.
 	Spacing int
-	// Lateness is how far watermarks trail the input. 0 means the core's default.
+	// RealLimits gives leaders the queues of production. Otherwise they are tiny, so that they are often full.
+	RealLimits bool
+	// Lateness is how far watermarks trail the input, and how often an idle group tells the others its own. 0 means the
+	// core's default, and that an idle group is silent.
 	Lateness state.Time
 	// Without lists the [FaultKinds] to disable.
 	Without []string

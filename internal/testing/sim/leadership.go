@@ -67,10 +67,14 @@ func (l *leadership) startMachines() {
 	l.leapClock()
 	start := leader.ReadStart(c)
 	start.Now = l.now()
+	limits := leader.Limits{BufferBytes: 4 << 10, EntryBytes: 600, BatchRecords: 20, OutboxRecords: 20 / l.w.cfg.Groups, LaneMessages: 20 / l.w.cfg.Groups}
+	if l.w.cfg.RealLimits {
+		limits = leader.Limits{}
+	}
 	l.machines = leader.New(leader.Config{
 		Clock: l.w.cfg.Clock, Codec: l.w.codec, First: l.w.kafka.isReadFirst, Gap: l.w.kafka.gap, Slots: slots, ChecksProgress: true, Incarnation: l.incarnation, Shards: l.w.cfg.Shards, Reserved: l.w.sharding.Reserved,
 		Plan: l.w.plan, Reads: true, Groups: l.w.cfg.Groups,
-		Limits: leader.Limits{BufferBytes: 4 << 10, EntryBytes: 600, BatchRecords: 20, OutboxRecords: 20 / l.w.cfg.Groups, LaneMessages: 20 / l.w.cfg.Groups},
+		Limits: limits, KeepAliveEvery: l.w.cfg.Lateness,
 	}, start)
 	l.w.tracef("g%d r%d begins tenure %d at %d", g.id, l.r.id, l.term, l.r.applied)
 	for _, mv := range c.Moves() {

@@ -19,7 +19,7 @@ func (w *world) sendMessage(what string, arrive func()) {
 		return
 	}
 	delay := w.randomTime(50, 2*state.Millisecond)
-	if !w.hasFaults() {
+	if !w.isRough() {
 		delay = state.Millisecond // a healthy connection keeps the order
 	}
 	if !w.isDisabled(Networks) && w.faultOneIn(15) {

@@ -180,7 +180,12 @@ func (w *world) randomTime(low, high state.Time) state.Time {
 }
 
 // faultOneIn is true one time in n, and never after healing.
-func (w *world) faultOneIn(n int) bool { return w.hasFaults() && w.rng.IntN(n) == 0 }
+func (w *world) faultOneIn(n int) bool { return w.isRough() && w.rng.IntN(n) == 0 }
+
+// isRough reports whether single messages and requests can go wrong now; see [Config.Spacing].
+func (w *world) isRough() bool {
+	return w.hasFaults() && int64(w.now/state.Second)%int64(w.cfg.Spacing) == 0
+}
 
 func (w *world) countPath(name string) { w.report.Counts[name]++ }
 

@@ -65,8 +65,8 @@ func (s *shop) sumRows(f *sim.Final, books ledger) {
 			case *inventory.Shelf:
 				addShelf(id.Key, row)
 			case *inventory.Shelves:
-				for i := range row.List {
-					addShelf(id.Key, &row.List[i])
+				for _, one := range row.List {
+					addShelf(id.Key, one)
 				}
 			case *statistics.Sum:
 				books.add(nameReportRow(row.Statistic.Subject, row.Brand, row.Statistic.Location, row.Statistic.Origin), row.Count, narrow(row.Amount))

@@ -71,7 +71,7 @@ func Run(cfg sim.Config) (*sim.Report, error) {
 	s := &shop{plan: plan, list: findOrderList(plan), deadlines: choosePolicy(cfg.Seed), locations: map[string]event.Location{}, closedAt: map[string]state.Time{},
 		shelves: map[shelf]int64{}, byNumber: map[string]*order{}, ledger: ledger{}, credited: map[string]bool{},
 		alerts: map[string]int64{}, counts: map[string]int64{}}
-	cfg.Shards, cfg.Warmup, cfg.Spacing, cfg.Lateness = 8, opensAt, 6, state.Second
+	cfg.Shards, cfg.Warmup, cfg.Spacing, cfg.Lateness, cfg.RealLimits = 8, opensAt, 6, state.Second, true
 	// A ledger needs all input, a promise needs clocks that do not jump, and no release has deadlines. The other two
 	// faults only keep the output waiting for an administrator.
 	cfg.Calm = true
@@ -103,6 +103,7 @@ func (s *shop) Delivered(*operators.Record, *rand.Rand, state.Time, func(sim.Inp
 func (s *shop) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bool {
 	if s.start != 0 && !s.cluster.IsUp() {
 		s.downtimes = append(s.downtimes, period{s.now, now})
+		s.counts["milliseconds down"] += int64((now - s.now) / state.Millisecond)
 	}
 	s.rand, s.now, s.emit = r, now, emit
 	if s.start == 0 {
@@ -131,7 +132,7 @@ func (s *shop) planDay() {
 	s.publishPolicies()
 	s.runAt(s.start+2*state.Second, s.fillShelves)
 	s.runAt(s.start+opensAt, s.claimCoupons)
-	s.runAt(s.start+opensAt, s.keepTopicsBusy)
+	s.runAt(s.start+opensAt, s.keepSalesBusy)
 	s.runAt(s.start+storeCloseAt, func() { s.closeStore(storeCloses) })
 	s.runAt(s.start+supplyAt, s.receiveSupply)
 	for i := range ordersPerDay {
@@ -187,15 +188,12 @@ func (s *shop) noteStory(p *purchase, kind string, payload any) {
 	p.story += fmt.Sprintf("\n\t%.1f %s %.200s", s.seconds(s.now), kind, fmt.Sprint(payload))
 }
 
-// keepTopicsBusy sends an event without effect to each partition every second. A quiet partition holds the watermark until one
+// keepSalesBusy sends an event without effect to each partition of sales every second. A quiet partition holds the watermark until one
 // leader has watched it for five seconds, and here few leaders last that long.
-func (s *shop) keepTopicsBusy() {
+func (s *shop) keepSalesBusy() {
 	for partition := range salesPartitions {
 		e := s.newEvent("order.cancelled", &event.OrderCancelled{Order: "none", Document: "none", IfOpen: true})
 		s.emit(sim.Input{Topic: retail.TopicSales, Partition: partition, Events: []operators.Event{e}})
 	}
-	s.send(retail.TopicStock, "stock.received", &event.StockReceived{SKU: skuBulky, Location: warehouse, Quantity: plenty, Document: "opening"})
-	s.send(retail.TopicInteractions, "coupon.claimed", &event.CouponClaimed{Campaign: "none"})
-	s.send(retail.TopicReference, "product", &event.Product{SKU: "none"})
-	s.runAt(s.now+state.Second, s.keepTopicsBusy)
+	s.runAt(s.now+state.Second, s.keepSalesBusy)
 }
