@@ -181,8 +181,9 @@ func (r *cellReader) FirstBroadcast(t *state.Table, prefix string) (string, stat
 	return r.broadcasts.findFirst(t, prefix)
 }
 
-// BroadcastChanges is what [operators.BroadcastVersion] asks for.
-func (r *cellReader) BroadcastChanges() uint64 { return r.broadcasts.changes }
+// BroadcastChanges is what [operators.BroadcastVersion] asks for. It also changes with the feature level, on which
+// built-in policies depend. Otherwise a replica that ran through a raise would disagree with one that started after it.
+func (r *cellReader) BroadcastChanges() uint64 { return r.broadcasts.changes<<8 | uint64(r.level) }
 
 // TableChanges is what [operators.TableVersion] asks for.
 func (r *cellReader) TableChanges(t *state.Table) uint64 { return r.broadcasts.changed[t.ID] }
