@@ -132,7 +132,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	now := min(c.LogTime(), c.Watermark())
 	if order.head.State != Decided || now < order.head.Expiry {
 		delay := recheckDelay
-		if order.head.IsReservation() { // a cart's minutes are few
+		if order.head.IsReservation() || order.watcher.isOn() { // a cart's minutes are few, and a deadline may be waiting too
 			delay = min(delay, max(state.Second, (c.LogTime()-order.head.Expiry)/4))
 		}
 		o.expiryTimer.Set(c, timerExpiry, c.LogTime()+delay)
