@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
@@ -53,7 +54,7 @@ func (w *watcher) listDeadlines() []deadline.Deadline {
 
 // dropMisses deletes all misses but those of some deadlines that have passed.
 func (w *watcher) dropMisses(open []deadline.Deadline) {
-	if !w.misses.HasRows(w.c) {
+	if !w.misses.HasRows(w.c) || planted.Is("deadline: a miss outlasts its task") {
 		return
 	}
 	isMissed := map[string]bool{}

@@ -44,6 +44,8 @@ func (b *Book) ReportDecided(c operators.Context, lines []*orderrow.Line, parkin
 	switch {
 	case IsVoid(lines):
 		b.reportFate(c, true)
+	case planted.Is("coupon: one lost line gives the coupon back") && IsVoid(lines[:1]):
+		b.reportFate(c, true)
 	case !hasShipped && awaitsCancellation(c, parking): // it would take its coupons only to give them back
 	case !planted.Is("coupon: a reopened order leaves its coupon free"):
 		b.reportFate(c, false)

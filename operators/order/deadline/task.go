@@ -3,6 +3,7 @@ package deadline
 import (
 	"cmp"
 
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -73,6 +74,9 @@ func ListTasks(rows *orderrow.Rows) (tasks []Task) {
 			seen[k] = true
 			t := NewTask(rows.Head, p)
 			t.applyProgress(rows.ReadProgress(p.Location))
+			if t.IsAccepted && planted.Is("deadline: a location that has picked is not watched") {
+				continue
+			}
 			tasks = append(tasks, t)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -56,7 +57,7 @@ func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced 
 		}
 		unrefunded += event.Amount(l.UnitPrice, l.Returned+countTaken(l, &g), l.Decimals) - event.Amount(l.UnitPrice, l.Returned, l.Decimals)
 	}
-	if s != nil {
+	if s != nil && !planted.Is("money: a refund ignores the discount") {
 		unrefunded -= s.payBack(back)
 	} else {
 		unrefunded -= payBackPlain(lines, back)

@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload/badday"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // usualSeeds take every path, and bring each policy together with each number of groups.
@@ -22,7 +23,7 @@ var (
 // runDay lets the seeds take turns with 1, 2 and 4 groups.
 func runDay(seed uint64) (*sim.Report, error) {
 	return badday.Run(sim.Config{Seed: seed, Groups: []int{4, 1, 2}[seed%3], Replicas: 2, SkipReapplying: seed%10 != 1,
-		ReplayCommand: fmt.Sprintf("go test ./internal/testing/simload/badday -first %d -seeds 1", seed)})
+		ReplayCommand: fmt.Sprintf("ANABRANCH_TIER=ci go test ./internal/testing/simload/badday -first %d -seeds 1", seed)})
 }
 
 func listPaths() []string {
@@ -50,6 +51,7 @@ func listPaths() []string {
 
 // TestBadDay runs the days, and wants every path taken in them.
 func TestBadDay(t *testing.T) {
+	tier.Require(t, tier.CI)
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the heap is small
 	total, err := sim.RunSeeds(t.Context(), *first, *seeds, runDay, nil)
 	if err != nil {

@@ -141,6 +141,7 @@ func (s *shop) followDecision(o *order, e *event.AllocationDecided, when period)
 			l.lack, l.lackFrom = decided.Outcome, when
 			if l.lack == riskFailed {
 				l.failed += decided.Quantity
+				s.noteConcern(o, concern{risk: riskFailed, begins: when}) // even if a cancellation is on its way
 			}
 			continue
 		}
@@ -158,6 +159,9 @@ func (s *shop) followDecision(o *order, e *event.AllocationDecided, when period)
 		s.checkAssignment(o, l, &decided, when)
 		if location == l.leftFrom { // the decision has crossed that shipment
 			continue
+		}
+		if l.SKU == skuBulky && location == storeServes { // it is left over from another order
+			o.isParcelHere = true
 		}
 		if tasks[location] == nil {
 			tasks[location] = &task{location: location, since: when, isFirst: e.Attempt == 1}

@@ -1,6 +1,10 @@
 package badday
 
-import "anabranch.dev/state"
+import (
+	"cmp"
+
+	"anabranch.dev/state"
+)
 
 // This file reckons when an order is behind schedule, by docs/reference/features/deadlines.md.
 
@@ -29,12 +33,12 @@ type concern struct {
 // noteConcerns records that the order's present concerns have lasted until now.
 func (s *shop) noteConcerns(o *order) {
 	for _, c := range s.listConcerns(o) {
-		had, isKnown := o.concerns[c]
-		if !isKnown {
-			had.from = s.now
-		}
-		o.concerns[c] = period{had.from, s.now}
+		s.noteConcern(o, c)
 	}
+}
+
+func (s *shop) noteConcern(o *order, c concern) {
+	o.concerns[c] = period{cmp.Or(o.concerns[c].from, s.now), s.now}
 }
 
 func (s *shop) listConcerns(o *order) (list []concern) {
