@@ -3,6 +3,7 @@ package badday_test
 import (
 	"flag"
 	"fmt"
+	"os"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -18,12 +19,17 @@ const usualSeeds = 9
 var (
 	first = flag.Uint64("first", 1, "the first seed")
 	seeds = flag.Uint64("seeds", usualSeeds, "the number of seeds")
+	trace = flag.Bool("steps", false, "print the trace of the simulator")
 )
 
 // runDay lets the seeds take turns with 1, 2 and 4 groups.
 func runDay(seed uint64) (*sim.Report, error) {
-	return badday.Run(sim.Config{Seed: seed, Groups: []int{4, 1, 2}[seed%3], Replicas: 2, SkipReapplying: seed%10 != 1,
-		ReplayCommand: fmt.Sprintf("ANABRANCH_TIER=ci go test ./internal/testing/simload/badday -first %d -seeds 1", seed)})
+	cfg := sim.Config{Seed: seed, Groups: []int{4, 1, 2}[seed%3], Replicas: 2, SkipReapplying: seed%10 != 1,
+		ReplayCommand: fmt.Sprintf("ANABRANCH_TIER=ci go test ./internal/testing/simload/badday -first %d -seeds 1", seed)}
+	if *trace {
+		cfg.Trace = os.Stdout
+	}
+	return badday.Run(cfg)
 }
 
 func listPaths() []string {

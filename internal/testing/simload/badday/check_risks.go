@@ -81,19 +81,22 @@ func (s *shop) checkPromise(o *order) {
 		s.counts["at its promise: served or cancelled"]++
 		return
 	}
-	var warned state.Time // when it was last listed in time
+	var wasListed, isListed bool
 	for _, l := range o.looks {
-		if l.at < o.promise && slices.ContainsFunc(l.risks, func(risk string) bool { return risk != riskPromise }) {
-			warned = l.at
+		if l.at < o.promise {
+			isListed = slices.ContainsFunc(l.risks, func(risk string) bool { return risk != riskPromise })
+			wasListed = wasListed || isListed
 		}
 	}
+	// An order that is moved or released in its last seconds leaves the list, and its new deadline is too near the promise to be noticed before.
+	isJustRenewed := s.addLag(s.findDue(o, o.changed+skew, 0)) > o.promise
 	switch {
-	case warned == 0:
-		s.failf("%s passes its promise unseen%s", o.number, o.story)
-	case warned > o.promise-state.Second:
+	case isListed:
 		s.counts["at its promise: listed"]++
-	default: // checkUnlisted allows this only if the order has since got a new deadline, which has hardly passed
+	case wasListed && isJustRenewed:
 		s.counts["at its promise: listed earlier"]++
+	default:
+		s.failf("%s passes its promise unseen%s", o.number, o.story)
 	}
 
 	// The warehouse has all plain goods, so nothing keeps them at a store that does not ship.

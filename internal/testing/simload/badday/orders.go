@@ -68,8 +68,9 @@ type order struct {
 
 	isHeld     bool
 	heldFrom   period
-	isAttended bool // a person is looking after it
-	wasMoved   bool // a person or the cluster has changed it, so a store's report may have come too late
+	changed    state.Time // when it last got a task, or began one anew
+	isAttended bool       // a person is looking after it
+	wasMoved   bool       // a person or the cluster has changed it, so a store's report may have come too late
 
 	concerns map[concern]period // from when until when the shop had each
 	looks    []look

@@ -8,6 +8,7 @@ import (
 
 // beginTask lets a location treat a task in its own way.
 func (s *shop) beginTask(o *order, t *task) {
+	o.changed = s.now
 	s.counts["task: "+t.location]++
 	ifStillWanted := func(step func(*order, *task)) func() {
 		return func() {
