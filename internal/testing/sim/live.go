@@ -1,6 +1,10 @@
 package sim
 
-import "anabranch.dev/operators"
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+)
 
 // Watcher is implemented by workloads that look at the cluster while it runs.
 type Watcher interface {
@@ -14,10 +18,10 @@ type Live struct{ w *world }
 // Records returns the output so far. Unlike the calls of [Workload.Delivered], it has each key's records in order.
 func (c Live) Records() []*operators.Record { return c.w.kafka.records }
 
-// IsUp reports whether Kafka is there, and every group has a leader that reads its input and is not stalled.
+// IsUp reports whether Kafka is there, no shard is frozen for a move, and every group has a leader that reads its input and is not stalled.
 func (c Live) IsUp() bool {
 	for _, g := range c.w.groups {
-		if !g.leader.isReady() || g.leader.r.stalled > c.w.now {
+		if !g.leader.isReady() || g.leader.r.stalled > c.w.now || slices.ContainsFunc(g.leader.r.core.Shards(), g.leader.r.core.IsFrozen) {
 			return false
 		}
 	}
