@@ -71,12 +71,15 @@ func Run(cfg Config, workload Workload, checkers ...Checker) (report *Report, er
 		}
 	}()
 	w := newWorld(cfg, workload)
+	if watcher, is := workload.(Watcher); is {
+		watcher.Watch(Live{w})
+	}
 	w.scheduleFirstSteps()
 	for !w.done && len(w.errs) == 0 && len(w.queue) > 0 {
 		s := heap.Pop(&w.queue).(step)
 		w.now = s.at
 		s.fn()
-		if w.steps++; w.steps > maxSteps {
+		if w.steps++; w.steps > maxSteps*cfg.Spacing {
 			w.failf("V13: %d steps and no end: %s", w.steps, w.pendingWork())
 		}
 	}
@@ -177,7 +180,12 @@ func (w *world) randomTime(low, high state.Time) state.Time {
 }
 
 // faultOneIn is true one time in n, and never after healing.
-func (w *world) faultOneIn(n int) bool { return w.hasFaults() && w.rng.IntN(n) == 0 }
+func (w *world) faultOneIn(n int) bool { return w.isRough() && w.rng.IntN(n) == 0 }
+
+// isRough reports whether single messages and requests can go wrong now; see [Config.Spacing].
+func (w *world) isRough() bool {
+	return w.hasFaults() && int64(w.now/state.Second)%int64(w.cfg.Spacing) == 0
+}
 
 func (w *world) countPath(name string) { w.report.Counts[name]++ }
 
