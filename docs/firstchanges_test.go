@@ -32,7 +32,7 @@ type exercise struct {
 func TestFirstChanges(t *testing.T) {
 	tier.Require(t, tier.Full) // compiles the changed program
 	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
-	generated := []string{"operators/event", "operators/activity", "operators/order/terms", "operators/order"}
+	generated := []string{"operators/event", "operators/activity", "operators/order/terms", "operators/order/orderrow"}
 	x.copySources()
 	for _, b := range blocks(t, firstChanges, "diff") {
 		if err := x.applyDiff(b.text); err != nil {

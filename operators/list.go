@@ -31,6 +31,9 @@ type Filter struct {
 // FilterOn is the only value of a filter that is a switch. On the command line it may be left out.
 const FilterOn = "true"
 
+// IsSwitch reports whether the filter is on or absent.
+func (f *Filter) IsSwitch() bool { return len(f.Values) == 1 && f.Values[0] == FilterOn }
+
 // FilterLocation is the filter by which a token that is limited to locations sees only its own items.
 const FilterLocation = "location"
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,7 +13,6 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
-	"anabranch.dev/operators"
 )
 
 // addLists adds the command list, if the plan has lists and the program no command of that name.
@@ -42,7 +40,7 @@ func (p *Program) newListCommand(l httpapi.List) *cobra.Command {
 	flags := cmd.Flags()
 	for _, f := range l.Filters {
 		name := strings.ReplaceAll(f.Name, "_", "-")
-		if slices.Equal(f.Values, []string{operators.FilterOn}) {
+		if f.IsSwitch() {
 			flags.Bool(name, false, f.Help)
 			continue
 		}

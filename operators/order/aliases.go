@@ -32,6 +32,12 @@ type (
 	Deliveries   = orderrow.Deliveries
 )
 
+// These are the types that answer a [Question].
+type (
+	State       = orderrow.State
+	PickupState = orderrow.PickupState
+)
+
 // These are the states of an order.
 const (
 	Starting  = orderrow.Starting

@@ -115,7 +115,7 @@ type Allocation struct {
 	// For coupons.
 	CouponUsed operators.In[event.CouponUse]                         `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
 	Coupons    couponuse.Book                                        `opts:"part"`
-	fateQuery  operators.Query[operators.NoQuestion, couponuse.Fate] `name:"fate" call:"answerFate"`
+	fateQuery  operators.Query[operators.NoQuestion, couponuse.Fate] `name:"fate" call:"reader.answerFate"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`
@@ -176,9 +176,9 @@ type Allocation struct {
 	orphanTimer  operators.Timer `name:"stranger" call:"expireOrphan"`    // id: parked event whose order has not come
 	forgetTimer  operators.Timer `name:"forget" call:"forgetReservation"`
 
-	orderQuery       operators.Query[Question, State]                       `name:"order" call:"answerOrder" route:"/v1/orders/{order}" help:"An order with its attempts and their explanation"`
+	orderQuery       operators.Query[Question, State]                       `name:"order" call:"reader.answerOrder" route:"/v1/orders/{order}" help:"An order with its attempts and their explanation"`
 	decisionQuery    operators.Query[DecisionQuestion, DecisionState]       `name:"decision" call:"answerDecision"`
-	reservationQuery operators.Query[ReservationQuestion, ReservationState] `name:"reservation" call:"answerReservation" route:"/v1/reservations/{reservation}" prefix:"ReservationPrefix" help:"What a reservation holds, where, and until when"`
+	reservationQuery operators.Query[ReservationQuestion, ReservationState] `name:"reservation" call:"reader.answerReservation" route:"/v1/reservations/{reservation}" prefix:"ReservationPrefix" help:"What a reservation holds, where, and until when"`
 	buyerQuery       operators.Query[BuyerQuestion, BuyerAnswer]            `name:"buyer" call:"answerBuyer"`
 	quoteQuery       operators.Query[QuoteQuestion, QuoteAnswer]            `name:"quote" call:"answerQuote"`
 	_                operators.Watermark
@@ -189,6 +189,7 @@ type Allocation struct {
 	decisionLog  decisionLog
 	returnBooker returnBooker
 	lister       lister
+	reader       reader
 	rehearser    rehearser
 }
 

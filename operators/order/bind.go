@@ -23,29 +23,25 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
 		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products, Policies: o.Policies}
 	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
+	tables := orderrow.Tables{Heads: o.heads, Lines: o.lineRows, Demands: o.demandRows, Resources: o.resourceRows,
+		Plans: o.plans, Searches: o.searches, Versions: o.versions, Progress: o.progress, History: o.history}
+	inspector := deadline.Inspector{Misses: o.misses, Progress: o.progress}
+	o.reader = reader{tables: tables, parking: &o.parking, decisionLog: &o.decisionLog, inspector: inspector, Policies: o.Policies,
+		deadlines: deadline.Planner{Locations: o.Locations, Services: o.Services, Misses: o.misses}}
 	o.lister = lister{decisionLog: &o.decisionLog, shippers: o.shippers, heads: o.heads, buyerKeys: o.buyerKeys,
-		lineRows: o.lineRows, rejections: o.rejections, inspector: deadline.Inspector{Misses: o.misses, Progress: o.progress}}
-}
-
-func (o *Allocation) newDeadlinePlanner() deadline.Planner {
-	return deadline.Planner{Locations: o.Locations, Services: o.Services, Misses: o.misses}
-}
-
-func (o *Allocation) bindRows(rows *orderrow.Rows, head *Head) {
-	rows.Bind(head, orderrow.Tables{Heads: o.heads, Lines: o.lineRows, Demands: o.demandRows, Resources: o.resourceRows,
-		Plans: o.plans, Searches: o.searches, Versions: o.versions, Progress: o.progress, History: o.history})
+		lineRows: o.lineRows, rejections: o.rejections, inspector: inspector}
 }
 
 // bindParts binds the parts of an empty order, once for all calls.
 func (o *Order) bindParts(a *Allocation) {
 	c := &o.call
-	a.bindRows(&o.rows, &c.head)
+	o.rows.Bind(&c.head, a.reader.tables)
 	o.parking, o.expiryTimer = &a.parking, a.expiryTimer
 	o.shared = sharedCache{call: c, DemandMap: a.DemandMap, Policies: a.Policies}
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
 		Acceptances: a.Acceptances, LowScores: a.LowScores}
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
-	o.shared.data.deadlines = a.newDeadlinePlanner()
+	o.shared.data.deadlines = a.reader.deadlines
 	o.shared.data.network.Atlas.Deletions = a.Deletions
 	o.consignments = consignment.Book{Rows: &o.rows, Goods: a.consigned, Parcels: a.parcels, Progress: a.progress, Moved: a.Consign}
 

@@ -25,7 +25,7 @@ func (o *Order) reportToCoupons(known bool) {
 	}
 }
 
-func (o *Allocation) answerFate(r operators.Reader, _ *operators.NoQuestion) (*couponuse.Fate, error) {
+func (o *reader) answerFate(r operators.Reader, _ *operators.NoQuestion) (*couponuse.Fate, error) {
 	rows, known := o.readOrder(r)
 	return &couponuse.Fate{Void: known && couponuse.IsVoid(rows.ListLines(nil))}, nil
 }

@@ -19,7 +19,7 @@
 // An order runs a saga with its SKUs and with the places whose parcels per day are limited. One run
 // of the saga is an attempt, and each try to hold goods within it is a round.
 //
-//  1. Place. placeOrder (place.go) checks the order, and records its terms (terms.go) and lines.
+//  1. Place. placeOrder (place.go) checks the order, and records its terms and lines.
 //  2. Ask. beginAttempt (ask.go) asks each SKU what it could promise, and applyAvailability collects the
 //     answers. measureCapacity (saga.go) then asks the limited places how many parcels they have left.
 //  3. Price. loadRows (attempt.go) hands the answers to a [sourcing.Market], which prices or excludes each place

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
@@ -13,7 +14,25 @@ import (
 	"anabranch.dev/state"
 )
 
-func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error) {
+// reader answers the lookups that need only an order's rows.
+type reader struct {
+	tables      orderrow.Tables
+	parking     *parking
+	decisionLog *decisionLog
+	inspector   deadline.Inspector
+	deadlines   deadline.Planner // to be copied, since a planner remembers
+
+	Policies operators.Broadcast[event.Policy]
+}
+
+// readOrder returns the rows of a query's order, which are empty unless it is known.
+func (o *reader) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool) {
+	rows := new(orderrow.Rows)
+	rows.Bind(new(Head), o.tables)
+	return rows, rows.Load(nil, r, 0)
+}
+
+func (o *reader) answerOrder(r operators.Reader, q *Question) (*State, error) {
 	order, known := o.readOrder(r)
 	if !known {
 		return nil, nil
@@ -43,16 +62,16 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		describePickup(order, a.Pickup)
 	}
 	a.History, a.Parked, a.Imported = order.ListHistory(), o.parking.CountParked(r), order.Head.ReadExtras().Imported
-	planner := o.newDeadlinePlanner()
+	planner := o.deadlines
 	planner.Policy = policy.Deadlines(r, o.Policies)
 	a.Deadlines, a.Hold = planner.ListDeadlines(r, order), head.ReadExtras().Hold
-	a.Risks = o.lister.inspector.FindRisks(r, head, order.CopyLines()).Risks
+	a.Risks = o.inspector.FindRisks(r, head, order.CopyLines()).Risks
 	return a, nil
 }
 
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
-	order, _ := o.readOrder(r)
+	order, _ := o.reader.readOrder(r)
 	id := q.ID
 	if further := o.furtherIDs.Stored(r, id); further != nil {
 		id = further.First
@@ -91,35 +110,6 @@ type DecisionState struct {
 	Lines    []LineExplanation `v:"lines"`
 
 	WhyNot *explanation.WhyNot `v:"why_not" since:"feature.PlaceSearch" rare:"true"` // if the question names a location
-}
-
-// PickupState is where a pickup stands.
-type PickupState struct {
-	Location  string     `v:"location"` // empty if no store was found
-	Nearest   bool       `v:"nearest"`  // the order has named no store
-	State     string     `v:"state"`    // deciding, reserved, picking, sent_to_store, ready, collected, expired, backordered, cancelled or failed
-	CollectBy state.Time `v:"collect_by"`
-
-	ShipToStore bool `v:"ship_to_store" since:"feature.ShipToStore" rare:"true"`
-}
-
-// newPickupState shows a pickup as it was placed. It returns nil for none.
-func newPickupState(p *event.Pickup) *PickupState {
-	if p == nil {
-		return nil
-	}
-	return &PickupState{Location: p.Location, Nearest: p.Location == "", ShipToStore: p.ShipToStore}
-}
-
-// asPlaced undoes [newPickupState].
-func (s *PickupState) asPlaced() *event.Pickup {
-	switch {
-	case s == nil:
-		return nil
-	case s.Nearest:
-		return &event.Pickup{}
-	}
-	return &event.Pickup{Location: s.Location, ShipToStore: s.ShipToStore}
 }
 
 // describePickup adds where the order's pickup stands.
@@ -191,7 +181,7 @@ type ReservedLine struct {
 	Parts     []event.Part `v:"parts"`
 }
 
-func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {
+func (o *reader) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {
 	order, known := o.readOrder(r)
 	if !known || !order.Head.IsReservation() {
 		return nil, nil

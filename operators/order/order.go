@@ -81,13 +81,6 @@ func (o *Allocation) openOrder(c operators.Context) (_ *Order, known bool) {
 	return order, order.rows.Load(c, order.r, order.level)
 }
 
-// readOrder is openOrder for a query, which needs only the rows.
-func (o *Allocation) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool) {
-	rows := new(orderrow.Rows)
-	o.bindRows(rows, new(Head))
-	return rows, rows.Load(nil, r, 0)
-}
-
 // save stores the order. It ends a call.
 func (o *Order) save() {
 	if o.head.ReadExtras().WithoutStock && o.head.State == Decided {

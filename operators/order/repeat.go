@@ -16,13 +16,13 @@ import (
 // a term that the order no longer knows for sure is not compared.
 
 // HasTerms reports whether the order has the terms of an event, whoever its buyer is. now is the present time.
-func (s *State) HasTerms(e *event.OrderPlaced, now state.Time) bool {
+func HasTerms(s *State, e *event.OrderPlaced, now state.Time) bool {
 	known, sent := terms.Terms{Lines: ListOrdered(s.Lines)}, terms.Of(e)
 	s.ReadTerms(&known)
-	if s.mayHaveStoppedWaiting(now) {
+	if mayHaveStoppedWaiting(s, now) {
 		known.Backorder = sent.Backorder
 	}
-	if s.mayBeReopenedBy(e) { // a reopening that names no reservation, or needs none, leaves the former one
+	if mayBeReopenedBy(s, e) { // a reopening that names no reservation, or needs none, leaves the former one
 		known.Reservation = sent.Reservation
 	}
 	return known.Equal(&sent)
@@ -30,23 +30,23 @@ func (s *State) HasTerms(e *event.OrderPlaced, now state.Time) bool {
 
 // mayHaveStoppedWaiting reports whether the order may have cleared Backorder itself. It does so for the
 // last attempt, which follows when its wait for supply has ended.
-func (s *State) mayHaveStoppedWaiting(now state.Time) bool {
+func mayHaveStoppedWaiting(s *State, now state.Time) bool {
 	const clockSlack = state.Day // the wait counts from log time, and Placed may be ahead of that
 	isLaterAttempt := s.Attempt > 1 || s.State == Starting
 	return !s.Backorder && isLaterAttempt && now+clockSlack >= cmp.Or(s.PromisedBy, s.Placed+WaitLifetime)
 }
 
 // WasReopened reports whether the order was placed again after a cancellation.
-func (s *State) WasReopened() bool {
+func WasReopened(s *State) bool {
 	return slices.ContainsFunc(s.History, func(e event.OrderChanged) bool { return e.Change == event.ChangeReopened })
 }
 
-func (s *State) mayBeReopenedBy(e *event.OrderPlaced) bool { return e.Reopen && s.WasReopened() }
+func mayBeReopenedBy(s *State, e *event.OrderPlaced) bool { return e.Reopen && WasReopened(s) }
 
 // NewBuyerQuestion returns the question whether an event names the order's buyer. It returns nil if
 // the event may be the retry of a reopening, which keeps the first buyer whomever it names.
-func (s *State) NewBuyerQuestion(e *event.OrderPlaced) *BuyerQuestion {
-	if s.mayBeReopenedBy(e) {
+func NewBuyerQuestion(s *State, e *event.OrderPlaced) *BuyerQuestion {
+	if mayBeReopenedBy(s, e) {
 		return nil
 	}
 	sent := terms.Of(e)

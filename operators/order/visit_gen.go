@@ -143,7 +143,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.CouponUsed = operators.On(d, "coupon.used", o.addCoupon)
 	o.CouponUsed.Since = feature.CouponReturns
 	o.Coupons.Declare(d)
-	o.fateQuery = operators.Answers(d, "fate", o.answerFate)
+	o.fateQuery = operators.Answers(d, "fate", o.reader.answerFate)
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.Imported = operators.On(d, "order.imported", o.importEvent)
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.OrderImported); return e.Order }}
@@ -191,10 +191,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.promiseTimer = operators.OnTimer(d, "promise", operators.LogClock, o.expireBackorders)
 	o.orphanTimer = operators.OnTimer(d, "stranger", operators.LogClock, o.expireOrphan)
 	o.forgetTimer = operators.OnTimer(d, "forget", operators.LogClock, o.forgetReservation)
-	o.orderQuery = operators.Answers(d, "order", o.answerOrder)
+	o.orderQuery = operators.Answers(d, "order", o.reader.answerOrder)
 	o.orderQuery.Lookup = &operators.Lookup{Route: "/v1/orders/{order}", Help: "An order with its attempts and their explanation"}
 	o.decisionQuery = operators.Answers(d, "decision", o.answerDecision)
-	o.reservationQuery = operators.Answers(d, "reservation", o.answerReservation)
+	o.reservationQuery = operators.Answers(d, "reservation", o.reader.answerReservation)
 	o.reservationQuery.Lookup = &operators.Lookup{Route: "/v1/reservations/{reservation}", Help: "What a reservation holds, where, and until when", Prefix: ReservationPrefix}
 	o.buyerQuery = operators.Answers(d, "buyer", o.answerBuyer)
 	o.quoteQuery = operators.Answers(d, "quote", o.answerQuote)
@@ -412,33 +412,6 @@ func (x *DecisionState) Visit(v state.Visitor) {
 		state.VisitStructs(v, "lines", &x.Lines)
 		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.WhyNot != nil) {
 			state.VisitOptional(v, "why_not", &x.WhyNot)
-		}
-	}
-}
-
-func (x *PickupState) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Location).Bool(x.Nearest).String(x.State).Int(int64(x.CollectBy)))
-		if e.Level() >= feature.ShipToStore && (x.ShipToStore) {
-			e.End(e.Fields(1).Bool(x.ShipToStore))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Location).Bool(&x.Nearest).String(&x.State).Int((*int64)(&x.CollectBy))
-		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.ShipToStore)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(20 + len(x.Location) + len(x.State))
-		if b.Level() >= feature.ShipToStore && (x.ShipToStore) {
-			b.Add(1)
-		}
-	} else {
-		v.String("location", &x.Location)
-		v.Bool("nearest", &x.Nearest)
-		v.String("state", &x.State)
-		v.Time("collect_by", &x.CollectBy)
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.ShipToStore) {
-			v.Bool("ship_to_store", &x.ShipToStore)
 		}
 	}
 }
@@ -678,100 +651,5 @@ func (x *Resumed) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Row))
 	} else {
 		v.String("row", &x.Row)
-	}
-}
-
-func (x *State) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.Order).String(x.State).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
-			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
-			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
-				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
-		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			e.End(e.Fields(1).String(x.LocationGroup))
-		}
-		if e.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			e.End(e.Fields(2).Structs(e, len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).Strings(e, x.Risks))
-		}
-		if e.Level() >= feature.Interventions && (x.Hold != nil) {
-			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
-		state.VisitStruct(v, "origin", &x.Origin)
-		d.Fields(1).Int((*int64)(&x.PromisedBy))
-		state.VisitOptional(v, "destination", &x.Destination)
-		d.Fields(2).Bool(&x.Backorder).Int(&x.Reserved)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "decisions", &x.Decisions)
-		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			d.Fields(2).String(&x.Service).String(&x.Reservation)
-			state.VisitStructs(v, "history", &x.History)
-			d.Fields(2).Int(&x.Parked).String(&x.Imported)
-		}
-		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
-			d.Fields(1).String(&x.LocationGroup)
-		}
-		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
-			state.VisitStructs(v, "deadlines", &x.Deadlines)
-			state.VisitStrings(v, "risks", &x.Risks)
-		}
-		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
-			state.VisitOptional(v, "hold", &x.Hold)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
-			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
-				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
-		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			b.Add(5 + len(x.LocationGroup))
-		}
-		if b.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			b.Add(10).AddStructs(len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).AddStrings(x.Risks)
-		}
-		if b.Level() >= feature.Interventions && (x.Hold != nil) {
-			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
-		}
-	} else {
-		v.String("order", &x.Order)
-		v.String("state", &x.State)
-		v.Int("attempt", &x.Attempt)
-		v.Int("round", &x.Round)
-		v.Time("placed", &x.Placed)
-		v.String("currency", &x.Currency)
-		state.VisitStruct(v, "origin", &x.Origin)
-		v.Time("promised_by", &x.PromisedBy)
-		state.VisitOptional(v, "destination", &x.Destination)
-		v.Bool("backorder", &x.Backorder)
-		v.Int("reserved", &x.Reserved)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "decisions", &x.Decisions)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			v.String("service", &x.Service)
-			v.String("reservation", &x.Reservation)
-			state.VisitStructs(v, "history", &x.History)
-			v.Int("parked", &x.Parked)
-			v.String("imported", &x.Imported)
-		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			v.String("location_group", &x.LocationGroup)
-		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
-			state.VisitStructs(v, "deadlines", &x.Deadlines)
-			state.VisitStrings(v, "risks", &x.Risks)
-		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil) {
-			state.VisitOptional(v, "hold", &x.Hold)
-		}
 	}
 }

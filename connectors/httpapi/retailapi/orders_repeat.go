@@ -44,7 +44,7 @@ func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, plac
 		}
 		if decision == "" && len(before.Decisions) > 0 {
 			decision = before.Decisions[0].ID
-			if before.WasReopened() { // the first is void
+			if order.WasReopened(before) { // the first is void
 				decision = before.Decisions[len(before.Decisions)-1].ID
 			}
 		}
@@ -61,7 +61,7 @@ func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, plac
 
 // isRetry reports whether a request is for an order that the cluster knows, and not for another with its number.
 func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.OrderPlaced, known *order.State) (bool, error) {
-	if !known.HasTerms(placed, state.TimeOf(time.Now())) {
+	if !order.HasTerms(known, placed, state.TimeOf(time.Now())) {
 		return false, nil
 	}
 	levels, ok := a.cluster.(connectors.LevelReader)
@@ -80,7 +80,7 @@ func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.Ord
 }
 
 func (a *orderAPI) hasSameBuyer(ctx context.Context, placed *event.OrderPlaced, known *order.State) (bool, error) {
-	question := known.NewBuyerQuestion(placed)
+	question := order.NewBuyerQuestion(known, placed)
 	if question == nil {
 		return true, nil
 	}

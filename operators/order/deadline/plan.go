@@ -11,15 +11,7 @@ import (
 )
 
 // Deadline says by when a location must have done a step.
-type Deadline struct {
-	Location string     `v:"location"`
-	Attempt  int64      `v:"attempt"` // that gave it the units
-	Step     string     `v:"step"`    // accept, ship, ready or collect
-	Due      state.Time `v:"due"`
-	MovesAt  state.Time `v:"moves_at"` // when another place is sought; not set if none will be
-
-	IsExcused bool // the location was given no time at all, so its score does not suffer
-}
+type Deadline = orderrow.Deadline
 
 // Miss is a deadline that has passed, until its step is done or the location has lost the units.
 type Miss struct {
@@ -27,12 +19,6 @@ type Miss struct {
 	Alerted state.Time `v:"alerted"`
 	Sought  state.Time `v:"sought"` // when another place was last sought, or 0
 }
-
-// MissRow returns the key of a deadline's [Miss].
-func (d *Deadline) MissRow() string { return d.Step + "/" + orderrow.ParcelRow(d.Attempt, d.Location) }
-
-// AlertKind returns the kind of alert that missing it raises.
-func (d *Deadline) AlertKind() string { return d.Step + "_overdue" }
 
 const never state.Time = math.MaxInt64
 

@@ -7,22 +7,6 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
-func (x *Deadline) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).String(x.Location).Int(x.Attempt).String(x.Step).Int(int64(x.Due)).Int(int64(x.MovesAt)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).String(&x.Location).Int(&x.Attempt).String(&x.Step).Int((*int64)(&x.Due)).Int((*int64)(&x.MovesAt))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(37 + len(x.Location) + len(x.Step))
-	} else {
-		v.String("location", &x.Location)
-		v.Int("attempt", &x.Attempt)
-		v.String("step", &x.Step)
-		v.Time("due", &x.Due)
-		v.Time("moves_at", &x.MovesAt)
-	}
-}
-
 func (x *Miss) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Kind).Int(int64(x.Alerted)).Int(int64(x.Sought)))

@@ -1,4 +1,4 @@
-// Package orderrow says how an order is stored, and gives a call its working copy ([Rows]). It decides nothing and
+// Package orderrow says how an order is stored and shown, and gives a call its working copy ([Rows]). It decides nothing and
 // sends nothing: package order does.
 //
 // The layouts of its rows are released, so a new field needs a feature level. Start at [Head] and [Line].

@@ -93,3 +93,27 @@ func (h *Head) BeginOrder(t *terms.Terms, placed state.Time, lines int) {
 func (h *Head) DescribeSubject() *explanation.Subject {
 	return &explanation.Subject{Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Currency: h.Currency, Placed: h.Placed}
 }
+
+// MarkLine notes whether a line is part of a bundle or without stock.
+func (h *Head) MarkLine(l *Line, as *event.ResolvedLine) {
+	l.Bundle, l.WithoutStock = as.Bundle, as.WithoutStock
+	if l.Bundle != nil || l.WithoutStock {
+		x := h.EditExtras()
+		x.Bundles, x.WithoutStock = x.Bundles || l.Bundle != nil, x.WithoutStock || l.WithoutStock
+	}
+}
+
+// MarkDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.
+func (h *Head) MarkDelayed() {
+	if !h.IsReservation() {
+		h.EditExtras().IsDelayed = true
+	}
+}
+
+func (h *Head) IsPostponed() bool { return h.State == Starting && h.ReadExtras().IsDelayed }
+
+// How an order was imported.
+const (
+	ImportedPast = "history"
+	ImportedOpen = "open"
+)

@@ -125,134 +125,6 @@ func (x *Discounts) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Extras) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
-			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(1).String(x.Imported))
-		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(1).String(x.LocationGroup))
-		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
-		}
-		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(3).Int(x.Consigned).Int(x.Arrived).Int(int64(x.ReadyAt)))
-		}
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(1).Bool(x.IsDelayed))
-		}
-		if e.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(2).Bool(x.WasOverdue).Optional(e, x.Move != nil, x.Move))
-		}
-		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil) {
-			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
-		}
-		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil) {
-			e.End(e.Fields(1).Optional(e, x.Discounts != nil, x.Discounts))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitOptional(v, "pickup", &x.Pickup)
-		d.Fields(12).String(&x.Store).String(&x.Service).String(&x.Reservation).String(&x.Owner).Bool(&x.Bundles).Bool(&x.WithoutStock).Int(&x.Changes).
-			Bool(&x.Credited).Int((*int64)(&x.Unrefunded)).Bool(&x.Held).String(&x.Preferred).Int((*int64)(&x.Now))
-		if d.Level() >= feature.Imports && d.VisitsRare(false) {
-			d.Fields(1).String(&x.Imported)
-		}
-		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
-			d.Fields(1).String(&x.LocationGroup)
-		}
-		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
-			d.Fields(2).Int(&x.IndexedFrom).Bool(&x.ListsShipments)
-		}
-		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
-			d.Fields(3).Int(&x.Consigned).Int(&x.Arrived).Int((*int64)(&x.ReadyAt))
-		}
-		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.IsDelayed)
-		}
-		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.WasOverdue)
-			state.VisitOptional(v, "move", &x.Move)
-		}
-		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
-			state.VisitOptional(v, "hold", &x.Hold)
-		}
-		if d.Level() >= feature.SpreadDiscounts && d.VisitsRare(false) {
-			state.VisitOptional(v, "discounts", &x.Discounts)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			b.Add(5 + len(x.Imported))
-		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			b.Add(5 + len(x.LocationGroup))
-		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			b.Add(10)
-		}
-		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			b.Add(27)
-		}
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			b.Add(1)
-		}
-		if b.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			b.Add(6).AddStruct(x.Move != nil, x.Move)
-		}
-		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil) {
-			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
-		}
-		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil) {
-			b.Add(5).AddStruct(x.Discounts != nil, x.Discounts)
-		}
-	} else {
-		state.VisitOptional(v, "pickup", &x.Pickup)
-		v.String("store", &x.Store)
-		v.String("service", &x.Service)
-		v.String("reservation", &x.Reservation)
-		v.String("owner", &x.Owner)
-		v.Bool("bundles", &x.Bundles)
-		v.Bool("without_stock", &x.WithoutStock)
-		v.Int("changes", &x.Changes)
-		v.Bool("credited", &x.Credited)
-		v.Decimal("unrefunded", &x.Unrefunded)
-		v.Bool("held", &x.Held)
-		v.String("preferred", &x.Preferred)
-		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			v.String("imported", &x.Imported)
-		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			v.String("location_group", &x.LocationGroup)
-		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			v.Int("indexed_from", &x.IndexedFrom)
-			v.Bool("lists_shipments", &x.ListsShipments)
-		}
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			v.Int("consigned", &x.Consigned)
-			v.Int("arrived", &x.Arrived)
-			v.Time("ready_at", &x.ReadyAt)
-		}
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			v.Bool("delayed", &x.IsDelayed)
-		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
-			v.Bool("was_overdue", &x.WasOverdue)
-			state.VisitOptional(v, "move", &x.Move)
-		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil) {
-			state.VisitOptional(v, "hold", &x.Hold)
-		}
-		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil) {
-			state.VisitOptional(v, "discounts", &x.Discounts)
-		}
-	}
-}
-
 func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(22).String(x.State).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).Optional(e, x.Destination != nil, x.Destination).
@@ -566,6 +438,49 @@ func (x *ShadowChoice) Visit(v state.Visitor) {
 	}
 }
 
+func (x *PickupState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).Bool(x.Nearest).String(x.State).Int(int64(x.CollectBy)))
+		if e.Level() >= feature.ShipToStore && (x.ShipToStore) {
+			e.End(e.Fields(1).Bool(x.ShipToStore))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).Bool(&x.Nearest).String(&x.State).Int((*int64)(&x.CollectBy))
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.ShipToStore)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Location) + len(x.State))
+		if b.Level() >= feature.ShipToStore && (x.ShipToStore) {
+			b.Add(1)
+		}
+	} else {
+		v.String("location", &x.Location)
+		v.Bool("nearest", &x.Nearest)
+		v.String("state", &x.State)
+		v.Time("collect_by", &x.CollectBy)
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.ShipToStore) {
+			v.Bool("ship_to_store", &x.ShipToStore)
+		}
+	}
+}
+
+func (x *Deadline) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Location).Int(x.Attempt).String(x.Step).Int(int64(x.Due)).Int(int64(x.MovesAt)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Location).Int(&x.Attempt).String(&x.Step).Int((*int64)(&x.Due)).Int((*int64)(&x.MovesAt))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37 + len(x.Location) + len(x.Step))
+	} else {
+		v.String("location", &x.Location)
+		v.Int("attempt", &x.Attempt)
+		v.String("step", &x.Step)
+		v.Time("due", &x.Due)
+		v.Time("moves_at", &x.MovesAt)
+	}
+}
+
 func (x *Parcel) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(x.Attempt).String(x.Capacity).Int(x.Round).Int(x.Reserved).Bool(x.Shipped))
@@ -645,5 +560,228 @@ func (x *Deliveries) Visit(v state.Visitor) {
 		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
 	} else {
 		state.VisitStructs(v, "list", &x.List)
+	}
+}
+
+func (x *Extras) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
+			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(1).String(x.Imported))
+		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(1).String(x.LocationGroup))
+		}
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
+		}
+		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(3).Int(x.Consigned).Int(x.Arrived).Int(int64(x.ReadyAt)))
+		}
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(1).Bool(x.IsDelayed))
+		}
+		if e.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(2).Bool(x.WasOverdue).Optional(e, x.Move != nil, x.Move))
+		}
+		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil) {
+			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
+		}
+		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil) {
+			e.End(e.Fields(1).Optional(e, x.Discounts != nil, x.Discounts))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		d.Fields(12).String(&x.Store).String(&x.Service).String(&x.Reservation).String(&x.Owner).Bool(&x.Bundles).Bool(&x.WithoutStock).Int(&x.Changes).
+			Bool(&x.Credited).Int((*int64)(&x.Unrefunded)).Bool(&x.Held).String(&x.Preferred).Int((*int64)(&x.Now))
+		if d.Level() >= feature.Imports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Imported)
+		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(1).String(&x.LocationGroup)
+		}
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(2).Int(&x.IndexedFrom).Bool(&x.ListsShipments)
+		}
+		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
+			d.Fields(3).Int(&x.Consigned).Int(&x.Arrived).Int((*int64)(&x.ReadyAt))
+		}
+		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsDelayed)
+		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.WasOverdue)
+			state.VisitOptional(v, "move", &x.Move)
+		}
+		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
+			state.VisitOptional(v, "hold", &x.Hold)
+		}
+		if d.Level() >= feature.SpreadDiscounts && d.VisitsRare(false) {
+			state.VisitOptional(v, "discounts", &x.Discounts)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(5 + len(x.Imported))
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(5 + len(x.LocationGroup))
+		}
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(10)
+		}
+		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(27)
+		}
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(1)
+		}
+		if b.Level() >= feature.Deadlines && (x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			b.Add(6).AddStruct(x.Move != nil, x.Move)
+		}
+		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil) {
+			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
+		}
+		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil) {
+			b.Add(5).AddStruct(x.Discounts != nil, x.Discounts)
+		}
+	} else {
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		v.String("store", &x.Store)
+		v.String("service", &x.Service)
+		v.String("reservation", &x.Reservation)
+		v.String("owner", &x.Owner)
+		v.Bool("bundles", &x.Bundles)
+		v.Bool("without_stock", &x.WithoutStock)
+		v.Int("changes", &x.Changes)
+		v.Bool("credited", &x.Credited)
+		v.Decimal("unrefunded", &x.Unrefunded)
+		v.Bool("held", &x.Held)
+		v.String("preferred", &x.Preferred)
+		v.Time("now", &x.Now)
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			v.String("imported", &x.Imported)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			v.String("location_group", &x.LocationGroup)
+		}
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			v.Int("indexed_from", &x.IndexedFrom)
+			v.Bool("lists_shipments", &x.ListsShipments)
+		}
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			v.Int("consigned", &x.Consigned)
+			v.Int("arrived", &x.Arrived)
+			v.Time("ready_at", &x.ReadyAt)
+		}
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			v.Bool("delayed", &x.IsDelayed)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil) {
+			v.Bool("was_overdue", &x.WasOverdue)
+			state.VisitOptional(v, "move", &x.Move)
+		}
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil) {
+			state.VisitOptional(v, "hold", &x.Hold)
+		}
+		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil) {
+			state.VisitOptional(v, "discounts", &x.Discounts)
+		}
+	}
+}
+
+func (x *State) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Order).String(x.State).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
+			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
+				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
+		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			e.End(e.Fields(1).String(x.LocationGroup))
+		}
+		if e.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			e.End(e.Fields(2).Structs(e, len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).Strings(e, x.Risks))
+		}
+		if e.Level() >= feature.Interventions && (x.Hold != nil) {
+			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
+		state.VisitStruct(v, "origin", &x.Origin)
+		d.Fields(1).Int((*int64)(&x.PromisedBy))
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Bool(&x.Backorder).Int(&x.Reserved)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
+			state.VisitOptional(v, "pickup", &x.Pickup)
+			d.Fields(2).String(&x.Service).String(&x.Reservation)
+			state.VisitStructs(v, "history", &x.History)
+			d.Fields(2).Int(&x.Parked).String(&x.Imported)
+		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(1).String(&x.LocationGroup)
+		}
+		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
+			state.VisitStructs(v, "deadlines", &x.Deadlines)
+			state.VisitStrings(v, "risks", &x.Risks)
+		}
+		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
+			state.VisitOptional(v, "hold", &x.Hold)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
+				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			b.Add(5 + len(x.LocationGroup))
+		}
+		if b.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			b.Add(10).AddStructs(len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).AddStrings(x.Risks)
+		}
+		if b.Level() >= feature.Interventions && (x.Hold != nil) {
+			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
+		}
+	} else {
+		v.String("order", &x.Order)
+		v.String("state", &x.State)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Time("placed", &x.Placed)
+		v.String("currency", &x.Currency)
+		state.VisitStruct(v, "origin", &x.Origin)
+		v.Time("promised_by", &x.PromisedBy)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Bool("backorder", &x.Backorder)
+		v.Int("reserved", &x.Reserved)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			state.VisitOptional(v, "pickup", &x.Pickup)
+			v.String("service", &x.Service)
+			v.String("reservation", &x.Reservation)
+			state.VisitStructs(v, "history", &x.History)
+			v.Int("parked", &x.Parked)
+			v.String("imported", &x.Imported)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			v.String("location_group", &x.LocationGroup)
+		}
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+			state.VisitStructs(v, "deadlines", &x.Deadlines)
+			state.VisitStrings(v, "risks", &x.Risks)
+		}
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil) {
+			state.VisitOptional(v, "hold", &x.Hold)
+		}
 	}
 }

@@ -2,9 +2,15 @@ package orderrow
 
 import (
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
+
+// An order's terms are stored or answered in three places: its head and the answer to a lookup, which are here, and
+// a parked edit, in package terms. Their layouts are released, so each has fields of its own for the terms.
+// A new term gets a field in [Extras], [terms.ParkedEdit] and [State], and a line in the two functions that follow each of them.
+// A term that is a string or a list must also be counted by [Head.MostBytes].
 
 // Extras is the part of a head that most orders do without.
 type Extras struct {
@@ -76,26 +82,47 @@ func (h *Head) setDelivery(pickup *event.Pickup, service string) {
 	}
 }
 
-// MarkLine notes whether a line is part of a bundle or without stock.
-func (h *Head) MarkLine(l *Line, as *event.ResolvedLine) {
-	l.Bundle, l.WithoutStock = as.Bundle, as.WithoutStock
-	if l.Bundle != nil || l.WithoutStock {
-		x := h.EditExtras()
-		x.Bundles, x.WithoutStock = x.Bundles || l.Bundle != nil, x.WithoutStock || l.WithoutStock
-	}
+// State is the answer to the lookup of an order.
+type State struct {
+	Order      string       `v:"order"`
+	State      string       `v:"state"`
+	Attempt    int64        `v:"attempt"`
+	Round      int64        `v:"round"`
+	Placed     state.Time   `v:"placed"`
+	Currency   string       `v:"currency"`
+	Origin     event.Origin `v:"origin"`
+	PromisedBy state.Time   `v:"promised_by"`
+	// Destination is nil if the order named none.
+	Destination *event.Destination        `v:"destination"`
+	Backorder   bool                      `v:"backorder"`
+	Reserved    int64                     `v:"reserved"`
+	Lines       []Line                    `v:"lines"`
+	Decisions   []explanation.DecisionRow `v:"decisions"` // the kept ones, oldest first
+
+	Pickup      *PickupState         `v:"pickup" since:"feature.OrderOptions" rare:"true"`
+	Service     string               `v:"service" since:"feature.OrderOptions" rare:"true"`
+	Reservation string               `v:"reservation" since:"feature.OrderOptions" rare:"true"`
+	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
+	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
+	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
+
+	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
+
+	Deadlines []Deadline `v:"deadlines" since:"feature.Deadlines" rare:"true"` // the open ones
+	Risks     []string   `v:"risks" since:"feature.Deadlines" rare:"true"`     // why it needs a person
+	Hold      *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 }
 
-// MarkDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.
-func (h *Head) MarkDelayed() {
-	if !h.IsReservation() {
-		h.EditExtras().IsDelayed = true
-	}
+// StoreTerms shows all terms but the lines and the buyer.
+func (s *State) StoreTerms(t *terms.Terms) {
+	s.Origin, s.Currency = event.Origin{Channel: t.Channel, Location: t.Location, Staff: t.Staff}, t.Currency
+	s.Destination, s.PromisedBy, s.Backorder = t.Destination, t.PromisedBy, t.Backorder
+	s.Pickup, s.Service, s.Reservation, s.LocationGroup = newPickupState(t.Pickup), t.Service, t.Reservation, t.LocationGroup
 }
 
-func (h *Head) IsPostponed() bool { return h.State == Starting && h.ReadExtras().IsDelayed }
-
-// How an order was imported.
-const (
-	ImportedPast = "history"
-	ImportedOpen = "open"
-)
+// ReadTerms sets all terms but the lines and the buyer to those that are shown.
+func (s *State) ReadTerms(t *terms.Terms) {
+	t.Channel, t.Currency, t.Location, t.Staff = s.Origin.Channel, s.Currency, s.Origin.Location, s.Origin.Staff
+	t.Destination, t.PromisedBy, t.Backorder = s.Destination, s.PromisedBy, s.Backorder
+	t.Pickup, t.Service, t.Reservation, t.LocationGroup = s.Pickup.asPlaced(), s.Service, s.Reservation, s.LocationGroup
+}
