@@ -11,9 +11,9 @@
 
 {#if deliveries?.length}<Card title="Promise">
     {#each deliveries as delivery, index (index)}<Facts>
-        <Fact label={delivery.service ? `By ${delivery.service} from` : "Pickup at"}>
+        <Fact label={delivery.service ? `By ${delivery.service} from` : delivery.ships_by ? "Sent from" : "Pickup at"}>
           <Ref kind="place" id={delivery.location} />
-        </Fact><Fact label={delivery.service ? "Arrives by" : "Ready at"}>
+        </Fact><Fact label={delivery.ready_at ? "Ready at" : "Arrives by"}>
           <Time at={delivery.ready_at ?? delivery.arrives_by} />
         </Fact>
       </Facts>{/each}
