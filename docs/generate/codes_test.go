@@ -15,7 +15,7 @@ func TestCodesPage(t *testing.T) {
 	for _, want := range []string{
 		"| `gtin_invalid` | Wrong length or check digit |\n",
 		"| `malformed_json` | Not exactly one JSON value. The field `at` says at which byte |\n",
-		"| `returns_not_taken` | Below feature level 7, the location does not take returns | Redrive at level 7, which books the return and raises an alert |\n",
+		"| `returns_not_taken` | Before an upgrade, a return came to a location that takes none | Redrive after the upgrade, which books the return and raises an alert |\n",
 		"| `wrong_type` | A value has another type than the field |\n",
 		"| `wrong_type` | 422 | ",
 		"| `input_denied` | not critical | ",

@@ -18,8 +18,8 @@ import (
 const (
 	CodeReturnExceeds = trade.CodeReturnExceeds // more than was shipped or sold and has not come back
 	CodeReturnLate    = trade.CodeReturnLate    // after the product's return days
-	// Dead letter: Below feature level 7, the location does not take returns.
-	// Remedy: Redrive at level 7, which books the return and raises an alert.
+	// Dead letter: Before an upgrade, a return came to a location that takes none.
+	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
 	CodeNoReturns = "returns_not_taken"
 
 	// Dead letter: A return names both an order and a receipt. See

@@ -1,6 +1,7 @@
 package retail_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -206,4 +207,28 @@ func TestCreditNoteWithoutTheLinesOfItsReceipt(t *testing.T) {
 	s.passDays(29) // only the time of the receipt is left
 	s.tellStep("return hat@-100")
 	s.wantOnHand("hat", "S1", 1)
+}
+
+func TestLargestDiscountedPurchaseComesBackLate(t *testing.T) {
+	lines := []event.Line{{Line: event.MaxLines, SKU: "promo", Quantity: 1, UnitPrice: -state.One}}
+	var back []event.Line
+	for i := range int64(event.MaxLines - 1) {
+		l := event.Line{Line: i + 1, SKU: "bag", Quantity: 1}
+		back = append(back, l)
+		l.UnitPrice = state.One
+		lines = append(lines, l)
+	}
+	s := openMoneyShop(t, feature.Newest, 1, true)
+	tell := func(eventType string, e state.Visitable, after state.Time) {
+		_, err := s.Rig.Tell(eventType, e, operatortest.Envelope{})
+		_, stepErr := s.Step(after)
+		if err != nil || stepErr != nil {
+			t.Fatal(eventType, err, stepErr)
+		}
+	}
+	tell("order.placed", &event.OrderPlaced{Order: "P", Channel: "own_store", Currency: "CNY", Customer: ada, Lines: lines}, state.Second)
+	tell("order.shipped", &event.OrderShipped{Order: "P"}, 15*state.Day)
+	tell("return.received", &event.ReturnReceived{Order: "P", Document: "R", Location: "kiosk", Lines: back}, state.Second)
+	s.wantSums(fmt.Sprint(len(lines), " lines"), moneySums{"returned": (event.MaxLines - 2) * state.One, "credit of sales": 0})
+	s.wantOnHand("bag", "kiosk", event.MaxLines-1)
 }

@@ -37,8 +37,8 @@ const (
 	// Dead letter: More is returned than was shipped or sold and not yet returned.
 	// Remedy: Look for the shipment, and redrive once it is applied. For a receipt, correct the return.
 	CodeReturnExceeds = "return_exceeds"
-	// Dead letter: Below feature level 7, the return period is over.
-	// Remedy: Redrive at level 7, which books the return and raises an alert.
+	// Dead letter: Before an upgrade, a return came after its period.
+	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
 	CodeReturnLate = "return_late"
 	// Dead letter: A row of an import contradicts what the cluster has under its number. The command lists it, and
 	// there is no dead letter.
