@@ -216,6 +216,7 @@ const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	CompactSales      = 7 // the daily sums of sales are stored in short rows
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent
 	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign
@@ -234,7 +235,7 @@ const (
 	LateReturns       = 7 // a return that is late, or at a location that takes none, is booked and raises an alert
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
-	OffAnswers        = 7 // an event for a feature that is off gets an answer that says so
+	OffAnswers        = 7 // a claim is refused while coupons are off, instead of getting no answer
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	RepeatGoods       = 7 // goods that are bought again and again do not rest after a purchase
 	ServingStaff      = 7 // the contacts of an agent who signs out are routed again, and an agent is nobody's store associate

@@ -41,6 +41,16 @@ type Config struct {
 	Resizes bool
 	// Outage, if set, takes the whole cluster down once.
 	Outage *Outage
+	// Warmup is how long after the start no fault is injected, so that a workload can set its policies.
+	Warmup state.Time
+	// Spacing multiplies the pauses between faults, shard moves and calls of Produce, and messages go wrong in only one of
+	// so many seconds. It is for a workload that lasts minutes and needs the cluster to keep up. 0 means 1.
+	Spacing int
+	// RealLimits gives leaders the queues of production. Otherwise they are tiny, so that they are often full.
+	RealLimits bool
+	// Lateness is how far watermarks trail the input, and how often an idle group tells the others its own. 0 means the
+	// core's default, and that an idle group is silent.
+	Lateness state.Time
 	// Without lists the [FaultKinds] to disable.
 	Without []string
 	// SkipReapplying leaves out the checks that apply each log again (V1, V12 and a part of V6). They
@@ -57,6 +67,7 @@ func (c Config) withDefaults() Config {
 	c.Groups = cmp.Or(c.Groups, 1)
 	c.Replicas = cmp.Or(c.Replicas, 3)
 	c.Shards = cmp.Or(c.Shards, 16)
+	c.Spacing = cmp.Or(c.Spacing, 1)
 	c.Clock = cmp.Or(c.Clock, core.ClockWall)
 	c.Content = cmp.Or(c.Content, c.Seed)
 	c.ReplayCommand = cmp.Or(c.ReplayCommand, fmt.Sprintf("go run ./cmd/anabranch sim --seed %d --groups %d", c.Seed, c.Groups))
