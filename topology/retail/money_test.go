@@ -124,7 +124,7 @@ func TestImportedOrderSpreadsItsDiscount(t *testing.T) {
 	half := event.OpenLine{Shipped: []event.Part{{Location: "S1", Quantity: 1}}, Reserved: []event.Part{{Location: "S1", Quantity: 2}}}
 	open := importRows(event.OrderImported{Placed: placed, Open: []event.OpenLine{half, {}}})
 	open.tellStep("ship")
-	open.wantSums("the rest of an open order", moneySums{"sold": 100 * state.One, "sales": 100 * state.One})
+	open.wantSums("the rest of an open order", moneySums{"sold": 100 * state.One, "sales": 150 * state.One}) // sales have the imported unit too
 }
 
 func TestRefundAtATillTakesBackCredit(t *testing.T) {

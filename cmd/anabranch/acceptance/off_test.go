@@ -1,7 +1,9 @@
 package acceptance
 
 import (
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -41,7 +43,7 @@ func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 	publishPolicy(t, d, "reports", jsonObject{"count_sales": false})
 	publishPolicy(t, d, "deadlines", jsonObject{"enabled": false})
 	publishPolicy(t, d, "worklists", jsonObject{"enabled": false})
-	publishPolicy(t, d, "stock", jsonObject{"book": "counts", "proposals": jsonObject{"enabled": false}})
+	publishPolicy(t, d, "stock", jsonObject{"proposals": jsonObject{"min_sold": 7, "enabled": false}})
 
 	file, sent := filepath.Join(t.TempDir(), "event.json"), 0
 	expectHints := func(s policy.Switch, want bool) {
@@ -50,9 +52,7 @@ func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 			if strings.Contains(path, "?") {
 				path += "=true"
 			}
-			var body struct{ Off []httpapi.FeatureOff }
-			err := d.Get(regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "x"), &body)
-			answers[path] = fmt.Sprint(body, err)
+			answers[path] = fmt.Sprint(fetchOff(t, d, regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "x")))
 		}
 		for _, fields := range eventsOfFeatures[s.Name] {
 			sent++
@@ -80,7 +80,22 @@ func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 			t.Errorf("%v again = %s; want no new version", args, again)
 		}
 	}
-	if stock := runOK("policy", "get", "stock"); !strings.Contains(stock, "book: counts") {
+	if stock := runOK("policy", "get", "stock"); !strings.Contains(stock, "min_sold: 7") {
 		t.Errorf("the policy has lost a setting:\n%s", stock)
 	}
+}
+
+// fetchOff returns the member off of an answer, which may be a problem.
+func fetchOff(t *testing.T, d *process.Dev, path string) []httpapi.FeatureOff {
+	t.Helper()
+	resp, err := http.Get("http://" + d.HTTP + path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	var body struct{ Off []httpapi.FeatureOff }
+	if err := json.NewDecoder(resp.Body).Decode(&body); err != nil {
+		t.Fatal(err)
+	}
+	return body.Off
 }
