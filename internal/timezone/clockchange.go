@@ -14,11 +14,7 @@ type clockChange struct{ at, before, after state.Time }
 // findClockChange returns the change that bears on the readings between from and until, which are at most
 // a day apart. No zone has two in such a time. If it has none, both offsets are equal.
 func (z *Zones) findClockChange(zone string, from, until state.Time) clockChange {
-	clocks := z.lookupZone(zone)
-	offsetAt := func(t state.Time) state.Time {
-		_, seconds := t.Wall().In(clocks).Zone()
-		return state.Time(seconds) * state.Second
-	}
+	offsetAt := z.lookupZone(zone).findOffset
 	early := from - state.Day
 	c := clockChange{at: until + state.Day, before: offsetAt(early), after: offsetAt(until + state.Day)}
 	for c.before != c.after && c.at-early > 1 {

@@ -49,32 +49,32 @@ func Translate(name string) string {
 // Zones come from an embedded copy of Go's IANA data, never from the host, because replicas must
 // agree. A newer copy changes results and needs an upgrade of the whole cluster.
 type Zones struct {
-	known map[string]*time.Location
+	known map[string]*zone
 }
 
 // LocalDate is the calendar day of a time in a zone, as 2026-11-20. An empty zone is UTC, and so is an
 // unknown one that was stored below feature.ZoneNames.
 func (z *Zones) LocalDate(zone string, t state.Time) string {
-	return t.Wall().In(z.lookupZone(zone)).Format(time.DateOnly)
+	return z.lookupZone(zone).readClocks(t).Format(time.DateOnly)
 }
 
-// lookupZone caches only zones that exist, of which there are about 600.
-func (z *Zones) lookupZone(name string) *time.Location {
+// lookupZone caches only zones that exist, of which there are about 600. It returns nil for UTC.
+func (z *Zones) lookupZone(name string) *zone {
 	if name == "" || name == "UTC" {
-		return time.UTC
+		return nil
 	}
 	if l, known := z.known[name]; known {
 		return l
 	}
 	l, err := ReadZone(name)
 	if err != nil {
-		return time.UTC
+		return nil
 	}
 	if z.known == nil {
-		z.known = map[string]*time.Location{}
+		z.known = map[string]*zone{}
 	}
-	z.known[name] = l
-	return l
+	z.known[name] = &zone{clocks: l}
+	return z.known[name]
 }
 
 // ReadZone returns the zone of an IANA name. It caches nothing.
@@ -102,7 +102,7 @@ func (z *Zones) LocalTime(zone string, t state.Time) (day, minute int64) {
 	if t%state.Second < 0 {
 		seconds--
 	}
-	_, offset := t.Wall().In(z.lookupZone(zone)).Zone()
+	offset := z.lookupZone(zone).findOffset(t) / state.Second
 	minutes := FloorDiv(seconds+int64(offset), 60)
 	day = FloorDiv(minutes, MinutesPerDay)
 	return day, minutes - day*MinutesPerDay
@@ -127,5 +127,5 @@ func (z *Zones) HasZone(zone string) bool {
 
 // FormatLocalTime writes what a zone's clocks show, to the minute, as 2026-11-20T09:30+08:00.
 func (z *Zones) FormatLocalTime(zone string, t state.Time) string {
-	return t.Wall().In(z.lookupZone(zone)).Format("2006-01-02T15:04-07:00")
+	return z.lookupZone(zone).readClocks(t).Format("2006-01-02T15:04-07:00")
 }

@@ -32,7 +32,14 @@ func ParseDay(date string) (day int64, ok bool) {
 
 // IsClosedOn reports whether a list of closed days has a local day, by its weekday or its date.
 func IsClosedOn(closed []string, day int64) bool {
-	return len(closed) > 0 && (slices.Contains(closed, weekdays[day-timezone.FloorDiv(day, 7)*7]) || slices.Contains(closed, FormatDay(day)))
+	if len(closed) == 0 {
+		return false
+	}
+	if slices.Contains(closed, weekdays[day-timezone.FloorDiv(day, 7)*7]) {
+		return true
+	}
+	isDate := func(text string) bool { return len(text) > len(weekdays[0]) }
+	return slices.ContainsFunc(closed, isDate) && slices.Contains(closed, FormatDay(day))
 }
 
 // checkClosed refuses a list of closed days that can't be read, or after which no day is open.
