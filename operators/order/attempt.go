@@ -171,7 +171,11 @@ func (a *attempt) ReadLoads(key string) (loads placeset.Loads, isAsked bool) {
 
 // IsRejectedBy implements [sourcing.Order].
 func (a *attempt) IsRejectedBy(location string) bool {
-	return a.rejections.Stored(a.c, location) != nil
+	if m := a.extras.Move; m != nil && m.Author == "" && a.rows.ReadProgress(location).Blamed > 0 { // it is overdue itself
+		return true
+	}
+	r := a.rejections.Stored(a.c, location)
+	return r != nil && !(r.IsMove && location == a.extras.Preferred)
 }
 
 // HasOwnParcel implements [sourcing.Order].

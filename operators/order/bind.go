@@ -25,7 +25,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
 	tables := orderrow.Tables{Heads: o.heads, Lines: o.lineRows, Demands: o.demandRows, Resources: o.resourceRows,
 		Plans: o.plans, Searches: o.searches, Versions: o.versions, Progress: o.progress, History: o.history}
-	inspector := deadline.Inspector{Misses: o.misses, Progress: o.progress}
+	inspector := deadline.Inspector{Misses: o.misses, Progress: o.progress, ListDeadlines: o.reader.listDeadlines}
 	o.reader = reader{tables: tables, parking: &o.parking, decisionLog: &o.decisionLog, inspector: inspector, Policies: o.Policies,
 		deadlines: deadline.Planner{Locations: o.Locations, Services: o.Services, Misses: o.misses}}
 	o.lister = lister{decisionLog: &o.decisionLog, shippers: o.shippers, heads: o.heads, buyerKeys: o.buyerKeys,
@@ -89,9 +89,9 @@ func (o *Order) bindParts(a *Allocation) {
 	o.editor = editor{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, releaser: &o.releaser, saga: &o.saga, matcher: &o.matcher, handover: &o.handover,
 		Products: a.Products, rejections: a.rejections, versions: a.versions, removals: a.removals,
-		promiseTimer: a.promiseTimer}
+		promiseTimer: a.promiseTimer, watcher: &o.watcher}
 	o.picking = picking{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, reporter: &o.reporter,
-		releaser: &o.releaser, consignments: &o.consignments, progress: a.progress}
+		releaser: &o.releaser, consignments: &o.consignments, watcher: &o.watcher, progress: a.progress}
 	o.shipping = shipping{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
 		notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser, matcher: &o.matcher, documentLog: &a.documentLog,
 		watcher: &o.watcher, consignments: &o.consignments,
@@ -105,7 +105,8 @@ func (o *Order) bindParts(a *Allocation) {
 		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
 		rejections: a.rejections, expiryTimer: a.expiryTimer}
 	o.mover = mover{call: c, rows: &o.rows, saga: &o.saga}
-	o.intervener = intervener{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, releaser: &o.releaser, mover: &o.mover}
+	o.intervener = intervener{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, releaser: &o.releaser, mover: &o.mover,
+		watcher: &o.watcher, picking: &o.picking, Locations: a.Locations}
 	o.enforcer = enforcer{watcher: &o.watcher, changes: &o.changes, mover: &o.mover, parking: &a.parking, Alert: a.Alert,
 		AlertRegistered: a.AlertRegistered, PlaceServed: a.PlaceServed, PlaceObserved: a.PlaceObserved}
 	o.importer = importer{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes,

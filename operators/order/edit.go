@@ -32,6 +32,7 @@ type editor struct {
 	saga     *saga
 	matcher  *lineMatcher
 	handover *handover
+	watcher  *watcher
 
 	Products     operators.Broadcast[event.Product]
 	rejections   operators.Table[Rejection]
@@ -89,6 +90,7 @@ func (ed *editor) applyEdit(p *Parked) error {
 		ed.promiseTimer.Set(ed.c, timerPromise, cmp.Or(t.PromisedBy, ed.c.LogTime()+WaitLifetime))
 	}
 	ed.head.Lines = int64(len(edits))
+	ed.watcher.notePromise(t.PromisedBy)
 	ed.head.StoreTerms(&t)
 	b.releaseParts(reasonCancelled)
 	b.released.emit()

@@ -1,8 +1,11 @@
 package order
 
 import (
+	"slices"
+
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
 )
 
 // shipFormer ships units from a place where they were formerly reserved, and returns how many.
@@ -28,12 +31,15 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 	}
 	l.Expired -= expired
 	units -= expired
-	if !sh.rows.IsEdited() {
+	if !sh.mayExceedOrder() {
 		units = min(units, l.Reserved()+l.Backordered+l.Failed+l.Cancelled)
 	}
 	late := l.TakeFormer(location, units, false, note)
 	late += l.TakeFormer(location, units-late, true, note)
 	rest := late - elsewhere.takeParts(l, late, true, anyPart)
+	if sh.head.ReadExtras().WasMoved { // the second place may not stop in time
+		l.AddFormer(sh.c, elsewhere.taken, false)
+	}
 	rest -= sh.releaser.cancelBackorder(l, rest)
 	for _, bucket := range []*int64{&l.Failed, &l.Cancelled} {
 		rest -= orderrow.TakeUnits(bucket, rest)
@@ -45,4 +51,28 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 		u.claims = append(u.claims, gone)
 	}
 	return expired + late
+}
+
+// mayExceedOrder reports whether former places can rightly have shipped more than the order still asks for. An edit
+// may have removed units that had left, and after a move two places have been told to ship the same.
+func (sh *shipping) mayExceedOrder() bool { return sh.rows.IsEdited() || sh.head.ReadExtras().WasMoved }
+
+// findEarlierSender returns where a shipment is from that is older than all reservations, if only one place had
+// units before them. Otherwise it returns "".
+func (sh *shipping) findEarlierSender(at state.Time) (location string) {
+	for _, l := range sh.rows.ListLines(nil) {
+		if slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return p.Since <= at }) {
+			return ""
+		}
+		for _, f := range l.Former {
+			if location != "" && f.Location != location {
+				return ""
+			}
+			location = f.Location
+		}
+	}
+	if sh.head.Reserved == 0 {
+		return ""
+	}
+	return location
 }

@@ -1,11 +1,11 @@
 package order
 
 import (
-	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -54,6 +54,10 @@ type intervener struct {
 	changes  *changeLog
 	releaser *releaser
 	mover    *mover
+	watcher  *watcher
+	picking  *picking
+
+	Locations operators.Broadcast[event.Location]
 }
 
 func (in *intervener) applyIntervention(p *Parked) error {
@@ -65,11 +69,17 @@ func (in *intervener) applyIntervention(p *Parked) error {
 	case event.InterventionRelease:
 		return in.releaseOrder(change)
 	}
+	if x := in.head.ReadExtras(); e.To != "" && x.Pickup != nil && !x.Pickup.ShipToStore {
+		if l := in.Locations.Get(in.c, e.To); l == nil || l.ReadKind(in.c) == "web" {
+			return refuseIntervention("nobody can collect it at " + e.To + ", which is a web shop or not described")
+		}
+	}
 	move := &orderrow.Move{To: e.To, Author: e.Author, Reason: e.Reason, Document: p.Document}
 	if e.From != "" {
 		move.From = []string{e.From}
 	}
-	if obstacle := in.mover.beginMove(move, p.Parts); obstacle != "" {
+	obstacle := in.mover.beginMove(move, p.Parts)
+	if obstacle != "" {
 		return refuseIntervention(obstacle)
 	}
 	return nil
@@ -97,16 +107,15 @@ func (in *intervener) releaseOrder(change event.OrderChanged) error {
 	if in.head.ReadExtras().Hold == nil {
 		return refuseIntervention("it is not on hold")
 	}
-	x, now, rules := in.head.EditExtras(), operators.Present(in.c), in.shared.load().policy.Allocation
+	x := in.head.EditExtras()
 	x.Hold = nil
-	in.rows.EditParts(func(p *ReservedPart) { p.Since = now })
-	lasts := rules.ReservationTTL
-	if x.Pickup != nil && in.rows.ReadProgress(x.Store).Ready {
-		lasts = cmp.Or(rules.PickupWindow, defaultPickupWindow)
-	}
-	in.releaser.setExpiry(now + lasts)
+	in.watcher.restartDeadlines()
+	in.releaser.setExpiry(operators.Present(in.c) + in.shared.load().policy.Allocation.ReservationTTL)
 	change.Change, change.Lines = event.ChangeHoldReleased, in.rows.ListReserved()
 	in.changes.publishChange(change)
+	if slices.ContainsFunc(deadline.ListTasks(in.rows), func(t deadline.Task) bool { return t.Step == deadline.StepCollect }) {
+		in.picking.callCustomer(x.Store, change.At)
+	}
 	return nil
 }
 

@@ -32,6 +32,13 @@ func (o *reader) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool) {
 	return rows, rows.Load(nil, r, 0)
 }
 
+func (o *reader) listDeadlines(r operators.Reader) []deadline.Deadline {
+	rows, _ := o.readOrder(r)
+	planner := o.deadlines
+	planner.Policy, planner.Allocation = policy.Deadlines(r, o.Policies), policy.Allocation(r, o.Policies).Allocation
+	return planner.ListDeadlines(r, rows)
+}
+
 func (o *reader) answerOrder(r operators.Reader, q *Question) (*State, error) {
 	order, known := o.readOrder(r)
 	if !known {
@@ -62,9 +69,7 @@ func (o *reader) answerOrder(r operators.Reader, q *Question) (*State, error) {
 		describePickup(order, a.Pickup)
 	}
 	a.History, a.Parked, a.Imported = order.ListHistory(), o.parking.CountParked(r), order.Head.ReadExtras().Imported
-	planner := o.deadlines
-	planner.Policy = policy.Deadlines(r, o.Policies)
-	a.Deadlines, a.Hold = planner.ListDeadlines(r, order), head.ReadExtras().Hold
+	a.Deadlines, a.Hold = o.listDeadlines(r), head.ReadExtras().Hold
 	a.Risks = o.inspector.FindRisks(r, head, order.CopyLines()).Risks
 	return a, nil
 }

@@ -59,7 +59,7 @@ func (a *attempt) narrowToMove(m *orderrow.Move) {
 func (d *decision) takeMovedUnits(m *orderrow.Move) {
 	left, released := d.releaser.newReleaseBatch(), d.totals.newTotal(trade.OutcomeReleased)
 	var moved []event.ChangedLine
-	var revived revival
+	revived := revival{bundles: map[int64]bool{}}
 	for i := range d.skus {
 		s := &d.skus[i]
 		s.lines = slices.DeleteFunc(s.lines, func(want Demand) bool { return len(want.Parts) == 0 })
@@ -95,22 +95,38 @@ func (d *decision) takeMovedUnits(m *orderrow.Move) {
 
 // rememberMove keeps later attempts from undoing a move.
 func (d *decision) rememberMove(m *orderrow.Move, reason string) {
-	if m.To == "" {
-		for _, location := range m.From {
-			d.rejections.Set(d.c, location, Rejection{Attempt: d.head.Attempt - 1, Reason: reason})
+	x := d.head.EditExtras()
+	x.WasMoved = true
+	for _, location := range m.From {
+		if d.rejections.Stored(d.c, location) == nil {
+			d.rejections.Set(d.c, location, Rejection{Attempt: d.head.Attempt - 1, Reason: reason, IsMove: true})
 		}
+	}
+	if m.To == "" {
 		return
 	}
 	d.rejections.Delete(d.c, m.To)
 	if m.ChangesStore {
-		d.head.EditExtras().Store = m.To
+		x.Store = m.To
 	}
+}
+
+// readmitLeftPlaces gives the places that units were moved away from another chance, and reports whether there were any.
+// It is for an attempt whose units would otherwise have no place at all.
+func (a *attempt) readmitLeftPlaces() bool {
+	if m := a.extras.Move; m != nil && (!m.TakesUnreserved || m.To != "") {
+		return false
+	}
+	left := a.rejections.KeysWhere(a.c, func(r *Rejection) bool { return r.IsMove })
+	a.rejections.DeleteKeys(a.c, left)
+	return len(left) > 0
 }
 
 // revival collects the failed units that count as bought again.
 type revival struct {
-	lines  []event.Line
-	failed event.TotalsAdded // negative
+	lines   []event.Line
+	failed  event.TotalsAdded // negative
+	bundles map[int64]bool    // by their line
 }
 
 func (r *revival) takeFailed(l *Line, units int64) int64 {
@@ -118,13 +134,16 @@ func (r *revival) takeFailed(l *Line, units int64) int64 {
 	units = orderrow.TakeUnits(&l.Failed, units)
 	addDifference(&r.failed, &before, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 	r.lines = l.AppendNotice(r.lines, units, l.UnitPrice)
+	if units > 0 && l.Bundle != nil {
+		r.bundles[l.Bundle.Line] = true
+	}
 	return units
 }
 
 // bookRevival also brings back the fees and discounts that have failed with the goods.
 func (d *decision) bookRevival(r *revival) {
 	for _, l := range d.rows.CopyLines() {
-		if l.WithoutStock {
+		if l.WithoutStock && (l.Bundle == nil || r.bundles[l.Bundle.Line]) {
 			d.rows.AddDemand(&l, r.takeFailed(&l, l.Failed), false)
 		}
 	}

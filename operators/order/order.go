@@ -150,7 +150,9 @@ func (o *Order) applyEvent(p *Parked) error {
 		o.head.Expiry = 0
 		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
-	o.watcher.noteChange()
+	if p.Kind != kindPicking && p.Kind != kindPicked || o.head.ReadExtras().Pickup != nil { // otherwise see [watcher.noteAcceptance]
+		o.watcher.noteChange()
+	}
 	o.save()
 	return nil
 }

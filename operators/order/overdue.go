@@ -41,7 +41,7 @@ func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 	}
 	overdue := slices.DeleteFunc(slices.Clone(list), func(d deadline.Deadline) bool { return d.MovesAt == 0 || d.MovesAt > known })
 	if len(overdue) > 0 {
-		en.seekOtherPlaces(overdue[:min(len(overdue), orderrow.MaxLeft)])
+		en.seekOtherPlace(overdue)
 		en.wakeAt(c.LogTime() + state.Second)
 		return true
 	}
@@ -85,20 +85,22 @@ func describeMiss(d *deadline.Deadline) string {
 	return "not " + event.DescribeOverdue(d.AlertKind()) + " in time"
 }
 
-// seekOtherPlaces starts an attempt for all that the locations of some deadlines hold.
-func (en *enforcer) seekOtherPlaces(overdue []deadline.Deadline) {
-	move := &orderrow.Move{Reason: describeMiss(&overdue[0]) + " at " + overdue[0].Location}
+// seekOtherPlace starts an attempt for the oldest task of some deadlines. The others follow one by one, so that
+// goods which only one location has do not keep the rest from moving. All are blamed now, which rules them out as the new place.
+func (en *enforcer) seekOtherPlace(overdue []deadline.Deadline) {
+	d := &overdue[0]
 	for i := range overdue {
-		d := &overdue[i]
-		miss, _ := en.misses.Get(en.c, d.MissRow())
-		miss.Sought = en.c.LogTime()
-		en.misses.Set(en.c, d.MissRow(), miss)
-		en.lowerScore(d)
-		move.From = append(move.From, d.Location)
+		en.lowerScore(&overdue[i])
+		if overdue[i].Attempt < d.Attempt {
+			d = &overdue[i]
+		}
 	}
-	slices.Sort(move.From)
-	move.From = slices.Compact(move.From)
-	if obstacle := en.mover.beginMove(move, nil); obstacle != "" {
+	miss, _ := en.misses.Get(en.c, d.MissRow())
+	miss.Sought = en.c.LogTime()
+	en.misses.Set(en.c, d.MissRow(), miss)
+	move := &orderrow.Move{From: []string{d.Location}, FirstAttempt: d.Attempt, Reason: describeMiss(d) + " at " + d.Location}
+	obstacle := en.mover.beginMove(move, nil)
+	if obstacle != "" {
 		en.changes.recordMove(move, event.ChangeNotMoved, obstacle, nil)
 	}
 }

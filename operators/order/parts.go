@@ -146,8 +146,7 @@ func (s *skuDemand) quantityAt(location string) (n int64) {
 
 // mustFail reports whether the order must be filled whole and the assigned parts fall short.
 func (a *attempt) mustFail() bool {
-	isNamedMove := a.extras.Move != nil && a.extras.Move.To != ""
-	if a.policy.Allocation.PartialOrders && !a.market.SeeksStore() && !isNamedMove {
+	if a.policy.Allocation.PartialOrders && !a.market.SeeksStore() && !a.extras.Move.IsWhole() {
 		return false
 	}
 	for i := range a.skus {

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -36,9 +37,6 @@ func (o *Allocation) finishPicking(c operators.Context, e *event.OrderProgress) 
 	return o.applyOrPark(c, &Parked{Kind: kindPicked, Location: e.Location})
 }
 
-// defaultPickupWindow is how long a ready order waits for its customer, unless the policy says otherwise.
-const defaultPickupWindow = 7 * state.Day
-
 // picking follows how far locations have got with preparing the order.
 type picking struct {
 	*call
@@ -47,6 +45,7 @@ type picking struct {
 	changes  *changeLog
 	reporter *reporter
 	releaser *releaser
+	watcher  *watcher
 
 	consignments *consignment.Book
 	progress     operators.Table[Progress]
@@ -73,6 +72,7 @@ func (pk *picking) applyProgress(p *Parked) error {
 	if len(locations) == 0 && !hasArrived && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
+	isAccepted := false
 	for _, location := range locations {
 		ready := ready && !(awaitsGoods && location == x.Store) // the customer is called once, when all is there
 		callsCustomer := ready && x.Pickup != nil && !awaitsGoods
@@ -80,8 +80,9 @@ func (pk *picking) applyProgress(p *Parked) error {
 		if progress.Attempt >= newest[location] && (progress.Ready || !ready) {
 			continue
 		}
+		isAccepted = isAccepted || progress.Attempt < newest[location]
 		progress.Attempt, progress.Ready = pk.head.Attempt, ready
-		if ready && pk.level >= feature.Deadlines {
+		if callsCustomer && pk.level >= feature.Deadlines {
 			progress.ReadyAt = operators.Present(pk.c)
 		}
 		pk.progress.Set(pk.c, location, progress)
@@ -92,15 +93,23 @@ func (pk *picking) applyProgress(p *Parked) error {
 		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
 			pk.reporter.observeDeadline(location, newest[location], p.Time)
 		}
-		if !callsCustomer {
+		if !callsCustomer || x.Hold != nil { // the end of a hold calls them
 			pk.changes.recordChange(change)
 			continue
 		}
-		change.Until = operators.Present(pk.c) + cmp.Or(pk.shared.load().policy.Allocation.PickupWindow, defaultPickupWindow)
-		pk.releaser.setExpiry(change.Until)
-		pk.changes.publishChange(change)
+		pk.callCustomer(location, p.Time)
+	}
+	if isAccepted && x.Pickup == nil {
+		pk.watcher.noteAcceptance()
 	}
 	return nil
+}
+
+// callCustomer publishes that a pickup is ready, and starts its window.
+func (pk *picking) callCustomer(store string, at state.Time) {
+	until := operators.Present(pk.c) + deadline.FindPickupWindow(pk.shared.load().policy.Allocation)
+	pk.releaser.setExpiry(until)
+	pk.changes.publishChange(event.OrderChanged{Change: event.ChangeReady, At: at, Location: store, Until: until})
 }
 
 // collectOrder leads to [shipping.applyCollection], once the order is decided.

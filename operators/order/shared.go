@@ -49,7 +49,7 @@ func (sc *sharedCache) refreshShared() {
 		s.scoresOn = policy.Scores(sc.r, sc.Policies).Scores.Enabled
 		s.creditOn = policy.Credit(sc.r, sc.Policies).Credit.Enabled
 		s.countsSales = policy.CountsSales(sc.r, sc.Policies)
-		s.deadlines.Policy = policy.Deadlines(sc.r, sc.Policies)
+		s.deadlines.Policy, s.deadlines.Allocation = policy.Deadlines(sc.r, sc.Policies), s.policy.Allocation
 		s.samplesOrders = policy.FindBidPricing(sc.r, sc.Policies) != nil
 		if s.samplesOrders {
 			s.demandMap = sc.DemandMap.Get(sc.r, event.DestinationsKey)

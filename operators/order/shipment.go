@@ -59,6 +59,9 @@ type shipment struct {
 func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
 	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && sh.documentLog.IsReportedTwice(sh.c, p.Document)
+	if p.Location == "" && sh.head.ReadExtras().WasMoved {
+		p.Location = sh.findEarlierSender(p.Time)
+	}
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {
 		changed, err = sh.shipLines(&s)
@@ -185,7 +188,7 @@ func (sh *shipping) rejectShipment(l *Line, units, got int64) error {
 // guessUnits says what a shipment without lines means at a location where nothing is reserved.
 func (sh *shipping) guessUnits(lines []Line, location string) func(*Line) int64 {
 	former := func(l *Line) int64 {
-		if sh.rows.IsEdited() { // an edit may have removed units that had left
+		if sh.mayExceedOrder() {
 			return l.FormerAt(location)
 		}
 		return min(l.FormerAt(location), l.Quantity-l.Shipped)

@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
 )
 
 // sendToStore books a shipment to the store of a pickup; see package consignment.
@@ -17,7 +18,7 @@ func (sh *shipping) sendToStore(p *Parked) error {
 		return err
 	}
 	store, sent, replaced := sh.head.ReadExtras().Store, sh.releaser.newReleaseBatch(), sh.releaser.newReleaseBatch()
-	kept := max(sh.shared.load().policy.Allocation.ReservationTTL, defaultPickupWindow) // a short reservation must not end on the road
+	kept := max(sh.shared.load().policy.Allocation.ReservationTTL, 7*state.Day) // a short reservation must not end on the road
 	expires := max(operators.Present(sh.c)+kept, sh.head.PromisedBy+kept, sh.head.Expiry)
 	k := sh.consignments.NewPacker(sh.c, p, sh.Locations.Get(sh.c, store), expires)
 	k.TakeSent, k.TakeReplaced, k.CancelBackorder = sent.takeParts, replaced.takeParts, sh.releaser.cancelBackorder

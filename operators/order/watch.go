@@ -32,17 +32,41 @@ func (w *watcher) isOn() bool {
 // wakeAt sets the timer for a time, or for the expiry if that is earlier.
 func (w *watcher) wakeAt(at state.Time) { w.expiryTimer.Set(w.c, timerExpiry, min(at, w.head.Expiry)) }
 
+// fewAttempts is how many attempts an order may have before it takes its moves one a second, and not all in one commit.
+const fewAttempts = 8
+
 // noteChange follows a change of the order's parts, progress or promise.
 func (w *watcher) noteChange() {
 	switch {
 	case w.head.Reserved == 0 || !w.isOn():
 		w.dropMisses(nil)
 	case w.head.State != Decided: // its decision comes here again
-	case w.rows.IsLarge: // many events about single lines share one walk over all
+	case w.rows.IsLarge || w.head.Attempt > fewAttempts: // many events about single lines or places share one walk over all
 		w.wakeAt((w.c.LogTime()/state.Second + 1) * state.Second)
 	default:
 		w.wakeAt(w.findNext(w.listDeadlines()))
 	}
+}
+
+// noteAcceptance is noteChange for a location that has begun to pick a parcel, which can only end a deadline to accept or a miss.
+func (w *watcher) noteAcceptance() {
+	if w.isOn() && (w.shared.data.deadlines.Policy.AcceptWithin > 0 || w.misses.HasRows(w.c)) {
+		w.noteChange()
+	}
+}
+
+// notePromise lets the time of the locations count anew if an edit is about to shorten it. Otherwise they could lose
+// the order at once, without an alert.
+func (w *watcher) notePromise(promise state.Time) {
+	isEarlier := promise != 0 && (w.head.PromisedBy == 0 || promise < w.head.PromisedBy)
+	if isEarlier && w.isOn() {
+		w.restartDeadlines()
+	}
+}
+
+func (w *watcher) restartDeadlines() {
+	now := operators.Present(w.c)
+	w.rows.EditParts(func(p *ReservedPart) { p.Since = now })
 }
 
 // listDeadlines returns the order's deadlines, and forgets the misses that are none any more.

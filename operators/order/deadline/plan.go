@@ -24,10 +24,11 @@ const never state.Time = math.MaxInt64
 
 // Planner dates tasks. It is not safe for concurrent use.
 type Planner struct {
-	Policy    *event.DeadlinesPolicy // nil if orders have no deadlines
-	Locations operators.Broadcast[event.Location]
-	Services  operators.Broadcast[event.DeliveryService]
-	Misses    operators.Table[Miss]
+	Policy     *event.DeadlinesPolicy // nil if orders have no deadlines
+	Allocation *event.AllocationPolicy
+	Locations  operators.Broadcast[event.Location]
+	Services   operators.Broadcast[event.DeliveryService]
+	Misses     operators.Table[Miss]
 
 	calendars calendars
 }
@@ -39,6 +40,7 @@ func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list [
 	}
 	tasks := ListTasks(rows)
 	for i := range tasks {
+		tasks[i].inferSince(p.Allocation)
 		list = p.AppendDeadlines(list, r, &tasks[i])
 	}
 	return list
@@ -50,7 +52,7 @@ func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list [
 func (p *Planner) AppendDeadlines(list []Deadline, r operators.Reader, t *Task) []Deadline {
 	c := p.openCalendar(t, p.Locations.Get(r, t.Location))
 	latest := p.planLatest(r, c, t)
-	last := Deadline{Location: t.Location, Attempt: t.Attempt, Step: t.Step, Due: p.findDue(c, t, latest.due), IsExcused: latest.open == 0}
+	last := Deadline{Location: t.Location, Attempt: t.Attempt, Step: t.Step, Due: p.findDue(c, t, latest.due), IsExcused: latest.open < p.Policy.Grace/4}
 	if due := p.findAcceptance(c, t, last.Due); due < last.Due {
 		accept := Deadline{Location: t.Location, Attempt: t.Attempt, Step: StepAccept, Due: due}
 		accept.MovesAt = p.planMove(r, c, t, &accept, never)

@@ -23,16 +23,18 @@ const (
 var Risks = []string{event.AlertAcceptOverdue, event.AlertShipOverdue, event.AlertReadyOverdue, event.AlertCollectOverdue,
 	RiskSupply, RiskFailed, RiskExpired, RiskHeld, RiskPromise}
 
-// Inspector finds the risks of an order. It reads only the order's own rows, as a list must.
+// Inspector finds the risks of an order.
 type Inspector struct {
 	Misses   operators.Table[Miss]
 	Progress operators.Table[orderrow.Progress]
+
+	ListDeadlines func(operators.Reader) []Deadline
 }
 
 // Findings are the risks of an order at one time.
 type Findings struct {
 	Risks []string   // sorted
-	Until state.Time // when time alone adds another, or 0
+	Until state.Time // when time alone may add another, or 0
 
 	now state.Time
 }
@@ -46,6 +48,10 @@ func (f *Findings) addIf(applies bool, risk string) {
 // addAfter adds a risk that begins at a time, unless that is 0.
 func (f *Findings) addAfter(at state.Time, risk string) {
 	f.addIf(at != 0 && at < f.now, risk)
+	f.lookAgainAt(at)
+}
+
+func (f *Findings) lookAgainAt(at state.Time) {
 	if at >= f.now {
 		f.Until = min(at, cmp.Or(f.Until, at))
 	}
@@ -74,9 +80,34 @@ func (in *Inspector) FindRisks(r operators.Reader, h *orderrow.Head, lines []ord
 	}
 	if h.Reserved > 0 && in.Misses.HasRows(r) {
 		in.Misses.Each(r, "", func(_ string, m *Miss) { f.addIf(true, m.Kind) })
+	} else if h.Reserved > 0 {
+		in.addUnnoticed(r, h, &f)
 	}
 	slices.Sort(f.Risks)
 	return f
+}
+
+// noticedWithin is how soon after a deadline its miss is recorded, if the order's timer is set for it.
+const noticedWithin = 15 * state.Minute
+
+// addUnnoticed adds the deadlines that the order sleeps through, because it was decided before they came into force.
+// Working deadlines out is dear, so it spares the young orders, which are most of the open ones.
+func (in *Inspector) addUnnoticed(r operators.Reader, h *orderrow.Head, f *Findings) {
+	youth := state.Day
+	if h.PromisedBy > h.Placed {
+		youth = min(youth, (h.PromisedBy-h.Placed)/2)
+	}
+	switch {
+	case f.now <= h.Placed+youth:
+		f.lookAgainAt(h.Placed + youth)
+	case operators.Backlog(r) > 0:
+		f.lookAgainAt(operators.Present(r))
+	default:
+		for _, d := range in.ListDeadlines(r) {
+			f.addAfter(d.Due+noticedWithin, d.AlertKind())
+		}
+		f.lookAgainAt(f.now + 4*noticedWithin) // the policy or the hours may change
+	}
 }
 
 // hasWorkLeft reports whether a line has reserved units that are not waiting for their customer.

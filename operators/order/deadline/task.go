@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"anabranch.dev/internal/planted"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -32,6 +33,8 @@ type Task struct {
 	GoesToStore  bool // its parcel is for the store of a pickup
 	AwaitsParcel bool // it is that of such a store, which is not to blame if the parcel is late
 	FollowsMiss  bool // another place has lost the order for a deadline
+
+	isUndated bool // it began while there were no deadlines, so Since is too early
 }
 
 // NewTask returns the task of a part about which its location has reported nothing.
@@ -39,6 +42,7 @@ func NewTask(h *orderrow.Head, p *orderrow.ReservedPart) Task {
 	x := h.ReadExtras()
 	t := Task{Location: p.Location, Attempt: p.DecidedBy(), Step: StepShip, Since: cmp.Or(p.Since, h.Placed), Planned: p.Planned, Service: p.Service,
 		Promise: h.PromisedBy, Expires: p.Expires, FollowsMiss: x.WasOverdue}
+	t.isUndated = p.Since == 0 && t.Attempt > 1 && x.Consigned == 0
 	switch leg := h.FindLeg(p); {
 	case leg == orderrow.NoPickup:
 	case leg == orderrow.ToBeSent:
@@ -87,5 +91,22 @@ func (t *Task) applyProgress(p orderrow.Progress) {
 	t.IsAccepted = t.Attempt <= max(p.Attempt, p.Shipped)
 	if t.Step == StepReady && p.Ready && t.Attempt <= p.Attempt {
 		t.Step, t.Since, t.Planned, t.Promise = StepCollect, max(t.Since, p.ReadyAt), 0, 0
+		t.isUndated = p.ReadyAt == 0
 	}
+}
+
+// inferSince counts back from the expiry of a task that does not know when it began.
+func (t *Task) inferSince(p *event.AllocationPolicy) {
+	switch {
+	case !t.isUndated:
+	case t.Step == StepCollect:
+		t.Since = max(t.Since, t.Expires-FindPickupWindow(p))
+	default:
+		t.Since = max(t.Since, t.Expires-p.ReservationTTL)
+	}
+}
+
+// FindPickupWindow returns how long a ready order waits for its customer.
+func FindPickupWindow(p *event.AllocationPolicy) state.Time {
+	return cmp.Or(p.PickupWindow, 7*state.Day)
 }

@@ -9,8 +9,9 @@ import (
 
 // Move makes the running attempt one that seeks another place for units. They stay as they are until it has found one.
 type Move struct {
-	To   string   `v:"to"`   // the only location that may serve them, or ""
-	From []string `v:"from"` // the locations that they are to leave, sorted; with To, none means any
+	To           string   `v:"to"`            // the only location that may serve them, or ""
+	From         []string `v:"from"`          // the locations that they are to leave, sorted; with To, none means any
+	FirstAttempt int64    `v:"first_attempt"` // the units of earlier ones stay
 
 	TakesUnreserved bool `v:"takes_unreserved"` // failed, expired and backordered units are moved, and before others
 	ChangesStore    bool `v:"changes_store"`    // the customer is to collect the order wherever it goes
@@ -23,7 +24,7 @@ type Move struct {
 // MaxLeft bounds [Move.From], which the head must have room for.
 //
 // Limit (orders): Locations that one attempt takes an order's units away from.
-// Beyond (steps): A deadline moves the others next. A person is asked to name a location or lines.
+// Beyond (refusal): The intervention is refused with `intervention_refused`, and must name a location or lines.
 const MaxLeft = 32
 
 // Takes reports whether a part is one of those that are to be moved.
@@ -32,7 +33,7 @@ func (m *Move) Takes(p *ReservedPart) bool {
 		return false
 	}
 	if len(m.From) > 0 {
-		return slices.Contains(m.From, p.Location)
+		return slices.Contains(m.From, p.Location) && p.DecidedBy() >= m.FirstAttempt
 	}
 	return m.To != "" && p.Location != m.To
 }
@@ -57,6 +58,10 @@ func (l *Line) CountUnreserved() int64 {
 	}
 	return l.Failed + l.Expired + l.Backordered
 }
+
+// IsWhole reports whether all units move or none. A location that has missed a deadline may still report a shipment
+// without lines, and nobody could tell which of its units that means if some had stayed.
+func (m *Move) IsWhole() bool { return m != nil && (m.To != "" || m.Author == "") }
 
 // Describe says who has moved the units and why, for the decision's reason.
 func (m *Move) Describe() string {

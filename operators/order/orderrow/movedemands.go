@@ -28,6 +28,10 @@ func (m *Move) ListDemands(rows *Rows, only []event.HoldPart) (demands []Demand,
 	if len(m.From) > MaxLeft {
 		return nil, fmt.Sprintf("its units are at more than %d locations: name one, or some lines", MaxLeft)
 	}
+	splitsBundle := func(l Line) bool { return l.Bundle != nil && l.CountUnreserved() > 0 }
+	if len(only) > 0 && m.TakesUnreserved && slices.ContainsFunc(lines, splitsBundle) {
+		return nil, "only whole bundles are reserved, so name no lines"
+	}
 	var reserved int64 // of the units that move
 	for i := range lines {
 		l := &lines[i]

@@ -44,7 +44,7 @@ type Deadline struct {
 	Due      state.Time `v:"due"`
 	MovesAt  state.Time `v:"moves_at"` // when another place is sought; not set if none will be
 
-	IsExcused bool // the location was given no time at all, so its score does not suffer
+	IsExcused bool // the location was given next to no time, so its score does not suffer
 }
 
 // MissRow returns the key of the row which says that it was missed.

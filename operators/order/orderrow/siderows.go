@@ -19,6 +19,8 @@ type Parcel struct {
 type Rejection struct {
 	Attempt int64  `v:"attempt"`
 	Reason  string `v:"reason"`
+
+	IsMove bool `v:"move" since:"feature.Deadlines" rare:"true"` // it has not said so: units were moved away from it
 }
 
 // Progress is how far a location has got with the units that the attempts up to one have reserved there.

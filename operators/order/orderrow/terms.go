@@ -43,7 +43,8 @@ type Extras struct {
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
 
-	WasOverdue bool  `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // a place has lost units for a missed deadline
+	WasMoved   bool  `v:"was_moved" since:"feature.Deadlines" rare:"true"`   // a place has lost units to another, and may ship them all the same
+	WasOverdue bool  `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // that was for a missed deadline
 	Move       *Move `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
 	Hold       *Hold `v:"hold" since:"feature.Interventions" rare:"true"`
 
