@@ -36,6 +36,9 @@ func (c Live) ReadKey(stage, key string, read func(operators.Reader)) bool {
 	if !l.isActive() || !l.r.core.ServesShard(shard) {
 		return false
 	}
+	if l.r.g.log[l.r.applied-1].by != l { // it has yet to reach its own term, so its rows may be old
+		return false
+	}
 	l.r.core.ReadKey(w.plan.Stage(stage), key, read)
 	return true
 }

@@ -57,6 +57,7 @@ func (s *shop) publishPolicies() {
 	allocation.ConfidenceFloor, allocation.ConfidenceWeight, allocation.AcceptanceFloor, allocation.RejectionCost = 0, 0, 0, 0
 	allocation.PartialOrders, allocation.ReturnDays, allocation.OrderTimeout = true, 1, state.Minute
 	allocation.PickupPreparation, allocation.PickupWindow = 0, 40*state.Second
+	allocation.ReservationTTL = 7 * state.Day
 
 	// With these weights, a customer's behaviour is what they have spent.
 	value := *policy.Default(policy.NameValue).Value
@@ -93,7 +94,7 @@ func (s *shop) describeChain() {
 	s.send(retail.TopicReference, "campaign", &event.Campaign{Campaign: campaign, Coupons: true, Budget: couponBudget, From: s.now - state.Day})
 }
 
-// closeStore closes a store for longer than any promise.
+// closeStore closes a store for longer than any promise or reservation lasts.
 func (s *shop) closeStore(name string) {
 	l := s.locations[name]
 	for day := range state.Time(14) {
