@@ -4,9 +4,11 @@
 // Its child orderrow says how an order is stored, and deadline by when its places must act. The other children know nothing of that:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
+//   - pastsales counts an imported order in the reports of sales.
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
+//   - consignment follows the goods that are shipped to the store of a pickup.
 //   - importmark says whether an imported row is new, known or a conflict.
 //   - money says what its units are worth once the discounts are spread over them.
 //   - couponuse tells its coupons when it comes to nothing.
@@ -17,7 +19,7 @@
 // An order runs a saga with its SKUs and with the places whose parcels per day are limited. One run
 // of the saga is an attempt, and each try to hold goods within it is a round.
 //
-//  1. Place. placeOrder (place.go) checks the order, and records its terms (terms.go) and lines.
+//  1. Place. placeOrder (place.go) checks the order, and records its terms and lines.
 //  2. Ask. beginAttempt (ask.go) asks each SKU what it could promise, and applyAvailability collects the
 //     answers. measureCapacity (saga.go) then asks the limited places how many parcels they have left.
 //  3. Price. loadRows (attempt.go) hands the answers to a [sourcing.Market], which prices or excludes each place
@@ -36,7 +38,7 @@
 // another attempt for the affected units only (reallocate.go). A missed deadline (watch.go, overdue.go) or a person
 // (intervene.go) starts one that gives nothing up before it has found another place (move.go).
 //
-// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go, tostore.go with package consignment,
+// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go, tostore.go,
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served.
