@@ -68,7 +68,7 @@ type order struct {
 
 	isHeld     bool
 	heldFrom   period
-	changed    state.Time // when it last got a task, or began one anew
+	changed    state.Time // when it last got a task, or a person stepped in
 	isAttended bool       // a person is looking after it
 	wasMoved   bool       // a person or the cluster has changed it, so a store's report may have come too late
 

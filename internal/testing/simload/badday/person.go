@@ -83,7 +83,7 @@ func (s *shop) attendTo(o *order) {
 
 func (s *shop) intervene(o *order, e event.OrderIntervened) {
 	s.counts["person: "+e.Action]++
-	o.wasMoved = true
+	o.wasMoved, o.changed = true, s.now
 	e.Order, e.Author, e.Reason = o.number, "dispatcher", "listed"
 	s.sendAbout(&o.purchase, 0, "order.intervened", &e)
 }
