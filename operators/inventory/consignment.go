@@ -67,13 +67,14 @@ func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 	cs.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned+units }, sh)
 }
 
-// releaseEarmarked lets parts that are on their way arrive as free stock, and returns the others.
+// releaseEarmarked lets parts that are on their way arrive as free stock, and returns the others. Those that the store
+// has rejected, for whatever reason, need a receipt: otherwise a lost parcel would arrive with its replacement.
 func (cs consigner) releaseEarmarked(e *event.HoldReleased) (others []event.HoldPart) {
 	t, _ := cs.o.transfers.Get(cs.c, event.NameConsignment(e.Order, e.Attempt))
 	if t.Earmark == nil {
 		return e.Parts
 	}
-	t.Earmark, others = t.Earmark.Without(e.Parts, e.NotFoundAt != 0)
+	t.Earmark, others = t.Earmark.Without(e.Parts, e.Reason == ReasonRejected)
 	cs.o.transfers.Set(cs.c, t.Document, t)
 	return others
 }

@@ -72,7 +72,10 @@ func (o *Operator) addStockItem(r operators.Reader, to operators.Listing) {
 	rules := o.loadRules(r)
 	for _, s := range shelves {
 		item.OnHand, item.Reserved, item.Withheld = item.OnHand+s.OnHand, item.Reserved+s.Marks.Reserved, item.Withheld+s.Withheld
-		item.InTransit, item.ATP = item.InTransit+s.InTransit, item.ATP+rules.atp(s)
+		item.InTransit += s.InTransit
+		if o.Deletions.Get(r, s.Location) == nil {
+			item.ATP += rules.atp(s)
+		}
 	}
 	item.Decimals = o.readDecimals(r)
 	to.Show(item)

@@ -51,7 +51,9 @@ func (o *Operator) updateWatcher(c operators.Context, e *event.StockAwaited) err
 func (tx *txn) totalATP() int64 {
 	shelves, n := tx.finder.listFullest(0)
 	for _, row := range shelves {
-		n += tx.rules.atp(row)
+		if !tx.finder.isDeleted(row.Location) {
+			n += tx.rules.atp(row)
+		}
 	}
 	return n
 }

@@ -42,3 +42,23 @@ func TestOldestWatchersAreFoundInSteps(t *testing.T) {
 		return c.rig.Peak.Work
 	})
 }
+
+func TestStockOfDeletedLocationIsNoRestock(t *testing.T) {
+	c := newCrowd(t, 1)
+	c.hold("first", 1)
+	c.tell("location", &event.Location{Location: "gone", Deleted: true})
+	c.tell("stock.awaited", &event.StockAwaited{Customer: "anna"})
+	notices := 0
+	c.rig.Emitted = func(r *operators.Record) {
+		if r.Type == "stock.returned" {
+			notices++
+		}
+	}
+	for want, location := range []string{"gone", "a"} {
+		c.tell("stock.received", &event.StockReceived{SKU: sku, Location: location, Quantity: 1})
+		c.step(state.Second)
+		if notices != want {
+			t.Errorf("notices after a receipt at %s = %d; want %d", location, notices, want)
+		}
+	}
+}

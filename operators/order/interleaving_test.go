@@ -216,7 +216,7 @@ func busy(n *network) {
 			}
 			n.Tell("order.shipped", e)
 		case 7:
-			n.Tell("order.rejected", &event.OrderRejected{Order: number, Document: document, Location: place()})
+			n.Tell("order.rejected", &event.OrderRejected{Order: number, Document: document, Location: place(), Reason: "not_found"})
 		case 8:
 			n.Tell("sale.completed", &event.SaleCompleted{Receipt: document, Channel: "own_store", Location: place(), Currency: "EUR",
 				Lines: []event.Line{{Line: 1, SKU: sku(), Quantity: quantity, UnitPrice: 1}}})

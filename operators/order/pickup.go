@@ -57,10 +57,11 @@ type picking struct {
 func (pk *picking) applyProgress(p *Parked) error {
 	newest, ready := map[string]int64{}, p.Kind == kindPicked
 	x, hasArrived := pk.head.ReadExtras(), false
-	if ready && x.Consigned > 0 {
+	isOvertaken := x.Consigned > 0 && pk.consignments.HasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival
+	if ready && x.Consigned > 0 && !isOvertaken {
 		hasArrived = pk.consignments.Receive(pk.c, cmp.Or(p.Location, x.Store), p.Time)
 	}
-	awaitsGoods := x.Pickup.MayBeShipped() && pk.rows.HasLeg(orderrow.ToBeSent)
+	awaitsGoods := isOvertaken || x.Pickup.MayBeShipped() && pk.rows.HasLeg(orderrow.ToBeSent)
 	var locations []string
 	for _, l := range pk.rows.ListLines(nil) {
 		for _, part := range l.Parts {
@@ -70,7 +71,10 @@ func (pk *picking) applyProgress(p *Parked) error {
 			newest[part.Location] = max(newest[part.Location], part.DecidedBy())
 		}
 	}
-	if len(locations) == 0 && !hasArrived && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
+	if len(locations) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.HasSentFrom(pk.c, p.Location)) {
+		return nil
+	}
+	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
 	for _, location := range locations {

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -54,7 +55,7 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 	}
 	ra.rejections.Set(ra.c, p.Location, Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
 	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
-	if ra.level >= feature.UnfoundUnits && event.MeansNotFound(p.Reason) {
+	if ra.level >= feature.UnfoundUnits && intake.MeansNotFound(p.Reason) {
 		u.notFoundAt = p.Time
 	}
 	u.releaseParts(reasonRejected)

@@ -55,7 +55,7 @@ func (n *network) tellOfPickup(document string) {
 	case 8:
 		n.Tell("order.cancelled", &event.OrderCancelled{Order: number, Document: document, Lines: lines})
 	case 9:
-		n.Tell("order.rejected", &event.OrderRejected{Order: number, Document: document, Location: place, Lines: lines})
+		n.Tell("order.rejected", &event.OrderRejected{Order: number, Document: document, Location: place, Lines: lines, Reason: pickOne(r, "", "not_found")})
 	case 10:
 		n.Tell("shipment.voided", &event.ShipmentVoided{Order: number, Document: parcel})
 	case 11, 12:

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
@@ -31,6 +32,7 @@ type Operator struct {
 	Worklists worklist.Reporter `opts:"part"`
 
 	Locations     operators.Broadcast[event.Location]     `name:"locations"`
+	Deletions     operators.Broadcast[reference.Deletion] `name:"deleted_locations"`
 	Districts     operators.Broadcast[event.District]     `name:"districts"`
 	Products      operators.Broadcast[event.Product]      `name:"products"`
 	Prices        operators.Broadcast[event.Price]        `name:"prices"`

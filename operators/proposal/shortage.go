@@ -116,6 +116,9 @@ func (tx *txn) isNeedy(p *place) bool {
 	if p.row.Shortage != nil || !p.usesUsualPace && !tx.isSelling(&p.forecast) {
 		return false
 	}
+	if tx.o.Deletions.Get(tx.c, p.row.Stock.Location) != nil {
+		return false // clearing out a deleted location must not get it refilled
+	}
 	short, full := tx.refillLimits(p)
 	f, cover := p.withOrdered(), tx.estimateSafeCover(p, short)
 	if cover < short && tx.countNeeded(p, full) > f.countSupply() {

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -82,6 +83,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.pastSales = operators.Keeps[PastSales](d, "past_sales", operators.MaxRows(maxPlaces))
 	o.Worklists.Declare(d)
 	o.Locations = operators.Reads[event.Location](d, "locations")
+	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
 	o.Districts = operators.Reads[event.District](d, "districts")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Prices = operators.Reads[event.Price](d, "prices")

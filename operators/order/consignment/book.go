@@ -1,6 +1,8 @@
 package consignment
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -14,6 +16,7 @@ type Goods struct {
 	Claim int64        `v:"claim"`
 	Store string       `v:"store"`
 	From  []event.Part `v:"from"`
+	Sent  state.Time   `v:"sent"` // event time
 }
 
 // Book keeps the goods that are on their way, also those that the order no longer wants, and tells their SKUs what becomes of them.
@@ -28,7 +31,7 @@ type Book struct {
 // Send books what was packed.
 func (b *Book) Send(c operators.Context, k *Packer, document string, at state.Time) {
 	for i, sku := range k.skus {
-		g := Goods{SKU: sku, Claim: k.AtStore.Attempt, Store: k.AtStore.Location}
+		g := Goods{SKU: sku, Claim: k.AtStore.Attempt, Store: k.AtStore.Location, Sent: at}
 		for _, p := range k.parts[sku] {
 			g.From = trade.AddPart(g.From, event.Part{Location: p.From.Location, Pool: p.From.Pool, Quantity: p.From.Quantity})
 		}
@@ -40,6 +43,26 @@ func (b *Book) Send(c operators.Context, k *Packer, document string, at state.Ti
 	if k.IsAwaited { // the goods count as picked, so that no edit moves them, and the store has yet to get them ready
 		b.Progress.Set(c, k.AtStore.Location, orderrow.Progress{Attempt: b.Rows.Head.Attempt})
 	}
+}
+
+// HasSentAfter reports whether any goods that are on their way left after a time.
+func (b *Book) HasSentAfter(c operators.Context, at state.Time) bool {
+	return b.hasGoods(c, func(g *Goods) bool { return g.Sent > at })
+}
+
+// HasSentFrom reports whether any goods are on their way from a location.
+func (b *Book) HasSentFrom(c operators.Context, location string) bool {
+	return b.hasGoods(c, func(g *Goods) bool {
+		return slices.ContainsFunc(g.From, func(p event.Part) bool { return p.Location == location })
+	})
+}
+
+func (b *Book) hasGoods(c operators.Context, matches func(*Goods) bool) (found bool) {
+	b.Goods.Scan(c, "", func(_ string, g *Goods) bool {
+		found = matches(g)
+		return !found
+	})
+	return found
 }
 
 // Receive books the arrival of all that is on its way to a store, and reports whether there was any.

@@ -9,16 +9,18 @@ import (
 
 func (x *Goods) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.SKU).Int(x.Claim).String(x.Store).Structs(e, len(x.From), func(i int) state.Visitable { return &x.From[i] }))
+		e.End(e.Fields(5).String(x.SKU).Int(x.Claim).String(x.Store).Structs(e, len(x.From), func(i int) state.Visitable { return &x.From[i] }).Int(int64(x.Sent)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.SKU).Int(&x.Claim).String(&x.Store)
 		state.VisitStructs(v, "from", &x.From)
+		d.Fields(1).Int((*int64)(&x.Sent))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(24+len(x.SKU)+len(x.Store)).AddStructs(len(x.From), func(i int) state.Visitable { return &x.From[i] })
+		b.Add(33+len(x.SKU)+len(x.Store)).AddStructs(len(x.From), func(i int) state.Visitable { return &x.From[i] })
 	} else {
 		v.String("sku", &x.SKU)
 		v.Int("claim", &x.Claim)
 		v.String("store", &x.Store)
 		state.VisitStructs(v, "from", &x.From)
+		v.Time("sent", &x.Sent)
 	}
 }
