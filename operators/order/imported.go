@@ -3,6 +3,7 @@ package order
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -232,7 +233,12 @@ func (im *importer) applyPastDocument(p *Parked) error {
 // matchPastLines finds a document's lines by their SKUs. Without any it returns all, with 0 for "whatever is left".
 func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if len(p.Lines) == 0 {
-		_, given, err := im.matcher.matchLines(p)
+		lines, given, err := im.matcher.matchLines(p)
+		hasShipped := func(l Line) bool { return im.readPastShipped(&l) > 0 }
+		if p.Kind == kindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
+			// What has shipped keeps its share of the discounts.
+			given = slices.DeleteFunc(given, func(g event.Line) bool { return g.UnitPrice < 0 })
+		}
 		return given, err
 	}
 	room := kindReturned // the units count as shipped already

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -39,8 +40,8 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 		return nil, nil, err
 	}
 	lines = make([]Line, 0, len(p.Lines))
-	given, isSigned := lm.readSigns(p)
-	bySKU := isSigned || lm.head.ReadExtras().Bundles
+	given, bySKU := lm.readSigns(p)
+	bySKU = bySKU || lm.head.ReadExtras().Bundles
 	if bySKU {
 		given, err = lm.spreadDocument(lm.expandBundles(given), p)
 	} else if lm.rows.IsEdited() {
@@ -78,12 +79,17 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 	return lines, given, nil
 }
 
-// readSigns returns a copy of an event's lines in which only discounts are negative, and whether a refund had a minus sign.
-func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, isSigned bool) {
+// readSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
+func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, bySKU bool) {
+	given = slices.Clone(p.Lines)
 	if (p.Kind == kindReturned || p.Kind == kindCancelled) && trade.HasMinusSign(lm.level, p.Lines) {
-		return trade.ReadRefund(p.Lines, lm.listSold(), false), true
+		given, bySKU = trade.ReadRefund(p.Lines, lm.listSold(), false), true
 	}
-	return slices.Clone(p.Lines), false
+	if p.Kind == kindReturned {
+		hasDropped := money.DropChanceNumbers(lm.level, lm.rows, given)
+		bySKU = bySKU || hasDropped
+	}
+	return given, bySKU
 }
 
 // listSold returns all that an event can name: the lines of the order, and their bundles.
@@ -125,10 +131,15 @@ func (lm *lineMatcher) spreadLines(given []event.Line, kind string) (spread []ev
 	for i, l := range lines {
 		bySKU[l.SKU] = append(bySKU[l.SKU], i)
 	}
+	blender := money.Blender{Level: lm.level, Rows: lm.rows}
 	move := func(g *event.Line, to int, units int64) {
 		units = orderrow.TakeUnits(&g.Quantity, units)
 		if units > 0 {
-			found[to] = event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: found[to].Quantity + units, UnitPrice: g.UnitPrice, Decimals: g.Decimals}
+			price := g.UnitPrice
+			if kind == kindReturned {
+				price = blender.BlendPrice(found[to], units, price)
+			}
+			found[to] = event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: found[to].Quantity + units, UnitPrice: price, Decimals: g.Decimals}
 		}
 	}
 	fill := func(g *event.Line, to int) { move(g, to, max(0, lines[to].RoomFor(kind)-found[to].Quantity)) }

@@ -93,7 +93,7 @@ func TestOrderCannotGrowToAbsurdWorth(t *testing.T) {
 			shipInstead(event.Substitute{SKU: "B", Quantity: 1, Replaces: "A"})}, "", "20000000000.00"},
 		{"a gram as a substitute", []worthStep{placeLines(pricedLine(1, "A", 1, most)),
 			shipInstead(event.Substitute{SKU: "B", Quantity: 1, Decimals: event.Weighed, Replaces: "A"})}, "1:amount_absurd", "10000000000.00"},
-		{"return at two prices", []worthStep{placeLines(pricedLine(1, "A", 100_000, 1)), shipLines("s"), returnLines(twoPrices...)}, "2:amount_absurd", "100000.00"},
+		{"return at two prices, each for its own units", []worthStep{placeLines(pricedLine(1, "A", 100_000, 1)), shipLines("s"), returnLines(twoPrices...)}, "", "100000.00"},
 		{"shipment at two prices, which do not count", []worthStep{placeLines(pricedLine(1, "A", 100_000, 1)), shipLines("s", twoPrices...)}, "", "100000.00"},
 		{"cancellation at two prices", []worthStep{placeLines(pricedLine(1, "BOX", 100, 1000)),
 			{"order.cancelled", &event.OrderCancelled{Order: "J", Lines: twoPrices}}}, "1:amount_absurd", "100000.00"},

@@ -61,6 +61,15 @@ func TestPastParcelsShareTheDiscount(t *testing.T) {
 	s.wantSales("1/quay 3 2600.00")
 }
 
+func TestPastParcelKeepsItsDiscountWhenTheRestIsCancelled(t *testing.T) {
+	s, order := newImportingShopAt(t, feature.Newest), orderPots("A", 2)
+	order.Placed.Lines = append(order.Placed.Lines, event.Line{Line: 2, SKU: "off", Quantity: 1, UnitPrice: -100 * state.One})
+	s.importRow("applied", 3*state.Day, "order.imported", order)
+	s.importRow("applied", 2*state.Day, "order.imported", shipPotsFromQuay("1", 1))
+	s.importRow("applied", state.Day, "order.imported", &event.OrderImported{Order: "A", Cancelled: &event.OrderCancelled{Order: "A"}})
+	s.wantSales("2/quay 1 850.00")
+}
+
 func TestOpenUnitsCountWhenTheyShip(t *testing.T) {
 	s := newImportingShopAt(t, feature.Newest)
 	s.sendLive("policy.published", &event.PolicyPublished{Name: "reports", Reports: &event.ReportsPolicy{CountSales: true}})

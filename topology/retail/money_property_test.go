@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"anabranch.dev/internal/feature"
@@ -99,7 +100,9 @@ func (b *countedBasket) drawReturn() (step string) {
 	if step == "" {
 		return b.drawReturn()
 	}
-	return "return" + step
+	lines := strings.Fields(step) // a return lists and numbers them in its own way
+	b.rand.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
+	return "return " + strings.Join(lines, " ")
 }
 
 func TestOrdersAndReceiptsCountTheSameMoney(t *testing.T) {
@@ -126,6 +129,9 @@ func TestOrdersAndReceiptsCountTheSameMoney(t *testing.T) {
 				tellBoth(b.drawReturn())
 			}
 			for _, s := range []*moneyShop{order, receipt} {
+				for _, sku := range []string{"coat", "bag", "tea", "cup", "pot"} {
+					s.wantOnHand(sku, "S1", 100_000)
+				}
 				if got := s.readSums(); got["returned"] != got["sold"] || got["credit of sales"] != 0 {
 					t.Errorf("all has come back (order: %t): %v; want exactly what was paid", s.isOrder, got)
 				}

@@ -53,18 +53,22 @@ func openMoneyShop(t *testing.T, level uint64, groups int, isOrder bool) *moneyS
 	return s
 }
 
-// tellStep takes a verb and lines such as "bag*2@9.50". It returns what is published.
+// tellStep takes a verb and lines such as "bag*2@9.50", or "3:bag" for line 3. It returns what is published.
 func (s *moneyShop) tellStep(step string) string {
 	s.t.Helper()
 	words := strings.Fields(step)
 	var lines strings.Builder
 	for i, word := range words[1:] {
+		number := fmt.Sprint(i + 1)
+		if stated, rest, isNumbered := strings.Cut(word, ":"); isNumbered {
+			number, word = stated, rest
+		}
 		word, price, isPriced := strings.Cut(word, "@")
 		sku, quantity, isCounted := strings.Cut(word, "*")
 		if !isCounted {
 			quantity = "1"
 		}
-		fmt.Fprintf(&lines, "\nline=%d sku=%s quantity=%s", i+1, sku, quantity)
+		fmt.Fprintf(&lines, "\nline=%s sku=%s quantity=%s", number, sku, quantity)
 		if isPriced {
 			lines.WriteString(" unit_price=" + price)
 		}

@@ -62,6 +62,37 @@ func TestDiscountComesBackOnce(t *testing.T) {
 	}
 }
 
+func TestReturnFindsTheSameLinesInOrdersAndReceipts(t *testing.T) {
+	const twoPromos = "buy bag@100 coat@100 promo@-10 promo@-30; "
+	for steps, want := range map[string]struct{ sold, returned state.Decimal }{
+		"buy coat@100 coat@-30 bag@50; return bag coat":                   {120, 120},
+		"buy coat@-30 coat@100 bag@50; return coat":                       {120, 70},
+		"buy coat@100 coat@-30 bag@50; return coat coat":                  {120, 70},
+		"buy coat@-30 coat@100 bag@50; return coat coat":                  {120, 70},
+		"buy bag*3@100; return bag@100 bag@60":                            {300, 160},
+		"buy bag*3@100; return bag@60 bag":                                {300, 160},
+		"buy bag*3@100 promo@-150; return bag bag@30":                     {150, 80},
+		"buy bag@20 bag@10; return 2:bag":                                 {30, 10},
+		"buy bag@20 bag@10; return 2:bag; return 2:bag":                   {30, 30},
+		"buy set@90 set@30; return 2:set":                                 {120, 30},
+		"buy bag@20 bag@10 coat@5; return bag@10; return bag@20":          {35, 30},
+		"buy bag@20 bag@10 coat@10 promo@-4; return bag@9; return bag@18": {36, 27},
+		twoPromos + "return bag 4:promo":                                  {160, 70},
+		twoPromos + "return bag promo promo":                              {160, 60},
+		"buy" + halfOff + "; return bag promo@-10 promo@-5":               {100, 85},
+		"buy" + halfOff + "; return bag promo@20":                         {100, 80},
+	} {
+		for _, isOrder := range []bool{true, false} {
+			tellSteps(t, isOrder, steps).wantSums(steps, expectSums(want.sold*state.One, want.returned*state.One))
+		}
+	}
+}
+
+func TestReturnLeavesTheSalesOfAnEarlierRelease(t *testing.T) {
+	const steps = "place" + halfOff + "; cancel bag; ship; upgrade; return coat"
+	tellSteps(t, true, steps).wantSums(steps, moneySums{"sales": 0, "sold": 50 * state.One, "returned": 50 * state.One})
+}
+
 func TestDiscountFollowsTheGoodsOfAnOrder(t *testing.T) {
 	const place, short = "place" + halfOff + "; ", "place rare@100 coat@100 promo@-100; "
 	for steps, want := range map[string]struct{ sold, returned state.Decimal }{

@@ -5,5 +5,5 @@
 // state of the lines, so that an edit, a void or a late shipment needs no code of its own. The rule itself is
 // [trade.Basket], which receipts use too. The package sends nothing, and an order without a discount stores nothing for it.
 //
-// Start at [Load]. corrections.go has what the order's bookings lack, and refund.go prices a return.
+// Start at [Load]. corrections.go has what the order's bookings lack. naming.go reads a return, and refund.go prices it.
 package money

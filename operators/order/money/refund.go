@@ -2,6 +2,7 @@ package money
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
@@ -20,7 +21,7 @@ func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given []e
 	if level < feature.SpreadDiscounts {
 		goods, unrefunded = priceLegacyRefund(lines, given, isPriced)
 	} else {
-		goods, unrefunded = priceRefund(Load(level, rows), lines, given, isPriced)
+		goods, unrefunded = priceRefund(Load(level, rows), rows, lines, given, isPriced)
 	}
 	for i, l := range lines {
 		l.Returned += countTaken(&l, &given[i])
@@ -44,7 +45,7 @@ func newGoodsLine(l *orderrow.Line, given event.Line) trade.GoodsLine {
 }
 
 // priceRefund also returns by how much less than the ordered prices the credit falls. s is nil without a discount.
-func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced bool) (_ []trade.RefundLine, unrefunded state.Decimal) {
+func priceRefund(s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, isPriced bool) (_ []trade.RefundLine, unrefunded state.Decimal) {
 	back := make([]trade.RefundLine, len(lines))
 	for i, g := range given {
 		l := &lines[i]
@@ -60,22 +61,30 @@ func priceRefund(s *Spread, lines []orderrow.Line, given []event.Line, isPriced 
 	if s != nil && !planted.Is("money: a refund ignores the discount") {
 		unrefunded -= s.payBack(back)
 	} else {
-		unrefunded -= payBackPlain(lines, back)
+		unrefunded -= payBackPlain(rows, lines, back)
 	}
 	return back, unrefunded
 }
 
-// payBackPlain needs none of the order's other lines.
-func payBackPlain(lines []orderrow.Line, back []trade.RefundLine) (credit state.Decimal) {
+// payBackPlain needs the order's other lines only to explain a price above that of a line.
+func payBackPlain(rows *orderrow.Rows, lines []orderrow.Line, back []trade.RefundLine) (credit state.Decimal) {
 	basket := make(trade.Basket, len(lines))
+	isOverpaid := false
 	for i := range lines {
 		basket[i], back[i].Item = newItem(&lines[i]), i
+		isOverpaid = isOverpaid || back[i].Amount > event.Amount(lines[i].UnitPrice, back[i].Quantity, lines[i].Decimals)
+	}
+	if isOverpaid {
+		for _, l := range rows.ListLines(nil) {
+			basket = append(basket, newItem(l))
+		}
 	}
 	basket.SpreadDiscounts()
 	return basket.PayBack(new(trade.Reclaimed), back)
 }
 
 func (s *Spread) payBack(back []trade.RefundLine) (credit state.Decimal) {
+	s.acceptLegacySales()
 	for i := range back {
 		back[i].Item = s.positions[back[i].Line]
 	}
@@ -89,6 +98,21 @@ func (s *Spread) payBack(back []trade.RefundLine) (credit state.Decimal) {
 	s.row.Reclaimed = &reclaimed
 	s.storeRow()
 	return credit
+}
+
+// acceptLegacySales keeps a return from correcting the reports for an order that an earlier level has finished.
+// They may never have counted it, and a repeated import counts it whole.
+func (s *Spread) acceptLegacySales() {
+	x := s.head.ReadExtras()
+	isOpen := func(l orderrow.Line) bool { return l.Shipped < l.CountSold() }
+	if x.Discounts != nil || slices.ContainsFunc(s.lines, isOpen) {
+		return
+	}
+	if x.Imported == "" {
+		s.row.Counted = s.CorrectWorth(countShipped)
+	} else { // nor need its units be in the total of what has shipped
+		s.row.Shipped = s.CorrectWorth(countShipped)
+	}
 }
 
 // readReclaimed allows for the returns of earlier levels, which took back only what they stated.

@@ -72,13 +72,9 @@ func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.
 }
 
 func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {
-	discounts := s.indexDiscounts()
-	for _, l := range sent {
-		if discount, isNamed := discounts[l.SKU]; isNamed && l.UnitPrice == 0 && s.bySKU[l.SKU] == nil {
-			l.UnitPrice, l.Quantity, l.Decimals = discount.UnitPrice, min(l.Quantity, discount.Quantity), discount.Decimals
-		}
+	for _, l := range s.priceDiscounts(sent) {
 		first := len(lines)
-		lines, err = s.takeLine(lines, &l)
+		lines, err = s.takeLine(lines, &l, s.listCandidates(&l))
 		switch {
 		case err != nil:
 			return nil, 0, err
@@ -95,21 +91,10 @@ func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade
 		_, reclaimed.Taken = s.basket.SumShares()
 	}
 	credit = s.basket.PayBack(&reclaimed, lines)
-	if len(discounts) > 0 {
+	if slices.ContainsFunc(s.lines, trade.IsDiscount) {
 		s.reclaimed = &reclaimed
 	}
 	return lines, credit, nil
-}
-
-// indexDiscounts returns the first discount of each SKU.
-func (s *storedSale) indexDiscounts() map[string]event.Line {
-	discounts := map[string]event.Line{}
-	for _, l := range slices.Backward(s.lines) {
-		if trade.IsDiscount(l) {
-			discounts[l.SKU] = l
-		}
-	}
-	return discounts
 }
 
 // takeLegacyRefund prices each return as if no other had named a discount.
@@ -120,7 +105,7 @@ func (s *storedSale) takeLegacyRefund(sent []event.Line, isPriced bool) (lines [
 			continue
 		}
 		first := len(lines)
-		lines, err = s.takeLine(lines, &l)
+		lines, err = s.takeLine(lines, &l, s.bySKU[l.SKU])
 		if err != nil {
 			return nil, 0, err
 		}
@@ -140,12 +125,12 @@ func (s *storedSale) takeLegacyRefund(sent []event.Line, isPriced bool) (lines [
 	return lines, credit, nil
 }
 
-// takeLine appends the goods of a return's line at their price before discounts, from the first lines of the receipt that have any left.
-func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line) ([]trade.RefundLine, error) {
+// takeLine appends the goods of a return's line at their price before discounts, from the first of the sold lines that have any left.
+func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line, sold []int) ([]trade.RefundLine, error) {
 	if l.UnitPrice < 0 {
 		return append(goods, trade.RefundLine{GoodsLine: trade.NewGoodsLine(event.ResolvedLine{Line: *l})}), nil
 	}
-	sold, wanted := s.bySKU[l.SKU], l.Quantity
+	wanted := l.Quantity
 	if sold == nil {
 		return nil, operators.Rejectf(trade.CodeLineUnknown, "line %d: the receipt has not sold SKU %q", l.Line, l.SKU)
 	}

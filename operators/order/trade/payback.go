@@ -45,7 +45,7 @@ func (b Basket) SumShares() (sold, returned state.Decimal) {
 }
 
 // PayBack sets the amounts of a return's lines, and notes its goods as returned. It returns by how much the
-// purchase's credit falls, for which no goods count above their price.
+// purchase's credit falls.
 func (b Basket) PayBack(r *Reclaimed, lines []RefundLine) (credit state.Decimal) {
 	granted, due := b.SumShares()
 	ahead := max(0, r.Taken+r.Priced-due)
@@ -59,8 +59,8 @@ func (b Basket) PayBack(r *Reclaimed, lines []RefundLine) (credit state.Decimal)
 		b[l.Item].takeBack(l)
 		r.Priced += min(max(0, l.price-l.Amount), l.share)
 		shares += l.share
-		credit += min(l.Amount, l.price)
 	}
+	credit = b.sumCredit(lines)
 	if named == 0 {
 		taken := deductShares(lines, ahead, max(0, granted-r.Taken-r.Priced), b.isAllBack())
 		r.Taken += taken
@@ -72,6 +72,26 @@ func (b Basket) PayBack(r *Reclaimed, lines []RefundLine) (credit state.Decimal)
 	taken := r.takeNamed(named-own, shares, granted)
 	limitDiscounts(lines, taken+own)
 	return credit - taken - min(own, max(0, credit-taken))
+}
+
+// sumCredit counts no goods above their price, unless the return may mean a dearer line of their SKU.
+func (b Basket) sumCredit(lines []RefundLine) (credit state.Decimal) {
+	dearest := map[string]state.Decimal{}
+	for i := range b {
+		if l := &b[i]; l.IsSold() {
+			dearest[l.SKU] = max(dearest[l.SKU], l.UnitPrice)
+		}
+	}
+	for i := range lines {
+		switch l := &lines[i]; {
+		case l.isDiscount():
+		case b[l.Item].UnitPrice < dearest[l.SKU]:
+			credit += l.Amount
+		default:
+			credit += min(l.Amount, l.price)
+		}
+	}
+	return credit
 }
 
 // takeBack gives a line the next units of the item, at their price before discounts unless it states another.

@@ -1,0 +1,75 @@
+package money
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// DropChanceNumbers clears the numbers by which returned goods would be taken for the discount that has their SKU,
+// and reports whether there were any. A return often numbers its own lines. So a line without a price is that
+// discount only if the goods stand beside it, or none of them are out.
+func DropChanceNumbers(level uint8, rows *orderrow.Rows, given []event.Line) (hasDropped bool) {
+	if level < feature.SpreadDiscounts || !rows.Head.ReadExtras().WithoutStock {
+		return false
+	}
+	sent, out := trade.SumBySKU(given), map[string]int64{}
+	for _, l := range rows.ListLines(nil) {
+		if !isDiscount(l) {
+			out[l.SKU] += l.Shipped - l.Returned
+		}
+	}
+	for _, g := range given {
+		if g.UnitPrice < 0 {
+			sent[g.SKU] -= g.Quantity
+		}
+	}
+	for i, g := range given {
+		l, _ := rows.ReadLine(g.Line)
+		hasDiscountsNumber := l.SKU == g.SKU && isDiscount(&l)
+		if hasDiscountsNumber && g.UnitPrice == 0 && sent[g.SKU] == g.Quantity && out[g.SKU] > 0 {
+			given[i].Line, hasDropped = 0, true
+		}
+	}
+	return hasDropped
+}
+
+// Blender prices units of one line of an order that a return lists at several prices.
+type Blender struct {
+	Level uint8
+	Rows  *orderrow.Rows
+
+	spread   *Spread
+	isLoaded bool
+}
+
+// BlendPrice returns the average price of the units found so far and some more.
+func (b *Blender) BlendPrice(found event.Line, units int64, price state.Decimal) state.Decimal {
+	if found.Quantity == 0 || found.UnitPrice == price || b.Level < feature.SpreadDiscounts {
+		return price
+	}
+	before, added := b.completePrice(found.Line, found.UnitPrice), b.completePrice(found.Line, price)
+	if added < before {
+		return added + event.ShareOf(before-added, 0, found.Quantity, found.Quantity+units)
+	}
+	return before + event.ShareOf(added-before, 0, units, found.Quantity+units)
+}
+
+// completePrice returns a stated price, or else what was paid for a unit.
+func (b *Blender) completePrice(line int64, stated state.Decimal) state.Decimal {
+	if stated != 0 {
+		return stated
+	}
+	if !b.isLoaded {
+		b.spread, b.isLoaded = Load(b.Level, b.Rows), true
+	}
+	l, _ := b.Rows.ReadLine(line)
+	amount := event.Amount(l.UnitPrice, l.CountSold(), l.Decimals)
+	if b.spread == nil || amount <= 0 {
+		return l.UnitPrice
+	}
+	paid := amount - b.spread.DiscountOf(line, l.CountSold())
+	return event.ShareOf(l.UnitPrice, 0, max(0, paid), amount)
+}

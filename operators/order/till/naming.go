@@ -1,0 +1,56 @@
+package till
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
+)
+
+// This file finds the lines of a receipt that a return means, as an order would: by SKU, and among those by number.
+
+// listCandidates returns the sold lines that a return's line may mean, beginning with that of its number.
+func (s *storedSale) listCandidates(l *event.Line) []int {
+	var numbered, others []int
+	for _, i := range s.bySKU[l.SKU] {
+		note := &s.notes[i]
+		if note.Bundle == "" && s.lines[i].Line == l.Line || note.Bundle == l.SKU && note.BundleLine == l.Line {
+			numbered = append(numbered, i)
+		} else {
+			others = append(others, i)
+		}
+	}
+	return append(numbered, others...)
+}
+
+// priceDiscounts returns a copy of a return's lines in which all that name a discount have a negative price.
+func (s *storedSale) priceDiscounts(sent []event.Line) []event.Line {
+	discounts, out := map[string][]event.Line{}, map[string]int64{}
+	for i, l := range s.lines {
+		if trade.IsDiscount(l) {
+			discounts[l.SKU] = append(discounts[l.SKU], l)
+		} else if l.IsSold() {
+			out[l.SKU] += l.Quantity - s.notes[i].Returned
+		}
+	}
+	read, wanted := slices.Clone(sent), trade.SumBySKU(slices.DeleteFunc(slices.Clone(sent), trade.IsDiscount))
+	for i := range read {
+		l := &read[i]
+		left, hasGoods := discounts[l.SKU], s.bySKU[l.SKU] != nil
+		at := slices.IndexFunc(left, func(d event.Line) bool { return d.Line == l.Line })
+		// Under the SKU of goods, a discount needs its number, and all those goods beside it.
+		isBesideGoods := at >= 0 && out[l.SKU] > 0 && wanted[l.SKU]-l.Quantity >= out[l.SKU]
+		switch {
+		case len(left) == 0:
+		case l.UnitPrice > 0 && !hasGoods:
+			l.UnitPrice = -l.UnitPrice
+		case l.UnitPrice == 0 && (!hasGoods || isBesideGoods):
+			at = max(0, at)
+			l.UnitPrice, l.Quantity, l.Decimals = left[at].UnitPrice, min(l.Quantity, left[at].Quantity), left[at].Decimals
+			if len(left) > 1 { // a further line means another one
+				discounts[l.SKU] = slices.Delete(left, at, at+1)
+			}
+		}
+	}
+	return read
+}
