@@ -68,13 +68,13 @@ func (b *Book) reportFate(c operators.Context, void bool) {
 	}
 }
 
-// IsVoid reports whether all goods of an order have failed, expired or been cancelled. Fees and services count
-// only in an order without goods.
+// IsVoid reports whether all goods of an order have failed or been cancelled. Fees and services count only in an
+// order without goods. Expired units keep an order alive, because not every shop reports its shipments.
 func IsVoid(lines []*orderrow.Line) bool {
 	hasGoods := slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return !l.WithoutStock && l.Quantity > 0 })
 	return !slices.ContainsFunc(lines, func(l *orderrow.Line) bool {
 		counts := l.UnitPrice >= 0 && (!l.WithoutStock || !hasGoods)
-		return counts && l.CountSold() > 0
+		return counts && l.Quantity > l.Failed+l.Cancelled
 	})
 }
 

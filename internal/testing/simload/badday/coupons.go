@@ -62,18 +62,23 @@ func (s *shop) presentCoupon(o *order) bool {
 	return true
 }
 
-// checkCoupons wants a coupon spent exactly if its order has goods, and the budget used up whatever has come back.
+// keepsCoupon reports whether any goods have neither failed nor been cancelled. They may have expired.
+func (o *order) keepsCoupon() bool {
+	return o.hasGoods() || slices.ContainsFunc(o.listOpenGoods(), func(l *line) bool { return l.lack == riskExpired })
+}
+
+// checkCoupons wants a coupon spent exactly if its order keeps it, and the budget used up whatever has come back.
 func (s *shop) checkCoupons(f *sim.Final) {
 	want := coupon.Counts{Granted: couponBudget, Refused: buyers - couponBudget}
 	for _, use := range s.coupons.uses {
-		if use.order.hasGoods() {
+		if use.order.keepsCoupon() {
 			want.Redeemed++
 		} else {
 			want.Returned++
 		}
 		got := query[coupon.State](s, f, retail.StageCoupon, "coupon", use.coupon, &operators.NoQuestion{})
 		isSpent := got.Redemption != nil && got.Redemption.Order == use.order.number
-		if isSpent != use.order.hasGoods() {
+		if isSpent != use.order.keepsCoupon() {
 			s.failf("the coupon of %s is spent: %t; want %t%s", use.order.number, isSpent, !isSpent, use.order.story)
 		}
 	}
