@@ -10,9 +10,17 @@ import (
 // An upgraded cluster keeps those of [Default], because its programs rely on them.
 func IsNewCluster(r operators.Reader) bool { return operators.IsFoundedSince(r, feature.FoundingLevel) }
 
-// BuiltIn is version 0 of a policy in the reader's cluster, or nil for an unknown name.
+// BuiltIn is version 0 of a policy in the reader's cluster and at its feature level, or nil for an unknown name.
+// It must not be modified.
 func BuiltIn(r operators.Reader, name string) *event.Policy {
-	if IsNewCluster(r) {
+	switch {
+	case name == NameActions:
+		return findBuiltInActions(r)
+	case name == NameDeadlines && operators.LevelOf(r) < feature.Deadlines:
+		p := Default(name)
+		p.Deadlines.Enabled = false // they begin with the upgrade
+		return p
+	case IsNewCluster(r):
 		return NewClusterDefault(name)
 	}
 	return Default(name)

@@ -128,9 +128,6 @@ func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error)
 	if standard == nil {
 		return nil, nil
 	}
-	if r.Key() == NameActions {
-		standard = findBuiltInActions(r)
-	}
 	a := &Answer{Current: *standard, Shadow: o.shadowState(r)}
 	if n, ok := o.newest.Get(r, rowNewest); ok && n.InForce > 0 {
 		a.Current, _ = o.history.Get(r, versionRow(n.InForce))

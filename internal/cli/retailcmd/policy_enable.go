@@ -3,6 +3,7 @@ package retailcmd
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/policy"
 )
 
@@ -49,7 +51,11 @@ declared under that name stays as it is.`,
 		if next == nil {
 			return out.PrintDocument(answer, func(w *ui.Page) { w.Printf("%s is on already\n", s.Name) })
 		}
-		return printAnswer(cmd.Context(), c, out, api.Post(next, "policies"), (*policyAnswer).renderTables)
+		err = printAnswer(cmd.Context(), c, out, api.Post(next, "policies"), (*policyAnswer).renderTables)
+		if p, is := errors.AsType[*api.Problem](err); is && p.Code == operators.CodeLevelNeeded {
+			return fmt.Errorf("%s needs a newer feature level; run 'anabranch cluster upgrade' first: %w", s.Name, err)
+		}
+		return err
 	}
 	return cmd
 }

@@ -3,6 +3,7 @@ package retailcmd
 import (
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -146,6 +147,24 @@ func TestPolicyInForceCanBePublished(t *testing.T) {
 		if code, out, errs := run(t, "policy", "check", "-f", file); code != ui.ExitOK {
 			t.Errorf("policy check of what 'policy get %s -o yaml' says = %d: %s%s", name, code, out, errs)
 		}
+	}
+}
+
+func TestPolicyEnableAsksForTheUpgrade(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body := `{"current":{"deadlines":{"enabled":false}}}`
+		w.Header().Set("Content-Type", "application/json")
+		if r.Method == http.MethodPost {
+			body = `{"status":422,"code":"feature_level_needed","detail":"not applied"}`
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusUnprocessableEntity)
+		}
+		_, _ = io.WriteString(w, body)
+	}))
+	defer node.Close()
+	code, _, errs := run(t, "policy", "enable", "deadlines", "--addr", node.URL)
+	if code == ui.ExitOK || !strings.Contains(errs, "'anabranch cluster upgrade' first") {
+		t.Errorf("policy enable = %d: %s; want it to ask for the upgrade", code, errs)
 	}
 }
 
