@@ -14,13 +14,21 @@ import (
 // No limit: they are the dearest, and a contact that is about another can name its SKU.
 const maxExchanges = 3
 
-// addReplacements adds what could replace the goods of a contact that names no SKU.
-func (tx *txn) addReplacements() {
-	complaint := tx.request.Complaint
-	isAdded := slices.ContainsFunc(tx.items, func(it item) bool { return it.Exchange })
-	if complaint == nil || tx.trigger.Kind != event.FactServiceContacted || isAdded {
-		return
+// addExchanges adds what could replace the goods of a complaint, or else the SKU that the trigger names.
+func (tx *txn) addExchanges() {
+	if tx.request.Complaint != nil && tx.trigger.Kind == event.FactServiceContacted && !tx.hasExchange() {
+		tx.addReplacements(tx.request.Complaint)
 	}
+	if !tx.hasExchange() {
+		tx.addItem(tx.trigger.SKU, true)
+	}
+}
+
+func (tx *txn) hasExchange() bool {
+	return slices.ContainsFunc(tx.items, func(it item) bool { return it.Exchange })
+}
+
+func (tx *txn) addReplacements(complaint *event.Complaint) {
 	goods := 0
 	for _, own := range complaint.SKUs {
 		product := cmp.Or(tx.o.Products.Get(tx.r, own), noProduct)

@@ -29,8 +29,7 @@ func (tx *txn) collectItems() bool {
 		case event.AboutTrigger:
 			tx.addItem(tx.trigger.SKU, false)
 		case event.AboutExchange:
-			tx.addItem(tx.trigger.SKU, true)
-			tx.addReplacements()
+			tx.addExchanges()
 		case event.AboutInterests:
 			tx.addInterests()
 			if tx.head.isNewItemDue(len(tx.items), tx.actions.NewShare) {

@@ -97,6 +97,10 @@ func (w *world) tell(t *testing.T, d *datadriven.TestData) string {
 		p := *policy.Default(policy.NameActions).Actions
 		p.CoolDown = 0
 		effects, err = w.Rig.Tell("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &p}, operatortest.Envelope{})
+	case "routing-on":
+		p := policy.Default(policy.NameService).Service
+		p.Enabled = true
+		effects, err = w.Rig.Tell("policy.published", &event.PolicyPublished{Name: policy.NameService, Service: p}, operatortest.Envelope{})
 	case "recommend":
 		return w.recommendItems(t, d)
 	case "popular":

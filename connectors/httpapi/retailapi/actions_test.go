@@ -2,10 +2,14 @@ package retailapi_test
 
 import (
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
+	"anabranch.dev/connectors"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 func TestActions(t *testing.T) {
@@ -33,6 +37,26 @@ func TestActions(t *testing.T) {
 				t.Errorf("asking has submitted %+v", c.Submitted)
 			}
 		})
+	}
+}
+
+func TestActionsOfACaseKnowItsComplaint(t *testing.T) {
+	c := newTown()
+	c.OnAsk = func(stage, query, key string, q state.Visitable, consistency connectors.Consistency) (state.Visitable, uint64, error) {
+		answer, index, err := c.answer(stage, query, key, q, consistency)
+		if view, is := answer.(*customer.View); is {
+			view.Timeline = []event.Fact{{Kind: "social.posted", Reason: "too_small", Order: "O7", SKU: "shirt-M"}}
+		}
+		return answer, index, err
+	}
+	w := call(t, newHandler(t, &c.fake, nil), "POST", "/v1/actions",
+		`{"customer":{"type":"phone","value":"13800138000"},"context":{"case":"K1","order":"O7"}}`)
+	if w.Code != http.StatusOK {
+		t.Fatalf("answer = %d: %s", w.Code, w.Body)
+	}
+	want := &event.Complaint{SKUs: []string{"shirt-M"}, Size: 1}
+	if got := c.next[0].Asked.Complaint; !reflect.DeepEqual(got, want) {
+		t.Errorf("complaint = %+v; want %+v", got, want)
 	}
 }
 

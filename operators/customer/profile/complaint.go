@@ -18,13 +18,15 @@ const (
 
 // NeedsComplaint reports whether a fact is a service contact whose goods are worth looking for.
 func NeedsComplaint(f *event.Fact) bool {
-	return f.Kind == event.FactServiceContacted && f.SKU == "" && (f.Order != "" || f.Case != "")
+	return f.Kind == event.FactServiceContacted && (f.Order != "" || f.Case != "")
 }
 
 // FindComplaint finds the goods of a service contact in the customer's timeline, which has the newest fact first.
 // They are the SKU that the customer has complained of, or else what they have got of the order. It returns nil without any.
+//
+// A contact's own SKU is the one that is wanted, and needs no complaint, unless the customer has it and it does not fit.
 func FindComplaint(timeline []event.Fact, contact *event.Fact) *event.Complaint {
-	order, sku, size := contact.Order, "", readSize(contact.Reason)
+	order, sku, size := contact.Order, contact.SKU, readSize(contact.Reason)
 	for i := range timeline {
 		if f := &timeline[i]; isRemarkOn(f, contact, order) {
 			order, sku, size = cmp.Or(order, f.Order), cmp.Or(sku, f.SKU), cmp.Or(size, readSize(f.Reason))
@@ -33,6 +35,8 @@ func FindComplaint(timeline []event.Fact, contact *event.Fact) *event.Complaint 
 	// Not every shop reports its shipments, so whoever complains is taken to have the goods.
 	goods := listKeptGoods(timeline, order, isComplaint(contact))
 	switch {
+	case contact.SKU != "" && (size == 0 || !slices.Contains(goods, sku)):
+		return nil
 	case sku != "" && (len(goods) == 0 || slices.Contains(goods, sku)):
 		goods = []string{sku}
 	case sku != "": // the remark was about something else
@@ -46,6 +50,8 @@ func FindComplaint(timeline []event.Fact, contact *event.Fact) *event.Complaint 
 // isRemarkOn reports whether the customer has said something in f about the matter of a contact.
 func isRemarkOn(f, contact *event.Fact, order string) bool {
 	switch {
+	case contact.SKU != "" && f.SKU != "" && f.SKU != contact.SKU:
+		return false
 	case f.Kind == event.FactServiceContacted:
 		return f.Case != "" && f.Case == contact.Case
 	case f.Kind != "social.posted" && f.Kind != "feedback.given", !isComplaint(f):
