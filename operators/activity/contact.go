@@ -37,6 +37,9 @@ func (o *Interactions) routeContact(c operators.Context, e *event.ServiceContact
 
 func (o *Interactions) recordDedication(c operators.Context, e *event.AgentDedicated) error {
 	o.emitFact(c, event.FactAgentDedicated, e.Customer, event.Fact{Staff: e.Staff})
+	if !policy.Service(c, o.Policies).Service.Enabled {
+		o.Off.Report(c, policy.SwitchService, "agent.dedicated")
+	}
 	return nil
 }
 

@@ -7,9 +7,9 @@ import (
 	"anabranch.dev/operators/policy"
 )
 
-// requestCoupon passes a claim on to the customer's wallet, if its campaign grants coupons.
+// requestCoupon passes a claim on to the customer's wallet, if its campaign grants coupons or did so until it was deleted.
 func (o *Interactions) requestCoupon(c operators.Context, e *event.CouponClaimed) {
-	if o.CouponCampaigns.Get(c, e.Campaign) == nil {
+	if o.CouponCampaigns.Get(c, e.Campaign) == nil && !o.hadCoupons(c, e.Campaign) {
 		return
 	}
 	r := &event.CustomerRequest{Claim: &event.CouponClaim{Campaign: e.Campaign, Brand: e.Brand,
@@ -21,6 +21,14 @@ func (o *Interactions) requestCoupon(c operators.Context, e *event.CouponClaimed
 		r.Source, r.ID, r.Time = c.Cause().Source, c.Cause().ID, c.EventTime()
 		o.Requests.DeliverUnnamed(c, r, event.ReasonFeatureOff)
 	}
+}
+
+func (o *Interactions) hadCoupons(c operators.Context, campaign string) bool {
+	if c.Level() < feature.OffAnswers {
+		return false
+	}
+	deleted := o.DeletedCampaigns.Get(c, campaign)
+	return deleted != nil && deleted.HadCoupons && !deleted.Revived
 }
 
 // requestRedemption passes the use of one of the cluster's own codes on to its coupon. It does so even

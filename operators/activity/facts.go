@@ -143,6 +143,8 @@ func (o *Interactions) recordServiceContact(c operators.Context, e *event.Servic
 		if o.cases.Count(c) >= maxCases && o.cases.Stored(c, e.Case) == nil {
 			return nil // a switchboard's number has no room for another case, and its contact must not fail for that
 		}
+	} else {
+		o.Off.Report(c, policy.SwitchService, "service.contacted")
 	}
 	if msg != nil && e.Case != "" {
 		o.cases.Set(c, e.Case, CaseRef{Time: c.EventTime()})

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -54,11 +55,14 @@ type Interactions struct {
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
 
+	Off policy.OffReporter `opts:"part"`
+
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
 
-	Redeem          operators.Out[event.RedemptionRequested] `name:"redemption.forwarded" since:"feature.Coupons"` // to the coupon
-	CouponCampaigns operators.Broadcast[event.Campaign]      `name:"coupon_campaigns"`
+	Redeem           operators.Out[event.RedemptionRequested]   `name:"redemption.forwarded" since:"feature.Coupons"` // to the coupon
+	CouponCampaigns  operators.Broadcast[event.Campaign]        `name:"coupon_campaigns"`
+	DeletedCampaigns operators.Broadcast[event.DeletedCampaign] `name:"deleted_campaigns"`
 
 	sessions   operators.Table[Sessions]         `name:"sessions" rows:"len(event.ChannelClasses)+1" opts:"inline" erase:"identifier"`
 	cases      operators.Table[CaseRef]          `name:"cases" rows:"maxCases" lifetime:"caseRetention" opts:"inline" erase:"identifier"` // row: the case

@@ -23,7 +23,11 @@ func (o *Interactions) emitRequest(c operators.Context, who []event.Identifier, 
 
 // requestReferral tells the person who has passed a code on whom they have referred.
 func (o *Interactions) requestReferral(c operators.Context, e *event.CodeScanned) {
-	if !policy.Credit(c, o.Policies).Credit.Enabled || !identity.CanStore(e.Customer) || !identity.CanStore(e.Referrer) {
+	if !policy.Credit(c, o.Policies).Credit.Enabled {
+		o.Off.Report(c, policy.SwitchCredit, "code.scanned")
+		return
+	}
+	if !identity.CanStore(e.Customer) || !identity.CanStore(e.Referrer) {
 		return
 	}
 	referrer := identity.AnchorKey(e.Referrer)

@@ -101,9 +101,11 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Dedicated.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.AgentDedicated); return PersonKey(e.Customer, e.Staff) }}
 	o.Dedicated.Since = feature.ServiceRouting
 	o.Requests.Declare(d)
+	o.Off.Declare(d)
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.CouponCampaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
+	o.DeletedCampaigns = operators.Reads[event.DeletedCampaign](d, "deleted_campaigns")
 	o.sessions = operators.Keeps[Sessions](d, "sessions", operators.Inline(), operators.MaxRows(len(event.ChannelClasses)+1), operators.Erase("identifier"))
 	o.cases = operators.Keeps[CaseRef](d, "cases", operators.Inline(), operators.MaxRows(maxCases), operators.Lifetime(caseRetention), operators.Erase("identifier"))
 	o.orders = operators.Keeps[CaseRef](d, "orders", operators.MaxRows(maxCases), operators.Lifetime(orderRetention), operators.Erase("identifier"))

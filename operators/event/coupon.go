@@ -209,6 +209,8 @@ type DeletedCampaign struct {
 	Time    state.Time `v:"time"`    // event time of the deletion
 	Logged  state.Time `v:"logged"`  // its log time
 	Revived bool       `v:"revived"` // a campaign of that name has begun since
+
+	HadCoupons bool `v:"had_coupons"` // it granted coupons until then
 }
 
 // CouponsKept outlasts the oldest event that can still find a coupon valid.

@@ -1387,15 +1387,16 @@ func (x *CouponMoved) Visit(v state.Visitor) {
 
 func (x *DeletedCampaign) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Int(int64(x.Time)).Int(int64(x.Logged)).Bool(x.Revived))
+		e.End(e.Fields(4).Int(int64(x.Time)).Int(int64(x.Logged)).Bool(x.Revived).Bool(x.HadCoupons))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Int((*int64)(&x.Time)).Int((*int64)(&x.Logged)).Bool(&x.Revived)
+		d.Fields(4).Int((*int64)(&x.Time)).Int((*int64)(&x.Logged)).Bool(&x.Revived).Bool(&x.HadCoupons)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19)
+		b.Add(20)
 	} else {
 		v.Time("time", &x.Time)
 		v.Time("logged", &x.Logged)
 		v.Bool("revived", &x.Revived)
+		v.Bool("had_coupons", &x.HadCoupons)
 	}
 }
 

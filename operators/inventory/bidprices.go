@@ -258,6 +258,9 @@ func (o *Operator) takeBidPrices(c operators.Context, e *event.StockValued) erro
 	if c.EventTime() < sheet.Valued {
 		return operators.ErrDuplicate
 	}
+	if !policy.UsesBidPrices(policy.Allocation(c, o.Policies).Allocation) {
+		o.Off.Report(c, policy.SwitchBidPrices, "stock.valued")
+	}
 	sheet.Curves, sheet.Zoning, sheet.Until, sheet.Given, sheet.Valued = curves, nil, e.Until, true, c.EventTime()
 	o.scheduleSolver(c, &sheet, c.LogTime())
 	o.sheets.Put(c, "", &sheet)

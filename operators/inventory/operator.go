@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/inventory/backorder"
 	"anabranch.dev/operators/inventory/notfound"
 	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
 	"anabranch.dev/state"
@@ -77,6 +78,7 @@ type Operator struct {
 
 	// For bid prices.
 	Valued        operators.In[event.StockValued]         `call:"takeBidPrices" topic:"stock" key:"e.SKU" since:"feature.BidPrices"`
+	Off           policy.OffReporter                      `opts:"part"`
 	DemandMap     operators.Broadcast[bidprice.DemandMap] `name:"demand_map"`
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	sheets        operators.Table[bidprice.Sheet]         `name:"bid_prices" rows:"1" lifetime:"sheetKept"`

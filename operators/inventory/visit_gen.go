@@ -92,6 +92,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Valued = operators.On(d, operators.InputType[event.StockValued](), o.takeBidPrices)
 	o.Valued.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockValued); return e.SKU }}
 	o.Valued.Since = feature.BidPrices
+	o.Off.Declare(d)
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.sheets = operators.Keeps[bidprice.Sheet](d, "bid_prices", operators.MaxRows(1), operators.Lifetime(sheetKept))

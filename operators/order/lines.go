@@ -36,7 +36,12 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 		}
 		return lines, given, nil
 	}
-	if err := event.CheckLines(p.Lines, event.MinNamedPrice(lm.c.Level())); err != nil {
+	if p.Kind == kindReturned {
+		err = trade.CheckReturnLines(lm.c.Level(), p.Lines)
+	} else {
+		err = event.CheckLines(p.Lines, event.MinNamedPrice(lm.c.Level()))
+	}
+	if err != nil {
 		return nil, nil, err
 	}
 	lines = make([]Line, 0, len(p.Lines))
@@ -82,8 +87,12 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 // readSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
 func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, bySKU bool) {
 	given = slices.Clone(p.Lines)
-	if (p.Kind == kindReturned || p.Kind == kindCancelled) && trade.HasMinusSign(lm.level, p.Lines) {
+	if p.Kind == kindCancelled && trade.HasMinusSign(lm.level, p.Lines) {
 		given, bySKU = trade.ReadRefund(p.Lines, lm.listSold(), false), true
+	}
+	if p.Kind == kindReturned && trade.HasMinusSign(lm.level, p.Lines) {
+		given, _ = trade.SplitDeductions(p.Lines, lm.listSold())
+		bySKU = true
 	}
 	if p.Kind == kindReturned {
 		hasDropped := money.DropChanceNumbers(lm.level, lm.rows, given)
@@ -92,10 +101,18 @@ func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, bySKU bool) {
 	return given, bySKU
 }
 
+// listDeductions returns the lines of a return that [lineMatcher.readSigns] leaves out, since the order has none for them.
+func (lm *lineMatcher) listDeductions(p *Parked) (deductions []event.Line) {
+	if trade.HasMinusSign(lm.level, p.Lines) {
+		_, deductions = trade.SplitDeductions(p.Lines, lm.listSold())
+	}
+	return deductions
+}
+
 // listSold returns all that an event can name: the lines of the order, and their bundles.
 func (lm *lineMatcher) listSold() (sold []event.Line) {
 	for _, l := range lm.rows.ListLines(nil) {
-		sold = append(sold, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
+		sold = append(sold, event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice})
 		if b := l.Bundle; b != nil {
 			sold = append(sold, event.Line{Line: b.Line, SKU: b.SKU, UnitPrice: b.UnitPrice})
 		}
@@ -108,7 +125,7 @@ func (lm *lineMatcher) listSold() (sold []event.Line) {
 func (lm *lineMatcher) spreadDocument(given []event.Line, p *Parked) ([]event.Line, error) {
 	meant, err := *p, error(nil)
 	meant.Lines, err = lm.spreadLines(given, p.Kind)
-	if err != nil || p.Kind != kindShipped && p.Kind != kindReturned {
+	if err != nil || len(given) == 0 || p.Kind != kindShipped && p.Kind != kindReturned {
 		return meant.Lines, err
 	}
 	content := intake.HashDocument(&meant)

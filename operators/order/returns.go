@@ -37,7 +37,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	if err := cmp.Or(
 		event.CheckName("document", e.Document),
 		event.CheckName("location", e.Location),
-		event.CheckLines(e.Lines, event.MinNamedPrice(c.Level())),
+		trade.CheckReturnLines(c.Level(), e.Lines),
 	); err != nil {
 		return err
 	}
@@ -202,6 +202,9 @@ func (rt *orderReturns) applyReturn(p *Parked) error {
 	if err != nil {
 		return err
 	}
+	if len(lines) == 0 && !rt.rows.HasShipped() {
+		return operators.Rejectf(CodeReturnExceeds, "it has only deductions, and nothing has shipped")
+	}
 	epcs := trade.GroupEPCs(p.Tags)
 	for i := range lines {
 		l := &lines[i]
@@ -227,7 +230,7 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 	if err := trade.CheckMatchedWorth(rt.level, listed); err != nil {
 		return err
 	}
-	refund := money.TakeBack(rt.level, rt.rows, lines, given, p.Currency)
+	refund := money.TakeBack(rt.level, rt.rows, lines, given, rt.matcher.listDeductions(p), p.Currency)
 	goods := trade.ListGoods(refund)
 	spreads := rt.level >= feature.SpreadDiscounts
 	if spreads {

@@ -22,10 +22,14 @@ type Operator struct {
 
 	BeginWalk operators.Out[event.SegmentWalk] `name:"segments.walk" since:"feature.Segments"`
 
+	Unserved operators.In[Unserved]    `name:"event.unserved" call:"answerUnserved" since:"feature.OffAnswers"`
+	Off      operators.Out[FeatureOff] `name:"feature.off" topic:"alerts" since:"feature.OffAnswers"`
+
 	history     operators.Table[event.Policy] `name:"history" rows:"KeptVersions+1"` // row: version, 12 digits
 	newest      operators.Table[Newest]       `name:"newest" rows:"1"`
 	shadows     operators.Table[Shadow]       `name:"shadows" rows:"1"`
 	differences operators.Table[Difference]   `name:"differences" rows:"KeptDifferences"` // row: number, modulo what is kept
+	offQuotas   operators.Table[OffQuota]     `name:"off_quotas" lifetime:"state.Day"`    // row: the type of event
 
 	policyQuery operators.Query[Question, Answer]                `name:"policy" call:"queryPolicy" route:"/v1/policies/{name}" help:"The policy in force"`
 	offQuery    operators.Query[operators.NoQuestion, OffAnswer] `name:"off" call:"queryOff"`

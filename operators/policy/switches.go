@@ -5,6 +5,16 @@ import (
 	"anabranch.dev/state"
 )
 
+// Names of the switches that a [FeatureOff] can name. It stores their WhileOff and their command, so other words
+// need a feature level.
+const (
+	SwitchCoupons   = "coupons"
+	SwitchCredit    = "credit"
+	SwitchService   = "service"
+	SwitchBidPrices = "bid-prices"
+	SwitchProposals = "proposals"
+)
+
 // Switches lists every feature that can be off. The API's answers, the reports, the cluster's status and the command
 // "policy enable" all follow it. It must not be modified.
 var Switches = []Switch{
@@ -20,7 +30,7 @@ var Switches = []Switch{
 		Paths:    []string{"/v1/orders?at_risk"},
 	},
 	{
-		Name: "coupons", Policy: NameCoupons, Field: "enabled",
+		Name: SwitchCoupons, Policy: NameCoupons, Field: "enabled",
 		WhileOff: "no coupon is granted",
 		IsOn:     func(p *event.Policy) bool { return p.Coupons.Enabled },
 		Paths:    []string{"/v1/campaigns", "/v1/campaigns/{campaign}", "/v1/coupons/{coupon}"},
@@ -30,7 +40,7 @@ var Switches = []Switch{
 		},
 	},
 	{
-		Name: "credit", Policy: NameCredit, Field: "enabled",
+		Name: SwitchCredit, Policy: NameCredit, Field: "enabled",
 		WhileOff: "sales and referrals are credited to nobody",
 		IsOn:     func(p *event.Policy) bool { return p.Credit.Enabled },
 		Paths:    []string{"/v1/credits", "/v1/credits/{sale}", "/v1/accounts/{account}", "/v1/staff/{id}"},
@@ -40,7 +50,7 @@ var Switches = []Switch{
 		},
 	},
 	{
-		Name: "service", Policy: NameService, Field: "enabled",
+		Name: SwitchService, Policy: NameService, Field: "enabled",
 		WhileOff: "contacts are not routed to agents",
 		IsOn:     func(p *event.Policy) bool { return p.Service.Enabled },
 		Paths:    []string{"/v1/service", "/v1/agents/{id}", "/v1/contacts"},
@@ -66,7 +76,7 @@ var Switches = []Switch{
 		IsOn:     func(p *event.Policy) bool { return len(p.Segments.Declared) > 0 },
 	},
 	{
-		Name: "bid-prices", Policy: NameAllocation, Field: "bid_prices.enabled",
+		Name: SwitchBidPrices, Policy: NameAllocation, Field: "bid_prices.enabled",
 		WhileOff: "bid prices steer no order",
 		IsOn:     func(p *event.Policy) bool { return UsesBidPrices(p.Allocation) },
 		Paths:    []string{"/v1/bids/{sku}"},
@@ -78,7 +88,7 @@ var Switches = []Switch{
 		IsOn:     func(p *event.Policy) bool { return p.Allocation.OnlineDemand },
 	},
 	{
-		Name: "proposals", Policy: NameStock, Field: "proposals.enabled",
+		Name: SwitchProposals, Policy: NameStock, Field: "proposals.enabled",
 		WhileOff: "no stock proposals are made",
 		IsOn:     func(p *event.Policy) bool { return p.Stock.Proposals.Enabled },
 		Paths:    []string{"/v1/proposals", "/v1/worklists/{location}"},

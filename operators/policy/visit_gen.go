@@ -14,18 +14,30 @@ import (
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.BeginWalk = operators.Emits[event.SegmentWalk](d, "segments.walk")
 	o.BeginWalk.Since = feature.Segments
+	o.Off = operators.Emits[FeatureOff](d, "feature.off")
+	o.Off.Sink = &operators.Sink{Topic: "alerts"}
+	o.Off.Since = feature.OffAnswers
 	o.Published = operators.On(d, operators.InputType[event.PolicyPublished](), o.publishPolicy)
 	o.Published.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.PolicyPublished); return e.Name }}
 	o.Compared = operators.On(d, "shadow.compared", o.recordComparison)
 	o.Policies = operators.Publishes[event.Policy](d, "policies")
 	o.InForce = operators.Reads[event.Policy](d, "policies")
+	o.Unserved = operators.On(d, "event.unserved", o.answerUnserved)
+	o.Unserved.Since = feature.OffAnswers
 	o.history = operators.Keeps[event.Policy](d, "history", operators.MaxRows(KeptVersions+1))
 	o.newest = operators.Keeps[Newest](d, "newest", operators.MaxRows(1))
 	o.shadows = operators.Keeps[Shadow](d, "shadows", operators.MaxRows(1))
 	o.differences = operators.Keeps[Difference](d, "differences", operators.MaxRows(KeptDifferences))
+	o.offQuotas = operators.Keeps[OffQuota](d, "off_quotas", operators.Lifetime(state.Day))
 	o.policyQuery = operators.Answers(d, "policy", o.queryPolicy)
 	o.policyQuery.Lookup = &operators.Lookup{Route: "/v1/policies/{name}", Help: "The policy in force"}
 	o.offQuery = operators.Answers(d, "off", o.queryOff)
+}
+
+// Declare implements [operators.Operator].
+func (o *OffReporter) Declare(d *operators.Declaration) {
+	o.Unserved = operators.Emits[Unserved](d, "event.unserved")
+	o.Unserved.Since = feature.OffAnswers
 }
 
 func (x *Newest) Visit(v state.Visitor) {
@@ -150,5 +162,47 @@ func (x *OffAnswer) Visit(v state.Visitor) {
 		b.Add(5).AddStrings(x.Names)
 	} else {
 		state.VisitStrings(v, "names", &x.Names)
+	}
+}
+
+func (x *Unserved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Feature).String(x.EventType))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Feature).String(&x.EventType)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Feature) + len(x.EventType))
+	} else {
+		v.String("feature", &x.Feature)
+		v.String("event_type", &x.EventType)
+	}
+}
+
+func (x *FeatureOff) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Feature).String(x.EventType).String(x.Effect).String(x.Command).Int(int64(x.QuietUntil)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Feature).String(&x.EventType).String(&x.Effect).String(&x.Command).Int((*int64)(&x.QuietUntil))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Feature) + len(x.EventType) + len(x.Effect) + len(x.Command))
+	} else {
+		v.String("feature", &x.Feature)
+		v.String("event_type", &x.EventType)
+		v.String("effect", &x.Effect)
+		v.String("command", &x.Command)
+		v.Time("quiet_until", &x.QuietUntil)
+	}
+}
+
+func (x *OffQuota) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Used).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Used).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("used", &x.Used)
+		v.Time("until", &x.Until)
 	}
 }

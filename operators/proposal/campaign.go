@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -16,8 +17,10 @@ type Campaigns struct {
 	Review    operators.Out[event.ReviewRequested]  `name:"review.requested"` // key SKU
 	Campaigns operators.Publication[event.Campaign] `name:"campaigns"`        // row: the key
 	Products  operators.Broadcast[event.Product]    `name:"products"`
+	Policies  operators.Broadcast[event.Policy]     `name:"policies"`
 
-	Coupons CouponCampaigns `opts:"part"`
+	Coupons CouponCampaigns    `opts:"part"`
+	Off     policy.OffReporter `opts:"part"`
 
 	versions  operators.Table[CampaignVersion] `name:"versions" rows:"1"`
 	walkTimer operators.Timer                  `name:"walk" call:"requestReviews"`
@@ -57,6 +60,9 @@ func (o *Campaigns) updateCampaign(c operators.Context, e *event.Campaign) error
 	}
 	o.versions.Set(c, "", CampaignVersion{Time: c.EventTime(), Brands: e.Brands})
 	o.Coupons.publishCampaign(c, e)
+	if !e.Deleted && e.Coupons && !policy.Coupons(c, o.Policies).Coupons.Enabled {
+		o.Off.Report(c, policy.SwitchCoupons, "campaign")
+	}
 	if e.Deleted || e.Until <= c.LogTime() { // without an end there is no time left to compare with
 		return o.withdrawCampaign(c, "")
 	}

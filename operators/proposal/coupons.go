@@ -108,7 +108,7 @@ func (p *CouponCampaigns) publishDeletion(c operators.Context, e *event.Campaign
 	wasDeleted := before != nil && !before.Revived
 	switch {
 	case e.Deleted && !wasDeleted:
-		p.Deleted.Publish(c, e.Campaign, event.DeletedCampaign{Time: min(c.EventTime(), c.LogTime()), Logged: c.LogTime()})
+		p.Deleted.Publish(c, e.Campaign, event.DeletedCampaign{Time: min(c.EventTime(), c.LogTime()), Logged: c.LogTime(), HadCoupons: p.published.Count(c) > 0})
 		p.forgetTimer.Set(c, "", c.LogTime()+event.CouponsKept)
 	case !e.Deleted && wasDeleted:
 		p.Deleted.Publish(c, e.Campaign, event.DeletedCampaign{Time: before.Time, Logged: before.Logged, Revived: true})

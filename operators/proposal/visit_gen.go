@@ -19,7 +19,9 @@ func (o *Campaigns) Declare(d *operators.Declaration) {
 	o.Described.Since = feature.Proposals
 	o.Campaigns = operators.Publishes[event.Campaign](d, "campaigns")
 	o.Products = operators.Reads[event.Product](d, "products")
+	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Coupons.Declare(d)
+	o.Off.Declare(d)
 	o.versions = operators.Keeps[CampaignVersion](d, "versions", operators.MaxRows(1))
 	o.walkTimer = operators.OnTimer(d, "walk", operators.LogClock, o.requestReviews)
 	o.endTimer = operators.OnTimer(d, "end", operators.LogClock, o.withdrawCampaign)

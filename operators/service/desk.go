@@ -23,6 +23,7 @@ type Desk struct {
 	Led       operators.In[event.SaleLed]     `name:"sale.led" call:"countSale" since:"feature.ServiceRouting"`
 
 	Routed operators.Out[Routed] `name:"contact.routed"` // to the contact
+	Off    policy.OffReporter    `opts:"part"`
 
 	Policies operators.Broadcast[event.Policy] `name:"policies"`
 
@@ -151,6 +152,9 @@ func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
 		return nil
 	}
 	tx := o.beginTxn(c)
+	if !tx.policy.Service.Enabled {
+		o.Off.Report(c, policy.SwitchService, "agent.status")
+	}
 	tx.unindexAgent(&a)
 	a.Staff, a.Available, a.Suspended, a.Skills, a.Reason, a.Updated = e.Staff, e.Available, e.Suspended, skills, e.Reason, c.EventTime()
 	a.Capacity = cmp.Or(e.Capacity, tx.policy.Service.Capacity)

@@ -49,6 +49,7 @@ func (o *Desk) Declare(d *operators.Declaration) {
 	o.Released.Since = feature.ServiceRouting
 	o.Led = operators.On(d, "sale.led", o.countSale)
 	o.Led.Since = feature.ServiceRouting
+	o.Off.Declare(d)
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Overview = operators.Answers(d, "service", o.queryOverview)
 	o.Overview.Lookup = &operators.Lookup{Route: "/v1/service", Help: "The supervisor's view of queues and agents", Key: event.DeskKey}

@@ -3,8 +3,10 @@ package worklist
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -68,17 +70,22 @@ func (o *Operator) answerProposals(c operators.Context, e *event.ProposalAnswere
 	if err := checkAnswer(e); err != nil {
 		return err
 	}
+	var hint operators.Public // a refusal undoes the report, so its dead letter must say the same
+	if c.Level() >= feature.OffAnswers && !policy.Stock(c, o.Policies).Stock.Proposals.Enabled {
+		o.Off.Report(c, policy.SwitchProposals, "proposal.answered")
+		hint = "; proposals are switched off: run 'anabranch policy enable proposals'"
+	}
 	tx := o.beginTxn(c)
 	var subjects []string
 	for _, sku := range tx.listAnsweredSKUs(e) {
 		subject := formatSubject(e.Kind, e.From, sku, event.NormaliseQuery(e.Query))
 		if !o.hasProposal(c, subject) {
-			return operators.Rejectf(CodeUnknown, "%s has no such proposal of kind %s for %q; it may have ended", e.Location, e.Kind, sku)
+			return operators.Rejectf(CodeUnknown, "%s has no such proposal of kind %s for %q; it may have ended%s", e.Location, e.Kind, sku, hint)
 		}
 		subjects = append(subjects, subject)
 	}
 	if len(subjects) == 0 {
-		return operators.Rejectf(CodeUnknown, "%s has no open bundle from %s", e.Location, e.From)
+		return operators.Rejectf(CodeUnknown, "%s has no open bundle from %s%s", e.Location, e.From, hint)
 	}
 	tx.answerSubjects(c, e, subjects...)
 	return nil

@@ -21,6 +21,7 @@ type Operator struct {
 	Suggested  operators.Out[Worklist] `name:"worklist.suggested" topic:"alerts" since:"feature.Worklists"`
 	MarkSKU    operators.Out[Entry]    `name:"proposal.marked" since:"feature.Worklists"` // key SKU
 	MarkSearch operators.Out[Entry]    `name:"search.marked" since:"feature.Worklists"`   // to the store's catchment
+	Off        policy.OffReporter      `opts:"part"`
 
 	Locations     operators.Broadcast[event.Location]     `name:"locations"`
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`

@@ -26,6 +26,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Answered.Since = feature.Worklists
 	o.AlertAnswered = operators.On(d, "replenishment.answered", o.followAlertAnswer)
 	o.AlertAnswered.Since = feature.Worklists
+	o.Off.Declare(d)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.Policies = operators.Reads[event.Policy](d, "policies")

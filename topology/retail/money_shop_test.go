@@ -68,7 +68,10 @@ func (s *moneyShop) tellStep(step string) string {
 		if !isCounted {
 			quantity = "1"
 		}
-		fmt.Fprintf(&lines, "\nline=%s sku=%s quantity=%s", number, sku, quantity)
+		fmt.Fprintf(&lines, "\nline=%s quantity=%s", number, quantity)
+		if sku != "" {
+			lines.WriteString(" sku=" + sku)
+		}
 		if isPriced {
 			lines.WriteString(" unit_price=" + price)
 		}

@@ -81,10 +81,32 @@ func TestReturnFindsTheSameLinesInOrdersAndReceipts(t *testing.T) {
 		twoPromos + "return bag promo promo":                              {160, 60},
 		"buy" + halfOff + "; return bag promo@-10 promo@-5":               {100, 85},
 		"buy" + halfOff + "; return bag promo@20":                         {100, 80},
+
+		// A return may deduct what its purchase has no line for.
+		"buy bag@100 coat@50; return bag restock@-5":                {150, 95},
+		"buy bag@100 coat@50; return restock@-5 bag; return coat":   {150, 145},
+		"buy bag@100 coat@50; return bag@-100 restock@-5 wrap*2@-1": {150, 93},
+		"buy bag@100 coat@50; return bag @-5":                       {150, 95},
+		"buy bag*2@100; return bag bag@-5; return bag":              {200, 195},
+		"buy set@90; return set restock@-5":                         {90, 85},
+		"buy" + halfOff + "; return bag @-50; return coat":          {100, 100},
+		"buy" + halfOff + "; return voucher@-50; return bag":        {100, 50},
+		"buy" + halfOff + "; return bag coat promo restock@-5":      {100, 95},
 	} {
 		for _, isOrder := range []bool{true, false} {
 			tellSteps(t, isOrder, steps).wantSums(steps, expectSums(want.sold*state.One, want.returned*state.One))
 		}
+	}
+}
+
+func TestReturnWithADeductionMovesItsGoodsOnce(t *testing.T) {
+	for _, isOrder := range []bool{true, false} {
+		s := tellSteps(t, isOrder, "buy bag*3@100; kiosk bag restock@-5")
+		s.documents-- // another system reports the same return
+		s.tellStep("kiosk 7:bag 8:restock@-5")
+		s.wantOnHand("bag", "kiosk", 1)
+		s.wantOnHand("restock", "kiosk", 0)
+		s.wantSums("a repeat", expectSums(300*state.One, 95*state.One))
 	}
 }
 
@@ -233,6 +255,8 @@ func TestCreditNoteWithoutTheLinesOfItsReceipt(t *testing.T) {
 	s.tellStep("return promo@-10")
 	s.wantOnHand("hat", "S1", 1)
 	s.wantOnHand("promo", "S1", 0)
+	s.tellStep("return coat@-100 @-5")
+	s.wantSums("a discount without an SKU", moneySums{"returned": 175 * state.One})
 
 	s = tellSteps(t, false, "buy bag@100")
 	s.passDays(29) // only the time of the receipt is left

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 )
 
 // staffLines words the records about service, coupons, credit, segments and scores. It never shows a coupon's code.
@@ -51,6 +52,9 @@ var staffLines = map[string]lineFormat{
 	}),
 	"points.booked": describeAs(func(r *event.PointsBooked) (string, string) {
 		return "points", fmt.Sprintf("%+d for %s: %s", r.Points, r.Kind, r.Because)
+	}),
+	"feature.off": describeAs(func(r *policy.FeatureOff) (string, string) {
+		return "off", fmt.Sprintf("%s: %s; run: %s", r.EventType, r.Effect, r.Command)
 	}),
 	"execution.alert": describeAs(func(r *event.ExecutionAlert) (string, string) {
 		return "low score", fmt.Sprintf("execution is %s, below %s; its weakest term is %s", roundDecimal(r.Score), roundDecimal(r.Bar), r.Weakest)

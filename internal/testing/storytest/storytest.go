@@ -93,6 +93,7 @@ func NewSuite(plan *topology.Plan, groups int) *operatortest.Suite {
 			"execution.alert":     {"location", "score", "bar", "weakest"},
 			"credit.booked":       {"sale", "reason", "amount", "online", "offline", "entries.account", "entries.role", "entries.amount"},
 			"points.booked":       {"staff", "kind", "points", "day", "sale", "because"},
+			"feature.off":         {"feature", "event_type"},
 			"coupon.granted":      {"customer", "campaign", "brand"},
 			"coupon.refused":      {"reason", "customer", "campaign"},
 			"coupon.flagged":      {"customer", "campaign"},

@@ -13,15 +13,15 @@ import (
 )
 
 // TakeBack notes units of an order's lines as returned, and says what is paid back for each. given has the
-// return's version of each line, with a price of 0 if it states none.
-func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, currency string) []trade.RefundLine {
+// return's version of each line, with a price of 0 if it states none. What is kept for its deductions follows those lines.
+func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given, deductions []event.Line, currency string) []trade.RefundLine {
 	isPriced := cmp.Or(currency, rows.Head.Currency) == rows.Head.Currency // prices in another currency are not used
 	var goods []trade.RefundLine
 	var unrefunded state.Decimal
 	if level < feature.SpreadDiscounts {
 		goods, unrefunded = priceLegacyRefund(lines, given, isPriced)
 	} else {
-		goods, unrefunded = priceRefund(Load(level, rows), rows, lines, given, isPriced)
+		goods, unrefunded = priceRefund(Load(level, rows), rows, lines, given, deductions, isPriced)
 	}
 	for i, l := range lines {
 		l.Returned += countTaken(&l, &given[i])
@@ -45,7 +45,7 @@ func newGoodsLine(l *orderrow.Line, given event.Line) trade.GoodsLine {
 }
 
 // priceRefund also returns by how much less than the ordered prices the credit falls. s is nil without a discount.
-func priceRefund(s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, isPriced bool) (_ []trade.RefundLine, unrefunded state.Decimal) {
+func priceRefund(s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given, deductions []event.Line, isPriced bool) (_ []trade.RefundLine, unrefunded state.Decimal) {
 	back := make([]trade.RefundLine, len(lines))
 	for i, g := range given {
 		l := &lines[i]
@@ -57,6 +57,12 @@ func priceRefund(s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given []
 			back[i].Amount, back[i].IsPriced = 0, false
 		}
 		unrefunded += event.Amount(l.UnitPrice, l.Returned+countTaken(l, &g), l.Decimals) - event.Amount(l.UnitPrice, l.Returned, l.Decimals)
+	}
+	for _, d := range deductions {
+		if isPriced {
+			// A line's number is in the id of its fact, so it must be none of the order's.
+			back = append(back, trade.RefundLine{GoodsLine: trade.GoodsLine{Line: -d.Line, SKU: d.SKU, Amount: event.LineAmount(&d), WithoutStock: true}})
+		}
 	}
 	if s != nil && !planted.Is("money: a refund ignores the discount") {
 		unrefunded -= s.payBack(back)

@@ -17,6 +17,19 @@ func HasMinusSign(level uint8, lines []event.Line) bool {
 	return level >= feature.SignedRefunds && slices.ContainsFunc(lines, func(l event.Line) bool { return l.UnitPrice < 0 })
 }
 
+// CheckReturnLines is [event.CheckLines] for a return. As on a receipt, a discount needs no SKU.
+func CheckReturnLines(level uint8, lines []event.Line) error {
+	if HasMinusSign(level, lines) {
+		lines = slices.Clone(lines)
+		for i, l := range lines {
+			if l.SKU == "" && l.UnitPrice < 0 {
+				lines[i].SKU = "discount"
+			}
+		}
+	}
+	return event.CheckLines(lines, event.MinNamedPrice(level))
+}
+
 // soldSKU is what a sale has under one SKU. A discount may have that of the goods which it is for.
 type soldSKU struct {
 	hasGoods bool
@@ -24,7 +37,7 @@ type soldSKU struct {
 }
 
 // ReadRefund returns a copy of a return or cancellation, corrected by the lines that were sold. With ownDiscounts, it may
-// state discounts that the sale has under another SKU or not at all, as a return against a receipt may.
+// state discounts that the sale has under another SKU or not at all, as a return may.
 func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
 	skus, prices := indexSold(sold)
 	hasDiscount := slices.ContainsFunc(sold, func(l event.Line) bool { return l.Quantity > 0 && l.UnitPrice < 0 })
@@ -101,7 +114,7 @@ func indexPaidBack(lines []event.Line) map[string]state.Decimal {
 }
 
 // ReadLoneRefund is [ReadRefund] for a return whose sale is not known. No discount is worth more than its goods,
-// so a return that adds up to less than nothing has all its signs reversed.
+// so a return that adds up to less than nothing has all its signs reversed. A line without an SKU is always a discount.
 func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 	if !HasMinusSign(level, lines) {
 		return lines
@@ -109,6 +122,9 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 	paidBack := indexPaidBack(lines)
 	var sum state.Decimal
 	for _, l := range lines {
+		if l.SKU == "" {
+			continue
+		}
 		if price, isPaidBack := paidBack[l.SKU]; !isPaidBack || price != 0 { // goods without a price may be worth any discount
 			sum += event.LineAmount(&l)
 		}
@@ -118,7 +134,9 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 	}
 	lines = slices.Clone(lines)
 	for i := range lines {
-		lines[i].UnitPrice = -lines[i].UnitPrice
+		if lines[i].SKU != "" {
+			lines[i].UnitPrice = -lines[i].UnitPrice
+		}
 	}
 	return lines
 }
@@ -152,4 +170,18 @@ func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted
 		}
 	}
 	return &read
+}
+
+// SplitDeductions reads an order's return as a receipt would. Its deductions are the discounts under an SKU that has
+// none in the order, such as a charge for restocking. Only the other lines can be found there.
+func SplitDeductions(lines, sold []event.Line) (others, deductions []event.Line) {
+	skus, _ := indexSold(sold)
+	for _, l := range ReadRefund(lines, sold, true) {
+		if l.UnitPrice < 0 && skus[l.SKU].discount.UnitPrice == 0 {
+			deductions = append(deductions, l)
+		} else {
+			others = append(others, l)
+		}
+	}
+	return others, deductions
 }

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/service"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 // Stored names of the stages.
@@ -32,6 +33,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.desk = topology.Attach(b, StageDesk, &service.Desk{})
 
 	f.connectContacts(b, people)
+	masterdata.ConnectOff(b, f.desk.Off)
 }
 
 // connectContacts connects service contacts with their customers and with the desk.

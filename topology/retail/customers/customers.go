@@ -80,6 +80,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.connectCounts(b, orders)
 	f.connectActions(b, orders)
 	f.connectScores(b, orders)
+	masterdata.ConnectOff(b, f.Interactions.Off)
 }
 
 // ListRequests returns the ports that pass on what a person asks for. The feature that answers a kind of

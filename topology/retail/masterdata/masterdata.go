@@ -26,3 +26,9 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.Reference = topology.Attach(b, StageReference, &reference.Operator{})
 	f.Policy = topology.Attach(b, StagePolicy, &policy.Operator{})
 }
+
+// ConnectOff lets a stage have the events answered that it gets for a feature which is off.
+func ConnectOff(b *topology.Builder, from policy.OffReporter) {
+	master := topology.Include(b, &Feature{})
+	topology.Connect(b, from.Unserved, master.Policy.Unserved, topology.Aside())
+}

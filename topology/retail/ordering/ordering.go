@@ -74,6 +74,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.connectSearch(b)
 	f.connectScores(b)
 	f.connectGates(b, master)
+	masterdata.ConnectOff(b, f.Inventory.Off)
 }
 
 // connectOrders leads sales, returns and decisions to stock, and to what is learned from them.

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/worklist"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/masterdata"
 	"anabranch.dev/topology/retail/ordering"
 )
 
@@ -48,6 +49,8 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.connectReviews(b, orders)
 	f.connectDemand(b, orders, people)
 	f.connectWorklists(b, people)
+	masterdata.ConnectOff(b, f.campaign.Off)
+	masterdata.ConnectOff(b, f.worklist.Off)
 }
 
 // connectReviews connects the periodic review of each SKU.
