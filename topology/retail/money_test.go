@@ -106,7 +106,7 @@ func TestReturnWithADeductionMovesItsGoodsOnce(t *testing.T) {
 		s.tellStep("kiosk 7:bag 8:restock@-5")
 		s.wantOnHand("bag", "kiosk", 1)
 		s.wantOnHand("restock", "kiosk", 0)
-		s.wantSums("a repeat", expectSums(300*state.One, 95*state.One))
+		s.wantSums("a repeat", moneySums{"returned": 95 * state.One, "credit of sales": 205 * state.One})
 	}
 }
 
