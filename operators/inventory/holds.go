@@ -375,6 +375,9 @@ func (o *Operator) settleHold(c operators.Context, e *event.HoldSettled) error {
 // mergeParts sums a line's parts at one place, which differ only until pools are resolved. A line's
 // parts must be adjacent.
 func mergeParts(parts []event.HoldPart) []event.HoldPart {
+	if len(parts) == 1 {
+		return parts
+	}
 	list := make([]event.HoldPart, 0, len(parts))
 next:
 	for _, p := range parts {

@@ -301,8 +301,10 @@ func (d *decision) emitRecord(e *event.AllocationDecided) string {
 // finishAttempt clears the attempt's rows, then requests backorders and resumes parked events. What it has reserved
 // expires at one time, and is first due at another.
 func (d *decision) finishAttempt(expires, due state.Time) {
-	d.orderTimer.Clear(d.c, timerOrder)
-	d.stepTimer.Clear(d.c, timerStep)
+	if d.shared.first == nil || d.head.Round > 1 || d.rows.Search != nil { // the first round of a first call has set neither
+		d.orderTimer.Clear(d.c, timerOrder)
+		d.stepTimer.Clear(d.c, timerStep)
+	}
 	if d.head.Extras != nil {
 		d.finishExtras()
 	}

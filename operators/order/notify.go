@@ -150,9 +150,12 @@ func (nt *notifier) notifyLost(lost []event.Line) {
 
 // notifyCustomer reports changed lines to the customer's history, now or in the next call.
 func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line) error {
+	if !nt.head.Known {
+		return nil
+	}
 	rest := *p
 	rest.Kind, rest.Lines = kindNotice+kind, changed
-	if len(changed) <= maxInlineNotices || !nt.head.Known {
+	if len(changed) <= maxInlineNotices {
 		nt.emitFacts(&rest)
 		return nil
 	}

@@ -30,6 +30,9 @@ type reporter struct {
 	Sampled       operators.Out[event.OrderSampled]
 	buyerKeys     operators.Table[BuyerKey]
 	deliveries    operators.Table[Deliveries]
+
+	// Memory that calls reuse.
+	sales event.StatisticSlabs
 }
 
 // Shipper is a place that has shipped some of the order, or handed it over. Lines forget that once they have left.

@@ -38,7 +38,10 @@ type releaser struct {
 	expiryTimer     operators.Timer
 
 	// Memory that calls reuse.
-	heldParts operators.Slab[event.HoldPart]
+	heldParts     operators.Slab[event.HoldPart]
+	keptParts     operators.Slab[ReservedPart]
+	places        operators.Slab[event.Part]
+	releasedLines operators.Slab[event.ReleasedLine]
 }
 
 // releaseBatch collects the reserved parts that one event releases or settles, so that each claim and
@@ -77,7 +80,7 @@ func (rl *releaser) newReleaseBatch() *releaseBatch {
 func (u *releaseBatch) takeParts(l *Line, units int64, newest bool, fn func(p *ReservedPart) bool) int64 {
 	before := units
 	u.taken = u.taken[:0]
-	parts := slices.Clone(l.Parts)
+	parts := append(u.keptParts.Make(len(l.Parts))[:0], l.Parts...)
 	for k := range parts {
 		i := k
 		if newest {
@@ -112,7 +115,7 @@ func (u *releaseBatch) recordPart(l *Line, p *ReservedPart, n int64) {
 		t.lines[last].Parts = append(t.lines[last].Parts, part)
 		return
 	}
-	t.lines = append(t.lines, event.ReleasedLine{Line: l.Line, SKU: l.SKU, Parts: []event.Part{part}})
+	t.lines = append(t.lines, event.ReleasedLine{Line: l.Line, SKU: l.SKU, Parts: append(u.places.Make(1)[:0], part)})
 }
 
 func (u *releaseBatch) claimOf(key claimKey) *claimParts {
@@ -141,7 +144,7 @@ func (u *releaseBatch) attemptOf(attempt int64) *attemptLines {
 			return &u.attempts[i]
 		}
 	}
-	u.attempts = append(u.attempts, attemptLines{attempt: attempt})
+	u.attempts = append(u.attempts, attemptLines{attempt, u.releasedLines.Make(1)[:0]})
 	return &u.attempts[len(u.attempts)-1]
 }
 
@@ -295,6 +298,14 @@ func (rl *releaser) setExpiry(at state.Time) {
 
 // listChanged returns the batch's parts by line.
 func (u *releaseBatch) listChanged() (lines []event.ChangedLine) {
+	switch {
+	case len(u.claims) == 0:
+		return nil
+	case len(u.claims) == 1 && len(u.claims[0].parts) == 1: // most parcels, which have nothing to join or sort
+		p := &u.claims[0].parts[0]
+		parts := append(u.places.Make(1)[:0], event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
+		return []event.ChangedLine{{Line: p.Line, SKU: u.claims[0].sku, Quantity: p.Quantity, Parts: parts}}
+	}
 	positions := map[int64]int{}
 	for _, k := range u.claims {
 		for _, p := range k.parts {

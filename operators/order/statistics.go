@@ -56,7 +56,7 @@ func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, line
 
 func (rp *reporter) countSales(at state.Time, location string, items ...event.StatisticItem) {
 	s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: rp.head.Location, Channel: rp.head.Channel, Currency: rp.head.Currency}
-	s.EmitItems(rp.c, rp.Statistics, at, items...)
+	rp.sales.EmitItems(rp.c, rp.Statistics, &s, at, append(rp.sales.Items.Make(len(items))[:0], items...))
 }
 
 // reportDemand tells the destination's catchment of an online order, served or not.

@@ -246,7 +246,7 @@ func (w *Orders) takeStep(o *shopOrder) {
 	case n < 19:
 		w.sendAbout(o, pick(w.rand, []string{"order.picking", "order.ready"}), &event.OrderProgress{Order: e.Order, Location: location})
 	default:
-		w.sendAbout(o, "order.rejected", &event.OrderRejected{Order: e.Order, Document: w.newDocument(), Location: location, Reason: "not found"})
+		w.sendAbout(o, "order.rejected", &event.OrderRejected{Order: e.Order, Document: w.newDocument(), Location: location, Reason: "not_found"})
 	}
 }
 

@@ -123,6 +123,10 @@ func (p *Planner) planLatest(r operators.Reader, c *calendar, t *Task) lastChanc
 	grace := min(p.Policy.Grace, last.open/8)
 	last.due = c.addOpenTime(t.Since, last.open-last.lead-grace, last.end)
 
+	if t.Step == StepCollect { // no other place needs time, so the customer has all but the grace
+		last.due = max(last.due, c.addOpenTime(t.Since, last.open-grace, last.end))
+	}
+
 	// The decision's own date holds for a place that is at work on the order, and wherever no other could do better.
 	isRushed := last.open > 0 && last.open < p.Policy.Grace
 	if t.Planned > last.due && (t.IsAccepted || t.Step == StepReady || isRushed) {

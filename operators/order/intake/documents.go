@@ -22,7 +22,8 @@ func (dl *DocumentLog) AdmitDocument(c operators.Context, p *Parked) error {
 		dl.recordClosing(c, p)
 		return nil
 	}
-	row, used := dl.FindDocument(c, DocumentRow(p.Kind, p.Document), p)
+	content := HashDocument(p)
+	row, used := dl.findHashed(c, DocumentRow(p.Kind, p.Document), p, content)
 	if used {
 		corrects := dl.Parking.DropCorrected(c, p)
 		used = !corrects
@@ -34,7 +35,7 @@ func (dl *DocumentLog) AdmitDocument(c operators.Context, p *Parked) error {
 		p.Document += "#" + operators.RowNumber(uint64(p.Time))
 		p.Renewed = true
 	}
-	dl.RecordDocument(c, row, p)
+	dl.recordHashed(c, row, p, content)
 	return nil
 }
 
@@ -42,11 +43,14 @@ func (dl *DocumentLog) AdmitDocument(c operators.Context, p *Parked) error {
 // key of its document number. From feature.DocumentContent on, an event with a known number and other
 // content is new. Its number then gets a suffix, because SKUs and customers count each number once.
 func (dl *DocumentLog) FindDocument(c operators.Context, row string, p *Parked) (string, bool) {
+	return dl.findHashed(c, row, p, HashDocument(p))
+}
+
+func (dl *DocumentLog) findHashed(c operators.Context, row string, p *Parked, content uint64) (string, bool) {
 	first, used := dl.Rows.Get(c, row)
 	if c.Level() < feature.DocumentContent {
 		return row, used
 	}
-	content := HashDocument(p)
 	suffix := "#" + operators.RowNumber(content)
 	repeated := dl.Rows.Stored(c, row+suffix) != nil || used && dl.isSameParcel(c, row, p, content)
 	if !repeated && (first.Content == 0 || first.Content == content || dl.Parking.isCorrection(c, p)) {
@@ -58,9 +62,13 @@ func (dl *DocumentLog) FindDocument(c operators.Context, row string, p *Parked) 
 
 // RecordDocument stores an event under the row that was found for it.
 func (dl *DocumentLog) RecordDocument(c operators.Context, row string, p *Parked) {
+	dl.recordHashed(c, row, p, HashDocument(p))
+}
+
+func (dl *DocumentLog) recordHashed(c operators.Context, row string, p *Parked, content uint64) {
 	d := trade.Document{Time: c.EventTime()}
 	if c.Level() >= feature.DocumentContent {
-		d.Content = HashDocument(p)
+		d.Content = content
 	}
 	dl.Rows.Set(c, row, d)
 	if p.Kind == KindCancelled && c.Level() >= feature.SteppedScans {

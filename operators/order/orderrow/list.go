@@ -37,6 +37,9 @@ func (k itemKey) isBefore(other itemKey) bool {
 
 // search returns the position in items at which a key is or would be.
 func (l *list[R]) search(k itemKey) (at int, found bool) {
+	if len(l.items) == 1 && l.keyOf(&l.items[0]) == k {
+		return 0, true
+	}
 	// Items are mostly used in order, so the first two looks are where the last search ended, and next to that.
 	for end, mid, looks := len(l.items), min(l.last, len(l.items)-1), 1; at < end; looks++ {
 		switch other := l.keyOf(&l.items[mid]); {

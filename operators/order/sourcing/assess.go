@@ -64,7 +64,8 @@ type assessor struct {
 	services     []*event.DeliveryService
 	store        *event.Location // of a pickup that may be shipped there, or nil
 	minded       traits
-	anyRanked    bool // some place so far has another rank than the usual
+	soon         state.Time // see [assessor.findSoon]
+	anyRanked    bool       // some place so far has another rank than the usual
 }
 
 // prepare works out what is the same for all places.
@@ -88,7 +89,7 @@ func (a *assessor) prepare(wanted int64) {
 
 	d := a.Destination // it may be only a region
 	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
-	a.hasPosition, a.minded = false, a.listMinded()
+	a.hasPosition, a.minded, a.soon = false, a.listMinded(), a.findSoon()
 	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
 }
 
@@ -124,7 +125,7 @@ func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 	} else if loc.DailyCapacity > 0 {
 		p.Why = a.scheduleLimited(p, supplied)
 	}
-	if p.traits&a.minded != 0 {
+	if found := p.traits & a.minded; found != 0 && !a.opensInTime(p, found, supplied) {
 		a.vetPlace(p, &p.hours, max(a.Now, supplied))
 	}
 	a.pricePlace(p, own)

@@ -35,6 +35,14 @@ func traitsOf(l *event.Location) (t traits) {
 	return t
 }
 
+// findSoon returns the time before which a place's next opening is of no concern to the order.
+func (a *assessor) findSoon() state.Time {
+	if a.hasPromiseAhead() {
+		return min(a.PromisedBy, a.Now+usualClosure)
+	}
+	return a.Now + usualClosure
+}
+
 // listMinded returns the traits that matter to the order.
 func (a *assessor) listMinded() traits {
 	if a.Level < feature.UnfitPlaces {
@@ -83,6 +91,11 @@ func (a *assessor) opensTooLate(from, start state.Time) bool {
 		return false
 	}
 	return a.hasPromiseAhead() && start >= a.promisedBy() || start-from > max(usualClosure, a.Policy.ReservationTTL)
+}
+
+// opensInTime spares most stores [assessor.vetPlace]: those that have only their hours against them, and are known to open soon.
+func (a *assessor) opensInTime(p *Place, found traits, supplied state.Time) bool {
+	return found&^(hasHours|hasClosedDays) == 0 && supplied == 0 && p.hours.asked <= a.Now && a.Now < p.hours.closes && p.hours.opens < a.soon
 }
 
 // vetPlace ranks or excludes a place that has a trait which the order minds. Its goods are there from a time on.

@@ -59,12 +59,18 @@ func HashDocument(lines []event.Line, substitutes []event.Substitute, location, 
 	for _, s := range substitutes {
 		sum += event.HashContent([]int64{s.Quantity, s.ReplacesQuantity}, s.SKU, s.Replaces)
 	}
-	goods := event.HashContent([]int64{int64(sum)}) | PlaceBits
+	goods := noGoodsHash
+	if sum != 0 {
+		goods = event.HashContent([]int64{int64(sum)}) | PlaceBits
+	}
 	if location == "" {
 		return goods
 	}
 	return goods&^PlaceBits | event.HashContent(nil, location, pool)%PlaceBits
 }
+
+// noGoodsHash is that of a document without lines, as most shipments and cancellations are.
+var noGoodsHash = event.HashContent([]int64{0}) | PlaceBits
 
 // DropLineNumbers returns a copy of lines for [HashDocument], of a return whose numbers refer to no order.
 func DropLineNumbers(lines []event.Line) []event.Line {
