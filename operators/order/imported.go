@@ -143,7 +143,8 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 func (im *importer) bookDocument(p *Parked, known bool) error {
 	c := im.c
 	p.Time = c.EventTime()
-	if err := im.marks.MarkDocument(c, p, im.matcher.listSold); err != nil {
+	listSold := func() []event.Line { return orderrow.ListSold(im.rows) }
+	if err := im.marks.MarkDocument(c, p, listSold); err != nil {
 		return err
 	}
 	isUnnumbered := p.Document == ""

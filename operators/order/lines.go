@@ -88,10 +88,10 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, bySKU bool) {
 	given = slices.Clone(p.Lines)
 	if p.Kind == kindCancelled && trade.HasMinusSign(lm.level, p.Lines) {
-		given, bySKU = trade.ReadRefund(p.Lines, lm.listSold(), false), true
+		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(lm.rows), false), true
 	}
 	if p.Kind == kindReturned && trade.HasMinusSign(lm.level, p.Lines) {
-		given, _ = trade.SplitDeductions(p.Lines, lm.listSold())
+		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(lm.rows))
 		bySKU = true
 	}
 	if p.Kind == kindReturned {
@@ -104,20 +104,9 @@ func (lm *lineMatcher) readSigns(p *Parked) (given []event.Line, bySKU bool) {
 // listDeductions returns the lines of a return that [lineMatcher.readSigns] leaves out, since the order has none for them.
 func (lm *lineMatcher) listDeductions(p *Parked) (deductions []event.Line) {
 	if trade.HasMinusSign(lm.level, p.Lines) {
-		_, deductions = trade.SplitDeductions(p.Lines, lm.listSold())
+		_, deductions = trade.SplitDeductions(p.Lines, orderrow.ListSold(lm.rows))
 	}
 	return deductions
-}
-
-// listSold returns all that an event can name: the lines of the order, and their bundles.
-func (lm *lineMatcher) listSold() (sold []event.Line) {
-	for _, l := range lm.rows.ListLines(nil) {
-		sold = append(sold, event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice})
-		if b := l.Bundle; b != nil {
-			sold = append(sold, event.Line{Line: b.Line, SKU: b.SKU, UnitPrice: b.UnitPrice})
-		}
-	}
-	return sold
 }
 
 // spreadDocument is [lineMatcher.spreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
@@ -192,39 +181,18 @@ func (lm *lineMatcher) spreadLines(given []event.Line, kind string) (spread []ev
 
 // expandBundles replaces the bundles that an event names by their parts, as they were when the order was placed.
 func (lm *lineMatcher) expandBundles(given []event.Line) (expanded []event.Line) {
-	parts := lm.listParts()
+	parts := orderrow.ListParts(lm.rows)
 	for _, g := range given {
-		recipe := findRecipe(parts, g)
+		recipe := orderrow.FindRecipe(parts, g)
 		if len(recipe) == 0 {
 			expanded = append(expanded, g)
 		}
-		whole := priceRecipe(lm.level, recipe)
+		whole := orderrow.PriceRecipe(lm.level, recipe)
 		for _, l := range recipe {
 			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(lm.level, whole, g.UnitPrice)})
 		}
 	}
 	return expanded
-}
-
-// listParts returns the lines that are parts, by the SKU of their bundle.
-func (lm *lineMatcher) listParts() map[string][]*Line {
-	parts := map[string][]*Line{}
-	for _, l := range lm.rows.ListLines(nil) {
-		if l.Bundle != nil && l.Quantity > 0 {
-			parts[l.Bundle.SKU] = append(parts[l.Bundle.SKU], l)
-		}
-	}
-	return parts
-}
-
-// findRecipe returns the parts of the bundle that an event's line names, if it names one.
-func findRecipe(parts map[string][]*Line, g event.Line) []*Line {
-	all := parts[g.SKU]
-	if len(all) == 0 || g.UnitPrice < 0 {
-		return nil
-	}
-	bundle := all[max(0, slices.IndexFunc(all, func(l *Line) bool { return l.Bundle.Line == g.Line }))].Bundle
-	return slices.DeleteFunc(slices.Clone(all), func(l *Line) bool { return l.Bundle.Line != bundle.Line })
 }
 
 // keepRecipes replaces the parts of a new version's bundles by those that the order has for them: a change of the
@@ -234,9 +202,9 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 	for _, w := range wanted {
 		last = max(last, w.Line.Line)
 	}
-	parts := lm.listParts()
+	parts := orderrow.ListParts(lm.rows)
 	for _, g := range sent {
-		recipe := findRecipe(parts, g)
+		recipe := orderrow.FindRecipe(parts, g)
 		if len(recipe) == 0 || recipe[0].Bundle.UnitPrice == 0 && g.UnitPrice != 0 { // free parts say nothing of how to share a price
 			continue
 		}
@@ -245,7 +213,7 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 		})
 		var whole state.Decimal
 		if g.UnitPrice != recipe[0].Bundle.UnitPrice { // or else rounding could change the prices of its parts
-			whole = priceRecipe(lm.level, recipe)
+			whole = orderrow.PriceRecipe(lm.level, recipe)
 		}
 		for i, l := range recipe {
 			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(lm.level, whole, g.UnitPrice)}
@@ -258,18 +226,6 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 		}
 	}
 	return wanted
-}
-
-// priceRecipe returns the price of a bundle in which its parts have their shares, or 0 if each part's own record says it.
-// Below feature.WideSums an edit changes the price of a bundle that has shipped, but not those of its parts.
-func priceRecipe(level uint8, recipe []*Line) (whole state.Decimal) {
-	for _, l := range recipe {
-		if level < feature.WideSums || l.Bundle.UnitPrice != recipe[0].Bundle.UnitPrice {
-			return 0
-		}
-		whole += l.UnitPrice * state.Decimal(l.Bundle.Each)
-	}
-	return whole
 }
 
 // ListOrdered returns an order's lines as its sender knows them: with bundles instead of their parts, and

@@ -1,0 +1,55 @@
+package orderrow
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// This file lists what an event can name in an order, whose rows have parts instead of bundles.
+
+// ListSold returns all that an event can name: the lines of the order, and their bundles.
+func ListSold(rows *Rows) (sold []event.Line) {
+	for _, l := range rows.ListLines(nil) {
+		sold = append(sold, event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice})
+		if b := l.Bundle; b != nil {
+			sold = append(sold, event.Line{Line: b.Line, SKU: b.SKU, UnitPrice: b.UnitPrice})
+		}
+	}
+	return sold
+}
+
+// ListParts returns the lines that are parts, by the SKU of their bundle.
+func ListParts(rows *Rows) map[string][]*Line {
+	parts := map[string][]*Line{}
+	for _, l := range rows.ListLines(nil) {
+		if l.Bundle != nil && l.Quantity > 0 {
+			parts[l.Bundle.SKU] = append(parts[l.Bundle.SKU], l)
+		}
+	}
+	return parts
+}
+
+// FindRecipe returns the parts of the bundle that an event's line names, if it names one.
+func FindRecipe(parts map[string][]*Line, g event.Line) []*Line {
+	all := parts[g.SKU]
+	if len(all) == 0 || g.UnitPrice < 0 {
+		return nil
+	}
+	bundle := all[max(0, slices.IndexFunc(all, func(l *Line) bool { return l.Bundle.Line == g.Line }))].Bundle
+	return slices.DeleteFunc(slices.Clone(all), func(l *Line) bool { return l.Bundle.Line != bundle.Line })
+}
+
+// PriceRecipe returns the price of a bundle in which its parts have their shares, or 0 if each part's own record says it.
+// Below feature.WideSums an edit changes the price of a bundle that has shipped, but not those of its parts.
+func PriceRecipe(level uint8, recipe []*Line) (whole state.Decimal) {
+	for _, l := range recipe {
+		if level < feature.WideSums || l.Bundle.UnitPrice != recipe[0].Bundle.UnitPrice {
+			return 0
+		}
+		whole += l.UnitPrice * state.Decimal(l.Bundle.Each)
+	}
+	return whole
+}
