@@ -61,3 +61,12 @@ func TestSignsOfLines(t *testing.T) {
 		}
 	}
 }
+
+func TestLineOfAReturnNeedsAnSKUOrANegativePrice(t *testing.T) {
+	e := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(`{"id": "1", "source": "pos", "type": "return.received",
+		"time": "2026-11-20T09:30:00Z", "order": "O", "document": "R", "location": "S1",
+		"lines": [{"line": 1, "sku": "bag", "quantity": 1}, {"line": 2, "quantity": 1, "unit_price": "-5"}]}`)})
+	if r, _ := e.Payload.Value.(*event.ReturnReceived); r == nil || len(r.Lines) != 2 {
+		t.Errorf("decoded %+v; want a return of two lines", e)
+	}
+}

@@ -70,7 +70,7 @@ func (o *Operator) answerProposals(c operators.Context, e *event.ProposalAnswere
 	if err := checkAnswer(e); err != nil {
 		return err
 	}
-	var hint operators.Public // a refusal undoes the report, so its dead letter must say the same
+	hint := "" // a refusal undoes the report, so its dead letter must say the same
 	if c.Level() >= feature.OffAnswers && !policy.Stock(c, o.Policies).Stock.Proposals.Enabled {
 		o.Off.Report(c, policy.SwitchProposals, "proposal.answered")
 		hint = "; proposals are switched off: run 'anabranch policy enable proposals'"
@@ -80,12 +80,12 @@ func (o *Operator) answerProposals(c operators.Context, e *event.ProposalAnswere
 	for _, sku := range tx.listAnsweredSKUs(e) {
 		subject := formatSubject(e.Kind, e.From, sku, event.NormaliseQuery(e.Query))
 		if !o.hasProposal(c, subject) {
-			return operators.Rejectf(CodeUnknown, "%s has no such proposal of kind %s for %q; it may have ended%s", e.Location, e.Kind, sku, hint)
+			return operators.Rejectf(CodeUnknown, "%s has no such proposal of kind %s for %q; it may have ended"+hint, e.Location, e.Kind, sku)
 		}
 		subjects = append(subjects, subject)
 	}
 	if len(subjects) == 0 {
-		return operators.Rejectf(CodeUnknown, "%s has no open bundle from %s%s", e.Location, e.From, hint)
+		return operators.Rejectf(CodeUnknown, "%s has no open bundle from %s"+hint, e.Location, e.From)
 	}
 	tx.answerSubjects(c, e, subjects...)
 	return nil
