@@ -50,6 +50,8 @@ func TestSignsOfLines(t *testing.T) {
 		{"order.shipped", discount, ""},
 		{"return.received", discount, ""},
 		{"return.received", returned, ""},
+		{"return.received", bare, ""},
+		{"return.received", `"quantity":1,"unit_price":1`, CodeMissingField},
 		{"order.cancelled", returned, ""},
 		{"order.shipped", returned, CodeQuantityInvalid},
 		{"basket.filled", discount, CodePriceNotPositive},
@@ -59,14 +61,5 @@ func TestSignsOfLines(t *testing.T) {
 		if e.Reject == nil && c.code != "" || e.Reject != nil && e.Reject.Code != c.code {
 			t.Errorf("%s with %s: Decode gave %+v; want code %q", c.typ, c.line, e.Reject, c.code)
 		}
-	}
-}
-
-func TestLineOfAReturnNeedsAnSKUOrANegativePrice(t *testing.T) {
-	e := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(`{"id": "1", "source": "pos", "type": "return.received",
-		"time": "2026-11-20T09:30:00Z", "order": "O", "document": "R", "location": "S1",
-		"lines": [{"line": 1, "sku": "bag", "quantity": 1}, {"line": 2, "quantity": 1, "unit_price": "-5"}]}`)})
-	if r, _ := e.Payload.Value.(*event.ReturnReceived); r == nil || len(r.Lines) != 2 {
-		t.Errorf("decoded %+v; want a return of two lines", e)
 	}
 }
