@@ -50,8 +50,6 @@ func TestSignsOfLines(t *testing.T) {
 		{"order.shipped", discount, ""},
 		{"return.received", discount, ""},
 		{"return.received", returned, ""},
-		{"return.received", bare, ""},
-		{"return.received", `"quantity":1,"unit_price":1`, CodeMissingField},
 		{"order.cancelled", returned, ""},
 		{"order.shipped", returned, CodeQuantityInvalid},
 		{"basket.filled", discount, CodePriceNotPositive},

@@ -103,6 +103,9 @@ func TestNothingRawLeaves(t *testing.T) {
 			if k.name == "policy.published" { // its service is a section, not a carrier's
 				value = strings.Replace(value, `"service":"s"`, `"service":{}`, 1)
 			}
+			if k.name == "order.intervened" { // its reason is a remark of staff, which is kept like the comment of a policy
+				value = strings.Replace(value, `"reason":"secret remark"`, `"reason":"flooded","action":"move","author":"a"`, 1)
+			}
 			if k.name == "traits.changed" { // a policy has a section of that name
 				value = `{"traits":[{"trait":"secret remark","value":"wang.secret@example.com"},{"trait":"phone","value":"138 0013 8000"}],` + value[1:]
 			}

@@ -14,7 +14,7 @@ type ActionTriggered struct {
 	Again    bool     // a retry: the trigger was counted already
 	Via      []string // aliases that forwarded it
 
-	Complaint *Complaint // of a service contact that names no SKU
+	Complaint *Complaint // of a service contact: the goods that it is about
 
 	// Ranker, if set, fills the portrait's Interests, Bought, Brands and Tastes on demand, since most
 	// triggers never read them. The lists are stored, never the Ranker.

@@ -18,7 +18,7 @@ type ReturnReceived struct {
 	Location string   `wire:"location" privacy:"shown" rules:"required,key"` // where it was received; a known location without `takes_returns` raises an alert
 	Pool     string   `wire:"pool" privacy:"shown" rules:"key"`              // default: the location's first pool, or `store`
 	Currency string   `wire:"currency" privacy:"shown" rules:"currency"`     // a return without an order or a known receipt counts in the totals only if it has one
-	Lines    []Line   `wire:"lines" rules:"required,discounts,refund,till"`  // the goods that came back, and discounts, which need no `sku`; see docs/reference/topics/sales.md#lines
+	Lines    []Line   `wire:"lines" rules:"required,discounts,refund"`       // the goods that came back; see docs/reference/topics/sales.md#lines
 	EPCs     LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"`         // up to 1,000 RFID tags of the units
 
 	Receipt         string `wire:"receipt" privacy:"shown" rules:"key"`          // the sale that the goods are from, instead of an `order`; see docs/reference/topics/sales.md#return-against-a-receipt

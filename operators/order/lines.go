@@ -36,12 +36,7 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 		}
 		return lines, given, nil
 	}
-	if p.Kind == kindReturned {
-		err = trade.CheckReturnLines(lm.c.Level(), p.Lines)
-	} else {
-		err = event.CheckLines(p.Lines, event.MinNamedPrice(lm.c.Level()))
-	}
-	if err != nil {
+	if err := event.CheckLines(p.Lines, event.MinNamedPrice(lm.c.Level())); err != nil {
 		return nil, nil, err
 	}
 	lines = make([]Line, 0, len(p.Lines))

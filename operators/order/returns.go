@@ -37,7 +37,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	if err := cmp.Or(
 		event.CheckName("document", e.Document),
 		event.CheckName("location", e.Location),
-		trade.CheckReturnLines(c.Level(), e.Lines),
+		event.CheckLines(e.Lines, event.MinNamedPrice(c.Level())),
 	); err != nil {
 		return err
 	}

@@ -68,10 +68,7 @@ func (s *moneyShop) tellStep(step string) string {
 		if !isCounted {
 			quantity = "1"
 		}
-		fmt.Fprintf(&lines, "\nline=%s quantity=%s", number, quantity)
-		if sku != "" {
-			lines.WriteString(" sku=" + sku)
-		}
+		fmt.Fprintf(&lines, "\nline=%s sku=%s quantity=%s", number, sku, quantity)
 		if isPriced {
 			lines.WriteString(" unit_price=" + price)
 		}

@@ -86,10 +86,8 @@ func TestReturnFindsTheSameLinesInOrdersAndReceipts(t *testing.T) {
 		"buy bag@100 coat@50; return bag restock@-5":                {150, 95},
 		"buy bag@100 coat@50; return restock@-5 bag; return coat":   {150, 145},
 		"buy bag@100 coat@50; return bag@-100 restock@-5 wrap*2@-1": {150, 93},
-		"buy bag@100 coat@50; return bag @-5":                       {150, 95},
 		"buy bag*2@100; return bag bag@-5; return bag":              {200, 195},
 		"buy set@90; return set restock@-5":                         {90, 85},
-		"buy" + halfOff + "; return bag @-50; return coat":          {100, 100},
 		"buy" + halfOff + "; return voucher@-50; return bag":        {100, 50},
 		"buy" + halfOff + "; return bag coat promo restock@-5":      {100, 95},
 	} {
@@ -255,8 +253,6 @@ func TestCreditNoteWithoutTheLinesOfItsReceipt(t *testing.T) {
 	s.tellStep("return promo@-10")
 	s.wantOnHand("hat", "S1", 1)
 	s.wantOnHand("promo", "S1", 0)
-	s.tellStep("return coat@-100 @-5")
-	s.wantSums("a discount without an SKU", moneySums{"returned": 175 * state.One})
 
 	s = tellSteps(t, false, "buy bag@100")
 	s.passDays(29) // only the time of the receipt is left

@@ -234,7 +234,7 @@ func (e *batchEvent) sumShares(lines int) float64 {
 			first = all
 		}
 	}
-	return float64(discount*10_000*first/all) / 1e6
+	return float64(discount*10_000*first/max(1, all)) / 1e6
 }
 
 // credit books the lines of e by the default split.

@@ -33,26 +33,26 @@ func newOrderMove() *cobra.Command {
 	return newIntervention(event.InterventionMove, "Move an order's units to a named location",
 		`The location must be able to promise all of them. Otherwise the order stays as it is,
 and the command says what is lacking.`,
-		`--to north-dc --line 1 --author s-204 --reason "the store is flooded"`)
+		`--to north-dc --line 1 --author s-204 --reason flooded`)
 }
 
 func newOrderSource() *cobra.Command {
 	return newIntervention(event.InterventionSource, "Source an order's units again",
 		`It seeks a place for the units that have none. If all have one, or with --from, it seeks
 another place for the reserved units. Those for which none is found stay as they are.`,
-		`--from riverside --author s-204 --reason "nobody answers"`)
+		`--from riverside --author s-204 --reason unreachable`)
 }
 
 func newOrderHold() *cobra.Command {
 	return newIntervention(event.InterventionHold, "Put an order on hold",
 		"Its locations are told to stop. It keeps its goods, and has no deadlines until it is released.",
-		`--author s-204 --reason "payment under review"`)
+		`--author s-204 --reason unpaid`)
 }
 
 func newOrderRelease() *cobra.Command {
 	return newIntervention(event.InterventionRelease, "Release an order from its hold",
 		"Its locations are told to go on, and its deadlines count from now.",
-		`--author s-204 --reason "payment confirmed"`)
+		`--author s-204 --reason paid`)
 }
 
 func newIntervention(action, short, long, exampleFlags string) *cobra.Command {

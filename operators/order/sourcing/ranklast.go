@@ -23,12 +23,13 @@ const (
 
 // drawbacks have the words for each, the worst first. They are stored and published.
 var drawbacks = [...]struct {
-	rank      rank
-	why, text string
+	rank         rank
+	why, text    string
+	passed, used string // come before the names of places in a decision's reason
 }{
-	{rankClosed, whyClosedForDays, "being closed for days"},
-	{rankNoDistance, whyNoDistance, "an unknown distance"},
-	{rankLowScore, whyLowScore, "a low service score"},
+	{rankClosed, whyClosedForDays, "being closed for days", "; ranked last for being closed for days: ", "; chosen despite being closed for days: "},
+	{rankNoDistance, whyNoDistance, "an unknown distance", "; ranked last for an unknown distance: ", "; chosen despite an unknown distance: "},
+	{rankLowScore, whyLowScore, "a low service score", "; ranked last for a low service score: ", "; chosen despite a low service score: "},
 }
 
 // explainAgainst returns why a place of this rank is passed over for those of a better one.
@@ -126,10 +127,10 @@ func (m *Market) DescribeRanks() (text string) {
 			}
 		}
 		if len(passed) > 0 {
-			text += "; ranked last for " + d.text + ": " + nameFew(passed)
+			text += d.passed + nameFew(passed)
 		}
 		if len(used) > 0 {
-			text += "; chosen despite " + d.text + ": " + nameFew(used)
+			text += d.used + nameFew(used)
 		}
 	}
 	return text

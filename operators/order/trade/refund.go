@@ -17,19 +17,6 @@ func HasMinusSign(level uint8, lines []event.Line) bool {
 	return level >= feature.SignedRefunds && slices.ContainsFunc(lines, func(l event.Line) bool { return l.UnitPrice < 0 })
 }
 
-// CheckReturnLines is [event.CheckLines] for a return. As on a receipt, a discount needs no SKU.
-func CheckReturnLines(level uint8, lines []event.Line) error {
-	if HasMinusSign(level, lines) {
-		lines = slices.Clone(lines)
-		for i, l := range lines {
-			if l.SKU == "" && l.UnitPrice < 0 {
-				lines[i].SKU = "discount"
-			}
-		}
-	}
-	return event.CheckLines(lines, event.MinNamedPrice(level))
-}
-
 // soldSKU is what a sale has under one SKU. A discount may have that of the goods which it is for.
 type soldSKU struct {
 	hasGoods bool
@@ -114,7 +101,7 @@ func indexPaidBack(lines []event.Line) map[string]state.Decimal {
 }
 
 // ReadLoneRefund is [ReadRefund] for a return whose sale is not known. No discount is worth more than its goods,
-// so a return that adds up to less than nothing has all its signs reversed. A line without an SKU is always a discount.
+// so a return that adds up to less than nothing has all its signs reversed.
 func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 	if !HasMinusSign(level, lines) {
 		return lines
@@ -122,9 +109,6 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 	paidBack := indexPaidBack(lines)
 	var sum state.Decimal
 	for _, l := range lines {
-		if l.SKU == "" {
-			continue
-		}
 		if price, isPaidBack := paidBack[l.SKU]; !isPaidBack || price != 0 { // goods without a price may be worth any discount
 			sum += event.LineAmount(&l)
 		}
@@ -134,9 +118,7 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 	}
 	lines = slices.Clone(lines)
 	for i := range lines {
-		if lines[i].SKU != "" {
-			lines[i].UnitPrice = -lines[i].UnitPrice
-		}
+		lines[i].UnitPrice = -lines[i].UnitPrice
 	}
 	return lines
 }
