@@ -39,6 +39,9 @@ func (p Position) String() string {
 
 func (s *scan) buildAnswer() *Answer {
 	a := &Answer{Question: s.Question, Rows: [][]any{}, Limits: slices.Clone(s.measure.limits), Warnings: append([]string{}, s.warnings...)}
+	if s.limits != nil {
+		a.Limits = slices.Clone(s.limits)
+	}
 	for _, p := range s.view.Positions() {
 		a.Positions = append(a.Positions, Position{p.Group, p.Index, p.LogTime.Wall()})
 	}

@@ -48,6 +48,7 @@ type scan struct {
 	key       []byte
 	nameBytes int
 	warnings  []string
+	limits    []string // if set, they replace the measure's
 
 	laterPasses []pass // after that over the stage of the measure
 	finish      func() // if set, adds the warnings that are known only at the end

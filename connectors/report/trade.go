@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -103,6 +104,10 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 			"Live sales count only while the policy reports says count_sales. An order counts when it ships. Its fees have no fulfiller."},
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
 			s.warnIfOff(r, "sales-reports")
+			if operators.LevelOf(r) < feature.SpreadDiscounts {
+				s.limits = []string{describeRetention(statistics.DaysKept),
+					"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."}
+			}
 			return readSums(event.StatisticSales, "sums", place)(s, r)
 		},
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -22,7 +23,7 @@ type txn struct {
 	trigger *event.Fact            // points into request
 	profile *event.CustomerProfile // points into request
 	causes  []string
-	isQuery bool     // it ranks all rules at once, also those that would wait for an agent
+	isQuery bool // it ranks all rules at once, also those that would wait for an agent
 
 	policies operators.BroadcastVersion // of the next five
 	level    uint8                      // at which they were read, since the built-in policy depends on it
@@ -83,7 +84,7 @@ func (tx *txn) matchRules(o *Operator, r operators.Reader, level uint8) {
 	clear(tx.candidates)
 	tx.matched, tx.items, tx.candidates = tx.matched[:0], tx.items[:0], tx.candidates[:0]
 	tx.onlyRule, tx.deferred, tx.ranksNew, tx.newAsked = e.Rule, tx.deferred[:0], false, 0
-	routed := tx.trigger.Kind == event.FactServiceContacted && !tx.isQuery && tx.isRoutedContact()
+	routed := tx.trigger.Kind == event.FactServiceContacted && !(tx.isQuery && tx.level >= feature.Exchanges) && tx.isRoutedContact()
 	for _, r := range tx.rules.ForTrigger(tx.trigger.Kind) {
 		switch {
 		case routed && (r.To == event.ToAgent) != (tx.trigger.Until != 0): // it is the other trigger's rule

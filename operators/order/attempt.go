@@ -175,7 +175,7 @@ func (a *attempt) IsRejectedBy(location string) bool {
 		return true
 	}
 	r := a.rejections.Stored(a.c, location)
-	return r != nil && !(r.IsMove && location == a.extras.Preferred)
+	return r != nil && !(r.IsMove && (a.extras.Readmits || location == a.extras.Preferred))
 }
 
 // HasOwnParcel implements [sourcing.Order].

@@ -347,7 +347,8 @@ func (d *decision) finishExtras() {
 	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
 		x.Store = d.market.Places[used[0]].Location
 	}
-	x.Held, x.Preferred, x.Now, x.IsDelayed, x.Move = false, "", 0, false, nil
+	x.Held, x.Preferred, x.Now, x.IsDelayed = false, "", 0, false
+	x.Move, x.Readmits = nil, false
 	if *x == (Extras{}) {
 		d.head.Extras = nil
 	}

@@ -1,11 +1,9 @@
 package order
 
 import (
-	"slices"
-
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/state"
+	"anabranch.dev/operators/order/trade"
 )
 
 // shipFormer ships units from a place where they were formerly reserved, and returns how many.
@@ -37,7 +35,7 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 	late := l.TakeFormer(location, units, false, note)
 	late += l.TakeFormer(location, units-late, true, note)
 	rest := late - elsewhere.takeParts(l, late, true, anyPart)
-	if sh.head.ReadExtras().WasMoved { // the second place may not stop in time
+	if sh.head.ReadExtras().WasMoved() { // the second place may not stop in time
 		l.AddFormer(sh.c, elsewhere.taken, false)
 	}
 	rest -= sh.releaser.cancelBackorder(l, rest)
@@ -55,24 +53,22 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 
 // mayExceedOrder reports whether former places can rightly have shipped more than the order still asks for. An edit
 // may have removed units that had left, and after a move two places have been told to ship the same.
-func (sh *shipping) mayExceedOrder() bool { return sh.rows.IsEdited() || sh.head.ReadExtras().WasMoved }
+func (sh *shipping) mayExceedOrder() bool {
+	return sh.rows.IsEdited() || sh.head.ReadExtras().WasMoved()
+}
 
-// findEarlierSender returns where a shipment is from that is older than all reservations, if only one place had
-// units before them. Otherwise it returns "".
-func (sh *shipping) findEarlierSender(at state.Time) (location string) {
+// findEarlierSender returns where a shipment from before the order's first move is from, if all its open lines have
+// left one and the same place. Otherwise it returns "".
+func (sh *shipping) findEarlierSender(p *Parked) (location string) {
+	named := trade.SumBySKU(p.Lines)
 	for _, l := range sh.rows.ListLines(nil) {
-		if slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return p.Since <= at }) {
+		switch {
+		case len(l.Parts) == 0 || len(named) > 0 && named[l.SKU] == 0:
+		case len(l.Former) != 1 || location != "" && l.Former[0].Location != location:
 			return ""
+		default:
+			location = l.Former[0].Location
 		}
-		for _, f := range l.Former {
-			if location != "" && f.Location != location {
-				return ""
-			}
-			location = f.Location
-		}
-	}
-	if sh.head.Reserved == 0 {
-		return ""
 	}
 	return location
 }

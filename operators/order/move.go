@@ -1,9 +1,11 @@
 package order
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
@@ -96,7 +98,7 @@ func (d *decision) takeMovedUnits(m *orderrow.Move) {
 // rememberMove keeps later attempts from undoing a move.
 func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 	x := d.head.EditExtras()
-	x.WasMoved = true
+	x.MovedAt = cmp.Or(x.MovedAt, operators.Present(d.c))
 	for _, location := range m.From {
 		if d.rejections.Stored(d.c, location) == nil {
 			d.rejections.Set(d.c, location, Rejection{Attempt: d.head.Attempt - 1, Reason: reason, IsMove: true})
@@ -111,15 +113,11 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 	}
 }
 
-// readmitLeftPlaces gives the places that units were moved away from another chance, and reports whether there were any.
-// It is for an attempt whose units would otherwise have no place at all.
-func (a *attempt) readmitLeftPlaces() bool {
-	if m := a.extras.Move; m != nil && (!m.TakesUnreserved || m.To != "") {
-		return false
-	}
-	left := a.rejections.KeysWhere(a.c, func(r *Rejection) bool { return r.IsMove })
-	a.rejections.DeleteKeys(a.c, left)
-	return len(left) > 0
+// mayReadmit reports whether an attempt that lacks units has yet to try the places that units were moved away from.
+// Those are better than no place at all.
+func (a *attempt) mayReadmit() bool {
+	m := a.extras.Move
+	return a.extras.WasMoved() && !a.extras.Readmits && (m == nil || m.TakesUnreserved && m.To == "")
 }
 
 // revival collects the failed units that count as bought again.

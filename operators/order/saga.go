@@ -106,12 +106,10 @@ func (sg *saga) comparesShadow() bool {
 
 // claimPlan is startRound once the plan is chosen.
 func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
-	if result.Best.Filled < a.market.Wanted && a.extras.WasMoved {
-		hasMorePlaces := a.readmitLeftPlaces()
-		if hasMorePlaces {
-			sg.nextRound()
-			return
-		}
+	if result.Best.Filled < a.market.Wanted && a.mayReadmit() {
+		sg.head.EditExtras().Readmits = true
+		sg.nextRound()
+		return
 	}
 	if result.Best.Filled < a.market.Wanted && sg.head.ReadExtras().IsDelayed {
 		sg.postponeAttempt()

@@ -59,8 +59,8 @@ type shipment struct {
 func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
 	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && sh.documentLog.IsReportedTwice(sh.c, p.Document)
-	if p.Location == "" && sh.head.ReadExtras().WasMoved {
-		p.Location = sh.findEarlierSender(p.Time)
+	if p.Location == "" && p.Time < sh.head.ReadExtras().MovedAt {
+		p.Location = sh.findEarlierSender(p)
 	}
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {

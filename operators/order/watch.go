@@ -66,7 +66,11 @@ func (w *watcher) notePromise(promise state.Time) {
 
 func (w *watcher) restartDeadlines() {
 	now := operators.Present(w.c)
-	w.rows.EditParts(func(p *ReservedPart) { p.Since = now })
+	w.rows.EditParts(func(p *ReservedPart) {
+		if !w.head.IsInherited(p) {
+			p.Since = now
+		}
+	})
 }
 
 // listDeadlines returns the order's deadlines, and forgets the misses that are none any more.

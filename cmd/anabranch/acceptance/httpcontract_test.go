@@ -345,6 +345,9 @@ func TestLeaderAndFollowerAgree(t *testing.T) {
 			if strings.HasSuffix(path, "/redrive") || strings.HasSuffix(path, "/drop") || strings.HasSuffix(path, "/file") || strings.HasPrefix(path, "/v1/groups") || strings.HasPrefix(path, "/v1/topics") {
 				continue // commands, what needs more to be named, and a node's own view
 			}
+			if strings.HasSuffix(path, "/interventions") {
+				continue // a command
+			}
 			if path == "/v1/epcis/events/{id}" {
 				continue // the answer is a document with its own creation time
 			}

@@ -75,7 +75,8 @@ func TestReportOfAnonymousSales(t *testing.T) {
 	}
 	l.endRound()
 	expect(0, "north 100 90 30 90.0% 30.0% As of group 0 at index", "anonymous-orders")
-	expect(0, "Warning: Sales are not being counted", "sales-by-origin")
+	publishPolicy(t, l.dev, "reports", jsonObject{"count_sales": false})
+	expect(0, "Warning: The feature sales-reports is switched off", "sales-by-origin")
 	expect(2, `no dimension "brand"; it has place, city_tier,`, "anonymous-orders", "--by", "brand")
 	expect(2, `no segment "vip"`, "customers", "--where", "segment=vip")
 	expect(2, "want DIMENSION=VALUE", "customers", "--where", "plaec=north")

@@ -157,7 +157,7 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 		ui.Printf(r.errs, "switched off: %s; to change that, run: %s\n", off.Effect, off.Command)
 	}
 	if status.Ready && status.LevelInForce < feature.HistoryCounts {
-		r.addNote("until 'anabranch cluster upgrade' has run, history may not count in the reports of sales; import it again afterwards")
+		ui.Printf(r.errs, "until 'anabranch cluster upgrade' has run, history may not count in the reports of sales; import it again afterwards\n")
 	}
 	r.rehearses = r.result.DryRun && status.LevelInForce >= feature.ImportRehearsal
 	if r.result.DryRun && !r.rehearses {

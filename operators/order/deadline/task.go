@@ -70,9 +70,8 @@ func ListTasks(rows *orderrow.Rows) (tasks []Task) {
 	for _, l := range rows.ListLines(nil) {
 		for i := range l.Parts {
 			p := &l.Parts[i]
-			isInherited := x.Imported != "" && p.Since == 0 // another system gave it to the location, on terms of its own
 			k := key{p.Location, p.DecidedBy()}
-			if isInherited || seen[k] || storeWaits && p.Location == x.Store {
+			if rows.Head.IsInherited(p) || seen[k] || storeWaits && p.Location == x.Store {
 				continue
 			}
 			seen[k] = true

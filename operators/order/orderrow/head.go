@@ -117,3 +117,11 @@ const (
 	ImportedPast = "history"
 	ImportedOpen = "open"
 )
+
+// IsInherited reports whether an import has brought a part. Another system gave it to its location, on terms of its own.
+func (h *Head) IsInherited(p *ReservedPart) bool {
+	return h.ReadExtras().Imported != "" && p.Since == 0
+}
+
+// WasMoved reports whether a place has lost units to another, and may ship them all the same.
+func (x *Extras) WasMoved() bool { return x.MovedAt != 0 }

@@ -11,7 +11,7 @@ import (
 type Move struct {
 	To           string   `v:"to"`            // the only location that may serve them, or ""
 	From         []string `v:"from"`          // the locations that they are to leave, sorted; with To, none means any
-	FirstAttempt int64    `v:"first_attempt"` // the units of earlier ones stay
+	FirstAttempt int64    `v:"first_attempt"` // the move is off if its location holds units of an earlier one
 
 	TakesUnreserved bool `v:"takes_unreserved"` // failed, expired and backordered units are moved, and before others
 	ChangesStore    bool `v:"changes_store"`    // the customer is to collect the order wherever it goes
@@ -33,7 +33,7 @@ func (m *Move) Takes(p *ReservedPart) bool {
 		return false
 	}
 	if len(m.From) > 0 {
-		return slices.Contains(m.From, p.Location) && p.DecidedBy() >= m.FirstAttempt
+		return slices.Contains(m.From, p.Location)
 	}
 	return m.To != "" && p.Location != m.To
 }

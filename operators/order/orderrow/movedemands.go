@@ -35,6 +35,9 @@ func (m *Move) ListDemands(rows *Rows, only []event.HoldPart) (demands []Demand,
 	var reserved int64 // of the units that move
 	for i := range lines {
 		l := &lines[i]
+		if slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return m.Takes(&p) && p.DecidedBy() < m.FirstAttempt }) {
+			return nil, "the location keeps units of an earlier decision"
+		}
 		units := m.CountMovable(l)
 		if len(only) > 0 {
 			if units < max(1, only[i].Quantity) {

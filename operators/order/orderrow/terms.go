@@ -43,10 +43,11 @@ type Extras struct {
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
 
-	WasMoved   bool  `v:"was_moved" since:"feature.Deadlines" rare:"true"`   // a place has lost units to another, and may ship them all the same
-	WasOverdue bool  `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // that was for a missed deadline
-	Move       *Move `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
-	Hold       *Hold `v:"hold" since:"feature.Interventions" rare:"true"`
+	Readmits   bool       `v:"readmits" since:"feature.Deadlines" rare:"true"`    // the running attempt may use the places that units were moved away from
+	MovedAt    state.Time `v:"moved_at" since:"feature.Deadlines" rare:"true"`    // when units were first moved
+	WasOverdue bool       `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // some were moved for a missed deadline
+	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
+	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 
 	Discounts *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
 }

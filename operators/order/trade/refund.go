@@ -27,7 +27,8 @@ type soldSKU struct {
 // state discounts that the sale has under another SKU or not at all, as a return may.
 func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
 	skus, prices := indexSold(sold)
-	hasDiscount := slices.ContainsFunc(sold, func(l event.Line) bool { return l.Quantity > 0 && l.UnitPrice < 0 })
+	hasDiscount := slices.ContainsFunc(sold, IsDiscount)
+	namesGoods := slices.ContainsFunc(lines, func(l event.Line) bool { return skus[l.SKU].hasGoods })
 	paidBack := indexPaidBack(lines)
 	namesDiscount := func(l event.Line) bool {
 		s := skus[l.SKU]
@@ -37,7 +38,7 @@ func ReadRefund(lines, sold []event.Line, ownDiscounts bool) []event.Line {
 		case prices[event.Line{SKU: l.SKU, UnitPrice: l.UnitPrice}]:
 			return true
 		case !s.hasGoods:
-			return s.discount.UnitPrice < 0 || ownDiscounts && (len(lines) > 1 || hasDiscount)
+			return s.discount.UnitPrice < 0 || ownDiscounts && (namesGoods || hasDiscount)
 		case l.UnitPrice > s.discount.UnitPrice: // it may be a part of the discount, or of the price
 			return l.Line == s.discount.Line || isBesideGoods
 		}

@@ -81,19 +81,23 @@ func (s *shop) checkPromise(o *order) {
 		s.counts["at its promise: served or cancelled"]++
 		return
 	}
-	var wasListed, isListed bool
+	var isListed bool
+	var lastListed state.Time
 	for _, l := range o.looks {
 		if l.at < o.promise {
 			isListed = slices.ContainsFunc(l.risks, func(risk string) bool { return risk != riskPromise })
-			wasListed = wasListed || isListed
+			if isListed {
+				lastListed = l.at
+			}
 		}
 	}
 	// An order that is moved or released in its last seconds leaves the list, and its new deadline is too near the promise to be noticed before.
-	isJustRenewed := s.addLag(s.findDue(o, o.changed+skew, 0)) > o.promise
+	// The record of such a move may still be on its way to the shop.
+	isJustRenewed := s.addLag(s.findDue(o, o.changed+skew, 0)) > o.promise || lastListed > o.promise-skew
 	switch {
 	case isListed:
 		s.counts["at its promise: listed"]++
-	case wasListed && isJustRenewed:
+	case lastListed != 0 && isJustRenewed:
 		s.counts["at its promise: listed earlier"]++
 	default:
 		s.failf("%s passes its promise unseen%s", o.number, o.story)
