@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/erasuretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
@@ -52,7 +53,12 @@ func newErasureShop(t *testing.T, level uint64, groups int) *erasureShop {
 	s.must(nil, err)
 	s.rig.LetIdle()
 	s.rig.Emitted = func(r *operators.Record) { s.records = append(s.records, r) }
-	s.send(erasuretest.Setup...)
+	for _, sample := range erasuretest.Setup {
+		isTooNew := level < feature.Deadlines && strings.Contains(sample.Fields, `"name":"deadlines"`)
+		if !isTooNew {
+			s.send(sample)
+		}
+	}
 	s.requireNoLetters()
 	return s
 }

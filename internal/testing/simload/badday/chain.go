@@ -56,7 +56,7 @@ func (s *shop) publishPolicies() {
 	allocation := *policy.Default(policy.NameAllocation).Allocation
 	allocation.ConfidenceFloor, allocation.ConfidenceWeight, allocation.AcceptanceFloor, allocation.RejectionCost = 0, 0, 0, 0
 	allocation.PartialOrders, allocation.ReturnDays, allocation.OrderTimeout = true, 1, state.Minute
-	allocation.PickupPreparation, allocation.PickupWindow = 0, 40*state.Second
+	allocation.PickupPreparation, allocation.PickupWindow = 0, pickupWindow
 	allocation.ReservationTTL = 7 * state.Day
 
 	// With these weights, a customer's behaviour is what they have spent.
@@ -130,3 +130,6 @@ func (s *shop) receiveGoods(e *event.StockReceived) {
 	s.shelves[shelf{e.SKU, e.Location}] += e.Quantity
 	s.send(retail.TopicStock, "stock.received", e)
 }
+
+// pickupWindow is how long a ready order waits for its customer.
+const pickupWindow = 40 * state.Second

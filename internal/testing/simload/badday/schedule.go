@@ -68,7 +68,7 @@ func (s *shop) listDeadlines(o *order, l *line, t *task) (list []concern) {
 	after := func(within state.Time) period { return period{t.since.from + within, t.since.until + within} }
 	switch {
 	case t.isCalled:
-		return []concern{{riskCollect, t.location, after(s.deadlines.CollectWithin)}}
+		return []concern{{riskCollect, t.location, after(s.deadlines.CollectWithin)}, {risk: riskExpired, begins: after(pickupWindow)}}
 	case t.isReady || l.leftFrom != "": // a parcel to a store has two days
 		return nil
 	}
