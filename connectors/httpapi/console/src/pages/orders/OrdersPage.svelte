@@ -41,7 +41,7 @@
       codes={salesChannels}
     />
     <a class="button" href={route.linkWith({ at_risk: route.query.at_risk ? "" : "true", after: "" })}>
-      {route.query.at_risk ? "Show those on schedule too" : "Show only those at risk"}
+      {route.query.at_risk ? "Show all orders" : "Only at risk"}
     </a>
     {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>Show all customers</a>{/if}
   </div>
