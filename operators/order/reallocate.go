@@ -121,12 +121,14 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	if !known || order.head.Expiry == 0 {
 		return nil
 	}
-	if order.level >= feature.Deadlines && !order.head.IsReservation() { // deadlines share this timer; see watch.go
+	// Deadlines share this timer; see watch.go. They may have been switched off since it was set.
+	isEarly := c.LogTime() < order.head.Expiry && order.level >= feature.Deadlines && !order.head.IsReservation()
+	if isEarly || order.watcher.isOn() {
 		hasChanged := order.enforcer.reviewDeadlines()
 		if hasChanged {
 			order.save()
 		}
-		if c.LogTime() < order.head.Expiry {
+		if isEarly {
 			return nil
 		}
 	}

@@ -21,6 +21,8 @@ import (
 // ranking may look at thousands of places. So dates are worked out once for each calendar (timetable.go), and the verdicts of
 // rules are kept from order to order.
 type bounds struct {
+	mayVet bool // some place has a trait that the order minds
+
 	market    *Market
 	chain     *chain
 	assessor  assessor // of request
@@ -55,6 +57,7 @@ func (b *bounds) begin(m *Market, laterDays int) {
 		b.request.Store = ""
 	}
 	b.assessor.Request = &b.request
+	b.mayVet = b.chain.traits&b.assessor.minded != 0 || len(network.lowPlaces)+len(network.Atlas.Deleted) > 0
 	b.timetable.begin(&b.assessor, b.chain, laterDays)
 	b.leastShipping = b.findLeastShipping()
 	b.prepareRules()
@@ -158,7 +161,12 @@ func (b *bounds) pricePlace(place int, metres int64) (cost state.Decimal, isIn b
 // assessPlace takes the steps of [assessor.assessPlace]. The result is valid until the next.
 func (b *bounds) assessPlace(place int, metres int64) *Place {
 	a, p := &b.assessor, &b.place
-	a.network.describeNumbered(&b.site, place)
+	if b.mayVet {
+		a.network.describeNumbered(&b.site, place)
+	} else {
+		at := &a.network.Atlas.Places[place]
+		b.site.Location, b.site.row, b.site.traits = at.Location, rowOf(at), 0
+	}
 	*p = Place{Site: &b.site, Metres: metres, Free: unlimited, Added: p.Added[:0]}
 	own := ownCosts{shipping: p.row.ShippingCost, handling: p.row.HandlingCost}
 	if a.needsOptions(p.row) {

@@ -28,6 +28,7 @@ type chain struct {
 	calendars     int
 	hours         []opening // by calendar
 	anyClosedDays bool
+	traits        traits // that the record of any place gives it
 
 	ranked [4]rankedSets // by whether an order minds distances, and closed days
 
@@ -49,8 +50,10 @@ func (n *Network) refreshChain(currency string) *chain {
 		return atlas.Cost{Parcel: row.ShippingCost, Unit: row.HandlingCost}
 	})
 	c.limits, c.anyLimited, c.anyPriced = c.limits[:0], false, false
+	c.traits = 0
 	for i := range places {
 		row := rowOf(&places[i])
+		c.traits |= traitsOf(row)
 		c.limits = append(c.limits, row.DailyCapacity)
 		c.anyLimited, c.anyPriced = c.anyLimited || row.DailyCapacity > 0, c.anyPriced || row.Currency != ""
 	}

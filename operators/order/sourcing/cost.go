@@ -14,6 +14,7 @@ import (
 type ownCosts struct {
 	shipping, handling state.Decimal
 	lackRate           bool // they could not be converted, so the place is out and its costs are only shown
+	isCollected        bool // its goods need no parcel
 }
 
 // pricePlace sets what shipping, distance and handling cost at a place, for parcels and pickups alike.
@@ -22,7 +23,7 @@ func (a *assessor) pricePlace(p *Place, own ownCosts) {
 	p.Handling = pol.HandlingPerUnit + own.handling
 	p.Distance = reference.PriceDistance(a.pricePerKM, p.Metres)
 	switch {
-	case a.isCollectedAt(p.Location) && !own.lackRate:
+	case own.isCollected && !own.lackRate:
 		p.Shipping = 0
 	case p.Schedule != nil && p.Schedule.Service != nil:
 		p.Shipping = p.Schedule.price + own.shipping
@@ -85,13 +86,14 @@ func (a *assessor) needsOptions(loc *event.Location) bool {
 
 // admitOptions returns a location's costs in the currency of the others, and why it is excluded, or "".
 func (a *assessor) admitOptions(p *Place, own ownCosts) (_ ownCosts, why string) {
+	own.isCollected = a.isCollectedAt(p.Location)
 	currency := p.row.Currency
 	if a.Policy.Currency == "" {
 		currency = ""
 	}
 	shipping, knownShipping := a.convertCost(own.shipping, currency)
 	handling, knownHandling := a.convertCost(own.handling, currency)
-	if a.isCollectedAt(p.Location) {
+	if own.isCollected {
 		why, knownShipping = a.excludeStore(p), true
 	}
 	if a.store != nil && p.Location == a.Store {
@@ -101,7 +103,8 @@ func (a *assessor) admitOptions(p *Place, own ownCosts) (_ ownCosts, why string)
 		own.lackRate = true
 		return own, cmp.Or(why, whyNoRate)
 	}
-	return ownCosts{shipping: shipping, handling: handling}, why
+	own.shipping, own.handling = shipping, handling
+	return own, why
 }
 
 // SumCost returns what it costs to take the [Place.Units] of some places, with an opportunity cost.
