@@ -1,6 +1,8 @@
 package order
 
 import (
+	"slices"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -19,7 +21,11 @@ func (c *call) describeWait(rejections operators.Table[Rejection]) *event.Backor
 	h := &c.head
 	r := sourcing.Request{KnownBuyer: h.Known, LineCount: h.Lines, IsReservation: h.IsReservation()}
 	h.ReadTerms(&r.Terms)
-	return r.DescribeWait(rejections.FirstKeys(c.c, "", maxToldRejections))
+	rejecting := rejections.FirstKeys(c.c, "", maxToldRejections)
+	if h.ReadExtras().WasMoved() { // a place that units were moved away from may still supply them
+		rejecting = slices.DeleteFunc(rejecting, func(location string) bool { return rejections.Stored(c.c, location).IsMove })
+	}
+	return r.DescribeWait(rejecting)
 }
 
 // listFullDays returns the capacities that the running attempt has found used up, for one of its SKUs.

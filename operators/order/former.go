@@ -1,6 +1,8 @@
 package order
 
 import (
+	"slices"
+
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -60,14 +62,16 @@ func (sh *shipping) mayExceedOrder() bool {
 // findEarlierSender returns where a shipment from before the order's first move is from, if all its open lines have
 // left one and the same place. Otherwise it returns "".
 func (sh *shipping) findEarlierSender(p *Parked) (location string) {
-	named := trade.SumBySKU(p.Lines)
+	named := trade.SumBySKU(sh.matcher.expandBundles(p.Lines))
 	for _, l := range sh.rows.ListLines(nil) {
-		switch {
-		case len(l.Parts) == 0 || len(named) > 0 && named[l.SKU] == 0:
-		case len(l.Former) != 1 || location != "" && l.Former[0].Location != location:
-			return ""
-		default:
+		if len(l.Parts) == 0 || len(named) > 0 && named[l.SKU] == 0 {
+			continue
+		}
+		if location == "" && len(l.Former) > 0 {
 			location = l.Former[0].Location
+		}
+		if l.FormerAt(location) < l.Reserved() || slices.ContainsFunc(l.Former, func(f FormerPart) bool { return f.Location != location }) {
+			return ""
 		}
 	}
 	return location

@@ -115,7 +115,10 @@ func (ls *lister) listSenders(r operators.Reader, h *Head) (locations []string) 
 	for _, d := range ls.decisionLog.listDecisions(r, h) {
 		locations = append(locations, listChosen(d, h)...)
 	}
-	return slices.DeleteFunc(locations, func(location string) bool { return ls.rejections.Stored(r, location) != nil })
+	return slices.DeleteFunc(locations, func(location string) bool {
+		rejection := ls.rejections.Stored(r, location)
+		return rejection != nil && !rejection.IsMove // a place that has lost units may have shipped all the same
+	})
 }
 
 func listChosen(d *Decision, h *Head) (locations []string) {

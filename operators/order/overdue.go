@@ -86,7 +86,7 @@ func describeMiss(d *deadline.Deadline) string {
 }
 
 // seekOtherPlace starts an attempt for the oldest task of some deadlines. The others follow one by one, so that
-// goods which only one location has do not keep the rest from moving. All are blamed now, which rules them out as the new place.
+// goods which only one location has do not hold up those of other locations. All are blamed now, which rules them out as the new place.
 func (en *enforcer) seekOtherPlace(overdue []deadline.Deadline) {
 	d := &overdue[0]
 	for i := range overdue {
