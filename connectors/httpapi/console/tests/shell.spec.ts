@@ -49,7 +49,7 @@ test("markup in an SKU and in a note stays text", async ({ page, shop }) => {
   const injected = page.locator("main img, main b");
   await sendEvent(shop, { type: "stock.counted", sku: markup, location: "jingan", quantity: 5 });
   await placeOrder(shop, "markup", { sku: markup });
-  await callApi(`${shop}/v1/policies`, { name: "reports", comment: markup, reports: { count_sales: true } });
+  await callApi(`${shop}/v1/policies`, { name: "reports", comment: markup, reports: { count_sales: false } });
   await page.goto(`${shop}/#/orders/markup`);
   await clickLink(page, markup);
   await expectTitle(page, markup);
@@ -60,7 +60,8 @@ test("markup in an SKU and in a note stays text", async ({ page, shop }) => {
   await expect(findCard(page, "History")).toContainText(markup);
   await expect(injected).toHaveCount(0);
   await clickLink(page, "Show version 0");
-  await expect(findRow(page, "Count sales")).toContainText(/Yes\s*No/);
+  await expect(findRow(page, "Count sales")).toContainText(/No\s*Yes/);
+  await callApi(`${shop}/v1/policies`, { name: "reports", reports: { count_sales: true } });
 });
 
 test("weighed goods have decimals", async ({ page, shop }) => {
