@@ -78,6 +78,7 @@ func (ed *editor) applyEdit(p *Parked) error {
 	if err := after.CheckGrowth(ed.level, before); err != nil {
 		return err
 	}
+	ed.rows.NoteRemovedBundles(p.Lines)
 	numberLines(edits)
 	waits := false
 	for i := range edits {

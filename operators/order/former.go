@@ -62,7 +62,7 @@ func (sh *shipping) mayExceedOrder() bool {
 // findEarlierSender returns where a shipment from before the order's first move is from, if all its open lines have
 // left one and the same place. Otherwise it returns "".
 func (sh *shipping) findEarlierSender(p *Parked) (location string) {
-	named := trade.SumBySKU(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines))
+	named := trade.SumBySKU(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, kindShipped))
 	for _, l := range sh.rows.ListLines(nil) {
 		if len(l.Parts) == 0 || len(named) > 0 && named[l.SKU] == 0 {
 			continue

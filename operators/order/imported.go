@@ -247,7 +247,7 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 		room = kindCancelled
 	}
 	given, _ := im.matcher.readSigns(p)
-	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, im.rows, given), room)
+	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, im.rows, given, room), room)
 }
 
 // cancelPastUnits leaves what an open order holds or has shipped as it is.

@@ -43,7 +43,7 @@ func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, 
 	given, bySKU := lm.readSigns(p)
 	bySKU = bySKU || lm.head.ReadExtras().Bundles
 	if bySKU {
-		given, err = lm.spreadDocument(orderrow.ExpandBundles(lm.level, lm.rows, given), p)
+		given, err = lm.spreadDocument(orderrow.ExpandBundles(lm.level, lm.rows, given, p.Kind), p)
 	} else if lm.rows.IsEdited() {
 		lm.resolveLines(given)
 	}

@@ -125,7 +125,7 @@ func (sh *shipping) applyCumulative(p *Parked) error {
 		}
 	}
 	rest := *p
-	rest.Lines, rest.Location = tally.ListUnbooked(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines), p.Location)
+	rest.Lines, rest.Location = tally.ListUnbooked(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, kindShipped), p.Location)
 	switch {
 	case len(rest.Lines)+len(rest.Substitutes) > 0:
 		return sh.applyShipment(&rest)

@@ -145,6 +145,7 @@ func (vl *versionLog) recordNewest(r *repeat) *Parked {
 	vl.recordReplaced(&r.newest)
 	v := r.sent
 	v.Edits, v.Applied = r.newest.Edits+1, r.newest.Applied
+	v.Removed = r.newest.Removed
 	vl.versions.Set(vl.c, orderrow.VersionKey, v)
 	edit := &Edit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
 	edit.StoreTerms(&r.terms)

@@ -1,10 +1,12 @@
 package orderrow
 
 import (
+	"maps"
 	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/state"
 )
 
@@ -55,8 +57,12 @@ func PriceRecipe(level uint8, recipe []*Line) (whole state.Decimal) {
 }
 
 // ExpandBundles replaces the bundles that an event names by their parts, as they were when the order was placed.
-func ExpandBundles(level uint8, rows *Rows, given []event.Line) (expanded []event.Line) {
+func ExpandBundles(level uint8, rows *Rows, given []event.Line, kind string) (expanded []event.Line) {
 	parts := ListParts(rows)
+	// Only goods that have moved can mean a removed bundle. A cancellation would take its parts from what is still ordered.
+	if kind == intake.KindShipped || kind == intake.KindVoided || kind == intake.KindReturned {
+		maps.Copy(parts, listRemovedParts(rows))
+	}
 	for _, g := range given {
 		recipe := FindRecipe(parts, g)
 		if len(recipe) == 0 {

@@ -40,6 +40,8 @@ type Version struct {
 	Content uint64     `v:"content"`
 	Edits   int64      `v:"edits"`   // accepted so far
 	Applied int64      `v:"applied"` // the last edit that took effect: later ones are parked
+
+	Removed []RemovedPart `v:"removed" since:"feature.LargeShipments" rare:"true"` // at most [maxRemovedParts]
 }
 
 const VersionKey = "version"

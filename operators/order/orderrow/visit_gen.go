@@ -400,6 +400,22 @@ func (x *QuoteState) Visit(v state.Visitor) {
 	}
 }
 
+func (x *RemovedPart) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Line).String(x.SKU).Int(int64(x.UnitPrice)).Struct(e, &x.Bundle))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Line).String(&x.SKU).Int((*int64)(&x.UnitPrice))
+		state.VisitStruct(v, "bundle", &x.Bundle)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.SKU)).AddStruct(true, &x.Bundle)
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Decimal("unit_price", &x.UnitPrice)
+		state.VisitStruct(v, "bundle", &x.Bundle)
+	}
+}
+
 func (x *Search) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Struct(e, &x.Frontier).Int(x.Question).Bool(x.Surveys).Bool(x.HasOverflow).Bool(x.InShadow).Optional(e, x.Shadow != nil, x.Shadow).
@@ -554,16 +570,28 @@ func (x *Progress) Visit(v state.Visitor) {
 func (x *Version) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Time)).Uint(x.Goods).Uint(x.Content).Int(x.Edits).Int(x.Applied))
+		if e.Level() >= feature.LargeShipments && (len(x.Removed) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Removed), func(i int) state.Visitable { return &x.Removed[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Int((*int64)(&x.Time)).Uint(&x.Goods).Uint(&x.Content).Int(&x.Edits).Int(&x.Applied)
+		if d.Level() >= feature.LargeShipments && d.VisitsRare(false) {
+			state.VisitStructs(v, "removed", &x.Removed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(45)
+		if b.Level() >= feature.LargeShipments && (len(x.Removed) > 0) {
+			b.Add(5).AddStructs(len(x.Removed), func(i int) state.Visitable { return &x.Removed[i] })
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.Uint("goods", &x.Goods)
 		v.Uint("content", &x.Content)
 		v.Int("edits", &x.Edits)
 		v.Int("applied", &x.Applied)
+		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, len(x.Removed) > 0) {
+			state.VisitStructs(v, "removed", &x.Removed)
+		}
 	}
 }
 
