@@ -54,6 +54,8 @@ type Index struct {
 	next    *update      // gathers changes until Run takes it
 	unbuilt map[int]bool // groups of which not every key has been read since their store was opened
 
+	restarted atomic.Bool // a store had rows when it was opened
+
 	wake    chan struct{}
 	hurried atomic.Bool  // somebody waits for an update
 	shards  atomic.Int64 // that the running update has finished
@@ -110,12 +112,16 @@ func New(cfg Config) *Index {
 // Store is what an index needs of a group's store.
 type Store interface {
 	ReportChanges(stages []state.StageID, report func([]state.ChangedKeys))
+	Written() uint64
 }
 
 // FollowStore is called with each store before it runs. Its rows are unknown, so all keys of its group are read again.
 func (x *Index) FollowStore(group int, s Store) {
 	if x.isOff() {
 		return
+	}
+	if s.Written() > 0 {
+		x.restarted.Store(true)
 	}
 	var ids []state.StageID
 	for _, s := range x.stages {

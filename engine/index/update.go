@@ -44,6 +44,8 @@ const (
 	seekCost, minScannedKeys = 10, 16
 	// retryPause is the wait for a replica that is being opened or replaced.
 	retryPause = 100 * time.Millisecond
+	// restartPause leaves the processors to a restarted node's log and backlog, before all its rows are read.
+	restartPause = 30 * time.Second
 )
 
 // updater is the state of [Index.Run].
@@ -58,6 +60,9 @@ type updater struct {
 // Run keeps the index current until ctx ends.
 func (x *Index) Run(ctx context.Context) {
 	w := &updater{Index: x, throttle: view.NewThrottle(x.cfg.Applied), moves: make([]uint64, x.cfg.Shards)}
+	if x.restarted.Load() {
+		x.pauseAfterRestart(ctx)
+	}
 	for !x.isOff() && w.awaitWork(ctx) {
 		x.mu.Lock()
 		u := x.next
@@ -71,6 +76,21 @@ func (x *Index) Run(ctx context.Context) {
 		x.unbuilt = maps.Clone(x.next.rebuild)
 		x.mu.Unlock()
 		close(u.done)
+	}
+}
+
+// pauseAfterRestart waits for restartPause, or until somebody asks for a page.
+func (x *Index) pauseAfterRestart(ctx context.Context) {
+	defer x.wakeUpdater() // The signals that were taken here still mean work.
+	over := time.After(restartPause)
+	for !x.hurried.Load() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-over:
+			return
+		case <-x.wake:
+		}
 	}
 }
 
