@@ -17,7 +17,8 @@ import (
 // While there is room it holds a small reserve, and gives that up when the disk is full. So a node can usually
 // store its list of members and open its replicas for reading after another program has taken the last byte.
 type Gauge struct {
-	cfg *config.Config
+	cfg       *config.Config
+	readUsage func(dir string) (Usage, error)
 
 	usage        atomic.Pointer[Usage]
 	replicaBytes []atomic.Int64 // by group
@@ -41,7 +42,7 @@ const (
 
 // NewGauge returns a gauge that knows nothing before [Gauge.MeasureDisk].
 func NewGauge(cfg *config.Config) *Gauge {
-	g := &Gauge{cfg: cfg, replicaBytes: make([]atomic.Int64, cfg.Groups)}
+	g := &Gauge{cfg: cfg, readUsage: readUsage, replicaBytes: make([]atomic.Int64, cfg.Groups)}
 	g.usage.Store(&Usage{})
 	return g
 }
@@ -82,7 +83,11 @@ func (g *Gauge) releaseReserve(reserve *os.File) {
 func (g *Gauge) MeasureDisk() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	u, err := readUsage(g.cfg.Dir)
+	g.measureLocked(false)
+}
+
+func (g *Gauge) measureLocked(isAfterRefusal bool) {
+	u, err := g.readUsage(g.cfg.Dir)
 	if err != nil && !g.failing {
 		g.cfg.Log.Warn("free disk space is not known", "err", err)
 	}
@@ -92,10 +97,11 @@ func (g *Gauge) MeasureDisk() {
 		g.sampledAt = time.Now()
 	}
 	u.Refused = time.Since(g.refusedAt) < refusalLasts
-	if u.Refused && u.FreeBytes >= u.AlarmBytes() {
+	// Only the first measurement after a refusal tells its cause. By the next, somebody may have made room.
+	if isAfterRefusal && !u.NoInodes && u.FreeBytes >= u.AlarmBytes() {
 		g.overQuotaAt = time.Now()
 	}
-	u.WasRefused = time.Since(g.overQuotaAt) < refusalRemembered
+	u.OverQuota = time.Since(g.overQuotaAt) < refusalRemembered
 	u.Full = u.countsAsFull(g.Usage().Full)
 	u.FullIn = g.forecast.estimateTime(u.FreeBytes - u.FloorBytes())
 	g.usage.Store(&u)
@@ -105,9 +111,9 @@ func (g *Gauge) MeasureDisk() {
 func (g *Gauge) RecordRefusal(err error) {
 	g.cfg.Log.Warn("the disk has refused a write", "err", err)
 	g.mu.Lock()
+	defer g.mu.Unlock()
 	g.refusedAt = time.Now()
-	g.mu.Unlock()
-	g.MeasureDisk()
+	g.measureLocked(true)
 }
 
 // RetryWhileFull runs a loop of the node, and runs it again whenever it ends for lack of space.

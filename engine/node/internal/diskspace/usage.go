@@ -14,8 +14,8 @@ type Usage struct {
 	NoInodes bool
 	// Refused says that a write has just failed for lack of space. A quota shows only in this way.
 	Refused bool
-	// WasRefused says that this was so in the last minutes despite free space, which is then not to be trusted with a new replica.
-	WasRefused bool
+	// OverQuota says that this was so in the last minutes despite free space, which is then not to be trusted with a new replica.
+	OverQuota bool
 	// Full says that the node must take no entries.
 	Full bool
 	// FullIn is when the disk will be full at its present rate, or 0 if that is not in sight.
@@ -51,7 +51,7 @@ func (u Usage) AlarmBytes() int64 {
 // SpareBytes returns what the node can take before it warns. It is -1 if that is nothing, and 0 if it is not known.
 func (u Usage) SpareBytes() int64 {
 	switch {
-	case u.Full, u.WasRefused:
+	case u.Full, u.OverQuota:
 		return -1
 	case u.SizeBytes == 0:
 		return 0
