@@ -49,6 +49,7 @@ func TestStoreTokenStaysInItsStore(t *testing.T) {
 	s.checkSplitOrder()
 	s.checkWholeOrders()
 	s.checkLateAndRepeatedParcels()
+	s.checkEditedPickup()
 	s.checkCustomers()
 	s.checkStock()
 	s.checkCasesAndStaff()
@@ -175,6 +176,8 @@ func (s twoStores) checkLateAndRepeatedParcels() {
 	s.sendAsB("order.shipped", "'order':'to-A','document':'b'", isApplied)
 	s.sendAsB("order.shipped", "'order':'to-A','document':'b'", "duplicate")
 	s.sendAsB("order.collected", "'order':'to-A'", isForbidden)
+	s.sendAsB("order.shipped", strings.Replace(soFar, "cumulative", "to-A", 1), isApplied)
+	s.WantList("orders?prefix=to-A", "states", "[reserved]")
 
 	s.SendEvent("stock.counted", "'sku':'pot','location':'B','quantity':1")
 	s.placeAt("web", "late", oneLamp, "{'line':2,'sku':'pot','quantity':1,'unit_price':'5'}")
@@ -184,6 +187,19 @@ func (s twoStores) checkLateAndRepeatedParcels() {
 	s.readAsB("orders/late", "pot", "!'reserved':1")
 	s.sendAsB("order.shipped", "'order':'late'", isApplied)
 	s.WantList("orders?prefix=late", "states", "[reserved shipped]")
+}
+
+// checkEditedPickup has B send a parcel to the store, before the order becomes a pickup of the store's own goods.
+func (s twoStores) checkEditedPickup() {
+	s.SendEvent("order.placed", "'order':'edited','pickup':{'location':'A','ship_to_store':true},%s,'lines':[%s]", inStore, oneMug)
+	s.AwaitDecisions()
+	s.sendAsB("order.shipped", "'order':'edited','document':'b'", isApplied)
+	s.SendEvent("shipment.voided", "'order':'edited','document':'b'")
+	s.AwaitDecisions()
+	const edit = "{'pickup':{'location':'A'}," + inStore + ",'lines':[" + oneLamp + "]}"
+	edited := s.Call(http.MethodPut, "orders/edited", strings.ReplaceAll(edit, "'", `"`))
+	wantPatterns(s, "the edit", edited.Body.String(), "'pickup'", "!'ship_to_store':true")
+	s.sendAsB("order.shipped", "'order':'edited','cumulative':true,'lines':["+oneLamp+"]", isForbidden, "another location serves")
 }
 
 func TestLateParcelOutlivesItsDecision(t *testing.T) {

@@ -122,7 +122,10 @@ func hasShippedGoods(s *order.State) bool {
 }
 
 func hasSentToStore(s *order.State) bool {
-	return s.Pickup != nil && slices.ContainsFunc(s.History, func(c event.OrderChanged) bool { return c.Change == event.ChangeSentToStore })
+	if s.Pickup == nil || !s.Pickup.ShipToStore { // the history outlives an edit of the pickup
+		return false
+	}
+	return slices.ContainsFunc(s.History, func(c event.OrderChanged) bool { return c.Change == event.ChangeSentToStore })
 }
 
 // hasReservedAt reports whether goods of an order are reserved at a location, or were until it lost them.
