@@ -42,7 +42,7 @@ func addChangeRoutes(r *route.Router, parts backend.Parts) {
 			Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.editOrder)
 		route.Add(r, route.Route{Pattern: "POST /v1/orders/{order}/interventions", Rule: rule,
 			ID: "intervene-in-order", Summary: "Move, hold or release an order, or source it again, and get it as it is then",
-			Request: describeBodyWithoutOrder(r.Schemas, parts.Plan, "order.intervened", "InterventionBody"), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.intervene)
+			Request: describeBody(r.Schemas, parts.Plan, "order.intervened", "InterventionBody", "order", "author"), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.intervene)
 	}
 	if q := findShipped(parts.Plan, "allocation", "reservation"); q != nil {
 		route.Add(r, route.Route{Pattern: "POST /v1/reservations", Rule: rule,
@@ -119,16 +119,17 @@ func awaitAnswer[A any, P interface {
 
 // describeOrderBody returns the schema of an order whose number may be left out.
 func describeOrderBody(schemas *route.Schemas, plan *topology.Plan) *huma.Schema {
-	return describeBodyWithoutOrder(schemas, plan, "order.placed", "OrderBody")
+	return describeBody(schemas, plan, "order.placed", "OrderBody", "order")
 }
 
-func describeBodyWithoutOrder(schemas *route.Schemas, plan *topology.Plan, eventType, schemaName string) *huma.Schema {
+// describeBody returns the schema of an event of which the route can fill in some members.
+func describeBody(schemas *route.Schemas, plan *topology.Plan, eventType, schemaName string, optional ...string) *huma.Schema {
 	in := plan.Input(eventType)
 	if in == nil || contract.RequestSchema(in) == nil {
 		return route.AnyObject()
 	}
 	body := contract.RequestSchema(in)
-	body.Required = slices.DeleteFunc(body.Required, func(name string) bool { return name == "order" })
+	body.Required = slices.DeleteFunc(body.Required, func(name string) bool { return slices.Contains(optional, name) })
 	return schemas.RegisterSchema(schemaName, body)
 }
 

@@ -14,7 +14,11 @@ import (
 
 // intervene responds with the order once a person's wish has taken effect, and with 409 if it could not.
 func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawResponse, error) {
-	e, wish, err := decodeCommand[event.OrderIntervened](a.intake, addMember(in.RawBody, "order", in.Order), in.Headers, "order.intervened")
+	body := addMember(in.RawBody, "order", in.Order)
+	if author := findDefaultAuthor(ctx); author != "" {
+		body = addMember(body, "author", author)
+	}
+	e, wish, err := decodeCommand[event.OrderIntervened](a.intake, body, in.Headers, "order.intervened")
 	if err != nil {
 		return nil, err
 	}

@@ -55,6 +55,7 @@ func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "the body's type is "+e.Type+", want "+defaults.Type)
 	}
 	if p, ok := e.Payload.Value.(*event.PolicyPublished); ok {
+		p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
 		if faults := policy.FindUnreachable(p); len(faults) > 0 {
 			return nil, problem.New(http.StatusUnprocessableEntity, policy.CodeInvalid, strings.Join(faults, "; "))
 		}
