@@ -1,10 +1,13 @@
 package node
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/internal/testing/tier"
 )
 
 func healingSoon(_ int, cfg *Config) {
@@ -36,4 +39,29 @@ func TestNodeThatIsAddedReplacesALostOne(t *testing.T) {
 	r.stop(1) // the groups now depend on their new replicas
 	total += r.submitEverywhere("healed")
 	r.expectEverywhere(total)
+}
+
+func TestHealingGoesAroundACopyThatHangs(t *testing.T) {
+	tier.Require(t, tier.Full) // it takes ten seconds, and its parts have tests of their own
+	r := newRig(t, 5, healingSoon)
+	openStore := r.cfgs[3].OpenStore
+	r.cfgs[3].OpenStore = func(o StoreOptions) (group.Store, error) {
+		<-t.Context().Done()
+		return openStore(o)
+	}
+	r.foundOn(3)
+	r.stop(2)
+	for _, n := range r.nodes[:2] {
+		n.layoutController.TestingSetStallAfter(2 * time.Second)
+	}
+	r.awaitAbsence("n3", connectors.AbsenceBlocked)
+	r.addHolder(3)
+	for _, n := range r.nodes[:2] {
+		eventually(t, "the status names the copy", func() bool {
+			m := n.layoutController.DescribeLayout().Move
+			return m != nil && strings.Contains(m.Waiting, "the copy to node n4 does not advance")
+		})
+	}
+	r.addHolder(4)
+	r.awaitAbsence("n3", connectors.AbsenceHealed)
 }

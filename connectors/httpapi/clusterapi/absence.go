@@ -57,6 +57,9 @@ func (s *ClusterBody) diagnoseAbsence(n *NodeBody) Finding {
 	case connectors.AbsenceHealing:
 		t.Message = fmt.Sprintf("%s, and its replicas are being made anew (%d left): %s", lost, a.Replicas, why)
 		t.Action = "wait"
+		if m := s.Layout.Move; m != nil && m.Waiting != "" {
+			t.Action = m.Waiting
+		}
 	case connectors.AbsenceBlocked:
 		t.Message = fmt.Sprintf("%s, and no other node can take its replicas: %s", lost, why)
 		t.Action = s.adviseOnBlockedHealing()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -22,7 +23,7 @@ import (
 // LayoutController makes the replicas follow the nodes. On the first group's leader it writes the next version of
 // the [layout.Layout] into the member list. Each node's supervisor and each group's leader then do their part.
 //
-// It has no state, so a new leader continues where the last one stopped.
+// It stores nothing else, so a new leader continues where the last one stopped.
 type LayoutController struct {
 	cfg        *config.Config
 	dir        *datadir.Directory
@@ -30,6 +31,7 @@ type LayoutController struct {
 	peers      *roster.Peers
 	router     *rpc.Router
 	membership *Membership
+	copies     copyWatch
 }
 
 // NewLayoutController returns a controller whose steps the [Reconciler] takes.
@@ -38,7 +40,7 @@ func NewLayoutController(
 	membership *Membership,
 ) *LayoutController {
 	return &LayoutController{cfg: cfg, dir: dir, replicas: replicas, peers: peers, router: router,
-		membership: membership}
+		membership: membership, copies: copyWatch{stallAfter: stallAfter, stalledAt: map[string]time.Time{}}}
 }
 
 // takeStep commits the next version of the layout, if one is due.
@@ -66,18 +68,18 @@ func (lc *LayoutController) takeStep(ctx context.Context) error {
 
 // planStep returns the layout that follows a list's, or nil.
 func (lc *LayoutController) planStep(ctx context.Context, list *core.Members) (*layout.Layout, error) {
-	l := list.Layout
+	l, suspects := list.Layout, lc.copies.listSuspects(time.Now())
 	switch {
 	case l != nil && l.Move != nil:
 		set, err := lc.fetchReplicaSet(ctx, int(l.Move.Group))
 		if err != nil {
 			return nil, err
 		}
-		return l.ContinueMove(lc.membership.listTargets(list), *set), nil
+		return l.ContinueMoveAround(suspects, lc.copies.isStalled(l), lc.membership.listTargets(list), *set), nil
 	case factorOf(l) != lc.cfg.ReplicationFactor && lc.whyFactorWaits(list) == "":
 		return l.WithFactor(lc.cfg.ReplicationFactor, lc.cfg.Groups, lc.membership.listNodes(list)), nil
 	case l != nil:
-		return l.BeginMove(lc.membership.listTargets(list)), nil
+		return l.BeginMoveAround(suspects, lc.membership.listTargets(list)), nil
 	}
 	return nil, nil
 }
@@ -155,7 +157,7 @@ func (lc *LayoutController) DescribeLayout() *connectors.Layout {
 	}
 	s.MovesLeft, s.Absences = l.CountMoves(nodes), lc.describeAbsences(l, lc.membership.listNodes(list))
 	if l.Move != nil {
-		s.Move = describeProgress(l.Move, nodes)
+		s.Move = describeProgress(l.Move, nodes, lc.copies.isStalled(l))
 	}
 	s.Blocked = explainLackOfRoom(l, nodes)
 	for _, n := range nodes {
@@ -194,7 +196,7 @@ func whyNodeStays(l *layout.Layout, node string, nodes []layout.Node) string {
 	return fmt.Sprintf("group %d needs its replica%s", kept[0], joinWithPrefix(" while it has to do without ", missed))
 }
 
-func describeProgress(m *layout.Move, nodes []layout.Node) *connectors.ReplicaMove {
+func describeProgress(m *layout.Move, nodes []layout.Node, isStalled bool) *connectors.ReplicaMove {
 	s := &connectors.ReplicaMove{Group: int(m.Group), From: m.From, To: m.To, Stage: connectors.MoveRetiring}
 	if m.Retiring {
 		return s
@@ -202,6 +204,9 @@ func describeProgress(m *layout.Move, nodes []layout.Node) *connectors.ReplicaMo
 	s.Stage = connectors.MoveCopying
 	if slices.ContainsFunc(nodes, func(n layout.Node) bool { return n.ID == m.To && n.Down }) {
 		s.Waiting = fmt.Sprintf("node %s does not answer: the move is called off within seconds", m.To)
+	} else if isStalled {
+		s.Waiting = fmt.Sprintf("the copy to node %s does not advance: look at its log, its disk and the way to it from the leader of group %d, "+
+			"or let another node in with 'anabranch cluster add'", m.To, m.Group)
 	}
 	return s
 }

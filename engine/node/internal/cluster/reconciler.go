@@ -97,6 +97,7 @@ func (rc *Reconciler) reconcileOnce(ctx context.Context) {
 		}
 		rc.pruneReplicas(ctx, id, g)
 	}
+	rc.layoutController.watchCopy()
 	if g := rc.replicas.Group(0); g == nil || !g.Leading() {
 		return
 	}

@@ -1,6 +1,9 @@
 package cluster
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // The tests of whole nodes, in package node, reach into this package through these methods. Nothing else calls them.
 
@@ -26,3 +29,10 @@ func (fm *Formation) TestingCheckCandidates(ctx context.Context) (proposeLayout 
 
 // TestingIsHealthyVoter reports whether a change of the members would count on a node.
 func (ms *Membership) TestingIsHealthyVoter(node string) bool { return ms.isHealthyVoter(node) }
+
+// TestingSetStallAfter changes how long a copy may stand still.
+func (lc *LayoutController) TestingSetStallAfter(d time.Duration) {
+	lc.copies.mu.Lock()
+	defer lc.copies.mu.Unlock()
+	lc.copies.stallAfter = d
+}
