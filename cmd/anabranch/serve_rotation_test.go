@@ -29,3 +29,19 @@ func TestServeFollowsTokensAndCertificate(t *testing.T) {
 		t.Errorf("get stock with the withdrawn token = %d: %s", code, out)
 	}
 }
+
+func TestRefusedTokensRaiseAnAlarm(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	const token = "a-token-of-the-shop\n"
+	own, tokens := clitest.WriteFile(t, dir, "own", token), clitest.WriteFile(t, dir, "tokens", token)
+	n := process.StartServe(t, serveConfig(t, dir, "n1", startKafka(t), "http: {auth: {tokens_file: "+tokens+"}}"))
+	clitest.WriteFile(t, dir, "tokens", "too-short\n")
+	n.AwaitOutput(`"alarm",.*"code":"reload_failed"`)
+	_, out := n.RunCommand("cluster", "status", "--token-file", own)
+	if !strings.Contains(out, "http.auth.tokens_file: "+tokens+":1") || strings.Contains(out, "too-short") {
+		t.Errorf("cluster status = %s; want the number of the faulty line, and not its text", out)
+	}
+	clitest.WriteFile(t, dir, "tokens", token)
+	n.AwaitOutput(`"alarm is over",.*"code":"reload_failed"`)
+}

@@ -393,3 +393,15 @@ func TestGetKeysThatLookLikePaths(t *testing.T) {
 		}
 	}
 }
+
+// Both the lowered limits and the certificate's unknown expiry would be logged by a start that succeeds.
+func TestFailedStartSaysOnlyWhy(t *testing.T) {
+	dir := t.TempDir()
+	faulty := clitest.WriteFile(t, dir, "peer.pem", "no certificate")
+	settings := fmt.Sprintf("limits: {connections: 1000000}\npeer: {tls: {ca_file: %s, cert_file: %[1]s, key_file: %[1]s}}", faulty)
+	p := process.Start(t, "serve", "--config", serveConfig(t, dir, "n1", startKafka(t), settings))
+	code := p.AwaitExit()
+	if first, _, _ := strings.Cut(p.Stderr(), "\n"); code != ui.ExitFailed || !strings.Contains(first, "no PEM certificate in it") {
+		t.Errorf("serve = %d: %s; want the reason first", code, p.Stderr())
+	}
+}

@@ -106,7 +106,7 @@ var layers = []struct {
 	{"engine/leader", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/raftlog", []string{"state", "internal/metrics", "internal/reclaim", "internal/stored"}},
 	{"engine/group", []string{"state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/peer", "connectors", "internal/metrics", "internal/reclaim", "internal/stored"}},
-	{"engine/peer", nil},
+	{"engine/peer", []string{"internal/reload"}},
 	{"engine/view", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/index", []string{"state", "operators", "topology", "engine/view", "connectors"}},
 	{"engine/index/indextest", []string{"topology", "connectors/httpapi", "connectors/kafka/embedded", "connectors/wire", "internal/assembly"}},

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -34,6 +35,14 @@ func (t *TLS) openFiles(log *slog.Logger) (err error) {
 		f.certificate, err = reload.OpenCertificate("kafka.tls.cert_file", t.CertFile, t.KeyFile, log)
 	}
 	return err
+}
+
+// CheckFiles reads again the files that a client has opened, and says why one is not in use, if so.
+func (t *TLS) CheckFiles() error {
+	f := &t.files
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return cmp.Or(f.authorities.Check(), f.certificate.Check())
 }
 
 // dialBroker looks at the files for each connection, because they are renewed while we run.

@@ -101,6 +101,11 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.job }}: a certificate of {{ $labels.instance }} expires soon, or has expired"}
+      - alert: AnabranchReloadFailed
+        expr: anabranch_node_warning{code="reload_failed"} == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} refuses a changed file, and keeps its old tokens or certificates"}
       - alert: AnabranchMemoryAboveLimit
         expr: anabranch_node_warning{code="memory_above_limit"} == 1
         for: 5m

@@ -133,7 +133,7 @@ func Open(cfg Config) (*Node, error) {
 	if err := n.openPortAndReplicas(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
-	n.environment.Refresh()
+	n.environment.Refresh() // it needs the port, and must log nothing before the reason of a failed start
 	close(n.opened)
 	cfg.Metrics.Watch("node", n.reporter.EmitMetrics)
 	return n, nil
@@ -201,7 +201,7 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.repairer = admin.NewRepairer(cfg, n.replicas, n.router)
 	n.erasures = admin.NewErasures(cfg, dir, n.gate, n.replicas, n.transport)
 
-	n.environment = monitor.NewEnvironment(cfg)
+	n.environment = monitor.NewEnvironment(cfg, func() error { return n.transport.Port().CheckFiles() })
 	n.activity = monitor.NewActivity(cfg, n.suppliers, n.summaries, n.readiness)
 	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs, n.peers, n.disk, n.environment, n.activity)
 	n.reporter = monitor.NewReporter(cfg, dir, n.gate, n.replicas, n.peers, n.transport, n.router, n.inputs, n.readiness,

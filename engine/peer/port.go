@@ -17,7 +17,7 @@ import (
 type Port struct {
 	opts     Options
 	listener net.Listener
-	tls      *certReloader // nil: plain TCP
+	tls      *credentialFiles // nil: plain TCP
 	pending  pendingConns
 	refusals refusals
 	pools    pools
@@ -100,7 +100,7 @@ func Listen(o Options) (*Port, error) {
 	p.pools.byTarget = map[target]*pool{}
 	err := o.validate()
 	if err == nil && o.TLS != nil {
-		p.tls, err = openCertReloader(*o.TLS, o.Cluster, o.Node, o.Log)
+		p.tls, err = openCredentialFiles(*o.TLS, o.Cluster, o.Node, o.Log)
 	}
 	if err == nil && p.listener == nil {
 		p.listener, err = net.Listen("tcp", o.Address)

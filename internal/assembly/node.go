@@ -35,6 +35,7 @@ type Config struct {
 
 	// What the node warns of; see node.Config.
 	TLSFiles    []node.TLSFiles
+	FileChecks  []func() error
 	MemoryLimit func() int64
 
 	Plan  *topology.Plan // of this node alone: nodes share no operators
@@ -151,7 +152,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	}
 	return n, node.Config{
 		ID: cfg.ID, Dir: cfg.Dir, Cluster: cfg.Cluster, Version: cfg.Version, Warnings: cfg.Warnings,
-		TLSFiles: cfg.TLSFiles, MemoryLimit: cfg.MemoryLimit,
+		TLSFiles: cfg.TLSFiles, FileChecks: cfg.FileChecks, MemoryLimit: cfg.MemoryLimit,
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		ReplicationFactor: cfg.ReplicationFactor, Zone: cfg.Zone, CopyRate: cfg.CopyRate, HealAfter: cfg.HealAfter,

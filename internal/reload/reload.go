@@ -33,7 +33,7 @@ type Value[T any] struct {
 
 	mu    sync.Mutex // guards what follows; held while reading and parsing
 	texts [][]byte   // of current
-	fault string     // the last one that was logged
+	fault error      // why the files are not in use, or nil
 }
 
 // Open reads files that belong together. setting names them in errors and in the log. parse gets their
@@ -58,14 +58,24 @@ func (v *Value[T]) Refresh() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	err := v.refreshLocked()
-	if err == nil {
-		v.fault = ""
-		return
-	}
-	if v.fault != err.Error() {
-		v.fault = err.Error()
+	if err != nil && (v.fault == nil || v.fault.Error() != err.Error()) {
 		v.log.Error("files have changed and are not good: the old ones stay in use", "setting", v.setting, "err", err)
 	}
+	v.fault = err
+}
+
+// Check refreshes, and says why the files are not in use, if so. A nil Value has no files, and so no fault.
+func (v *Value[T]) Check() error {
+	if v == nil {
+		return nil
+	}
+	v.Refresh()
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.fault != nil {
+		return fmt.Errorf("%s: %w", v.setting, v.fault)
+	}
+	return nil
 }
 
 func (v *Value[T]) refreshLocked() error {
@@ -76,9 +86,12 @@ func (v *Value[T]) refreshLocked() error {
 	if err != nil {
 		return err
 	}
-	// The times are checked after the read, so that they tell of a write during it.
-	if slices.EqualFunc(texts, v.texts, bytes.Equal) || slices.ContainsFunc(v.paths, isBeingWritten) {
+	if slices.EqualFunc(texts, v.texts, bytes.Equal) {
 		return nil
+	}
+	// The times are checked after the read, so that they tell of a write during it.
+	if slices.ContainsFunc(v.paths, isBeingWritten) {
+		return v.fault // nothing is mended yet
 	}
 	if err := v.adoptLocked(texts); err != nil {
 		return err

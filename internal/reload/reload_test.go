@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -59,7 +60,13 @@ func TestOnlyGoodCertificatesAreTaken(t *testing.T) {
 			{"from a clock that is ahead", oldCert, oldKey, -time.Hour, "old"},
 		} {
 			write(step.cert, step.key, step.age)
-			v.Refresh()
+			var connections sync.WaitGroup
+			connections.Go(v.Refresh)
+			isInUse := step.cert == map[string]string{"old": oldCert, "new": newCert}[step.want]
+			if err := v.Check(); (err == nil) != isInUse {
+				t.Errorf("%s: Check() = %v; want a fault until good files are in use", step.name, err)
+			}
+			connections.Wait()
 			if got := v.Current().Leaf.DNSNames[0]; got != step.want {
 				t.Errorf("%s: Current() = %s; want %s", step.name, got, step.want)
 			}

@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 
 	"anabranch.dev/internal/reload"
@@ -13,14 +12,10 @@ import (
 
 const maxAnswerBytes = 1 << 20
 
-// openClient returns the client for the provider. It follows no redirect, which could carry a secret elsewhere.
-func openClient(caFile string, log *slog.Logger) (client *http.Client, err error) {
-	var t transport
-	if caFile != "" {
-		t.authorities, err = reload.OpenAuthorities("http.oidc.ca_file", caFile, log)
-	}
+// newClient returns the client for the provider. It follows no redirect, which could carry a secret elsewhere.
+func newClient(authorities *reload.Value[*x509.CertPool]) *http.Client {
 	refuseRedirect := func(*http.Request, []*http.Request) error { return errors.New("a redirect is not followed") }
-	return &http.Client{Transport: t, CheckRedirect: refuseRedirect}, err
+	return &http.Client{Transport: transport{authorities}, CheckRedirect: refuseRedirect}
 }
 
 // transport connects anew for each request, with the authorities of that moment. Requests are rare.

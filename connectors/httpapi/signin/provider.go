@@ -1,7 +1,9 @@
 package signin
 
 import (
+	"cmp"
 	"context"
+	"crypto/x509"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -29,7 +31,8 @@ type Provider struct {
 	cfg         Config
 	mapping     *mapping
 	client      *http.Client
-	secret      *reload.Value[string] // nil for a public client
+	authorities *reload.Value[*x509.CertPool] // nil: the system's
+	secret      *reload.Value[string]         // nil for a public client
 	log         *slog.Logger
 	verified    callerCache
 	redemptions chan struct{} // holds a value for each one under way
@@ -49,8 +52,8 @@ func Open(cfg Config, log *slog.Logger) (p *Provider, err error) {
 	p = &Provider{cfg: cfg, log: log, redemptions: make(chan struct{}, maxRedemptions),
 		fetchWanted: make(chan struct{}, 1), fetchDone: make(chan struct{})}
 	p.mapping, err = parseMapping(cfg)
-	if err == nil {
-		p.client, err = openClient(cfg.CAFile, log)
+	if err == nil && cfg.CAFile != "" {
+		p.authorities, err = reload.OpenAuthorities("http.oidc.ca_file", cfg.CAFile, log)
 	}
 	if err == nil && cfg.ClientSecretFile != "" {
 		p.secret, err = reload.Open("http.oidc.client_secret_file", []string{cfg.ClientSecretFile}, parseSecret, log)
@@ -58,8 +61,12 @@ func Open(cfg Config, log *slog.Logger) (p *Provider, err error) {
 	if err != nil {
 		return nil, err
 	}
+	p.client = newClient(p.authorities)
 	return p, nil
 }
+
+// CheckFiles reads the configured files again, and says why one is not in use, if so.
+func (p *Provider) CheckFiles() error { return cmp.Or(p.authorities.Check(), p.secret.Check()) }
 
 func parseSecret(texts [][]byte) (string, error) {
 	secret := strings.TrimSpace(string(texts[0]))

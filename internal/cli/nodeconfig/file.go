@@ -86,6 +86,9 @@ func (f *File) NodeConfig(dir *assembly.DataDir, httpAddr string, log *slog.Logg
 	if t := c.Peer.TLS; t != nil {
 		cfg.PeerTLS = &peer.TLS{CAFile: t.CA, CertFile: t.Cert, KeyFile: t.Key}
 	}
+	if t := cfg.Kafka.TLS; t != nil {
+		cfg.FileChecks = append(cfg.FileChecks, t.CheckFiles)
+	}
 	cfg.Registry = f.RegistryConfig()
 	cfg.TLSFiles, cfg.MemoryLimit = f.listTLSFiles(), assembly.MemoryLimit
 	f.blueprint.Complete(&cfg, f.Plan)

@@ -173,6 +173,7 @@ func (s *server) open(ctx context.Context) (err error) {
 	}
 	cfg := s.file.NodeConfig(s.dir, s.listener.Addr().String(), s.log)
 	cfg.Warnings = s.warnings
+	cfg.FileChecks = append(cfg.FileChecks, s.credentials.listFileChecks()...)
 	cfg.Progress = s.port.SetProgress
 	s.node, err = assembly.Open(cfg)
 	return err

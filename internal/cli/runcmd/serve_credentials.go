@@ -93,6 +93,15 @@ func (c *apiCredentials) describe() (d httpapi.Credentials) {
 	return d
 }
 
+// listFileChecks returns what tells the node's alarms of a refused file.
+func (c *apiCredentials) listFileChecks() []func() error {
+	checks := []func() error{c.tokens.Check, c.metricsTokens.Check, c.certificate.Check}
+	if c.provider != nil {
+		checks = append(checks, c.provider.CheckFiles)
+	}
+	return checks
+}
+
 // keepCurrent follows the files and the provider's keys until ctx ends.
 func (c *apiCredentials) keepCurrent(ctx context.Context) error {
 	var followers sync.WaitGroup

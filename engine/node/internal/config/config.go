@@ -30,6 +30,8 @@ type Config struct {
 	Warnings []string
 	// TLSFiles are watched for certificates that will expire.
 	TLSFiles []TLSFiles
+	// FileChecks are called every few seconds. Each says why a replaced file of tokens or certificates is not in use, if so.
+	FileChecks []func() error
 	// MemoryLimit returns the bytes that the process may take, or 0 if there is no limit. May be nil.
 	MemoryLimit func() int64
 

@@ -90,8 +90,8 @@ func readCertificates(file string) (list []*x509.Certificate, err error) {
 	return list, nil
 }
 
-// succeed notes whether e renews what the same setting had before.
-func (e *expiry) succeed(before expiry) {
+// noteRenewal notes whether e renews what the same setting had before.
+func (e *expiry) noteRenewal(before expiry) {
 	order := compareEnds(e.cert, before.cert)
 	e.renewed = order > 0 || order == 0 && before.renewed
 }

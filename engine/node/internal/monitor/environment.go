@@ -10,23 +10,26 @@ import (
 	"anabranch.dev/engine/node/internal/wait"
 )
 
-// Environment follows what others may change while the node runs: its certificates and its memory limit. A status
+// Environment follows what others may change while the node runs: its tokens, certificates and memory limit. A status
 // gets the last reading, and touches no file.
 type Environment struct {
-	cfg *config.Config
+	cfg        *config.Config
+	fileChecks []func() error
 
 	unreadable []bool // by section of cfg.TLSFiles; owned by the caller of Refresh
 
 	mu          sync.Mutex // guards what follows
 	expiries    [][]expiry // by section
-	memoryLimit int64      // 0: none
+	fileFaults  []error
+	memoryLimit int64 // 0: none
 }
 
 const refreshEvery = 3 * time.Second
 
-// NewEnvironment returns an environment that knows nothing before [Environment.Refresh].
-func NewEnvironment(cfg *config.Config) *Environment {
-	return &Environment{cfg: cfg, unreadable: make([]bool, len(cfg.TLSFiles)), expiries: make([][]expiry, len(cfg.TLSFiles))}
+// NewEnvironment returns an environment that knows nothing before [Environment.Refresh]. fileChecks add to those of cfg.
+func NewEnvironment(cfg *config.Config, fileChecks ...func() error) *Environment {
+	return &Environment{cfg: cfg, fileChecks: slices.Concat(cfg.FileChecks, fileChecks),
+		unreadable: make([]bool, len(cfg.TLSFiles)), expiries: make([][]expiry, len(cfg.TLSFiles))}
 }
 
 // Run refreshes until ctx ends.
@@ -39,6 +42,7 @@ func (e *Environment) Run(ctx context.Context) {
 // Refresh reads everything again. Files that can't be used leave the last reading, since connections go on with
 // what they had.
 func (e *Environment) Refresh() {
+	e.checkFiles()
 	for i, files := range e.cfg.TLSFiles {
 		list, err := readExpiries(files)
 		if err == nil {
@@ -61,7 +65,7 @@ func (e *Environment) storeExpiries(section int, list []expiry) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for i, before := range e.expiries[section] {
-		list[i].succeed(before)
+		list[i].noteRenewal(before)
 	}
 	e.expiries[section] = list
 }

@@ -11,7 +11,7 @@ import (
 
 // listWarnings returns the alarms about outages that can be foreseen. It waits for no group.
 func (al *Alarms) listWarnings() []connectors.Alarm {
-	list := al.listDiskAlarms()
+	list := append(al.listDiskAlarms(), al.environment.listFileAlarms()...)
 	expiries, memoryLimit := al.environment.loadReading()
 	for _, e := range expiries {
 		list = append(list, e.listAlarms(time.Now())...)
@@ -27,9 +27,9 @@ func (al *Alarms) listWarnings() []connectors.Alarm {
 // emitWarningMetrics emits each warning, so that alert rules need no thresholds of their own, and the figures behind them.
 func (al *Alarms) emitWarningMetrics(emit metrics.Emit) {
 	raised := al.listWarnings()
-	for _, code := range []string{codeDiskFilling, codeDiskFull, codeCertificateExpiring, codeMemoryAboveLimit, codeOrdersFailing} {
+	for _, code := range []string{codeDiskFilling, codeDiskFull, codeCertificateExpiring, codeReloadFailed, codeMemoryAboveLimit, codeOrdersFailing} {
 		isRaised := slices.ContainsFunc(raised, func(a connectors.Alarm) bool { return a.Code == code })
-		// The `code` is `disk_filling`, `disk_full`, `certificate_expiring`, `memory_above_limit` or `orders_failing`.
+		// The `code` is `disk_filling`, `disk_full`, `certificate_expiring`, `reload_failed`, `memory_above_limit` or `orders_failing`.
 		emit("anabranch_node_warning", "1 while the node has the alarm of this code.", metrics.Gauge, boolToFloat(isRaised), "code", code)
 	}
 	if u := al.disk.Usage(); u.SizeBytes > 0 {

@@ -16,6 +16,7 @@
     disk_filling: "A disk is filling",
     disk_full: "A disk is full",
     certificate_expiring: "A certificate must be renewed",
+    reload_failed: "A changed file is not in use",
     memory_above_limit: "A node may run out of memory",
     orders_failing: "Many orders fail",
     insecure: "Open to the network",

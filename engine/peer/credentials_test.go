@@ -3,6 +3,7 @@ package peer
 import (
 	"bytes"
 	"crypto/tls"
+	"errors"
 	"log/slog"
 	"os"
 	"strings"
@@ -54,7 +55,7 @@ func TestTLSFilesChange(t *testing.T) {
 	f := ca.files(t, dir, "anabranch://retail/a")
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		i, err := openCertReloader(*f, "retail", "a", slog.New(slog.NewTextHandler(&out, nil)))
+		i, err := openCredentialFiles(*f, "retail", "a", slog.New(slog.NewTextHandler(&out, nil)))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -93,6 +94,9 @@ func TestTLSFilesChange(t *testing.T) {
 		if i.currentCredentials() != second {
 			t.Error("a missing file was taken")
 		}
+		if err := (&Port{tls: i}).CheckFiles(); !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("CheckFiles() = %v; want the missing file", err)
+		}
 	})
 }
 
@@ -116,6 +120,11 @@ func TestTLSRotation(t *testing.T) {
 			}
 		}
 		p.pools.mu.Unlock()
+		for _, file := range []string{files[n].CAFile, files[n].CertFile, files[n].KeyFile} {
+			if err := os.Chtimes(file, time.Time{}, time.Now().Add(-time.Minute)); err != nil {
+				t.Fatal(err)
+			}
+		}
 		i := p.tls
 		i.mu.Lock()
 		defer i.mu.Unlock()
