@@ -199,3 +199,17 @@ func (k Key) BackupKey(snapshotID string) []byte {
 	mac.Write([]byte(snapshotID))
 	return mac.Sum(nil)
 }
+
+// ArchiveKey derives the key that authenticates an archive. It comes from the first version, so an
+// archive outlasts every rotation.
+func (k Key) ArchiveKey() []byte {
+	for k.previous != nil {
+		k = *k.previous
+	}
+	// In two steps, so that no identifier's pseudonym is this key.
+	mac := hmac.New(sha256.New, k.secret)
+	mac.Write([]byte("anabranch pseudonym key, archives"))
+	mac = hmac.New(sha256.New, mac.Sum(nil))
+	mac.Write([]byte("archive"))
+	return mac.Sum(nil)
+}

@@ -43,6 +43,7 @@ func (c *Config) checkCombinations(f *Faults) {
 	c.checkTLS(f)
 	c.checkSchemaRegistry(f)
 	c.checkTopics(f)
+	c.checkArchive(f)
 	if c.Cluster.Groups > c.Cluster.Shards {
 		f.addFault(c.nearestOrigin("cluster.groups"), "cluster.groups: %d groups can't share %d shards", c.Cluster.Groups, c.Cluster.Shards)
 	}

@@ -18,6 +18,7 @@ type Config struct {
 	HTTP    HTTP
 	Privacy Privacy
 	Peer    Peer
+	Archive Archive
 	Limits  Limits
 	Log     Log
 

@@ -31,7 +31,7 @@ const (
 // The comment above a key is its meaning in the manual, which 'go generate ./docs' writes.
 func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 	return slices.Concat(c.bindClusterKeys(), c.bindKafkaKeys(p), c.bindRegistryKeys(), c.bindTopicKeys(topics),
-		c.bindAPIKeys(p), bindOIDCKeys(&p.oidc), c.bindSecurityKeys(p), c.bindProcessKeys())
+		c.bindAPIKeys(p), bindOIDCKeys(&p.oidc), c.bindSecurityKeys(p), bindArchiveKeys(&c.Archive), c.bindProcessKeys())
 }
 
 func (c *Config) bindClusterKeys() []key {
@@ -219,6 +219,34 @@ func (c *Config) bindSecurityKeys(p *optionalSections) []key {
 		{"peer.tls.cert_file", textVar(&p.peerTLS.Cert, "", nil), true},
 		// The private key of `cert_file`.
 		{"peer.tls.key_file", textVar(&p.peerTLS.Key, "", nil), true},
+	}
+}
+
+func bindArchiveKeys(a *Archive) []key {
+	return []key{
+		// Where the cluster uploads its snapshots and logs: `s3://BUCKET/PREFIX`, or the absolute path of a folder that all
+		// nodes share. Without it there is no archive. See docs/operate/archive.md.
+		{"archive.url", textVar(&a.URL, "", CheckArchiveURL), true},
+		// How many days back a restore can go. It must be the same on all nodes.
+		{"archive.retention_days", numberVar(&a.RetentionDays, 7, 1, 3650), false},
+		// The time between snapshots. A restore replays up to that much log. It must be the same on all nodes.
+		{"archive.snapshot_every", durationVar(&a.SnapshotEvery, 6*time.Hour, time.Second, 7*24*time.Hour), false},
+		// How much log this node keeps, over all its groups, while the store is away. See docs/operate/archive.md#the-spool.
+		{"archive.spool", sizeVar(&a.Spool, 4<<30, minLog, 1<<40), false},
+		// Public keys of age, each of whose secret keys can decrypt the archive. Without them it is not encrypted. They must
+		// be the same on all nodes.
+		{"archive.recipients", listVar(&a.Recipients, checkRecipient), false},
+		// The URL of the S3 server, if it is not Amazon's.
+		{"archive.s3.endpoint", textVar(&a.S3.Endpoint, "", checkURL), false},
+		// The bucket's region.
+		{"archive.s3.region", textVar(&a.S3.Region, "", nil), false},
+		// The authorities that sign the server's certificate, instead of the system's.
+		{"archive.s3.ca_file", textVar(&a.S3.CAFile, "", nil), false},
+		// Whether the node logs in with access keys, or with the role of its pod or machine.
+		{"archive.s3.login", textVar(&a.S3.Login, "keys", oneOf("keys", "role")), false},
+		// A file with the access keys, in AWS's format. Without it they come from `AWS_ACCESS_KEY_ID` and
+		// `AWS_SECRET_ACCESS_KEY`.
+		{"archive.s3.credentials_file", textVar(&a.S3.CredentialsFile, "", nil), false},
 	}
 }
 

@@ -63,7 +63,8 @@ func (c *Config) printSection(path, indent string, lines *[]line) {
 // isEffective is false for the defaults of an optional section that is absent.
 func (c *Config) isEffective(path string) bool {
 	section := parentSection(path)
-	return parentSection(section) == "" || c.hasSection(section)
+	isOptional := parentSection(section) != "" || section == "archive"
+	return !isOptional || c.hasSection(section)
 }
 
 // formatScalar formats a value so that it parses back unchanged.
