@@ -81,6 +81,8 @@ type Config struct {
 	// Remains reports whether, after a sweep at the given time, files of earlier replicas
 	// remain that may hold erased data. With remove it deletes them all. May be nil.
 	Remains func(swept state.Time, remove bool) (bool, error)
+	// Archiver is nil without an archive.
+	Archiver Archiver
 	// Wall is the node's wall clock. Default [time.Now].
 	Wall func() time.Time
 	// MayServe is called before each leadership, so before this node's clock moves log time.
@@ -100,7 +102,8 @@ type Config struct {
 	// Disk replaces the log's disk, for tests.
 	Disk func(o *raftlog.Options)
 
-	scrubFirst time.Duration // delay of the first scrub, for tests
+	scrubFirst      time.Duration // delay of the first scrub, for tests
+	archivePatience time.Duration // replaces the constant, for tests
 }
 
 func (c Config) withDefaults() Config {
@@ -112,6 +115,7 @@ func (c Config) withDefaults() Config {
 	c.Drain = cmp.Or(c.Drain, 5*time.Second)
 	c.MaxRequests = cmp.Or(c.MaxRequests, 5000)
 	c.scrubFirst = cmp.Or(c.scrubFirst, scrubFirst)
+	c.archivePatience = cmp.Or(c.archivePatience, archivePatience)
 	if c.Wall == nil {
 		c.Wall = time.Now
 	}

@@ -25,6 +25,7 @@ type eraser struct {
 	lead        *leadLoop
 	snapshotter *snapshotter
 	backups     *backups
+	spool       *spool
 	scrubLock   sync.Locker // keeps out scrubs, which copy the old files
 
 	sweeping  atomic.Bool
@@ -133,32 +134,41 @@ func (e *eraser) maySweep() bool {
 
 // sweepFiles rewrites this replica's files without the deleted rows.
 func (e *eraser) sweepFiles(ctx context.Context) error {
-	e.scrubLock.Lock()
-	defer e.scrubLock.Unlock()
 	e.sweeping.Store(true)
 	defer e.sweeping.Store(false)
-	if _, err := e.cfg.Remains(0, true); err != nil {
-		return err
-	}
-	store := e.replica.currentStore()
-	if store == nil {
-		return errors.New("a snapshot is being installed")
-	}
-	last, err := e.storage.log.LastIndex()
+	base, err := e.sweepState(ctx)
 	if err != nil {
 		return err
 	}
-	if err := store.Sweep(ctx); err != nil {
-		return err
-	}
-	base, err := e.rotateLog(ctx, last)
-	if err != nil {
-		return err
-	}
-	if err := e.snapshotThrough(ctx, max(base-1, store.Swept().To)); err != nil {
+	if err := e.spool.awaitArchived(ctx, base); err != nil {
 		return err
 	}
 	return e.storage.logStore.purgeBefore(base)
+}
+
+// sweepState rewrites the state and its snapshot, and returns the index before which the log must go.
+func (e *eraser) sweepState(ctx context.Context) (base uint64, err error) {
+	e.scrubLock.Lock()
+	defer e.scrubLock.Unlock()
+	if _, err := e.cfg.Remains(0, true); err != nil {
+		return 0, err
+	}
+	store := e.replica.currentStore()
+	if store == nil {
+		return 0, errors.New("a snapshot is being installed")
+	}
+	last, err := e.storage.log.LastIndex()
+	if err != nil {
+		return 0, err
+	}
+	if err := store.Sweep(ctx); err != nil {
+		return 0, err
+	}
+	base, err = e.rotateLog(ctx, last)
+	if err != nil {
+		return 0, err
+	}
+	return base, e.snapshotThrough(ctx, max(base-1, store.Swept().To))
 }
 
 // rotateLog waits for a new segment that begins after an index, and returns its first index.

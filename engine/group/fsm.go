@@ -107,6 +107,9 @@ func (f *fsm) decodeEntry(l *raft.Log, own *proposal) (*core.Entry, error) {
 // publishOutput runs under the apply mutex, and must not block.
 func (f *fsm) publishOutput(a leader.Applied, entry *core.Entry) {
 	out := a.Output
+	if f.cfg.Archiver != nil {
+		f.cfg.Archiver.NoteApplied(entry, out)
+	}
 	f.replies.publishOutput(out, entry)
 	f.countRecords(out.Records)
 	f.countLaneMessages(out.Lanes)

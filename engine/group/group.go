@@ -23,6 +23,7 @@ type Group struct {
 	*snapshotter
 	*backups
 	*eraser
+	*spool
 
 	cfg      *Config
 	storage  *storage
@@ -61,8 +62,9 @@ func assembleGroup(cfg *Config) *Group {
 	g.snapshotter = &snapshotter{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, consensus: g.consensus}
 	g.backups = &backups{cfg: cfg, replica: g.replica, consensus: g.consensus, byID: map[string]*backup{}}
 	g.scrubber = &scrubber{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, snapshotter: g.snapshotter}
+	g.spool = &spool{cfg: cfg, failure: f, storage: g.storage, consensus: g.consensus}
 	g.eraser = &eraser{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, lead: g.leadLoop,
-		snapshotter: g.snapshotter, backups: g.backups, scrubLock: &g.scrubber.mu}
+		snapshotter: g.snapshotter, backups: g.backups, spool: g.spool, scrubLock: &g.scrubber.mu}
 	g.watchdog = &watchdog{cfg: cfg, failure: f, storage: g.storage, consensus: g.consensus}
 	g.failover = &failover{cfg: cfg, failure: f, consensus: g.consensus}
 	g.fsm = &fsm{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, configuration: g.configuration,
@@ -133,6 +135,7 @@ func (g *Group) runHousekeeping(ctx context.Context) {
 			return
 		}
 		g.backups.dropUnused()
+		g.failure.warnUnlessStopping(ctx, "archived log is not deleted", g.spool.trimLog())
 		if err := g.consensus.endSoloTimeouts(); err != nil {
 			g.cfg.Log.Warn("timeouts of a group with one voter stay", "err", err)
 		}

@@ -25,6 +25,9 @@ type logStore struct {
 	running  atomic.Bool        // Raft's goroutines are running
 	keepFrom func() uint64      // first index that compaction must keep, 0 for none
 
+	archiver   Archiver      // nil without an archive; set before Raft starts
+	neededFrom atomic.Uint64 // entries before it are kept only for the archiver
+
 	beforeWrite func(logs []*raft.Log) // set before Raft starts
 
 	last, lastEffective atomic.Uint64 // index of the last entry; of the last that reaches the FSM
@@ -146,13 +149,17 @@ func (s *logStore) StoreLogs(logs []*raft.Log) error {
 }
 
 // DeleteRange implements raft.LogStore. Compaction spares the entries that the receiver of
-// an older snapshot needs.
+// an older snapshot needs, and those that wait for the archive.
 func (s *logStore) DeleteRange(low, high uint64) error {
 	if high >= s.last.Load() {
 		return s.deleteTail(low, high)
 	}
 	if from := s.keepFrom(); from > 0 && from <= high {
 		high = from - 1
+	}
+	if s.archiver != nil {
+		s.neededFrom.Store(high + 1)
+		high = min(high, s.archiver.KeepFrom()-1)
 	}
 	if high < low {
 		return nil
@@ -171,7 +178,7 @@ func (s *logStore) deleteTail(low, high uint64) error {
 // purgeBefore deletes the log before an index, even if a follower then needs a snapshot.
 func (s *logStore) purgeBefore(index uint64) error {
 	first, err := s.log.FirstIndex()
-	if err != nil || first >= index {
+	if err != nil || first == 0 || first >= index {
 		return err
 	}
 	if err := s.LogCache.DeleteRange(first, index-1); err != nil {

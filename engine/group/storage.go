@@ -108,7 +108,12 @@ func (d *storage) prepareLog(applied uint64) error {
 		return fmt.Errorf("%w: the state is at %d, the log begins at %d", raftlog.ErrBehind, applied, first)
 	}
 	d.logStore, err = newLogStore(d.log, d.failure.stopReplica, func() uint64 { return d.snapshots.RetainLogFrom(d.cfg.SnapshotBytes, d.isFillingReplica()) })
-	return err
+	if err != nil {
+		return err
+	}
+	d.logStore.archiver = d.cfg.Archiver
+	d.logStore.neededFrom.Store(snapshot - min(snapshot, d.cfg.TrailingEntries))
+	return nil
 }
 
 // undoPartialBootstrap resets the term if a bootstrap stopped between writing the term and

@@ -28,6 +28,7 @@ type Log struct {
 	first            atomic.Uint64 // 0 while the log is empty
 	appended, synced atomic.Uint64 // last index handed to the system; on the disk
 	rotate           atomic.Bool   // see RotateSegment
+	totalBytes       atomic.Int64  // see TotalBytes
 
 	mu     sync.Mutex // guards mark
 	mark   *markFile
@@ -195,6 +196,7 @@ func (l *Log) verifyRecords() (last uint64, err error) {
 		if err := l.GetLog(i, &record); err != nil {
 			return 0, fmt.Errorf("record %d: %w", i, err)
 		}
+		l.totalBytes.Add(recordBytes(&record))
 	}
 	return last, nil
 }
@@ -257,6 +259,9 @@ func (l *Log) StoreLogs(logs []*raft.Log) error {
 	if err := l.wal.StoreLogs(logs); err != nil {
 		return l.disk.recordFault(opAppend, "log", err)
 	}
+	for _, log := range logs {
+		l.totalBytes.Add(recordBytes(log))
+	}
 	l.first.CompareAndSwap(0, logs[0].Index)
 	last := logs[len(logs)-1].Index
 	l.appended.Store(last)
@@ -264,6 +269,13 @@ func (l *Log) StoreLogs(logs []*raft.Log) error {
 		l.synced.Store(last)
 	}
 	return nil
+}
+
+// TotalBytes returns the size of the records that [Open] found and of those stored since, even if they are deleted.
+func (l *Log) TotalBytes() int64 { return l.totalBytes.Load() }
+
+func recordBytes(log *raft.Log) int64 {
+	return int64(frameHeader + recordHeader + len(log.Extensions) + len(log.Data))
 }
 
 // DeleteRange implements raft.LogStore.
