@@ -1,0 +1,227 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"path"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors/objectstore"
+	"anabranch.dev/state"
+)
+
+// Pruned counts the objects that [Writer.Prune] has deleted.
+type Pruned struct{ Snapshots, Pieces, Chunks int }
+
+// deleteBatch objects are deleted well within the timeout of one call.
+const deleteBatch = 100
+
+// Prune deletes what no restore to a time within the retention needs. It keeps erasures, heads, and the newest
+// snapshot with its log. It may be interrupted, and may run beside other writers. Once an hour is enough.
+//
+// It deletes nothing unless the writer's own timeline can be restored to the present. If damage is the reason,
+// it returns that, and a snapshot becomes due.
+func (w *Writer) Prune(ctx context.Context, now time.Time, retention time.Duration) (Pruned, error) {
+	if retention <= 0 {
+		return Pruned{}, fmt.Errorf("a retention of %s keeps nothing", retention)
+	}
+	objects, err := w.claimArchive(ctx)
+	if err != nil {
+		return Pruned{}, err
+	}
+	now, err = objects.limitToStoreClock(ctx, now)
+	if err != nil {
+		return Pruned{}, err
+	}
+	catalog, err := objects.readOutline(ctx, 1)
+	if err != nil {
+		return Pruned{}, err
+	}
+	own := catalog.FindHistory(w.timeline)
+	if own == nil || len(own.Snapshots) == 0 {
+		return Pruned{}, nil
+	}
+	p := &pruning{objects: objects, catalog: catalog, cutoff: now.Add(-retention)}
+	newest := own.Snapshots[len(own.Snapshots)-1]
+	if err := p.checkSnapshot(ctx, own, newest); err != nil {
+		if errors.Is(err, ErrMissing) {
+			w.brokenSnapshot.Store(&newest.Name)
+		}
+		return Pruned{}, err
+	}
+	for _, history := range catalog.Timelines {
+		if history != own && p.hasExpired(history) {
+			err = p.deleteTimeline(ctx, history)
+		} else {
+			err = p.trimTimeline(ctx, history)
+		}
+		if err != nil {
+			return p.deleted, err
+		}
+	}
+	err = p.deleteUnusedChunks(ctx, now)
+	return p.deleted, err
+}
+
+// limitToStoreClock keeps a node whose clock has leapt ahead from deleting the past. The heads show the store's
+// time, since they are written all the time.
+func (s *sealedStore) limitToStoreClock(ctx context.Context, now time.Time) (time.Time, error) {
+	var latest time.Time
+	for _, prefix := range []string{headsPrefix, snapshotsPrefix} {
+		for object, err := range objectstore.Walk(ctx, s.store, prefix, "") {
+			if err != nil {
+				return time.Time{}, err
+			}
+			if object.Modified.After(latest) {
+				latest = object.Modified
+			}
+		}
+	}
+	if latest.Before(now) {
+		return latest, nil
+	}
+	return now, nil
+}
+
+// pruning is the working state of one call of Prune. What it deletes, it also takes out of its catalog.
+type pruning struct {
+	objects *sealedStore
+	catalog *Catalog
+	cutoff  time.Time // the earliest time that must stay restorable
+	deleted Pruned
+}
+
+// checkSnapshot looks for a snapshot's chunks, and for the pieces behind it.
+func (p *pruning) checkSnapshot(ctx context.Context, h *History, s *Snapshot) (err error) {
+	for group, part := range s.Groups {
+		l := h.Logs[group]
+		l.Spans, err = p.objects.listSpans(ctx, l.id, part.Index)
+		if err != nil {
+			return err
+		}
+	}
+	return errors.Join(s.checkChunks(p.catalog.chunks), h.followSnapshot(s).Fault)
+}
+
+func (p *pruning) hasExpired(h *History) bool {
+	last := h.findLastWrite()
+	return last != 0 && last < state.TimeOf(p.cutoff)
+}
+
+// trimTimeline deletes what precedes the last whole snapshot from before the cutoff.
+func (p *pruning) trimTimeline(ctx context.Context, h *History) error {
+	var base *Snapshot
+	for _, s := range h.Snapshots {
+		if s.Taken.Before(p.cutoff) && s.checkChunks(p.catalog.chunks) == nil {
+			base = s
+		}
+	}
+	if base == nil {
+		return nil
+	}
+	if err := p.deleteManifests(ctx, h, base.Name); err != nil {
+		return err
+	}
+	for group, part := range base.Groups {
+		through := part.Index
+		for _, s := range h.Snapshots { // the cuts of two leaders may cross
+			through = min(through, s.Groups[group].Index)
+		}
+		if err := p.deletePieces(ctx, h.Logs[group].id, through); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// deleteTimeline leaves the heads, which keep the incarnation from being used again, and count its erasures.
+func (p *pruning) deleteTimeline(ctx context.Context, h *History) error {
+	if err := p.deleteManifests(ctx, h, snapshotsPrefix+h.Timeline.String()+"/"+behindAll); err != nil {
+		return err
+	}
+	for _, l := range h.Logs {
+		if !l.head.IsExpired {
+			l.head.IsExpired = true
+			if err := p.objects.writeJSON(ctx, l.id.headName(), l.head); err != nil {
+				return err
+			}
+		}
+		if err := p.deletePieces(ctx, l.id, math.MaxUint64); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// deleteManifests deletes a timeline's manifests before a name, also the damaged ones.
+func (p *pruning) deleteManifests(ctx context.Context, h *History, before string) error {
+	var names []string
+	for len(h.Snapshots) > 0 && h.Snapshots[0].Name < before {
+		names = append(names, h.Snapshots[0].Name)
+		h.Snapshots = h.Snapshots[1:]
+	}
+	for name := range p.catalog.badManifests {
+		if path.Dir(name) == path.Dir(before) && name < before {
+			names = append(names, name)
+			delete(p.catalog.badManifests, name)
+		}
+	}
+	slices.Sort(names)
+	return p.deleteObjects(ctx, names, &p.deleted.Snapshots)
+}
+
+func (p *pruning) deletePieces(ctx context.Context, id logID, through uint64) error {
+	var names []string
+	for listed, err := range p.objects.listPieces(ctx, id, 0) {
+		if err != nil {
+			return err
+		}
+		if listed.Last > through {
+			break
+		}
+		names = append(names, listed.name)
+		if len(names) == deleteBatch {
+			if err := p.deleteObjects(ctx, names, &p.deleted.Pieces); err != nil {
+				return err
+			}
+			names = nil
+		}
+	}
+	return p.deleteObjects(ctx, names, &p.deleted.Pieces)
+}
+
+func (p *pruning) deleteUnusedChunks(ctx context.Context, now time.Time) error {
+	// A damaged manifest may yet be replaced by a good copy, and nobody knows which chunks it names.
+	if err := p.catalog.checkManifests("", behindAll); err != nil {
+		return fmt.Errorf("no chunk is pruned until this manifest is deleted or expires: %w", err)
+	}
+	used := map[string]bool{}
+	for _, history := range p.catalog.Timelines {
+		for _, s := range history.Snapshots {
+			for name := range s.allChunks {
+				used[name] = true
+			}
+		}
+	}
+	var names []string
+	for _, name := range p.catalog.chunks {
+		_, taken, ok := parseChunkName(name)
+		if ok && !used[name] && now.Sub(taken) > chunkGrace {
+			names = append(names, name)
+		}
+	}
+	return p.deleteObjects(ctx, names, &p.deleted.Chunks)
+}
+
+func (p *pruning) deleteObjects(ctx context.Context, names []string, count *int) error {
+	for batch := range slices.Chunk(names, deleteBatch) {
+		if err := p.objects.store.Delete(ctx, batch...); err != nil {
+			return fmt.Errorf("delete %d objects from %s on: %w", len(batch), batch[0], err)
+		}
+		*count += len(batch)
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+)
+
+// Writer adds one timeline to an archive. It is safe for concurrent use, also beside the writers of other nodes.
+type Writer struct {
+	timeline   Timeline
+	origin     string
+	recipients string // sorted and joined
+
+	objects        atomic.Pointer[sealedStore] // with the owner that the root last had
+	erasureUploads atomic.Uint64               // tells the shippers to count erasures again
+	diverged       atomic.Pointer[error]       // set for good once a shipper has met another history
+	brokenSnapshot atomic.Pointer[string]      // the manifest from which pruning found no way to the present
+}
+
+// NewWriter does not call the store. The first write to an empty one begins the archive.
+func NewWriter(c Config, origin string, timeline Timeline) (*Writer, error) {
+	objects, err := newSealedStore(c, origin)
+	if err != nil {
+		return nil, err
+	}
+	if id, _ := parseLogID(logID{timeline: timeline}.headName()); id.timeline != timeline {
+		return nil, fmt.Errorf("the cluster id %q can't be part of a name", timeline.ClusterID)
+	}
+	recipients := slices.Sorted(slices.Values(c.Recipients))
+	w := &Writer{timeline: timeline, origin: origin, recipients: strings.Join(recipients, ",")}
+	w.objects.Store(objects)
+	return w, nil
+}
+
+// claimArchive makes sure that the archive is this cluster's, and begins it if there is none.
+func (w *Writer) claimArchive(ctx context.Context) (*sealedStore, error) {
+	known := w.objects.Load()
+	found, err := known.readRoot(ctx)
+	if errors.Is(err, ErrMissing) {
+		return known, known.writeRoot(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	// A cluster that was formed without an origin gets one when it is restored.
+	hasGainedOrigin := found.owner.Origin == "" && w.timeline.Incarnation > 1
+	if found.owner.Origin != w.origin && !hasGainedOrigin {
+		return nil, fmt.Errorf("%w: it has the same name, but the origin %q, not %q; give each cluster a folder or prefix of its own",
+			ErrOtherCluster, found.owner.Origin, w.origin)
+	}
+	w.objects.Store(found)
+	return found, nil
+}
+
+// writeRoot refuses to take over another cluster's archive that has only lost its root.
+func (s *sealedStore) writeRoot(ctx context.Context) error {
+	heads, err := s.listNames(ctx, headsPrefix, "", logIDPattern)
+	if err != nil {
+		return err
+	}
+	if len(heads) > 0 {
+		if _, err := s.readContent(ctx, heads[0]); err != nil {
+			return err
+		}
+	}
+	return s.writeJSON(ctx, rootName, s.owner)
+}
+
+func (w *Writer) checkNotDiverged() error {
+	if err := w.diverged.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
