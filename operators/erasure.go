@@ -35,3 +35,26 @@ func OnErasure(d *Declaration, from *OutPort) *InPort {
 	d.Ins = append(d.Ins, in)
 	return in
 }
+
+// RepeatableErasure is an [Erasing] event that says how a restore from an archive repeats it. The restored state
+// may be older than the links along which the erasure has spread, so each key that it reaches must be named.
+// An outside event that is only [Erasing] is repeated as it came, and a derived one not at all.
+type RepeatableErasure interface {
+	// ListRepeats returns outside events that erase what this one has erased at a key and an event time. subject is
+	// the [Stream.Erases] of the port that took it. Events with the same source and id must be equal.
+	ListRepeats(subject, key string, at state.Time) []Event
+}
+
+// IsRepeatedErasure reports whether a restore from an archive submits the call's outside event. The state may have had
+// that erasure long ago. A handler that can tell returns [ErrDuplicate], so that what the person has given since stays.
+func IsRepeatedErasure(c Context) bool {
+	call, ok := c.(interface{ IsRepeatedErasure() bool })
+	return ok && call.IsRepeatedErasure()
+}
+
+// Withdrawing is an outside event with which a person may take something back, such as a consent.
+// A restore from an archive applies that part even if the event's source is left out.
+type Withdrawing interface {
+	// SelectWithdrawals returns an event of the same type that only withdraws, or nil if this one withdraws nothing.
+	SelectWithdrawals() state.Visitable
+}

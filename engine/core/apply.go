@@ -90,10 +90,10 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	c.outcomes.flushCounters()
 	c.watermarks.flushAndAnnounce()
 	c.commitEntry()
-	t.meter.endMessage()
-	t.out.Peak.Include(&t.meter.peak)
+	t.meter.EndMessage()
+	t.out.Peak.Include(&t.meter.Peak)
 	t.out.Messages += int(t.messageCount)
-	t.out.Rows += t.meter.entryRows
+	t.out.Rows += t.meter.EntryRows
 	delete(t.skips, index)
 	return true
 }

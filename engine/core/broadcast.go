@@ -119,13 +119,20 @@ func (b *broadcasts) publishRow(from state.Shard, t *state.Table, key string, va
 	b.applyRow(&m)
 }
 
-// publishIfErasure tells all groups of an event applied at key, if it was an erasure. An
+// publishIfErasure tells all groups of an event that m has brought to a port, if it was an erasure. An
 // erasure without a name adds nothing to an entry that already has one.
-func (b *broadcasts) publishIfErasure(from state.Shard, key string, event state.Visitable) {
-	if e, ok := event.(operators.Erasing); ok {
-		if name, erases := e.Erases(key); erases && (name != "" || b.erasures.last.Index != b.index) {
-			b.publishRow(from, tabErased, name, nil)
-		}
+func (b *broadcasts) publishIfErasure(from state.Shard, in *operators.InPort, m *Message, event state.Visitable) {
+	e, ok := event.(operators.Erasing)
+	if !ok {
+		return
+	}
+	name, erases := e.Erases(m.Key)
+	if !erases {
+		return
+	}
+	b.erasures.reportErasure(in, m, event)
+	if name != "" || b.erasures.last.Index != b.index {
+		b.publishRow(from, tabErased, name, nil)
 	}
 }
 

@@ -78,14 +78,14 @@ func newCall(t *txn, w *watermarks, timers *timers, d *decisions, cf *conflater,
 func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, m *Message, handler func(*call) error) error {
 	savepoint, effects, edits := c.store.Savepoint(), len(*c.effects), len(c.timers.saver.IndexEdits)
 	c.firstEffect = effects
-	c.meter.countCall()
+	c.meter.CountCall()
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.SwitchTo(c.id, c.cell)
 	c.meta.IsStaggered = c.staggersExpiries
 	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
 	err := c.catchPanic(handler)
-	c.meter.countRows(c.effectCount)
+	c.meter.CountRows(c.effectCount)
 	if err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
@@ -202,8 +202,8 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	if size > t.MaxBytes {
 		c.checkRaisedLimit(operators.CodeRowTooLarge, t, size)
 	}
-	c.meter.countRows(1)
-	c.meter.countBytes(size)
+	c.meter.CountRows(1)
+	c.meter.CountBytes(size)
 	var expires state.Time
 	if t.Lifetime > 0 {
 		expires, c.minLifetime = c.logTime+t.Lifetime, duetime.Earlier(c.minLifetime, t.Lifetime)
@@ -221,7 +221,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 
 func (c *call) DeleteRow(t *state.Table, row string) {
 	c.checkOwnTable(t)
-	c.meter.countRows(1)
+	c.meter.CountRows(1)
 	if c.meta.HasInlineRow(t, row) {
 		c.meta.DeleteInline(t)
 	} else {
@@ -280,7 +280,7 @@ func (c *call) addEvent(out *operators.OutPort, key string, event state.Visitabl
 	if via.sink != nil {
 		limit := state.MaxOutboxBytes - envelopeBytes - max(0, len(key)-state.MaxKeyBytes)
 		e.maxBytes = uint64(c.checkSize(event, via.sized, limit, operators.CodeRecordTooLarge))
-		c.meter.countBytes(int(e.maxBytes))
+		c.meter.CountBytes(int(e.maxBytes))
 	}
 	c.countEffect()
 	return e
@@ -294,7 +294,7 @@ func (c *call) Publish(p *operators.PublicationPort, row string, value state.Vis
 		abortCall(operators.CodeRowTooLarge)
 	}
 	if value != nil {
-		c.meter.countBytes(c.checkSize(value, p.Table.Sized, state.MaxRowBytes, operators.CodeRowTooLarge))
+		c.meter.CountBytes(c.checkSize(value, p.Table.Sized, state.MaxRowBytes, operators.CodeRowTooLarge))
 	}
 	c.countEffect()
 	c.addEffect(row, value).table = p.Table
@@ -349,7 +349,7 @@ func (c *call) ListKeys(stage, from string, limit int) []string {
 		panic("keys of a stage in other shards: name both stages to topology.Together, or neither")
 	}
 	keys := c.store.(state.KeyLister).Keys(c.id.Shard, listed.ID, from, limit)
-	c.meter.countRows(len(keys))
+	c.meter.CountRows(len(keys))
 	return keys
 }
 

@@ -225,7 +225,7 @@ func (c *conflater) flushRecords() {
 	for _, row := range batch {
 		c.publishRecord(row)
 	}
-	c.meter.countStep(len(batch))
+	c.meter.CountStep(len(batch))
 	c.batch, c.due = batch, c.chooseNextDue(round, room)
 }
 

@@ -119,7 +119,7 @@ func (d *deadLetters) makeRoom(shard state.Shard) {
 func (d *deadLetters) loadIndex(shard state.Shard) *triage.Index {
 	if d.indexes[shard] == nil {
 		index := &triage.Index{}
-		d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
+		d.meter.ScanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
 			l := v.(*operators.DeadLetter)
 			index.AddLetter(l.Code, l.Type, id)
 			return true
@@ -141,7 +141,7 @@ func (d *deadLetters) deleteLetter(shard state.Shard, id string) {
 		l := d.findLetter(shard, id)
 		index.RemoveLetter(l.Code, l.Type, id)
 	}
-	d.meter.countRows(1)
+	d.meter.CountRows(1)
 	cell.Delete(tabDeadLetter, id)
 	cell.Set(tabDeadLetterHead, "", &deadLetterHead{head.Next, head.Count - 1}, 0)
 	d.count--
@@ -149,7 +149,7 @@ func (d *deadLetters) deleteLetter(shard state.Shard, id string) {
 
 func (d *deadLetters) deleteOldest(shard state.Shard) {
 	var oldest string
-	d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, _ state.Visitable) bool {
+	d.meter.ScanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, _ state.Visitable) bool {
 		oldest = id
 		return false
 	})
@@ -167,7 +167,7 @@ func (d *deadLetters) deleteCommonest(shard state.Shard) {
 	}
 	letters := make([]letter, 0, maxDeadLetters)
 	byCode, byKind := map[string]int{}, map[kind]int{}
-	d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
+	d.meter.ScanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
 		l := v.(*operators.DeadLetter)
 		k := kind{l.Code, l.Type}
 		letters = append(letters, letter{kind: k, id: id})
@@ -215,7 +215,7 @@ func (d *deadLetters) deleteMentioning(name string) {
 			continue
 		}
 		var ids []string
-		d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
+		d.meter.ScanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
 			// A row that can't be encoded has no stored bytes.
 			if b, err := d.cfg.Codec.Append(nil, d.level, v); err == nil && bytes.Contains(b, []byte(name)) {
 				ids = append(ids, id)

@@ -78,7 +78,7 @@ func (s *letterSearch) addName(name string) {
 		s.head.Due = max(s.logTime, 1)
 	}
 	s.head.Last++
-	s.meter.countRows(1)
+	s.meter.CountRows(1)
 	s.groupCell.Set(tabSoughtName, packing.NumberKey(s.head.Last), &soughtName{name}, 0)
 	s.storeHead()
 }
@@ -118,7 +118,7 @@ func (s *letterSearch) takeStep() (ended bool) {
 	}
 	if s.names == nil {
 		names := s.listNames(s.head.Taken)
-		s.meter.countRows(len(names))
+		s.meter.CountRows(len(names))
 		s.names = mention.NewSet(names)
 	}
 	s.head.Due = s.nextStep()
@@ -156,7 +156,7 @@ func (s *letterSearch) searchShards() (ended bool) {
 // searchShard returns the id of the first letter for which there was no room, or "" if it has read all.
 func (s *letterSearch) searchShard(shard state.Shard, from string, room *stepRoom) (next string) {
 	var found []string
-	s.meter.scanRows(s.deadLetters.cellOf(shard), tabDeadLetter, "", from, func(id string, letter state.Visitable) bool {
+	s.meter.ScanRows(s.deadLetters.cellOf(shard), tabDeadLetter, "", from, func(id string, letter state.Visitable) bool {
 		if room.isUsedUp() {
 			next = id
 			return false
@@ -181,7 +181,7 @@ func (s *letterSearch) searchShard(shard state.Shard, from string, room *stepRoo
 
 func (s *letterSearch) endRound() {
 	for n := s.head.Done + 1; n <= s.head.Taken; n++ {
-		s.meter.countRows(1)
+		s.meter.CountRows(1)
 		s.groupCell.Delete(tabSoughtName, packing.NumberKey(n))
 	}
 	s.names, s.encoded = nil, nil

@@ -46,7 +46,7 @@ func TestLetterInFullShardReadsNoOthers(t *testing.T) {
 		l = &operators.DeadLetter{Code: code, Type: eventType}
 		c.txn.beginMessage()
 		c.deadLetters.addLetter(0, l, nil)
-		return l, c.txn.meter.current.Rows
+		return l, c.txn.meter.Current.Rows
 	}
 	var rare, flood []*operators.DeadLetter
 	for i := range 300 {

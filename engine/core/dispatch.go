@@ -70,7 +70,7 @@ func (d *dispatcher) receiveDerived(shard state.Shard, m *Message) {
 		d.failUndelivered(shard, m, operators.CodeUnknownType)
 		return
 	}
-	d.meter.nameMessage(in.Stage, in.Name)
+	d.meter.NameMessage(in.Stage, in.Name)
 	d.deliverDerived(&target{port: in, stage: d.cfg.Plan.Stage(in.Stage)}, shard, m)
 	d.runQueue(m)
 }
@@ -84,7 +84,7 @@ func (d *dispatcher) deliverDerived(to *target, shard state.Shard, m *Message) {
 	switch err := d.invoker.invokeHandler(to.stage, shard, m, func(c *call) error { return to.port.Handle(c, value) }); {
 	case err == nil && to.erasesNothing:
 	case err == nil:
-		d.broadcasts.publishIfErasure(shard, m.Key, value)
+		d.broadcasts.publishIfErasure(shard, to.port, m, value)
 	case !errors.Is(err, operators.ErrDuplicate):
 		d.failDerived(to.port, shard, m, value, err)
 	}
@@ -140,7 +140,7 @@ func (d *dispatcher) deliverTimer(shard state.Shard, m *Message, id string) {
 		d.failTimer(shard, m, id, &operators.Rejection{Code: operators.CodeUnknownType})
 		return
 	}
-	d.meter.nameMessage(port.Stage, port.Name)
+	d.meter.NameMessage(port.Stage, port.Name)
 	original := *m // the handler may change the cause
 	if err := d.invoker.invokeHandler(d.cfg.Plan.Stage(port.Stage), shard, m, func(c *call) error { return port.Fire(c, id) }); err != nil {
 		d.failTimer(shard, &original, id, err)

@@ -122,7 +122,7 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 		d.lastStage = d.cfg.Plan.Stage(input.Port.Stage)
 	}
 	stage := d.lastStage
-	d.meter.nameMessage(stage.Name, input.Type)
+	d.meter.NameMessage(stage.Name, input.Type)
 	id := state.CellID{Shard: shard, Stage: stage.ID, Key: m.Key}
 	if m.Change != nil {
 		isTaken := d.screenChange(input, id, m)
@@ -184,7 +184,7 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 	if last != nil {
 		d.changeOrder.rememberChange(id, m.Change.Item, last)
 	}
-	d.broadcasts.publishIfErasure(shard, m.Key, value)
+	d.broadcasts.publishIfErasure(shard, input.Port, m, value)
 	d.outcomes.countApplied(m)
 	d.replyIfCommand(m, Reply{Outcome: OutcomeApplied})
 	d.runQueue(m)
@@ -229,7 +229,7 @@ func (d *dispatcher) failAtSource(shard state.Shard, m *Message, e *resolvedEven
 		d.replyIfCommand(m, Reply{Outcome: OutcomeIgnored})
 		return
 	}
-	d.meter.nameMessage(sourceStage, code) // the type may be any text of the sender
+	d.meter.NameMessage(sourceStage, code) // the type may be any text of the sender
 	l := &operators.DeadLetter{Code: code, Stage: sourceStage, Type: e.Type, Cause: m.Cause, TopicID: m.TopicID, External: m.isFromTopic()}
 	if planted.Is("core: a dead letter shows what only the proposer has") {
 		e.value = e.Payload.Value

@@ -53,7 +53,7 @@
 // [Regrouping] deals a saved cluster's shards to another number of groups. It writes the tables of all parts.
 //
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
-// its effects leave through outbox.go or lane.go. meter.go counts its work. timer.go explains how timers are stored and found, and block.go
+// its effects leave through outbox.go or lane.go. Package internal/work counts its work. timer.go explains how timers are stored and found, and block.go
 // how queues are stored. The layouts of packed bytes are written in the words of package internal/packing.
 package core
 

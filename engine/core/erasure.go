@@ -62,7 +62,7 @@ func (e *erasures) recordErasure(name string) {
 func (e *erasures) searchLetters() {
 	// A step calls no operator and can't halt the group, so no skip names it.
 	e.beginMessage()
-	e.meter.nameMessage(tabDeadLetter.Stage, "erasure")
+	e.meter.NameMessage(tabDeadLetter.Stage, "erasure")
 	ended := e.search.takeStep()
 	if ended {
 		e.setLast(erasedRow{e.index, e.last.Time})

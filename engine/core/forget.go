@@ -20,6 +20,6 @@ func (c *call) CountForgotten(limit string, n int) {
 // ForgetNumbers is what [operators.ForgetNumbers] asks for.
 func (c *call) ForgetNumbers() {
 	if c.level >= feature.ErasedBuyers {
-		c.meter.countRows(c.meta.ForgetNumbers(c.logTime))
+		c.meter.CountRows(c.meta.ForgetNumbers(c.logTime))
 	}
 }

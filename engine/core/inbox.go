@@ -75,7 +75,7 @@ func (in *inbox) applyMessage(from, to state.Shard, m *Message) {
 	case KindPrimary:
 		in.dispatcher.receivePrimary(to, m)
 	case KindBroadcast:
-		in.meter.nameMessage(groupStageName, "broadcast")
+		in.meter.NameMessage(groupStageName, "broadcast")
 		in.broadcasts.applyRow(m)
 	case KindWatermark:
 		in.watermarks.applyAnnouncement(m)

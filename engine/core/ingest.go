@@ -102,7 +102,7 @@ func (in *ingester) applyCommand(k *Command) {
 		in.dispatcher.failAtSource(shard, m, &e, operators.CodeSkipped)
 	case code != "":
 		in.dispatcher.failAtSource(shard, m, &e, code)
-	case e.Source == operators.ImportSource && in.level >= feature.Imports:
+	case e.Source == operators.ImportSource && in.level >= feature.Imports, in.repeatsErasures:
 		e.addressMessage(m)
 		in.dispatcher.deliverImported(shard, m, &e)
 	default:

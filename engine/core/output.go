@@ -1,6 +1,7 @@
 package core
 
 import (
+	"anabranch.dev/engine/core/internal/work"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -30,7 +31,20 @@ type Output struct {
 	Messages  int  // in the entry, with its timers and expiries
 	Rows      int  // of all its work
 	Forgotten []Forgotten
+
+	// Erasures are outside events that repeat the entry's erasures; see [Core.RepeatErasures]. Other entries
+	// and groups may report the same one, under the same source and id.
+	Erasures []operators.Event
 }
+
+// Work is what one message has caused in its group. It is only reported, and no result depends on it.
+type Work = work.Work
+
+// Peak is the most work of each kind that one of several messages has caused.
+type Peak = work.Peak
+
+// Budget is the most work that a message may cause in a story or in the simulator.
+var Budget = work.Budget
 
 // Forgotten says how many things a bound has dropped; see [operators.CountForgotten].
 type Forgotten struct {

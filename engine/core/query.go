@@ -108,7 +108,7 @@ func (r *cellReader) Key() string         { return r.id.Key }
 func (r *cellReader) LogTime() state.Time { return r.logTime }
 
 func (r *cellReader) Row(t *state.Table, row string) state.Visitable {
-	r.meter.countRows(1)
+	r.meter.CountRows(1)
 	if t.Inline {
 		return r.meta.ReadRow(r.codec, t, row)
 	}
@@ -130,13 +130,13 @@ func (r *cellReader) HasRows(t *state.Table) bool {
 func (r *cellReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
 	switch inline := r.meta.FindInline(t); {
 	case inline == nil || !keymeta.IsInScan(inline.Key, prefix, from):
-		r.meter.scanRows(r.cell, t, prefix, from, fn)
+		r.meter.ScanRows(r.cell, t, prefix, from, fn)
 	case keymeta.IsEmptyTable(r.cell, t):
-		r.meter.countRows(1)
+		r.meter.CountRows(1)
 		fn(inline.Key, r.meta.DecodeInline(r.codec, inline, t))
 	default:
 		keymeta.ScanWithInline(inline.Key, r.meta.DecodeInline(r.codec, inline, t), fn, func(fn func(string, state.Visitable) bool) {
-			r.meter.scanRows(r.cell, t, prefix, from, fn)
+			r.meter.ScanRows(r.cell, t, prefix, from, fn)
 		})
 	}
 }
@@ -160,24 +160,24 @@ func (r *cellReader) ListRows(t *state.Table, prefix string) []operators.ListedR
 		}
 		r.listed = slices.Insert(r.listed, at, operators.ListedRow{Key: inline.Key, Value: r.meta.DecodeInline(r.codec, inline, t)})
 	}
-	r.meter.countRows(len(r.listed))
+	r.meter.CountRows(len(r.listed))
 	return r.listed
 }
 
 const maxReusedRows = 256
 
 func (r *cellReader) BroadcastRow(t *state.Table, row string) state.Visitable {
-	r.meter.countRows(1)
+	r.meter.CountRows(1)
 	return r.broadcasts.readRow(t, row)
 }
 
 func (r *cellReader) ScanBroadcast(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	r.meter.scanRows(r.broadcasts.cellOf(t), t, prefix, from, fn)
+	r.meter.ScanRows(r.broadcasts.cellOf(t), t, prefix, from, fn)
 }
 
 // FirstBroadcast is what [operators.Broadcast.First] asks for.
 func (r *cellReader) FirstBroadcast(t *state.Table, prefix string) (string, state.Visitable) {
-	r.meter.countRows(1)
+	r.meter.CountRows(1)
 	return r.broadcasts.findFirst(t, prefix)
 }
 

@@ -183,7 +183,7 @@ func (t *timers) scheduleExpiry(id state.CellID, cell state.Cell, lifetime state
 
 // expireRows deletes a cell's expired rows and schedules its next expiry.
 func (t *timers) expireRows(m *keymeta.Meta) {
-	t.meter.nameMessage(cellStageName, "expiry")
+	t.meter.NameMessage(cellStageName, "expiry")
 	row := m.EditRow()
 	scattered := keymeta.IsScattered(row.Expiry, t.level)
 	row.Expiry = 0 // each kind of row below schedules the earliest that it has left
@@ -193,7 +193,7 @@ func (t *timers) expireRows(m *keymeta.Meta) {
 			m.ScheduleRemaining(table, next, t.level, t.logTime)
 		}
 		if duetime.ComesBy(next, t.logTime) { // only the size of a full step is known
-			t.meter.countStep(maxExpiredRows)
+			t.meter.CountStep(maxExpiredRows)
 		}
 		m.ExpireInline(table, t.logTime)
 	}

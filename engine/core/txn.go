@@ -3,6 +3,7 @@ package core
 import (
 	"slices"
 
+	"anabranch.dev/engine/core/internal/work"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
@@ -23,6 +24,7 @@ type txn struct {
 	level            uint8 // feature level that the entry writes in
 	inBlocks         bool  // the group has had an entry at feature.Blocks; see block.go
 	staggersExpiries bool  // see [keymeta.Meta.IsStaggered]
+	repeatsErasures  bool  // see [Core.RepeatErasures]
 	logTime          state.Time
 	present, reached state.Time // see [Entry]; 0 between entries
 	out              *Output
@@ -30,14 +32,14 @@ type txn struct {
 	epoch            uint64     // changes before and after each entry; cell handles last one epoch
 
 	messageCount uint64              // begun in this entry
-	meter        *meter              // the work of its messages
+	meter        *work.Meter         // the work of its messages
 	callCount    int                 // operator calls caused by the current message
 	skips        map[uint64][]uint64 // messages to skip, by entry index
 }
 
 func newTxn(cfg Config, store state.Store) *txn {
 	t := &txn{cfg: cfg, store: store, codec: cfg.Codec, groupShard: GroupShard(cfg.Shards, cfg.Group),
-		stages: map[state.StageID]*topology.Stage{}, skips: map[uint64][]uint64{}, meter: newMeter()}
+		stages: map[state.StageID]*topology.Stage{}, skips: map[uint64][]uint64{}, meter: work.NewMeter()}
 	if shared, ok := cfg.Codec.(interface{ Unshared() state.Codec }); ok {
 		t.codec = shared.Unshared()
 	}
@@ -50,7 +52,7 @@ func newTxn(cfg Config, store state.Store) *txn {
 
 func (t *txn) beginEntry(index uint64) {
 	t.index, t.messageCount = index, 0
-	t.meter.beginEntry()
+	t.meter.BeginEntry()
 	t.epoch++
 	t.groupCell = t.openGroupCell()
 }
@@ -76,7 +78,7 @@ func (t *txn) nextStep() state.Time {
 func (t *txn) beginMessage() (skip bool) {
 	t.messageCount++
 	t.callCount = 0
-	t.meter.endMessage()
+	t.meter.EndMessage()
 	return len(t.skips) > 0 && slices.Contains(t.skips[t.index], t.messageCount-1)
 }
 

@@ -122,6 +122,10 @@ func (o *Operator) eraseSubject(c operators.Context, e *event.SubjectErased) err
 	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
 		return err
 	}
+	// A repeat names only this identifier. Other stages forget an erasure, and would delete what came after it.
+	if operators.IsRepeatedErasure(c) && o.beginTxn(c).status.predatesErasure(c.EventTime()) {
+		return operators.ErrDuplicate
+	}
 	for _, i := range e.Identifiers {
 		o.Erase.Emit(c, event.IdentifierKey(i), &event.IdentifierErased{Time: c.EventTime()})
 	}

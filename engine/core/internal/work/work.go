@@ -1,4 +1,5 @@
-package core
+// Package work counts the work that the messages of a log entry cause.
+package work
 
 import (
 	"fmt"
@@ -20,7 +21,7 @@ type Work struct {
 // makes none. Stories and the simulator fail above it. A node does not, but logs slow entries.
 //
 // It is no bound on an entry. The lines of a large order, sale or return exceed it, and run to completion all
-// the same; [router] says why. And each timer is a message, so a pass of [scheduler] may take any number of budgets.
+// the same; the core's router says why. And each timer is a message, so a pass of its scheduler may take any number of budgets.
 var Budget = Work{Calls: budgetCalls, Rows: budgetRows, Bytes: budgetBytes}
 
 const (
@@ -69,20 +70,22 @@ func (p *Peak) CheckLimit(budget Work) error {
 	return nil
 }
 
-// meter counts the work of the current message, and keeps the peak of the entry. It counts what operators do
+// Meter counts the work of the current message, and keeps the peak of the entry. It counts what operators do
 // and the dead letters that the core reads. The few rows that the core writes for every message are left out.
-type meter struct {
-	current, peak Peak
-	entryRows     int // of the ended messages, and of the core's steps
+type Meter struct {
+	Current   Peak
+	Peak      Peak
+	EntryRows int // of the ended messages, and of the core's steps
 
 	// A scan calls countRow, which calls visit. Both are kept here so that a scan allocates no closure.
 	visit, countRow func(row string, value state.Visitable) bool
 }
 
-func newMeter() *meter {
-	m := &meter{}
+// NewMeter returns a meter that has counted nothing.
+func NewMeter() *Meter {
+	m := &Meter{}
 	m.countRow = func(row string, value state.Visitable) bool {
-		m.current.Rows++
+		m.Current.Rows++
 		visit := m.visit
 		more := visit(row, value)
 		m.visit = visit // it may have scanned too, and that scan may have ended in a panic
@@ -91,28 +94,35 @@ func newMeter() *meter {
 	return m
 }
 
-// beginEntry drops what queries have counted since the last entry.
-func (m *meter) beginEntry() { m.current, m.peak, m.entryRows = Peak{}, Peak{}, 0 }
+// BeginEntry drops what queries have counted since the last entry.
+func (m *Meter) BeginEntry() { m.Current, m.Peak, m.EntryRows = Peak{}, Peak{}, 0 }
 
-func (m *meter) endMessage() {
-	m.peak.Include(&m.current)
-	m.entryRows += m.current.Rows
-	m.current = Peak{}
+// EndMessage adds the current message to the entry.
+func (m *Meter) EndMessage() {
+	m.Peak.Include(&m.Current)
+	m.EntryRows += m.Current.Rows
+	m.Current = Peak{}
 }
 
-func (m *meter) nameMessage(stage, messageType string) {
-	m.current.Stage, m.current.Type = stage, messageType
+// NameMessage says where the current message began.
+func (m *Meter) NameMessage(stage, messageType string) {
+	m.Current.Stage, m.Current.Type = stage, messageType
 }
 
-func (m *meter) countCall()           { m.current.Calls++ }
-func (m *meter) countRows(n int)      { m.current.Rows += n }
-func (m *meter) countBytes(bytes int) { m.current.Bytes += bytes }
+// CountCall counts a call of a handler.
+func (m *Meter) CountCall() { m.Current.Calls++ }
 
-// countStep counts the rows of an expiry or a flush. Each has a limit of its own, so they count only for the entry.
-func (m *meter) countStep(rows int) { m.entryRows += rows }
+// CountRows counts rows that were read, written or deleted.
+func (m *Meter) CountRows(n int) { m.Current.Rows += n }
 
-// scanRows is [state.Cell.Scan], and counts the rows that fn is shown. fn may scan too.
-func (m *meter) scanRows(cell state.Cell, t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
+// CountBytes counts bytes that were written.
+func (m *Meter) CountBytes(bytes int) { m.Current.Bytes += bytes }
+
+// CountStep counts the rows of an expiry or a flush. Each has a limit of its own, so they count only for the entry.
+func (m *Meter) CountStep(rows int) { m.EntryRows += rows }
+
+// ScanRows is [state.Cell.Scan], and counts the rows that fn is shown. fn may scan too.
+func (m *Meter) ScanRows(cell state.Cell, t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
 	m.visit = fn
 	cell.Scan(t, prefix, from, m.countRow)
 }

@@ -1,0 +1,66 @@
+package core
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// This file is what a restore from an archive needs: to tell whether a group has the causes of another group's entry,
+// and to repeat erasures in a state that lacks them.
+
+// LaneRange returns the last acknowledged and the last sent number of a lane from a shard of this group.
+func (c *Core) LaneRange(from, to state.Shard) (acked, sent uint64) {
+	c.txn.store.Look(state.CellID{Shard: from, Stage: stageLane, Key: shardKey(to)}, func(cell state.Cell) {
+		head := readQueueHead(cell, tabLaneHead)
+		acked, sent = head.Acked, head.Next-1
+	})
+	return acked, sent
+}
+
+// LaneApplied returns the last applied number of a lane to a shard of this group.
+func (c *Core) LaneApplied(from, to state.Shard) (applied uint64) {
+	c.txn.store.Look(state.CellID{Shard: to, Stage: stageInbox, Key: shardKey(from)}, func(cell state.Cell) {
+		applied = rowOr(cell, tabInbox, "", inboxRow{}).Last
+	})
+	return applied
+}
+
+// PlacementOf says which group owns a shard, as far as this group knows.
+func (c *Core) PlacementOf(s state.Shard) Placement {
+	return Placement{Shard: s, Group: c.placement.groupOf(s), Version: c.placement.versionOf(s)}
+}
+
+// HasCancelled reports whether this group has cancelled a move to it, or a later one of the same shard.
+func (c *Core) HasCancelled(m Move) bool {
+	return !c.placement.lastCancelled(m.Shard).isBefore(moveID{m.Version, m.Move})
+}
+
+// RepeatErasures is [Core.Apply] for an entry that is in no log, and whose commands are from [Output.Erasures].
+// Their times may be any distance from log time. Their ids are not remembered, so the originals can still follow.
+// One that fails is refused, and leaves no dead letter.
+func (c *Core) RepeatErasures(index uint64, e *Entry) *Output {
+	c.txn.repeatsErasures = true
+	defer func() { c.txn.repeatsErasures = false }()
+	return c.Apply(index, e)
+}
+
+// IsRepeatedErasure is what [operators.IsRepeatedErasure] asks for.
+func (t *txn) IsRepeatedErasure() bool { return t.repeatsErasures }
+
+// reportErasure adds an erasure that m has brought to a port to the entry's output.
+func (e *erasures) reportErasure(in *operators.InPort, m *Message, event state.Visitable) {
+	var repeats []operators.Event
+	if r, ok := event.(operators.RepeatableErasure); ok {
+		repeats = r.ListRepeats(in.Erases, m.Key, m.Time)
+	} else if m.Kind == KindPrimary {
+		repeats = []operators.Event{{Source: m.Cause.Source, ID: m.Cause.ID, Type: in.Name, Time: m.Time, Payload: state.Nested{Value: event}}}
+	}
+	for _, repeat := range repeats {
+		isSame := func(other operators.Event) bool { return other.ID == repeat.ID && other.Source == repeat.Source }
+		if !slices.ContainsFunc(e.out.Erasures, isSame) { // several stages get each erasure
+			e.out.Erasures = append(e.out.Erasures, repeat)
+		}
+	}
+}
