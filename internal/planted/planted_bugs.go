@@ -65,6 +65,14 @@ var RegroupBugs = []string{
 	"leader: a new leader forgets the pause",
 }
 
+// ArchiveBugs show only after a restore from an archive.
+var ArchiveBugs = []string{
+	"replay: message applied before it was sent",
+	"replay: shard imported before it was frozen",
+	"replay: later commands are lost",
+	"replay: an erasure reaches only one identifier",
+}
+
 // LayoutBugs show only when nodes join, leave or lose their zone.
 var LayoutBugs = []string{
 	"layout: old replica retired before the new one votes",
@@ -176,7 +184,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, LayoutBugs, HealingBugs, BacklogBugs, RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, ArchiveBugs, LayoutBugs, HealingBugs, BacklogBugs, RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

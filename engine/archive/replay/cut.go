@@ -1,0 +1,116 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+)
+
+var (
+	// ErrDiverged means that a replayed state is not the one that the cluster had.
+	ErrDiverged = errors.New("the replay differs from what the cluster computed")
+	// ErrInconsistent means that the snapshots and logs of the groups are not of one history.
+	ErrInconsistent = errors.New("the groups do not fit together")
+)
+
+// Bound says how far a replay may go. The zero value means the end of the logs.
+type Bound struct {
+	Time    state.Time // the latest moment; 0 for any
+	Indexes []uint64   // the last entry of each group; nil for any
+}
+
+func (b Bound) admitsEntry(c *cursor) bool {
+	return !c.ended && (b.Time == 0 || c.head.Moment <= b.Time) && (b.Indexes == nil || c.head.Index <= b.Indexes[c.group])
+}
+
+// Cut is where a replay has stopped.
+type Cut struct {
+	Groups  []GroupCut
+	Entries int // applied since the snapshot
+	Digests int // entries since the snapshot whose archived digests were compared
+}
+
+// GroupCut is one group's part of a [Cut].
+type GroupCut struct {
+	Index   uint64 // of the last entry that has taken effect
+	LogTime state.Time
+	Waits   bool       // its next entry is within the bound, but a cause in another group is not
+	Halt    *core.Halt // set if it is halted; the entries from there on count as after the cut
+}
+
+// ApplyLogs applies the groups' unbroken logs up to the latest consistent cut within a bound. It may be called again
+// with a later one.
+//
+// An entry waits until the other groups have its causes. Applying an entry never takes a cause away, so the
+// order in which the groups take turns does not matter, and no consistent cut is later in any group.
+func (r *Replay) ApplyLogs(ctx context.Context, logs []Log, bound Bound) (cut Cut, err error) {
+	defer catchFault(&err)
+	if len(logs) != len(r.groups) || bound.Indexes != nil && len(bound.Indexes) != len(logs) {
+		return Cut{}, fmt.Errorf("%w: %d logs and %d bounds for %d groups", ErrInconsistent, len(logs), len(bound.Indexes), len(r.groups))
+	}
+	var after []uint64
+	for _, g := range r.groups {
+		after = append(after, g.read)
+	}
+	err = readLogs(logs, after, func(cursors []*cursor) error {
+		for before := -1; before != r.entries; {
+			before = r.entries
+			for _, c := range cursors {
+				if err := r.advanceGroup(ctx, c, bound); err != nil {
+					return err
+				}
+			}
+		}
+		cut = Cut{Entries: r.entries, Digests: r.digests}
+		for id, g := range r.groups {
+			cut.Groups = append(cut.Groups, GroupCut{g.applied, g.core.LogTime(), bound.admitsEntry(cursors[id]), g.core.Halted()})
+		}
+		return r.checkCut(cut)
+	})
+	return cut, err
+}
+
+// advanceGroup applies a group's entries until one is beyond the bound or lacks a cause.
+func (r *Replay) advanceGroup(ctx context.Context, c *cursor, bound Bound) error {
+	g := r.groups[c.group]
+	for bound.admitsEntry(c) && r.groups.haveCauses(g, c.head.Entry) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := r.applyEntry(g, c.head); err != nil {
+			return err
+		}
+		if err := c.advance(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Replay) applyEntry(g *group, e Entry) error {
+	r.entries++
+	g.read = e.Index
+	if e.Entry != nil {
+		r.noteLanes(e.Entry)
+		if e.Moment >= max(r.last.time, r.last.present) {
+			r.last = stampOf(e.Entry)
+		}
+		out := g.core.Apply(e.Index, e.Entry)
+		if r.OnApplied != nil {
+			r.OnApplied(g.Config.Group, out)
+		}
+	}
+	if halt := g.core.Halted(); halt != nil {
+		g.applied = halt.Index - 1
+	} else {
+		g.applied = e.Index
+	}
+	if len(e.Digests) == 0 {
+		return nil
+	}
+	r.digests++
+	return r.CompareDigests(g.Config.Group, e.Digests)
+}

@@ -1,0 +1,123 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/planted"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// listLacking returns each erasure once, oldest first, without those that an entry up to the cut has reported.
+// Whether the state has one of another timeline only its operator can tell; see [operators.IsRepeatedErasure].
+func listLacking(all []Erasure, cut []uint64) (lacking []operators.Event) {
+	type name struct {
+		source, id string
+		time       state.Time
+	}
+	known := map[name]bool{}
+	for _, e := range all {
+		if e.Index != 0 && e.Group < len(cut) && e.Index <= cut[e.Group] {
+			known[name{e.Event.Source, e.Event.ID, e.Event.Time}] = true
+		}
+	}
+	for _, e := range all {
+		if n := (name{e.Event.Source, e.Event.ID, e.Event.Time}); !known[n] {
+			known[n] = true
+			lacking = append(lacking, e.Event)
+		}
+	}
+	slices.SortFunc(lacking, func(a, b operators.Event) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Source, b.Source), cmp.Compare(a.ID, b.ID))
+	})
+	if planted.Is("replay: an erasure reaches only one identifier") {
+		return slices.CompactFunc(lacking, func(a, b operators.Event) bool { return a.Time == b.Time })
+	}
+	return lacking
+}
+
+// repeatErasures applies erasures to their end. One that is not taken fails the restore.
+func (c *cluster) repeatErasures(ctx context.Context, erasures []operators.Event) error {
+	replies, err := c.repeatEvents(ctx, erasures)
+	if err != nil {
+		return err
+	}
+	for _, r := range replies {
+		switch r.Outcome {
+		case core.OutcomeApplied:
+			c.report.Erasures++
+		case core.OutcomeRefused, core.OutcomeDeadLetter:
+			return fmt.Errorf("repeat erasure %s of %s: %s", r.ID, r.Source, r.Code)
+		}
+	}
+	return c.finishErasures(ctx)
+}
+
+// repeatWithdrawals applies withdrawals in the way of erasures, because they too may be days ahead of log time.
+func (c *cluster) repeatWithdrawals(ctx context.Context, withdrawals []operators.Event) error {
+	replies, err := c.repeatEvents(ctx, withdrawals)
+	for _, r := range replies {
+		switch r.Outcome {
+		case core.OutcomeApplied:
+			c.report.Kept++
+		case core.OutcomeRefused:
+			c.report.Refused++
+		}
+	}
+	return err
+}
+
+// repeatEvents applies events at their keys, whatever their times.
+func (c *cluster) repeatEvents(ctx context.Context, events []operators.Event) (replies []core.Reply, err error) {
+	for batch := range slices.Chunk(events, batchSize) {
+		commands := make([][]core.Item, len(c.groups))
+		for _, e := range batch {
+			if input := c.groups[0].Config.Plan.Input(e.Type); input != nil {
+				c.raiseLevel(input.Since)
+			}
+			id := c.groups.routeEvent(&e).Config.Group
+			commands[id] = append(commands[id], core.Item{Command: &core.Command{Event: e}})
+		}
+		for id, g := range c.groups {
+			if len(commands[id]) > 0 {
+				out := c.applyWith(g.core.RepeatErasures, g, 0, commands[id])
+				replies = append(replies, out.Replies...)
+			}
+		}
+		if err := c.drainLanes(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return replies, nil
+}
+
+// An erasure whose step has failed stays unfinished until that is redriven. It must not drive log time on for ever.
+const (
+	maxStepPause   = 10 * state.Second
+	maxErasingTime = 5 * state.Minute
+)
+
+// finishErasures lets log time pass from timer to timer, until no erasure has steps left.
+func (c *cluster) finishErasures(ctx context.Context) error {
+	var deadline state.Time
+	for _, g := range c.groups {
+		deadline = max(deadline, g.core.LogTime()+maxErasingTime)
+	}
+	hasStep := func(g *group) bool {
+		due := g.core.NextTimer()
+		return due != 0 && due <= min(deadline, g.core.LogTime()+maxStepPause) && g.core.HasUnfinishedErasure()
+	}
+	for id := slices.IndexFunc(c.groups, hasStep); id >= 0; id = slices.IndexFunc(c.groups, hasStep) {
+		g := c.groups[id]
+		c.applyItems(g, g.core.NextTimer())
+		if err := c.drainLanes(ctx); err != nil {
+			return err
+		}
+	}
+	c.report.ErasureUnfinished = slices.ContainsFunc(c.groups, func(g *group) bool { return g.core.HasUnfinishedErasure() })
+	return nil
+}
