@@ -10,6 +10,9 @@ import (
 //	go doc anabranch.dev/engine/node/internal/config.Config
 type Config = config.Config
 
+// Archive configures the upload of snapshots and logs.
+type Archive = config.Archive
+
 // TLSFiles are the PEM files of one kind of connection.
 type TLSFiles = config.TLSFiles
 

@@ -52,6 +52,8 @@ type Config struct {
 	OnGap    string
 	// Registry says how to reach the schema registry. Without one, only records without a schema id can be read.
 	Registry *registry.Config
+	// Archive is nil if there is none.
+	Archive *ArchiveConfig
 
 	Peer      string       // host:port, default a free port on loopback
 	Listener  net.Listener // used instead of listening on Peer
@@ -107,6 +109,10 @@ type Node struct {
 func Open(cfg Config) (*Node, error) {
 	n, parts, err := assembleParts(cfg)
 	if err != nil {
+		return nil, err
+	}
+	// Only a node that runs has an archive, so the commands that edit a stopped one need no credentials.
+	if parts.Archive, err = cfg.Archive.openForNode(parts.Cluster, cfg.Key); err != nil {
 		return nil, err
 	}
 	if n.Node, err = node.Open(parts); err != nil {

@@ -26,8 +26,8 @@ type S3 struct {
 	Login                    string // keys or role
 }
 
-// CheckArchiveURL accepts a bucket, or a folder that does not depend on the working directory.
-func CheckArchiveURL(s string) error {
+// checkArchiveURL accepts a bucket, or a folder that does not depend on the working directory.
+func checkArchiveURL(s string) error {
 	if filepath.IsAbs(s) {
 		return nil
 	}

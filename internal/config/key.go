@@ -226,7 +226,7 @@ func bindArchiveKeys(a *Archive) []key {
 	return []key{
 		// Where the cluster uploads its snapshots and logs: `s3://BUCKET/PREFIX`, or the absolute path of a folder that all
 		// nodes share. Without it there is no archive. See docs/operate/archive.md.
-		{"archive.url", textVar(&a.URL, "", CheckArchiveURL), true},
+		{"archive.url", textVar(&a.URL, "", checkArchiveURL), true},
 		// How many days back a restore can go. It must be the same on all nodes.
 		{"archive.retention_days", numberVar(&a.RetentionDays, 7, 1, 3650), false},
 		// The time between snapshots. A restore replays up to that much log. It must be the same on all nodes.

@@ -90,6 +90,7 @@ func (f *File) NodeConfig(dir *assembly.DataDir, httpAddr string, log *slog.Logg
 		cfg.FileChecks = append(cfg.FileChecks, t.CheckFiles)
 	}
 	cfg.Registry = f.RegistryConfig()
+	cfg.Archive = f.ArchiveConfig()
 	cfg.TLSFiles, cfg.MemoryLimit = f.listTLSFiles(), assembly.MemoryLimit
 	f.blueprint.Complete(&cfg, f.Plan)
 	return cfg
@@ -106,6 +107,7 @@ func (f *File) listTLSFiles() (list []node.TLSFiles) {
 	add("http.tls", f.Settings.HTTP.TLS)
 	add("kafka.tls", f.Settings.Kafka.TLS)
 	add("schema_registry.tls", &f.Settings.SchemaRegistry.TLS)
+	add("archive.s3", &config.Files{CA: f.Settings.Archive.S3.CAFile})
 	if oidc := f.Settings.HTTP.OIDC; oidc != nil {
 		add("http.oidc", &config.Files{CA: oidc.CAFile})
 	}

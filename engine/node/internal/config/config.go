@@ -82,6 +82,8 @@ type Config struct {
 	SnapshotBytes int64
 	MaxRequests   int // commands waiting for a reply at the same time. Default 5,000
 
+	Archive *Archive // nil: there is none
+
 	// Fingerprint identifies the pseudonym key without revealing it. Once the directory exists
 	// the key may only gain versions, whose fingerprints follow after a "+".
 	Fingerprint string
@@ -187,6 +189,9 @@ func (c Config) WithDefaults() Config {
 	}
 	setDefault(&c.DigestEvery, 5*time.Second)
 	setDefault(&c.BalanceEvery, 5*time.Second)
+	if c.Archive != nil {
+		c.Archive = c.Archive.withDefaults()
+	}
 	if c.Log == nil {
 		c.Log = slog.Default()
 	}
