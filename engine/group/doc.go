@@ -24,6 +24,7 @@
 //	snapshotter    takes snapshots and compacts the log
 //	backups        copies of the state for a saved cluster
 //	scrubber       verifies state and snapshot in the background
+//	spool          the log that waits for an archive
 //	eraser         removes erased people's data from the files
 //	watchdog       gives up leading when the disk hangs
 //	failover       starts an election when the leader's process has died

@@ -189,6 +189,14 @@ func (n *Node) Shards(ctx context.Context) ([]connectors.ShardStatus, error) {
 // ReadLevel implements [connectors.LevelReader].
 func (n *Node) ReadLevel() int { return int(n.replicas.LowestLevel()) }
 
+// ReadArchive implements [connectors.ArchiveReader].
+func (n *Node) ReadArchive() *connectors.ArchiveStatus {
+	if health := n.archiver.ReadHealth(); health != nil {
+		return &health.ArchiveStatus
+	}
+	return nil
+}
+
 // ReadActivity implements [connectors.ActivityReader].
 func (n *Node) ReadActivity() []connectors.Activity {
 	return n.activity.ListSteps()

@@ -37,6 +37,7 @@
 //	ingest       reads Kafka, and edits the list of topics
 //	cluster      forms the cluster, and changes its members, layout, leaders and feature level
 //	intergroup   carries messages and shards between groups, and keeps the groups in step
+//	archiver     uploads logs, erasures and snapshots to the archive
 //	supervision  opens, runs, checks and replaces replicas
 //	gateway      serves the queries and events of applications
 //	admin        serves dead letters, snapshots, repairs and the progress of erasures
@@ -58,6 +59,7 @@
 //	supervision  Supervisor.RunSlot for each group, which runs its replica
 //	cluster      Prober.Run, Prober.AnnounceChanges, Reconciler.Run
 //	intergroup   Lanes.Run, Mover.Run, Merger.Run, Pacer.Run
+//	archiver     Archiver.Run
 //	feed         Relay.Run
 //	monitor      Alarms.LogChanges, Activity.Run; Environment.Run, from the start
 //	node         runPeerChecks, and Run of the index of lists

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/engine/index"
 	"anabranch.dev/engine/node/internal/admin"
+	"anabranch.dev/engine/node/internal/archiver"
 	"anabranch.dev/engine/node/internal/bulkread"
 	"anabranch.dev/engine/node/internal/cluster"
 	"anabranch.dev/engine/node/internal/datadir"
@@ -80,6 +81,7 @@ type Node struct {
 	pacer  *intergroup.Pacer
 
 	// Running replicas.
+	archiver   *archiver.Archiver
 	opener     *supervision.Opener
 	supervisor *supervision.Supervisor
 	digests    *supervision.DigestChecker
@@ -189,8 +191,9 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.merger = intergroup.NewMerger(cfg, n.replicas, n.router)
 	n.pacer = intergroup.NewPacer(cfg, n.changes, n.replicas, n.transport, n.router)
 
+	n.archiver = archiver.New(cfg, dir, n.disk, n.replicas, n.peers, n.transport)
 	n.opener = supervision.NewOpener(cfg, dir, n.changes, n.placements, n.watchers, n.transport, n.lanes, n.poller, n.balancer,
-		n.absences, n.index, n.stalled)
+		n.absences, n.index, n.archiver, n.stalled)
 	n.supervisor = supervision.NewSupervisor(cfg, dir, n.changes, n.replicas, n.peers, n.transport, n.prober, n.membership,
 		n.opener, n.balancer, n.disk)
 	n.digests = supervision.NewDigestChecker(n.replicas, n.transport)
@@ -203,7 +206,7 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 
 	n.environment = monitor.NewEnvironment(cfg, func() error { return n.transport.Port().CheckFiles() })
 	n.activity = monitor.NewActivity(cfg, n.suppliers, n.summaries, n.readiness)
-	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs, n.peers, n.disk, n.environment, n.activity)
+	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs, n.peers, n.disk, n.environment, n.activity, n.archiver)
 	n.reporter = monitor.NewReporter(cfg, dir, n.gate, n.replicas, n.peers, n.transport, n.router, n.inputs, n.readiness,
 		n.prober, n.layoutController, n.alarms, n.index)
 

@@ -18,7 +18,7 @@ func (n *Node) newHandlers() rpc.Handlers {
 		n.topics.Handlers(), n.summaries.Handlers(), n.inputs.Handlers(), n.topicEditor.Handlers(),
 		n.formation.Handlers(), n.balancer.Handlers(), n.membership.Handlers(), n.layoutController.Handlers(), n.upgrader.Handlers(),
 		n.lanes.Handlers(), n.mover.Handlers(), n.merger.Handlers(), n.pacer.Handlers(),
-		n.supervisor.Handlers(), n.digests.Handlers(),
+		n.archiver.Handlers(), n.supervisor.Handlers(), n.digests.Handlers(),
 		n.requests.Handlers(),
 		n.deadLetters.Handlers(), n.snapshots.Handlers(), n.repairer.Handlers(), n.erasures.Handlers(),
 		n.reporter.Handlers(),

@@ -12,14 +12,14 @@ import (
 )
 
 // Run serves until ctx ends, then stops in order: it transfers its leaderships, stops the
-// inputs, stops the groups and closes the node. It returns nil after an orderly stop,
+// inputs, archives the rest, stops the groups and closes the node. It returns nil after an orderly stop,
 // otherwise the fault that stopped the node. After [ErrStalled] nothing is closed.
 func (n *Node) Run(ctx context.Context) error {
 	var (
 		readers, groups sync.WaitGroup
 		mu              sync.Mutex // guards faults
 		faults          []error
-		stopped         = make(chan struct{}, len(n.replicas.Slots())+4) // room for every call of reportExit
+		stopped         = make(chan struct{}, len(n.replicas.Slots())+5) // room for every call of reportExit
 	)
 	reportExit := func(err error) {
 		mu.Lock()
@@ -73,6 +73,7 @@ func (n *Node) Run(ctx context.Context) error {
 			reportExit(err)
 		}
 	})
+	stopArchiver := n.startArchiver(groupCtx, reportExit)
 	end := make(chan error, 1)
 	go func() {
 		select {
@@ -83,6 +84,7 @@ func (n *Node) Run(ctx context.Context) error {
 		}
 		stopInputs()
 		readers.Wait()
+		stopArchiver()
 		stopGroups()
 		groups.Wait()
 		end <- errors.Join(append(faults, n.transport.Close(), n.dir.Close())...)
@@ -92,6 +94,26 @@ func (n *Node) Run(ctx context.Context) error {
 		return err
 	case err := <-n.stalled:
 		return fmt.Errorf("%w: %w", ErrStalled, err)
+	}
+}
+
+// startArchiver archives once the node is a member. stop waits for the last uploads, which need the replicas.
+func (n *Node) startArchiver(ctx context.Context, reportExit func(error)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-n.gate.Opened():
+		}
+		if err := n.archiver.Run(ctx, n); err != nil {
+			reportExit(err)
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
 	}
 }
 

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -20,11 +21,22 @@ type ArchiveConfig struct {
 	SpoolBytes               int64
 }
 
+// Validate reports every fault that shows without reading a file. A nil configuration has none.
+func (c *ArchiveConfig) Validate() error {
+	if c == nil {
+		return nil
+	}
+	if err := errors.Join(c.Store.Validate(), archive.CheckRecipients(c.Recipients)); err != nil {
+		return fmt.Errorf("archive: %w", err)
+	}
+	return nil
+}
+
 // Open returns what a reader or writer of a cluster's archive needs. It reads the files of credentials
 // and authorities, and does not call the store.
 func (c *ArchiveConfig) Open(cluster string, key wire.Key) (archive.Config, error) {
-	if err := archive.CheckRecipients(c.Recipients); err != nil {
-		return archive.Config{}, fmt.Errorf("archive.recipients: %w", err)
+	if err := c.Validate(); err != nil {
+		return archive.Config{}, err
 	}
 	store, err := location.Open(c.Store)
 	if err != nil {

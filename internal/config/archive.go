@@ -72,13 +72,13 @@ func (c *Config) checkArchive(f *Faults) {
 	if c.hasSection("archive.s3") {
 		f.addFault(c.nearestOrigin("archive.s3"), "archive.s3 is not used, since archive.url is a folder")
 	}
-	if IsInside(folder, c.Node.Data) {
+	if isInside(folder, c.Node.Data) {
 		f.addFault(c.nearestOrigin("archive.url"), "archive.url: %s is inside node.data, and would be lost with it", folder)
 	}
 }
 
-// IsInside reports whether an absolute path is a directory or lies below it, going by their names.
-func IsInside(path, dir string) bool {
+// isInside reports whether an absolute path is a directory or lies below it, going by their names.
+func isInside(path, dir string) bool {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return false // Whoever opens the directory reports that.

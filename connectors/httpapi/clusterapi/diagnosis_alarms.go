@@ -18,6 +18,8 @@ const (
 	alarmLogTimeAhead    = "log_time_ahead"
 	alarmLogTimeBehind   = "log_time_behind"
 	alarmInsecure        = "insecure"
+	alarmArchiveFailing  = "archive_failing"
+	alarmArchiveBehind   = "archive_behind"
 )
 
 // raisedAlarm is an alarm with the place where it is raised, which is no part of its message.
@@ -60,6 +62,9 @@ func (a raisedAlarm) identifyCause() AlarmBody {
 	if a.group != wholeNode || a.Code == alarmInsecure {
 		cause.Message = digits.ReplaceAllString(a.Message, "")
 	}
+	if strings.HasPrefix(a.Code, "archive_") { // Each node names other objects of the one store, and the advice tells causes apart.
+		cause.Message = ""
+	}
 	return cause
 }
 
@@ -77,6 +82,9 @@ func (s *ClusterBody) diagnosePause() []Finding {
 func (s *ClusterBody) isSymptom(a raisedAlarm) bool {
 	if a.Code == alarmLogTimeAhead || a.Code == alarmLogTimeBehind {
 		return s.measureClockOffset(a.node).Abs() > maxClockOffset
+	}
+	if a.Code == alarmArchiveBehind {
+		return slices.ContainsFunc(s.listAlarms(), func(other raisedAlarm) bool { return other.Code == alarmArchiveFailing })
 	}
 	return a.Code == alarmPaused || a.isKafkaSymptom()
 }

@@ -73,6 +73,7 @@ func (a *statusAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Respons
 	nodes, err := a.cluster.Nodes(ctx)
 	body := clusterOf(s, nodes, err)
 	body.Brokers = a.brokers
+	body.Archive = describeArchive(a.cluster)
 	if body.Ready && body.LevelInForce > feature.First { // a node that is starting would answer from an empty or old state
 		body.Off = a.switches.ListOff(ctx)
 	}

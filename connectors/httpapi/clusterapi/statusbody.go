@@ -47,6 +47,8 @@ type ClusterBody struct {
 	Groups []GroupBody `json:"groups" doc:"as this node sees them"`
 	// Which nodes hold each group. It is absent without a replication factor. See docs/operate/growing.md.
 	Layout *LayoutBody `json:"layout,omitempty" doc:"missing while every node holds every group"`
+	// How far the archive is. It is absent if the queried node has none. See docs/operate/archive.md.
+	Archive *ArchiveBody `json:"archive,omitempty"`
 	// The Kafka brokers that the queried node reads from.
 	Brokers []string `json:"brokers,omitempty" doc:"of the Kafka that this node reads"`
 	// One item for each input partition. Only the leader of its group knows its `end` and `state`, and other nodes ask

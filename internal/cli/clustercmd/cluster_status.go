@@ -88,10 +88,30 @@ func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
 	if moves := s.describeMoves(); moves != "" {
 		w.Printf("%s\n", moves)
 	}
+	if s.Archive != nil {
+		w.Printf("%s\n", s.describeArchive())
+	}
 	w.Println()
 	w.PrintTable(nodeTable(s))
 	w.PrintFilledTables(replicaTable(s), inputTable(s)) // empty before the cluster is formed
 	w.PrintFilledTables(offTable(s))
+}
+
+func (s *clusterStatus) describeArchive() string {
+	a := s.Archive
+	snapshot := "no snapshot known"
+	if a.Snapshot != nil {
+		snapshot = "snapshot of " + a.Snapshot.UTC().Format(time.RFC3339)
+		if !a.Restorable {
+			snapshot += ", before a gap"
+		}
+	}
+	encryption := "not encrypted"
+	if a.Encrypted {
+		encryption = "encrypted"
+	}
+	lag := time.Duration(a.LagSeconds * float64(time.Second)).Round(time.Second)
+	return fmt.Sprintf("archive %s  %s behind  %s  kept %s  %s", a.URL, lag, snapshot, ui.Plural(a.RetentionDays, "day"), encryption)
 }
 
 func offTable(s clusterStatus) *ui.Table {

@@ -17,7 +17,7 @@ import (
 
 type devFlags struct {
 	clock, data, kafka, durability, http string
-	delivery, onGap, hotMemory           string
+	delivery, onGap, hotMemory, archive  string
 	hotBytes                             int64 // of each node: hotMemory, or the default
 	noSample, quiet, audit               bool
 	nodes, groups, kafkaPort             int
@@ -41,14 +41,19 @@ and HTTP address; 'anabranch cluster transfer' moves leadership.
 
 Ctrl-C shuts down gracefully. Without --data everything is kept in a temporary
 directory and removed at the end; with it, the next start continues where this one
-stopped.`,
+stopped.
+
+With --data and --archive you can try a restore to any second: see
+docs/operate/point-in-time.md.`,
 		Example: `  anabranch dev
   anabranch dev --nodes 3
   anabranch dev --data ./anabranch-data --durability memory
+  anabranch dev --data ./anabranch-data --archive
   anabranch dev --kafka localhost:9092`,
-		Args: cobra.NoArgs,
 	}
 	var f devFlags
+	cmd.Args = f.checkArguments
+	f.addArchiveFlag(cmd)
 	cmd.Flags().IntVar(&f.nodes, "nodes", 1, "nodes of the cluster: 1, 3 or 5; fixed when the data directory is created")
 	cmd.Flags().IntVar(&f.groups, "groups", 1, "Raft groups; fixed when the data directory is created")
 	cmd.Flags().StringVar(&f.clock, "clock", node.ClockWall, "wall, or replay: log time follows the events; fixed when the data directory is created")
@@ -71,7 +76,7 @@ stopped.`,
 	}
 	cmd.Flags().BoolVar(&f.audit, "audit", false, "record who reads about a person, on the topic "+devAuditTopic)
 	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print no decisions after the first")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		for _, c := range []struct{ name, value, one, other string }{
 			{"clock", f.clock, node.ClockWall, node.ClockReplay},
 			{"durability", f.durability, node.DurabilityDisk, node.DurabilityMemory},
@@ -93,6 +98,9 @@ stopped.`,
 		}
 		if len(f.registry.URLs) > 0 && f.registry.Validate() != nil {
 			return ui.Usagef("--schema-registry: want http://HOST:PORT or https://HOST:PORT, without user or password")
+		}
+		if err := f.resolveArchive(args); err != nil {
+			return err
 		}
 		if f.hotBytes, err = f.chooseHotMemory(assembly.SpareMemory()); err != nil {
 			return err

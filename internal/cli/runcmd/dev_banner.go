@@ -39,6 +39,7 @@ func (d *devSystem) printBanner(demo *Demo) {
 		kept = "removed at the end"
 	}
 	ui.Printf(d.out, "  data     %s, %s\n", d.dir.Path, kept)
+	d.printArchive()
 	ui.Printf(d.out, "%sIn another terminal, try:\n", ui.Lines(demo.Banner))
 	for _, args := range append(demo.Commands, "cluster status", "tail") {
 		ui.Printf(d.out, "  %s\n", d.formatCommand(args))

@@ -86,6 +86,7 @@ func (d *devSystem) open(ctx context.Context) (err error) {
 		cfg.Durability, cfg.Clock, cfg.Delivery, cfg.OnGap = d.flags.durability, d.flags.clock, d.flags.delivery, d.flags.onGap
 		cfg.Groups, cfg.HotMemory, cfg.Kafka.Compression, cfg.Log = d.flags.groups, d.flags.hotBytes, d.flags.compression, d.log
 		cfg.Progress = d.ports[i].SetProgress
+		cfg.Archive = d.configureArchive()
 		if len(d.flags.registry.URLs) > 0 {
 			cfg.Registry = &d.flags.registry
 		}

@@ -85,6 +85,9 @@ restarted. Started again with its old data, it exits with 4.`,
 		if err := checkOIDC(s.cfg.HTTP.OIDC); err != nil {
 			return err
 		}
+		if err := file.ArchiveConfig().Validate(); err != nil {
+			return err
+		}
 		if printOnly {
 			return s.cfg.Print(ui.ExactUnlessTerminal(cmd.OutOrStdout()))
 		}

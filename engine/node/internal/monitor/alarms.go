@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/archiver"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/diskspace"
 	"anabranch.dev/engine/node/internal/ingest"
@@ -31,15 +32,16 @@ type Alarms struct {
 	disk        *diskspace.Gauge
 	environment *Environment
 	activity    *Activity
+	archiver    *archiver.Archiver
 }
 
 // NewAlarms returns the alarms of a node.
 func NewAlarms(
 	cfg *config.Config, replicas *replica.Set, kafka *ingest.KafkaHealth, inputs *ingest.Inputs,
-	peers *roster.Peers, disk *diskspace.Gauge, environment *Environment, activity *Activity,
+	peers *roster.Peers, disk *diskspace.Gauge, environment *Environment, activity *Activity, archiver *archiver.Archiver,
 ) *Alarms {
 	return &Alarms{cfg: cfg, replicas: replicas, kafka: kafka, inputs: inputs,
-		peers: peers, disk: disk, environment: environment, activity: activity}
+		peers: peers, disk: disk, environment: environment, activity: activity, archiver: archiver}
 }
 
 const quarantineWindow = 10 * time.Minute // two quarantines within it raise an alarm

@@ -17,6 +17,7 @@ func (al *Alarms) listWarnings() []connectors.Alarm {
 		list = append(list, e.listAlarms(time.Now())...)
 	}
 	list = append(list, listMemoryAlarms(al.cfg.HotMemory, al.replicas.HotMemory(), memoryLimit)...)
+	list = append(list, listArchiveAlarms(al.archiver.ReadHealth())...)
 	// Every node counts the orders of the whole cluster, so one speaks for all.
 	if g := al.replicas.Group(0); g != nil && g.Leading() {
 		list = append(list, listOrderAlarms(countOrders(al.activity.ListSteps(), time.Now()))...)
@@ -27,11 +28,15 @@ func (al *Alarms) listWarnings() []connectors.Alarm {
 // emitWarningMetrics emits each warning, so that alert rules need no thresholds of their own, and the figures behind them.
 func (al *Alarms) emitWarningMetrics(emit metrics.Emit) {
 	raised := al.listWarnings()
-	for _, code := range []string{codeDiskFilling, codeDiskFull, codeCertificateExpiring, codeReloadFailed, codeMemoryAboveLimit, codeOrdersFailing} {
+	codes := []string{codeDiskFilling, codeDiskFull, codeCertificateExpiring, codeReloadFailed, codeMemoryAboveLimit, codeOrdersFailing,
+		codeArchiveFailing, codeArchiveBehind, codeArchiveIncomplete, codeArchiveDiffers}
+	for _, code := range codes {
 		isRaised := slices.ContainsFunc(raised, func(a connectors.Alarm) bool { return a.Code == code })
-		// The `code` is `disk_filling`, `disk_full`, `certificate_expiring`, `reload_failed`, `memory_above_limit` or `orders_failing`.
+		// The `code` is `disk_filling`, `disk_full`, `certificate_expiring`, `reload_failed`, `memory_above_limit`, `orders_failing`,
+		// `archive_failing`, `archive_behind`, `archive_incomplete` or `archive_differs`.
 		emit("anabranch_node_warning", "1 while the node has the alarm of this code.", metrics.Gauge, boolToFloat(isRaised), "code", code)
 	}
+	emitArchiveMetrics(emit, al.archiver.ReadHealth())
 	if u := al.disk.Usage(); u.SizeBytes > 0 {
 		emit("anabranch_node_disk_size_bytes", "Size of the file system of the data directory.", metrics.Gauge, float64(u.SizeBytes))
 		emit("anabranch_node_disk_free_bytes", "Free space on the file system of the data directory.", metrics.Gauge, float64(u.FreeBytes))

@@ -60,6 +60,12 @@ func (e *remoteError) Unwrap() error { return e.kind }
 // Nothing was done, and the request works once the node is upgraded.
 var unknownRequest = regexp.MustCompile(`^(no call is named \S+ in this version|stage \S+ answers no query )`)
 
+// IsUnknownRequest reports whether a call failed because the other node's build is too old for it.
+func IsUnknownRequest(err error) bool {
+	var r *peer.Refusal
+	return errors.As(err, &r) && unknownRequest.MatchString(r.Text)
+}
+
 // decodeError reverses EncodeError.
 func decodeError(err error) error {
 	var r *peer.Refusal

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/index"
 	"anabranch.dev/engine/leader"
+	"anabranch.dev/engine/node/internal/archiver"
 	"anabranch.dev/engine/node/internal/cluster"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
@@ -38,6 +39,7 @@ type Opener struct {
 	balancer   *cluster.Balancer
 	absences   *cluster.Absences
 	index      *index.Index
+	archiver   *archiver.Archiver
 
 	stalled chan<- error // makes Run return
 }
@@ -46,11 +48,12 @@ type Opener struct {
 func NewOpener(
 	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements,
 	watchers *feed.Watchers, transport *rpc.Transport, lanes *intergroup.Lanes, poller *ingest.Poller,
-	balancer *cluster.Balancer, absences *cluster.Absences, index *index.Index, stalled chan<- error,
+	balancer *cluster.Balancer, absences *cluster.Absences, index *index.Index, archiver *archiver.Archiver,
+	stalled chan<- error,
 ) *Opener {
 	return &Opener{cfg: cfg, dir: dir, changes: changes, placements: placements, watchers: watchers,
 		transport: transport, lanes: lanes, poller: poller, balancer: balancer, absences: absences, index: index,
-		stalled: stalled}
+		archiver: archiver, stalled: stalled}
 }
 
 // ErrFilesGone means that node.json records files of a replica, and its folder is missing or empty.
@@ -103,7 +106,7 @@ func (o *Opener) groupConfig(s *replica.Slot) group.Config {
 		Reads: cfg.HasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
 		SnapshotBytes: cfg.SnapshotBytes, CopyRate: func(replica string) int64 { return o.limitCopy(id, replica) },
 		Port: o.transport.Port(), Records: o.watchers.NewPublisher(id), Placed: o.placements.MergeNewer, Changed: o.changes.NotifyAll,
-		Excused: o.absences.IsExcused,
+		Excused: o.absences.IsExcused, Archiver: o.archiver.ForGroup(id),
 		Opening: func(step string) { o.reportProgress(id, step) },
 		Remains: s.CheckErasedRemains, Wall: cfg.WallClock, MayServe: func(ctx context.Context) error { return o.balancer.CheckClockBeforeLeading(ctx, id) },
 		Fetch:    func(leadership uint64, actions []leader.Action) { o.poller.EnqueueActions(id, leadership, actions) },

@@ -1,0 +1,81 @@
+package archiver
+
+import (
+	"time"
+
+	"anabranch.dev/engine/node/internal/diskspace"
+)
+
+// spool bounds the log that this node's replicas keep for the archive. It never calls the store, so it goes on
+// while that hangs.
+type spool struct {
+	limitBytes int64
+	disk       *diskspace.Gauge
+	pace       *pace
+	logs       []*groupLog
+}
+
+// measureAndLimit gives up the oldest entries if there are too many. Each group loses the same share, so that all
+// keep about the same stretch of time.
+func (s *spool) measureAndLimit() {
+	var total int64
+	for _, l := range s.logs {
+		if wasEventful := l.wasEventful.Swap(false); wasEventful {
+			s.pace.markBusy()
+		}
+		total += l.measureBacklog()
+	}
+	share := 1.0
+	if room := computeRoom(s.limitBytes, total, s.disk.Usage()); total > room {
+		share = float64(room) / float64(total)
+	}
+	for _, l := range s.logs {
+		l.keepShare(share)
+	}
+}
+
+// computeRoom returns how large the spool may be. It leaves the disk twice the space at which decisions would stop.
+func computeRoom(limitBytes, usedBytes int64, disk diskspace.Usage) int64 {
+	switch {
+	case disk.Refused || disk.OverQuota:
+		return 0
+	case disk.SizeBytes == 0:
+		return limitBytes
+	}
+	return min(limitBytes, max(0, usedBytes+disk.FreeBytes-2*disk.FloorBytes()))
+}
+
+// measureBacklog samples the replica's log, and returns how many bytes of it wait.
+func (l *groupLog) measureBacklog() int64 {
+	g := l.slot.Group()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if g != l.measured {
+		l.measured, l.backlog = g, backlog{}
+	}
+	if g == nil {
+		return 0
+	}
+	first, applied, err := g.CommittedBounds()
+	if err != nil {
+		return 0 // The replica is being closed.
+	}
+	last, bytes := g.MeasureLog()
+	l.backlog.addSample(first, sample{last, bytes})
+	// Nobody knows what the entries from before the start were about, so they are due too.
+	if l.pace.wasBusyWithin(dueFor) || l.backlog.due == 0 || g.IsReplaying() {
+		l.backlog.markDue(applied, time.Now())
+	}
+	l.backlog.dropArchived(l.shipped.Archived)
+	return l.backlog.measureBytes(l.shipped.Archived)
+}
+
+func (l *groupLog) keepShare(share float64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.givenUp = 0
+	if share < 1 {
+		waiting := l.backlog.measureBytes(l.shipped.Archived)
+		l.givenUp = l.backlog.findCut(int64(share * float64(waiting)))
+	}
+}
