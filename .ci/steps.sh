@@ -126,6 +126,12 @@ install_mysql() {
   [ -x "$dir/bin/mysqld" ] || announce micromamba create -q -y -p "$dir" -c conda-forge mysql-server=8.4 mysql-client=8.4
 }
 
+# MinIO is the real S3 server of the archive's tests.
+install_minio() {
+  local dir=${XDG_CACHE_HOME:-$HOME/.cache}/anabranch/minio
+  [ -x "$dir/bin/minio" ] || announce micromamba create -q -y -p "$dir" -c conda-forge minio-server=2025.01.20
+}
+
 # list_files PATTERN… lists the files that git tracks or would add.
 list_files() {
   git ls-files --cached --others --exclude-standard -- "$@" | sort -u | grep -vxFf <(git ls-files --deleted)
@@ -160,6 +166,6 @@ test_tagged() {
 test_races() {
   local packages
   mapfile -t packages < <(go list ./engine/{group,index,node/...,peer,raftlog} ./state/pebblestate ./internal/reload ./connectors/... |
-    grep -vE '/(connectors/(contract|debezium|epcis|wire(/.*)?)|node/internal/(config|datadir|replica|roster))$')
+    grep -vE '/(connectors/(contract|debezium|epcis|objectstore/.*|wire(/.*)?)|node/internal/(config|datadir|replica|roster))$')
   go_test "-race ${2:-}" -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" "${packages[@]}"
 }

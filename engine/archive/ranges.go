@@ -99,16 +99,16 @@ func (c *Catalog) findRange(to state.Time) (*Range, error) {
 	if len(c.Ranges) == 0 {
 		return nil, fmt.Errorf("%w: it holds no snapshot", ErrNoRange)
 	}
+	for _, r := range slices.Backward(c.Ranges) {
+		if r.From <= to && to <= r.To {
+			return r, nil
+		}
+	}
 	if newest := c.Ranges[len(c.Ranges)-1]; to > newest.To {
 		if newest.Fault != nil {
 			return nil, fmt.Errorf("%w; it is whole up to %s", newest.Fault, formatMoment(newest.To))
 		}
 		return newest, nil
-	}
-	for _, r := range slices.Backward(c.Ranges) {
-		if r.From <= to && to <= r.To {
-			return r, nil
-		}
 	}
 	var ranges []string
 	var cause error // of the last range before the time

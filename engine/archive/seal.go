@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"runtime"
 	"slices"
 
 	"filippo.io/age"
@@ -53,6 +54,9 @@ type sealer struct {
 	identities []age.Identity
 }
 
+// hashStepBytes are hashed in a fraction of a millisecond.
+const hashStepBytes = 256 << 10
+
 // computeMAC hashes data under the key. The first label says what for.
 func (s *sealer) computeMAC(data []byte, labels ...string) []byte {
 	var prefix []byte
@@ -61,6 +65,11 @@ func (s *sealer) computeMAC(data []byte, labels ...string) []byte {
 	}
 	mac := hmac.New(sha256.New, s.key)
 	mac.Write(prefix) // never fails
+	for len(data) > hashStepBytes {
+		mac.Write(data[:hashStepBytes])
+		data = data[hashStepBytes:]
+		runtime.Gosched() // as in compress
+	}
 	mac.Write(data)
 	return mac.Sum(nil)
 }
