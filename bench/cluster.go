@@ -27,6 +27,7 @@ func (c *Config) withLocalCluster(ctx context.Context, dir string, configure fun
 		cfg.Cluster, cfg.Key, cfg.Durability, cfg.HotMemory = "bench", key, c.Durability, c.HotMemory
 		cfg.Dir, cfg.Log = filepath.Join(dir, cfg.ID), log.With("node", cfg.ID)
 		cfg.Formats = retailwire.Formats()
+		cfg.Archive = c.Archive
 		configure(cfg)
 	})
 	if err != nil {

@@ -28,6 +28,8 @@ type Config struct {
 	Profiles   int           // customers with a history, who are loaded before [Decide] begins
 	Measure    string        // of a report that runs again and again while [Decide] measures
 
+	Archive *assembly.ArchiveConfig // of a cluster in this process; default none
+
 	// tamper says how often the checks see an order's decision. Tests use it to lose or double one.
 	tamper func(order int) int
 	// idleTimeout is how long a run waits without progress before it counts the rest as

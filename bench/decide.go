@@ -106,6 +106,10 @@ func (r *decideRun) measureOrders(ctx context.Context, report *Report) error {
 	if _, err := fmt.Fprintf(r.progress, "offering %g orders/s for %v after a warm-up of %v\n", r.cfg.Rate, r.cfg.Duration, r.cfg.Warmup); err != nil {
 		return err
 	}
+	archivedBefore, err := awaitArchived(ctx, r.cluster)
+	if err != nil {
+		return err
+	}
 	s := schedule{rate: r.cfg.Rate, began: time.Now()}
 	r.meter.setSchedule(s)
 	if _, err := s.offerEvents(ctx, 0, r.cfg.warmupEvents(), r.publishOrders); err != nil {
@@ -121,6 +125,11 @@ func (r *decideRun) measureOrders(ctx context.Context, report *Report) error {
 	if err := r.cfg.awaitCount(ctx, r.cfg.totalEvents(), r.seen.deliveredCount); err != nil {
 		return err
 	}
+	archived, err := awaitArchived(ctx, r.cluster)
+	if err != nil {
+		return err
+	}
+	report.ArchivedBytesPerEvent = round3(float64(archived-archivedBefore) / float64(max(1, r.cfg.totalEvents())))
 	m.fillReport(report, busy, r.leaderships.Load())
 	return nil
 }

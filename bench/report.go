@@ -60,6 +60,8 @@ type Report struct {
 	Reports   *ReportTimes   `json:"reports,omitempty"`
 	Sizing    *SizingResult  `json:"sizing,omitempty"`
 
+	ArchivedBytesPerEvent float64 `json:"archived_bytes_per_event,omitempty"`
+
 	CPUSeconds float64 `json:"cpu_seconds"`
 	// GeneratorCPUSeconds is an upper bound on the load generator's share of CPUSeconds.
 	GeneratorCPUSeconds float64 `json:"generator_cpu_seconds"`

@@ -160,7 +160,7 @@ func TestDashboard(t *testing.T) {
 			query(t, p.Title, target.Expr)
 		}
 	}
-	if want := []string{"Decisions", "Replication", "Kafka in and out", "State", "API"}; !slices.Equal(rows, want) {
+	if want := []string{"Decisions", "Replication", "Kafka in and out", "State", "API", "Archive"}; !slices.Equal(rows, want) {
 		t.Errorf("rows = %q; want %q", rows, want)
 	}
 }

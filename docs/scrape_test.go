@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
+	"anabranch.dev/connectors/objectstore/location"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/node"
@@ -109,6 +110,7 @@ func startThree(t *testing.T) *assembly.Cluster {
 		cfg.Formats = retailwire.Formats()
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), key, []string{broker.Addr()}, 16
 		cfg.TLSFiles = []node.TLSFiles{{Section: "kafka.tls", CA: filepath.Join(dir, authority.CertFile)}}
+		cfg.Archive = &assembly.ArchiveConfig{Store: location.Config{URL: filepath.Join(dir, "archive")}}
 		cfg.Log = slog.New(slog.DiscardHandler)
 	})
 	if err != nil {

@@ -88,3 +88,15 @@ func TestRotateKey(t *testing.T) {
 		}
 	}
 }
+
+// Archives outlast releases, so the derivation is fixed.
+func TestArchiveKeyOutlastsRotation(t *testing.T) {
+	const want = "c29221e2720deebf7a9804a453ef3dc3fbdceea2188bd5b066444f8b2bc5a588"
+	first := strings.Repeat("01", MinKeyBytes)
+	for _, text := range []string{first, first + "\nfrom 2030-01-31T04:00:00Z " + testKey} {
+		key, err := ParseKey(text)
+		if got := hex.EncodeToString(key.ArchiveKey()); err != nil || got != want {
+			t.Errorf("ArchiveKey of %q = %s, %v; want %s", text, got, err, want)
+		}
+	}
+}

@@ -156,3 +156,18 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.job }}: {{ $value | humanizePercentage }} of requests fail"}
+      - alert: AnabranchArchiveBehind
+        expr: max by (job) (anabranch_archive_lag_seconds) > 60
+        for: 1m
+        labels: {severity: page}
+        annotations: {summary: "{{ $labels.job }}: the archive is {{ $value | humanizeDuration }} behind"}
+      - alert: AnabranchArchiveIncomplete
+        expr: max by (job) (anabranch_node_warning{code="archive_incomplete"}) == 1 or sum by (job) (increase(anabranch_archive_gaps_total[1h])) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.job }}: the archive has a gap, or no snapshot"}
+      - alert: AnabranchArchiveFailing
+        expr: max by (job, code) (anabranch_node_warning{code=~"archive_failing|archive_differs"}) == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.job }}: a node has the alarm {{ $labels.code }}"}

@@ -258,3 +258,9 @@ func formCluster(t *testing.T, built image, secured bool) {
 	wantText(t, inPod.runProcess(t, "cluster", "status"), "shop-0", "shop-1", "shop-2")
 	decideOrder(t, client, url, strings.TrimSpace(secret["tokens"]), program, root)
 }
+
+func TestChartMountsArchive(t *testing.T) {
+	objects := renderChart(t, "image.repository=anabranch,config.kafka.brokers={kafka:9092},archiveClaim=shared,config.archive.retention_days=30")
+	wantText(t, objects["ConfigMap/shop"].Data["anabranch.yaml"], "url: /mnt/archive/shop", "retention_days: 30")
+	wantText(t, fmt.Sprint(objects["StatefulSet/shop"].Spec.Template.Spec.Containers[0].VolumeMounts), "archive /mnt/archive")
+}

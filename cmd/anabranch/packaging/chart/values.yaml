@@ -29,6 +29,12 @@ config:
     brokers: [] # required
   limits:
     hot_memory: 1GiB
+  # archive: # see docs/operate/archive.md
+  #   url: s3://backups/retail
+  #   s3: {region: eu-west-1, credentials_file: /etc/anabranch/secrets/s3-credentials}
+
+# For an archive in a folder instead of a bucket: an existing claim with ReadWriteMany, which all pods mount.
+archiveClaim: ""
 
 # Further variables of the nodes, in Kubernetes' form: [{name: AWS_ENDPOINT_URL_STS, value: …}], [{secretRef: {name: …}}].
 env: []

@@ -55,3 +55,12 @@ test("Cluster shows zones, where the groups live, and a move", async ({ page, ri
   await expect(placement).not.toContainText("n4");
   await checkView(page);
 });
+
+test("Cluster shows the archive", async ({ page, rig }) => {
+  await page.goto(await rig.startDev(["--archive", "--no-sample"]));
+  await page.getByText("Cluster healthy").click();
+  const archive = findCard(page, "Archive");
+  await expect(archive).toContainText("7 days");
+  await expect(archive).not.toContainText("None known");
+  await checkView(page);
+});

@@ -20,8 +20,14 @@
 {{- range until (int .Values.replicas) }}
 {{- $join = append $join (printf "%s-%d.%s:%v" $.Release.Name . (include "anabranch.domain" $) $.Values.ports.peer) }}
 {{- end }}
+{{- $config := deepCopy .Values.config }}
+{{- if .Values.archiveClaim }}
+{{- $config = merge $config (dict "archive" (dict "url" (printf "/mnt/archive/%s" .Release.Name))) }}
+{{- else if regexMatch "^(/|file:)" (get ($config.archive | default dict) "url") }}
+{{- fail "config.archive.url is a folder, which all pods must share: set archiveClaim instead" }}
+{{- end }}
 {{- /* The data are below the volume's root, which the node's user does not own. */}}
-{{- mergeOverwrite (deepCopy .Values.config) (dict
+{{- mergeOverwrite $config (dict
   "node" (dict "data" "/var/lib/anabranch/data" "http" (printf ":%v" .Values.ports.http) "peer" (printf ":%v" .Values.ports.peer))
   "cluster" (dict "join" $join)
   "privacy" (dict "pseudonym_key_file" "/etc/anabranch/secrets/people.key")

@@ -22,6 +22,9 @@ spec:
         - {name: tmp, emptyDir: {}}
         - {name: config, configMap: {name: {{ quote .Release.Name }}}}
         - {name: secrets, secret: { {{- include "anabranch.secret" . -}} }}
+        {{- with .Values.archiveClaim }}
+        - {name: archive, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
       terminationGracePeriodSeconds: 60
       topologySpreadConstraints:
         - maxSkew: 1
@@ -74,6 +77,9 @@ spec:
             - {name: config, mountPath: /etc/anabranch/config}
             - {name: secrets, mountPath: /etc/anabranch/secrets}
             - {name: tmp, mountPath: /tmp}
+            {{- if .Values.archiveClaim }}
+            - {name: archive, mountPath: /mnt/archive}
+            {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

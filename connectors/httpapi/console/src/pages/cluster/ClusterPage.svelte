@@ -9,6 +9,7 @@
   import Page from "$ui/Page.svelte";
   import Time from "$ui/Time.svelte";
   import Activity from "./Activity.svelte";
+  import Archive from "./Archive.svelte";
   import FeaturesOff from "./FeaturesOff.svelte";
   import Findings from "./Findings.svelte";
   import Groups from "./Groups.svelte";
@@ -37,6 +38,6 @@
         <Nodes {cluster} />{#if cluster.layout}<Layout
             layout={cluster.layout}
             nodes={cluster.nodes ?? []}
-          />{/if}<Groups {cluster} /><FeaturesOff /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
+          />{/if}<Groups {cluster} />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
   </Loaded>
 </Page>

@@ -19,6 +19,10 @@
     reload_failed: "A changed file is not in use",
     memory_above_limit: "A node may run out of memory",
     orders_failing: "Many orders fail",
+    archive_failing: "The archive is failing",
+    archive_behind: "The archive is behind",
+    archive_incomplete: "The archive cannot restore the present",
+    archive_differs: "The nodes disagree about the archive",
     insecure: "Open to the network",
   };
 </script>

@@ -1,0 +1,52 @@
+package group
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"anabranch.dev/engine/core"
+)
+
+// stuckArchiver archives only when a test says so.
+type stuckArchiver struct{ archived, requests atomic.Uint64 }
+
+func (a *stuckArchiver) KeepFrom() uint64                      { return a.archived.Load() + 1 }
+func (a *stuckArchiver) NoteApplied(*core.Entry, *core.Output) {}
+func (a *stuckArchiver) UploadSoon()                           { a.requests.Add(1) }
+
+func TestSweepWaitsForArchive(t *testing.T) {
+	cfg, archiver := config(t, t.TempDir(), &broker{}), &stuckArchiver{}
+	cfg.Archiver = archiver
+	r := start(t, cfg)
+	r.erase("anna")
+	swept := make(chan error, 1)
+	go func() { swept <- r.sweepFiles(t.Context()) }()
+	eventually(t, "a sweep that waits", func() bool { return archiver.requests.Load() > 1 })
+	if _, err := r.ReadCommitted(1); err != nil {
+		t.Errorf("ReadCommitted(1) before its upload = %v; want the entry", err)
+	}
+	archiver.archived.Store(r.AppliedIndex())
+	if err := receive(t, "the sweep", swept); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := r.ReadCommitted(1); !errors.Is(err, ErrCompacted) {
+		t.Errorf("ReadCommitted(1) after the sweep = %v; want %v", err, ErrCompacted)
+	}
+	r.mustEnd()
+}
+
+func TestSweepGivesUpOnArchive(t *testing.T) {
+	cfg := config(t, t.TempDir(), &broker{})
+	cfg.Archiver, cfg.archivePatience = &stuckArchiver{}, time.Millisecond
+	r := start(t, cfg)
+	r.erase("anna")
+	if err := r.sweepFiles(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := r.ReadCommitted(1); !errors.Is(err, ErrCompacted) {
+		t.Errorf("ReadCommitted(1) after the sweep = %v; want %v", err, ErrCompacted)
+	}
+	r.mustEnd()
+}

@@ -1,0 +1,108 @@
+package archiver
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"reflect"
+	"testing"
+	"time"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/node/internal/config"
+	"anabranch.dev/engine/node/internal/diskspace"
+	"anabranch.dev/operators"
+)
+
+func TestBacklogOfLongOutage(t *testing.T) {
+	var b backlog
+	began := time.Unix(0, 0)
+	const seconds = 10 * maxSamples
+	for i := uint64(1); i <= seconds; i++ { // Each second brings 8 entries of 100 bytes.
+		b.addSample(1, sample{8 * i, 800 * int64(i)})
+		b.markDue(8*i, began.Add(time.Duration(i-1)*time.Second))
+	}
+	now := began.Add(seconds * time.Second)
+	if lag := b.measureLag(0, now); lag != seconds*time.Second || len(b.samples) > maxSamples {
+		t.Errorf("lag %v with %d samples; want %d s with at most %d", lag, len(b.samples), seconds, maxSamples)
+	}
+	if cut := b.findCut(1200); cut != 8*seconds-12 || b.measureBytes(cut) != 1200 {
+		t.Errorf("findCut(1200) = %d, followed by %d bytes; want %d", cut, b.measureBytes(cut), 8*seconds-12)
+	}
+	b.dropArchived(8 * seconds)
+	if lag, bytes := b.measureLag(8*seconds, now), b.measureBytes(8*seconds); lag != 0 || bytes != 0 {
+		t.Errorf("after the upload %d bytes have waited %v; want none", bytes, lag)
+	}
+}
+
+func TestSpoolYieldsToDisk(t *testing.T) {
+	const gib = 1 << 30
+	for disk, want := range map[diskspace.Usage]int64{
+		{}: 4 * gib,
+		{SizeBytes: 100 * gib, FreeBytes: 50 * gib}:                  4 * gib,
+		{SizeBytes: 100 * gib, FreeBytes: gib}:                       2 * gib,
+		{SizeBytes: 100 * gib, FreeBytes: 0}:                         gib,
+		{SizeBytes: 100 * gib, FreeBytes: 50 * gib, OverQuota: true}: 0,
+	} {
+		if got := computeRoom(4*gib, 2*gib, disk); got != want {
+			t.Errorf("computeRoom(%+v) = %d; want %d", disk, got, want)
+		}
+	}
+}
+
+func TestOnlyPassingTimeIsIdle(t *testing.T) {
+	lane := func(kind uint64) core.Item {
+		return core.Item{Lane: &core.Lane{Messages: []core.Message{{Kind: kind}}}}
+	}
+	idle := []core.Item{lane(core.KindWatermark), {LaneAck: &core.LaneAck{}}, {Inputs: &core.Inputs{}}}
+	if isEventful(&core.Entry{Items: idle}, &core.Output{}) {
+		t.Error("watermarks are eventful")
+	}
+	if !isEventful(&core.Entry{}, &core.Output{Records: []*operators.Record{{}}}) {
+		t.Error("a timer's decision is not eventful")
+	}
+	for _, item := range []core.Item{lane(core.KindEvent), {Command: &core.Command{}}, {Range: &core.Range{}}, {Ack: &core.Ack{}}} {
+		if !isEventful(&core.Entry{Items: append(idle, item)}, &core.Output{}) {
+			t.Errorf("%+v is not eventful", item)
+		}
+	}
+}
+
+func TestWhoIsInCharge(t *testing.T) {
+	leading := []groupReport{{Leads: true}}
+	for _, c := range []struct {
+		third report
+		want  string
+	}{
+		{report{URL: "/a", Groups: leading}, "c"},
+		{report{URL: "/a", Groups: leading, IsFailing: true}, "ac"},
+		{report{}, "a"},
+		{report{URL: "/a"}, ""},
+	} {
+		c.third.Node = "c"
+		all, got := []*report{{Node: "a", URL: "/a"}, {Node: "b", URL: "/a"}, &c.third}, ""
+		for _, r := range all {
+			if isInCharge(r.Node, all) {
+				got += r.Node
+			}
+		}
+		if got != c.want {
+			t.Errorf("beside %+v, %q are in charge; want %q", c.third, got, c.want)
+		}
+	}
+}
+
+func TestJournalOutlastsTornLine(t *testing.T) {
+	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil, nil)
+	const stored = "\n" + `b03cd436 {"timeline":{"incarnation":0,"cluster_id":""},"group":2,"index":7,"events":["YQ=="]}`
+	if err := os.WriteFile(j.path, []byte(stored+stored[:30]), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want := []journalEntry{{Group: 2, Index: 7, Events: [][]byte{[]byte("a")}}, {Index: 8}}
+	if err := j.appendLineLocked(want[1]); err != nil {
+		t.Fatal(err)
+	}
+	if err := j.loadFile(); err != nil || !reflect.DeepEqual(j.waiting, want) {
+		t.Errorf("loadFile = %v, with %+v; want %+v", err, j.waiting, want)
+	}
+}
