@@ -1,63 +1,63 @@
 package archive
 
 import (
+	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"runtime"
 	"slices"
-	"sync"
 
-	"github.com/klauspost/compress/zstd"
+	"github.com/klauspost/compress/s2"
 )
 
-const (
-	// blockBytes are compressed in a fraction of a millisecond.
-	blockBytes = 64 << 10
-	// windowBytes fit a processor's cache. An event resembles its neighbours as much as those far back.
-	windowBytes     = 256 << 10
-	maxContentBytes = 128 << 20
-)
+// blockBytes of content become one block of Snappy, behind its length as a varint. The fastest level of zstd
+// would store 40 % less, but take three times as long on the leader.
+const blockBytes = 64 << 10
 
-// encoders holds idle *zstd.Encoder, whose tables cost more to make than a small piece does to compress.
-var encoders sync.Pool
-
-var sharedDecoder = sync.OnceValues(func() (*zstd.Decoder, error) {
-	return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(maxContentBytes))
-})
-
-func acquireEncoder() (*zstd.Encoder, error) {
-	if encoder, ok := encoders.Get().(*zstd.Encoder); ok {
-		return encoder, nil
-	}
-	return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
-		zstd.WithWindowSize(windowBytes), zstd.WithEncoderCRC(false))
-}
+// yieldBytes take half a millisecond to compress or hash. Then decisions get the processor, for which Go would
+// let them wait 10 ms. Smaller steps would starve the archive on a busy node, where each costs it a turn.
+const yieldBytes = 8 * blockBytes
 
 func compress(out io.Writer, content []byte) error {
-	encoder, err := acquireEncoder()
-	if err != nil {
-		return err
-	}
-	defer encoders.Put(encoder)
-	encoder.ResetContentSize(out, int64(len(content)))
-	for block := range slices.Chunk(content, blockBytes) {
-		if _, err := encoder.Write(block); err != nil {
+	scratch := make([]byte, s2.MaxEncodedLen(min(len(content), blockBytes)))
+	done := 0
+	for part := range slices.Chunk(content, blockBytes) {
+		block := s2.EncodeSnappy(scratch, part)
+		_, lengthErr := out.Write(binary.AppendUvarint(nil, uint64(len(block))))
+		_, blockErr := out.Write(block)
+		if err := errors.Join(lengthErr, blockErr); err != nil {
 			return err
 		}
-		// Go would let this run for 10 ms while a decision waits for the processor.
-		runtime.Gosched()
+		done += len(part)
+		if done%yieldBytes == 0 {
+			runtime.Gosched()
+		}
 	}
-	return encoder.Close()
+	return nil
 }
 
 func decompress(payload []byte) ([]byte, error) {
-	decoder, err := sharedDecoder()
+	blocks, err := splitBytes(payload)
 	if err != nil {
 		return nil, err
 	}
-	content, err := decoder.DecodeAll(payload, nil)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+	size := 0
+	for _, block := range blocks {
+		n, err := s2.DecodedLen(block)
+		if err != nil || n > blockBytes {
+			return nil, fmt.Errorf("%w: a compressed block has no valid length", ErrDamaged)
+		}
+		size += n
+	}
+	content := make([]byte, size)
+	rest := content
+	for _, block := range blocks {
+		part, err := s2.Decode(rest, block) // in place, since it fits
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+		}
+		rest = rest[len(part):]
 	}
 	return content, nil
 }

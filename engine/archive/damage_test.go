@@ -134,6 +134,26 @@ func TestDamageLeavesTheRestUsable(t *testing.T) {
 	wantError(t, "ChooseSnapshot(in the missing piece)", err, ErrMissing)
 }
 
+func TestFailingStoreIsRetriedAndNeverTakenForDamage(t *testing.T) {
+	forEachObject(t, func(c *testCluster, failing string) {
+		failures := 0
+		c.store.Fault = func(_ objectstore.Operation, name string) error {
+			if name != failing || failures == 0 {
+				return nil
+			}
+			failures--
+			return errOutage
+		}
+		if failing != rootName { // an absent store is reported at once
+			failures = 2
+			c.wantRestorable(c.now)
+		}
+		failures = 3
+		c.wantRefusal("an unreadable "+failing, errOutage)
+		c.store.Fault = nil
+	})
+}
+
 func TestStrayFilesAreIgnored(t *testing.T) {
 	c := newCluster(t).writeStory()
 	for _, name := range c.listNames("") {
@@ -151,6 +171,9 @@ func FuzzDecoders(f *testing.F) {
 		entries, err := decodePiece(span, content)
 		if err != nil {
 			wantError(t, "decodePiece", err, ErrDamaged)
+		}
+		if _, err := decompress(content[:min(len(content), maxRootBytes)]); err != nil {
+			wantError(t, "decompress", err, ErrDamaged)
 		}
 		if len(entries) > len(content) {
 			t.Errorf("%d bytes hold %d entries", len(content), len(entries))

@@ -17,8 +17,9 @@ import (
 // sealedStore reads and writes the objects of one archive. Its errors name the object.
 type sealedStore struct {
 	sealer
-	store objectstore.Store
-	codec state.Codec
+	store   objectstore.Store
+	codec   state.Codec
+	retries int // of a failed read
 }
 
 func newSealedStore(c Config, origin string) (*sealedStore, error) {
@@ -51,11 +52,17 @@ func (s *sealedStore) readRoot(ctx context.Context) (*sealedStore, error) {
 	return &found, nil
 }
 
+// maxRootBytes bounds what is decompressed before it is authenticated.
+const maxRootBytes = 1 << 10
+
 // peekOwner reads the root before it is authenticated, because its MAC depends on what it says.
 func peekOwner(object []byte) (owner, error) {
 	payload, err := extractPayload(object)
 	if err != nil {
 		return owner{}, err
+	}
+	if len(payload) > maxRootBytes {
+		return owner{}, fmt.Errorf("%w: the object is too large", ErrDamaged)
 	}
 	content, err := decompress(payload)
 	if err != nil {
@@ -70,6 +77,12 @@ func peekOwner(object []byte) (owner, error) {
 
 func (s *sealedStore) fetchObject(ctx context.Context, name string) ([]byte, error) {
 	object, err := s.store.Get(ctx, name)
+	for range s.retries {
+		if err == nil || errors.Is(err, objectstore.ErrNotFound) {
+			break
+		}
+		object, err = s.store.Get(ctx, name)
+	}
 	if errors.Is(err, objectstore.ErrNotFound) {
 		return nil, fmt.Errorf("%s: %w", name, ErrMissing)
 	}

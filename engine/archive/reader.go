@@ -34,6 +34,8 @@ func OpenReader(ctx context.Context, c Config) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	// One broken connection must not end a restore of hours. A writer has its next round instead.
+	objects.retries = 2
 	return &Reader{objects: objects, parallel: cmp.Or(c.Parallel, 8)}, nil
 }
 

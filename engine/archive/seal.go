@@ -23,7 +23,7 @@ const Version = 1
 //
 //	magic 8 | version 1 | encryption 1 | key id 8 | owner id 8 | payload | HMAC-SHA-256 32 | CRC-32C 4
 //
-// The payload is a zstd frame, inside an age file if it is encrypted. The MAC covers the owner, the
+// The payload is the compressed content, inside an age file if it is encrypted. The MAC covers the owner, the
 // object's name and all bytes before it. The checksum and the ids protect nothing: they tell why a MAC
 // does not match. Every version keeps magic, version and checksum in their places.
 const (
@@ -54,9 +54,6 @@ type sealer struct {
 	identities []age.Identity
 }
 
-// hashStepBytes are hashed in a fraction of a millisecond.
-const hashStepBytes = 256 << 10
-
 // computeMAC hashes data under the key. The first label says what for.
 func (s *sealer) computeMAC(data []byte, labels ...string) []byte {
 	var prefix []byte
@@ -65,10 +62,10 @@ func (s *sealer) computeMAC(data []byte, labels ...string) []byte {
 	}
 	mac := hmac.New(sha256.New, s.key)
 	mac.Write(prefix) // never fails
-	for len(data) > hashStepBytes {
-		mac.Write(data[:hashStepBytes])
-		data = data[hashStepBytes:]
-		runtime.Gosched() // as in compress
+	for len(data) > yieldBytes {
+		mac.Write(data[:yieldBytes])
+		data = data[yieldBytes:]
+		runtime.Gosched()
 	}
 	mac.Write(data)
 	return mac.Sum(nil)
@@ -96,7 +93,7 @@ func (s *sealer) sealObject(name string, content []byte, recipients []age.Recipi
 		header[encryptionAt] = encryptionAge
 	}
 	out := bytes.NewBuffer(header)
-	out.Grow(len(content)/4 + 512)
+	out.Grow(len(content)/2 + 512)
 	if err := writePayload(out, content, recipients); err != nil {
 		return nil, err
 	}

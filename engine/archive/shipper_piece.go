@@ -21,7 +21,7 @@ type pieceBuilder struct {
 }
 
 // yieldEvery entries the builder lets decisions have the processor.
-const yieldEvery = 64
+const yieldEvery = 256
 
 // buildPiece returns the piece that follows h, and moves h to its end. The content lasts until the next call.
 func (b *pieceBuilder) buildPiece(h *head, first, last uint64) (Span, []byte, error) {

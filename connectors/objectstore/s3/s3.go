@@ -12,6 +12,8 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
@@ -48,10 +50,19 @@ func (s *Store) CreateBucket(ctx context.Context) error {
 func (s *Store) Put(ctx context.Context, name string, data []byte) error {
 	// With Content-MD5 every server refuses what was damaged on the way, and a bucket with object lock
 	// demands it. A signature over the content would hash it a second time.
-	sum := md5.Sum(data)
 	_, err := s.client.PutObject(ctx, s.bucket, s.prefix+name, bytes.NewReader(data), int64(len(data)),
-		base64.StdEncoding.EncodeToString(sum[:]), "", minio.PutObjectOptions{DisableContentSha256: true})
+		computeMD5(data), "", minio.PutObjectOptions{DisableContentSha256: true})
 	return s.describeError(err)
+}
+
+// computeMD5 works in steps of a fraction of a millisecond, between which decisions get the processor.
+func computeMD5(data []byte) string {
+	sum := md5.New()
+	for part := range slices.Chunk(data, 256<<10) {
+		sum.Write(part) // never fails
+		runtime.Gosched()
+	}
+	return base64.StdEncoding.EncodeToString(sum.Sum(nil))
 }
 
 // Get implements [objectstore.Store].
