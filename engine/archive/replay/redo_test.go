@@ -1,0 +1,134 @@
+package replay_test
+
+import (
+	"errors"
+	"iter"
+	"slices"
+	"testing"
+
+	"anabranch.dev/engine/archive/replay"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+func newOrder(name string) *event.OrderPlaced {
+	return &event.OrderPlaced{Order: name, Channel: "own_online", Currency: "EUR", Lines: []event.Line{{Line: 1, SKU: "hat", Quantity: 1, UnitPrice: state.One}}}
+}
+
+func TestCommandFollowsItsKafkaOrder(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	s.produce("web", "order.placed", newOrder("A"))
+	to, kept := s.now, s.listRecords("allocation.decided")
+	s.pass(2 * state.Day)
+	s.produce("web", "order.placed", newOrder("B"))
+	s.submit("desk", "order.cancelled", &event.OrderCancelled{Order: "B", Document: "c", Currency: "EUR"})
+	s.produce("web", "order.placed", newOrder("C"))
+	restored, report := s.restore(to, replay.Continuation{})
+
+	if want := (replay.Report{Commands: 2, Duplicates: 1, Events: 1, Until: report.Until}); report != want {
+		t.Errorf("report = %+v; want %+v", report, want)
+	}
+	decided := restored.listRecords("allocation.decided")
+	if released := restored.listRecords("allocation.released"); len(decided) != 2 || len(released) != 1 {
+		t.Errorf("%d decisions and %d releases; want 2 and 1", len(decided), len(released))
+	}
+	old := slices.DeleteFunc(decided, func(id string) bool { return !slices.Contains(s.listRecords("allocation.decided"), id) })
+	if !slices.Equal(old, kept) {
+		t.Errorf("ids of the old cluster = %q; want %q", old, kept)
+	}
+	if got, want := restored.nextOffset(), s.nextOffset()-1; got != want {
+		t.Errorf("the cluster goes on at offset %d; want %d", got, want)
+	}
+}
+
+func TestLeaveOut(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	to := s.now
+	s.submit("batch", "stock.counted", newCount(0))
+	s.produce("batch", "order.placed", newOrder("A"))
+	s.produce("batch", "stock.counted", newCount(987654))
+	restored, report := s.restore(to, replay.Continuation{Without: []replay.Selector{{Source: "batch", Type: "stock.counted"}}})
+	if len(restored.findRows("987654")) > 0 || len(restored.listRecords("allocation.failed")) > 0 || len(s.listRecords("allocation.failed")) == 0 {
+		t.Error("the counts are not undone")
+	}
+	if restored.nextOffset() != s.nextOffset() || report.Events != 1 || report.DeadLetters != 0 {
+		t.Errorf("%+v, next offset %d; want one event, and %d", report, restored.nextOffset(), s.nextOffset())
+	}
+	if _, _, err := s.tryRestore(to, replay.Continuation{Without: []replay.Selector{{Source: "erp"}}}); !errors.Is(err, replay.ErrNotLeftOut) {
+		t.Errorf("a source without later events: %v; want a refusal", err)
+	}
+}
+
+func TestRedoBeyondAGap(t *testing.T) {
+	s := newShop(t, core.ClockWall, slices.Max(feature.Released))
+	to, next := s.now, s.nextOffset()
+	s.inGap = true
+	s.produce("web", "order.placed", newOrder("A"))
+	s.control(core.Control{Kind: core.ControlRaise, Level: core.Level})
+	s.inGap = false
+	s.produce("batch", "stock.counted", newCount(7))
+	s.submit("desk", "order.placed", newOrder("B"))
+	restored, report := s.restore(to, replay.Continuation{})
+	if len(restored.listRecords("allocation.decided")) != 1 || restored.nextOffset() != next || report.Unread != 1 || restored.cores[1].Level() != core.Level {
+		t.Errorf("%+v, next offset %d, level %d; want the command and the raise, and no record", report, restored.nextOffset(), restored.cores[1].Level())
+	}
+	if _, _, err := s.tryRestore(to, replay.Continuation{Without: []replay.Selector{{Source: "batch"}}}); !errors.Is(err, replay.ErrNotLeftOut) {
+		t.Errorf("a source that would be read again: %v; want a refusal", err)
+	}
+}
+
+func TestControlsAfterTheCut(t *testing.T) {
+	released := slices.Max(feature.Released)
+	s := newShop(t, core.ClockWall, released)
+	s.control(core.Control{Kind: core.ControlPause})
+	if !s.cores[0].IsPaused() {
+		t.Fatal("the group is not paused")
+	}
+	to := s.now
+	s.pass(state.Second)
+	s.control(core.Control{Kind: core.ControlResume})
+	s.control(core.Control{Kind: core.ControlRaise, Level: core.Level})
+	s.control(core.Control{Kind: core.ControlPause})
+	s.apply(0, core.Item{Control: &core.Control{Kind: core.ControlTopics, Topics: &core.Topics{Version: 1}}})
+	restored, _ := s.restore(to, replay.Continuation{})
+	if c := restored.cores[0]; c.IsPaused() || c.Level() != core.Level || c.Topics().Version != 1 {
+		t.Errorf("paused %t, level %d, topics %d; want the raise and the topics", c.IsPaused(), c.Level(), c.Topics().Version)
+	}
+	restored, _ = s.restore(to, replay.Continuation{StateOnly: true})
+	if c := restored.cores[0]; c.IsPaused() || c.Level() != released {
+		t.Errorf("state only: paused %t, level %d; want neither a pause nor a raise", c.IsPaused(), c.Level())
+	}
+}
+
+func TestRewindAfterTheCut(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	to := s.now
+	s.pass(40 * state.Day)
+	s.control(core.Control{Kind: core.ControlRewind, To: int64(to + state.Minute)})
+	s.now = to + state.Minute
+	s.submit("desk", "order.placed", newOrder("A"))
+	restored, report := s.restore(to, replay.Continuation{})
+	if got := max(restored.cores[0].LogTime(), restored.cores[1].LogTime()); got != s.now || report.DeadLetters != 0 {
+		t.Errorf("%+v at log time %s; want no dead letter, and %s", report, got, s.now)
+	}
+}
+
+func TestFaultsOfLogs(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	errMissing := errors.New("a piece is missing")
+	logs := s.openLogs()
+	logs[1] = func(uint64) iter.Seq2[replay.Entry, error] {
+		return func(yield func(replay.Entry, error) bool) { yield(replay.Entry{}, errMissing) }
+	}
+	r, err := replay.New(newEmptyShop(t, core.ClockWall).parts)
+	check(t, err)
+	if _, err := r.ApplyLogs(t.Context(), logs, replay.Bound{}); !errors.Is(err, errMissing) {
+		t.Errorf("ApplyLogs of a broken log = %v; want its error", err)
+	}
+	s.logs[1][3].Digests[0].Digest.Lo++
+	if _, _, err := s.tryRestore(0, replay.Continuation{}); !errors.Is(err, replay.ErrDiverged) {
+		t.Errorf("restore with another digest = %v; want ErrDiverged", err)
+	}
+}
