@@ -34,7 +34,7 @@ func (gs groups) readReceiver(l lane) (applied uint64) {
 
 // haveCauses reports whether everything has happened that made the leader of g propose an entry.
 func (gs groups) haveCauses(g *group, e *core.Entry) bool {
-	if e == nil || len(gs) == 1 {
+	if len(gs) == 1 {
 		return true
 	}
 	for i := range e.Items {

@@ -33,6 +33,25 @@ func (r *Replay) CompareDigests(group int, archived []state.ShardDigest) error {
 	})
 }
 
+// compareSum is [Replay.CompareDigests] for the sum over a group's shards, which is all that its log has.
+func (r *Replay) compareSum(g *group, archived state.Digest) error {
+	return g.readStore(func(view state.Reader) error {
+		var sum state.Digest
+		for s := range r.groups.countShards() {
+			digest, err := view.Digest(state.Shard(s))
+			if err != nil {
+				return fmt.Errorf("group %d: %w", g.Config.Group, err)
+			}
+			sum = sum.Add(digest)
+		}
+		if sum != archived {
+			return fmt.Errorf("%w: group %d, entry %d at %s: the digest is %s, and %s in the archive",
+				ErrDiverged, g.Config.Group, g.read, g.core.LogTime(), sum, archived)
+		}
+		return nil
+	})
+}
+
 // noteLanes remembers the lanes on which an entry applies or acknowledges. All others are as consistent as in the snapshot.
 func (r *Replay) noteLanes(e *core.Entry) {
 	for i := range e.Items {

@@ -93,24 +93,22 @@ func (r *Replay) advanceGroup(ctx context.Context, c *cursor, bound Bound) error
 func (r *Replay) applyEntry(g *group, e Entry) error {
 	r.entries++
 	g.read = e.Index
-	if e.Entry != nil {
-		r.noteLanes(e.Entry)
-		if e.Moment >= max(r.last.time, r.last.present) {
-			r.last = stampOf(e.Entry)
-		}
-		out := g.core.Apply(e.Index, e.Entry)
-		if r.OnApplied != nil {
-			r.OnApplied(g.Config.Group, out)
-		}
+	r.noteLanes(e.Entry)
+	if e.Moment >= max(r.last.time, r.last.present) {
+		r.last = stampOf(e.Entry)
+	}
+	out := g.core.Apply(e.Index, e.Entry)
+	if r.OnApplied != nil {
+		r.OnApplied(g.Config.Group, out)
 	}
 	if halt := g.core.Halted(); halt != nil {
 		g.applied = halt.Index - 1
 	} else {
 		g.applied = e.Index
 	}
-	if len(e.Digests) == 0 {
+	if e.Digest == nil {
 		return nil
 	}
 	r.digests++
-	return r.CompareDigests(g.Config.Group, e.Digests)
+	return r.compareSum(g, *e.Digest)
 }

@@ -8,12 +8,12 @@ import (
 	"anabranch.dev/state"
 )
 
-// Entry is one archived entry of a group.
+// Entry is one archived entry of a group. Raft's own are left out, so indexes may leap.
 type Entry struct {
-	Index   uint64
-	Moment  state.Time          // when it counts as written
-	Entry   *core.Entry         // nil for an entry of Raft's own
-	Digests []state.ShardDigest // of the state after it, if they were archived
+	Index  uint64
+	Moment state.Time // when it counts as written
+	Entry  *core.Entry
+	Digest *state.Digest // the sum over all shards after it, if that was archived
 }
 
 // Log yields a group's entries after an index, in order, each decoded anew. An error ends it. It is called
@@ -87,7 +87,7 @@ func findEarliest(cursors []*cursor) (earliest *cursor) {
 
 // findOldGroup returns the cursor of a group that has yet to freeze a shard which the entry at c imports, or nil.
 func findOldGroup(c *cursor, cursors []*cursor) *cursor {
-	if c == nil || c.head.Entry == nil {
+	if c == nil {
 		return nil
 	}
 	for _, it := range c.head.Entry.Items {

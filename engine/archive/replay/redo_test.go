@@ -127,7 +127,7 @@ func TestFaultsOfLogs(t *testing.T) {
 	if _, err := r.ApplyLogs(t.Context(), logs, replay.Bound{}); !errors.Is(err, errMissing) {
 		t.Errorf("ApplyLogs of a broken log = %v; want its error", err)
 	}
-	s.logs[1][3].Digests[0].Digest.Lo++
+	s.logs[1][3].Digest.Lo++
 	if _, _, err := s.tryRestore(0, replay.Continuation{}); !errors.Is(err, replay.ErrDiverged) {
 		t.Errorf("restore with another digest = %v; want ErrDiverged", err)
 	}

@@ -90,7 +90,10 @@ func (s *shop) apply(group int, items ...core.Item) *core.Output {
 	check(s.t, err)
 	logged := loggedEntry{replay.Entry{Index: part.Store.Applied() + 1, Moment: s.now}, bytes}
 	out := s.cores[group].Apply(logged.Index, e)
-	part.Store.Digests(func(_ uint64, digests []state.ShardDigest) { logged.Digests = digests })
+	logged.Digest = &state.Digest{}
+	for shard := range state.Shard(shards + groups) {
+		*logged.Digest = logged.Digest.Add(part.Store.(*memstate.Store).Digest(shard))
+	}
 	if !s.inGap {
 		s.logs[group] = append(s.logs[group], logged)
 	}

@@ -15,7 +15,7 @@ type laterLogs struct {
 	cut       []uint64 // in the first timeline
 }
 
-// visitEntries visits the entries in their original order, until visit returns false. It leaves out Raft's own.
+// visitEntries visits the entries in their original order, until visit returns false.
 func (l laterLogs) visitEntries(ctx context.Context, visit func(group, groups int, e Entry) (more bool, err error)) error {
 	more := true
 	for i, logs := range l.timelines {
@@ -25,7 +25,7 @@ func (l laterLogs) visitEntries(ctx context.Context, visit func(group, groups in
 		}
 		err := mergeLogs(logs, after, func(group int, e Entry) (bool, error) {
 			err := ctx.Err()
-			if err == nil && e.Entry != nil {
+			if err == nil {
 				more, err = visit(group, len(logs), e)
 			}
 			return more, err

@@ -1,0 +1,81 @@
+package replay
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+
+	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+)
+
+// Source is the timeline of an archive whose snapshot is replayed.
+type Source struct {
+	Reader  *archive.Reader
+	Catalog *archive.Catalog
+	History *archive.History // one of the catalog's, with a snapshot
+	Codec   state.Codec
+}
+
+// OpenLogs returns the logs for [Replay.ApplyLogs]. They end at a declared gap.
+func (s Source) OpenLogs(ctx context.Context) []Log {
+	return s.openHistory(ctx, s.History, s.Reader.ReadLog)
+}
+
+// FillContinuation sets the erasures and the later logs of a continuation whose other fields are set.
+func (s Source) FillContinuation(ctx context.Context, next *Continuation) error {
+	erasures, err := s.Reader.ReadErasures(ctx, s.Catalog)
+	if err != nil {
+		return fmt.Errorf("read the erasures: %w", err)
+	}
+	for _, e := range erasures {
+		if e.Timeline != s.History.Timeline {
+			e.Index = 0
+		}
+		next.Erasures = append(next.Erasures, Erasure{Event: e.Event, Group: e.Group, Index: e.Index})
+	}
+	clock := s.History.Snapshots[0].Clock
+	for _, history := range s.Catalog.Timelines[slices.Index(s.Catalog.Timelines, s.History):] {
+		if len(history.Snapshots) > 0 && history.Snapshots[0].Clock != clock && !next.StateOnly {
+			return fmt.Errorf("incarnation %d ran under another clock, so its inputs cannot be applied again: restore a later time, or only the state",
+				history.Timeline.Incarnation)
+		}
+		next.Later = append(next.Later, s.openHistory(ctx, history, s.Reader.ReadLogAcrossGaps))
+	}
+	return nil
+}
+
+type logReader func(ctx context.Context, l *archive.Log, after uint64) iter.Seq2[archive.Entry, error]
+
+func (s Source) openHistory(ctx context.Context, history *archive.History, read logReader) (logs []Log) {
+	for _, l := range history.Logs {
+		logs = append(logs, func(after uint64) iter.Seq2[Entry, error] { return s.decodeEntries(read(ctx, l, after)) })
+	}
+	return logs
+}
+
+func (s Source) decodeEntries(stored iter.Seq2[archive.Entry, error]) iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		var moment state.Time // an entry without one has that of the entry before
+		for e, err := range stored {
+			if err != nil {
+				yield(Entry{}, err)
+				return
+			}
+			// Rows may keep bytes of the entry, and must not keep its whole piece in memory.
+			decoded := &core.Entry{}
+			if err := s.Codec.Decode(slices.Clone(e.Data), decoded); err != nil {
+				yield(Entry{}, fmt.Errorf("decode entry %d: %w", e.Index, err))
+				return
+			}
+			if own := archive.MomentOf(decoded); own != 0 {
+				moment = own
+			}
+			if !yield(Entry{Index: e.Index, Moment: moment, Entry: decoded, Digest: e.Digest}, nil) {
+				return
+			}
+		}
+	}
+}
