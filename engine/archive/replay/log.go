@@ -25,6 +25,7 @@ type cursor struct {
 	group int
 	head  Entry
 	ended bool
+	leapt state.Time // in a merge: the wrong time that another group has just taken back, or 0
 	next  func() (Entry, error, bool)
 }
 
@@ -48,55 +49,5 @@ func (c *cursor) advance() error {
 		return fmt.Errorf("read the log of group %d: %w", c.group, err)
 	}
 	c.head, c.ended = head, !more
-	return nil
-}
-
-// mergeLogs visits the entries of one timeline in the order of their moments, until visit returns false.
-func mergeLogs(logs []Log, after []uint64, visit func(group int, e Entry) (more bool, err error)) error {
-	return readLogs(logs, after, func(cursors []*cursor) error {
-		for c := findEarliest(cursors); c != nil; c = findEarliest(cursors) {
-			more, err := visit(c.group, c.head)
-			if !more || err != nil {
-				return err
-			}
-			if err := c.advance(); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// findEarliest returns the cursor whose entry is next, or nil at the end.
-func findEarliest(cursors []*cursor) (earliest *cursor) {
-	for _, c := range cursors {
-		if !c.ended && (earliest == nil || c.head.Moment < earliest.head.Moment) {
-			earliest = c
-		}
-	}
-	// A shard's inputs in its old group precede those in its new one, whatever the clocks of the two have said.
-	for range cursors {
-		old := findOldGroup(earliest, cursors)
-		if old == nil {
-			break
-		}
-		earliest = old
-	}
-	return earliest
-}
-
-// findOldGroup returns the cursor of a group that has yet to freeze a shard which the entry at c imports, or nil.
-func findOldGroup(c *cursor, cursors []*cursor) *cursor {
-	if c == nil {
-		return nil
-	}
-	for _, it := range c.head.Entry.Items {
-		if it.Import == nil || it.Import.From >= uint64(len(cursors)) {
-			continue
-		}
-		if old := cursors[it.Import.From]; !old.ended && old.head.Index <= it.Import.Move {
-			return old
-		}
-	}
 	return nil
 }

@@ -203,7 +203,7 @@ func (w *world) checkNumbers() {
 		}
 		top := last[k]
 		last[k] = max(top, rec.Number)
-		if k.life = o.incarnation; w.cfg.Regroups { // numbers go on as in one life
+		if k.life = o.incarnation; w.cfg.Regroups || w.cfg.Restores > 0 { // numbers go on as in one life
 			k.life = 1
 		}
 		if before, goesOn := last[k]; goesOn && rec.Number != before+1 || !goesOn && (rec.Number > top+1 || rec.Number != 1 && k.life == 1) {
@@ -248,7 +248,7 @@ func (w *world) checkAccounts(f *Final) {
 		for i := range p.records {
 			there[name] += int64(len(w.decodeRecord(p, i)))
 		}
-		if read[name] != counted[name] && (w.incarnation == 1 || w.cfg.Groups == 1 || w.cfg.Regroups) {
+		if read[name] != counted[name] && (w.incarnation == 1 || w.cfg.Groups == 1 || w.cfg.Regroups || w.cfg.Restores > 0) {
 			w.failf("V11: %s: %d events read, %d accounted for", name, read[name], counted[name])
 		}
 		if read[name]+w.lost[name] != there[name] {

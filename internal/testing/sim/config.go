@@ -36,6 +36,8 @@ type Config struct {
 	Lossy bool
 	// Regroups repeatedly restores the cluster into another number of groups, from Groups on.
 	Regroups bool
+	// Restores is how often all nodes are lost, and the cluster is restored from its archive. It implies Calm.
+	Restores int
 	// Resizes doubles the nodes, takes a zone away and removes half of the nodes, with a crash in each phase.
 	// Replicas is the factor and the number of zones. With Regroups, one regrouping to four groups comes first.
 	Resizes bool
@@ -73,6 +75,7 @@ func (c Config) withDefaults() Config {
 	c.Clock = cmp.Or(c.Clock, core.ClockWall)
 	c.Content = cmp.Or(c.Content, c.Seed)
 	c.ReplayCommand = cmp.Or(c.ReplayCommand, fmt.Sprintf("go run ./cmd/anabranch sim --seed %d --groups %d", c.Seed, c.Groups))
+	c.Calm = c.Calm || c.Restores > 0
 	return c.withOutage()
 }
 
@@ -100,6 +103,9 @@ func (c Config) validate() error {
 	}
 	if c.Resizes && (c.Replicas < 3 || c.Lossy || c.Outage != nil) {
 		faults = append(faults, "resizing needs three replicas or more, and neither recoveries nor an outage")
+	}
+	if c.Restores > 0 && (c.Lossy || c.Regroups || c.Resizes || c.Outage != nil) {
+		faults = append(faults, "restores go with no recoveries, regroupings, resizing or outage")
 	}
 	if len(faults) > 0 {
 		return fmt.Errorf("sim: %s", strings.Join(faults, "; "))

@@ -157,9 +157,9 @@ func (l *leadership) leapClock() {
 }
 
 // healFaults ends all faults once the workload's delayed inputs have arrived and the cluster
-// is resized. All work must then finish.
+// is resized or restored. All work must then finish.
 func (w *world) healFaults() {
-	if w.kafka.delayed > 0 || w.isResizing() {
+	if w.kafka.delayed > 0 || w.isResizing() || w.archive.isRestoring() {
 		w.runAfter(100*state.Millisecond, w.healFaults)
 		return
 	}

@@ -24,7 +24,7 @@ type group struct {
 	haltIndex uint64               // index of the entry that halts the group, 0 if none has
 	through   map[[2]uint64]uint64 // how far lanes from other groups are applied
 	moved     bool                 // a shard has left or come, or was about to
-	retired   bool                 // the cluster was regrouped
+	retired   bool                 // the cluster was regrouped or restored
 	tail      []*proposal          // proposals in flight, in order
 }
 

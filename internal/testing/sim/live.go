@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/state"
 )
 
 // Watcher is implemented by workloads that look at the cluster while it runs.
@@ -41,4 +42,19 @@ func (c Live) ReadKey(stage, key string, read func(operators.Reader)) bool {
 	}
 	l.r.core.ReadKey(w.plan.Stage(stage), key, read)
 	return true
+}
+
+// Query asks the leader of a key's group with an empty question. The answer may be old, and is nil if no leader serves the key.
+func (c Live) Query(stage, query, key string) state.Visitable {
+	w := c.w
+	shard := w.sharding.ShardOf(key, w.plan.IsTogether(stage))
+	l := w.groups[w.groupOf(shard)].leader
+	if !l.isActive() || !l.r.core.ServesShard(shard) {
+		return nil
+	}
+	answer, err := l.r.core.Query(stage, query, key, w.plan.Query(stage, query).NewQuestion())
+	if err != nil {
+		w.failf("query %s/%s of %s: %w", stage, query, key, err)
+	}
+	return answer
 }

@@ -223,10 +223,10 @@ func (w *world) startGroup(id int, seed *memstate.Store) {
 	for rec := range c.VisitPendingRecords {
 		o.emitted = append(o.emitted, rec.ID)
 	}
-	if len(o.emitted) > 0 {
+	if len(o.emitted) > 0 && w.cfg.Regroups {
 		w.countPath("regrouped with undelivered records")
 	}
-	if c.Level() < feature.Newest {
+	if c.Level() < feature.Newest && w.cfg.Regroups {
 		w.countPath("regrouped below the newest level")
 	}
 	w.inspectStore(id, seed.Clone())

@@ -224,6 +224,7 @@ func (r *replica) applyNext() {
 		w.failf("V7: g%d: log time at %d is %v, ahead of every clock there was", g.id, r.applied, out.Time)
 	}
 	g.checkResult(r.applied, applyResult{digest: r.digest(), output: outputHash(out), time: out.Time}, out)
+	w.archive.recordOutput(r, e, out, first)
 	if first {
 		g.countLaneOutcomes(e, out)
 	}

@@ -35,7 +35,8 @@ type world struct {
 	hash           *xxhash.Digest
 	kafka          *kafka
 	groups         []*group
-	cluster        *cluster // nil: every node holds every group
+	cluster        *cluster  // nil: every node holds every group
+	archive        *archiver // nil without restores
 	clients        clients
 	report         *Report
 	errs           []error
@@ -166,6 +167,7 @@ func (w *world) scheduleFirstSteps() {
 	w.scheduleRecoveries()
 	w.scheduleRegroups()
 	w.scheduleResizes()
+	w.startArchive()
 }
 
 // runAfter schedules fn in virtual time.
