@@ -25,17 +25,8 @@ func (s Source) OpenLogs(ctx context.Context) []Log {
 }
 
 // FillContinuation sets the erasures and the later logs of a continuation whose other fields are set.
+// If erasures are damaged or missing, it sets all else before it returns that error.
 func (s Source) FillContinuation(ctx context.Context, next *Continuation) error {
-	erasures, err := s.Reader.ReadErasures(ctx, s.Catalog)
-	if err != nil {
-		return fmt.Errorf("read the erasures: %w", err)
-	}
-	for _, e := range erasures {
-		if e.Timeline != s.History.Timeline {
-			e.Index = 0
-		}
-		next.Erasures = append(next.Erasures, Erasure{Event: e.Event, Group: e.Group, Index: e.Index})
-	}
 	clock := s.History.Snapshots[0].Clock
 	for _, history := range s.Catalog.Timelines[slices.Index(s.Catalog.Timelines, s.History):] {
 		if len(history.Snapshots) > 0 && history.Snapshots[0].Clock != clock && !next.StateOnly {
@@ -43,6 +34,16 @@ func (s Source) FillContinuation(ctx context.Context, next *Continuation) error 
 				history.Timeline.Incarnation)
 		}
 		next.Later = append(next.Later, s.openHistory(ctx, history, s.Reader.ReadLogAcrossGaps))
+	}
+	erasures, err := s.Reader.ReadErasures(ctx, s.Catalog)
+	for _, e := range erasures {
+		if e.Timeline != s.History.Timeline {
+			e.Index = 0
+		}
+		next.Erasures = append(next.Erasures, Erasure{Event: e.Event, Group: e.Group, Index: e.Index})
+	}
+	if err != nil {
+		return fmt.Errorf("read the erasures: %w", err)
 	}
 	return nil
 }
