@@ -70,6 +70,8 @@ func (e *eraser) ErasureStatus() (s connectors.Erasure, err error) {
 	remains, err := e.cfg.Remains(swept.At, false)
 	snapshot, resweepAt := e.storage.snapshotIndex(), s.Erased+resweepAfter
 	switch {
+	case e.spool.holdsUpSweep.Load():
+		s.State, s.Unreachable = connectors.ErasureSweeping, "it waits up to 30 minutes for its log to be archived"
 	case e.sweeping.Load(), e.backups.hasCopyUpTo(swept.To):
 		s.State = connectors.ErasureSweeping
 	case erasing:

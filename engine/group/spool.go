@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,12 +23,14 @@ type Archiver interface {
 }
 
 // spool lets an [Archiver] read the committed log, and deletes what was kept only for it. It has no
-// state and no files of its own: an entry waits for the archive where Raft wrote it.
+// files of its own: an entry waits for the archive where Raft wrote it.
 type spool struct {
 	cfg       *Config
 	failure   *failure
 	storage   *storage
 	consensus *consensus
+
+	holdsUpSweep atomic.Bool
 }
 
 // archivePatience is how long a sweep leaves an erased person's entries in the log for an archive that is behind.
@@ -89,6 +92,8 @@ func (s *spool) awaitArchived(ctx context.Context, index uint64) error {
 	if s.cfg.Archiver == nil {
 		return nil
 	}
+	s.holdsUpSweep.Store(true)
+	defer s.holdsUpSweep.Store(false)
 	deadline := time.Now().Add(s.cfg.archivePatience)
 	return s.failure.pollUntil(ctx, sweepPoll, func() (bool, error) {
 		s.cfg.Archiver.UploadSoon()

@@ -27,6 +27,9 @@ func TestSweepWaitsForArchive(t *testing.T) {
 	if _, err := r.ReadCommitted(1); err != nil {
 		t.Errorf("ReadCommitted(1) before its upload = %v; want the entry", err)
 	}
+	if e, err := r.ErasureStatus(); err != nil || e.Unreachable == "" {
+		t.Errorf("ErasureStatus = %+v, %v; want it to say what it waits for", e, err)
+	}
 	archiver.archived.Store(r.AppliedIndex())
 	if err := receive(t, "the sweep", swept); err != nil {
 		t.Fatal(err)

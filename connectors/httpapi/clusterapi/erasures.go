@@ -44,7 +44,7 @@ type erasureBody struct {
 	Entry   uint64 `json:"entry,omitempty" doc:"of the group's log, that the last erasure came with"`
 	Erased  string `json:"erased,omitempty" format:"date-time" doc:"log time of that entry"`
 	Done    string `json:"done,omitempty" format:"date-time" doc:"when the files were swept"`
-	Why     string `json:"why,omitempty" doc:"why nothing is known of the replica"`
+	Why     string `json:"why,omitempty" doc:"why nothing is known of the replica, or what its sweep waits for"`
 }
 
 func (a *erasureAPI) listErasures(ctx context.Context, now bool) (*route.Response[ErasuresBody], error) {

@@ -84,6 +84,7 @@ func (er *Erasures) serveProgress(_ context.Context, q *erasuresRequest) (*erasu
 			r.Unreachable = err.Error()
 		} else {
 			r.Index, r.Erased, r.State, r.Done = e.Index, e.Erased, e.State, e.Done
+			r.Unreachable = e.Unreachable
 		}
 		a.Replicas = append(a.Replicas, r)
 	}

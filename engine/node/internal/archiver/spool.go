@@ -62,8 +62,11 @@ func (l *groupLog) measureBacklog() int64 {
 	}
 	last, bytes := g.MeasureLog()
 	l.backlog.addSample(first, sample{last, bytes})
-	// Nobody knows what the entries from before the start were about, so they are due too.
-	if l.pace.wasBusyWithin(dueFor) || l.backlog.due == 0 || g.IsReplaying() {
+	// Nobody knows what the entries from before the start were about, so they count as eventful.
+	if l.backlog.due == 0 && applied > 0 || g.IsReplaying() {
+		l.pace.markBusy()
+	}
+	if l.pace.wasBusyWithin(dueFor) {
 		l.backlog.markDue(applied, time.Now())
 	}
 	l.backlog.dropArchived(l.shipped.Archived)
