@@ -32,7 +32,8 @@ func BenchmarkArchiveCost(b *testing.B) {
 		}
 	})
 	b.Run("saturated", func(b *testing.B) {
-		compareArchive(b, Config{Rate: 200_000, Duration: time.Second, Warmup: time.Millisecond})
+		// All rows stay in memory, since dearer orders would flatter the archive.
+		compareArchive(b, Config{Rate: 100_000, Duration: time.Second, Warmup: time.Millisecond, HotMemory: 1 << 30})
 	})
 }
 

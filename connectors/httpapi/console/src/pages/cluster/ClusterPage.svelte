@@ -38,6 +38,7 @@
         <Nodes {cluster} />{#if cluster.layout}<Layout
             layout={cluster.layout}
             nodes={cluster.nodes ?? []}
-          />{/if}<Groups {cluster} />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
+          />{/if}<Groups {cluster} />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff
+        /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
   </Loaded>
 </Page>
