@@ -3,7 +3,6 @@ package archive
 import (
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"filippo.io/age"
@@ -17,7 +16,7 @@ type Config struct {
 	Cluster string // its name
 	Key     []byte // authenticates all objects; see wire.Key.ArchiveKey
 
-	// Recipients are public keys of age. With any, a writer encrypts all that may hold personal data.
+	// Recipients are post-quantum public keys of age. With any, a writer encrypts all that may hold personal data.
 	Recipients []string
 	// Identities is the text of an identity file of age. A reader needs it for all but the catalog.
 	Identities string
@@ -56,16 +55,13 @@ func (c Config) Validate() error {
 
 // CheckRecipients checks public keys for [Config.Recipients].
 func CheckRecipients(keys []string) error {
-	recipients, err := parseRecipients(keys)
-	if len(recipients) > 0 {
-		_, err = age.Encrypt(io.Discard, recipients...) // some kinds of keys can't be mixed
-	}
+	_, err := parseRecipients(keys)
 	return err
 }
 
 // GenerateIdentity returns a new secret key of age and its public key.
 func GenerateIdentity() (identity, recipient string, err error) {
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		return "", "", err
 	}
@@ -75,9 +71,9 @@ func GenerateIdentity() (identity, recipient string, err error) {
 func parseRecipients(keys []string) ([]age.Recipient, error) {
 	var recipients []age.Recipient
 	for i, key := range keys {
-		parsed, err := age.ParseRecipients(strings.NewReader(key))
+		parsed, err := age.ParsePostQuantumRecipients(strings.NewReader(key))
 		if err != nil { // not passed on: it may quote a secret key that was given by mistake
-			return nil, fmt.Errorf("recipient %d is no public key of age, such as age1…", i+1)
+			return nil, fmt.Errorf("recipient %d is no post-quantum public key of age (age1pq1…): make one with 'age-keygen -pq', from age 1.3 on", i+1)
 		}
 		recipients = append(recipients, parsed...)
 	}

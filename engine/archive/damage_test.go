@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"hash/crc32"
 	"path"
 	"strings"
@@ -97,6 +98,15 @@ func TestWrongSettingsAreToldApart(t *testing.T) {
 		c := newCluster(t, withEncryption(t)).writeStory()
 		change(&c.config)
 		c.wantRefusal("a wrong setting", want)
+	}
+}
+
+func TestSecretKeyAsRecipientIsRefusedUnquoted(t *testing.T) {
+	identity, recipient, err := GenerateIdentity()
+	check(t, err)
+	text := fmt.Sprint(CheckRecipients([]string{recipient, identity}))
+	if !strings.Contains(text, "recipient 2") || strings.Contains(text, identity) {
+		t.Errorf("CheckRecipients = %s", text)
 	}
 }
 
