@@ -12,28 +12,7 @@ import (
 
 // This file checks the result of a replay by its rows, without the rules that have led to it.
 
-// CompareDigests returns an [ErrDiverged] unless a group's state has exactly these digests.
-func (r *Replay) CompareDigests(group int, archived []state.ShardDigest) error {
-	g, want := r.groups[group], map[state.Shard]state.Digest{}
-	for _, d := range archived {
-		want[d.Shard] = d.Digest
-	}
-	return g.readStore(func(view state.Reader) error {
-		for s := range r.groups.countShards() {
-			got, err := view.Digest(state.Shard(s))
-			if err != nil {
-				return fmt.Errorf("group %d: %w", group, err)
-			}
-			if got != want[state.Shard(s)] {
-				return fmt.Errorf("%w: group %d, entry %d at %s: shard %d has the digest %s, and %s in the archive",
-					ErrDiverged, group, g.read, g.core.LogTime(), s, got, want[state.Shard(s)])
-			}
-		}
-		return nil
-	})
-}
-
-// compareSum is [Replay.CompareDigests] for the sum over a group's shards, which is all that its log has.
+// compareSum returns an [ErrDiverged] unless the digests of a group's shards add up to the archived sum.
 func (r *Replay) compareSum(g *group, archived state.Digest) error {
 	return g.readStore(func(view state.Reader) error {
 		var sum state.Digest

@@ -122,7 +122,7 @@ func TestFaultsOfLogs(t *testing.T) {
 	logs[1] = func(uint64) iter.Seq2[replay.Entry, error] {
 		return func(yield func(replay.Entry, error) bool) { yield(replay.Entry{}, errMissing) }
 	}
-	r, err := replay.New(newEmptyShop(t, core.ClockWall).parts)
+	r, err := replay.New(newEmptyShop(t, s.clock, s.parts[0].Config.Plan).parts)
 	check(t, err)
 	if _, err := r.ApplyLogs(t.Context(), logs, replay.Bound{}); !errors.Is(err, errMissing) {
 		t.Errorf("ApplyLogs of a broken log = %v; want its error", err)

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 )
 
@@ -50,10 +51,8 @@ func check(t *testing.T, err error) {
 	}
 }
 
-func newEmptyShop(t *testing.T, clock core.Clock) *shop {
+func newEmptyShop(t *testing.T, clock core.Clock, plan *topology.Plan) *shop {
 	t.Helper()
-	plan, err := buildPlan()
-	check(t, err)
 	s := &shop{t: t, clock: clock, now: 1_795_251_600 * state.Second}
 	for id := range groups {
 		cfg := core.Config{Plan: plan, Codec: codec.New(), Shards: shards, Group: id, Groups: groups, Incarnation: 1, Clock: clock,
@@ -70,7 +69,9 @@ func newEmptyShop(t *testing.T, clock core.Clock) *shop {
 // newShop has five units of one product.
 func newShop(t *testing.T, clock core.Clock, level uint64) *shop {
 	t.Helper()
-	s := newEmptyShop(t, clock)
+	plan, err := buildPlan()
+	check(t, err)
+	s := newEmptyShop(t, clock, plan)
 	s.control(*core.NewFoundingRaise(level))
 	s.control(core.Control{Kind: core.ControlOpen, Partition: &partition})
 	s.produce("erp", "location", &event.Location{Location: "web", Kind: "web", Channel: "own_online", Timezone: "UTC"})
@@ -178,7 +179,7 @@ func (s *shop) openLogs() (logs []replay.Log) {
 }
 
 func (s *shop) tryRestore(to state.Time, next replay.Continuation) (*shop, replay.Report, error) {
-	restored := newEmptyShop(s.t, s.clock)
+	restored := newEmptyShop(s.t, s.clock, s.parts[0].Config.Plan)
 	r, err := replay.New(restored.parts)
 	check(s.t, err)
 	if _, err := r.ApplyLogs(s.t.Context(), s.openLogs(), replay.Bound{Time: to}); err != nil {

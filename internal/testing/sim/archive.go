@@ -99,8 +99,7 @@ func (a *archiver) runRound() {
 	}
 	for _, g := range w.groups {
 		for _, r := range g.replicas {
-			// A stall is long in these intervals, so a replica may catch up first. It would count as set back otherwise.
-			if r.up && r.stalled+100*state.Millisecond <= w.now {
+			if r.up && r.stalled <= w.now {
 				a.ensureSpool(r).stepShipper()
 			}
 		}

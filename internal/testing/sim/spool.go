@@ -29,7 +29,8 @@ func (s *spool) stepShipper() {
 			UploadErasures: s.uploadErasures})
 	}
 	w, role, before := s.a.w, archive.Follower, s.shipper.Status()
-	if s.r.lead.isActive() { // it may be deposed
+	// A stall lasts many of these short intervals, and a leader that stays behind so long rightly raises an alarm.
+	if s.r.lead.isActive() && s.r.applied == len(s.r.g.results) { // it may be deposed
 		role = archive.Leader
 	}
 	s.a.checkError(s.uploadErasures(context.Background()))

@@ -17,10 +17,10 @@ func TestPlantedBugsOfRestores(t *testing.T) {
 		symptom string
 		likely  uint64
 	}{
-		"replay: message applied before it was sent":     {runRestored, "V21", 0},
-		"replay: shard imported before it was frozen":    {runRestored, "V21", 0},
-		"replay: later commands are lost":                {runRestored, "was never decided", 0},
-		"replay: an erasure reaches only one identifier": {runForgotten, "an erased person is still in", 0},
+		"replay: message applied before it was sent":     {runRestored, "V21", 2},
+		"replay: shard imported before it was frozen":    {runRestored, "V21", 2},
+		"replay: later commands are lost":                {runRestored, "was never decided", 3},
+		"replay: an erasure reaches only one identifier": {runForgotten, "an erased person is still in", 4},
 	}
 	for _, bug := range planted.ArchiveBugs {
 		t.Run(bug, func(t *testing.T) {
