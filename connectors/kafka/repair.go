@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/state"
 )
@@ -19,15 +17,12 @@ func (s *Sink) Repair(ctx context.Context, from int64, pending []connectors.OutR
 	if err != nil {
 		return 0, 0, err
 	}
-	delivered, err := s.countDelivered(ctx, pending, since-stampSkew)
+	delivered, err := s.countDelivered(ctx, pending, since)
 	if err != nil {
 		return 0, 0, fmt.Errorf("group %d: look for what was delivered: %w", s.group, s.cfg.markRefused(err))
 	}
 	return progress.Offset, delivered, nil
 }
-
-// stampSkew is how far the Kafka timestamp of a record may lie before its log time.
-const stampSkew = 5 * state.Minute
 
 // recordID identifies an outgoing record. The id alone does not: another cluster of the
 // same name gives the same ones.
@@ -54,62 +49,9 @@ func (s *Sink) countDelivered(ctx context.Context, pending []connectors.OutRecor
 			counts[r], topics[pending[i].Topic] = i+1, true
 		}
 	}
-	f, err := NewFetcher(s.cfg)
-	if err != nil {
-		return 0, err
-	}
-	defer f.Close()
-	unread, err := assignSince(ctx, f, slices.Sorted(maps.Keys(topics)), since)
-	if err != nil {
-		return 0, err
-	}
-	for len(unread) > 0 {
-		fetches, err := f.Poll(ctx)
-		if err != nil {
-			return 0, err
-		}
-		for _, fetch := range fetches {
-			if fetch.Err != nil {
-				return 0, fetch.Err
-			}
-			for i := range fetch.Records {
-				delivered = max(delivered, counts[recordIDOf(fetch.Records[i].Headers)])
-			}
-			if fetch.Position >= unread[fetch.Partition] {
-				delete(unread, fetch.Partition)
-				f.Remove(fetch.Partition)
-			}
-		}
-	}
-	return delivered, nil
-}
-
-// assignSince assigns the partitions that have records since a time, and returns their ends.
-func assignSince(ctx context.Context, f *Fetcher, topics []string, since state.Time) (map[connectors.PartitionID]int64, error) {
-	infos, err := f.Describe(ctx, topics)
-	if err != nil {
-		return nil, err
-	}
-	listSince := func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-		return f.adm.ListOffsetsAfterMilli(ctx, max(0, int64(since/state.Millisecond)), topics...)
-	}
-	unread := map[connectors.PartitionID]int64{}
-	for _, info := range infos {
-		for p := range info.Partitions {
-			id := connectors.PartitionID{Topic: info.Name, TopicID: info.TopicID, Partition: p}
-			start, err := listOffset(ctx, listSince, id)
-			if err != nil {
-				return nil, fmt.Errorf("%s partition %d: %w", id.Topic, p, err)
-			}
-			end, err := listOffset(ctx, f.adm.ListEndOffsets, id)
-			if err != nil {
-				return nil, fmt.Errorf("%s partition %d: %w", id.Topic, p, err)
-			}
-			if start < end {
-				unread[id] = end
-				f.Assign(id, start)
-			}
-		}
-	}
-	return unread, nil
+	err = ReadSince(ctx, s.cfg, slices.Sorted(maps.Keys(topics)), since, func(_ connectors.PartitionID, r *connectors.RawRecord) error {
+		delivered = max(delivered, counts[recordIDOf(r.Headers)])
+		return nil
+	})
+	return delivered, err
 }
