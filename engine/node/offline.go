@@ -3,7 +3,9 @@ package node
 import (
 	"context"
 
+	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/offline"
+	"anabranch.dev/state"
 )
 
 // What can be done with the data directory of a node that does not run. Package offline has the details.
@@ -47,4 +49,9 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 // The result belongs to a new incarnation whose only members are the survivors.
 func Recover(ctx context.Context, cfg Config, r RecoverOptions) (*Recovered, error) {
 	return offline.Recover(ctx, cfg, r)
+}
+
+// FindSharding returns how the cluster of an origin divides its keys, or why this node could not do the same.
+func FindSharding(cfg *Config, origin string) (state.Sharding, error) {
+	return datadir.ShardingOf(origin, cfg.Shards), datadir.CheckSharding(cfg, origin)
 }

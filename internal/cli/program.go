@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/cli/archivecmd"
 	"anabranch.dev/internal/cli/clustercmd"
 	"anabranch.dev/internal/cli/eventcmd"
 	"anabranch.dev/internal/cli/nodeconfig"
@@ -41,6 +42,8 @@ type Program struct {
 	ConfigureNode func(cfg *assembly.Config)
 	// CheckInvariants reports the topology's broken invariants to verify.
 	CheckInvariants clustercmd.InvariantCheck
+	// FindOrder lets a restore name the orders that Kafka has heard of since. It may be nil.
+	FindOrder archivecmd.OrderFinder
 	// Sample produces input for dev. Without one, dev prints all output records.
 	Sample *runcmd.Sample
 	// TokenHelp names the roles that the topology's routes ask for.
@@ -105,6 +108,7 @@ Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`
 		runcmd.NewServe(nodes, p.checkEnvironment),
 		clustercmd.NewCluster(nodes),
 		snapshotcmd.NewSnapshot(nodes),
+		archivecmd.NewArchive(nodes, p.FindOrder),
 		clustercmd.NewVerify(p.Plan, p.CheckInvariants),
 		eventcmd.NewEvent(p.Plan),
 		eventcmd.NewTail(),

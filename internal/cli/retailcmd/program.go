@@ -7,6 +7,8 @@
 package retailcmd
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/connectors/httpapi/retailapi"
@@ -33,6 +35,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		Formats:         retailwire.Formats(),
 		Features:        retailapi.Features(),
 		CheckInvariants: checkInvariants,
+		FindOrder:       findOrder,
 		Sample:          newSample(),
 		TokenHelp: secretcmd.TokenHelp{
 			Roles:   "stock, orders, customers, act, operate",
@@ -51,4 +54,12 @@ func checkInvariants(plan *topology.Plan, r state.Reader, shards []state.Shard, 
 		report(v.Key, v.Code+": "+v.Text)
 	}
 	return err
+}
+
+// findOrder passes over the reservations, which share the topic of orders.
+func findOrder(topic, recordType, key string) string {
+	if topic != retail.TopicAllocations || strings.HasPrefix(recordType, "reservation.") {
+		return ""
+	}
+	return key
 }

@@ -3,7 +3,6 @@ package snapshotcmd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -63,7 +62,7 @@ separately.`,
 		return out.PrintValue(m, func(w *ui.Page) {
 			w.PrintTable(manifestTable(m))
 			w.Printf("\n%s: cluster %s, incarnation %d, %s in %s, saved in %.1f s\n", args[0], m.Cluster, m.Incarnation,
-				formatBytes(m.Bytes()), ui.Plural(countFiles(m), "file"), time.Since(began).Seconds())
+				ui.FormatBytes(m.Bytes()), ui.Plural(countFiles(m), "file"), time.Since(began).Seconds())
 		})
 	}
 	return cmd
@@ -82,16 +81,6 @@ func manifestTable(m *backup.Manifest) *ui.Table {
 		t.AddRow(g.Group, g.Index, g.Term, g.LogTime.Format(time.RFC3339Nano), len(g.Files))
 	}
 	return t
-}
-
-func formatBytes(n int64) string {
-	switch {
-	case n >= 1<<30:
-		return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
-	case n >= 1<<20:
-		return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
-	}
-	return fmt.Sprintf("%.1f KiB", float64(n)/(1<<10))
 }
 
 // snapshotClient implements [connectors.Snapshots] over the HTTP API, for 'snapshot save'.

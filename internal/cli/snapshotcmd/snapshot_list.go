@@ -148,7 +148,7 @@ func renderSnapshots(w *ui.Page, list []listedSnapshot) {
 			whole = "no"
 		}
 		if m := s.Manifest; m != nil {
-			t.AddRow(s.Dir, m.Cluster, m.Incarnation, m.Taken.Format(time.RFC3339), len(m.Groups), countFiles(m), formatBytes(m.Bytes()), whole, s.MAC)
+			t.AddRow(s.Dir, m.Cluster, m.Incarnation, m.Taken.Format(time.RFC3339), len(m.Groups), countFiles(m), ui.FormatBytes(m.Bytes()), whole, s.MAC)
 		} else {
 			t.AddRow(s.Dir, "", "", "", "", "", "", whole, "")
 		}
