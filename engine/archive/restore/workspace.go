@@ -34,6 +34,10 @@ func (w *Workspace) fitConfig(s *archive.Snapshot) *node.Config {
 	return new(cfg.WithDefaults())
 }
 
+func (w *Workspace) openSource(history *archive.History) replay.Source {
+	return replay.Source{Reader: w.Reader, Catalog: w.Catalog, History: history, Codec: w.Node.Codec}
+}
+
 func (w *Workspace) stateDir(g int) string { return backup.GroupDir(filepath.Join(w.Dir, "state"), g) }
 
 // downloadSnapshot replaces the states in the folder.

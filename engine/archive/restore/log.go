@@ -1,0 +1,91 @@
+package restore
+
+import (
+	"errors"
+	"iter"
+	"slices"
+
+	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/archive/replay"
+)
+
+// IsDamage reports whether an object is missing, or is not what the cluster wrote. Trying again does not help then.
+func IsDamage(err error) bool {
+	kinds := []error{archive.ErrDamaged, archive.ErrMissing, archive.ErrWrongKey, archive.ErrOtherCluster}
+	return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
+}
+
+// SkippableError is damage that [Request.SkipDamage] would pass over.
+type SkippableError struct{ error }
+
+// Unwrap returns the damage.
+func (e SkippableError) Unwrap() error { return e.error }
+
+// skipDamage returns err, unless it is damage that may be passed over.
+func (r *restorer) skipDamage(err error) error {
+	switch {
+	case !IsDamage(err):
+		return err
+	case !r.SkipDamage:
+		return SkippableError{err}
+	}
+	// Logs are read several times.
+	if !slices.Contains(r.result.Skipped, err.Error()) {
+		r.result.Skipped = append(r.result.Skipped, err.Error())
+	}
+	return nil
+}
+
+// guardLog returns a log that ends where it meets damage that may be passed over. With resumeIn, it goes
+// on at that log's next span.
+func (r *restorer) guardLog(log replay.Log, resumeIn *archive.Log) replay.Log {
+	var readAfter func(after uint64, yield func(replay.Entry, error) bool)
+	readAfter = func(after uint64, yield func(replay.Entry, error) bool) {
+		var fault error
+		for entry, err := range log(after) {
+			if err != nil {
+				fault = err
+				break
+			}
+			after = entry.Index
+			if !yield(entry, nil) {
+				return
+			}
+		}
+		if err := r.skipDamage(fault); err != nil {
+			yield(replay.Entry{}, err)
+			return
+		}
+		if fault == nil || resumeIn == nil {
+			return
+		}
+		if next := resumeIn.FindReach(after).Resumes; next != 0 {
+			readAfter(next-1, yield)
+		}
+	}
+	return func(after uint64) iter.Seq2[replay.Entry, error] {
+		return func(yield func(replay.Entry, error) bool) { readAfter(after, yield) }
+	}
+}
+
+// progressEntries is how many entries of a group lie between two reports.
+const progressEntries = 64
+
+// reportProgress returns logs that tell how far they have been read.
+func (w *Workspace) reportProgress(activity string, logs []replay.Log) (reporting []replay.Log) {
+	for _, log := range logs {
+		reporting = append(reporting, func(after uint64) iter.Seq2[replay.Entry, error] {
+			return func(yield func(replay.Entry, error) bool) {
+				for entry, err := range log(after) {
+					if err == nil && entry.Index%progressEntries == 0 {
+						w.Progress("%s: at %s", activity, entry.Moment)
+					}
+					if !yield(entry, err) {
+						return
+					}
+				}
+			}
+		})
+	}
+	return reporting
+}

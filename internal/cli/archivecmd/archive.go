@@ -1,0 +1,147 @@
+package archivecmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/archive/restore"
+	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/cli/nodeconfig"
+	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/secretfile"
+	"anabranch.dev/state"
+)
+
+// OrderFinder returns the order that an output record is about, or "". The topic is an alias.
+type OrderFinder func(topic, recordType, key string) string
+
+// NewArchive groups the commands that read an archive. findOrder may be nil.
+func NewArchive(b nodeconfig.Blueprint, findOrder OrderFinder) *cobra.Command {
+	return ui.NewGroup("archive", "Restore a cluster from its archive, to any time",
+		`  anabranch archive list --config anabranch.yaml
+  anabranch archive verify --config anabranch.yaml
+  anabranch archive restore /backup/restored --config anabranch.yaml`,
+		newList(b), newVerify(b), newRestore(b, findOrder))
+}
+
+// source is the archive that a command's flags name. Its other fields are set by openArchive.
+type source struct {
+	blueprint    nodeconfig.Blueprint
+	configFile   string
+	identityFile string
+
+	file    *nodeconfig.File
+	key     wire.Key
+	reader  *archive.Reader
+	catalog *archive.Catalog
+}
+
+func addSourceFlags(cmd *cobra.Command, b nodeconfig.Blueprint) *source {
+	s := &source{blueprint: b}
+	cmd.Flags().StringVar(&s.configFile, "config", "", "configuration file of any node, YAML (required)")
+	cmd.Flags().StringVar(&s.identityFile, "identity", "", "file with age's secret keys, to verify or restore an encrypted archive")
+	return s
+}
+
+func (s *source) openArchive(cmd *cobra.Command) (err error) {
+	s.file, err = nodeconfig.Load(s.blueprint, s.configFile)
+	if err != nil {
+		return err
+	}
+	settings := s.file.Settings
+	s.key, err = wire.LoadKey(cmp.Or(settings.Privacy.KeyFile, filepath.Join(settings.Node.Data, "pseudonym.key")))
+	if err != nil {
+		return fmt.Errorf("%w; privacy.pseudonym_key_file must name the key of the archived cluster", err)
+	}
+	cfg, err := s.file.OpenArchive(s.key)
+	if err != nil {
+		return err
+	}
+	cfg.Identities, err = s.readIdentities()
+	if err != nil {
+		return err
+	}
+	s.reader, err = archive.OpenReader(cmd.Context(), cfg)
+	if err == nil {
+		s.catalog, err = s.reader.ReadCatalog(cmd.Context())
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", settings.Archive.URL, err)
+	}
+	return nil
+}
+
+func (s *source) readIdentities() (string, error) {
+	if s.identityFile == "" {
+		return "", nil
+	}
+	if err := secretfile.Check(s.identityFile); err != nil {
+		return "", fmt.Errorf("--identity: %w", err)
+	}
+	text, err := os.ReadFile(s.identityFile)
+	return string(text), err
+}
+
+// newWorkspace prepares a replay in an empty folder. Progress and the engine's warnings go to errs.
+func (s *source) newWorkspace(dir string, errs io.Writer) (*restore.Workspace, error) {
+	// Every version of the key opens the archive, but the state has pseudonyms of the newest.
+	for _, r := range s.catalog.Ranges {
+		if used := r.Snapshots[len(r.Snapshots)-1].Fingerprint; s.key.AsOf(used).Fingerprint() != used {
+			return nil, fmt.Errorf("the pseudonym key was rotated, and its file lacks the version %s; use the newest file", used)
+		}
+	}
+	log := slog.New(slog.NewTextHandler(errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	cfg, err := assembly.NodeConfig(s.file.NodeConfig(&assembly.DataDir{Path: dir, Key: s.key}, s.file.Settings.Node.HTTP, log))
+	if err != nil {
+		return nil, err
+	}
+	lastPrinted := time.Now()
+	progress := func(format string, args ...any) {
+		if time.Since(lastPrinted) >= ui.ProgressInterval {
+			lastPrinted = time.Now()
+			ui.Printf(errs, format+"\n", args...)
+		}
+	}
+	return &restore.Workspace{Reader: s.reader, Catalog: s.catalog, Node: cfg, Dir: dir, Progress: progress}, nil
+}
+
+// addAdvice says what to do about a refusal, in the words of flags and settings.
+func addAdvice(err error) error {
+	var advice string
+	switch {
+	case errors.As(err, new(restore.SkippableError)):
+		advice = "put the object back if you have a copy, or go on without what it held with --skip-damage"
+	case errors.Is(err, archive.ErrNoIdentity), errors.Is(err, archive.ErrWrongIdentity):
+		advice = "give --identity a file with a secret key of archive.recipients, and those of former recipients"
+	case errors.Is(err, archive.ErrWrongKey):
+		advice = "check privacy.pseudonym_key_file, and that archive.url is not another cluster's"
+	default:
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, advice)
+}
+
+// parseTime reads a flag's value. It takes no time without a zone, since a guess could be hours off.
+func parseTime(cmd *cobra.Command, flag string, otherwise state.Time) (state.Time, error) {
+	given := cmd.Flags().Lookup(flag)
+	if !given.Changed {
+		return otherwise, nil
+	}
+	t, err := time.Parse(time.RFC3339Nano, given.Value.String())
+	if err != nil || t.Unix() <= 0 {
+		return 0, ui.Usagef("--%s is %q; want a time with its zone, such as 2026-11-23T09:41:00Z or 2026-11-23T17:41:00+08:00", flag, given.Value)
+	}
+	return state.TimeOf(t), nil
+}
+
+func formatTime(t time.Time) string { return t.Format("2006-01-02T15:04:05.000000Z07:00") }

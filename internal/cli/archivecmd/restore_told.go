@@ -1,0 +1,139 @@
+package archivecmd
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/engine/archive/restore"
+	"anabranch.dev/engine/node"
+	"anabranch.dev/state"
+)
+
+// toldReport sums up the records that Kafka has, and that the restored state has not decided.
+type toldReport struct {
+	File    string         `json:"file"`
+	Records int            `json:"records"`
+	Topics  map[string]int `json:"topics"` // records by topic
+	Orders  []string       `json:"orders"`
+}
+
+// toldRecord is a line of the file.
+type toldRecord struct {
+	Topic     string          `json:"topic"`
+	Partition int32           `json:"partition"`
+	Offset    int64           `json:"offset"`
+	Order     string          `json:"order,omitempty"`
+	Record    json.RawMessage `json:"record"`
+}
+
+// toldWriter writes that file.
+type toldWriter struct {
+	*kafkaCheck
+	cut     *restore.Cut
+	aliases map[string]string // of the output topics, by name
+	lines   *json.Encoder
+	orders  map[string]bool
+	read    int
+}
+
+// listTold reads the output topics from the cut on.
+func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error) {
+	told := &toldReport{File: filepath.Join(k.workspace.Dir, "told"), Topics: map[string]int{}}
+	k.report.Told = told
+	file, err := os.OpenFile(told.File, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	buffered := bufio.NewWriterSize(file, 1<<16)
+	w := &toldWriter{kafkaCheck: k, cut: cut, aliases: map[string]string{}, lines: json.NewEncoder(buffered), orders: map[string]bool{}}
+	names := k.workspace.Node.Topics
+	for _, topic := range k.file.Plan.Topics {
+		if !topic.Input {
+			w.aliases[names[topic.Alias]] = topic.Alias
+		}
+	}
+	if err := w.readTopics(ctx); err != nil {
+		return explainKafkaError(err)
+	}
+	told.Orders = append([]string{}, slices.Sorted(maps.Keys(w.orders))...)
+
+	for _, topic := range k.file.Plan.Topics {
+		if name := names[topic.Alias]; topic.Compacted && told.Topics[name] > 0 {
+			k.warnf("%s keeps the old cluster's last value of a key until that changes again: have its consumers look up the keys in %s",
+				name, k.request.BackupDir+toldSuffix)
+		}
+	}
+	return errors.Join(buffered.Flush(), file.Sync())
+}
+
+// readTopics passes over optional topics that it may not even see, since rights are granted only for those in use.
+func (w *toldWriter) readTopics(ctx context.Context) error {
+	err := kafka.ReadSince(ctx, w.config, slices.Sorted(maps.Keys(w.aliases)), w.cut.Since, w.addRecord)
+	denied, ok := errors.AsType[*connectors.DeniedError](err)
+	if !ok || w.read > 0 {
+		return err
+	}
+	for _, topic := range w.file.Plan.Topics {
+		if name := w.workspace.Node.Topics[topic.Alias]; topic.Optional && slices.Contains(denied.Topics, name) {
+			w.warnf("there is no right to %s, so what it has been told is not listed", name)
+			delete(w.aliases, name)
+		}
+	}
+	return kafka.ReadSince(ctx, w.config, slices.Sorted(maps.Keys(w.aliases)), w.cut.Since, w.addRecord)
+}
+
+func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.RawRecord) error {
+	w.read++
+	if w.read%1024 == 0 {
+		w.workspace.Progress("reading Kafka's output topics: %d records", w.read)
+	}
+	decided, err := time.Parse(time.RFC3339Nano, findHeader(r, "ce_time"))
+	isOurs := err == nil && findHeader(r, "ce_source") == "anabranch/"+w.config.Cluster
+	if !isOurs {
+		return nil
+	}
+	if id := findHeader(r, "ce_id"); w.cut.HasDecided(id, state.TimeOf(decided), w.wasSentLater(r)) {
+		// Without transactions, one record says nothing about those before it.
+		if w.config.Delivery != kafka.AtLeastOnce {
+			w.cut.MarkDelivered(id, state.TimeOf(decided))
+		}
+		return nil
+	}
+	line := toldRecord{Topic: partition.Topic, Partition: partition.Partition, Offset: r.Offset, Record: r.Value}
+	if w.findOrder != nil {
+		line.Order = w.findOrder(w.aliases[partition.Topic], findHeader(r, "ce_type"), string(r.Key))
+	}
+	if line.Order != "" {
+		w.orders[line.Order] = true
+	}
+	w.report.Told.Records++
+	w.report.Told.Topics[partition.Topic]++
+	return w.lines.Encode(line)
+}
+
+// wasSentLater compares the clocks of different machines, so it is asked only if log times can't tell:
+// when a later incarnation has run.
+func (w *toldWriter) wasSentLater(r *connectors.RawRecord) bool {
+	s := w.request.Snapshot
+	hasSuccessor := max(w.lineage.Incarnation, w.catalog.HighestIncarnation()) > s.Timeline.Incarnation
+	return hasSuccessor && s.Clock == node.ClockWall && r.Time > w.cut.Time+state.Second
+}
+
+func findHeader(r *connectors.RawRecord, key string) string {
+	for _, h := range r.Headers {
+		if h.Key == key {
+			return string(h.Value)
+		}
+	}
+	return ""
+}
