@@ -259,11 +259,17 @@ func TestArchiveUndoesImportAndPolicy(t *testing.T) {
 	n.startFrom(third)
 	n.awaitDelivery(s.sent())
 	wantStockOfA(t, n.Node, 100, 61)
-	process.WaitUntil(t, process.Timeout, "a digest in the archive", func() bool {
+	n.awaitVerified()
+}
+
+// awaitVerified keeps the log moving until the archive has a digest to compare.
+func (n *archivingNode) awaitVerified(flags ...string) {
+	n.t.Helper()
+	process.WaitUntil(n.t, process.Timeout, "a digest in the archive", func() bool {
 		n.Submit(location("shop", true))
-		code, out := run(t, "archive", "verify", "--config", n.config)
+		code, out := run(n.t, append([]string{"archive", "verify", "--config", n.config}, flags...)...)
 		if code != 0 && !strings.Contains(out, "nothing was compared") {
-			t.Fatalf("archive verify = %d: %s", code, out)
+			n.t.Fatalf("archive verify = %d: %s", code, out)
 		}
 		return code == 0
 	})

@@ -38,12 +38,13 @@ func TestArchiveRefusals(t *testing.T) {
 	n.writeConfig()
 	n.startIncarnation(1)
 	early := formatNow()
-	for _, id := range []string{"1", "2", "3", "4"} { // each in a piece of its own, and over more time than lies between digests
+	for _, id := range []string{"1", "2", "3", "4"} { // each in a piece of its own
 		now := time.Now()
 		n.Submit(order(id, 1))
 		n.Submit(envelope("subject.erased", id) + `"identifiers":[{"type":"loyalty","value":"` + id + `"}]}`)
 		awaitArchived(t, n.config, 1, now)
 	}
+	n.awaitVerified("--identity", identity)
 	n.stopInOrder()
 	store, err := storelocation.Open(server.Location("shop"))
 	if err != nil {
