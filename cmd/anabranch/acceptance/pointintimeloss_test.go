@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/connectors/objectstore"
+	storelocation "anabranch.dev/connectors/objectstore/location"
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/internal/testing/minioserver"
 	"anabranch.dev/internal/testing/process"
@@ -30,11 +32,15 @@ func createAgeIdentity(t *testing.T) (file, recipient string) {
 // Three nodes are killed under load, and their disks are deleted. Orders keep coming, until there are more
 // than the stock. What the restore says is checked against Kafka's topic.
 func TestArchiveOutlivesAllDisks(t *testing.T) {
-	const perSecond, killedAfter, stock = 200, 5000, 7000
+	const perSecond, killedAfter, stock = 200, 3000, 7000
 	server, broker := minioserver.Start(t), startApache(t).address()
+	store, err := storelocation.Open(server.Location("shop"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	identity, recipient := createAgeIdentity(t)
 	f := startFleet(t, broker, newKey(t), ", groups: 4", func(int) string {
-		return "archive: {snapshot_every: 20s, " + describeBucket(server, "shop", recipient) + "}"
+		return "archive: {snapshot_every: 10s, " + describeBucket(server, "shop", recipient) + "}"
 	})
 	f.spread(4)
 	awaitArchived(t, f.configs[0], 1, time.Time{})
@@ -43,13 +49,26 @@ func TestArchiveOutlivesAllDisks(t *testing.T) {
 	f.settle(s.sent())
 	s.spread = true
 	orders, byAPI, done := s.flow(perSecond), map[string]time.Time{}, answered{}
-	done.tail(t, broker).until("decisions", nil, func() bool {
+	topic := done.tail(t, broker)
+	topic.until("decisions", nil, func() bool {
 		if len(byAPI) < len(done)/50 {
 			id := fmt.Sprint("api-", len(byAPI))
 			f.nodes[len(byAPI)%3].Submit(order(id, 1))
 			byAPI[id] = time.Now()
 		}
 		return len(done) > killedAfter
+	})
+	// A kill just after an upload would leave nothing to decide again.
+	topic.until("a decision that the archive lacks", nil, func() bool {
+		uploaded := findLastUpload(t, store)
+		orders.mu.Lock()
+		defer orders.mu.Unlock()
+		for id, placed := range orders.placed {
+			if done[id] > 0 && placed.After(uploaded) {
+				return true
+			}
+		}
+		return false
 	})
 	killed := time.Now()
 	for _, n := range f.nodes {
@@ -127,4 +146,14 @@ func TestArchiveOutlivesAllDisks(t *testing.T) {
 	f.sameDigests()
 	awaitArchived(t, f.configs[0], 2, killed)
 	t.Log(mustRun(t, 0, "archive", "list", "--config", f.configs[0]))
+}
+
+// findLastUpload returns when the first group, which decides the orders, has last archived its log.
+func findLastUpload(t *testing.T, store objectstore.Store) time.Time {
+	t.Helper()
+	heads, err := store.List(t.Context(), "heads/", "", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return heads[0].Modified
 }

@@ -2,6 +2,7 @@ package archivecmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -119,6 +120,8 @@ func (s *source) newWorkspace(dir string, errs io.Writer) (*restore.Workspace, e
 func addAdvice(err error) error {
 	var advice string
 	switch {
+	case errors.Is(err, context.Canceled):
+		advice = "the command was interrupted, and has to be run again from the start"
 	case errors.As(err, new(restore.SkippableError)):
 		advice = "put the object back if you have a copy, or go on without what it held with --skip-damage"
 	case errors.Is(err, archive.ErrNoIdentity), errors.Is(err, archive.ErrWrongIdentity):

@@ -1,6 +1,6 @@
 // Package importfile reads the files of an import, CSV or JSON, into events in the order in which they must be sent.
 //
-// An import cannot be undone, so [Read] takes in everything before anything is sent, and tells three things apart:
+// Only a restore undoes an import, so [Read] takes in everything before anything is sent, and tells three things apart:
 //
 //   - A [Refusal] is a fault of one event, which is left out and can be imported later.
 //   - A [Doubt] is an assumption that the files disprove or leave open. Nothing may be sent while there is one.
