@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/testing/process"
@@ -59,7 +60,10 @@ type archivingDev struct {
 
 func startArchivingDev(t *testing.T, clock string, snapshotEvery time.Duration) *archivingDev {
 	data := t.TempDir()
-	p := &Program{Name: "tally", Version: "dev", Plan: buildPlan, ConfigureNode: func(cfg *assembly.Config) { cfg.Archive.SnapshotEvery = snapshotEvery }}
+	p := &Program{Name: "tally", Version: "dev", Plan: buildPlan, ConfigureNode: func(cfg *assembly.Config) {
+		cfg.Archive.SnapshotEvery = snapshotEvery
+		cfg.Types = []wire.Type{{Name: "added", New: cfg.Plan.Input("added").Port.New, Verbatim: true}}
+	}}
 	dev := clitest.Start(t, p, "dev", "--http", "127.0.0.1:0", "--kafka-port", "0", "--clock", clock, "--data", data, "--archive")
 	text := fmt.Sprintf("node: {id: n1, data: %q}\ncluster: {name: dev, groups: 1, clock: %s}\nkafka: {brokers: [%q]}\n"+
 		"privacy: {pseudonym_key_file: %s/pseudonym.key}\narchive: {url: %[4]s/archive}\n", t.TempDir(), clock, dev.AwaitOutput(`Kafka +([0-9.:]+)`), data)

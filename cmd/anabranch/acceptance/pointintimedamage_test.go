@@ -86,6 +86,7 @@ func TestArchiveRefusals(t *testing.T) {
 		removeObject(t, store, erasure)
 		rest := restoreFromArchive(t, n.config, append(flags, "--skip-damage")...)
 		rest.wantWarning(t, "no piece has entries")
+		rest.wantWarning(t, "their API commands are lost")
 		rest.wantWarning(t, "objects with erasures")
 		if rest.Later["commands"] == 0 || rest.Later["erasures"] < whole.Later["erasures"]-1 {
 			t.Errorf("restore with damage = %v; want the rest of %v", rest.Later, whole.Later)
