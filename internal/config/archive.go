@@ -45,14 +45,14 @@ func checkArchiveURL(s string) error {
 	return errors.New("want s3://BUCKET/PREFIX, or the absolute path of a folder")
 }
 
-var recipientPattern = regexp.MustCompile(`^age1[a-z0-9]{58,}$`)
+var recipientPattern = regexp.MustCompile(`^age1pq1[a-z0-9]+$`)
 
 func checkRecipient(s string) error {
 	switch {
 	case strings.HasPrefix(strings.ToUpper(s), "AGE-SECRET-KEY-"):
 		return errors.New("this is a secret key, which no node should have; 'age-keygen -y FILE' prints its public key")
 	case !recipientPattern.MatchString(s):
-		return errors.New("want a public key of age, which begins with age1")
+		return errors.New("want a public key that begins with age1pq1; 'age-keygen -pq' makes one, from age 1.3 on")
 	}
 	return nil
 }

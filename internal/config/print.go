@@ -16,7 +16,9 @@ func (c *Config) Print(w io.Writer) error {
 	c.printSection("", "", &lines)
 	width := 0
 	for _, l := range lines {
-		width = max(width, len(l.text))
+		if len(l.text) <= maxAlignedBytes {
+			width = max(width, len(l.text))
+		}
 	}
 	for _, l := range lines {
 		text := l.text
@@ -29,6 +31,9 @@ func (c *Config) Print(w io.Writer) error {
 	}
 	return nil
 }
+
+// maxAlignedBytes keeps a public key, which has two thousand characters, from pushing all comments off the screen.
+const maxAlignedBytes = 500
 
 // line is one line of Print's output.
 type line struct{ text, origin string }
