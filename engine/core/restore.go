@@ -10,8 +10,17 @@ import (
 // This file is what a restore from an archive needs: to tell whether a group has the causes of another group's entry,
 // and to repeat erasures in a state that lacks them.
 
+// Causes shows what entries of other groups may depend on: how far a group's lanes and moves have come.
+type Causes struct {
+	txn       *txn
+	placement *placement
+}
+
+// Causes returns a view that is valid until the next entry.
+func (c *Core) Causes() Causes { return Causes{c.txn, c.placement} }
+
 // LaneRange returns the last acknowledged and the last sent number of a lane from a shard of this group.
-func (c *Core) LaneRange(from, to state.Shard) (acked, sent uint64) {
+func (c Causes) LaneRange(from, to state.Shard) (acked, sent uint64) {
 	c.txn.store.Look(state.CellID{Shard: from, Stage: stageLane, Key: shardKey(to)}, func(cell state.Cell) {
 		head := readQueueHead(cell, tabLaneHead)
 		acked, sent = head.Acked, head.Next-1
@@ -20,7 +29,7 @@ func (c *Core) LaneRange(from, to state.Shard) (acked, sent uint64) {
 }
 
 // LaneApplied returns the last applied number of a lane to a shard of this group.
-func (c *Core) LaneApplied(from, to state.Shard) (applied uint64) {
+func (c Causes) LaneApplied(from, to state.Shard) (applied uint64) {
 	c.txn.store.Look(state.CellID{Shard: to, Stage: stageInbox, Key: shardKey(from)}, func(cell state.Cell) {
 		applied = rowOr(cell, tabInbox, "", inboxRow{}).Last
 	})
@@ -28,12 +37,12 @@ func (c *Core) LaneApplied(from, to state.Shard) (applied uint64) {
 }
 
 // PlacementOf says which group owns a shard, as far as this group knows.
-func (c *Core) PlacementOf(s state.Shard) Placement {
+func (c Causes) PlacementOf(s state.Shard) Placement {
 	return Placement{Shard: s, Group: c.placement.groupOf(s), Version: c.placement.versionOf(s)}
 }
 
 // HasCancelled reports whether this group has cancelled a move to it, or a later one of the same shard.
-func (c *Core) HasCancelled(m Move) bool {
+func (c Causes) HasCancelled(m Move) bool {
 	return !c.placement.lastCancelled(m.Shard).isBefore(moveID{m.Version, m.Move})
 }
 

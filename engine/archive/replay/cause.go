@@ -25,11 +25,11 @@ func (gs groups) findLane(it *core.Item) (l lane, ok bool) {
 
 // The numbers of a lane are rows of its two shards, and move with them.
 func (gs groups) readSender(l lane) (acked, sent uint64) {
-	return gs.findOwner(l.from).core.LaneRange(l.from, l.to)
+	return gs.findOwner(l.from).core.Causes().LaneRange(l.from, l.to)
 }
 
 func (gs groups) readReceiver(l lane) (applied uint64) {
-	return gs.findOwner(l.to).core.LaneApplied(l.from, l.to)
+	return gs.findOwner(l.to).core.Causes().LaneApplied(l.from, l.to)
 }
 
 // haveCauses reports whether everything has happened that made the leader of g propose an entry.
@@ -83,9 +83,9 @@ func (gs groups) haveEndedMove(g *group, k *core.Control) bool {
 	case !isFrozen: // the control is refused
 		return true
 	case k.Kind == core.ControlThaw:
-		return gs[m.To].core.HasCancelled(m)
+		return gs[m.To].core.Causes().HasCancelled(m)
 	}
-	return gs[m.To].core.PlacementOf(m.Shard).Version >= m.Version
+	return gs[m.To].core.Causes().PlacementOf(m.Shard).Version >= m.Version
 }
 
 func (g *group) findFrozen(shard, move uint64) (m core.Move, ok bool) {

@@ -64,7 +64,7 @@ func (r *Replay) checkCut(cut Cut) error {
 func (gs groups) checkOwner(s state.Shard) error {
 	newest := gs.findPlacement(s)
 	for id, g := range gs {
-		if id == newest.Group && g.core.PlacementOf(s) != newest {
+		if id == newest.Group && g.core.Causes().PlacementOf(s) != newest {
 			return fmt.Errorf("%w: shard %d has not arrived in group %d", ErrInconsistent, s, id)
 		}
 		if id != newest.Group && g.core.ServesShard(s) {

@@ -82,9 +82,9 @@ func (g *group) readStore(read func(state.Reader) error) error {
 
 // findPlacement returns the newest placement of a shard that any group knows.
 func (gs groups) findPlacement(s state.Shard) core.Placement {
-	newest := gs[0].core.PlacementOf(s)
+	newest := gs[0].core.Causes().PlacementOf(s)
 	for _, g := range gs[1:] {
-		if p := g.core.PlacementOf(s); p.Version > newest.Version {
+		if p := g.core.Causes().PlacementOf(s); p.Version > newest.Version {
 			newest = p
 		}
 	}

@@ -43,7 +43,7 @@ type archiver struct {
 	restores  int                        // still to come
 }
 
-func (w *world) startArchive() {
+func startArchive(w *world) {
 	if w.cfg.Restores == 0 {
 		return
 	}

@@ -53,7 +53,7 @@ func (t *timeline) noteInherited(c *core.Core, at position, shards int) {
 	t.noteMoves(c, at)
 	for _, to := range c.Shards() {
 		for from := range uint64(shards) {
-			t.noteFact(fact{"applied", from, uint64(to), c.LaneApplied(state.Shard(from), to)}, at)
+			t.noteFact(fact{"applied", from, uint64(to), c.Causes().LaneApplied(state.Shard(from), to)}, at)
 		}
 	}
 }

@@ -167,7 +167,7 @@ func (w *world) scheduleFirstSteps() {
 	w.scheduleRecoveries()
 	w.scheduleRegroups()
 	w.scheduleResizes()
-	w.startArchive()
+	startArchive(w)
 }
 
 // runAfter schedules fn in virtual time.
