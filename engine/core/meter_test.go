@@ -37,10 +37,10 @@ func TestEntrySumsItsMessages(t *testing.T) {
 func TestScanGoesOnAfterAnInnerPanic(t *testing.T) {
 	c, _ := newSearchingCore(t, "a", "b", "c", "d") // shard 0 has two
 	m, cell, outer := c.txn.meter, c.deadLetters.cellOf(0), 0
-	m.scanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) (more bool) {
+	m.ScanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) (more bool) {
 		outer++
 		defer func() { more = recover() != nil }()
-		m.scanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) bool { panic("inner") })
+		m.ScanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) bool { panic("inner") })
 		return false
 	})
 	checkEqual(t, "rows of the outer scan", outer, 2)
