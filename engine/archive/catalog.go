@@ -176,7 +176,9 @@ func (c *Catalog) Faults() []error {
 	for _, name := range slices.Sorted(maps.Keys(c.badManifests)) {
 		faults = append(faults, c.badManifests[name])
 	}
-	for _, history := range c.Timelines {
+	// No restore reads the logs of timelines before the first snapshot. An interrupted pruning may have left parts of them.
+	first := slices.IndexFunc(c.Timelines, func(h *History) bool { return len(h.Snapshots) > 0 })
+	for _, history := range c.Timelines[max(first, 0):] {
 		for _, s := range history.Snapshots {
 			faults = append(faults, s.checkChunks(c.chunks))
 		}
