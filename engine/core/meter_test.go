@@ -11,7 +11,7 @@ import (
 )
 
 func TestPeakBlamesNoOtherMessage(t *testing.T) {
-	peak := Peak{Work{Rows: 5}, "stage", "light"}
+	peak := Peak{Work: Work{Rows: 5}, Stage: "stage", Type: "light"}
 	peak.Include(&Peak{Work: Work{Rows: 5}})
 	checkEqual(t, "type beside an equal message", peak.Type, "light")
 	peak.Include(&Peak{Work: Work{Rows: 900}})
@@ -31,7 +31,7 @@ func TestEntrySumsItsMessages(t *testing.T) {
 	lane := &Lane{From: 1, To: uint64(c.txn.groupShard), First: 1, Messages: []Message{erasure, erasure}}
 	out = c.Apply(3, &Entry{Level: feature.SteppedLetters - 1, Items: []Item{{Lane: lane}}})
 	checkEqual(t, "rows", out.Rows, 10)
-	checkEqual(t, "peak", out.Peak, Peak{Work{Rows: 5}, groupStageName, "broadcast"})
+	checkEqual(t, "peak", out.Peak, Peak{Work: Work{Rows: 5}, Stage: groupStageName, Type: "broadcast"})
 }
 
 func TestScanGoesOnAfterAnInnerPanic(t *testing.T) {

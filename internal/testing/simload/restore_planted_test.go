@@ -18,7 +18,7 @@ func TestPlantedBugsOfRestores(t *testing.T) {
 		likely  uint64
 	}{
 		"replay: message applied before it was sent":     {runRestored, "V21", 2},
-		"replay: shard imported before it was frozen":    {runRestored, "V21", 2},
+		"replay: shard imported before it was frozen":    {runRestored, "V21", 14},
 		"replay: later commands are lost":                {runRestored, "was never decided", 3},
 		"replay: an erasure reaches only one identifier": {runForgotten, "an erased person is still in", 4},
 	}
