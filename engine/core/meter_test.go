@@ -11,7 +11,7 @@ import (
 )
 
 func TestPeakBlamesNoOtherMessage(t *testing.T) {
-	peak := Peak{Work{Rows: 5}, "stage", "light"}
+	peak := Peak{Work: Work{Rows: 5}, Stage: "stage", Type: "light"}
 	peak.Include(&Peak{Work: Work{Rows: 5}})
 	checkEqual(t, "type beside an equal message", peak.Type, "light")
 	peak.Include(&Peak{Work: Work{Rows: 900}})
@@ -31,16 +31,16 @@ func TestEntrySumsItsMessages(t *testing.T) {
 	lane := &Lane{From: 1, To: uint64(c.txn.groupShard), First: 1, Messages: []Message{erasure, erasure}}
 	out = c.Apply(3, &Entry{Level: feature.SteppedLetters - 1, Items: []Item{{Lane: lane}}})
 	checkEqual(t, "rows", out.Rows, 10)
-	checkEqual(t, "peak", out.Peak, Peak{Work{Rows: 5}, groupStageName, "broadcast"})
+	checkEqual(t, "peak", out.Peak, Peak{Work: Work{Rows: 5}, Stage: groupStageName, Type: "broadcast"})
 }
 
 func TestScanGoesOnAfterAnInnerPanic(t *testing.T) {
 	c, _ := newSearchingCore(t, "a", "b", "c", "d") // shard 0 has two
 	m, cell, outer := c.txn.meter, c.deadLetters.cellOf(0), 0
-	m.scanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) (more bool) {
+	m.ScanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) (more bool) {
 		outer++
 		defer func() { more = recover() != nil }()
-		m.scanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) bool { panic("inner") })
+		m.ScanRows(cell, tabDeadLetter, "", "", func(string, state.Visitable) bool { panic("inner") })
 		return false
 	})
 	checkEqual(t, "rows of the outer scan", outer, 2)
