@@ -64,7 +64,7 @@ func startArchivingDev(t *testing.T, clock string, snapshotEvery time.Duration) 
 		cfg.Archive.SnapshotEvery = snapshotEvery
 		cfg.Types = []wire.Type{{Name: "added", New: cfg.Plan.Input("added").Port.New, Verbatim: true}}
 	}}
-	dev := clitest.Start(t, p, "dev", "--http", "127.0.0.1:0", "--kafka-port", "0", "--clock", clock, "--data", data, "--archive")
+	dev := clitest.Start(t, p, "dev", "--quiet", "--http", "127.0.0.1:0", "--kafka-port", "0", "--clock", clock, "--data", data, "--archive")
 	text := fmt.Sprintf("node: {id: n1, data: %q}\ncluster: {name: dev, groups: 1, clock: %s}\nkafka: {brokers: [%q]}\n"+
 		"privacy: {pseudonym_key_file: %s/pseudonym.key}\narchive: {url: %[4]s/archive}\n", t.TempDir(), clock, dev.AwaitOutput(`Kafka +([0-9.:]+)`), data)
 	return &archivingDev{t, dev.AwaitOutput(`API +http://(\S+)/`), clitest.WriteFile(t, t.TempDir(), "n1.yaml", text)}

@@ -78,7 +78,8 @@ func (v *verifier) selectSnapshots(r *archive.Range) (selected []*archive.Snapsh
 		return nil
 	}
 	for _, s := range r.Snapshots {
-		if s.Time <= v.from {
+		// While log time stands still, several snapshots have the same time.
+		if len(selected) > 0 && selected[0].Time < s.Time && s.Time <= v.from {
 			selected = nil
 		}
 		if s.Time <= v.to {
