@@ -73,7 +73,7 @@ func parseRecipients(keys []string) ([]age.Recipient, error) {
 	for i, key := range keys {
 		parsed, err := age.ParsePostQuantumRecipients(strings.NewReader(key))
 		if err != nil { // not passed on: it may quote a secret key that was given by mistake
-			return nil, fmt.Errorf("recipient %d is no post-quantum public key of age (age1pq1…): make one with 'age-keygen -pq', from age 1.3 on", i+1)
+			return nil, fmt.Errorf("recipient %d is no post-quantum public key of age (age1pq1…): make one with 'anabranch key create-identity' or 'age-keygen -pq'", i+1)
 		}
 		recipients = append(recipients, parsed...)
 	}

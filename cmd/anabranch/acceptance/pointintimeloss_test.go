@@ -3,13 +3,14 @@ package acceptance
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"anabranch.dev/connectors/objectstore"
 	storelocation "anabranch.dev/connectors/objectstore/location"
-	"anabranch.dev/engine/archive"
 	"anabranch.dev/internal/testing/minioserver"
 	"anabranch.dev/internal/testing/process"
 )
@@ -22,11 +23,12 @@ func describeBucket(server *minioserver.Server, prefix, recipient string) string
 
 func createAgeIdentity(t *testing.T) (file, recipient string) {
 	t.Helper()
-	identity, recipient, err := archive.GenerateIdentity()
-	if err != nil {
-		t.Fatal(err)
+	file = filepath.Join(t.TempDir(), "archive.identity")
+	p := process.Start(t, "key", "create-identity", file)
+	if p.AwaitExit() != 0 {
+		t.Fatal(p.Stderr())
 	}
-	return writeSecret(t, identity+"\n"), recipient
+	return file, strings.TrimSpace(p.Stdout())
 }
 
 // Three nodes are killed under load, and their disks are deleted. Orders keep coming, until there are more

@@ -12,12 +12,12 @@ import (
 	"anabranch.dev/internal/cli/ui"
 )
 
-// NewKey groups the commands that write pseudonym key files. They never overwrite a file
+// NewKey groups the commands that write key files. They never overwrite a file
 // and contact no node.
 func NewKey() *cobra.Command {
-	return ui.NewGroup("key", "Create or rotate the pseudonym key",
+	return ui.NewGroup("key", "Create or rotate the pseudonym key, or create an archive's key",
 		"  anabranch key create people.key",
-		newKeyCreate(), newKeyRotate())
+		newKeyCreate(), newKeyRotate(), newKeyCreateIdentity())
 }
 
 func newKeyCreate() *cobra.Command {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/cli/ui"
 )
 
@@ -15,5 +16,19 @@ func TestKeyCreate(t *testing.T) {
 	}
 	if code, _, errs := run(t, "key", "create", path); code != ui.ExitFailed || !strings.Contains(errs, "is there already") {
 		t.Errorf("key create again = %d: %s", code, errs)
+	}
+}
+
+func TestKeyCreateIdentity(t *testing.T) {
+	dir := t.TempDir()
+	code, recipient, errs := run(t, "key", "create-identity", dir+"/identity")
+	if code != ui.ExitOK || !strings.HasPrefix(recipient, "age1pq1") {
+		t.Fatalf("key create-identity = %d: %s%s", code, recipient, errs)
+	}
+	if code, _, errs := run(t, "key", "create-identity", dir+"/identity"); code != ui.ExitFailed || !strings.Contains(errs, "is there already") {
+		t.Errorf("key create-identity again = %d: %s", code, errs)
+	}
+	if !strings.Contains(clitest.ReadSecretFiles(t, dir)["identity"], recipient+"AGE-SECRET-KEY-") {
+		t.Error("the file lacks the first public key, or a secret key after it")
 	}
 }
