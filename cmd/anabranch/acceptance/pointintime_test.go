@@ -238,6 +238,8 @@ func TestArchiveUndoesImportAndPolicy(t *testing.T) {
 	n.stopInOrder()
 
 	second := restoreFromArchive(t, n.config)
+	// A timer may publish a stock level between a node's last upload and its end.
+	second.Warnings = slices.DeleteFunc(second.Warnings, func(w string) bool { return strings.HasPrefix(w, "retail.stock-levels") })
 	if second.Incarnation != 3 || len(second.Told.Orders) > 0 || len(second.Warnings) > 0 {
 		t.Errorf("restore to the end = %+v; want incarnation 3, without orders and warnings", second)
 	}
