@@ -52,7 +52,7 @@ func checkRecipient(s string) error {
 	case strings.HasPrefix(strings.ToUpper(s), "AGE-SECRET-KEY-"):
 		return errors.New("this is a secret key, which no node should have; 'age-keygen -y FILE' prints its public key")
 	case !recipientPattern.MatchString(s):
-		return errors.New("want a public key that begins with age1pq1; 'age-keygen -pq' makes one, from age 1.3 on")
+		return errors.New("want a public key that begins with age1pq1; 'anabranch key create-identity FILE' or 'age-keygen -pq' makes one")
 	}
 	return nil
 }

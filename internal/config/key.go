@@ -233,7 +233,7 @@ func bindArchiveKeys(a *Archive) []key {
 		{"archive.snapshot_every", durationVar(&a.SnapshotEvery, 6*time.Hour, time.Second, 7*24*time.Hour), false},
 		// How much log this node keeps, over all its groups, while the store is away. See docs/operate/archive.md#the-spool.
 		{"archive.spool", sizeVar(&a.Spool, 4<<30, minLog, 1<<40), false},
-		// Public keys from `age-keygen -pq`, each of whose secret keys can decrypt the archive. Without them it is not encrypted. They must
+		// Public keys from `anabranch key create-identity`, each of whose secret keys can decrypt the archive. Without them it is not encrypted. They must
 		// be the same on all nodes.
 		{"archive.recipients", listVar(&a.Recipients, checkRecipient), false},
 		// The URL of the S3 server, if it is not Amazon's.
