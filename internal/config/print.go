@@ -16,7 +16,9 @@ func (c *Config) Print(w io.Writer) error {
 	c.printSection("", "", &lines)
 	width := 0
 	for _, l := range lines {
-		width = max(width, len(l.text))
+		if len(l.text) <= maxAlignedBytes {
+			width = max(width, len(l.text))
+		}
 	}
 	for _, l := range lines {
 		text := l.text
@@ -29,6 +31,9 @@ func (c *Config) Print(w io.Writer) error {
 	}
 	return nil
 }
+
+// maxAlignedBytes keeps a public key, which has two thousand characters, from pushing all comments off the screen.
+const maxAlignedBytes = 500
 
 // line is one line of Print's output.
 type line struct{ text, origin string }
@@ -63,7 +68,8 @@ func (c *Config) printSection(path, indent string, lines *[]line) {
 // isEffective is false for the defaults of an optional section that is absent.
 func (c *Config) isEffective(path string) bool {
 	section := parentSection(path)
-	return parentSection(section) == "" || c.hasSection(section)
+	isOptional := parentSection(section) != "" || section == "archive"
+	return !isOptional || c.hasSection(section)
 }
 
 // formatScalar formats a value so that it parses back unchanged.
