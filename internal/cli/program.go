@@ -44,6 +44,8 @@ type Program struct {
 	CheckInvariants clustercmd.InvariantCheck
 	// FindOrder lets a restore name the orders that Kafka has heard of since. It may be nil.
 	FindOrder archivecmd.OrderFinder
+	// ToldWarnings is what a restore says if Kafka has heard records of these types since.
+	ToldWarnings map[string]string
 	// Sample produces input for dev. Without one, dev prints all output records.
 	Sample *runcmd.Sample
 	// TokenHelp names the roles that the topology's routes ask for.
@@ -108,7 +110,7 @@ Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`
 		runcmd.NewServe(nodes, p.checkEnvironment),
 		clustercmd.NewCluster(nodes),
 		snapshotcmd.NewSnapshot(nodes),
-		archivecmd.NewArchive(nodes, p.FindOrder),
+		archivecmd.NewArchive(nodes, p.FindOrder, p.ToldWarnings),
 		clustercmd.NewVerify(p.Plan, p.CheckInvariants),
 		eventcmd.NewEvent(p.Plan),
 		eventcmd.NewTail(),

@@ -190,6 +190,25 @@ func TestArchiveOfDevIsRestored(t *testing.T) {
 	wantStockOfA(t, n.Node, 10, 3)
 }
 
+// An order that a wrong count had failed gets stock once that count is left out.
+func TestArchiveWarnsOfFailedOrders(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.Full) // waits for a snapshot
+	n := startArchivingNode(t, newKey(t), "url: "+t.TempDir())
+	s := newShop(t, n.broker)
+	s.opening(10)
+	n.awaitDelivery(s.sent())
+	good := formatNow()
+	n.Submit(envelope("stock.counted", "wrong") + `"sku":"A","location":"shop","pool":"store","quantity":0}`)
+	n.Submit(order("failed", 2))
+	n.stopInOrder()
+
+	restored := restoreFromArchive(t, n.config, "--to", good, "--without", "acceptance=stock.counted")
+	restored.wantWarning(t, "told 1 allocation.failed")
+	n.startFrom(restored)
+	wantStockOfA(t, n.Node, 10, 2)
+}
+
 // A wrong import and a wrong policy are undone among orders from Kafka and the API. The result is then
 // restored to its end, and after that to the first time again.
 func TestArchiveUndoesImportAndPolicy(t *testing.T) {

@@ -15,6 +15,7 @@ type cluster struct {
 	groups groups
 	now    stamp // of the last archived entry
 	report *Report
+	erased map[erasureName]bool // what its own entries have reported
 }
 
 // stamp is the times of a [core.Entry].
@@ -66,6 +67,10 @@ func (c *cluster) applyWith(apply func(uint64, *core.Entry) *core.Output, g *gro
 		out.Records = append(out.Records, next.Records...)
 		out.Replies = append(out.Replies, next.Replies...)
 		out.LaneAcks = append(out.LaneAcks, next.LaneAcks...)
+		out.Erasures = append(out.Erasures, next.Erasures...)
+	}
+	for _, e := range out.Erasures {
+		c.erased[nameErasure(e)] = true
 	}
 	for _, record := range out.Records {
 		if _, ok := record.Payload.Value.(*operators.DeadLetter); ok {

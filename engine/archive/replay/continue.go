@@ -37,6 +37,8 @@ type Erasure struct {
 // Report says what [Replay.Continue] has done.
 type Report struct {
 	Erasures int // repeated, without those that the state had
+	// AlsoErased counts the keys that the repeats have reached and the originals had not, as by a link that was split later.
+	AlsoErased int
 	// ErasureUnfinished says that an erasure has steps left that did not come, as when one is a dead letter.
 	ErasureUnfinished bool
 
@@ -68,7 +70,7 @@ func (r *Replay) Continue(ctx context.Context, next Continuation) (report Report
 	for _, g := range r.groups {
 		later.cut = append(later.cut, g.applied)
 	}
-	c := &cluster{groups: r.groups, now: r.last, report: &report}
+	c := &cluster{groups: r.groups, now: r.last, report: &report, erased: map[erasureName]bool{}}
 	found, err := c.surveyLogs(ctx, later, next)
 	if err != nil {
 		return Report{}, err
@@ -83,9 +85,10 @@ func (r *Replay) Continue(ctx context.Context, next Continuation) (report Report
 		return Report{}, err
 	}
 	// Erasures come first, or the redo would decide anew about people who are gone, and tell Kafka.
-	if err := c.repeatErasures(ctx, listLacking(next.Erasures, later.cut)); err != nil {
+	if err := c.repeatErasures(ctx, listLacking(next.Erasures, later.cut), found.level); err != nil {
 		return Report{}, err
 	}
+	report.AlsoErased = c.countAlsoErased(next.Erasures)
 	if err := c.repeatWithdrawals(ctx, found.withdrawals); err != nil {
 		return Report{}, err
 	}

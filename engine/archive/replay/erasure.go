@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"anabranch.dev/engine/core"
@@ -12,21 +13,25 @@ import (
 	"anabranch.dev/state"
 )
 
+// erasureName is the same in all reports of one erasure of one key.
+type erasureName struct {
+	source, id string
+	time       state.Time
+}
+
+func nameErasure(e operators.Event) erasureName { return erasureName{e.Source, e.ID, e.Time} }
+
 // listLacking returns each erasure once, oldest first, without those that an entry up to the cut has reported.
 // Whether the state has one of another timeline only its operator can tell; see [operators.IsRepeatedErasure].
 func listLacking(all []Erasure, cut []uint64) (lacking []operators.Event) {
-	type name struct {
-		source, id string
-		time       state.Time
-	}
-	known := map[name]bool{}
+	known := map[erasureName]bool{}
 	for _, e := range all {
 		if e.Index != 0 && e.Group < len(cut) && e.Index <= cut[e.Group] {
-			known[name{e.Event.Source, e.Event.ID, e.Event.Time}] = true
+			known[nameErasure(e.Event)] = true
 		}
 	}
 	for _, e := range all {
-		if n := (name{e.Event.Source, e.Event.ID, e.Event.Time}); !known[n] {
+		if n := nameErasure(e.Event); !known[n] {
 			known[n] = true
 			lacking = append(lacking, e.Event)
 		}
@@ -41,7 +46,13 @@ func listLacking(all []Erasure, cut []uint64) (lacking []operators.Event) {
 }
 
 // repeatErasures applies erasures to their end. One that is not taken fails the restore.
-func (c *cluster) repeatErasures(ctx context.Context, erasures []operators.Event) error {
+//
+// They get the level that the redo will reach. An erasure does more at a higher one, and its original could not
+// make up for that, because it finds the person gone.
+func (c *cluster) repeatErasures(ctx context.Context, erasures []operators.Event, level uint64) error {
+	if len(erasures) > 0 {
+		c.raiseLevel(level)
+	}
 	replies, err := c.repeatEvents(ctx, erasures)
 	if err != nil {
 		return err
@@ -55,6 +66,15 @@ func (c *cluster) repeatErasures(ctx context.Context, erasures []operators.Event
 		}
 	}
 	return c.finishErasures(ctx)
+}
+
+// countAlsoErased counts the erasures so far that are not among the archived ones.
+func (c *cluster) countAlsoErased(archived []Erasure) int {
+	others := maps.Clone(c.erased)
+	for _, e := range archived {
+		delete(others, nameErasure(e.Event))
+	}
+	return len(others)
 }
 
 // repeatWithdrawals applies withdrawals in the way of erasures, because they too may be days ahead of log time.

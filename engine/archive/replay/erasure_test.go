@@ -3,11 +3,13 @@ package replay_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"anabranch.dev/engine/archive/replay"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -61,7 +63,7 @@ func TestRestoreBeforeLinkAndErasure(t *testing.T) {
 			s.link(card, phone)
 			s.erase(card)
 			restored, report := s.restore(to, c.next)
-			if rows := restored.findRows("-of-ann"); len(rows) > 0 || report.Erasures != 2 {
+			if rows := restored.findRows("-of-ann"); len(rows) > 0 || report.Erasures != 2 || report.AlsoErased != 0 {
 				t.Errorf("%+v leaves %q; want two erasures and no rows", report, rows)
 			}
 		})
@@ -158,6 +160,46 @@ func TestWithdrawalIsNeverLeftOut(t *testing.T) {
 		restored, report := s.restore(to, next)
 		if granted := restored.findRows(`"Granted":true`); len(granted) > 0 || len(restored.findRows(`"Granted":false`)) == 0 || report.Kept == 0 {
 			t.Errorf("%+v: %+v leaves %q; want only withdrawals", next, report, granted)
+		}
+	}
+}
+
+func TestErasureAlongASplitLinkIsReported(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	other := event.Identifier{Type: "phone", Value: "phone-of-bob"}
+	s.link(card, other)
+	linked := s.now
+	s.submit("desk", "identity.split", &event.IdentitySplit{Identifiers: []event.Identifier{card, other}})
+	s.pass(state.Second)
+	split := s.now
+	s.erase(card)
+	if _, report := s.restore(linked, replay.Continuation{}); report.AlsoErased != 1 {
+		t.Errorf("before the split: %+v; want one more identifier erased", report)
+	}
+	restored, report := s.restore(split, replay.Continuation{})
+	if report.AlsoErased != 0 || len(restored.findRows(other.Value)) == 0 {
+		t.Errorf("after the split: %+v; want the other person kept", report)
+	}
+}
+
+// The original erasure is a duplicate in the redo, so its repeat must do all that it did at its level.
+func TestErasureAfterARaise(t *testing.T) {
+	s := newShop(t, core.ClockWall, feature.ErasedBuyers-1)
+	s.link(card, phone)
+	to := s.now
+	s.pass(state.Second)
+	s.control(core.Control{Kind: core.ControlRaise, Level: core.Level})
+	s.produce("app", "identity.linked", &event.IdentityLinked{Identifiers: []event.Identifier{phone}}) // A link needs two.
+	s.erase(card)
+	restored, report := s.restore(to, replay.Continuation{})
+	if rows := restored.findRows("-of-ann"); len(rows) > 0 || report.DeadLetters == 0 {
+		t.Errorf("%+v leaves %q; want a dead letter, and no rows", report, rows)
+	}
+	for _, c := range restored.cores {
+		for record := range c.VisitPendingRecords {
+			if l, ok := record.Payload.Value.(*operators.DeadLetter); ok && strings.Contains(l.Key, phone.Value) {
+				t.Errorf("dead letter %s has the key %q; want none", l.ID, l.Key)
+			}
 		}
 	}
 }

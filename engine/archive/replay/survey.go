@@ -40,6 +40,7 @@ func (l laterLogs) visitEntries(ctx context.Context, visit func(group, groups in
 // survey is what a first pass over the later logs has found.
 type survey struct {
 	entries     int               // how many must be redone. The cluster can read the rest from Kafka
+	level       uint64            // the highest that the redo reaches
 	withdrawals []operators.Event // if only the state is restored
 	unmatched   []Selector
 	sources     []string // the first few, to help with a misspelt selector
@@ -62,6 +63,7 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 			hasSelected := s.matchEvents(next.Without, listEvents(it))
 			if hasSelected || it.Command != nil || it.Control != nil && slices.Contains(requestedControls, it.Control.Kind) {
 				s.entries = count
+				s.level = max(s.level, min(e.Entry.Level, c.groups[0].core.Knows()))
 			}
 		}
 		return true, nil

@@ -26,13 +26,14 @@ import (
 // OrderFinder returns the order that an output record is about, or "". The topic is an alias.
 type OrderFinder func(topic, recordType, key string) string
 
-// NewArchive groups the commands that read an archive. findOrder may be nil.
-func NewArchive(b nodeconfig.Blueprint, findOrder OrderFinder) *cobra.Command {
+// NewArchive groups the commands that read an archive. findOrder may be nil, and so may
+// toldWarnings, which says by type what it means that Kafka has a record and the restored state has not.
+func NewArchive(b nodeconfig.Blueprint, findOrder OrderFinder, toldWarnings map[string]string) *cobra.Command {
 	return ui.NewGroup("archive", "Restore a cluster from its archive, to any time",
 		`  anabranch archive list --config anabranch.yaml
   anabranch archive verify --config anabranch.yaml
   anabranch archive restore /backup/restored --config anabranch.yaml`,
-		newList(b), newVerify(b), newRestore(b, findOrder))
+		newList(b), newVerify(b), newRestore(b, findOrder, toldWarnings))
 }
 
 // source is the archive that a command's flags name. Its other fields are set by openArchive.

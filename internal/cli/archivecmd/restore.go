@@ -26,16 +26,17 @@ const (
 // restoreRun is one run of restore.
 type restoreRun struct {
 	*source
-	findOrder OrderFinder
-	without   []string
-	noKafka   bool
+	findOrder    OrderFinder
+	toldWarnings map[string]string
+	without      []string
+	noKafka      bool
 
 	request   restore.Request
 	workspace *restore.Workspace
 	report    restoreReport
 }
 
-func newRestore(b nodeconfig.Blueprint, findOrder OrderFinder) *cobra.Command {
+func newRestore(b nodeconfig.Blueprint, findOrder OrderFinder, toldWarnings map[string]string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
 		Short: "Write a backup of the cluster as it was at a time",
@@ -55,7 +56,7 @@ from now on is not in the backup. See docs/operate/point-in-time.md.`,
     --to 2026-11-23T09:41:00Z --without anabranch:import`,
 		Args: cobra.ExactArgs(1),
 	}
-	r := &restoreRun{source: addSourceFlags(cmd, b), findOrder: findOrder}
+	r := &restoreRun{source: addSourceFlags(cmd, b), findOrder: findOrder, toldWarnings: toldWarnings}
 	flags := cmd.Flags()
 	flags.String("to", "", "`TIME` to go back to, in RFC 3339; by default the end of the archive")
 	flags.StringArrayVar(&r.without, "without", nil, "leave out the later events of a `SOURCE`, or with SOURCE=TYPE those of one type; may be repeated")

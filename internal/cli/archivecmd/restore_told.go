@@ -42,6 +42,7 @@ type toldWriter struct {
 	aliases map[string]string // of the output topics, by name
 	lines   *json.Encoder
 	orders  map[string]bool
+	types   map[string]int
 	read    int
 }
 
@@ -55,7 +56,8 @@ func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error)
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
 	buffered := bufio.NewWriterSize(file, 1<<16)
-	w := &toldWriter{kafkaCheck: k, cut: cut, aliases: map[string]string{}, lines: json.NewEncoder(buffered), orders: map[string]bool{}}
+	w := &toldWriter{kafkaCheck: k, cut: cut, aliases: map[string]string{}, lines: json.NewEncoder(buffered),
+		orders: map[string]bool{}, types: map[string]int{}}
 	names := k.workspace.Node.Topics
 	for _, topic := range k.file.Plan.Topics {
 		if !topic.Input {
@@ -71,6 +73,11 @@ func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error)
 		if name := names[topic.Alias]; topic.Compacted && told.Topics[name] > 0 {
 			k.warnf("%s keeps the old cluster's last value of a key until that changes again: have its consumers look up the keys in %s",
 				name, k.request.BackupDir+toldSuffix)
+		}
+	}
+	for _, recordType := range slices.Sorted(maps.Keys(w.types)) {
+		if warning := k.toldWarnings[recordType]; warning != "" {
+			k.warnf("Kafka has been told %d %s since the restored time: %s", w.types[recordType], recordType, warning)
 		}
 	}
 	return errors.Join(buffered.Flush(), file.Sync())
@@ -116,6 +123,7 @@ func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.R
 	if line.Order != "" {
 		w.orders[line.Order] = true
 	}
+	w.types[findHeader(r, "ce_type")]++
 	w.report.Told.Records++
 	w.report.Told.Topics[partition.Topic]++
 	return w.lines.Encode(line)

@@ -71,6 +71,10 @@ func (r *restoreRun) warnOfRedo(result *restore.Result) {
 	if redo.ErasureUnfinished {
 		r.warnf("an erasure has steps left, so the backup may hold that person; follow it up once the cluster runs")
 	}
+	if redo.AlsoErased > 0 {
+		r.warnf("the erasures have reached %s more than they had, by the links of the restored time: "+
+			"if a wrong link was split since, that erases somebody else, so restore to a time after the split", ui.Plural(redo.AlsoErased, "identifier"))
+	}
 	if redo.DeadLetters > 0 {
 		r.warnf("the later input has made %s; see 'dead-letters list' once the cluster runs", ui.Plural(redo.DeadLetters, "dead letter"))
 	}

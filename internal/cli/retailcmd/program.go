@@ -36,6 +36,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		Features:        retailapi.Features(),
 		CheckInvariants: checkInvariants,
 		FindOrder:       findOrder,
+		ToldWarnings:    toldWarnings,
 		Sample:          newSample(),
 		TokenHelp: secretcmd.TokenHelp{
 			Roles:   "stock, orders, customers, act, operate",
@@ -54,6 +55,12 @@ func checkInvariants(plan *topology.Plan, r state.Reader, shards []state.Shard, 
 		report(v.Key, v.Code+": "+v.Text)
 	}
 	return err
+}
+
+// toldWarnings covers the answers that customers have acted on, and that may now turn out otherwise.
+var toldWarnings = map[string]string{
+	"allocation.failed": "these orders may now get stock, so cancel those that their buyers have given up",
+	"coupon.granted":    "most of these codes stop working, and their claims get new ones, even if the old code was spent",
 }
 
 // findOrder passes over the reservations, which share the topic of orders.
