@@ -34,6 +34,9 @@ func (s *sealedStore) readHead(ctx context.Context, id logID) (head, error) {
 	return h, err
 }
 
+// hasGapBefore reports whether a piece that begins at an index would leave entries out.
+func (h *head) hasGapBefore(index uint64) bool { return h.Last > 0 && index > h.Last+1 }
+
 // advanceOver moves the head to the end of entries that are in the store.
 func (h *head) advanceOver(s Span) {
 	if h.Last == 0 || s.First > h.Last+1 {

@@ -140,8 +140,12 @@ func (s *Shipper) shipIfNeeded(ctx context.Context, now time.Time, role Role) (r
 		return shippedNothing, err
 	}
 	first = max(first, 1)
-	s.progress.recordApplied(now, last)
 	h, err := s.findHead(ctx, now, first, last)
+	if err == nil && role == Leader && h.hasGapBefore(first) {
+		// A full store answers reads. Only a write shows that the followers could fill the gap meanwhile.
+		objects := s.writer.objects.Load()
+		err = objects.writeJSON(ctx, rootName, objects.owner)
+	}
 	if err != nil {
 		s.stillSince = time.Time{} // the other replicas may have had no chance either
 		return shippedNothing, err
@@ -171,8 +175,7 @@ func (s *Shipper) shipIfNeeded(ctx context.Context, now time.Time, role Role) (r
 
 // mayShip reports whether it is this replica's turn to ship from an index on.
 func (s *Shipper) mayShip(role Role, h head, from uint64, stillIntervals int) bool {
-	leavesGap := h.Last > 0 && from > h.Last+1
-	if leavesGap {
+	if h.hasGapBefore(from) {
 		return role == SoleLeader || role == Leader && stillIntervals >= gapAfter
 	}
 	// A follower that has taken over goes on until another replica writes the head.

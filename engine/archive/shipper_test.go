@@ -54,6 +54,32 @@ func TestFollowerKeepsUpWhileTheLeaderHasNoStore(t *testing.T) {
 	}
 }
 
+func TestFollowerFillsGapAfterFullStore(t *testing.T) {
+	c := newCluster(t).writeStory()
+	leader, follower := c.shippers[0], c.addFollower()
+	c.loseEntries()
+	c.store.Fault = func(op objectstore.Operation, _ string) error {
+		if op == objectstore.OpPut {
+			return errOutage
+		}
+		return nil
+	}
+	var err error
+	for range 2 * gapAfter {
+		c.commitEntries(interval)
+		err = errors.Join(c.stepShipper(leader, Leader), c.stepShipper(follower, Follower))
+	}
+	wantError(t, "Step", err, errOutage)
+	c.store.Fault = nil
+	for range followerPoll + 1 {
+		c.commitEntries(interval)
+		check(t, errors.Join(c.stepShipper(leader, Leader), c.stepShipper(follower, Follower)))
+	}
+	if got := leader.Status(); got.Gaps != 0 || got.Archived != c.logs[0].lastIndex() {
+		t.Errorf("Status = %+v; want all archived without a gap", got)
+	}
+}
+
 func TestGapBeginsANewRange(t *testing.T) {
 	c := newCluster(t).writeStory()
 	lastBefore, end := c.listNames(logPrefix)[2], state.TimeOf(c.now)
@@ -163,18 +189,18 @@ func TestDataDirectoryThatWasSetBackIsRefused(t *testing.T) {
 	}
 }
 
-func TestBacklogWaitsForErasuresAndShowsAsLag(t *testing.T) {
+func TestBacklogWaitsForErasures(t *testing.T) {
 	c := newCluster(t).writeStory()
 	var fault error
 	s := c.writer.NewShipper(ShipperConfig{Log: c.logs[0], PieceBytes: 1, UploadErasures: func(context.Context) error { return fault }})
 	check(t, c.stepShipper(s, Leader))
-	caughtUp := c.now
+	archived := s.Status().Archived
 	fault = errOutage
 	for range 3 {
 		c.commitEntries(time.Minute)
 		wantError(t, "Step", c.stepShipper(s, Leader), errOutage)
 	}
-	if got := s.Status(); got.CaughtUp != caughtUp || got.Pieces != 0 || got.Err == nil {
+	if got := s.Status(); got.Archived != archived || got.Pieces != 0 || got.Err == nil {
 		t.Errorf("Status = %+v; want no progress", got)
 	}
 	fault = nil
@@ -183,7 +209,7 @@ func TestBacklogWaitsForErasuresAndShowsAsLag(t *testing.T) {
 		t.Errorf("Step in a backlog = %v, %v; want no wait", wait, err)
 	}
 	check(t, s.Flush(t.Context(), c.now))
-	if got := s.Status(); got.CaughtUp != c.now || got.Pieces != 8 || got.Err != nil {
+	if got := s.Status(); got.Archived != archived+8 || got.Pieces != 8 || got.Err != nil {
 		t.Errorf("Status = %+v; want it caught up after 8 pieces", got)
 	}
 }
