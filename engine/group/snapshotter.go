@@ -29,6 +29,12 @@ type snapshotter struct {
 // trailingFactor times Config.SnapshotBytes is the most log that stays after a snapshot.
 const trailingFactor = 2
 
+// countTrailing returns how many entries stay after a snapshot, if so many entries have so many bytes.
+func countTrailing(cfg *Config, entries uint64, bytes int64) uint64 {
+	entryBytes := max(1, uint64(max(0, bytes))/entries)
+	return min(cfg.TrailingEntries, max(1, trailingFactor*uint64(cfg.SnapshotBytes)/entryBytes))
+}
+
 func (s *snapshotter) countLogBytes(n int) { s.logBytes.Add(int64(n)) }
 func (s *snapshotter) resetLogBytes()      { s.logBytes.Store(0) }
 
@@ -44,9 +50,8 @@ func (s *snapshotter) isDue(lastSnapshot uint64) bool {
 func (s *snapshotter) TakeSnapshot() error {
 	r := s.consensus.raft
 	if newest, applied := s.storage.snapshotIndex(), s.replica.applied.Load(); applied > newest {
-		entryBytes := max(1, uint64(max(0, s.logBytes.Load()))/(applied-newest))
 		o := r.ReloadableConfig()
-		o.TrailingLogs = min(s.cfg.TrailingEntries, max(1, trailingFactor*uint64(s.cfg.SnapshotBytes)/entryBytes))
+		o.TrailingLogs = countTrailing(s.cfg, applied-newest, s.logBytes.Load())
 		if err := r.ReloadConfig(o); err != nil {
 			return err
 		}

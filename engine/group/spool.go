@@ -87,6 +87,14 @@ func (s *spool) trimLog() error {
 	return s.storage.logStore.purgeBefore(before)
 }
 
+// DropSpool deletes the entries that are kept only for the archive, whether they are archived or not.
+func (s *spool) DropSpool() error {
+	if s.cfg.Archiver == nil {
+		return nil
+	}
+	return s.storage.logStore.purgeBefore(s.storage.logStore.neededFrom.Load())
+}
+
 // awaitArchived waits until the archive needs no entry before an index, or for archivePatience.
 func (s *spool) awaitArchived(ctx context.Context, index uint64) error {
 	if s.cfg.Archiver == nil {

@@ -53,3 +53,24 @@ func TestSweepGivesUpOnArchive(t *testing.T) {
 	}
 	r.mustEnd()
 }
+
+func TestDropSpoolKeepsWhatRaftNeeds(t *testing.T) {
+	cfg := config(t, t.TempDir(), &broker{})
+	cfg.Archiver, cfg.TrailingEntries = &stuckArchiver{}, 1
+	r := start(t, cfg)
+	r.erase("anna")
+	if err := errors.Join(r.TakeSnapshot(), r.trimLog()); err != nil {
+		t.Fatal(err)
+	}
+	if first, _, err := r.CommittedBounds(); err != nil || first != 1 {
+		t.Errorf("with a spool the log begins at %d, %v; want 1", first, err)
+	}
+	if err := r.DropSpool(); err != nil {
+		t.Fatal(err)
+	}
+	snapshot := r.storage.snapshotIndex()
+	if first, _, err := r.CommittedBounds(); err != nil || first < snapshot || first > snapshot+1 {
+		t.Errorf("without it the log begins at %d, %v; want that at the snapshot, %d", first, err, snapshot)
+	}
+	r.mustEnd()
+}

@@ -112,7 +112,8 @@ func (d *storage) prepareLog(applied uint64) error {
 		return err
 	}
 	d.logStore.archiver = d.cfg.Archiver
-	d.logStore.neededFrom.Store(snapshot - min(snapshot, d.cfg.TrailingEntries))
+	trailing := countTrailing(d.cfg, last-first+1, d.log.TotalBytes())
+	d.logStore.neededFrom.Store(snapshot - min(snapshot, trailing))
 	return nil
 }
 

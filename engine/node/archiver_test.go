@@ -106,6 +106,26 @@ func TestSpoolOutlastsAbsentStore(t *testing.T) {
 	})
 }
 
+// No further snapshot comes to compact the log, as on a disk that is too full to take entries.
+func TestSpoolOfEarlierRunIsDeleted(t *testing.T) {
+	t.Parallel()
+	store := newTestStore()
+	store.isAbsent.Store(true)
+	r := startAlone(t, func(cfg *Config) {
+		cfg.Plan, cfg.Archive = planWithErasures(t), store.newArchive()
+		compactOften(cfg)
+	})
+	r.submitAndCompact("before")
+	r.stop(0)
+	r.cfgs[0].Archive.SpoolBytes = 1 << 20
+	r.start(0)
+	r.ready()
+	eventually(t, "the spool is deleted", func() bool {
+		first, _, err := r.nodes[0].replicas.Group(0).CommittedBounds()
+		return err == nil && first > 10
+	})
+}
+
 func TestErasureOutlastsGap(t *testing.T) {
 	t.Parallel()
 	store := newTestStore()

@@ -35,6 +35,9 @@ type Log struct {
 	closed bool
 }
 
+// DefaultSegmentBytes is the size of the files in which a log takes and frees disk space.
+const DefaultSegmentBytes = 64 << 20
+
 // Options configures a log.
 type Options struct {
 	Dir   string // created if missing
@@ -68,7 +71,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Durability != Disk && o.Durability != Memory {
 		return o, fmt.Errorf("durability is %q; want %s or %s", o.Durability, Disk, Memory)
 	}
-	o.SegmentBytes = cmp.Or(o.SegmentBytes, 64<<20)
+	o.SegmentBytes = cmp.Or(o.SegmentBytes, DefaultSegmentBytes)
 	if o.Boot == "" {
 		boot, err := BootID()
 		if err != nil {

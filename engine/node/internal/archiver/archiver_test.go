@@ -1,6 +1,7 @@
 package archiver
 
 import (
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/diskspace"
@@ -41,10 +43,11 @@ func TestSpoolYieldsToDisk(t *testing.T) {
 		{}: 4 * gib,
 		{SizeBytes: 100 * gib, FreeBytes: 50 * gib}:                  4 * gib,
 		{SizeBytes: 100 * gib, FreeBytes: gib}:                       2 * gib,
-		{SizeBytes: 100 * gib, FreeBytes: 0}:                         gib,
+		{SizeBytes: 100 * gib, FreeBytes: 0}:                         gib / 2,
+		{SizeBytes: 100 * gib, FreeBytes: gib - 1}:                   3*gib/2 - 1, // a file of each replica goes
 		{SizeBytes: 100 * gib, FreeBytes: 50 * gib, OverQuota: true}: 0,
 	} {
-		if got := computeRoom(4*gib, 2*gib, disk); got != want {
+		if got := computeRoom(4*gib, 2*gib, 8, disk); got != want {
 			t.Errorf("computeRoom(%+v) = %d; want %d", disk, got, want)
 		}
 	}
@@ -94,15 +97,29 @@ func TestWhoIsInCharge(t *testing.T) {
 
 func TestJournalOutlastsTornLine(t *testing.T) {
 	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil, nil)
-	const stored = "\n" + `b03cd436 {"timeline":{"incarnation":0,"cluster_id":""},"group":2,"index":7,"events":["YQ=="]}`
+	const stored = "\n" + `25b59094 {"version":1,"timeline":{"incarnation":0,"cluster_id":""},"group":2,"index":7,"events":["YQ=="]}`
 	if err := os.WriteFile(j.path, []byte(stored+stored[:30]), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	want := []journalEntry{{Group: 2, Index: 7, Events: [][]byte{[]byte("a")}}, {Index: 8}}
+	want := []journalEntry{{Version: 1, Group: 2, Index: 7, Events: [][]byte{[]byte("a")}}, {Version: 1, Index: 8}}
 	if err := j.appendLineLocked(want[1]); err != nil {
 		t.Fatal(err)
 	}
 	if err := j.loadFile(); err != nil || !reflect.DeepEqual(j.waiting, want) {
 		t.Errorf("loadFile = %v, with %+v; want %+v", err, j.waiting, want)
+	}
+}
+
+func TestJournalOfNewerBuildIsKept(t *testing.T) {
+	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil, nil)
+	const line = `{"events":{},"version":2}`
+	if err := os.WriteFile(j.path, []byte(formatChecksum([]byte(line))+" "+line), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := j.uploadWaiting(t.Context(), nil); !errors.Is(err, archive.ErrNewerVersion) {
+		t.Errorf("uploadWaiting = %v; want %v", err, archive.ErrNewerVersion)
+	}
+	if _, err := os.Stat(j.path); err != nil {
+		t.Errorf("the file is not kept: %v", err)
 	}
 }

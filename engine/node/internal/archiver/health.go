@@ -84,7 +84,7 @@ func (a *Archiver) fillOwnShare(h *Health, own *report) {
 	for _, l := range a.logs {
 		h.Gaps += l.countGaps()
 	}
-	h.SpoolLimitBytes = computeRoom(a.spool.limitBytes, h.SpoolBytes, a.spool.disk.Usage())
+	h.SpoolLimitBytes = computeRoom(a.spool.limitBytes, h.SpoolBytes, len(own.Groups), a.spool.disk.Usage())
 	h.UploadedBytes = a.store.written.Load()
 	h.WaitingErasures = len(a.journal.listWaiting())
 }

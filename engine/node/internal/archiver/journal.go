@@ -26,8 +26,8 @@ import (
 // journal keeps erasures from their entry until their upload, in memory and in a file that exists only meanwhile.
 // The log can't do that: it may be given up, swept, or deleted with a replica that moves away.
 //
-// The file lies beside the node's directory. So it outlasts a recovery, and release 0.3.0, which takes any unknown
-// file in that directory for damage, does not see it. Each line is a CRC-32 and a [journalEntry].
+// The file lies in node.data, beside the directory "node". So it outlasts a recovery, and release 0.3.0, which takes
+// any unknown file in that directory for damage, does not see it. Each line is a CRC-32 and a [journalEntry].
 type journal struct {
 	cfg       *config.Config
 	dir       *datadir.Directory
@@ -44,11 +44,15 @@ type journal struct {
 
 // journalEntry holds the erasures of one log entry. Its JSON is a stored format.
 type journalEntry struct {
+	Version  int              `json:"version"`
 	Timeline archive.Timeline `json:"timeline"`
 	Group    int              `json:"group"`
 	Index    uint64           `json:"index"`
 	Events   [][]byte         `json:"events"`
 }
+
+// journalVersion is in each line, since builds may take turns at one file.
+const journalVersion = 1
 
 // parallelUploads keep a burst of erasures from holding up the log, which must follow them.
 const parallelUploads = 16
@@ -59,7 +63,7 @@ func newJournal(cfg *config.Config, dir *datadir.Directory, newWriter func(archi
 
 // appendEntry runs on the apply goroutine, so it leaves the sync to another.
 func (j *journal) appendEntry(group int, out *core.Output) {
-	entry := journalEntry{Timeline: readTimeline(j.dir), Group: group, Index: out.Index}
+	entry := journalEntry{Version: journalVersion, Timeline: readTimeline(j.dir), Group: group, Index: out.Index}
 	for i := range out.Erasures {
 		event, err := j.cfg.Codec.Append(nil, core.Level, &out.Erasures[i])
 		if err != nil {
@@ -114,15 +118,22 @@ func (j *journal) loadFile() error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	var loaded []journalEntry
 	for line := range bytes.FieldsFuncSeq(content, func(r rune) bool { return r == '\n' }) {
 		checksum, text, _ := bytes.Cut(line, []byte(" "))
 		var entry journalEntry
-		if err := json.Unmarshal(text, &entry); err != nil || string(checksum) != formatChecksum(text) {
+		err := json.Unmarshal(text, &entry) // It reads the version even if another member has changed its type.
+		isWhole := string(checksum) == formatChecksum(text)
+		if isWhole && entry.Version > journalVersion {
+			return fmt.Errorf("%s has version %d: %w", j.path, entry.Version, archive.ErrNewerVersion)
+		}
+		if err != nil || !isWhole {
 			j.cfg.Log.Error("an erasure that waited for the archive is damaged; unless another replica had it, repeat the latest erasures", "file", j.path)
 			continue
 		}
-		j.waiting = append(j.waiting, entry)
+		loaded = append(loaded, entry)
 	}
+	j.waiting = append(j.waiting, loaded...)
 	j.isLoaded = true
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/node/internal/diskspace"
+	"anabranch.dev/engine/raftlog"
 )
 
 // spool bounds the log that this node's replicas keep for the archive. It never calls the store, so it goes on
@@ -19,14 +20,19 @@ type spool struct {
 // keep about the same stretch of time.
 func (s *spool) measureAndLimit() {
 	var total int64
+	var replicas int // with a backlog
 	for _, l := range s.logs {
 		if wasEventful := l.wasEventful.Swap(false); wasEventful {
 			s.pace.markBusy()
 		}
-		total += l.measureBacklog()
+		bytes := l.measureBacklog()
+		if bytes > 0 {
+			total += bytes
+			replicas++
+		}
 	}
 	share := 1.0
-	if room := computeRoom(s.limitBytes, total, s.disk.Usage()); total > room {
+	if room := computeRoom(s.limitBytes, total, replicas, s.disk.Usage()); total > room {
 		share = float64(room) / float64(total)
 	}
 	for _, l := range s.logs {
@@ -35,14 +41,19 @@ func (s *spool) measureAndLimit() {
 }
 
 // computeRoom returns how large the spool may be. It leaves the disk twice the space at which decisions would stop.
-func computeRoom(limitBytes, usedBytes int64, disk diskspace.Usage) int64 {
+func computeRoom(limitBytes, usedBytes int64, replicas int, disk diskspace.Usage) int64 {
 	switch {
 	case disk.Refused || disk.OverQuota:
 		return 0
 	case disk.SizeBytes == 0:
 		return limitBytes
 	}
-	return min(limitBytes, max(0, usedBytes+disk.FreeBytes-2*disk.FloorBytes()))
+	spare := disk.FreeBytes - 2*disk.FloorBytes()
+	if spare < 0 {
+		// Only whole files are deleted. Shared among the replicas, the shortage may be less than a file of any.
+		spare -= int64(replicas) * raftlog.DefaultSegmentBytes
+	}
+	return min(limitBytes, max(0, usedBytes+spare))
 }
 
 // measureBacklog samples the replica's log, and returns how many bytes of it wait.
