@@ -109,8 +109,9 @@ type restoredArchive struct {
 	Replayed    struct{ Entries, Digests int }
 	Later       map[string]int
 	Told        struct {
-		File   string
-		Orders []string
+		File      string
+		Orders    []string
+		APIOrders []string `json:"api_orders"`
 	}
 	Warnings []string
 }
@@ -188,6 +189,18 @@ func TestArchiveOfDevIsRestored(t *testing.T) {
 	wantPrivate(t, dir)
 	n.startFrom(&restoredArchive{Dir: dir, Incarnation: 2})
 	wantStockOfA(t, n.Node, 10, 3)
+
+	// Without the new incarnation's snapshot, the last range ends with the wrong count.
+	n.stopInOrder()
+	manifests, err := filepath.Glob(data + "/archive/snapshots/000002-*/*")
+	if err != nil || len(manifests) != 1 {
+		t.Fatalf("manifests = %q, %v; want one", manifests, err)
+	}
+	if err := os.Remove(manifests[0]); err != nil {
+		t.Fatal(err)
+	}
+	wantNoBackup(t, "the last snapshot is missing", n.config)
+	wantOutput(t, 3, "incarnation 2 has only its log", "archive", "verify", "--config", n.config)
 }
 
 // A wrong import and a wrong policy are undone among orders from Kafka and the API. The result is then
@@ -220,6 +233,9 @@ func TestArchiveUndoesImportAndPolicy(t *testing.T) {
 	first := restoreFromArchive(t, n.config, undo...)
 	if want := []string{"by-api", "cancelled", "last"}; !slices.Equal(first.Told.Orders, want) || first.Later["commands"] != 2 {
 		t.Errorf("restore = %+v; want the orders %q, and 2 commands", first, want)
+	}
+	if want := []string{"by-api", "cancelled"}; !slices.Equal(first.Told.APIOrders, want) {
+		t.Errorf("orders with API commands = %q; want %q", first.Told.APIOrders, want)
 	}
 	first.wantWarning(t, "retail.stock-levels keeps")
 	n.startFrom(first)

@@ -65,6 +65,7 @@ func TestArchiveRefusals(t *testing.T) {
 				t.Fatal(err)
 			}
 			wantNoBackup(t, name+": the archive is damaged", n.config, "--identity", identity)
+			wantNoBackup(t, name+": the archive is damaged", n.config, "--identity", identity, "--skip-damage")
 			wantOutput(t, 3, name, verify...)
 		})
 		t.Run("missing "+kind, func(t *testing.T) {

@@ -21,10 +21,11 @@ type SkippableError struct{ error }
 // Unwrap returns the damage.
 func (e SkippableError) Unwrap() error { return e.error }
 
-// skipDamage returns err, unless it is damage that may be passed over.
+// skipDamage returns err, unless it is about missing objects that may be passed over. A damaged piece never is,
+// because the catalog takes it for whole, and so does not know where the log goes on.
 func (r *restorer) skipDamage(err error) error {
 	switch {
-	case !IsDamage(err):
+	case !errors.Is(err, archive.ErrMissing):
 		return err
 	case !r.SkipDamage:
 		return SkippableError{err}

@@ -27,7 +27,7 @@ type Request struct {
 	// As in [replay.Continuation].
 	Without   []replay.Selector
 	StateOnly bool
-	// SkipDamage goes on without the pieces and erasures that are missing or damaged.
+	// SkipDamage goes on without the pieces and erasures that are missing.
 	SkipDamage bool
 }
 

@@ -50,6 +50,9 @@ func (w *Workspace) Verify(ctx context.Context, from, to state.Time) (*Verdict, 
 	for _, fault := range w.Catalog.Faults() {
 		v.addFinding(fault)
 	}
+	if err := CheckEnd(w.Catalog, to); err != nil {
+		v.addFinding(err)
+	}
 	erasures, err := w.Reader.ReadErasures(ctx, w.Catalog)
 	if err := v.judgeError(err); err != nil {
 		return nil, err

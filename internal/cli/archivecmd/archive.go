@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -128,6 +129,10 @@ func addAdvice(err error) error {
 		advice = "give --identity a file with a secret key of archive.recipients, and those of former recipients"
 	case errors.Is(err, archive.ErrWrongKey):
 		advice = "check privacy.pseudonym_key_file, and that archive.url is not another cluster's"
+	case errors.Is(err, restore.ErrNoLastSnapshot):
+		advice = "put its manifest back, or give that time as --to and heed the warnings; if the last restore had --to and --without, repeat those instead"
+	case errors.Is(err, archive.ErrDamaged), errors.Is(err, archive.ErrMissing):
+		advice = "put the object back if you have a copy, or see docs/operate/point-in-time.md#refusals"
 	default:
 		return err
 	}
@@ -140,11 +145,15 @@ func parseTime(cmd *cobra.Command, flag string, otherwise state.Time) (state.Tim
 	if !given.Changed {
 		return otherwise, nil
 	}
-	t, err := time.Parse(time.RFC3339Nano, given.Value.String())
-	if err != nil || t.Unix() <= 0 {
-		return 0, ui.Usagef("--%s is %q; want a time with its zone, such as 2026-11-23T09:41:00Z or 2026-11-23T17:41:00+08:00", flag, given.Value)
+	text := strings.NewReplacer(" UTC", "Z", " +", "+", " -", "-", " ", "T").Replace(given.Value.String())
+	for _, clock := range []string{"15:04:05", "15:04"} {
+		for _, zone := range []string{"Z07:00", "Z0700", "Z07"} {
+			if t, err := time.Parse("2006-01-02T"+clock+zone, text); err == nil && t.Unix() > 0 {
+				return state.TimeOf(t), nil
+			}
+		}
 	}
-	return state.TimeOf(t), nil
+	return 0, ui.Usagef("--%s is %q; want a time with its zone, such as 2026-11-23T09:41:00Z or 2026-11-23T17:41:00+08:00", flag, given.Value)
 }
 
 func formatTime(t time.Time) string { return t.Format("2006-01-02T15:04:05.000000Z07:00") }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/archive/restore"
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -64,7 +65,7 @@ func listRanges(c *archive.Catalog) *rangeList {
 		list.Ranges = append(list.Ranges, listed)
 	}
 	for _, history := range c.Timelines {
-		if len(history.Snapshots) == 0 && hasEntries(history) {
+		if len(history.Snapshots) == 0 && restore.HasEntries(history) {
 			list.WithoutSnapshot = append(list.WithoutSnapshot, history.Timeline.Incarnation)
 		}
 	}
@@ -85,15 +86,6 @@ func nameEnd(r *archive.Range, later []*archive.Range) string {
 		return "restore"
 	}
 	return "open"
-}
-
-func hasEntries(history *archive.History) bool {
-	for _, log := range history.Logs {
-		if len(log.Spans) > 0 {
-			return true
-		}
-	}
-	return false
 }
 
 func (l *rangeList) render(w *ui.Page) {

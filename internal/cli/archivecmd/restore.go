@@ -60,7 +60,7 @@ from now on is not in the backup. See docs/operate/point-in-time.md.`,
 	flags.String("to", "", "`TIME` to go back to, in RFC 3339; by default the end of the archive")
 	flags.StringArrayVar(&r.without, "without", nil, "leave out the later events of a `SOURCE`, or with SOURCE=TYPE those of one type; may be repeated")
 	flags.BoolVar(&r.request.StateOnly, "state-only", false, "submit no later command again, except erasures and withdrawals")
-	flags.BoolVar(&r.request.SkipDamage, "skip-damage", false, "go on without the pieces of log and the erasures that are missing or damaged")
+	flags.BoolVar(&r.request.SkipDamage, "skip-damage", false, "go on without the objects that are missing; move damaged ones out of the archive first")
 	flags.BoolVar(&r.noKafka, "no-kafka", false, "do not ask Kafka for its cluster, its incarnations and what it has been told")
 	flags.Uint64Var(&r.request.Incarnation, "incarnation", 0, "number of the new incarnation, if higher than the next")
 	out := ui.AddOutputFlag(cmd)
@@ -114,6 +114,9 @@ func (r *restoreRun) restoreArchive(cmd *cobra.Command) (err error) {
 	}
 	chosen, snapshot, err := r.catalog.ChooseSnapshot(r.request.To)
 	if err != nil {
+		return err
+	}
+	if err := restore.CheckEnd(r.catalog, r.request.To); err != nil && !r.request.SkipDamage {
 		return err
 	}
 	r.request.Snapshot, r.request.BackupKey = snapshot, r.key.BackupKey

@@ -111,14 +111,11 @@ func (t *toldReport) render(w *ui.Page) {
 	}
 	if len(t.Orders) > 0 {
 		w.Printf("Kafka has heard of %s since the restored time. They may be decided again, or be lost:\n", ui.Plural(len(t.Orders), "order"))
-		shown := t.Orders[:min(len(t.Orders), maxShownOrders)]
-		for line := range slices.Chunk(shown, 8) {
-			w.Printf("  %s\n", strings.Join(line, "  "))
-		}
-		if len(shown) < len(t.Orders) {
-			w.Printf("  and %d more, which the file and -o json name\n", len(t.Orders)-len(shown))
-		}
-		w.Println()
+		renderOrders(w, t.Orders)
+	}
+	if len(t.APIOrders) > 0 {
+		w.Printf("Input from Kafka comes again. These had API commands, which the archive may lack, so look them up once the cluster runs:\n")
+		renderOrders(w, t.APIOrders)
 	}
 	topics := ui.NewTable("TOPIC", ">TOLD SINCE")
 	for _, name := range slices.Sorted(maps.Keys(t.Topics)) {
@@ -126,4 +123,15 @@ func (t *toldReport) render(w *ui.Page) {
 	}
 	w.PrintTable(topics)
 	w.Printf("\nThese records are in %s.\n", t.File)
+}
+
+func renderOrders(w *ui.Page, orders []string) {
+	shown := orders[:min(len(orders), maxShownOrders)]
+	for line := range slices.Chunk(shown, 8) {
+		w.Printf("  %s\n", strings.Join(line, "  "))
+	}
+	if len(shown) < len(orders) {
+		w.Printf("  and %d more, which the file and -o json name\n", len(orders)-len(shown))
+	}
+	w.Println()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -24,6 +25,8 @@ type toldReport struct {
 	Records int            `json:"records"`
 	Topics  map[string]int `json:"topics"` // records by topic
 	Orders  []string       `json:"orders"`
+	// APIOrders are those of them that an API command has placed or changed. Kafka can't bring that again.
+	APIOrders []string `json:"api_orders"`
 }
 
 // toldRecord is a line of the file.
@@ -38,11 +41,12 @@ type toldRecord struct {
 // toldWriter writes that file.
 type toldWriter struct {
 	*kafkaCheck
-	cut     *restore.Cut
-	aliases map[string]string // of the output topics, by name
-	lines   *json.Encoder
-	orders  map[string]bool
-	read    int
+	cut      *restore.Cut
+	aliases  map[string]string // of the output topics, by name
+	lines    *json.Encoder
+	orders   map[string]bool // true if an API command has caused one of its records
+	read     int
+	writeErr error
 }
 
 // listTold reads the output topics from the cut on.
@@ -62,10 +66,15 @@ func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error)
 			w.aliases[names[topic.Alias]] = topic.Alias
 		}
 	}
-	if err := w.readTopics(ctx); err != nil {
+	err = w.readTopics(ctx)
+	if w.writeErr != nil {
+		return fmt.Errorf("write the list of later records: %w", w.writeErr)
+	}
+	if err != nil {
 		return explainKafkaError(err)
 	}
 	told.Orders = append([]string{}, slices.Sorted(maps.Keys(w.orders))...)
+	told.APIOrders = slices.DeleteFunc(slices.Clone(told.Orders), func(order string) bool { return !w.orders[order] })
 
 	for _, topic := range k.file.Plan.Topics {
 		if name := names[topic.Alias]; topic.Compacted && told.Topics[name] > 0 {
@@ -114,11 +123,18 @@ func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.R
 		line.Order = w.findOrder(w.aliases[partition.Topic], findHeader(r, "ce_type"), string(r.Key))
 	}
 	if line.Order != "" {
-		w.orders[line.Order] = true
+		w.orders[line.Order] = w.orders[line.Order] || !isCausedByKafka(r.Value)
 	}
 	w.report.Told.Records++
 	w.report.Told.Topics[partition.Topic]++
-	return w.lines.Encode(line)
+	w.writeErr = w.lines.Encode(line)
+	return w.writeErr
+}
+
+// isCausedByKafka reports whether an output record names a topic as its cause.
+func isCausedByKafka(value []byte) bool {
+	var record struct{ Cause struct{ Topic string } }
+	return json.Unmarshal(value, &record) == nil && record.Cause.Topic != ""
 }
 
 // wasSentLater compares the clocks of different machines, so it is asked only if log times can't tell:

@@ -49,6 +49,9 @@ func (r *restoreRun) warnOfRange(chosen *archive.Range, result *restore.Result) 
 	for _, damage := range result.Skipped {
 		r.warnf("skipped: %s; send the API commands that it held again, above all erasures and withdrawn consents", damage)
 	}
+	if faults := r.catalog.Faults(); len(faults) > 0 && len(result.Skipped) == 0 {
+		r.warnf("'archive list' has %s in parts that this restore has not used, such as: %v", ui.Plural(len(faults), "finding"), faults[0])
+	}
 	if r.noKafka {
 		r.warnf("Kafka was not asked: what it has been told since is unknown, and if incarnation %d has run without archiving, "+
 			"this restore must be repeated with a higher --incarnation", r.request.Incarnation)
