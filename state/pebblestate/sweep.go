@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,11 +49,16 @@ func (s *Store) rewriteFiles(ctx context.Context) error {
 		return err
 	}
 	err := s.runAtBarrier(ctx, func() (err error) {
-		// Two sstables, because a single one would only be moved.
-		if err = errors.Join(s.writeSwept(done), s.writeSwept(done)); err == nil {
-			old, err = listFiles(s.opts.FS, s.opts.Dir, isDataFile)
+		// Two sstables, because a single one would only be moved. The second follows the listing: Pebble
+		// may have compacted everything by itself, and then nothing else would replace the listed result.
+		if err := s.writeSwept(done); err != nil {
+			return err
 		}
-		return err
+		old, err = listFiles(s.opts.FS, s.opts.Dir, isDataFile)
+		if err != nil {
+			return err
+		}
+		return s.writeSwept(done)
 	}, nil)
 	if err != nil {
 		return err

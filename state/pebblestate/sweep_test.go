@@ -8,8 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"anabranch.dev/state"
 )
@@ -59,6 +62,38 @@ func TestSweepOutlastsACompactionBesideAnOldView(t *testing.T) {
 		if files := holding(t, o.Dir, secret); files != nil {
 			t.Errorf("after %d runs and a sweep %s stands in %v", runs, secret, files)
 		}
+	}
+}
+
+// compactingFS compacts a store once, just before its files are listed.
+type compactingFS struct {
+	vfs.FS
+	store atomic.Pointer[Store]
+}
+
+func (f *compactingFS) List(dir string) ([]string, error) {
+	if s := f.store.Swap(nil); s != nil {
+		if err := s.db.Compact(context.Background(), []byte{0}, []byte{0xff}, false); err != nil {
+			return nil, err
+		}
+	}
+	return f.FS.List(dir)
+}
+
+// Pebble may compact by itself before the sweep does. In an idle store, no later write replaces the result.
+func TestSweepEndsAfterPebbleHasCompacted(t *testing.T) {
+	files := &compactingFS{FS: vfs.NewMem()}
+	s := start(t, Options{Dir: "state", FS: files, HotBytes: 1})
+	s.Cell(state.CellID{Key: "person"}).Set(testTables[0], "r", &item{}, 0)
+	s.Commit(1)
+	if err := s.Flush(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	files.store.Store(s.Store)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	if err := s.Sweep(ctx); err != nil {
+		t.Fatal(err)
 	}
 }
 
