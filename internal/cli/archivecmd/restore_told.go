@@ -45,6 +45,7 @@ type toldWriter struct {
 	aliases  map[string]string // of the output topics, by name
 	lines    *json.Encoder
 	orders   map[string]bool // true if an API command has caused one of its records
+	types    map[string]int
 	read     int
 	writeErr error
 }
@@ -59,7 +60,8 @@ func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error)
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
 	buffered := bufio.NewWriterSize(file, 1<<16)
-	w := &toldWriter{kafkaCheck: k, cut: cut, aliases: map[string]string{}, lines: json.NewEncoder(buffered), orders: map[string]bool{}}
+	w := &toldWriter{kafkaCheck: k, cut: cut, aliases: map[string]string{}, lines: json.NewEncoder(buffered),
+		orders: map[string]bool{}, types: map[string]int{}}
 	names := k.workspace.Node.Topics
 	for _, topic := range k.file.Plan.Topics {
 		if !topic.Input {
@@ -80,6 +82,11 @@ func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error)
 		if name := names[topic.Alias]; topic.Compacted && told.Topics[name] > 0 {
 			k.warnf("%s keeps the old cluster's last value of a key until that changes again: have its consumers look up the keys in %s",
 				name, k.request.BackupDir+toldSuffix)
+		}
+	}
+	for _, recordType := range slices.Sorted(maps.Keys(w.types)) {
+		if warning := k.toldWarnings[recordType]; warning != "" {
+			k.warnf("Kafka has been told %d %s since the restored time: %s", w.types[recordType], recordType, warning)
 		}
 	}
 	return errors.Join(buffered.Flush(), file.Sync())
@@ -125,6 +132,7 @@ func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.R
 	if line.Order != "" {
 		w.orders[line.Order] = w.orders[line.Order] || !isCausedByKafka(r.Value)
 	}
+	w.types[findHeader(r, "ce_type")]++
 	w.report.Told.Records++
 	w.report.Told.Topics[partition.Topic]++
 	w.writeErr = w.lines.Encode(line)
