@@ -27,6 +27,7 @@ type Config struct {
 // The reasons to refuse an archive. Any other error is the store's, and a retry may succeed.
 var (
 	ErrNoArchive     = errors.New("there is no archive")
+	ErrVanished      = errors.New("the archive has vanished")
 	ErrDamaged       = errors.New("the archive is damaged")
 	ErrMissing       = errors.New("a part of the archive is missing")
 	ErrWrongKey      = errors.New("the archive was written with another pseudonym key")

@@ -129,10 +129,18 @@ func TestLateOrLostHeadMakesNoGap(t *testing.T) {
 	}
 }
 
-func TestEmptiedArchiveBeginsAgain(t *testing.T) {
+func TestEmptiedArchiveBeginsAgainOnlyAfterARestart(t *testing.T) {
 	c := newCluster(t).writeStory()
 	c.loseEntries()
 	c.deleteObjects(c.listNames("")...)
+	c.commitEntries(interval)
+	wantError(t, "a step", c.stepShipper(c.shippers[0], Leader), ErrVanished)
+	wantError(t, "an erasure's upload", c.writer.PutErasures(t.Context(), []Erasure{{}}), ErrVanished)
+	if names := c.listNames(""); len(names) > 0 {
+		t.Fatalf("objects in place of the vanished archive = %v; want none", names)
+	}
+
+	c.startNode(c.writer.origin, 1)
 	c.wantSnapshotDue(false)
 	c.commitAndShip(interval)
 	c.wantSnapshotDue(true)

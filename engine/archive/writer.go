@@ -16,6 +16,7 @@ type Writer struct {
 	recipients string // sorted and joined
 
 	objects        atomic.Pointer[sealedStore] // with the owner that the root last had
+	hasClaimed     atomic.Bool                 // it has found or written the root
 	erasureUploads atomic.Uint64               // tells the shippers to count erasures again
 	diverged       atomic.Pointer[error]       // set for good once a shipper has met another history
 	brokenSnapshot atomic.Pointer[string]      // the manifest from which pruning found no way to the present
@@ -37,11 +38,15 @@ func NewWriter(c Config, origin string, timeline Timeline) (*Writer, error) {
 }
 
 // claimArchive makes sure that the archive is this cluster's, and begins it if there is none.
+// It begins no second one: the first may only be unmounted, and somebody must learn of its loss.
 func (w *Writer) claimArchive(ctx context.Context) (*sealedStore, error) {
-	known := w.objects.Load()
+	known, hadClaimed := w.objects.Load(), w.hasClaimed.Load()
 	found, err := known.readRoot(ctx)
 	if errors.Is(err, ErrMissing) {
-		return known, known.writeRoot(ctx)
+		if hadClaimed {
+			return nil, fmt.Errorf("%w: the object %s is no longer there", ErrVanished, rootName)
+		}
+		found, err = known, known.writeRoot(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -53,6 +58,7 @@ func (w *Writer) claimArchive(ctx context.Context) (*sealedStore, error) {
 			ErrOtherCluster, found.owner.Origin, w.origin)
 	}
 	w.objects.Store(found)
+	w.hasClaimed.Store(true)
 	return found, nil
 }
 

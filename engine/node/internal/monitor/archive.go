@@ -84,6 +84,8 @@ func adviseOnArchiveFault(task string, err error) string {
 	switch {
 	case isAny(archive.ErrOtherCluster, archive.ErrWrongKey, archive.ErrDiverged):
 		return "keep that archive, set archive.url to an empty folder or prefix on all nodes, and restart them one by one"
+	case isAny(archive.ErrVanished):
+		return "mount it or put it back, and it catches up by itself; if it is lost for good, restart one node to begin a new archive"
 	case isAny(archive.ErrNewerVersion):
 		return "run the newer release on this node too"
 	case isAny(archive.ErrDamaged, archive.ErrMissing):
