@@ -14,16 +14,16 @@ import (
 // Catalog is what an archive held when it was read. It is computed from names, heads and manifests, so it
 // needs no age identity, and does not see damage inside pieces and chunks.
 type Catalog struct {
-	Timelines []*History // oldest first, also those that have expired
-	Ranges    []*Range   // oldest first
+	Timelines []*Timeline // oldest first, also those that have expired
+	Ranges    []*Range    // oldest first
 
 	chunks       []string         // sorted names
 	badManifests map[string]error // by name
 }
 
-// History is what the archive has of one timeline.
-type History struct {
-	Timeline  Timeline
+// Timeline is what the archive has of one incarnation of the cluster.
+type Timeline struct {
+	ID        TimelineID
 	Snapshots []*Snapshot // oldest first; may be empty
 	Logs      []*Log      // by group
 }
@@ -36,8 +36,8 @@ func (r *Reader) ReadCatalog(ctx context.Context) (*Catalog, error) {
 		return nil, err
 	}
 	var logs []*Log
-	for _, history := range c.Timelines {
-		logs = append(logs, history.Logs...)
+	for _, timeline := range c.Timelines {
+		logs = append(logs, timeline.Logs...)
 	}
 	fillSpans := func(ctx context.Context, l *Log) (_ *Log, err error) {
 		if !l.head.IsExpired {
@@ -55,9 +55,9 @@ func (r *Reader) ReadCatalog(ctx context.Context) (*Catalog, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, history := range c.Timelines {
-		history.Snapshots = slices.DeleteFunc(history.Snapshots, func(s *Snapshot) bool { return !slices.Contains(remaining, s.Name) })
-		c.Ranges = append(c.Ranges, history.computeRanges()...)
+	for _, timeline := range c.Timelines {
+		timeline.Snapshots = slices.DeleteFunc(timeline.Snapshots, func(s *Snapshot) bool { return !slices.Contains(remaining, s.Name) })
+		c.Ranges = append(c.Ranges, timeline.computeRanges()...)
 	}
 	return c, nil
 }
@@ -78,25 +78,25 @@ func (s *sealedStore) readOutline(ctx context.Context, parallel int) (*Catalog, 
 		return nil, err
 	}
 	for _, snapshot := range snapshots {
-		history := c.ensureHistory(snapshot.Timeline, len(snapshot.Groups))
-		history.Snapshots = append(history.Snapshots, snapshot)
+		timeline := c.ensureTimeline(snapshot.Timeline, len(snapshot.Groups))
+		timeline.Snapshots = append(timeline.Snapshots, snapshot)
 	}
 	for _, id := range ids {
-		c.ensureHistory(id.timeline, id.group+1)
+		c.ensureTimeline(id.timeline, id.group+1)
 	}
-	for _, history := range c.Timelines {
-		for _, l := range history.Logs {
-			if len(history.Snapshots) == 0 && !slices.Contains(ids, l.id) {
+	for _, timeline := range c.Timelines {
+		for _, l := range timeline.Logs {
+			if len(timeline.Snapshots) == 0 && !slices.Contains(ids, l.id) {
 				continue // this group has not shipped anything yet
 			}
 			l.head, l.headFault = s.readHead(ctx, l.id)
-			if l.headFault != nil && !isUnusable(l.headFault) && !errors.Is(l.headFault, ErrMissing) {
+			if l.headFault != nil && !IsUnusable(l.headFault) && !errors.Is(l.headFault, ErrMissing) {
 				return nil, l.headFault
 			}
 		}
 	}
-	slices.SortStableFunc(c.Timelines, func(a, b *History) int {
-		return cmp.Or(cmp.Compare(a.Timeline.Incarnation, b.Timeline.Incarnation), cmp.Compare(a.findLastWrite(), b.findLastWrite()))
+	slices.SortStableFunc(c.Timelines, func(a, b *Timeline) int {
+		return cmp.Or(cmp.Compare(a.ID.Incarnation, b.ID.Incarnation), cmp.Compare(a.findLastWrite(), b.findLastWrite()))
 	})
 	return c, nil
 }
@@ -124,39 +124,44 @@ func (s *sealedStore) findLogs(ctx context.Context) ([]logID, error) {
 		after = page[0].Name
 		if id, ok := parseLogID(after); ok {
 			ids = append(ids, id)
-			after = max(after, id.pieceDir()+behindAll) // leap over its other pieces
+			after = max(after, id.pieceDir()+afterAll) // leap over its other pieces
 		}
 	}
 }
 
-// FindHistory returns a timeline's history, or nil.
-func (c *Catalog) FindHistory(t Timeline) *History {
-	for _, history := range c.Timelines {
-		if history.Timeline == t {
-			return history
+// FindTimeline returns nil if the archive has nothing of that timeline.
+func (c *Catalog) FindTimeline(id TimelineID) *Timeline {
+	for _, timeline := range c.Timelines {
+		if timeline.ID == id {
+			return timeline
 		}
 	}
 	return nil
 }
 
-func (c *Catalog) ensureHistory(t Timeline, groups int) *History {
-	history := c.FindHistory(t)
-	if history == nil {
-		history = &History{Timeline: t}
-		c.Timelines = append(c.Timelines, history)
+func (c *Catalog) ensureTimeline(id TimelineID, groups int) *Timeline {
+	timeline := c.FindTimeline(id)
+	if timeline == nil {
+		timeline = &Timeline{ID: id}
+		c.Timelines = append(c.Timelines, timeline)
 	}
-	for group := len(history.Logs); group < groups; group++ {
-		history.Logs = append(history.Logs, &Log{id: logID{t, group}})
+	for group := len(timeline.Logs); group < groups; group++ {
+		timeline.Logs = append(timeline.Logs, &Log{id: logID{id, group}})
 	}
-	return history
+	return timeline
+}
+
+// HasEntries reports whether the archive has any of the timeline's log.
+func (t *Timeline) HasEntries() bool {
+	return slices.ContainsFunc(t.Logs, func(l *Log) bool { return len(l.Spans) > 0 })
 }
 
 // findLastWrite returns the wall time of the timeline's last piece or snapshot.
-func (h *History) findLastWrite() (last state.Time) {
-	for _, l := range h.Logs {
+func (t *Timeline) findLastWrite() (last state.Time) {
+	for _, l := range t.Logs {
 		last = max(last, l.head.Written)
 	}
-	for _, s := range h.Snapshots {
+	for _, s := range t.Snapshots {
 		last = max(last, state.TimeOf(s.Taken))
 	}
 	return last
@@ -167,25 +172,25 @@ func (c *Catalog) HighestIncarnation() uint64 {
 	if len(c.Timelines) == 0 {
 		return 0
 	}
-	return c.Timelines[len(c.Timelines)-1].Timeline.Incarnation
+	return c.Timelines[len(c.Timelines)-1].ID.Incarnation
 }
 
-// Faults returns the damage that shows without reading pieces, chunks and erasures. A declared gap is none.
+// Faults returns the damage that shows without reading pieces, chunks and erasures. A declared gap is no damage.
 func (c *Catalog) Faults() []error {
 	var faults []error
 	for _, name := range slices.Sorted(maps.Keys(c.badManifests)) {
 		faults = append(faults, c.badManifests[name])
 	}
 	// No restore reads the logs of timelines before the first snapshot. An interrupted pruning may have left parts of them.
-	first := slices.IndexFunc(c.Timelines, func(h *History) bool { return len(h.Snapshots) > 0 })
-	for _, history := range c.Timelines[max(first, 0):] {
-		for _, s := range history.Snapshots {
+	first := slices.IndexFunc(c.Timelines, func(t *Timeline) bool { return len(t.Snapshots) > 0 })
+	for _, timeline := range c.Timelines[max(first, 0):] {
+		for _, s := range timeline.Snapshots {
 			faults = append(faults, s.checkChunks(c.chunks))
 		}
-		for group, l := range history.Logs {
+		for group, l := range timeline.Logs {
 			next := uint64(1)
-			if len(history.Snapshots) > 0 { // the log before the first may be pruned
-				next = history.Snapshots[0].Groups[group].Index + 1
+			if len(timeline.Snapshots) > 0 { // the log before the first may be pruned
+				next = timeline.Snapshots[0].Groups[group].Index + 1
 			}
 			for next != 0 {
 				reach := l.FindReach(next - 1)

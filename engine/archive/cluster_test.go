@@ -101,7 +101,7 @@ func (c *testCluster) startNode(origin string, incarnation uint64) {
 	config := c.config
 	config.Identities = ""
 	var err error
-	c.writer, err = NewWriter(config, origin, Timeline{incarnation, origin + "-ID"})
+	c.writer, err = NewWriter(config, origin, TimelineID{incarnation, origin + "-ID"})
 	check(c.t, err)
 	c.shippers = nil
 	for group, l := range c.logs {
@@ -255,7 +255,7 @@ func (c *testCluster) restoreRange(to state.Time) (got restored, err error) {
 		if err := errors.Join(r.CopyFile(ctx, io.Discard, part.Files[0]), r.CopyFile(ctx, &content, part.Files[2])); err != nil {
 			return got, err
 		}
-		for entry, err := range r.ReadLog(ctx, chosen.History.Logs[group], part.Index) {
+		for entry, err := range r.ReadLog(ctx, chosen.Timeline.Logs[group], part.Index) {
 			if err != nil {
 				return got, err
 			}

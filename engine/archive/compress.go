@@ -11,8 +11,8 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-// blockBytes of content become one block of Snappy, behind its length as a varint. The fastest level of zstd
-// would store 40 % less, but take three times as long on the leader.
+// blockBytes of content become one block of Snappy, after its length as a varint.
+// docs/internals/archive.md says why it is not zstd.
 const blockBytes = 64 << 10
 
 // yieldBytes take half a millisecond to compress or hash. Then decisions get the processor, for which Go would

@@ -34,12 +34,12 @@ var (
 	ErrWrongIdentity = errors.New("the archive is encrypted for another age identity")
 	ErrNewerVersion  = errors.New("the archive was written by a newer release")
 	ErrOtherCluster  = errors.New("the archive is another cluster's")
-	ErrDiverged      = errors.New("the archive holds another history of this log")
+	ErrForked        = errors.New("the archive holds another history of this log")
 	ErrNoRange       = errors.New("the archive has no range to restore")
 )
 
-// isUnusable reports whether an object was fetched, and is not what this cluster wrote.
-func isUnusable(err error) bool {
+// IsUnusable reports whether an object was fetched, and is not what this cluster wrote.
+func IsUnusable(err error) bool {
 	return errors.Is(err, ErrDamaged) || errors.Is(err, ErrWrongKey) || errors.Is(err, ErrOtherCluster)
 }
 

@@ -11,7 +11,7 @@ import (
 
 // Erasure is an outside event that repeats an erasure, with the entry that carried it out.
 type Erasure struct {
-	Timeline Timeline // a writer puts its own
+	Timeline TimelineID // ignored by [Writer.PutErasures], which uses its own
 	Group    int
 	Index    uint64
 	Event    operators.Event
@@ -20,7 +20,7 @@ type Erasure struct {
 // erasureLevel is the feature level that events are encoded in. Every build with an archive reads it.
 const erasureLevel = 7
 
-// PutErasures archives erasures for good. Neighbours of one entry share an object. It is named by its content,
+// PutErasures archives erasures for good. Those of one entry share an object. It is named by its content,
 // so every replica may upload the same erasures, any number of times.
 func (w *Writer) PutErasures(ctx context.Context, erasures []Erasure) error {
 	if len(erasures) == 0 {
@@ -69,14 +69,14 @@ func (r *Reader) ReadErasures(ctx context.Context, c *Catalog) ([]Erasure, error
 		return nil, err
 	}
 	var faults []error
-	for _, history := range c.Timelines {
-		for _, log := range history.Logs {
+	for _, timeline := range c.Timelines {
+		for _, log := range timeline.Logs {
 			faults = append(faults, log.checkErasureCount(names))
 		}
 	}
 	var all []Erasure
 	for erasures, err := range fetchAhead(ctx, r.parallel, withoutErrors(names), r.objects.readErasureObject) {
-		if err != nil && !isUnusable(err) {
+		if err != nil && !IsUnusable(err) {
 			return nil, err
 		}
 		faults = append(faults, err)
@@ -88,7 +88,7 @@ func (r *Reader) ReadErasures(ctx context.Context, c *Catalog) ([]Erasure, error
 // checkErasureCount compares the head's count with the sorted names of all erasures.
 func (l *Log) checkErasureCount(names []string) error {
 	from, _ := slices.BinarySearch(names, l.id.erasureDir())
-	to, _ := slices.BinarySearch(names, l.head.LastErasure+behindAll)
+	to, _ := slices.BinarySearch(names, l.head.LastErasure+afterAll)
 	if l.head.Erasures > 0 && to-from < l.head.Erasures {
 		return fmt.Errorf("%s: %w: only %d of %d objects with erasures are there", l.id.erasureDir(), ErrMissing, to-from, l.head.Erasures)
 	}

@@ -21,14 +21,13 @@ type Log struct {
 type Span struct {
 	First, Last uint64
 	Time        state.Time // the moment of Last
-	Bytes       int64      // as stored
 
 	// previous is where the archived log ended when First was shipped. The entries between the two are a
 	// declared gap. Those up to previous were there once.
 	previous uint64
 }
 
-// listSpans joins the pieces behind an index. Its memory does not grow with their number.
+// listSpans joins the pieces after an index. Its memory does not grow with their number.
 func (s *sealedStore) listSpans(ctx context.Context, id logID, after uint64) ([]Span, error) {
 	var spans []Span
 	for p, err := range s.listPieces(ctx, id, after) {
@@ -40,7 +39,6 @@ func (s *sealedStore) listSpans(ctx context.Context, id logID, after uint64) ([]
 		for len(spans) > 0 && joined.First <= spans[len(spans)-1].Last+1 {
 			before := spans[len(spans)-1]
 			spans = spans[:len(spans)-1]
-			joined.Bytes += before.Bytes
 			if before.First <= joined.First {
 				joined.First, joined.previous = before.First, before.previous
 			}
@@ -54,11 +52,11 @@ func (s *sealedStore) listSpans(ctx context.Context, id logID, after uint64) ([]
 type Reach struct {
 	Last    uint64
 	Time    state.Time // the moment of Last, or 0 if the archive does not tell
-	Resumes uint64     // the first index behind the break, or 0 if the log ends here
+	Resumes uint64     // the first index after the break, or 0 if the log ends here
 	Fault   error      // set unless Last is followed by a declared gap, or is the true end
 }
 
-// FindReach follows the log from behind an index.
+// FindReach follows the log from the entry after an index.
 func (l *Log) FindReach(after uint64) Reach {
 	reach := Reach{Last: after}
 	expected := l.head.Last
@@ -85,7 +83,7 @@ func (l *Log) describeMissing(first, last uint64) error {
 	return fmt.Errorf("%s: %w: no piece has entries %d to %d of group %d", l.id.pieceDir(), ErrMissing, first, last, l.id.group)
 }
 
-// ReadLog returns the entries behind an index, up to a declared gap or the end that the catalog saw. Where a piece
+// ReadLog returns the entries after an index, up to a declared gap or the end that the catalog saw. Where a piece
 // is missing or damaged, it ends with an error, but only after all entries before that. It holds at most
 // [Config.Parallel] pieces ahead of the caller.
 func (r *Reader) ReadLog(ctx context.Context, l *Log, after uint64) iter.Seq2[Entry, error] {
@@ -113,7 +111,7 @@ func (r *Reader) ReadLog(ctx context.Context, l *Log, after uint64) iter.Seq2[En
 	}
 }
 
-// ReadLogAcrossGaps is [Reader.ReadLog], but goes on behind declared gaps.
+// ReadLogAcrossGaps is [Reader.ReadLog], but goes on after declared gaps.
 func (r *Reader) ReadLogAcrossGaps(ctx context.Context, l *Log, after uint64) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		for next := after + 1; next != 0; next = l.FindReach(next - 1).Resumes {
@@ -126,7 +124,7 @@ func (r *Reader) ReadLogAcrossGaps(ctx context.Context, l *Log, after uint64) it
 	}
 }
 
-// choosePieces lists pieces that cover the entries behind after, up to last.
+// choosePieces lists pieces that cover the indexes (after, last].
 func (r *Reader) choosePieces(ctx context.Context, l *Log, after, last uint64) iter.Seq2[piece, error] {
 	return func(yield func(piece, error) bool) {
 		if after == last {

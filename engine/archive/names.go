@@ -19,22 +19,22 @@ const (
 	chunksPrefix    = "chunks/"    // HASH-TAKEN
 	erasuresPrefix  = "erasures/"  // TIMELINE/GROUP/INDEX-HASH
 
-	// behindAll sorts behind every character of a name.
-	behindAll = "~"
+	// afterAll sorts after every character of a name.
+	afterAll = "~"
 )
 
-// Timeline is one incarnation of the cluster. The id tells two restores of one backup apart.
-type Timeline struct {
+// TimelineID names a [Timeline]. Two restores of one backup have the same incarnation, but different cluster ids.
+type TimelineID struct {
 	Incarnation uint64 `json:"incarnation"`
 	ClusterID   string `json:"cluster_id"`
 }
 
-// String returns the timeline's part of names.
-func (t Timeline) String() string { return fmt.Sprintf("%06d-%s", t.Incarnation, t.ClusterID) }
+// String returns the id as it appears in the names of objects.
+func (t TimelineID) String() string { return fmt.Sprintf("%06d-%s", t.Incarnation, t.ClusterID) }
 
 // logID names one group's log in one timeline.
 type logID struct {
-	timeline Timeline
+	timeline TimelineID
 	group    int
 }
 
@@ -60,7 +60,7 @@ func parseLogID(name string) (logID, bool) {
 	}
 	incarnation, incarnationErr := strconv.ParseUint(match[1], 10, 64)
 	group, groupErr := strconv.Atoi(match[3])
-	return logID{Timeline{incarnation, match[2]}, group}, incarnationErr == nil && groupErr == nil
+	return logID{TimelineID{incarnation, match[2]}, group}, incarnationErr == nil && groupErr == nil
 }
 
 // indexPrefix begins the names of the pieces that end at an index. The slash keeps folders small.
@@ -72,7 +72,7 @@ func (id logID) pieceName(s Span) string {
 	return fmt.Sprintf("%s-%016x-%016x-%016x", id.indexPrefix(s.Last), s.First, uint64(s.Time), s.previous)
 }
 
-// parsePieceName reads the part of a name behind its log's directory.
+// parsePieceName reads the part of a name after its log's directory.
 func parsePieceName(name string) (Span, bool) {
 	var numbers [4]uint64
 	fields := strings.Split(strings.Replace(name, "/", "", 1), "-")

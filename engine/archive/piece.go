@@ -36,7 +36,7 @@ func MomentOf(e *core.Entry) state.Time {
 	return moment
 }
 
-// A piece holds two byte strings for each index that its name covers, each behind its length as a varint:
+// A piece holds two byte strings for each index that its name covers, each after its length as a varint:
 // the entry, which is empty for one of Raft's own, and the digest, which is mostly empty.
 const digestBytes = 16
 
@@ -97,17 +97,16 @@ type piece struct {
 	name string
 }
 
-// listPieces lists the pieces that end behind an index, in the order of their ends.
+// listPieces lists the pieces that end after an index, in the order of their ends.
 func (s *sealedStore) listPieces(ctx context.Context, id logID, after uint64) iter.Seq2[piece, error] {
 	dir := id.pieceDir()
 	return func(yield func(piece, error) bool) {
-		for object, err := range objectstore.Walk(ctx, s.store, dir, id.indexPrefix(after)+behindAll) {
+		for object, err := range objectstore.Walk(ctx, s.store, dir, id.indexPrefix(after)+afterAll) {
 			if err != nil {
 				yield(piece{}, err)
 				return
 			}
 			span, ok := parsePieceName(strings.TrimPrefix(object.Name, dir))
-			span.Bytes = object.Size
 			if ok && !yield(piece{span, object.Name}, nil) {
 				return
 			}

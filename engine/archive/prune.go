@@ -40,7 +40,7 @@ func (w *Writer) Prune(ctx context.Context, now time.Time, retention time.Durati
 	if err != nil {
 		return Pruned{}, err
 	}
-	own := catalog.FindHistory(w.timeline)
+	own := catalog.FindTimeline(w.timeline)
 	if own == nil || len(own.Snapshots) == 0 {
 		return Pruned{}, nil
 	}
@@ -52,11 +52,11 @@ func (w *Writer) Prune(ctx context.Context, now time.Time, retention time.Durati
 		}
 		return Pruned{}, err
 	}
-	for _, history := range catalog.Timelines {
-		if history != own && p.hasExpired(history) {
-			err = p.deleteTimeline(ctx, history)
+	for _, timeline := range catalog.Timelines {
+		if timeline != own && p.hasExpired(timeline) {
+			err = p.deleteTimeline(ctx, timeline)
 		} else {
-			err = p.trimTimeline(ctx, history)
+			err = p.trimTimeline(ctx, timeline)
 		}
 		if err != nil {
 			return p.deleted, err
@@ -94,27 +94,27 @@ type pruning struct {
 	deleted Pruned
 }
 
-// checkSnapshot looks for a snapshot's chunks, and for the pieces behind it.
-func (p *pruning) checkSnapshot(ctx context.Context, h *History, s *Snapshot) (err error) {
+// checkSnapshot looks for a snapshot's chunks, and for the pieces after it.
+func (p *pruning) checkSnapshot(ctx context.Context, t *Timeline, s *Snapshot) (err error) {
 	for group, part := range s.Groups {
-		l := h.Logs[group]
+		l := t.Logs[group]
 		l.Spans, err = p.objects.listSpans(ctx, l.id, part.Index)
 		if err != nil {
 			return err
 		}
 	}
-	return errors.Join(s.checkChunks(p.catalog.chunks), h.followSnapshot(s).Fault)
+	return errors.Join(s.checkChunks(p.catalog.chunks), t.followSnapshot(s).Fault)
 }
 
-func (p *pruning) hasExpired(h *History) bool {
-	last := h.findLastWrite()
+func (p *pruning) hasExpired(t *Timeline) bool {
+	last := t.findLastWrite()
 	return last != 0 && last < state.TimeOf(p.cutoff)
 }
 
 // trimTimeline deletes what precedes the last whole snapshot from before the cutoff.
-func (p *pruning) trimTimeline(ctx context.Context, h *History) error {
+func (p *pruning) trimTimeline(ctx context.Context, t *Timeline) error {
 	var base *Snapshot
-	for _, s := range h.Snapshots {
+	for _, s := range t.Snapshots {
 		if s.Taken.Before(p.cutoff) && s.checkChunks(p.catalog.chunks) == nil {
 			base = s
 		}
@@ -122,15 +122,15 @@ func (p *pruning) trimTimeline(ctx context.Context, h *History) error {
 	if base == nil {
 		return nil
 	}
-	if err := p.deleteManifests(ctx, h, base.Name); err != nil {
+	if err := p.deleteManifests(ctx, t, base.Name); err != nil {
 		return err
 	}
 	for group, part := range base.Groups {
 		through := part.Index
-		for _, s := range h.Snapshots { // the cuts of two leaders may cross
+		for _, s := range t.Snapshots { // the cuts of two leaders may cross
 			through = min(through, s.Groups[group].Index)
 		}
-		if err := p.deletePieces(ctx, h.Logs[group].id, through); err != nil {
+		if err := p.deletePieces(ctx, t.Logs[group].id, through); err != nil {
 			return err
 		}
 	}
@@ -138,11 +138,11 @@ func (p *pruning) trimTimeline(ctx context.Context, h *History) error {
 }
 
 // deleteTimeline leaves the heads, which keep the incarnation from being used again, and count its erasures.
-func (p *pruning) deleteTimeline(ctx context.Context, h *History) error {
-	if err := p.deleteManifests(ctx, h, snapshotsPrefix+h.Timeline.String()+"/"+behindAll); err != nil {
+func (p *pruning) deleteTimeline(ctx context.Context, t *Timeline) error {
+	if err := p.deleteManifests(ctx, t, snapshotsPrefix+t.ID.String()+"/"+afterAll); err != nil {
 		return err
 	}
-	for _, l := range h.Logs {
+	for _, l := range t.Logs {
 		if !l.head.IsExpired {
 			l.head.IsExpired = true
 			if err := p.objects.writeJSON(ctx, l.id.headName(), l.head); err != nil {
@@ -157,11 +157,11 @@ func (p *pruning) deleteTimeline(ctx context.Context, h *History) error {
 }
 
 // deleteManifests deletes a timeline's manifests before a name, also the damaged ones.
-func (p *pruning) deleteManifests(ctx context.Context, h *History, before string) error {
+func (p *pruning) deleteManifests(ctx context.Context, t *Timeline, before string) error {
 	var names []string
-	for len(h.Snapshots) > 0 && h.Snapshots[0].Name < before {
-		names = append(names, h.Snapshots[0].Name)
-		h.Snapshots = h.Snapshots[1:]
+	for len(t.Snapshots) > 0 && t.Snapshots[0].Name < before {
+		names = append(names, t.Snapshots[0].Name)
+		t.Snapshots = t.Snapshots[1:]
 	}
 	for name := range p.catalog.badManifests {
 		if path.Dir(name) == path.Dir(before) && name < before {
@@ -195,12 +195,12 @@ func (p *pruning) deletePieces(ctx context.Context, id logID, through uint64) er
 
 func (p *pruning) deleteUnusedChunks(ctx context.Context, now time.Time) error {
 	// A damaged manifest may yet be replaced by a good copy, and nobody knows which chunks it names.
-	if err := p.catalog.checkManifests("", behindAll); err != nil {
+	if err := p.catalog.checkManifests("", afterAll); err != nil {
 		return fmt.Errorf("no chunk is pruned until this manifest is deleted or expires: %w", err)
 	}
 	used := map[string]bool{}
-	for _, history := range p.catalog.Timelines {
-		for _, s := range history.Snapshots {
+	for _, timeline := range p.catalog.Timelines {
+		for _, s := range timeline.Snapshots {
 			for name := range s.allChunks {
 				used[name] = true
 			}

@@ -12,9 +12,9 @@ import (
 	"anabranch.dev/state"
 )
 
-// Range is a stretch of time to which the cluster can be restored: a snapshot, and unbroken logs behind it.
+// Range is a period to which the cluster can be restored: a snapshot, and unbroken logs after it.
 type Range struct {
-	History   *History
+	Timeline  *Timeline
 	Snapshots []*Snapshot // oldest first; each leads to the range's end
 	Last      []uint64    // by group, the last index
 
@@ -29,10 +29,10 @@ type Range struct {
 }
 
 // computeRanges puts snapshots whose logs end at the same entries into one range.
-func (h *History) computeRanges() []*Range {
+func (t *Timeline) computeRanges() []*Range {
 	var ranges []*Range
-	for _, snapshot := range h.Snapshots {
-		r := h.followSnapshot(snapshot)
+	for _, snapshot := range t.Snapshots {
+		r := t.followSnapshot(snapshot)
 		if n := len(ranges); n > 0 && ranges[n-1].isContinuedBy(r) {
 			before := ranges[n-1]
 			r.From = min(before.From, r.From)
@@ -47,11 +47,11 @@ func (h *History) computeRanges() []*Range {
 // isContinuedBy is false for a snapshot that is ahead of the archived log, as a new one is for a moment.
 func (r *Range) isContinuedBy(next *Range) bool { return slices.Equal(r.Last, next.Last) }
 
-func (h *History) followSnapshot(s *Snapshot) *Range {
-	r := &Range{History: h, Snapshots: []*Snapshot{s}, From: s.Time, Complete: math.MaxInt64}
+func (t *Timeline) followSnapshot(s *Snapshot) *Range {
+	r := &Range{Timeline: t, Snapshots: []*Snapshot{s}, From: s.Time, Complete: math.MaxInt64}
 	firstBreak := state.Time(math.MaxInt64)
 	for group, part := range s.Groups {
-		reach := h.Logs[group].FindReach(part.Index)
+		reach := t.Logs[group].FindReach(part.Index)
 		reached := max(reach.Time, s.Time)
 		r.Last = append(r.Last, reach.Last)
 		r.To = max(r.To, reached)
@@ -69,14 +69,14 @@ func (h *History) followSnapshot(s *Snapshot) *Range {
 // End is the time of a restore to the end.
 const End = state.Time(math.MaxInt64)
 
-// ChooseSnapshot returns the newest range that holds a time, and its last snapshot up to that time. A time behind
+// ChooseSnapshot returns the newest range that holds a time, and its last snapshot up to that time. A time after
 // the newest range chooses that range, unless damage ends it. Any other time is refused with [ErrNoRange].
 //
 // It never passes over a damaged snapshot in silence. Whoever deletes its manifest gets the one before.
 func (c *Catalog) ChooseSnapshot(to state.Time) (*Range, *Snapshot, error) {
 	r, err := c.findRange(to)
 	if err != nil {
-		return nil, nil, errors.Join(err, c.checkManifests("", behindAll))
+		return nil, nil, errors.Join(err, c.checkManifests("", afterAll))
 	}
 	chosen := 0
 	for i, s := range r.Snapshots {
@@ -85,7 +85,7 @@ func (c *Catalog) ChooseSnapshot(to state.Time) (*Range, *Snapshot, error) {
 		}
 	}
 	snapshot := r.Snapshots[chosen]
-	nextName := behindAll
+	nextName := afterAll
 	if chosen+1 < len(r.Snapshots) {
 		nextName = r.Snapshots[chosen+1].Name
 	}

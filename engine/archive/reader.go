@@ -39,10 +39,6 @@ func OpenReader(ctx context.Context, c Config) (*Reader, error) {
 	return &Reader{objects: objects, parallel: cmp.Or(c.Parallel, 8)}, nil
 }
 
-// Origin returns the origin of the cluster that began the archive. If it had none, later timelines may have
-// one; see [Snapshot.Origin].
-func (r *Reader) Origin() string { return r.objects.owner.Origin }
-
 // CopyFile writes the content of a snapshot's file.
 func (r *Reader) CopyFile(ctx context.Context, to io.Writer, file File) error {
 	next, stop := r.pullChunks(ctx, file.Chunks)

@@ -69,8 +69,8 @@ type Shipper struct {
 	nextRound time.Time
 	claimed   time.Time // when the root was last checked
 
-	seenLast   uint64    // the head's index at the last round
-	stillSince time.Time // since when the head has stood there, apart from the replica's index; or zero
+	seenLast     uint64    // the head's index at the last round
+	stalledSince time.Time // since when the head has stood there although the replica is elsewhere, or zero
 
 	written        head   // the last that this shipper wrote
 	erasureUploads uint64 // the writer's count at that time
@@ -109,7 +109,7 @@ func (s *Shipper) Step(ctx context.Context, now time.Time, role Role) (wait time
 // Flush ships all that the replica can add, as a leader would. It is for an orderly stop.
 func (s *Shipper) Flush(ctx context.Context, now time.Time) error {
 	for {
-		s.stillSince = time.Time{} // declaring a gap is left to the replicas that stay
+		s.stalledSince = time.Time{} // declaring a gap is left to the replicas that stay
 		result, err := s.runRound(ctx, now, Leader)
 		if result != shippedPart {
 			return err
@@ -147,20 +147,20 @@ func (s *Shipper) shipIfNeeded(ctx context.Context, now time.Time, role Role) (r
 		err = objects.writeJSON(ctx, rootName, objects.owner)
 	}
 	if err != nil {
-		s.stillSince = time.Time{} // the other replicas may have had no chance either
+		s.stalledSince = time.Time{} // the other replicas may have had no chance either
 		return shippedNothing, err
 	}
-	still := s.countStillIntervals(now, h.Last, last)
+	stalled := s.countStalledIntervals(now, h.Last, last)
 	if h.Last > last && role != Follower {
 		// A new leader is behind for a moment. One that stays behind has lost entries that were committed.
-		if still >= gapAfter {
-			return shippedNothing, fmt.Errorf("%w: it reaches entry %d, and the leader only %d; %s", ErrDiverged, h.Last, last, divergedAdvice)
+		if stalled >= gapAfter {
+			return shippedNothing, fmt.Errorf("%w: it reaches entry %d, and the leader only %d; %s", ErrForked, h.Last, last, forkedAdvice)
 		}
 		return shippedNothing, nil
 	}
 	s.progress.recordHead(h)
 	from := max(first, h.Last+1)
-	if from > last || !s.mayShip(role, h, from, still) {
+	if from > last || !s.mayShip(role, h, from, stalled) {
 		return shippedNothing, nil
 	}
 	err = s.shipPiece(ctx, now, h, from, last)
@@ -174,25 +174,25 @@ func (s *Shipper) shipIfNeeded(ctx context.Context, now time.Time, role Role) (r
 }
 
 // mayShip reports whether it is this replica's turn to ship from an index on.
-func (s *Shipper) mayShip(role Role, h head, from uint64, stillIntervals int) bool {
+func (s *Shipper) mayShip(role Role, h head, from uint64, stalledIntervals int) bool {
 	if h.hasGapBefore(from) {
-		return role == SoleLeader || role == Leader && stillIntervals >= gapAfter
+		return role == SoleLeader || role == Leader && stalledIntervals >= gapAfter
 	}
 	// A follower that has taken over goes on until another replica writes the head.
 	hasTakenOver := s.role == Follower && h.Last > 0 && h == s.written
-	return role != Follower || hasTakenOver || stillIntervals >= takeoverAfter
+	return role != Follower || hasTakenOver || stalledIntervals >= takeoverAfter
 }
 
-// countStillIntervals returns for how long the head has not moved although it is not where the replica is.
-func (s *Shipper) countStillIntervals(now time.Time, archived, applied uint64) int {
+// countStalledIntervals returns for how long the head has not moved although it is not where the replica is.
+func (s *Shipper) countStalledIntervals(now time.Time, archived, applied uint64) int {
 	if archived == applied {
-		s.stillSince = time.Time{}
+		s.stalledSince = time.Time{}
 		return 0
 	}
-	if archived != s.seenLast || s.stillSince.IsZero() || now.Before(s.stillSince) {
-		s.seenLast, s.stillSince = archived, now
+	if archived != s.seenLast || s.stalledSince.IsZero() || now.Before(s.stalledSince) {
+		s.seenLast, s.stalledSince = archived, now
 	}
-	return int(now.Sub(s.stillSince) / s.cfg.Interval)
+	return int(now.Sub(s.stalledSince) / s.cfg.Interval)
 }
 
 // findHead returns where the archived log ends, once it is known to be the log of this replica.
@@ -212,7 +212,7 @@ func (s *Shipper) findHead(ctx context.Context, now time.Time, first, last uint6
 	if err != nil {
 		return head{}, err
 	}
-	if err := s.checkHistory(h, first, last); err != nil {
+	if err := s.checkSameLog(h, first, last); err != nil {
 		return head{}, err
 	}
 	if !isLost && first <= h.Last+1 {
@@ -226,20 +226,20 @@ func (s *Shipper) findHead(ctx context.Context, now time.Time, first, last uint6
 	return h, err
 }
 
-const divergedAdvice = "if data directories were copied or set back, give the cluster a new archive"
+const forkedAdvice = "if data directories were copied or set back, give the cluster a new archive"
 
-func (s *Shipper) checkHistory(h head, first, last uint64) error {
+func (s *Shipper) checkSameLog(h head, first, last uint64) error {
 	if first <= h.CheckedIndex && h.CheckedIndex <= last && h != s.written {
 		data, err := s.cfg.Log.ReadEntry(h.CheckedIndex)
 		if err != nil {
 			return fmt.Errorf("read entry %d: %w", h.CheckedIndex, err)
 		}
 		if computeChecksum(data) != h.Checksum {
-			err := fmt.Errorf("%w: entry %d of %s differs; %s", ErrDiverged, h.CheckedIndex, s.id, divergedAdvice)
-			s.writer.diverged.Store(&err)
+			err := fmt.Errorf("%w: entry %d of %s differs; %s", ErrForked, h.CheckedIndex, s.id, forkedAdvice)
+			s.writer.forked.Store(&err)
 		}
 	}
-	return s.writer.checkNotDiverged()
+	return s.writer.checkNotForked()
 }
 
 // shipPiece writes erasures, a piece and the head, in this order.
@@ -267,7 +267,7 @@ func (s *Shipper) shipPiece(ctx context.Context, now time.Time, h head, from, la
 	if err != nil {
 		return err
 	}
-	span.Bytes, err = objects.writeData(ctx, s.id.pieceName(span), content)
+	_, err = objects.writeData(ctx, s.id.pieceName(span), content)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ type pieceBuilder struct {
 	content []byte // reused for every piece
 }
 
-// yieldEvery entries the builder lets decisions have the processor.
+// yieldEvery is the number of entries after which the builder lets decisions have the processor.
 const yieldEvery = 256
 
 // buildPiece returns the piece that follows h, and moves h to its end. The content lasts until the next call.

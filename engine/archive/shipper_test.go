@@ -179,7 +179,7 @@ func TestDataDirectoryThatWasSetBackIsRefused(t *testing.T) {
 	check(t, c.stepShipper(c.shippers[0], Leader)) // it may just be catching up
 	for range 4 {                                  // behind the archive, level with it, and ahead
 		c.commitEntries(time.Minute)
-		wantError(t, "Step", c.stepShipper(c.shippers[0], Leader), ErrDiverged)
+		wantError(t, "Step", c.stepShipper(c.shippers[0], Leader), ErrForked)
 		if _, err := c.writer.UploadSnapshot(t.Context(), c.now, c); err == nil {
 			t.Error("a snapshot of the other history was uploaded")
 		}

@@ -16,7 +16,7 @@ type Snapshot struct {
 	Uploaded int64  `json:"uploaded"` // stored bytes of the chunks that were new
 
 	ID       string     `json:"id"`
-	Timeline Timeline   `json:"timeline"`
+	Timeline TimelineID `json:"timeline"`
 	Taken    time.Time  `json:"taken"` // wall time, which schedule and retention go by
 	Time     state.Time `json:"time"`  // the earliest moment that it can be restored to
 
@@ -102,7 +102,7 @@ func (s *sealedStore) readManifests(ctx context.Context, prefix string, parallel
 		switch {
 		case err == nil:
 			snapshots = append(snapshots, snapshot)
-		case isUnusable(err):
+		case IsUnusable(err):
 			faults[snapshot.Name] = err
 		case errors.Is(err, ErrMissing): // pruned since the listing
 		default:
@@ -122,13 +122,13 @@ func (s *Snapshot) manifestName() string {
 }
 
 // readNewestManifest returns nil if the timeline has none, or if its newest is unusable.
-func (s *sealedStore) readNewestManifest(ctx context.Context, t Timeline) (*Snapshot, error) {
+func (s *sealedStore) readNewestManifest(ctx context.Context, t TimelineID) (*Snapshot, error) {
 	names, err := s.listNames(ctx, snapshotsPrefix+t.String()+"/", "", manifestPattern)
 	if len(names) == 0 {
 		return nil, err
 	}
 	snapshot, err := s.readManifest(ctx, names[len(names)-1])
-	if isUnusable(err) {
+	if IsUnusable(err) {
 		return nil, nil
 	}
 	if err != nil {

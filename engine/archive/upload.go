@@ -91,7 +91,7 @@ func (w *Writer) UploadSnapshot(ctx context.Context, now time.Time, from connect
 	return u.manifest, nil
 }
 
-func newManifest(c *connectors.Snapshot, timeline Timeline, now time.Time) *Snapshot {
+func newManifest(c *connectors.Snapshot, timeline TimelineID, now time.Time) *Snapshot {
 	s := &Snapshot{Timeline: timeline, Taken: now.UTC(), Program: c.Version, Cluster: c.Cluster, Origin: c.Origin,
 		Topology: c.Topology, FeatureLevel: c.FeatureLevel, Shards: c.Shards, Clock: c.Clock, Lateness: c.Lateness}
 	if c.Clock == string(core.ClockWall) {
@@ -117,7 +117,7 @@ type upload struct {
 }
 
 func (w *Writer) beginUpload(ctx context.Context, now time.Time, from connectors.Snapshots) (*upload, error) {
-	if err := w.checkNotDiverged(); err != nil {
+	if err := w.checkNotForked(); err != nil {
 		return nil, err
 	}
 	objects, err := w.claimArchive(ctx)
@@ -187,8 +187,8 @@ func (u *upload) uploadFile(ctx context.Context, group int, source connectors.Sn
 	return nil
 }
 
-// keepAliveEvery chunks all groups' copies are touched, since a node drops one that is unused for five
-// minutes. That many writes take four minutes if each only just meets its timeout.
+// keepAliveEvery is the number of chunks after which all groups' copies are touched, since a node drops one that
+// is unused for five minutes. That many writes take four minutes if each only just meets its timeout.
 const keepAliveEvery = 8
 
 func (u *upload) readChunk(ctx context.Context, group int, file string, offset int64, size int) ([]byte, error) {
@@ -237,7 +237,7 @@ func (u *upload) writeManifest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(u.manifest.checkChunks(stored), u.writer.checkNotDiverged()); err != nil {
+	if err := errors.Join(u.manifest.checkChunks(stored), u.writer.checkNotForked()); err != nil {
 		return err
 	}
 	return u.objects.writeJSON(ctx, u.manifest.Name, u.manifest)

@@ -11,18 +11,18 @@ import (
 
 // Writer adds one timeline to an archive. It is safe for concurrent use, also beside the writers of other nodes.
 type Writer struct {
-	timeline   Timeline
+	timeline   TimelineID
 	origin     string
 	recipients string // sorted and joined
 
 	objects        atomic.Pointer[sealedStore] // with the owner that the root last had
 	erasureUploads atomic.Uint64               // tells the shippers to count erasures again
-	diverged       atomic.Pointer[error]       // set for good once a shipper has met another history
+	forked         atomic.Pointer[error]       // set for good once a shipper has met another history
 	brokenSnapshot atomic.Pointer[string]      // the manifest from which pruning found no way to the present
 }
 
 // NewWriter does not call the store. The first write to an empty one begins the archive.
-func NewWriter(c Config, origin string, timeline Timeline) (*Writer, error) {
+func NewWriter(c Config, origin string, timeline TimelineID) (*Writer, error) {
 	objects, err := newSealedStore(c, origin)
 	if err != nil {
 		return nil, err
@@ -70,8 +70,8 @@ func (s *sealedStore) writeRoot(ctx context.Context) error {
 	return s.writeJSON(ctx, rootName, s.owner)
 }
 
-func (w *Writer) checkNotDiverged() error {
-	if err := w.diverged.Load(); err != nil {
+func (w *Writer) checkNotForked() error {
+	if err := w.forked.Load(); err != nil {
 		return *err
 	}
 	return nil

@@ -102,8 +102,8 @@ type Config struct {
 	// Disk replaces the log's disk, for tests.
 	Disk func(o *raftlog.Options)
 
-	scrubFirst      time.Duration // delay of the first scrub, for tests
-	archivePatience time.Duration // replaces the constant, for tests
+	scrubFirst     time.Duration // delay of the first scrub, for tests
+	maxArchiveWait time.Duration // replaces the constant, for tests
 }
 
 func (c Config) withDefaults() Config {
@@ -115,7 +115,7 @@ func (c Config) withDefaults() Config {
 	c.Drain = cmp.Or(c.Drain, 5*time.Second)
 	c.MaxRequests = cmp.Or(c.MaxRequests, 5000)
 	c.scrubFirst = cmp.Or(c.scrubFirst, scrubFirst)
-	c.archivePatience = cmp.Or(c.archivePatience, archivePatience)
+	c.maxArchiveWait = cmp.Or(c.maxArchiveWait, maxArchiveWait)
 	if c.Wall == nil {
 		c.Wall = time.Now
 	}

@@ -33,8 +33,8 @@ type spool struct {
 	holdsUpSweep atomic.Bool
 }
 
-// archivePatience is how long a sweep leaves an erased person's entries in the log for an archive that is behind.
-const archivePatience = 30 * time.Minute
+// maxArchiveWait is how long a sweep leaves an erased person's entries in the log for an archive that is behind.
+const maxArchiveWait = 30 * time.Minute
 
 // ErrCompacted means that an entry is no longer in this replica's log.
 var ErrCompacted = errors.New("entry has left the log")
@@ -95,14 +95,14 @@ func (s *spool) DropSpool() error {
 	return s.storage.logStore.purgeBefore(s.storage.logStore.neededFrom.Load())
 }
 
-// awaitArchived waits until the archive needs no entry before an index, or for archivePatience.
+// awaitArchived waits until the archive needs no entry before an index, or for maxArchiveWait.
 func (s *spool) awaitArchived(ctx context.Context, index uint64) error {
 	if s.cfg.Archiver == nil {
 		return nil
 	}
 	s.holdsUpSweep.Store(true)
 	defer s.holdsUpSweep.Store(false)
-	deadline := time.Now().Add(s.cfg.archivePatience)
+	deadline := time.Now().Add(s.cfg.maxArchiveWait)
 	return s.failure.pollUntil(ctx, sweepPoll, func() (bool, error) {
 		s.cfg.Archiver.UploadSoon()
 		return s.cfg.Archiver.KeepFrom() >= index || time.Now().After(deadline), nil

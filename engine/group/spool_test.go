@@ -42,7 +42,7 @@ func TestSweepWaitsForArchive(t *testing.T) {
 
 func TestSweepGivesUpOnArchive(t *testing.T) {
 	cfg := config(t, t.TempDir(), &broker{})
-	cfg.Archiver, cfg.archivePatience = &stuckArchiver{}, time.Millisecond
+	cfg.Archiver, cfg.maxArchiveWait = &stuckArchiver{}, time.Millisecond
 	r := start(t, cfg)
 	r.erase("anna")
 	if err := r.sweepFiles(t.Context()); err != nil {

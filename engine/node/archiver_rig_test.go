@@ -69,9 +69,9 @@ func (s *testStore) readCatalog(t testing.TB) (*archive.Reader, *archive.Catalog
 func (s *testStore) listCommands(t testing.TB) (ids []string) {
 	t.Helper()
 	reader, catalog := s.readCatalog(t)
-	history := catalog.Timelines[0]
-	for group, log := range history.Logs {
-		for archived, err := range reader.ReadLog(t.Context(), log, history.Snapshots[0].Groups[group].Index) {
+	timeline := catalog.Timelines[0]
+	for group, log := range timeline.Logs {
+		for archived, err := range reader.ReadLog(t.Context(), log, timeline.Snapshots[0].Groups[group].Index) {
 			var entry core.Entry
 			if err := errors.Join(err, codec.New().Decode(archived.Data, &entry)); err != nil {
 				t.Fatal(err)

@@ -13,31 +13,31 @@ import (
 
 // Source is the timeline of an archive whose snapshot is replayed.
 type Source struct {
-	Reader  *archive.Reader
-	Catalog *archive.Catalog
-	History *archive.History // one of the catalog's, with a snapshot
-	Codec   state.Codec
+	Reader   *archive.Reader
+	Catalog  *archive.Catalog
+	Timeline *archive.Timeline // one of the catalog's, with a snapshot
+	Codec    state.Codec
 }
 
 // OpenLogs returns the logs for [Replay.ApplyLogs]. They end at a declared gap.
 func (s Source) OpenLogs(ctx context.Context) []Log {
-	return s.openHistory(ctx, s.History, s.Reader.ReadLog)
+	return s.openTimeline(ctx, s.Timeline, s.Reader.ReadLog)
 }
 
 // FillContinuation sets the erasures and the later logs of a continuation whose other fields are set.
 // If erasures are damaged or missing, it sets all else before it returns that error.
 func (s Source) FillContinuation(ctx context.Context, next *Continuation) error {
-	clock := s.History.Snapshots[0].Clock
-	for _, history := range s.Catalog.Timelines[slices.Index(s.Catalog.Timelines, s.History):] {
-		if len(history.Snapshots) > 0 && history.Snapshots[0].Clock != clock && !next.StateOnly {
+	clock := s.Timeline.Snapshots[0].Clock
+	for _, timeline := range s.Catalog.Timelines[slices.Index(s.Catalog.Timelines, s.Timeline):] {
+		if len(timeline.Snapshots) > 0 && timeline.Snapshots[0].Clock != clock && !next.StateOnly {
 			return fmt.Errorf("incarnation %d ran under another clock, so its inputs cannot be applied again: restore a later time, or only the state",
-				history.Timeline.Incarnation)
+				timeline.ID.Incarnation)
 		}
-		next.Later = append(next.Later, s.openHistory(ctx, history, s.Reader.ReadLogAcrossGaps))
+		next.Later = append(next.Later, s.openTimeline(ctx, timeline, s.Reader.ReadLogAcrossGaps))
 	}
 	erasures, err := s.Reader.ReadErasures(ctx, s.Catalog)
 	for _, e := range erasures {
-		if e.Timeline != s.History.Timeline {
+		if e.Timeline != s.Timeline.ID {
 			e.Index = 0
 		}
 		next.Erasures = append(next.Erasures, Erasure{Event: e.Event, Group: e.Group, Index: e.Index})
@@ -50,8 +50,8 @@ func (s Source) FillContinuation(ctx context.Context, next *Continuation) error 
 
 type logReader func(ctx context.Context, l *archive.Log, after uint64) iter.Seq2[archive.Entry, error]
 
-func (s Source) openHistory(ctx context.Context, history *archive.History, read logReader) (logs []Log) {
-	for _, l := range history.Logs {
+func (s Source) openTimeline(ctx context.Context, timeline *archive.Timeline, read logReader) (logs []Log) {
+	for _, l := range timeline.Logs {
 		logs = append(logs, func(after uint64) iter.Seq2[Entry, error] { return s.decodeEntries(read(ctx, l, after)) })
 	}
 	return logs

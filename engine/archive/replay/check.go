@@ -12,8 +12,8 @@ import (
 
 // This file checks the result of a replay by its rows, without the rules that have led to it.
 
-// compareSum returns an [ErrDiverged] unless the digests of a group's shards add up to the archived sum.
-func (r *Replay) compareSum(g *group, archived state.Digest) error {
+// compareDigest returns an [ErrDiverged] unless the digests of a group's shards add up to the archived sum.
+func (r *Replay) compareDigest(g *group, archived state.Digest) error {
 	return g.readStore(func(view state.Reader) error {
 		var sum state.Digest
 		for s := range r.groups.countShards() {

@@ -7,7 +7,6 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
-	"anabranch.dev/state"
 )
 
 // Continuation says what follows the cut.
@@ -51,12 +50,10 @@ type Report struct {
 
 	DeadLetters int // new since the cut
 	Skipped     int // messages that halted a group
-	// Redrives counts those that found no dead letter. One that came after the cut has a new id, and waits again.
-	Redrives int
-	// Unread counts the partitions whose records the archive lacks in part. Later commands have overtaken them.
-	Unread int
-	// Until is the moment of the last entry that was redone, or 0.
-	Until state.Time
+	// FailedRedrives counts the redrives that found no dead letter. One that came after the cut has a new id, and waits again.
+	FailedRedrives int
+	// UnreadPartitions counts the partitions whose records the archive lacks in part. Later commands have overtaken them.
+	UnreadPartitions int
 }
 
 // Continue begins a new incarnation at the cut, and brings it up to what must not be lost. Afterwards the stores are a
@@ -85,7 +82,7 @@ func (r *Replay) Continue(ctx context.Context, next Continuation) (report Report
 		return Report{}, err
 	}
 	// Erasures come first, or the redo would decide anew about people who are gone, and tell Kafka.
-	if err := c.repeatErasures(ctx, listLacking(next.Erasures, later.cut), found.level); err != nil {
+	if err := c.repeatErasures(ctx, listLackingErasures(next.Erasures, later.cut), found.level); err != nil {
 		return Report{}, err
 	}
 	report.AlsoErased = c.countAlsoErased(next.Erasures)

@@ -66,7 +66,9 @@ func (r *Replay) ApplyLogs(ctx context.Context, logs []Log, bound Bound) (cut Cu
 		}
 		cut = Cut{Entries: r.entries, Digests: r.digests}
 		for id, g := range r.groups {
-			cut.Groups = append(cut.Groups, GroupCut{g.applied, g.core.LogTime(), bound.admitsEntry(cursors[id]), g.core.Halted()})
+			cut.Groups = append(cut.Groups, GroupCut{
+				Index: g.applied, LogTime: g.core.LogTime(), Waits: bound.admitsEntry(cursors[id]), Halt: g.core.Halted(),
+			})
 		}
 		return r.checkCut(cut)
 	})
@@ -110,5 +112,5 @@ func (r *Replay) applyEntry(g *group, e Entry) error {
 		return nil
 	}
 	r.digests++
-	return r.compareSum(g, *e.Digest)
+	return r.compareDigest(g, *e.Digest)
 }

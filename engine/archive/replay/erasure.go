@@ -21,9 +21,9 @@ type erasureName struct {
 
 func nameErasure(e operators.Event) erasureName { return erasureName{e.Source, e.ID, e.Time} }
 
-// listLacking returns each erasure once, oldest first, without those that an entry up to the cut has reported.
+// listLackingErasures returns each erasure once, oldest first, without those that an entry up to the cut has reported.
 // Whether the state has one of another timeline only its operator can tell; see [operators.IsRepeatedErasure].
-func listLacking(all []Erasure, cut []uint64) (lacking []operators.Event) {
+func listLackingErasures(all []Erasure, cut []uint64) (lacking []operators.Event) {
 	known := map[erasureName]bool{}
 	for _, e := range all {
 		if e.Index != 0 && e.Group < len(cut) && e.Index <= cut[e.Group] {

@@ -22,11 +22,11 @@ type Log func(after uint64) iter.Seq2[Entry, error]
 
 // cursor reads a log one entry ahead.
 type cursor struct {
-	group int
-	head  Entry
-	ended bool
-	leapt state.Time // in a merge: the wrong time that another group has just taken back, or 0
-	next  func() (Entry, error, bool)
+	group       int
+	head        Entry
+	ended       bool
+	rewoundFrom state.Time // in a merge: the wrong time that another group has just taken back, or 0
+	next        func() (Entry, error, bool)
 }
 
 // readLogs calls read with a cursor on each log. after has an index for each of them.

@@ -64,7 +64,7 @@ func findOldGroup(c *cursor, cursors []*cursor) *cursor {
 // rankHead returns the moment by which an entry is merged. One that takes lane messages follows their sending, so a
 // command follows the record that it was a reply to even if its leader's clock was behind.
 func (c *cursor) rankHead() state.Time {
-	if c.isAtLeap() {
+	if c.awaitsRewind() {
 		return 0
 	}
 	rank := c.head.Moment
@@ -76,8 +76,8 @@ func (c *cursor) rankHead() state.Time {
 	return rank
 }
 
-func (c *cursor) isAtLeap() bool {
-	return c.leapt != 0 && max(c.head.Moment-c.leapt, c.leapt-c.head.Moment) <= maxSkew
+func (c *cursor) awaitsRewind() bool {
+	return c.rewoundFrom != 0 && max(c.head.Moment-c.rewoundFrom, c.rewoundFrom-c.head.Moment) <= maxSkew
 }
 
 // noteRewind lets the other groups hurry to their own rewinds when the entry at c sets log time back.
@@ -87,9 +87,9 @@ func noteRewind(c *cursor, cursors []*cursor) {
 	switch {
 	case slices.ContainsFunc(c.head.Entry.Items, isRewind):
 		for _, other := range cursors {
-			other.leapt = c.head.Moment
+			other.rewoundFrom = c.head.Moment
 		}
-	case !c.isAtLeap():
-		c.leapt = 0
+	case !c.awaitsRewind():
+		c.rewoundFrom = 0
 	}
 }

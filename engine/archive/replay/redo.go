@@ -25,15 +25,15 @@ type redoer struct {
 
 	// A range that does not follow its partition's position is not applied. Mostly its leader then proposed it again.
 	// After a gap in the archive none follows.
-	unread    map[core.Partition]int64 // where the last such range began
-	unomitted map[core.Partition]int64 // the last offset in them that was to be left out
+	unread     map[core.Partition]int64 // where the last such range began
+	notLeftOut map[core.Partition]int64 // the last offset in them that was to be left out
 }
 
 func newRedoer(c *cluster, without []Selector) *redoer {
-	return &redoer{cluster: c, without: without, unread: map[core.Partition]int64{}, unomitted: map[core.Partition]int64{}}
+	return &redoer{cluster: c, without: without, unread: map[core.Partition]int64{}, notLeftOut: map[core.Partition]int64{}}
 }
 
-// redoEntries redoes so many of the later entries.
+// redoEntries redoes the first count of the later entries.
 func (r *redoer) redoEntries(ctx context.Context, later laterLogs, count int) error {
 	if count == 0 {
 		return nil
@@ -47,18 +47,17 @@ func (r *redoer) redoEntries(ctx context.Context, later laterLogs, count int) er
 		if err := r.redoEntry(origins, e.Entry); err != nil {
 			return false, fmt.Errorf("redo entry %d of group %d: %w", e.Index, group, err)
 		}
-		r.report.Until = max(r.report.Until, e.Moment)
 		count--
 		return count > 0, r.drainLanes(ctx)
 	})
 	if err != nil {
 		return err
 	}
-	r.report.Unread = len(r.unread)
-	if len(r.unomitted) > 0 {
-		p := slices.MinFunc(slices.Collect(maps.Keys(r.unomitted)), func(a, b core.Partition) int { return strings.Compare(a.String(), b.String()) })
+	r.report.UnreadPartitions = len(r.unread)
+	if len(r.notLeftOut) > 0 {
+		p := slices.MinFunc(slices.Collect(maps.Keys(r.notLeftOut)), func(a, b core.Partition) int { return strings.Compare(a.String(), b.String()) })
 		return fmt.Errorf("%w offset %d of topic %s, partition %d: the archive lacks records before it, so the cluster would read it again; restore to a time after that gap",
-			ErrNotLeftOut, r.unomitted[p], p.Topic, p.Partition)
+			ErrNotLeftOut, r.notLeftOut[p], p.Topic, p.Partition)
 	}
 	return nil
 }
@@ -86,7 +85,9 @@ func (r *redoer) redoEntry(origins groups, e *core.Entry) error {
 	}
 	r.flushItems()
 	for _, g := range origins { // timers fire when they did, also without input
-		if due := g.core.NextTimer(); g.core.LogTime() < r.now.time || due != 0 && due <= r.now.time {
+		due := g.core.NextTimer()
+		isTimerDue := due != 0 && due <= r.now.time
+		if isTimerDue || g.core.LogTime() < r.now.time {
 			r.applyItems(g, r.now.time)
 		}
 	}
@@ -97,7 +98,8 @@ func (r *redoer) queueItem(g *group, it core.Item) {
 	if g != r.target {
 		r.flushItems()
 	}
-	r.target, r.pending = g, append(r.pending, it)
+	r.target = g
+	r.pending = append(r.pending, it)
 }
 
 func (r *redoer) flushItems() {
@@ -109,8 +111,8 @@ func (r *redoer) flushItems() {
 	for _, reply := range out.Replies {
 		switch {
 		case reply.Code == core.CodeDeadLetterUnknown:
-			r.report.Redrives++
-		case reply.ControlReply(reply.ID): // others are refused for the reason that they were then
+			r.report.FailedRedrives++
+		case reply.ControlReply(reply.ID): // any other control that is refused was refused the first time too
 		case reply.Outcome == core.OutcomeDuplicate:
 			r.report.Duplicates++
 		case reply.Outcome == core.OutcomeRefused:
@@ -183,7 +185,7 @@ func (r *redoer) noteUnread(rg *core.Range) {
 	r.unread[rg.Partition] = rg.From
 	for i := range rg.Events {
 		if e := &rg.Events[i]; isSelected(r.without, e) {
-			r.unomitted[rg.Partition] = max(r.unomitted[rg.Partition], e.Offset)
+			r.notLeftOut[rg.Partition] = max(r.notLeftOut[rg.Partition], e.Offset)
 		}
 	}
 }
@@ -194,8 +196,8 @@ func (r *redoer) notePosition(p core.Partition) {
 	if next >= r.unread[p] {
 		delete(r.unread, p)
 	}
-	if next > r.unomitted[p] {
-		delete(r.unomitted, p)
+	if next > r.notLeftOut[p] {
+		delete(r.notLeftOut, p)
 	}
 }
 

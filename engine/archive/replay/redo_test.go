@@ -27,7 +27,7 @@ func TestCommandFollowsItsKafkaOrder(t *testing.T) {
 	s.produce("web", "order.placed", newOrder("C"))
 	restored, report := s.restore(to, replay.Continuation{})
 
-	if want := (replay.Report{Commands: 2, Duplicates: 1, Events: 1, Until: report.Until}); report != want {
+	if want := (replay.Report{Commands: 2, Duplicates: 1, Events: 1}); report != want {
 		t.Errorf("report = %+v; want %+v", report, want)
 	}
 	decided := restored.listRecords("allocation.decided")
@@ -71,7 +71,7 @@ func TestRedoBeyondAGap(t *testing.T) {
 	s.produce("batch", "stock.counted", newCount(7))
 	s.submit("desk", "order.placed", newOrder("B"))
 	restored, report := s.restore(to, replay.Continuation{})
-	if len(restored.listRecords("allocation.decided")) != 1 || restored.nextOffset() != next || report.Unread != 1 || restored.cores[1].Level() != core.Level {
+	if len(restored.listRecords("allocation.decided")) != 1 || restored.nextOffset() != next || report.UnreadPartitions != 1 || restored.cores[1].Level() != core.Level {
 		t.Errorf("%+v, next offset %d, level %d; want the command and the raise, and no record", report, restored.nextOffset(), restored.cores[1].Level())
 	}
 	if _, _, err := s.tryRestore(to, replay.Continuation{Without: []replay.Selector{{Source: "batch"}}}); !errors.Is(err, replay.ErrNotLeftOut) {

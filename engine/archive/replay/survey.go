@@ -52,7 +52,8 @@ const maxShownSources = 20
 var requestedControls = []string{core.ControlTopics, core.ControlGap, core.ControlRedrive, core.ControlRaise, core.ControlRewind}
 
 func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continuation) (*survey, error) {
-	s, count := &survey{unmatched: slices.Clone(next.Without)}, 0
+	s := &survey{unmatched: slices.Clone(next.Without)}
+	count := 0
 	err := later.visitEntries(ctx, func(_, _ int, e Entry) (bool, error) {
 		count++
 		for _, it := range e.Entry.Items {
@@ -61,7 +62,8 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 				continue
 			}
 			hasSelected := s.matchEvents(next.Without, listEvents(it))
-			if hasSelected || it.Command != nil || it.Control != nil && slices.Contains(requestedControls, it.Control.Kind) {
+			isRequested := it.Control != nil && slices.Contains(requestedControls, it.Control.Kind)
+			if hasSelected || it.Command != nil || isRequested {
 				s.entries = count
 				s.level = max(s.level, min(e.Entry.Level, c.groups[0].core.Knows()))
 			}

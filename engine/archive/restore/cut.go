@@ -10,8 +10,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// Cut is the restored state before the new incarnation begins. It tells its own output from what was decided later.
-type Cut struct {
+// CutState is the restored state before the new incarnation begins. It tells its own output from what was decided later.
+type CutState struct {
 	// Time is the latest log time of any group.
 	Time state.Time
 	// Since is the earliest log time of a record that is undelivered, or that was decided later.
@@ -38,13 +38,13 @@ type recordID struct {
 	time state.Time
 }
 
-func newCut(groups int) *Cut {
-	return &Cut{Since: math.MaxInt64, logTimes: map[state.Shard]state.Time{}, latest: make([][]recordID, groups),
+func newCutState(groups int) *CutState {
+	return &CutState{Since: math.MaxInt64, logTimes: map[state.Shard]state.Time{}, latest: make([][]recordID, groups),
 		recent: map[recordID]core.Ack{}, delivered: map[uint64]uint64{}}
 }
 
 // noteOutput keeps the records of the latest log time, because entries on both sides of the cut may have that time.
-func (c *Cut) noteOutput(group int, out *core.Output) {
+func (c *CutState) noteOutput(group int, out *core.Output) {
 	latest := c.latest[group]
 	for _, r := range out.Records {
 		if len(latest) > 0 && latest[0].time != r.Time {
@@ -56,7 +56,7 @@ func (c *Cut) noteOutput(group int, out *core.Output) {
 }
 
 // addGroup reads a group that has reached the cut. topics has Kafka's names by alias.
-func (c *Cut) addGroup(group int, g *core.Core, topics map[string]string) {
+func (c *CutState) addGroup(group int, g *core.Core, topics map[string]string) {
 	c.Time, c.Since = max(c.Time, g.LogTime()), min(c.Since, g.LogTime())
 	for _, shard := range g.Shards() {
 		// While a shard moves, two groups may have it.
@@ -82,7 +82,7 @@ func (c *Cut) addGroup(group int, g *core.Core, topics map[string]string) {
 }
 
 // MarkDelivered notes that Kafka has a record, so that the restored cluster does not send it again.
-func (c *Cut) MarkDelivered(id string, logTime state.Time) {
+func (c *CutState) MarkDelivered(id string, logTime state.Time) {
 	// A shard's records are committed in order, so this covers those that compaction has removed.
 	if ack := c.recent[recordID{id, logTime}]; ack.Through > c.delivered[ack.Shard] {
 		c.delivered[ack.Shard] = ack.Through
@@ -91,7 +91,7 @@ func (c *Cut) MarkDelivered(id string, logTime state.Time) {
 
 // HasDecided reports whether a record is the cut's own. A later incarnation may have decided others at the same
 // log times, so one that is known to have been sent after the cut counts only if it was undelivered then.
-func (c *Cut) HasDecided(id string, logTime state.Time, wasSentLater bool) bool {
+func (c *CutState) HasDecided(id string, logTime state.Time, wasSentLater bool) bool {
 	if _, isRecent := c.recent[recordID{id, logTime}]; isRecent {
 		return true
 	}
@@ -102,7 +102,7 @@ func (c *Cut) HasDecided(id string, logTime state.Time, wasSentLater bool) bool 
 	return ok && !wasSentLater && logTime < c.logTimes[shard]
 }
 
-func (c *Cut) listDelivered() (acks []core.Ack) {
+func (c *CutState) listDelivered() (acks []core.Ack) {
 	for _, shard := range slices.Sorted(maps.Keys(c.delivered)) {
 		acks = append(acks, core.Ack{Shard: shard, Through: c.delivered[shard]})
 	}

@@ -24,7 +24,7 @@ func TestCutTellsItsOwnRecords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cut, now := newCut(1), countertest.Event("", "", 0).Time
+	cut, now := newCutState(1), countertest.Event("", "", 0).Time
 	decide := func(id string, at state.Time, acked uint64) operators.Record {
 		items := []core.Item{{Ack: &core.Ack{Through: acked}}, {Command: &core.Command{Event: countertest.Event(id, id, 1)}}}
 		out := c.Apply(store.Applied()+1, &core.Entry{Level: core.FirstLevel, Time: at, Items: items})

@@ -10,11 +10,11 @@ import (
 	"anabranch.dev/state"
 )
 
-// ErrNoLastSnapshot says that the log goes on behind the newest range. Nothing tells whether the snapshot
+// ErrNoLastSnapshot says that the log goes on after the newest range. Nothing tells whether the snapshot
 // for that part was deleted, or has not been uploaded.
 var ErrNoLastSnapshot = errors.New("the last snapshot is missing, or was not uploaded")
 
-// CheckEnd refuses a time behind the newest range, if the cluster is known to have gone on. A restore to the end
+// CheckEnd refuses a time after the newest range, if the cluster is known to have gone on. A restore to the end
 // of that range would lose the commands of a gap, or bring back what an earlier restore has left out.
 func CheckEnd(c *archive.Catalog, to state.Time) error {
 	if len(c.Ranges) == 0 {
@@ -25,18 +25,13 @@ func CheckEnd(c *archive.Catalog, to state.Time) error {
 		return nil
 	}
 	end := newest.To.Wall().Format(time.RFC3339Nano)
-	for _, history := range c.Timelines[slices.Index(c.Timelines, newest.History)+1:] {
-		if HasEntries(history) {
-			return fmt.Errorf("%w: incarnation %d has only its log, and the last range ends at %s", ErrNoLastSnapshot, history.Timeline.Incarnation, end)
+	for _, timeline := range c.Timelines[slices.Index(c.Timelines, newest.Timeline)+1:] {
+		if timeline.HasEntries() {
+			return fmt.Errorf("%w: incarnation %d has only its log, and the last range ends at %s", ErrNoLastSnapshot, timeline.ID.Incarnation, end)
 		}
 	}
 	if newest.EndsInGap {
 		return fmt.Errorf("%w: the log goes on after a gap, and the last range ends at %s", ErrNoLastSnapshot, end)
 	}
 	return nil
-}
-
-// HasEntries reports whether the archive has any of a timeline's log.
-func HasEntries(history *archive.History) bool {
-	return slices.ContainsFunc(history.Logs, func(log *archive.Log) bool { return len(log.Spans) > 0 })
 }

@@ -17,9 +17,9 @@ func TestEndNeedsLastSnapshot(t *testing.T) {
 		"log after a gap":            {endsInGap: true, want: ErrNoLastSnapshot},
 		"log of a later incarnation": {laterSpans: []archive.Span{{First: 7, Last: 9}}, want: ErrNoLastSnapshot},
 	} {
-		first, later := &archive.History{}, &archive.History{Logs: []*archive.Log{{Spans: c.laterSpans}}}
-		catalog := &archive.Catalog{Timelines: []*archive.History{first, later},
-			Ranges: []*archive.Range{{History: first, To: 100, EndsInGap: c.endsInGap}}}
+		first, later := &archive.Timeline{}, &archive.Timeline{Logs: []*archive.Log{{Spans: c.laterSpans}}}
+		catalog := &archive.Catalog{Timelines: []*archive.Timeline{first, later},
+			Ranges: []*archive.Range{{Timeline: first, To: 100, EndsInGap: c.endsInGap}}}
 		if err := CheckEnd(catalog, archive.End); !errors.Is(err, c.want) {
 			t.Errorf("%s: CheckEnd = %v; want %v", name, err, c.want)
 		}

@@ -9,12 +9,6 @@ import (
 	"anabranch.dev/engine/archive/replay"
 )
 
-// IsDamage reports whether an object is missing, or is not what the cluster wrote. Trying again does not help then.
-func IsDamage(err error) bool {
-	kinds := []error{archive.ErrDamaged, archive.ErrMissing, archive.ErrWrongKey, archive.ErrOtherCluster}
-	return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
-}
-
 // SkippableError is damage that [Request.SkipDamage] would pass over.
 type SkippableError struct{ error }
 
@@ -37,9 +31,9 @@ func (r *restorer) skipDamage(err error) error {
 	return nil
 }
 
-// guardLog returns a log that ends where it meets damage that may be passed over. With resumeIn, it goes
+// skipMissingPieces returns a log that ends where it meets damage that may be passed over. With resumeIn, it goes
 // on at that log's next span.
-func (r *restorer) guardLog(log replay.Log, resumeIn *archive.Log) replay.Log {
+func (r *restorer) skipMissingPieces(log replay.Log, resumeIn *archive.Log) replay.Log {
 	var readAfter func(after uint64, yield func(replay.Entry, error) bool)
 	readAfter = func(after uint64, yield func(replay.Entry, error) bool) {
 		var fault error

@@ -22,7 +22,7 @@ type Request struct {
 	// BackupKey derives the key of a backup's MAC from its id.
 	BackupKey func(id string) []byte
 	// CheckCut is called before anything is redone. Its error ends the restore.
-	CheckCut func(ctx context.Context, cut *Cut) error
+	CheckCut func(ctx context.Context, cut *CutState) error
 
 	// As in [replay.Continuation].
 	Without   []replay.Selector
@@ -34,11 +34,11 @@ type Request struct {
 // Result says what a restore has done.
 type Result struct {
 	Manifest *backup.Manifest
-	Time     state.Time // see [Cut]
+	Time     state.Time // see [CutState]
 	Cut      replay.Cut
 	Redo     replay.Report
-	Later    []*archive.History // the cut's timeline and those after it
-	Skipped  []string           // the damage that was passed over
+	Later    []*archive.Timeline // the cut's timeline and those after it
+	Skipped  []string            // the damage that was passed over
 
 	// What the restored cluster has to deliver when it starts.
 	OutboxRecords int
@@ -58,14 +58,14 @@ type restorer struct {
 // The backup appears last, and only if all went well.
 func (w *Workspace) Restore(ctx context.Context, request Request) (*Result, error) {
 	r := &restorer{Workspace: w, Request: request}
-	history := w.Catalog.FindHistory(r.Snapshot.Timeline)
-	r.result.Later = w.Catalog.Timelines[slices.Index(w.Catalog.Timelines, history):]
-	next, err := r.planContinuation(ctx, history)
+	timeline := w.Catalog.FindTimeline(r.Snapshot.Timeline)
+	r.result.Later = w.Catalog.Timelines[slices.Index(w.Catalog.Timelines, timeline):]
+	next, err := r.planContinuation(ctx, timeline)
 	if err != nil {
 		return nil, err
 	}
 	err = w.useSnapshot(ctx, r.Snapshot, func(groups *replay.Replay, stores []group.Store) error {
-		cut, err := r.replayToCut(ctx, groups, history)
+		cut, err := r.replayToCut(ctx, groups, timeline)
 		if err != nil {
 			return err
 		}
@@ -85,28 +85,28 @@ func (w *Workspace) Restore(ctx context.Context, request Request) (*Result, erro
 }
 
 // planContinuation comes before the replay, so that a lost erasure is refused at once.
-func (r *restorer) planContinuation(ctx context.Context, history *archive.History) (replay.Continuation, error) {
+func (r *restorer) planContinuation(ctx context.Context, timeline *archive.Timeline) (replay.Continuation, error) {
 	next := replay.Continuation{Incarnation: r.Incarnation, Without: r.Without, StateOnly: r.StateOnly}
-	err := r.openSource(history).FillContinuation(ctx, &next)
+	err := r.openSource(timeline).FillContinuation(ctx, &next)
 	if err := r.skipDamage(err); err != nil {
 		return next, err
 	}
 	for i, later := range r.result.Later {
 		logs := r.reportProgress("going through later input", next.Later[i])
 		for g := range logs {
-			logs[g] = r.guardLog(logs[g], later.Logs[g])
+			logs[g] = r.skipMissingPieces(logs[g], later.Logs[g])
 		}
 		next.Later[i] = logs
 	}
 	return next, nil
 }
 
-func (r *restorer) replayToCut(ctx context.Context, groups *replay.Replay, history *archive.History) (cut *Cut, err error) {
-	logs := r.reportProgress("replaying", r.openSource(history).OpenLogs(ctx))
+func (r *restorer) replayToCut(ctx context.Context, groups *replay.Replay, timeline *archive.Timeline) (cut *CutState, err error) {
+	logs := r.reportProgress("replaying", r.openSource(timeline).OpenLogs(ctx))
 	for g := range logs {
-		logs[g] = r.guardLog(logs[g], nil)
+		logs[g] = r.skipMissingPieces(logs[g], nil)
 	}
-	cut = newCut(len(logs))
+	cut = newCutState(len(logs))
 	groups.OnApplied = cut.noteOutput
 	r.result.Cut, err = groups.ApplyLogs(ctx, logs, replay.Bound{Time: r.To})
 	if err != nil {

@@ -19,7 +19,7 @@ func (r *restorer) saveBackup(ctx context.Context) (*backup.Manifest, error) {
 	if err := os.Mkdir(local.dir, 0o700); err != nil {
 		return nil, err
 	}
-	cfg := r.fitConfig(r.Snapshot)
+	cfg := r.deriveNodeConfig(r.Snapshot)
 	for g := range r.saved.Parts {
 		r.Progress("rewriting the files of group %d", g)
 		err := group.CheckpointSaved(ctx, cfg.StoreOpener(g), r.stateDir(g), backup.GroupDir(local.dir, g), r.hasErased)

@@ -54,7 +54,7 @@ func (w *Workspace) Verify(ctx context.Context, from, to state.Time) (*Verdict, 
 		v.addFinding(err)
 	}
 	erasures, err := w.Reader.ReadErasures(ctx, w.Catalog)
-	if err := v.judgeError(err); err != nil {
+	if err := v.recordIfFinding(err); err != nil {
 		return nil, err
 	}
 	v.verdict.Erasures = len(erasures)
@@ -65,7 +65,7 @@ func (w *Workspace) Verify(ctx context.Context, from, to state.Time) (*Verdict, 
 		if first == nil && len(snapshots) > 0 {
 			first = snapshots[0]
 		}
-		if err := v.verifyRange(ctx, r.History, snapshots); err != nil {
+		if err := v.verifyRange(ctx, r.Timeline, snapshots); err != nil {
 			return nil, err
 		}
 	}
@@ -93,7 +93,7 @@ func (v *verifier) selectSnapshots(r *archive.Range) (selected []*archive.Snapsh
 }
 
 // verifyRange begins anew at each snapshot. So one finding hides no later one, and the disk holds one state at a time.
-func (v *verifier) verifyRange(ctx context.Context, history *archive.History, snapshots []*archive.Snapshot) error {
+func (v *verifier) verifyRange(ctx context.Context, timeline *archive.Timeline, snapshots []*archive.Snapshot) error {
 	for i, s := range snapshots {
 		bound := replay.Bound{Time: v.to}
 		if i+1 < len(snapshots) {
@@ -108,7 +108,7 @@ func (v *verifier) verifyRange(ctx context.Context, history *archive.History, sn
 			if err := v.checkSnapshot(ctx, s, stores, expected); err != nil {
 				return err
 			}
-			cut, err := groups.ApplyLogs(ctx, v.reportProgress("replaying", v.openSource(history).OpenLogs(ctx)), bound)
+			cut, err := groups.ApplyLogs(ctx, v.reportProgress("replaying", v.openSource(timeline).OpenLogs(ctx)), bound)
 			if err != nil {
 				return err
 			}
@@ -118,7 +118,7 @@ func (v *verifier) verifyRange(ctx context.Context, history *archive.History, sn
 			}
 			return err
 		})
-		if err := v.judgeError(err); err != nil {
+		if err := v.recordIfFinding(err); err != nil {
 			return err
 		}
 	}
@@ -179,18 +179,18 @@ func readDigests(ctx context.Context, stores []group.Store, shards int) (all [][
 	return all, nil
 }
 
-// readPiecesSince reads the logs behind a snapshot, of later timelines too. No replay reaches the entries around
+// readPiecesSince reads the logs after a snapshot, of later timelines too. No replay reaches the entries around
 // a gap or before a timeline's first snapshot, but a restore submits their commands again.
 func (v *verifier) readPiecesSince(ctx context.Context, first *archive.Snapshot) error {
 	timelines := v.Catalog.Timelines
-	for i, history := range timelines[slices.Index(timelines, v.Catalog.FindHistory(first.Timeline)):] {
-		for g, log := range history.Logs {
+	for i, timeline := range timelines[slices.Index(timelines, v.Catalog.FindTimeline(first.Timeline)):] {
+		for g, log := range timeline.Logs {
 			var after uint64
 			if i == 0 {
 				after = first.Groups[g].Index
 			}
 			for entry, err := range v.Reader.ReadLogAcrossGaps(ctx, log, after) {
-				if err := v.judgeError(err); err != nil {
+				if err := v.recordIfFinding(err); err != nil {
 					return err
 				}
 				if entry.Index%progressEntries == 0 {
@@ -202,9 +202,10 @@ func (v *verifier) readPiecesSince(ctx context.Context, first *archive.Snapshot)
 	return nil
 }
 
-// judgeError makes a finding of a fault of the archive, and returns any other error.
-func (v *verifier) judgeError(err error) error {
-	if IsDamage(err) || errors.Is(err, state.ErrDamaged) || errors.Is(err, replay.ErrDiverged) || errors.Is(err, replay.ErrInconsistent) {
+// recordIfFinding makes a finding of a fault of the archive, and returns any other error.
+func (v *verifier) recordIfFinding(err error) error {
+	isDamage := archive.IsUnusable(err) || errors.Is(err, archive.ErrMissing) || errors.Is(err, state.ErrDamaged)
+	if isDamage || errors.Is(err, replay.ErrDiverged) || errors.Is(err, replay.ErrInconsistent) {
 		v.addFinding(err)
 		return nil
 	}

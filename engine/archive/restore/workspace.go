@@ -27,15 +27,15 @@ type Workspace struct {
 	Progress func(format string, args ...any)
 }
 
-// fitConfig returns the node's configuration as it was for a snapshot.
-func (w *Workspace) fitConfig(s *archive.Snapshot) *node.Config {
+// deriveNodeConfig returns the node's configuration as it was for a snapshot.
+func (w *Workspace) deriveNodeConfig(s *archive.Snapshot) *node.Config {
 	cfg := w.Node
 	cfg.Shards, cfg.Groups, cfg.Clock, cfg.Lateness = s.Shards, len(s.Groups), s.Clock, s.Lateness
 	return new(cfg.WithDefaults())
 }
 
-func (w *Workspace) openSource(history *archive.History) replay.Source {
-	return replay.Source{Reader: w.Reader, Catalog: w.Catalog, History: history, Codec: w.Node.Codec}
+func (w *Workspace) openSource(timeline *archive.Timeline) replay.Source {
+	return replay.Source{Reader: w.Reader, Catalog: w.Catalog, Timeline: timeline, Codec: w.Node.Codec}
 }
 
 func (w *Workspace) stateDir(g int) string { return backup.GroupDir(filepath.Join(w.Dir, "state"), g) }
@@ -65,7 +65,7 @@ func (w *Workspace) useSnapshot(ctx context.Context, s *archive.Snapshot, use fu
 	if err := w.downloadSnapshot(ctx, s); err != nil {
 		return err
 	}
-	cfg := w.fitConfig(s)
+	cfg := w.deriveNodeConfig(s)
 	sharding, err := node.FindSharding(cfg, s.Origin)
 	if err != nil {
 		return err

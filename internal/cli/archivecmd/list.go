@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/engine/archive"
-	"anabranch.dev/engine/archive/restore"
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -56,7 +55,7 @@ type listedRange struct {
 func listRanges(c *archive.Catalog) *rangeList {
 	list := &rangeList{Ranges: []listedRange{}, Findings: []string{}}
 	for i, r := range c.Ranges {
-		listed := listedRange{Incarnation: r.History.Timeline.Incarnation, From: r.From.Wall(), To: r.To.Wall(),
+		listed := listedRange{Incarnation: r.Timeline.ID.Incarnation, From: r.From.Wall(), To: r.To.Wall(),
 			Complete: r.Complete.Wall(), End: nameEnd(r, c.Ranges[i+1:])}
 		for _, s := range r.Snapshots {
 			listed.Snapshots = append(listed.Snapshots, s.Time.Wall())
@@ -64,9 +63,9 @@ func listRanges(c *archive.Catalog) *rangeList {
 		}
 		list.Ranges = append(list.Ranges, listed)
 	}
-	for _, history := range c.Timelines {
-		if len(history.Snapshots) == 0 && restore.HasEntries(history) {
-			list.WithoutSnapshot = append(list.WithoutSnapshot, history.Timeline.Incarnation)
+	for _, timeline := range c.Timelines {
+		if len(timeline.Snapshots) == 0 && timeline.HasEntries() {
+			list.WithoutSnapshot = append(list.WithoutSnapshot, timeline.ID.Incarnation)
 		}
 	}
 	for _, fault := range c.Faults() {
@@ -82,7 +81,7 @@ func nameEnd(r *archive.Range, later []*archive.Range) string {
 		return "damage"
 	case r.EndsInGap:
 		return "gap"
-	case len(later) > 0 && later[0].History != r.History:
+	case len(later) > 0 && later[0].Timeline != r.Timeline:
 		return "restore"
 	}
 	return "open"

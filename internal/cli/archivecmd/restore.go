@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/internal/cli/ui"
 )
 
-// These follow the backup's name, for what lies beside it.
+// The work folder and the list of told records lie beside the backup, and have its name with these suffixes.
 const (
 	workSuffix = ".replay.partial"
 	toldSuffix = ".told.jsonl"
@@ -121,7 +121,7 @@ func (r *restoreRun) restoreArchive(cmd *cobra.Command) (err error) {
 		return err
 	}
 	r.request.Snapshot, r.request.BackupKey = snapshot, r.key.BackupKey
-	r.request.CheckCut = func(context.Context, *restore.Cut) error { return nil }
+	r.request.CheckCut = func(context.Context, *restore.CutState) error { return nil }
 	r.report.Warnings = []string{}
 
 	highest := r.catalog.HighestIncarnation()

@@ -49,7 +49,7 @@ func refuseOtherCluster(evidence string) error {
 	return fmt.Errorf("%w: %s; check archive.url and kafka.brokers, or add --no-kafka if Kafka was replaced", archive.ErrOtherCluster, evidence)
 }
 
-func (k *kafkaCheck) compareCut(ctx context.Context, cut *restore.Cut) error {
+func (k *kafkaCheck) compareCut(ctx context.Context, cut *restore.CutState) error {
 	topics, err := k.describeInputs(ctx, cut.Inputs)
 	if err != nil {
 		return explainKafkaError(err)
@@ -63,7 +63,7 @@ func (k *kafkaCheck) compareCut(ctx context.Context, cut *restore.Cut) error {
 				"and stop that cluster, which a restore does not fence", k.config.Cluster, origin, last)
 		}
 	}
-	return k.listTold(ctx, cut)
+	return k.writeToldFile(ctx, cut)
 }
 
 func (k *kafkaCheck) describeInputs(ctx context.Context, inputs []restore.Input) ([]connectors.TopicInfo, error) {

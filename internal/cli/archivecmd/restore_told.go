@@ -41,7 +41,7 @@ type toldRecord struct {
 // toldWriter writes that file.
 type toldWriter struct {
 	*kafkaCheck
-	cut      *restore.Cut
+	cut      *restore.CutState
 	aliases  map[string]string // of the output topics, by name
 	lines    *json.Encoder
 	orders   map[string]bool // true if an API command has caused one of its records
@@ -50,8 +50,8 @@ type toldWriter struct {
 	writeErr error
 }
 
-// listTold reads the output topics from the cut on.
-func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error) {
+// writeToldFile reads the output topics from the cut on, and lists the records that the restored state has not decided.
+func (k *kafkaCheck) writeToldFile(ctx context.Context, cut *restore.CutState) (err error) {
 	told := &toldReport{File: filepath.Join(k.workspace.Dir, "told"), Topics: map[string]int{}}
 	k.report.Told = told
 	file, err := os.OpenFile(told.File, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
@@ -77,19 +77,24 @@ func (k *kafkaCheck) listTold(ctx context.Context, cut *restore.Cut) (err error)
 	}
 	told.Orders = append([]string{}, slices.Sorted(maps.Keys(w.orders))...)
 	told.APIOrders = slices.DeleteFunc(slices.Clone(told.Orders), func(order string) bool { return !w.orders[order] })
+	w.warnOfRecords()
+	return errors.Join(buffered.Flush(), file.Sync())
+}
 
-	for _, topic := range k.file.Plan.Topics {
-		if name := names[topic.Alias]; topic.Compacted && told.Topics[name] > 0 {
-			k.warnf("%s keeps the old cluster's last value of a key until that changes again: have its consumers look up the keys in %s",
-				name, k.request.BackupDir+toldSuffix)
+// warnOfRecords says what the listed records mean for their consumers.
+func (w *toldWriter) warnOfRecords() {
+
+	for _, topic := range w.file.Plan.Topics {
+		if name := w.workspace.Node.Topics[topic.Alias]; topic.Compacted && w.report.Told.Topics[name] > 0 {
+			w.warnf("%s keeps the old cluster's last value of a key until that changes again: have its consumers look up the keys in %s",
+				name, w.request.BackupDir+toldSuffix)
 		}
 	}
 	for _, recordType := range slices.Sorted(maps.Keys(w.types)) {
-		if warning := k.toldWarnings[recordType]; warning != "" {
-			k.warnf("Kafka has been told %d %s since the restored time: %s", w.types[recordType], recordType, warning)
+		if warning := w.toldWarnings[recordType]; warning != "" {
+			w.warnf("Kafka has been told %d %s since the restored time: %s", w.types[recordType], recordType, warning)
 		}
 	}
-	return errors.Join(buffered.Flush(), file.Sync())
 }
 
 // readTopics passes over optional topics that it may not even see, since rights are granted only for those in use.

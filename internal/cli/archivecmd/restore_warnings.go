@@ -33,17 +33,17 @@ func (r *restoreRun) warnOfRange(chosen *archive.Range, result *restore.Result) 
 			r.warnf("group %d is restored only to %s, because its later entries depend on some that another group's log lacks up to that time", g, cut.LogTime)
 		}
 	}
-	for i, history := range result.Later {
-		for g, log := range history.Logs {
+	for i, timeline := range result.Later {
+		for g, log := range timeline.Logs {
 			var after uint64
 			if i == 0 {
 				after = result.Cut.Groups[g].Index
 			}
-			r.warnOfGaps(history.Timeline.Incarnation, g, log, after)
+			r.warnOfGaps(timeline.ID.Incarnation, g, log, after)
 		}
 		if i > 0 && !r.request.StateOnly {
 			r.warnf("this goes back to before the restore that began incarnation %d: what that left out is back, unless you have left it out again",
-				history.Timeline.Incarnation)
+				timeline.ID.Incarnation)
 		}
 	}
 	for _, damage := range result.Skipped {
@@ -84,12 +84,12 @@ func (r *restoreRun) warnOfRedo(result *restore.Result) {
 	if redo.Skipped > 0 {
 		r.warnf("skipped %s that halted a group; see the dead letters", ui.Plural(redo.Skipped, "message"))
 	}
-	if redo.Redrives > 0 {
-		r.warnf("%s could not be repeated, because later dead letters have new ids; redrive them again", ui.Plural(redo.Redrives, "redrive"))
+	if redo.FailedRedrives > 0 {
+		r.warnf("%s could not be repeated, because later dead letters have new ids; redrive them again", ui.Plural(redo.FailedRedrives, "redrive"))
 	}
-	if redo.Unread > 0 {
+	if redo.UnreadPartitions > 0 {
 		r.warnf("the archive lacks records of %s, which the cluster reads from Kafka after the API commands that once followed them",
-			ui.Plural(redo.Unread, "partition"))
+			ui.Plural(redo.UnreadPartitions, "partition"))
 	}
 	if result.OutboxBytes > largeOutboxBytes {
 		r.warnf("the restored cluster must first deliver %s, up to %s: give its nodes that much more memory, and expect new input to wait",

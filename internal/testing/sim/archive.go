@@ -60,7 +60,7 @@ func (a *archiver) config() archive.Config {
 }
 
 func (a *archiver) beginTimeline() {
-	writer, err := archive.NewWriter(a.config(), "OWN", archive.Timeline{Incarnation: a.w.incarnation, ClusterID: "sim"})
+	writer, err := archive.NewWriter(a.config(), "OWN", archive.TimelineID{Incarnation: a.w.incarnation, ClusterID: "sim"})
 	if err != nil {
 		panic(err)
 	}

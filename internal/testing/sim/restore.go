@@ -38,7 +38,7 @@ type restore struct {
 	w        *world
 	source   replay.Source
 	to       state.Time
-	span     *archive.Range
+	chosen   *archive.Range
 	snapshot *archive.Snapshot
 	past     *timeline // of that snapshot
 	stores   []*memstate.Store
@@ -80,11 +80,11 @@ func (r *restore) restoreIfReady(ctx context.Context) error {
 	if r.to == 0 {
 		return nil
 	}
-	r.span, r.snapshot, err = catalog.ChooseSnapshot(r.to)
+	r.chosen, r.snapshot, err = catalog.ChooseSnapshot(r.to)
 	if err != nil {
 		return err
 	}
-	r.source = replay.Source{Reader: reader, Catalog: catalog, History: r.span.History, Codec: r.w.codec}
+	r.source = replay.Source{Reader: reader, Catalog: catalog, Timeline: r.chosen.Timeline, Codec: r.w.codec}
 	r.past = r.a.timelines[r.snapshot.Timeline.Incarnation-1]
 	r.w.tracef("all nodes are lost, and %s is restored to %v", r.snapshot.Name, r.to)
 	r.a.restores--
@@ -113,9 +113,9 @@ func (r *restore) chooseTime(ranges []*archive.Range) state.Time {
 			return 0
 		}
 		to := ranges[0].From
-		for _, span := range ranges {
-			if span.From <= wanted {
-				to = min(wanted, span.To)
+		for _, rg := range ranges {
+			if rg.From <= wanted {
+				to = min(wanted, rg.To)
 			}
 		}
 		return to
@@ -125,8 +125,8 @@ func (r *restore) chooseTime(ranges []*archive.Range) state.Time {
 		return archive.End
 	}
 	r.w.countPath("restored to an earlier time")
-	span := ranges[r.w.rng.IntN(len(ranges))]
-	return r.w.randomTime(span.From, span.To)
+	rg := ranges[r.w.rng.IntN(len(ranges))]
+	return r.w.randomTime(rg.From, rg.To)
 }
 
 func (r *restore) stopCluster() {
@@ -134,7 +134,7 @@ func (r *restore) stopCluster() {
 	if r.past != ending {
 		w.countPath("restored to an earlier timeline")
 	}
-	if r.span.EndsInGap {
+	if r.chosen.EndsInGap {
 		w.countPath("restored to before a gap")
 	}
 	w.incarnation++
@@ -179,10 +179,11 @@ func (r *restore) replayToCut(ctx context.Context) ([]int, error) {
 	w.report.Counts["digest compared in a restore"] += int64(cut.Digests)
 	var first, got []int
 	for id, g := range cut.Groups {
-		first, got = append(first, int(r.snapshot.Groups[id].Index)), append(got, int(g.Index))
+		first = append(first, int(r.snapshot.Groups[id].Index))
+		got = append(got, int(g.Index))
 		r.countPaths(g, r.replay.Core(id))
 	}
-	if want := r.past.findLatestCut(first, r.span.Last, r.to); !slices.Equal(got, want) {
+	if want := r.past.findLatestCut(first, r.chosen.Last, r.to); !slices.Equal(got, want) {
 		return nil, fmt.Errorf("the cut is at %v, and the latest consistent one at %v", got, want)
 	}
 	return got, nil

@@ -15,11 +15,12 @@ func (r *restore) continueFromCut(ctx context.Context, cut []int) error {
 	w := r.w
 	_, stateOnly := w.workload.(RestoreChooser)
 	next := replay.Continuation{Incarnation: w.incarnation, StateOnly: stateOnly}
-	told, inherited := r.takeBackOutput(cut), map[string]bool{}
+	delivered := r.takeBackOutput(cut)
+	inherited := map[string]bool{}
 	for id := range r.stores {
 		for rec := range r.replay.Core(id).VisitPendingRecords {
 			inherited[rec.ID] = true
-			if told[rec.ID] {
+			if delivered[rec.ID] {
 				next.Delivered = append(next.Delivered, core.Ack{Shard: rec.Shard, Through: rec.Outbox})
 			}
 		}
@@ -50,29 +51,29 @@ func (r *restore) continueFromCut(ctx context.Context, cut []int) error {
 
 // takeBackOutput plays consumers who void what they were told after the cut. All checks of the output then hold as if
 // there had been one history. It returns the ids of the records that stand.
-func (r *restore) takeBackOutput(cut []int) (told map[string]bool) {
+func (r *restore) takeBackOutput(cut []int) (delivered map[string]bool) {
 	k, void := r.w.kafka, r.past.listDecidedAfter(cut)
-	k.records, k.writers, told = nil, nil, map[string]bool{}
+	k.records, k.writers, delivered = nil, nil, map[string]bool{}
 	for i, rec := range r.past.records {
 		if void[rec.ID] {
 			r.w.countPath("record told after the cut")
 			continue
 		}
-		told[rec.ID] = true
+		delivered[rec.ID] = true
 		k.records, k.writers = append(k.records, rec), append(k.writers, r.past.writers[i])
 	}
-	return told
+	return delivered
 }
 
 // markCommandsLost excuses the commands after the cut whose entries the archive lacks. All others must take effect.
 func (r *restore) markCommandsLost(cut []int) {
 	w := r.w
 	for incarnation := r.snapshot.Timeline.Incarnation; incarnation < w.incarnation; incarnation++ {
-		history := r.source.Catalog.FindHistory(archive.Timeline{Incarnation: incarnation, ClusterID: "sim"})
+		archived := r.source.Catalog.FindTimeline(archive.TimelineID{Incarnation: incarnation, ClusterID: "sim"})
 		for _, g := range r.a.timelines[incarnation-1].groups {
 			for i, rec := range g.log {
-				isInCut := history == r.source.History && i < cut[g.id]
-				if rec.entry != nil && !isInCut && !isArchived(history, g.id, uint64(i+1)) {
+				isInCut := archived == r.source.Timeline && i < cut[g.id]
+				if rec.entry != nil && !isInCut && !isArchived(archived, g.id, uint64(i+1)) {
 					r.markEntryLost(rec.entry)
 				}
 			}
@@ -80,9 +81,9 @@ func (r *restore) markCommandsLost(cut []int) {
 	}
 }
 
-func isArchived(history *archive.History, group int, index uint64) bool {
-	return history != nil && group < len(history.Logs) &&
-		slices.ContainsFunc(history.Logs[group].Spans, func(s archive.Span) bool { return s.First <= index && index <= s.Last })
+func isArchived(archived *archive.Timeline, group int, index uint64) bool {
+	return archived != nil && group < len(archived.Logs) &&
+		slices.ContainsFunc(archived.Logs[group].Spans, func(s archive.Span) bool { return s.First <= index && index <= s.Last })
 }
 
 func (r *restore) markEntryLost(e *core.Entry) {

@@ -56,7 +56,7 @@ func New(
 		a.logs = append(a.logs, &groupLog{cfg: cfg, slot: slot, pace: a.pace, faults: a.faults, journal: a.journal})
 	}
 	a.spool = &spool{limitBytes: cfg.Archive.SpoolBytes, disk: disk, pace: a.pace, logs: a.logs}
-	a.reports = &reports{cfg: cfg, peers: peers, transport: transport, pace: a.pace, describeOwn: a.describeOwn}
+	a.reports = &reports{cfg: cfg, peers: peers, transport: transport, pace: a.pace, buildOwnReport: a.buildOwnReport}
 	a.snapshots = &snapshots{cfg: cfg, disk: disk, pace: a.pace, faults: a.faults, reports: a.reports}
 	return a
 }
@@ -71,11 +71,11 @@ func (a *Archiver) ForGroup(id int) group.Archiver {
 
 // Run archives until ctx ends, and then uploads what is left. The node must be a member, and its replicas
 // should run until Run returns. A failing store is no error, but shows in [Archiver.ReadHealth].
-func (a *Archiver) Run(ctx context.Context, cuts connectors.Snapshots) error {
+func (a *Archiver) Run(ctx context.Context, cluster connectors.Snapshots) error {
 	if a.cfg.Archive == nil {
 		return nil
 	}
-	writer, err := a.newWriter(readTimeline(a.dir))
+	writer, err := a.newWriter(readTimelineID(a.dir))
 	if err != nil {
 		return fmt.Errorf("archive: %w", err)
 	}
@@ -92,7 +92,7 @@ func (a *Archiver) Run(ctx context.Context, cuts connectors.Snapshots) error {
 	repeat(interval/ticksPerInterval, a.journal.syncFile)
 	repeat(interval, func() { a.faults.recordOutcome(task{kind: TaskErasures}, a.journal.uploadWaiting(ctx, writer)) })
 	repeat(interval/2, func() { a.reports.fetchAll(ctx) })
-	repeat(interval/2, func() { a.snapshots.uploadIfDue(ctx, writer, cuts) })
+	repeat(interval/2, func() { a.snapshots.uploadIfDue(ctx, writer, cluster) })
 	repeat(interval, func() { a.snapshots.pruneIfDue(ctx, writer) })
 	for _, l := range a.logs {
 		loops.Go(func() { l.shipUntilStopped(ctx, writer) })
@@ -102,15 +102,15 @@ func (a *Archiver) Run(ctx context.Context, cuts connectors.Snapshots) error {
 	return nil
 }
 
-func (a *Archiver) newWriter(timeline archive.Timeline) (*archive.Writer, error) {
+func (a *Archiver) newWriter(timeline archive.TimelineID) (*archive.Writer, error) {
 	cfg, identity := a.cfg.Archive.Config, a.dir.Identity()
 	cfg.Store = a.store
 	return archive.NewWriter(cfg, identity.Origin(), timeline)
 }
 
-func readTimeline(dir *datadir.Directory) archive.Timeline {
+func readTimelineID(dir *datadir.Directory) archive.TimelineID {
 	identity := dir.Identity()
-	return archive.Timeline{Incarnation: identity.Incarnation, ClusterID: identity.ClusterID}
+	return archive.TimelineID{Incarnation: identity.Incarnation, ClusterID: identity.ClusterID}
 }
 
 // countingStore counts the bytes that are written.

@@ -16,23 +16,23 @@ import (
 	"anabranch.dev/operators"
 )
 
-func TestBacklogOfLongOutage(t *testing.T) {
-	var b backlog
+func TestSpoolOfLongOutage(t *testing.T) {
+	var g spoolGauge
 	began := time.Unix(0, 0)
 	const seconds = 10 * maxSamples
 	for i := uint64(1); i <= seconds; i++ { // Each second brings 8 entries of 100 bytes.
-		b.addSample(1, sample{8 * i, 800 * int64(i)})
-		b.markDue(8*i, began.Add(time.Duration(i-1)*time.Second))
+		g.addSample(1, sample{8 * i, 800 * int64(i)})
+		g.markDue(8*i, began.Add(time.Duration(i-1)*time.Second))
 	}
 	now := began.Add(seconds * time.Second)
-	if lag := b.measureLag(0, now); lag != seconds*time.Second || len(b.samples) > maxSamples {
-		t.Errorf("lag %v with %d samples; want %d s with at most %d", lag, len(b.samples), seconds, maxSamples)
+	if lag := g.measureLag(0, now); lag != seconds*time.Second || len(g.samples) > maxSamples {
+		t.Errorf("lag %v with %d samples; want %d s with at most %d", lag, len(g.samples), seconds, maxSamples)
 	}
-	if cut := b.findCut(1200); cut != 8*seconds-12 || b.measureBytes(cut) != 1200 {
-		t.Errorf("findCut(1200) = %d, followed by %d bytes; want %d", cut, b.measureBytes(cut), 8*seconds-12)
+	if cut := g.findIndexBeforeTail(1200); cut != 8*seconds-12 || g.measureBytes(cut) != 1200 {
+		t.Errorf("findIndexBeforeTail(1200) = %d, followed by %d bytes; want %d", cut, g.measureBytes(cut), 8*seconds-12)
 	}
-	b.dropArchived(8 * seconds)
-	if lag, bytes := b.measureLag(8*seconds, now), b.measureBytes(8*seconds); lag != 0 || bytes != 0 {
+	g.dropArchived(8 * seconds)
+	if lag, bytes := g.measureLag(8*seconds, now), g.measureBytes(8*seconds); lag != 0 || bytes != 0 {
 		t.Errorf("after the upload %d bytes have waited %v; want none", bytes, lag)
 	}
 }

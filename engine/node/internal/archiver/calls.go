@@ -15,7 +15,7 @@ const callArchive = "archive"
 
 // Handlers returns the calls that [Archiver] answers.
 func (a *Archiver) Handlers() rpc.Handlers {
-	serveReport := func(context.Context, *rpc.Empty) (*report, error) { return a.describeOwn(), nil }
+	serveReport := func(context.Context, *rpc.Empty) (*report, error) { return a.buildOwnReport(), nil }
 	return rpc.Handlers{callArchive: rpc.NewHandler(serveReport)}
 }
 
@@ -45,7 +45,7 @@ type groupReport struct {
 	SpoolBytes int64  `v:"spool_bytes"`
 }
 
-func (a *Archiver) describeOwn() *report {
+func (a *Archiver) buildOwnReport() *report {
 	cfg := a.cfg.Archive
 	if cfg == nil {
 		return &report{Node: a.cfg.ID}
@@ -74,7 +74,7 @@ func (l *groupLog) describeLog() (_ groupReport, hasReplica bool) {
 	archived := l.shipped.Archived
 	return groupReport{
 		Group: int64(l.slot.GroupID()), Leads: l.findRole(l.measured) != archive.Follower,
-		Archived: archived, Since: l.shipped.Since, First: l.backlog.first,
-		Lag: int64(l.backlog.measureLag(archived, time.Now())), SpoolBytes: l.backlog.measureBytes(archived),
+		Archived: archived, Since: l.shipped.Since, First: l.gauge.first,
+		Lag: int64(l.gauge.measureLag(archived, time.Now())), SpoolBytes: l.gauge.measureBytes(archived),
 	}, true
 }

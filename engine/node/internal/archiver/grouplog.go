@@ -27,8 +27,8 @@ type groupLog struct {
 
 	mu       sync.Mutex // guards what follows; never held during I/O
 	shipped  archive.ShipperStatus
-	measured *group.Group // the replica that backlog is about, or nil
-	backlog  backlog
+	measured *group.Group // the replica that gauge measures, or nil
+	gauge    spoolGauge
 	givenUp  uint64 // entries up to it do not fit into the spool; 0 while all do
 }
 
@@ -70,7 +70,8 @@ func (l *groupLog) shipUntilStopped(ctx context.Context, writer *archive.Writer)
 			pause = min(pause, l.runStep(ctx, shipper, l.findRole(source.group)))
 		}
 	}
-	if source.group = l.findRunningReplica(); source.group != nil {
+	source.group = l.findRunningReplica()
+	if source.group != nil {
 		l.flushLog(ctx, shipper)
 	}
 }
@@ -98,7 +99,7 @@ func (l *groupLog) findRole(g *group.Group) archive.Role {
 func (l *groupLog) hasWork() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.pace.wasBusyWithin(shipFor) || l.shipped.Err != nil || l.shipped.Archived < l.backlog.due
+	return l.pace.wasBusyWithin(shipFor) || l.shipped.Err != nil || l.shipped.Archived < l.gauge.due
 }
 
 // runStep returns how long the shipper has nothing to do.

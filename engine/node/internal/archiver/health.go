@@ -38,7 +38,7 @@ func (a *Archiver) ReadHealth() *Health {
 		return nil
 	}
 	h := &Health{ArchiveStatus: connectors.ArchiveStatus{URL: cfg.URL, Encrypted: len(cfg.Recipients) > 0, Retention: cfg.Retention}}
-	all, own := a.reports.listAll(), a.describeOwn()
+	all, own := a.reports.listAll(), a.buildOwnReport()
 	a.fillProgress(h, all)
 	a.fillOwnShare(h, own)
 	for _, other := range all {
@@ -66,8 +66,8 @@ func (a *Archiver) fillProgress(h *Health, all []*report) {
 	h.Restorable = isContinued(known.newest, groups)
 	h.LacksSnapshot = !h.Restorable && a.pace.hasLasted(known.lackingSince, lateAfter)
 	h.IsUploading = isAnyUploading(all)
-	if a.pace.hasLasted(known.strangerSince, failingAfter) {
-		h.OtherStore = fmt.Sprintf("node %s has in %s", known.stranger.Node, known.stranger.URL)
+	if a.pace.hasLasted(known.otherStoreSince, failingAfter) {
+		h.OtherStore = fmt.Sprintf("node %s has in %s", known.otherStore.Node, known.otherStore.URL)
 	}
 }
 

@@ -32,7 +32,7 @@ type journal struct {
 	cfg       *config.Config
 	dir       *datadir.Directory
 	path      string
-	newWriter func(archive.Timeline) (*archive.Writer, error)
+	newWriter func(archive.TimelineID) (*archive.Writer, error)
 
 	uploadTurn chan struct{} // has a token during an upload
 	isLoaded   bool          // guarded by uploadTurn
@@ -44,11 +44,11 @@ type journal struct {
 
 // journalEntry holds the erasures of one log entry. Its JSON is a stored format.
 type journalEntry struct {
-	Version  int              `json:"version"`
-	Timeline archive.Timeline `json:"timeline"`
-	Group    int              `json:"group"`
-	Index    uint64           `json:"index"`
-	Events   [][]byte         `json:"events"`
+	Version  int                `json:"version"`
+	Timeline archive.TimelineID `json:"timeline"`
+	Group    int                `json:"group"`
+	Index    uint64             `json:"index"`
+	Events   [][]byte           `json:"events"`
 }
 
 // journalVersion is in each line, since builds may take turns at one file.
@@ -57,13 +57,13 @@ const journalVersion = 1
 // parallelUploads keep a burst of erasures from holding up the log, which must follow them.
 const parallelUploads = 16
 
-func newJournal(cfg *config.Config, dir *datadir.Directory, newWriter func(archive.Timeline) (*archive.Writer, error)) *journal {
+func newJournal(cfg *config.Config, dir *datadir.Directory, newWriter func(archive.TimelineID) (*archive.Writer, error)) *journal {
 	return &journal{cfg: cfg, dir: dir, path: filepath.Clean(cfg.Dir) + ".erasures", newWriter: newWriter, uploadTurn: make(chan struct{}, 1)}
 }
 
 // appendEntry runs on the apply goroutine, so it leaves the sync to another.
 func (j *journal) appendEntry(group int, out *core.Output) {
-	entry := journalEntry{Version: journalVersion, Timeline: readTimeline(j.dir), Group: group, Index: out.Index}
+	entry := journalEntry{Version: journalVersion, Timeline: readTimelineID(j.dir), Group: group, Index: out.Index}
 	for i := range out.Erasures {
 		event, err := j.cfg.Codec.Append(nil, core.Level, &out.Erasures[i])
 		if err != nil {
@@ -98,7 +98,8 @@ func (j *journal) appendLineLocked(entry journalEntry) error {
 func formatChecksum(text []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(text)) }
 
 func (j *journal) syncFile() {
-	if wasUnsynced := j.isUnsynced.Swap(false); !wasUnsynced {
+	wasUnsynced := j.isUnsynced.Swap(false)
+	if !wasUnsynced {
 		return
 	}
 	file, err := os.OpenFile(j.path, os.O_WRONLY, 0)
@@ -181,8 +182,9 @@ func (j *journal) uploadEntry(ctx context.Context, writer *archive.Writer, entry
 		}
 	}
 	// An index from before a recovery means nothing in the present timeline.
-	if entry.Timeline != readTimeline(j.dir) {
-		if writer, err = j.newWriter(entry.Timeline); err != nil {
+	if entry.Timeline != readTimelineID(j.dir) {
+		writer, err = j.newWriter(entry.Timeline)
+		if err != nil {
 			return err
 		}
 	}

@@ -10,15 +10,15 @@ import (
 
 const ticksPerInterval = 8
 
-// Waits, in intervals of two seconds.
+// Waits, in multiples of the configured interval.
 const (
-	dueFor       = 2    // after the cluster was busy, entries count as waiting for the archive
-	shipFor      = 5    // after it was busy, logs are uploaded; longer than dueFor, since nodes learn of it at different times
+	dueFor       = 2    // how long after the cluster was busy new entries count as waiting for the archive
+	shipFor      = 5    // how long after that logs are uploaded; above dueFor, since nodes learn of it at different times
 	idleEvery    = 30   // between the uploads and checks of an idle cluster
-	failingAfter = 5    // a fault is reported
-	lateAfter    = 15   // a lag, or the lack of a snapshot, is reported
-	retryAtMost  = 150  // between attempts at a snapshot or at pruning
-	pruneEvery   = 1800 // an hour
+	failingAfter = 5    // until a fault is reported
+	lateAfter    = 15   // until a lag, or the lack of a snapshot, is reported
+	maxBackoff   = 150  // between attempts at a snapshot or at pruning
+	pruneEvery   = 1800 // between prunings
 )
 
 // pace knows when the cluster was last busy. An idle one still writes an entry every few seconds, and stores
@@ -29,39 +29,39 @@ const (
 type pace struct {
 	interval time.Duration
 
-	mu       sync.Mutex // guards what follows
-	here     time.Time
-	anywhere time.Time
+	mu            sync.Mutex // guards what follows
+	nodeBusyAt    time.Time
+	clusterBusyAt time.Time
 }
 
 func (p *pace) markBusy() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.here, p.anywhere = time.Now(), time.Now()
+	p.nodeBusyAt, p.clusterBusyAt = time.Now(), time.Now()
 }
 
 // markPeerBusy leaves the node's own time alone, or two nodes would keep each other busy.
 func (p *pace) markPeerBusy(ago time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if ago < time.Since(p.anywhere) {
-		p.anywhere = time.Now().Add(-ago)
+	if ago < time.Since(p.clusterBusyAt) {
+		p.clusterBusyAt = time.Now().Add(-ago)
 	}
 }
 
 func (p *pace) measureOwnIdleness() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return time.Since(p.here)
+	return time.Since(p.nodeBusyAt)
 }
 
 func (p *pace) wasBusyWithin(intervals time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return time.Since(p.anywhere) < intervals*p.interval
+	return time.Since(p.clusterBusyAt) < intervals*p.interval
 }
 
-// hasLasted reports whether something has begun, and that so many intervals ago.
+// hasLasted reports whether something began at least so many intervals ago. A zero time means that it has not.
 func (p *pace) hasLasted(since time.Time, intervals time.Duration) bool {
 	return !since.IsZero() && time.Since(since) >= intervals*p.interval
 }

@@ -14,11 +14,11 @@ import (
 
 // reports keeps what the other members last said.
 type reports struct {
-	cfg         *config.Config
-	peers       *roster.Peers
-	transport   *rpc.Transport
-	pace        *pace
-	describeOwn func() *report
+	cfg            *config.Config
+	peers          *roster.Peers
+	transport      *rpc.Transport
+	pace           *pace
+	buildOwnReport func() *report
 
 	mu     sync.Mutex // guards others
 	others []*report  // of those that answered
@@ -57,7 +57,7 @@ func (r *reports) fetchReport(ctx context.Context, node string) *report {
 
 // listAll returns the reports with this node's own, sorted by node.
 func (r *reports) listAll() []*report {
-	all := []*report{r.describeOwn()}
+	all := []*report{r.buildOwnReport()}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all = append(all, r.others...)

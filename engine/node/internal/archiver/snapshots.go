@@ -40,8 +40,8 @@ type snapshotState struct {
 	lackingSince time.Time // since when none leads to the archive's end, or zero
 
 	// A node whose newest snapshot is not in this node's store must have another store.
-	stranger      *report
-	strangerSince time.Time
+	otherStore      *report
+	otherStoreSince time.Time
 }
 
 func (s *snapshots) loadState() snapshotState {
@@ -56,7 +56,7 @@ func (s *snapshots) updateState(change func(known *snapshotState)) {
 	change(&s.state)
 }
 
-func (s *snapshots) uploadIfDue(ctx context.Context, writer *archive.Writer, cuts connectors.Snapshots) {
+func (s *snapshots) uploadIfDue(ctx context.Context, writer *archive.Writer, cluster connectors.Snapshots) {
 	all := s.reports.listAll()
 	mayUpload := s.mayUpload(all)
 	if !s.needsCheck(all, mayUpload) {
@@ -69,7 +69,7 @@ func (s *snapshots) uploadIfDue(ctx context.Context, writer *archive.Writer, cut
 	case !s.isDue:
 		s.faults.recordOutcome(task{kind: TaskSnapshot}, nil)
 	case mayUpload:
-		s.faults.recordOutcome(task{kind: TaskSnapshot}, s.uploadSnapshot(ctx, writer, cuts))
+		s.faults.recordOutcome(task{kind: TaskSnapshot}, s.uploadSnapshot(ctx, writer, cluster))
 	}
 }
 
@@ -101,13 +101,13 @@ func (s *snapshots) checkStore(ctx context.Context, writer *archive.Writer, all 
 		return err
 	}
 	s.checked, s.isDue = time.Now(), isDue
-	stranger := slices.IndexFunc(all, func(r *report) bool { return r.Node != s.cfg.ID && !r.IsFailing && r.Snapshot > readTaken(newest) })
+	otherStore := slices.IndexFunc(all, func(r *report) bool { return r.Node != s.cfg.ID && !r.IsFailing && r.Snapshot > readTaken(newest) })
 	s.updateState(func(known *snapshotState) {
 		known.newest = newest
 		known.lackingSince = trackSince(known.lackingSince, !isContinued(newest, mergeGroups(all)))
-		known.strangerSince = trackSince(known.strangerSince, stranger >= 0)
-		if stranger >= 0 {
-			known.stranger = all[stranger]
+		known.otherStoreSince = trackSince(known.otherStoreSince, otherStore >= 0)
+		if otherStore >= 0 {
+			known.otherStore = all[otherStore]
 		}
 	})
 	return nil
@@ -121,14 +121,14 @@ func trackSince(since time.Time, holds bool) time.Time {
 	return cmp.Or(since, time.Now())
 }
 
-func (s *snapshots) uploadSnapshot(ctx context.Context, writer *archive.Writer, cuts connectors.Snapshots) error {
+func (s *snapshots) uploadSnapshot(ctx context.Context, writer *archive.Writer, cluster connectors.Snapshots) error {
 	s.updateState(func(known *snapshotState) { known.isUploading = true })
 	defer s.updateState(func(known *snapshotState) { known.isUploading = false })
 	began := time.Now()
-	uploaded, err := writer.UploadSnapshot(ctx, s.cfg.WallClock(), cuts)
+	uploaded, err := writer.UploadSnapshot(ctx, s.cfg.WallClock(), cluster)
 	if err != nil {
 		s.failedAt = time.Now()
-		s.backoff = min(max(2*s.backoff, s.pace.interval), retryAtMost*s.pace.interval)
+		s.backoff = min(max(2*s.backoff, s.pace.interval), maxBackoff*s.pace.interval)
 		return err
 	}
 	s.isDue, s.backoff = false, 0
@@ -153,14 +153,14 @@ func (s *snapshots) pruneIfDue(ctx context.Context, writer *archive.Writer) {
 	s.faults.recordOutcome(task{kind: TaskPrune}, err)
 	s.nextPrune = time.Now().Add(pruneEvery * s.pace.interval)
 	if err != nil {
-		s.nextPrune = time.Now().Add(retryAtMost * s.pace.interval)
+		s.nextPrune = time.Now().Add(maxBackoff * s.pace.interval)
 	}
 	if pruned != (archive.Pruned{}) {
 		s.cfg.Log.Info("archive is pruned", "snapshots", pruned.Snapshots, "pieces", pruned.Pieces, "chunks", pruned.Chunks)
 	}
 }
 
-// isContinued reports whether there is a snapshot, and no archived log has a gap behind it.
+// isContinued reports whether there is a snapshot, and no archived log has a gap after it.
 func isContinued(newest *archive.Snapshot, groups []groupReport) bool {
 	return newest != nil && !slices.ContainsFunc(groups, func(g groupReport) bool {
 		return int(g.Group) >= len(newest.Groups) || g.Since > newest.Groups[g.Group].Index+1

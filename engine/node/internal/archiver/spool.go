@@ -17,15 +17,16 @@ type spool struct {
 }
 
 // measureAndLimit gives up the oldest entries if there are too many. Each group loses the same share, so that all
-// keep about the same stretch of time.
+// keep about the same period.
 func (s *spool) measureAndLimit() {
 	var total int64
-	var replicas int // with a backlog
+	var replicas int // whose log waits
 	for _, l := range s.logs {
-		if wasEventful := l.wasEventful.Swap(false); wasEventful {
+		wasEventful := l.wasEventful.Swap(false)
+		if wasEventful {
 			s.pace.markBusy()
 		}
-		bytes := l.measureBacklog()
+		bytes := l.measureSpool()
 		if bytes > 0 {
 			total += bytes
 			replicas++
@@ -56,13 +57,13 @@ func computeRoom(limitBytes, usedBytes int64, replicas int, disk diskspace.Usage
 	return min(limitBytes, max(0, usedBytes+spare))
 }
 
-// measureBacklog samples the replica's log, and returns how many bytes of it wait.
-func (l *groupLog) measureBacklog() int64 {
+// measureSpool samples the replica's log, and returns how many bytes of it wait.
+func (l *groupLog) measureSpool() int64 {
 	g := l.slot.Group()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if g != l.measured {
-		l.measured, l.backlog = g, backlog{}
+		l.measured, l.gauge = g, spoolGauge{}
 	}
 	if g == nil {
 		return 0
@@ -72,16 +73,16 @@ func (l *groupLog) measureBacklog() int64 {
 		return 0 // The replica is being closed.
 	}
 	last, bytes := g.MeasureLog()
-	l.backlog.addSample(first, sample{last, bytes})
+	l.gauge.addSample(first, sample{last, bytes})
 	// Nobody knows what the entries from before the start were about, so they count as eventful.
-	if l.backlog.due == 0 && applied > 0 || g.IsReplaying() {
+	if l.gauge.due == 0 && applied > 0 || g.IsReplaying() {
 		l.pace.markBusy()
 	}
 	if l.pace.wasBusyWithin(dueFor) {
-		l.backlog.markDue(applied, time.Now())
+		l.gauge.markDue(applied, time.Now())
 	}
-	l.backlog.dropArchived(l.shipped.Archived)
-	return l.backlog.measureBytes(l.shipped.Archived)
+	l.gauge.dropArchived(l.shipped.Archived)
+	return l.gauge.measureBytes(l.shipped.Archived)
 }
 
 func (l *groupLog) keepShare(share float64) {
@@ -89,7 +90,7 @@ func (l *groupLog) keepShare(share float64) {
 	defer l.mu.Unlock()
 	l.givenUp = 0
 	if share < 1 {
-		waiting := l.backlog.measureBytes(l.shipped.Archived)
-		l.givenUp = l.backlog.findCut(int64(share * float64(waiting)))
+		waiting := l.gauge.measureBytes(l.shipped.Archived)
+		l.givenUp = l.gauge.findIndexBeforeTail(int64(share * float64(waiting)))
 	}
 }

@@ -82,7 +82,7 @@ func adviseOnArchiveFault(task string, err error) string {
 		return slices.ContainsFunc(codes, func(code string) bool { return strings.Contains(err.Error(), code) })
 	}
 	switch {
-	case isAny(archive.ErrOtherCluster, archive.ErrWrongKey, archive.ErrDiverged):
+	case isAny(archive.ErrOtherCluster, archive.ErrWrongKey, archive.ErrForked):
 		return "keep that archive, set archive.url to an empty folder or prefix on all nodes, and restart them one by one"
 	case isAny(archive.ErrNewerVersion):
 		return "run the newer release on this node too"
