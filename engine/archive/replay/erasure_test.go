@@ -191,6 +191,26 @@ func TestErasureAfterARaise(t *testing.T) {
 	s.control(core.Control{Kind: core.ControlRaise, Level: core.Level})
 	s.produce("app", "identity.linked", &event.IdentityLinked{Identifiers: []event.Identifier{phone}}) // A link needs two.
 	s.erase(card)
+	s.wantNoKeyInDeadLetters(to)
+}
+
+// The redo ends with the raise, whose own entry still has the old level.
+func TestErasureFromKafkaAfterARaise(t *testing.T) {
+	s := newShop(t, core.ClockWall, feature.ErasedBuyers-1)
+	s.link(card, phone)
+	to := s.now
+	s.produce("app", "identity.linked", &event.IdentityLinked{Identifiers: []event.Identifier{phone}}) // A link needs two.
+	s.pass(state.Second)
+	s.control(core.Control{Kind: core.ControlRaise, Level: core.Level})
+	s.produce("app", "subject.erased", &event.SubjectErased{Identifiers: []event.Identifier{card}})
+	s.pass(state.Second)
+	s.wantNoKeyInDeadLetters(to)
+}
+
+// wantNoKeyInDeadLetters restores a time whose redo makes a dead letter of the erased phone.
+func (s *shop) wantNoKeyInDeadLetters(to state.Time) {
+	t := s.t
+	t.Helper()
 	restored, report := s.restore(to, replay.Continuation{})
 	if rows := restored.findRows("-of-ann"); len(rows) > 0 || report.DeadLetters == 0 {
 		t.Errorf("%+v leaves %q; want a dead letter, and no rows", report, rows)

@@ -65,7 +65,7 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 			isRequested := it.Control != nil && slices.Contains(requestedControls, it.Control.Kind)
 			if hasSelected || it.Command != nil || isRequested {
 				s.entries = count
-				s.level = max(s.level, min(e.Entry.Level, c.groups[0].core.Knows()))
+				s.level = max(s.level, min(findLevelAfter(e.Entry, it), c.groups[0].core.Knows()))
 			}
 		}
 		return true, nil
@@ -75,6 +75,14 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 		err = fmt.Errorf("%w %s: the archive has no such event after the restored time; its sources since then include %q", ErrNotLeftOut, s.unmatched[0], s.sources)
 	}
 	return s, err
+}
+
+// findLevelAfter returns the feature level in force after an item. The entry of a raise has the old one.
+func findLevelAfter(e *core.Entry, it core.Item) uint64 {
+	if it.Control != nil && it.Control.Kind == core.ControlRaise {
+		return max(e.Level, it.Control.Level)
+	}
+	return e.Level
 }
 
 func listEvents(it core.Item) []operators.Event {
