@@ -19,7 +19,7 @@ func (e SkippableError) Unwrap() error { return e.error }
 // because the catalog takes it for whole, and so does not know where the log goes on.
 func (r *restorer) skipDamage(err error) error {
 	switch {
-	case !errors.Is(err, archive.ErrMissing):
+	case !errors.Is(err, archive.ErrMissing), archive.IsUnusable(err): // One error may name several objects.
 		return err
 	case !r.SkipDamage:
 		return SkippableError{err}
