@@ -13,7 +13,7 @@ const ticksPerInterval = 8
 // Waits, in multiples of the configured interval.
 const (
 	dueFor       = 2    // how long after the cluster was busy new entries count as waiting for the archive
-	shipFor      = 5    // how long after that logs are uploaded; above dueFor, since nodes learn of it at different times
+	shipFor      = 5    // how long after it was busy logs are uploaded; above dueFor, since nodes learn of it at different times
 	idleEvery    = 30   // between the uploads and checks of an idle cluster
 	failingAfter = 5    // until a fault is reported
 	lateAfter    = 15   // until a lag, or the lack of a snapshot, is reported
