@@ -52,7 +52,8 @@ const maxShownSources = 20
 var requestedControls = []string{core.ControlTopics, core.ControlGap, core.ControlRedrive, core.ControlRaise, core.ControlRewind}
 
 func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continuation) (*survey, error) {
-	s, count := &survey{unmatched: slices.Clone(next.Without)}, 0
+	s := &survey{unmatched: slices.Clone(next.Without)}
+	count := 0
 	err := later.visitEntries(ctx, func(_, _ int, e Entry) (bool, error) {
 		count++
 		for _, it := range e.Entry.Items {
@@ -61,9 +62,10 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 				continue
 			}
 			hasSelected := s.matchEvents(next.Without, listEvents(it))
-			if hasSelected || it.Command != nil || it.Control != nil && slices.Contains(requestedControls, it.Control.Kind) {
+			isRequested := it.Control != nil && slices.Contains(requestedControls, it.Control.Kind)
+			if hasSelected || it.Command != nil || isRequested {
 				s.entries = count
-				s.level = max(s.level, min(e.Entry.Level, c.groups[0].core.Knows()))
+				s.level = max(s.level, min(findLevelAfter(e.Entry, it), c.groups[0].core.Knows()))
 			}
 		}
 		return true, nil
@@ -73,6 +75,14 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 		err = fmt.Errorf("%w %s: the archive has no such event after the restored time; its sources since then include %q", ErrNotLeftOut, s.unmatched[0], s.sources)
 	}
 	return s, err
+}
+
+// findLevelAfter returns the feature level in force after an item. The entry of a raise has the old one.
+func findLevelAfter(e *core.Entry, it core.Item) uint64 {
+	if it.Control != nil && it.Control.Kind == core.ControlRaise {
+		return max(e.Level, it.Control.Level)
+	}
+	return e.Level
 }
 
 func listEvents(it core.Item) []operators.Event {
