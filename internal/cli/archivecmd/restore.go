@@ -52,8 +52,7 @@ What Kafka has been told since that time is written to DIR` + toldSuffix + `. Th
 reads the archive and Kafka. Except in a drill, stop the old cluster first: what it does
 from now on is not in the backup. See docs/operate/point-in-time.md.`,
 		Example: `  anabranch archive restore /backup/restored --config anabranch.yaml
-  anabranch archive restore /backup/undone --config anabranch.yaml \
-    --to 2026-11-23T09:41:00Z --without anabranch:import`,
+  anabranch archive restore undone --config anabranch.yaml --to 2026-11-23T09:41Z --without anabranch:import`,
 		Args: cobra.ExactArgs(1),
 	}
 	r := &restoreRun{source: addSourceFlags(cmd, b), findOrder: findOrder, toldWarnings: toldWarnings}

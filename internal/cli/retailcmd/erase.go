@@ -25,8 +25,8 @@ func newErase() *cobra.Command {
 		Long: `Erasure cannot be undone. The person's earlier activity belongs to nobody from then
 on, even if it arrives late. The command waits until every replica has removed the
 data from its files; that continues if you interrupt it. Kafka's topics and saved
-backups are not touched, and follow their own retention. So does an archive, but no
-restore from it brings the person back.
+backups are not touched, and follow their own retention. So does an archive, but once
+it has the erasure, no restore from it brings the person back.
 
 Later activity is ignored too, until the person authenticates a link between the
 identifier and another, or gives a consent; then they start afresh. This also holds
