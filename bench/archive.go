@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/internal/assembly"
 )
 
@@ -29,4 +30,13 @@ func awaitArchived(ctx context.Context, c *assembly.Cluster) (bytes int64, err e
 		return 0, fmt.Errorf("wait for the archive: %w", err)
 	}
 	return int64(sumMetric(c, "anabranch_archive_uploaded_bytes_total")), nil
+}
+
+// finishDeferredWork asks for a current list, for which the leader must write its rows and index them.
+func finishDeferredWork(ctx context.Context, c *assembly.Cluster) error {
+	_, err := leaderOf(c).ReadPage(ctx, connectors.PageQuestion{List: "orders", Limit: 1, Consistency: connectors.Linearizable})
+	if err != nil {
+		return fmt.Errorf("wait for the rows to be written: %w", err)
+	}
+	return nil
 }

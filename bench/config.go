@@ -30,6 +30,8 @@ type Config struct {
 
 	Archive *assembly.ArchiveConfig // of a cluster in this process; default none
 
+	// countsDeferredWork makes [Decide] measure until its orders are written and indexed.
+	countsDeferredWork bool
 	// tamper says how often the checks see an order's decision. Tests use it to lose or double one.
 	tamper func(order int) int
 	// idleTimeout is how long a run waits without progress before it counts the rest as

@@ -125,6 +125,11 @@ func (r *decideRun) measureOrders(ctx context.Context, report *Report) error {
 	if err := r.cfg.awaitCount(ctx, r.cfg.totalEvents(), r.seen.deliveredCount); err != nil {
 		return err
 	}
+	if r.cfg.countsDeferredWork {
+		if err := finishDeferredWork(ctx, r.cluster); err != nil {
+			return err
+		}
+	}
 	archived, err := awaitArchived(ctx, r.cluster)
 	if err != nil {
 		return err
