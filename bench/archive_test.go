@@ -44,7 +44,7 @@ func compareArchive(b *testing.B, plain Config) (off, on []*Report) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	// A node catches up on that work while the last upload is awaited, so the runs without an archive must count it too.
+	// A node writes and indexes its rows while the last upload is awaited, so the runs without an archive must count it too.
 	plain.countsDeferredWork = true
 	var bytes []float64
 	for b.Loop() {

@@ -244,7 +244,11 @@ func (s *Shipper) checkSameLog(h head, first, last uint64) error {
 
 // shipPiece writes erasures, a piece and the head, in this order.
 func (s *Shipper) shipPiece(ctx context.Context, now time.Time, h head, from, last uint64) error {
-	objects := s.writer.objects.Load()
+	// A head proves nothing: the last round may have written it where the archive's mount had just vanished.
+	objects, err := s.writer.claimArchive(ctx)
+	if err != nil {
+		return err
+	}
 	if s.cfg.UploadErasures != nil {
 		if err := s.cfg.UploadErasures(ctx); err != nil {
 			return err

@@ -150,6 +150,19 @@ func TestEmptiedArchiveBeginsAgainOnlyAfterARestart(t *testing.T) {
 	c.wantRestorable(c.now)
 }
 
+func TestNoPieceIsShippedWithoutTheRoot(t *testing.T) {
+	c := newCluster(t).writeStory()
+	c.commitAndShip(claimEvery * interval) // The next regular look at the root is now far off.
+	c.deleteObjects(rootName)
+	c.commitEntries(interval)
+	wantError(t, "a step", c.stepShipper(c.shippers[0], Leader), ErrVanished)
+
+	c.startNode(c.writer.origin, 1)
+	c.commitAndShip(interval)
+	c.wantNoFaults()
+	c.wantRestorable(c.now)
+}
+
 func TestWriterLeavesAnotherClustersArchiveAlone(t *testing.T) {
 	c := newCluster(t).writeStory()
 	c.startNode("OTHER", 2)

@@ -85,7 +85,8 @@ func adviseOnArchiveFault(task string, err error) string {
 	case isAny(archive.ErrOtherCluster, archive.ErrWrongKey, archive.ErrForked):
 		return "keep that archive, set archive.url to an empty folder or prefix on all nodes, and restart them one by one"
 	case isAny(archive.ErrVanished):
-		return "mount it or put it back, and it catches up by itself; if it is lost for good, restart one node to begin a new archive"
+		return "mount it or put it back, and it catches up by itself; " +
+			"if it was deleted, as by a lifecycle rule, stop that, restart one node, and run 'anabranch archive verify'"
 	case isAny(archive.ErrNewerVersion):
 		return "run the newer release on this node too"
 	case isAny(archive.ErrDamaged, archive.ErrMissing):
