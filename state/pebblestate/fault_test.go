@@ -174,3 +174,40 @@ func TestFullDiskIsNoDamage(t *testing.T) {
 		t.Errorf("Run = %v; want %v, which is no damage", err, syscall.ENOSPC)
 	}
 }
+
+// The disk fills at each write of Open and Close in turn. Once it has room, the same process opens the store again.
+func TestStoreOpensAgainAfterAFullDisk(t *testing.T) {
+	t.Parallel()
+	for writes := int64(0); ; writes++ {
+		disk := vfs.NewMem()
+		s := start(t, Options{FS: disk})
+		s.Cell(state.CellID{Key: "k"}).Set(testTables[0], "r", &item{Number: 1}, 0)
+		s.Commit(1)
+		if err := s.end(); err != nil {
+			t.Fatal(err)
+		}
+
+		var tried atomic.Int64
+		filling := s.opts
+		filling.FS = errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+			needsRoom := op.Kind == errorfs.OpCreate || op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFileWriteAt
+			if needsRoom && tried.Add(1) > writes {
+				return syscall.ENOSPC
+			}
+			return nil
+		}))
+		opened, err := Open(filling)
+		if err == nil {
+			err = opened.Close()
+		}
+		if err == nil && writes > 0 {
+			return
+		}
+		if !errors.Is(err, syscall.ENOSPC) || errors.Is(err, state.ErrDamaged) {
+			t.Fatalf("Open and Close with room for %d writes = %v; want %v, which is no damage", writes, err, syscall.ENOSPC)
+		}
+		if got := start(t, Options{FS: disk}).Applied(); got != 1 {
+			t.Errorf("applied index after a failure at write %d = %d; want 1", writes, got)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package pebblestate
 import (
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -51,6 +52,9 @@ func (f fencedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	}
 	return &manifestFile{File: file, fence: f, marks: marks, number: number, ownsMarks: own, hash: xxh3.New()}, nil
 }
+
+// Lock locks nothing. The store holds the directory's lock alone, since an abandoned Pebble would never release it.
+func (fencedFS) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 
 func (f fencedFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if err := f.checkWritable(); err != nil {

@@ -122,7 +122,6 @@ func (s *Store) pebbleOptions() *pebble.Options {
 	memTable := min(max(s.opts.FlushBytes, 4<<20), 1<<30)
 	o := &pebble.Options{
 		FS:                 fencedFS{pacedFS{s.opts.FS, &s.pacer}, s},
-		Lock:               s.lock,
 		Comparer:           comparer,
 		FormatMajorVersion: pebble.FormatNewest,
 		DisableWAL:         true,                         // the Raft log is the log
@@ -221,6 +220,11 @@ func (l *pebbleLogger) Errorf(format string, args ...any) {
 func (l *pebbleLogger) Fatalf(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	err := fmt.Errorf("pebble: %s", text)
+	for _, arg := range args {
+		if cause, ok := arg.(error); ok && isDiskError(cause) { // As mere text, a full disk would pass for damage.
+			err = fmt.Errorf("pebble: %s%w", strings.TrimSuffix(text, cause.Error()), cause)
+		}
+	}
 	l.s.fail(err)
 	if !strings.HasPrefix(text, "MANIFEST") {
 		panic(&state.Fault{Err: err})
