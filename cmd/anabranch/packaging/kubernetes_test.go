@@ -36,16 +36,21 @@ func scaleByApply(t *testing.T, in *installation) {
 		in.runTool(t, in.plane.kubectl, "apply", "-f", in.renderFile(t, replicas, flags...))
 		in.awaitMembers(t, replicas)
 	}
+	// As the manual says, a return to earlier values starts their Jobs only once the finished ones have expired.
+	awaitExpiredJobs := func() {
+		in.awaitCondition(t, "the Jobs expire", func() bool { return len(in.listJobs(t)) == 0 })
+	}
 	apply(3)
 	in.placeOrder(t)
 	apply(3)
 	apply(5)
 	// The pods stop at once, so a group must not lose two of its three.
 	apply(4)
+	awaitExpiredJobs()
 	apply(3, "--no-hooks")
 
 	in.runTool(t, in.kubectl, "delete", "pvc", "data-shop-3", "data-shop-4")
-	in.awaitCondition(t, "the Jobs expire", func() bool { return len(in.listJobs(t)) == 0 })
+	awaitExpiredJobs()
 	apply(5)
 	apply(5, "--set=image.tag=other,scale=true")
 
