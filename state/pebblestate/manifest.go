@@ -43,6 +43,7 @@ type manifestMarks struct {
 	sequence uint64
 	marks    [2]manifestMark
 	f        vfs.File // nil until the first is recorded
+	isClosed bool     // the directory may be another store's by now
 }
 
 // encodeSlot returns a slot, in little endian. Its size is fixed, so that it is overwritten in place. The checksum
@@ -101,6 +102,9 @@ func readMarks(fs vfs.FS, dir string) (m *manifestMarks, exists bool, err error)
 func (m *manifestMarks) recordMark(k manifestMark) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.isClosed {
+		return fmt.Errorf("%s: %w", markName, errFenced)
+	}
 	if m.marks[0].number != k.number {
 		m.marks[1] = m.marks[0]
 	}
@@ -150,6 +154,7 @@ func (m *manifestMarks) ensureFile() error {
 func (m *manifestMarks) close() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.isClosed = true
 	if m.f == nil {
 		return nil
 	}

@@ -65,6 +65,9 @@ func (s *Store) openFiles() (err error) {
 	defer recoverFault(&err)
 	s.pebble = s.pebbleOptions()
 	s.db, err = s.openPebble()
+	if s.db == nil {
+		s.abandoned.Store(true) // A failed Pebble does not wait for the compactions that it has begun.
+	}
 	if failure := s.Err(); failure != nil {
 		return failure // Pebble's error is only a consequence
 	}
@@ -100,7 +103,6 @@ func (s *Store) openPebble() (*pebble.DB, error) {
 	case r := <-opened:
 		return r.db, r.err
 	case <-time.After(openFailureTimeout):
-		s.abandoned.Store(true)
 		return nil, s.failure
 	}
 }
