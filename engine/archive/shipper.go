@@ -143,8 +143,7 @@ func (s *Shipper) shipIfNeeded(ctx context.Context, now time.Time, role Role) (r
 	h, err := s.findHead(ctx, now, first, last)
 	if err == nil && role == Leader && h.hasGapBefore(first) {
 		// A full store answers reads. Only a write shows that the followers could fill the gap meanwhile.
-		objects := s.writer.objects.Load()
-		err = objects.writeJSON(ctx, rootName, objects.owner)
+		err = s.writer.rewriteRoot(ctx)
 	}
 	if err != nil {
 		s.stalledSince = time.Time{} // the other replicas may have had no chance either

@@ -62,6 +62,15 @@ func (w *Writer) claimArchive(ctx context.Context) (*sealedStore, error) {
 	return found, nil
 }
 
+// rewriteRoot tries a write that changes nothing.
+func (w *Writer) rewriteRoot(ctx context.Context) error {
+	objects, err := w.claimArchive(ctx)
+	if err != nil {
+		return err
+	}
+	return objects.writeJSON(ctx, rootName, objects.owner)
+}
+
 // writeRoot refuses to take over another cluster's archive that has only lost its root.
 func (s *sealedStore) writeRoot(ctx context.Context) error {
 	heads, err := s.listNames(ctx, headsPrefix, "", logIDPattern)
