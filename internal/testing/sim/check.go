@@ -203,7 +203,8 @@ func (w *world) checkNumbers() {
 		}
 		top := last[k]
 		last[k] = max(top, rec.Number)
-		if k.life = o.incarnation; w.cfg.Regroups || w.cfg.Restores > 0 { // numbers go on as in one life
+		k.life = o.incarnation
+		if w.cfg.Regroups || w.cfg.Restores > 0 { // numbers go on as in one life
 			k.life = 1
 		}
 		if before, goesOn := last[k]; goesOn && rec.Number != before+1 || !goesOn && (rec.Number > top+1 || rec.Number != 1 && k.life == 1) {
