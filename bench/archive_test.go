@@ -21,11 +21,12 @@ const (
 
 // BenchmarkArchiveCost compares runs without an archive and with an encrypted one in a real S3 server. Each
 // iteration is one pair, and the figures are medians. It needs a quiet machine, and fails above the limits.
+// A virtual machine drifts by more than the limits from one run to the next, so it takes many short pairs.
 //
-//	go test ./bench -run '^$' -bench ArchiveCost -benchtime 7x -timeout 30m
+//	go test ./bench -run '^$' -bench ArchiveCost -benchtime 21x -timeout 40m
 func BenchmarkArchiveCost(b *testing.B) {
 	b.Run("1000", func(b *testing.B) {
-		off, on := compareArchive(b, Config{Rate: 1000, Duration: 15 * time.Second})
+		off, on := compareArchive(b, Config{Rate: 1000, Duration: 5 * time.Second})
 		reportIncrease(b, "p99", off, on, func(r *Report) float64 { return r.Latency.P99 })
 		if more := reportIncrease(b, "p50", off, on, func(r *Report) float64 { return r.Latency.P50 }); more > maxArchiveMedian {
 			b.Errorf("the archive adds %.1f %% to the median latency; want at most %d", more, maxArchiveMedian)
@@ -83,7 +84,8 @@ func reportIncrease(b *testing.B, name string, off, on []*Report, read func(*Rep
 		without, with = append(without, read(off[i])), append(with, read(on[i]))
 		increases = append(increases, 100*(with[i]/without[i]-1))
 	}
-	b.Logf("%s: %.1f µs without, %.1f µs with, %+.1f %%; by pair %+.1f", name, findMedian(without), findMedian(with), findMedian(increases), increases)
+	slices.Sort(increases)
+	b.Logf("%s: %.1f µs without, %.1f µs with, %+.1f %%; all pairs %+.1f", name, findMedian(without), findMedian(with), findMedian(increases), increases)
 	return findMedian(increases)
 }
 
