@@ -216,6 +216,7 @@ const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	CalibratedChance  = 7 // the chance of a purchase is calibrated by what the cluster has seen
 	CompactSales      = 7 // the daily sums of sales are stored in short rows
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent
@@ -228,6 +229,7 @@ const (
 	FoundingLevel     = 7 // a cluster knows that it was founded at this level or later, and then has other built-in policies
 	Healing           = 7 // the replicas of a node that stays away are made anew, and nodes say whether they have room
 	HistoryCounts     = 7 // imported history counts in the reports of sales, whatever the policy says
+	HoldOuts          = 7 // an action policy may hold back a share of the customers, to measure its lift
 	ImportDetails     = 7 // the mark of an import holds its time, buyer, currency and other fields, and a repeat must equal them
 	ImportRehearsal   = 7 // the check of an import can try its rows on a scratch copy of the state
 	Interventions     = 7 // a person can move, hold and release an order, and have it sourced again
@@ -242,8 +244,10 @@ const (
 	RelayedDigests    = 7 // nodes pass their digests on, so that a cluster can be verified through one address
 	RepeatGoods       = 7 // goods that are bought again and again do not rest after a purchase
 	ServingStaff      = 7 // the contacts of an agent who signs out are routed again, and an agent is nobody's store associate
+	ShelfHistory      = 7 // a shelf keeps its recent movements with their causes, and a topic may have them all
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	ShipToStore       = 7 // a pickup may be shipped to its store from elsewhere
+	ShopTrend         = 7 // the forecast of an SKU follows the trend of the whole shop
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless it names a discount
 	Spellings         = 7 // stored consents, and words that a policy defines, match regardless of case and blanks
 	SpreadDiscounts   = 7 // orders and receipts spread their discounts over their lines by one rule
