@@ -1,8 +1,11 @@
 package pebblestate
 
 import (
+	"errors"
 	"strings"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"anabranch.dev/state"
 )
@@ -46,5 +49,16 @@ func TestOpeningLeavesLinkedFiles(t *testing.T) {
 		if err != nil || string(got) != string(b) {
 			t.Errorf("linked file %s has changed (%v)", name, err)
 		}
+	}
+}
+
+// A compaction may outlast a failed opening, and the directory may then be the next store's.
+func TestClosedMarksWriteNothing(t *testing.T) {
+	marks := &manifestMarks{fs: vfs.Default, dir: t.TempDir()}
+	if err := marks.close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := marks.recordMark(manifestMark{number: 1}); !errors.Is(err, errFenced) {
+		t.Errorf("recordMark = %v; want %v", err, errFenced)
 	}
 }
