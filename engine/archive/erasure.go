@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,10 +12,14 @@ import (
 
 // Erasure is an outside event that repeats an erasure, with the entry that carried it out.
 type Erasure struct {
-	Timeline TimelineID // ignored by [Writer.PutErasures], which uses its own
+	Timeline TimelineID // [Writer.PutErasures] takes the zero value for its own
 	Group    int
 	Index    uint64
 	Event    operators.Event
+}
+
+func (e *Erasure) sharesEntryWith(other *Erasure) bool {
+	return e.Timeline == other.Timeline && e.Group == other.Group && e.Index == other.Index
 }
 
 // erasureLevel is the feature level that events are encoded in. Every build with an archive reads it.
@@ -38,10 +43,10 @@ func (w *Writer) PutErasures(ctx context.Context, erasures []Erasure) error {
 			return fmt.Errorf("encode an erasure of entry %d: %w", e.Index, err)
 		}
 		content = appendBytes(content, event)
-		if i+1 < len(erasures) && erasures[i+1].Group == e.Group && erasures[i+1].Index == e.Index {
+		if i+1 < len(erasures) && e.sharesEntryWith(&erasures[i+1]) {
 			continue
 		}
-		dir := logID{w.timeline, e.Group}.erasureDir()
+		dir := logID{cmp.Or(e.Timeline, w.timeline), e.Group}.erasureDir()
 		name := fmt.Sprintf("%s%016x-%s", dir, e.Index, objects.hashForName(dir, content))
 		if _, err := objects.writeData(ctx, name, content); err != nil {
 			return err

@@ -163,6 +163,27 @@ func TestNoPieceIsShippedWithoutTheRoot(t *testing.T) {
 	c.wantRestorable(c.now)
 }
 
+func TestLeaderBeforeAGapWritesNoNewRoot(t *testing.T) {
+	c := newCluster(t).writeStory()
+	c.commitAndShip(claimEvery * interval) // The next regular look at the root is now far off.
+	c.deleteObjects(rootName)
+	c.commitEntries(interval)
+	c.logs[0].compacted = c.logs[0].lastIndex()
+	wantError(t, "a step", c.stepShipper(c.shippers[0], Leader), ErrVanished)
+}
+
+func TestErasureFromBeforeARecoveryKeepsItsTimeline(t *testing.T) {
+	c := newCluster(t).writeStory()
+	earlier := c.writer.timeline
+	dir := logID{timeline: earlier}.erasureDir()
+	want := len(c.listNames(dir)) + 1
+	c.startNode(c.writer.origin, 2)
+	err := c.writer.PutErasures(t.Context(), []Erasure{{Timeline: earlier}, {}})
+	if got := len(c.listNames(dir)); err != nil || got != want {
+		t.Errorf("PutErasures = %v, and the earlier timeline has %d erasures; want %d", err, got, want)
+	}
+}
+
 func TestWriterLeavesAnotherClustersArchiveAlone(t *testing.T) {
 	c := newCluster(t).writeStory()
 	c.startNode("OTHER", 2)

@@ -51,7 +51,7 @@ func New(
 	a.store = &countingStore{Store: cfg.Archive.Store}
 	a.faults = &faults{byTask: map[task]fault{}}
 	a.pace = &pace{interval: cfg.Archive.Interval}
-	a.journal = newJournal(cfg, dir, a.newWriter)
+	a.journal = newJournal(cfg, dir)
 	for _, slot := range replicas.Slots() {
 		a.logs = append(a.logs, &groupLog{cfg: cfg, slot: slot, pace: a.pace, faults: a.faults, journal: a.journal})
 	}
@@ -75,7 +75,7 @@ func (a *Archiver) Run(ctx context.Context, cluster connectors.Snapshots) error 
 	if a.cfg.Archive == nil {
 		return nil
 	}
-	writer, err := a.newWriter(readTimelineID(a.dir))
+	writer, err := a.newWriter()
 	if err != nil {
 		return fmt.Errorf("archive: %w", err)
 	}
@@ -102,10 +102,10 @@ func (a *Archiver) Run(ctx context.Context, cluster connectors.Snapshots) error 
 	return nil
 }
 
-func (a *Archiver) newWriter(timeline archive.TimelineID) (*archive.Writer, error) {
+func (a *Archiver) newWriter() (*archive.Writer, error) {
 	cfg, identity := a.cfg.Archive.Config, a.dir.Identity()
 	cfg.Store = a.store
-	return archive.NewWriter(cfg, identity.Origin(), timeline)
+	return archive.NewWriter(cfg, identity.Origin(), readTimelineID(a.dir))
 }
 
 func readTimelineID(dir *datadir.Directory) archive.TimelineID {

@@ -96,7 +96,7 @@ func TestWhoIsInCharge(t *testing.T) {
 }
 
 func TestJournalOutlastsTornLine(t *testing.T) {
-	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil, nil)
+	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil)
 	const stored = "\n" + `25b59094 {"version":1,"timeline":{"incarnation":0,"cluster_id":""},"group":2,"index":7,"events":["YQ=="]}`
 	if err := os.WriteFile(j.path, []byte(stored+stored[:30]), 0o600); err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func TestJournalOutlastsTornLine(t *testing.T) {
 }
 
 func TestJournalOfNewerBuildIsKept(t *testing.T) {
-	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil, nil)
+	j := newJournal(&config.Config{Dir: filepath.Join(t.TempDir(), "node"), Log: slog.New(slog.DiscardHandler)}, nil)
 	const line = `{"events":{},"version":2}`
 	if err := os.WriteFile(j.path, []byte(formatChecksum([]byte(line))+" "+line), 0o600); err != nil {
 		t.Fatal(err)

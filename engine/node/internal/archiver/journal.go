@@ -29,10 +29,9 @@ import (
 // The file lies in node.data, beside the directory "node". So it outlasts a recovery, and release 0.3.0, which takes
 // any unknown file in that directory for damage, does not see it. Each line is a CRC-32 and a [journalEntry].
 type journal struct {
-	cfg       *config.Config
-	dir       *datadir.Directory
-	path      string
-	newWriter func(archive.TimelineID) (*archive.Writer, error)
+	cfg  *config.Config
+	dir  *datadir.Directory
+	path string
 
 	uploadTurn chan struct{} // has a token during an upload
 	isLoaded   bool          // guarded by uploadTurn
@@ -57,8 +56,8 @@ const journalVersion = 1
 // parallelUploads keep a burst of erasures from holding up the log, which must follow them.
 const parallelUploads = 16
 
-func newJournal(cfg *config.Config, dir *datadir.Directory, newWriter func(archive.TimelineID) (*archive.Writer, error)) *journal {
-	return &journal{cfg: cfg, dir: dir, path: filepath.Clean(cfg.Dir) + ".erasures", newWriter: newWriter, uploadTurn: make(chan struct{}, 1)}
+func newJournal(cfg *config.Config, dir *datadir.Directory) *journal {
+	return &journal{cfg: cfg, dir: dir, path: filepath.Clean(cfg.Dir) + ".erasures", uploadTurn: make(chan struct{}, 1)}
 }
 
 // appendEntry runs on the apply goroutine, so it leaves the sync to another.
@@ -173,19 +172,13 @@ func (j *journal) uploadWaiting(ctx context.Context, writer *archive.Writer) err
 	return nil
 }
 
-func (j *journal) uploadEntry(ctx context.Context, writer *archive.Writer, entry journalEntry) (err error) {
+func (j *journal) uploadEntry(ctx context.Context, writer *archive.Writer, entry journalEntry) error {
 	erasures := make([]archive.Erasure, len(entry.Events))
 	for i, event := range entry.Events {
-		erasures[i] = archive.Erasure{Group: entry.Group, Index: entry.Index}
+		// An index from before a recovery means nothing in the present timeline.
+		erasures[i] = archive.Erasure{Timeline: entry.Timeline, Group: entry.Group, Index: entry.Index}
 		if err := j.cfg.Codec.Decode(event, &erasures[i].Event); err != nil {
 			return fmt.Errorf("%s: %w", j.path, err)
-		}
-	}
-	// An index from before a recovery means nothing in the present timeline.
-	if entry.Timeline != readTimelineID(j.dir) {
-		writer, err = j.newWriter(entry.Timeline)
-		if err != nil {
-			return err
 		}
 	}
 	return writer.PutErasures(ctx, erasures)
