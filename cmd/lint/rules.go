@@ -165,7 +165,7 @@ var layers = []struct {
 	{"internal/testing/testbroker", []string{"connectors/kafka/embedded"}},
 	{"internal/testing/nodetest", []string{"operators", "topology", "connectors", "connectors/kafka/...", "internal/assembly"}},
 	{"internal/testing/storytest", []string{"state", "operators", "operators/operatortest", "topology", "topology/retail/outline"}},
-	{"internal/testing/erasuretest", []string{"state", "operators/identity", "connectors/wire"}},
+	{"internal/testing/erasuretest", []string{"state", "operators/event", "operators/identity", "operators/policy", "connectors/wire"}},
 	{"internal/testing/countertest", []string{"state", "operators", "topology", "connectors"}},
 	{"internal/textfile", []string{"internal/timezone"}},
 	{"internal/timezone", []string{"state"}},

@@ -6,7 +6,7 @@
 // Service outranks marketing, and doing nothing is a candidate. The best eligible one is
 // offered; each better one is reported as suppressed (offer.go). No stock is ever held.
 //
-// Consent, quiet hours, open cases and caps are never violated (eligibility.go). They are
+// Consent, quiet hours, open cases, caps and hold-outs are never violated (eligibility.go). They are
 // checked at the time of the offer, in the customer's time zone, and across all their ids
 // (succession.go). A cause is offered once (once.go), and a trigger that is too old by log time is only
 // counted.

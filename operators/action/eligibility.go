@@ -3,6 +3,7 @@ package action
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -10,8 +11,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// checkEligibility returns why a candidate must be suppressed, and by which cap, or "". Open
-// cases and consent restrict marketing, quiet hours restrict messages to the customer, and
+// checkEligibility returns why a candidate must be suppressed, and by which cap or hold-out, or "". Open
+// cases, consent and hold-outs restrict marketing, quiet hours restrict messages to the customer, and
 // caps whatever they count. It only reads.
 func (tx *txn) checkEligibility(c *candidate) (reason, limit string) {
 	if c.rule.Purpose == event.PurposeMarketing {
@@ -30,6 +31,12 @@ func (tx *txn) checkEligibility(c *candidate) (reason, limit string) {
 	if limit := tx.reachedCap(c.rule); limit != "" {
 		return ReasonCap, limit
 	}
+	// A hold-out comes last, so that its reason marks only what would otherwise have been allowed.
+	if c.rule.Purpose == event.PurposeMarketing && tx.level >= feature.HoldOuts {
+		if holdOut := policy.FindHoldOut(tx.actions, tx.r.Key(), c.rule.Action); holdOut != "" {
+			return ReasonHeldOut, holdOut
+		}
+	}
 	return "", ""
 }
 
@@ -41,6 +48,7 @@ const (
 	ReasonQuiet    = "quiet_hours"   // in the customer's time zone
 	ReasonCap      = "frequency_cap" // contacted too often
 	ReasonCoolDown = "cool_down"     // the item was bought recently
+	ReasonHeldOut  = "held_out"      // the customer is in a control group
 )
 
 // quietTimeLeft returns how long to wait for the end of quiet hours, or 0. It adds up to an

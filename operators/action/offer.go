@@ -69,8 +69,14 @@ func (o *Operator) suppressAction(c operators.Context, tx *txn, x *candidate, li
 		return
 	}
 	o.storeCause(c, x.cause, HandledCause{Time: tx.now, Suppressed: x.fate})
-	o.Suppressed.Emit(c, c.Key(), &event.ActionSuppressed{Customer: c.Key(), Action: x.rule.Action, Trigger: tx.trigger.Kind,
-		Reason: x.fate, Cap: limit, Rule: x.rule.Rule, Policy: tx.policyRef(), Causes: tx.causes})
+	e := &event.ActionSuppressed{Customer: c.Key(), Action: x.rule.Action, Trigger: tx.trigger.Kind,
+		Reason: x.fate, Rule: x.rule.Rule, Policy: tx.policyRef(), Causes: tx.causes}
+	if x.fate == ReasonHeldOut {
+		e.HoldOut = limit
+	} else {
+		e.Cap = limit
+	}
+	o.Suppressed.Emit(c, c.Key(), e)
 }
 
 func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {

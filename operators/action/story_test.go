@@ -24,6 +24,7 @@ import (
 //	know W viewed=GLS-7*9 media=push yes=marketing/push/BRAND …   what is known of a customer
 //	trigger W visit.started location=S1 …                   something happens
 //	rule NAME on=KIND when=(…) say=(…)                      the only rule from now on: a message to the customer
+//	hold-out ACTION…                                        all but one in a million are held out
 //	merge W X, split W X                                    who is who
 //	ack STAFF, outcome WHAT, explain W                      of the last alert
 //	next W visit.started location=S1                        what would be best now
@@ -63,7 +64,7 @@ func newWorld(t testing.TB, groups int) *world {
 			"stock.level": {}, "item.listed": {}, "stock.alert": {"kind", "sku", "location", "here", "elsewhere"},
 			"review.requested": {}, "demand.unmet": {},
 			"action.offered":    {"action", "to", "level", "message", "facts.elsewhere", "facts.promise", "valid_until"},
-			"action.suppressed": {"action", "reason", "cap"},
+			"action.suppressed": {"action", "reason", "cap", "hold_out"},
 			"action.withdrawn":  {"action", "reason"},
 		}})
 	if err != nil {
@@ -87,6 +88,8 @@ func (w *world) tell(t *testing.T, d *datadriven.TestData) string {
 		p := *policy.Default(policy.NameActions).Actions
 		p.OpenStoresFirst = true
 		effects, err = w.Rig.Tell("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &p}, operatortest.Envelope{})
+	case "hold-out":
+		effects, err = w.publishHoldOut(d)
 	case "merge", "split":
 		effects, err = w.succeed(d.CmdArgs[0].Key, d.CmdArgs[1].Key, d.Cmd == "split")
 	case "ack":
@@ -154,6 +157,16 @@ func (w *world) rule(t *testing.T, d *datadriven.TestData) (*operatortest.Effect
 	p := *policy.Default(policy.NameActions).Actions
 	p.Rules = []event.ActionRule{r}
 	return w.Rig.Tell("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &p}, operatortest.Envelope{})
+}
+
+func (w *world) publishHoldOut(d *datadriven.TestData) (*operatortest.Effects, error) {
+	h := event.HoldOut{HoldOut: "control", Share: state.One - 1}
+	for _, a := range d.CmdArgs {
+		h.Actions = append(h.Actions, a.Key)
+	}
+	p := policy.Default(policy.NameActions).Actions
+	p.HoldOuts = []event.HoldOut{h}
+	return w.Rig.Tell("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: p}, operatortest.Envelope{})
 }
 
 // trigger lets something happen to a customer.

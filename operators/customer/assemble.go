@@ -14,6 +14,7 @@ func (v *view) assemble(o *Operator) {
 	v.totals = runningTotals{call: c, policies: &v.policies, totals: o.totals, evicted: o.evicted}
 	v.consents = consentStore{call: c, consents: o.consents, latestConsents: o.latestConsents}
 	v.traits = traitStore{call: c, policies: &v.policies, roster: &v.roster, traits: o.traits, latestTraits: o.latestTraits}
+	v.ledgers = ledgerStore{call: c, ledgers: o.ledgers}
 	v.profiles = profileReader{
 		call: c, policies: &v.policies, roster: &v.roster, histories: &v.histories, totals: &v.totals, consents: &v.consents,
 		traits: &v.traits, locations: o.Locations, products: o.Products, inactivityChecks: o.inactivityChecks,
@@ -39,7 +40,7 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.data = memberData{
 		call: c, roster: &tx.roster, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories,
-		consents: &tx.consents, traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys,
+		consents: &tx.consents, traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys, ledgers: &tx.ledgers,
 	}
 
 	tx.reporter = reporter{
@@ -125,7 +126,7 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
 		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer,
 		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
-		staff: o.Staff,
+		staff: o.Staff, ledgers: &tx.ledgers,
 	}
 	tx.preferences = preferenceRecorder{
 		call: c, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact, sightings: &tx.sightings,

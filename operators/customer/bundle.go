@@ -3,6 +3,7 @@ package customer
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -14,11 +15,14 @@ import (
 const bundleStale = 30 * state.Minute
 
 // requestBundle asks the wallet of a customer who has entered a district for coupons of their favourite
-// brands. A bundle is marketing, so it is bound by open cases and consent as an action is.
+// brands. A bundle is marketing, so it is bound by open cases, consent and hold-outs as an action is.
 func (pb *publisher) requestBundle(p event.CustomerProfile, lists *profile.Ranker, entered *event.Fact) {
 	rules, consents := policy.Coupons(pb.c, pb.policies.table).Coupons, event.ConsentsAt(pb.c.Level(), p.Consents)
 	if !rules.Enabled || rules.BundleSize == 0 || entered.Time+bundleStale < operators.Present(pb.engineContext()) ||
 		len(p.Cases) > 0 || len(p.Consents) == 0 || consents.OptedOut() {
+		return
+	}
+	if pb.c.Level() >= feature.HoldOuts && policy.FindHoldOut(policy.Actions(pb.c, pb.policies.table).Actions, p.Customer, "") != "" {
 		return
 	}
 	lists.Rank(&p, nil)

@@ -19,7 +19,7 @@
 //
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. Package customerstats counts across customers, and package livesegment
-// publishes the live segments that homes find.
+// publishes the live segments that homes find. Package holdout counts purchases for the report of lift.
 //
 // # The parts of a home
 //
@@ -52,6 +52,7 @@
 //	consentStore        consent.go      consents and refusals
 //	traitStore          trait.go        traits
 //	journeyStore        journey.go      touches that may earn a share of a purchase
+//	ledgerStore         holdout.go      purchases during hold-outs
 //
 // These value and publish a customer:
 //

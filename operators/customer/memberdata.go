@@ -3,6 +3,7 @@ package customer
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )
@@ -19,6 +20,7 @@ type memberData struct {
 	traits    *traitStore
 	converter *currencyConverter
 	journeys  *journeyStore
+	ledgers   *ledgerStore
 }
 
 // HandedMember is a member with all its rows.
@@ -32,6 +34,7 @@ type HandedMember struct {
 
 	Traits  []event.Trait   `v:"traits" since:"feature.Traits" rare:"true"`
 	Journey *credit.Journey `v:"journey" since:"feature.Credits" rare:"true"`
+	Ledger  *holdout.Ledger `v:"ledger" since:"feature.HoldOuts" rare:"true"`
 }
 
 // takeMember deletes and returns a member's rows.
@@ -43,6 +46,7 @@ func (md *memberData) takeMember(key string) HandedMember {
 	}
 	p.Consents = md.consents.takeConsents(key)
 	p.Traits, p.Journey = md.traits.takeTraits(key), md.journeys.takeJourney(key)
+	p.Ledger = md.ledgers.takeLedger(key)
 	md.roster.members.Delete(md.c, key)
 	return p
 }
@@ -58,6 +62,7 @@ func (md *memberData) storeMember(p *HandedMember) {
 	}
 	md.traits.storeHandedTraits(key, p.Traits)
 	md.journeys.storeJourney(key, p.Journey)
+	md.ledgers.storeLedger(key, p.Ledger)
 	md.consents.storeHandedConsents(key, p.Consents)
 }
 
@@ -69,6 +74,7 @@ func (md *memberData) deleteRows(key string) {
 	md.consents.deleteConsents(key)
 	md.traits.takeTraits(key)
 	md.journeys.takeJourney(key)
+	md.ledgers.takeLedger(key)
 }
 
 // takeHandedHistory deletes and returns an identifier's history with the rows that belong to it, or nil.

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -69,6 +70,7 @@ type Operator struct {
 	relayQueue       operators.Table[event.MemberUpdated] `name:"passing" rows:"100*MaxMembers" erase:"by_handler"`                 // row: that of the forwarding, sequence number
 
 	journeys operators.Table[credit.Journey] `name:"journeys" lifetime:"credit.JourneyLifetime" erase:"by_handler"` // row: key
+	ledgers  operators.Table[holdout.Ledger] `name:"hold_out_ledgers" rows:"2*MaxMembers" erase:"by_handler"`       // row: key
 
 	// An identifier without a history may have these.
 	partials operators.Table[profile.PartialProfile] `name:"partials" rows:"2*MaxMembers" erase:"by_handler"`             // row: key

@@ -19,6 +19,7 @@ type homePolicies struct {
 	credit   *event.CreditPolicy
 	routing  bool // the service policy is on
 	segments segmentRules
+	holdOuts []event.HoldOutPeriod
 
 	// These are loaded by the calls that need them.
 	guards          *identity.Guards
@@ -33,6 +34,7 @@ func (p *homePolicies) reload(c operators.Context) {
 	}
 	p.routing = policy.Service(c, p.table).Service.Enabled
 	p.credit = policy.Credit(c, p.table).Credit
+	p.holdOuts = policy.Actions(c, p.table).HoldOutPeriods
 	p.segments.setPolicy(policy.Segments(c, p.table))
 }
 

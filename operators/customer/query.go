@@ -2,6 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -27,6 +28,9 @@ type View struct {
 	LinksTotal int64       `v:"links_total" since:"feature.ShownLinks" rare:"true"`
 
 	PurchaseChance state.Decimal `v:"purchase_chance" since:"feature.Recommendations" rare:"true"` // within [profile.ChanceDays]
+
+	HeldOut       []string        `v:"held_out" since:"feature.HoldOuts" rare:"true"`
+	HoldOutTotals []holdout.Total `v:"hold_out_totals" since:"feature.HoldOuts" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -57,6 +61,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	}
 	v.Timeline = buildTimeline(v.Timeline)
 	v.Segments = o.querySegments(r, &v.Profile)
+	v.HeldOut, v.HoldOutTotals = o.listHoldOuts(r, id), in.ledgers.sumTotals(list)
 	if q.Links {
 		v.Links, v.LinksTotal = in.roster.listLinks(m.Customer)
 	}

@@ -20,6 +20,7 @@ type factRecorder struct {
 	totals    *runningTotals
 	converter *currencyConverter
 	journeys  *journeyStore
+	ledgers   *ledgerStore
 	reporter  *reporter
 	valuer    *valuer
 	publisher *publisher
@@ -44,6 +45,9 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	m.Whereabouts.noteAgent(fr.c, f)
 	if fr.policies.credit.Enabled && !imported {
 		fr.journeys.recordTouches(key, &m, f)
+	}
+	if len(fr.policies.holdOuts) > 0 {
+		fr.ledgers.recordPurchase(key, f, fr.policies.holdOuts)
 	}
 	m.Whereabouts.applyFact(f)
 	if f.Staff != "" && fr.isServedInStore(f) {

@@ -16,6 +16,7 @@ type view struct {
 	totals    runningTotals
 	consents  consentStore
 	traits    traitStore
+	ledgers   ledgerStore
 	profiles  profileReader
 	backlog   backlog
 	forwarder forwarder

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -91,6 +92,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.inactivityChecks = operators.Keeps[InactivityCheck](d, "faded", operators.Inline(), operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.relayQueue = operators.Keeps[event.MemberUpdated](d, "passing", operators.MaxRows(100*MaxMembers), operators.Erase("by_handler"))
 	o.journeys = operators.Keeps[credit.Journey](d, "journeys", operators.Lifetime(credit.JourneyLifetime), operators.Erase("by_handler"))
+	o.ledgers = operators.Keeps[holdout.Ledger](d, "hold_out_ledgers", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.partials = operators.Keeps[profile.PartialProfile](d, "partials", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.goods = operators.Keeps[profile.Goods](d, "goods", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.timeline = operators.Keeps[event.Fact](d, "timeline", operators.MaxRows(2*MaxMembers*MaxTimeline), operators.Erase("by_handler"))
@@ -420,11 +422,14 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if e.Level() >= feature.CustomerHistory {
 			e.End(e.Fields(1).Optional(e, x.History != nil, x.History))
 		}
-		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil) {
+		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
 		}
-		if e.Level() >= feature.Credits && (x.Journey != nil) {
+		if e.Level() >= feature.Credits && (x.Journey != nil || x.Ledger != nil) {
 			e.End(e.Fields(1).Optional(e, x.Journey != nil, x.Journey))
+		}
+		if e.Level() >= feature.HoldOuts && (x.Ledger != nil) {
+			e.End(e.Fields(1).Optional(e, x.Ledger != nil, x.Ledger))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
@@ -441,6 +446,9 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if d.Level() >= feature.Credits && d.VisitsRare(false) {
 			state.VisitOptional(v, "journey", &x.Journey)
 		}
+		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
+			state.VisitOptional(v, "ledger", &x.Ledger)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Identifier)).AddStruct(true, &x.Member).AddStruct(true, &x.Partial).
 			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
@@ -448,11 +456,14 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if b.Level() >= feature.CustomerHistory {
 			b.Add(5).AddStruct(x.History != nil, x.History)
 		}
-		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil) {
+		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil) {
 			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
 		}
-		if b.Level() >= feature.Credits && (x.Journey != nil) {
+		if b.Level() >= feature.Credits && (x.Journey != nil || x.Ledger != nil) {
 			b.Add(5).AddStruct(x.Journey != nil, x.Journey)
+		}
+		if b.Level() >= feature.HoldOuts && (x.Ledger != nil) {
+			b.Add(5).AddStruct(x.Ledger != nil, x.Ledger)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
@@ -463,11 +474,14 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if v.Level() >= feature.CustomerHistory {
 			state.VisitOptional(v, "history", &x.History)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Journey != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil) {
 			state.VisitStructs(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Journey != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Journey != nil || x.Ledger != nil) {
 			state.VisitOptional(v, "journey", &x.Journey)
+		}
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.Ledger != nil) {
+			state.VisitOptional(v, "ledger", &x.Ledger)
 		}
 	}
 }
@@ -566,14 +580,17 @@ func (x *View) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Strings(e, x.Aliases).String(x.Moved))
-		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			e.End(e.Fields(1).Strings(e, x.Segments))
 		}
-		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			e.End(e.Fields(2).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
 		}
-		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0) {
+		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			e.End(e.Fields(1).Int(int64(x.PurchaseChance)))
+		}
+		if e.Level() >= feature.HoldOuts && (len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+			e.End(e.Fields(2).Strings(e, x.HeldOut).Structs(e, len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -591,17 +608,24 @@ func (x *View) Visit(v state.Visitor) {
 		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.PurchaseChance))
 		}
+		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
+			state.VisitStrings(v, "held_out", &x.HeldOut)
+			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStrings(x.Aliases)
-		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			b.Add(5).AddStrings(x.Segments)
 		}
-		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			b.Add(14).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
 		}
-		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0) {
+		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.HoldOuts && (len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+			b.Add(10).AddStrings(x.HeldOut).AddStructs(len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] })
 		}
 	} else {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -609,15 +633,19 @@ func (x *View) Visit(v state.Visitor) {
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		v.String("moved", &x.Moved)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			state.VisitStructs(v, "links", &x.Links)
 			v.Int("links_total", &x.LinksTotal)
 		}
-		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0) {
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0 || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
 			v.Decimal("purchase_chance", &x.PurchaseChance)
+		}
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+			state.VisitStrings(v, "held_out", &x.HeldOut)
+			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
 		}
 	}
 }

@@ -168,6 +168,8 @@ type ActionSuppressed struct {
 	Rule     string    `v:"rule"`     // the rule that matched
 	Policy   PolicyRef `v:"policy"`   // the policy version that was used
 	Causes   []string  `v:"causes"`   // the ids of up to 16 input events that led to the action
+
+	HoldOut string `v:"hold_out" since:"feature.HoldOuts" rare:"true"` // the hold-out that has selected the customer, if the reason is `held_out`
 }
 
 // ActionWithdrawn ("action.withdrawn") takes an offer back that has not been

@@ -108,6 +108,8 @@ type Policy struct {
 	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"`
 
 	Deadlines *DeadlinesPolicy `v:"deadlines" since:"feature.Deadlines" rare:"true"`
+
+	HoldOutPeriods []HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // of the actions policy; the cluster keeps them from version to version
 }
 
 // AllocationPolicy says what it costs to serve an order from a place, and which places an order may not use. See
@@ -293,6 +295,8 @@ type ActionPolicy struct {
 	Delivery   state.Time    `v:"delivery_us"`                // the delivery time that an offer promises for goods in stock; 0 to 400 days
 
 	OpenStoresFirst bool `v:"open_stores_first" since:"feature.DeliveryServices" rare:"true"` // offers name open stores before nearer places, and say "(closed now)" of a closed one
+
+	HoldOuts []HoldOut `v:"hold_outs" since:"feature.HoldOuts" rare:"true"` // up to 8 control groups, from whom marketing is held back; see docs/reference/features/hold-outs.md
 }
 
 // ActionRule is one thing that may be done, and for whom.

@@ -191,12 +191,21 @@ func (x *ActionScore) Visit(v state.Visitor) {
 func (x *ActionSuppressed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Customer).String(x.Action).String(x.Trigger).String(x.Reason).String(x.Cap).String(x.Rule).Struct(e, &x.Policy).Strings(e, x.Causes))
+		if e.Level() >= feature.HoldOuts && (x.HoldOut != "") {
+			e.End(e.Fields(1).String(x.HoldOut))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Customer).String(&x.Action).String(&x.Trigger).String(&x.Reason).String(&x.Cap).String(&x.Rule)
 		state.VisitStruct(v, "policy", &x.Policy)
 		state.VisitStrings(v, "causes", &x.Causes)
+		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
+			d.Fields(1).String(&x.HoldOut)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(40+len(x.Customer)+len(x.Action)+len(x.Trigger)+len(x.Reason)+len(x.Cap)+len(x.Rule)).AddStruct(true, &x.Policy).AddStrings(x.Causes)
+		if b.Level() >= feature.HoldOuts && (x.HoldOut != "") {
+			b.Add(5 + len(x.HoldOut))
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("action", &x.Action)
@@ -206,6 +215,9 @@ func (x *ActionSuppressed) Visit(v state.Visitor) {
 		v.String("rule", &x.Rule)
 		state.VisitStruct(v, "policy", &x.Policy)
 		state.VisitStrings(v, "causes", &x.Causes)
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.HoldOut != "") {
+			v.String("hold_out", &x.HoldOut)
+		}
 	}
 }
 
@@ -2834,6 +2846,40 @@ func (x *TotalsAdded) Visit(v state.Visitor) {
 	}
 }
 
+func (x *HoldOut) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.HoldOut).Int(int64(x.Share)).Strings(e, x.Actions))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.HoldOut).Int((*int64)(&x.Share))
+		state.VisitStrings(v, "actions", &x.Actions)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.HoldOut)).AddStrings(x.Actions)
+	} else {
+		v.String("hold_out", &x.HoldOut)
+		v.Decimal("share", &x.Share)
+		state.VisitStrings(v, "actions", &x.Actions)
+	}
+}
+
+func (x *HoldOutPeriod) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.HoldOut).Int(x.Version).Int(int64(x.Share)).Strings(e, x.Actions).Int(int64(x.Began)).Int(int64(x.Ended)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.HoldOut).Int(&x.Version).Int((*int64)(&x.Share))
+		state.VisitStrings(v, "actions", &x.Actions)
+		d.Fields(2).Int((*int64)(&x.Began)).Int((*int64)(&x.Ended))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46 + len(x.HoldOut)).AddStrings(x.Actions)
+	} else {
+		v.String("hold_out", &x.HoldOut)
+		v.Int("version", &x.Version)
+		v.Decimal("share", &x.Share)
+		state.VisitStrings(v, "actions", &x.Actions)
+		v.Time("began", &x.Began)
+		v.Time("ended", &x.Ended)
+	}
+}
+
 func (x *IdentityLinked) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).Bool(x.Authenticated).String(x.Rule).
@@ -4085,32 +4131,35 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
-		if e.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
+		}
+		if e.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -4149,38 +4198,44 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
+		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
+			state.VisitStructs(v, "hold_out_periods", &x.HoldOutPeriods)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
-		if b.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
+		}
+		if b.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0) {
+			b.Add(5).AddStructs(len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] })
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -4196,32 +4251,35 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
+		}
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOutPeriods) > 0) {
+			state.VisitStructs(v, "hold_out_periods", &x.HoldOutPeriods)
 		}
 	}
 }
@@ -4590,8 +4648,11 @@ func (x *ActionPolicy) Visit(v state.Visitor) {
 		e.End(e.Fields(10).Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
 			Structs(e, len(x.Caps), func(i int) state.Visitable { return &x.Caps[i] }).String(x.QuietFrom).String(x.QuietUntil).String(x.Timezone).Int(int64(x.CoolDown)).
 			Int(int64(x.NewShare)).Int(int64(x.Nothing)).Int(int64(x.HalfValue)).Int(int64(x.Delivery)))
-		if e.Level() >= feature.DeliveryServices && (x.OpenStoresFirst) {
+		if e.Level() >= feature.DeliveryServices && (x.OpenStoresFirst || len(x.HoldOuts) > 0) {
 			e.End(e.Fields(1).Bool(x.OpenStoresFirst))
+		}
+		if e.Level() >= feature.HoldOuts && (len(x.HoldOuts) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.HoldOuts), func(i int) state.Visitable { return &x.HoldOuts[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "rules", &x.Rules)
@@ -4601,11 +4662,17 @@ func (x *ActionPolicy) Visit(v state.Visitor) {
 		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.OpenStoresFirst)
 		}
+		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
+			state.VisitStructs(v, "hold_outs", &x.HoldOuts)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(70+len(x.QuietFrom)+len(x.QuietUntil)+len(x.Timezone)).AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
 			AddStructs(len(x.Caps), func(i int) state.Visitable { return &x.Caps[i] })
-		if b.Level() >= feature.DeliveryServices && (x.OpenStoresFirst) {
+		if b.Level() >= feature.DeliveryServices && (x.OpenStoresFirst || len(x.HoldOuts) > 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.HoldOuts && (len(x.HoldOuts) > 0) {
+			b.Add(5).AddStructs(len(x.HoldOuts), func(i int) state.Visitable { return &x.HoldOuts[i] })
 		}
 	} else {
 		state.VisitStructs(v, "rules", &x.Rules)
@@ -4618,8 +4685,11 @@ func (x *ActionPolicy) Visit(v state.Visitor) {
 		v.Decimal("nothing", &x.Nothing)
 		v.Decimal("half_value", &x.HalfValue)
 		v.Time("delivery_us", &x.Delivery)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.OpenStoresFirst) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.OpenStoresFirst || len(x.HoldOuts) > 0) {
 			v.Bool("open_stores_first", &x.OpenStoresFirst)
+		}
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOuts) > 0) {
+			state.VisitStructs(v, "hold_outs", &x.HoldOuts)
 		}
 	}
 }

@@ -87,6 +87,11 @@ func CustomerID(key string, erasures int64) string {
 
 const paymentToken = "payment_token"
 
+// NamesPerson reports whether a key tells who somebody is, and not only that they have been here before.
+func NamesPerson(key string) bool {
+	return !slices.Contains([]string{"cookie", "session", "device", paymentToken}, TypeOf(key))
+}
+
 // BuyerIdentifiers adds the payment token, if any, to a purchase's identifiers.
 func BuyerIdentifiers(customer []event.Identifier, token string) []event.Identifier {
 	if token == "" || slices.ContainsFunc(customer, func(i event.Identifier) bool { return i.Type == paymentToken && i.Value == token }) {

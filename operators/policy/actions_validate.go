@@ -30,12 +30,15 @@ const (
 	maxCoolDown = 400 * state.Day
 )
 
-// checkActions collects the faults of an action policy: its settings, rules and caps.
+// checkActions collects the faults of an action policy: its settings, hold-outs, rules and caps.
 func (k *checker) checkActions(p *event.ActionPolicy) {
 	k.checkActionSettings(p)
 	if n := len(p.Rules); n > maxActionRules {
 		k.faultf("rules: %d, at most %d", n, maxActionRules)
 		return
+	}
+	if k.level >= feature.HoldOuts {
+		k.checkHoldOuts(p)
 	}
 	v, err := NewVocabulary(actionVariables)
 	if err != nil {

@@ -79,6 +79,10 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)
 	}
+	if p.Actions != nil && c.Level() >= feature.HoldOuts {
+		before, _ := o.history.Get(c, versionRow(n.InForce))
+		p.HoldOutPeriods = advancePeriods(c, before.HoldOutPeriods, &p)
+	}
 	if p.Segments != nil {
 		if before := o.history.Stored(c, versionRow(n.InForce)); p.Segments.HasLive() || before != nil && before.Segments.HasLive() {
 			o.BeginWalk.Emit(c, NameSegments, &event.SegmentWalk{Policy: p.Version})

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -69,8 +72,20 @@ func (c Cast) Fill(samples ...Sample) (filled []Sample) {
 	return filled
 }
 
+// formatActionsWithHoldOut returns the built-in policy with a hold-out that counts purchases, but is too small to stop an offer.
+func formatActionsWithHoldOut() string {
+	actions := policy.Default(policy.NameActions).Actions
+	actions.HoldOuts = []event.HoldOut{{HoldOut: "control", Share: 1}}
+	doc, err := wire.MarshalJSON(actions)
+	if err != nil {
+		panic(err) // the policy is constant
+	}
+	return string(doc)
+}
+
 // Setup switches every feature on, describes a shop, and links the person's identifiers.
 var Setup = []Sample{
+	{"policy.published", `"name":"actions","actions":` + formatActionsWithHoldOut()},
 	{"policy.published", `"name":"credit","credit":{"enabled":true}`},
 	{"policy.published", `"name":"service","service":{"enabled":true}`},
 	{"policy.published", `"name":"coupons","coupons":{"enabled":true}`},
