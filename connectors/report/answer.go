@@ -38,7 +38,11 @@ func (p Position) String() string {
 }
 
 func (s *scan) buildAnswer() *Answer {
-	a := &Answer{Question: s.Question, Rows: [][]any{}, Limits: slices.Clone(s.measure.limits), Warnings: append([]string{}, s.warnings...)}
+	a := &Answer{Question: s.Question, Rows: [][]any{}, Limits: slices.Clone(s.measure.limits)}
+	if s.computeRows != nil {
+		a.Rows = append(a.Rows, s.computeRows()...)
+	}
+	a.Warnings = append([]string{}, s.warnings...)
 	if s.limits != nil {
 		a.Limits = slices.Clone(s.limits)
 	}

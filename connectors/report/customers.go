@@ -37,15 +37,11 @@ var customers = &measure{
 	limits: []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
 		x := c.customer
-		recognisable := slices.ContainsFunc(x.Identifiers, namesPerson)
+		recognisable := slices.ContainsFunc(x.Identifiers, identity.NamesPerson)
 		understood := slices.ContainsFunc(x.Facts.Brands, func(b customer.Brand) bool { return b.Brand != "" }) || len(c.readGoods().Categories) > 0
 		serviceable := recognisable && (x.Facts.Visits > 0 || x.Facts.Destination.Time != 0)
 		c.add(f, 1, countIf(recognisable), countIf(understood), countIf(x.IsReachable(f[byBrand])), countIf(serviceable))
 	}),
-}
-
-func namesPerson(identifier string) bool {
-	return !slices.Contains([]string{"cookie", "session", "device", "payment_token"}, identity.TypeOf(identifier))
 }
 
 var customerStages = &measure{

@@ -56,6 +56,10 @@ const (
 	byAccount
 	byRole
 	byCurrency
+	byHoldOut
+	byVersion
+	byMetric
+	byArm
 	dimensionCount
 )
 
@@ -88,6 +92,10 @@ var Dimensions = [dimensionCount]Column{
 	byAccount:     {"account", TypeText, "An account of credit, such as staff:lin", nil},
 	byRole:        {"role", TypeText, "The role in which a sale is credited", event.CreditRoles[:]},
 	byCurrency:    {"currency", TypeText, "The currency of the amounts", nil},
+	byHoldOut:     {"hold_out", TypeText, "A hold-out of the actions policy", nil},
+	byVersion:     {"version", TypeText, "The version of the actions policy that began a hold-out, or changed it", nil},
+	byMetric:      {"metric", TypeText, "What the arms of a hold-out are compared by", []string{metricBuyers, metricPurchases, metricRevenue}},
+	byArm:         {"arm", TypeText, "The side of a hold-out that a customer is on, unless they have merged during it", armNames[:]},
 }
 
 // fact gives each dimension its value. The tier, the format and the month follow from the place and the day.

@@ -45,9 +45,14 @@ func newShare(name string, sum, divisor int, help string) figure {
 	return figure{Column{Name: name, Type: TypeShare, Help: help}, sum, divisor}
 }
 
+// newComputed returns a figure whose cells come from [scan.computeRows].
+func newComputed(name, columnType, help string) figure {
+	return figure{Column: Column{Name: name, Type: columnType, Help: help}}
+}
+
 var measures = []*measure{
 	anonymousOrders, conversion, salesByOrigin, salesByFulfiller, returns, feedback, unmetDemand, emptySearches,
-	customers, customerStages, stageFlow, revisit, repurchase, penetration, segments, credits, points, scores,
+	customers, customerStages, stageFlow, revisit, repurchase, penetration, segments, credits, points, scores, lift,
 }
 
 // Measure describes a kind of report.

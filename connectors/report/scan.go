@@ -52,6 +52,8 @@ type scan struct {
 
 	laterPasses []pass // after that over the stage of the measure
 	finish      func() // if set, adds the warnings that are known only at the end
+
+	computeRows func() [][]any // if set, returns the rows of a measure whose figures are more than sums and their quotients
 }
 
 // row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.

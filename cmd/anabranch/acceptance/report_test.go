@@ -30,6 +30,7 @@ func TestReportsEqualBatchCount(t *testing.T) {
 				l.playRound(round)
 			}
 			k := newReconciler(t, l.dev, l.sent, groups)
+			delete(k.measures, "lift") // its figures are no sums; see TestLiftCountsEveryCustomer
 			for name, m := range k.measures {
 				finest := k.compare(name, url.Values{"by": m.Dimensions})
 				for i, column := range finest.Columns {

@@ -66,6 +66,9 @@ func (x *Customer) Visit(v state.Visitor) {
 			Optional(e, x.FirstTouch != nil, x.FirstTouch).Optional(e, x.LastTouch != nil, x.LastTouch).
 			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next).
 			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal).Int(int64(x.PurchaseChance)))
+		if len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 {
+			e.End(e.Fields(2).Strings(e, x.HeldOut).Structs(e, len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -89,6 +92,10 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStruct(v, "next", &x.Next)
 		state.VisitStructs(v, "links", &x.Links)
 		d.Fields(2).Int(&x.LinksTotal).Int((*int64)(&x.PurchaseChance))
+		if d.VisitsRare(false) {
+			state.VisitStrings(v, "held_out", &x.HeldOut)
+			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(136+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(x.Presence != nil, x.Presence).
@@ -100,6 +107,9 @@ func (x *Customer) Visit(v state.Visitor) {
 			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).
 			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next).
 			AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
+		if len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 {
+			b.Add(10).AddStrings(x.HeldOut).AddStructs(len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] })
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -125,6 +135,10 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStructs(v, "links", &x.Links)
 		v.Int("links_total", &x.LinksTotal)
 		v.Decimal("purchase_chance", &x.PurchaseChance)
+		if state.VisitsRare(v, len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+			state.VisitStrings(v, "held_out", &x.HeldOut)
+			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
+		}
 	}
 }
 

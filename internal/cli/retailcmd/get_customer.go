@@ -68,6 +68,7 @@ func renderCustomer(a *retailapi.Customer, w *ui.Page) {
 		{"likes", strings.Join(a.Brands, ", ")},
 		{"open cases", strings.Join(a.Cases, ", ")},
 		{"allows", formatConsents(a.Consents)},
+		{"held out by", strings.Join(a.HeldOut, ", ")},
 	} {
 		if line[1] != "" {
 			t.AddRow(line[0], line[1])

@@ -75,7 +75,7 @@ func findUnknownFields(body []byte, p *event.PolicyPublished) ([]string, error) 
 	if err := errors.Join(json.Unmarshal(body, &given), json.Unmarshal(doc, &known)); err != nil {
 		return nil, err
 	}
-	for _, field := range []string{"id", "source", "type", "time", "version", "published"} {
+	for _, field := range []string{"id", "source", "type", "time", "version", "published", "hold_out_periods"} {
 		delete(given, field)
 	}
 	return findUnknownBelow("", given, known), nil
