@@ -200,6 +200,16 @@ test("a report is a chart and a CSV", async ({ page }) => {
   await checkView(page);
 });
 
+test("the lift of a new hold-out is too early to tell", async ({ page, shop }) => {
+  const { actions } = (await callApi(`${shop}/v1/policies/actions`)).current;
+  const holdOuts = [{ hold_out: "control", share: "0.01", actions: ["win_back"] }];
+  await callApi(`${shop}/v1/policies`, { name: "actions", actions: { ...actions, hold_outs: holdOuts } });
+  await openSection(page, "Reports");
+  await clickLink(page, /^Lift/);
+  await expect(findRow(page, "Buyers")).toContainText("Too little data");
+  await checkView(page);
+});
+
 test("a dead letter is redriven once its cause is mended", async ({ page, shop }) => {
   await expect(placeOrder(shop, "K-1", { sku: "mug-1" }, { pickup: { location: "kiosk" } })).rejects.toThrow(
     "pickup_invalid",

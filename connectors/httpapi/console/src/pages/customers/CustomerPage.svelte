@@ -39,6 +39,7 @@
           /><Fact label="Now at">
             <Ref kind="place" id={customer.presence?.location ?? ""} />
           </Fact><Fact label="Segments">{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
+          {#if customer.held_out?.length}<Fact label="Held out by">{customer.held_out.join(", ")}</Fact>{/if}
           <Fact label="Consent">
             {#each customer.consents as { purpose, medium, brand, granted }, index (index)}<Badge
                 tone={granted ? "good" : "bad"}

@@ -13,6 +13,7 @@
   import Page from "$ui/Page.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Time from "$ui/Time.svelte";
+  import LiftReport from "./LiftReport.svelte";
   import ReportChart from "./ReportChart.svelte";
   import ReportTable from "./ReportTable.svelte";
   import { downloadReport, runReport } from "./report";
@@ -43,12 +44,12 @@
     <Action run={() => downloadReport(run.question)}><DownloadIcon size={14} />Download CSV</Action>{/snippet}
   <Loaded from={catalogue}>
     <div class="fields">
-      <Filter
-        name="by"
-        label="Group by"
-        codes={dimensions}
-        unset={measure?.default_by?.map(nameCode).join(", ") || "Default"}
-      />
+      {#if dimensions.length > (measure?.always_by?.length ?? 0)}<Filter
+          name="by"
+          label="Group by"
+          codes={dimensions}
+          unset={measure?.default_by?.map(nameCode).join(", ") || "Default"}
+        />{/if}
       {#if by}<Filter name="also" label="Then by" codes={dimensions} unset="Nothing" />{/if}
       {#if dimensions.includes("place")}<PlaceFilter name="place" />{/if}
       {#if dimensions.includes("day")}<Filter name="from" label="First day" type="date" /><Filter
@@ -62,7 +63,9 @@
   <Loaded from={answer}>
     {#snippet children(report)}
       {#each report.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
-      {#if report.rows?.length}<ReportChart {report} />{/if}<ReportTable {report} />
+      {#if report.question.measure === "lift"}<LiftReport {report} />{:else}{#if report.rows?.length}<ReportChart
+            {report}
+          />{/if}<ReportTable {report} />{/if}
       <small>As of <Time at={report.positions?.[0]?.log_time} />. {report.limits?.join(" ")}</small>{/snippet}
   </Loaded>
 </Page>
