@@ -3,10 +3,10 @@ package retailcmd
 import (
 	"crypto/rand"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -60,31 +60,28 @@ func checkPolicyFile(stdin io.Reader, file string, shadow bool) (body []byte, fa
 	if err != nil || fault != "" {
 		return nil, []string{fault}, err
 	}
-	unknown, err := findUnknownFields(body, p)
+	unknown, err := findUnknownFields(body)
 	return body, append(unknown, policy.CheckInDetail(p)...), err
 }
 
 // findUnknownFields lists the fields of a document that no policy has. Nodes ignore them,
 // as in any event, so a mistyped setting would silently be zero.
-func findUnknownFields(body []byte, p *event.PolicyPublished) ([]string, error) {
-	doc, err := wire.MarshalJSON(p)
-	if err != nil {
-		return nil, err
-	}
-	var given, known map[string]any
-	if err := errors.Join(json.Unmarshal(body, &given), json.Unmarshal(doc, &known)); err != nil {
+func findUnknownFields(body []byte) ([]string, error) {
+	var given map[string]any
+	if err := json.Unmarshal(body, &given); err != nil {
 		return nil, err
 	}
 	for _, field := range []string{"id", "source", "type", "time", "version", "published", "hold_out_periods"} {
 		delete(given, field)
 	}
-	return findUnknownBelow("", given, known), nil
+	return findUnknownBelow("", given, reflect.TypeFor[event.PolicyPublished]()), nil
 }
 
-func findUnknownBelow(path string, given, known any) (faults []string) {
+// findUnknownBelow goes by the type, because an encoded policy lacks the rare fields that are empty.
+func findUnknownBelow(path string, given any, t reflect.Type) (faults []string) {
 	switch given := given.(type) {
 	case map[string]any:
-		known, _ := known.(map[string]any)
+		known := listFieldTypes(t)
 		for _, name := range slices.Sorted(maps.Keys(given)) {
 			if field, ok := known[name]; ok {
 				faults = append(faults, findUnknownBelow(path+"."+name, given[name], field)...)
@@ -94,12 +91,28 @@ func findUnknownBelow(path string, given, known any) (faults []string) {
 			}
 		}
 	case []any:
-		known, _ := known.([]any)
-		for i := range min(len(given), len(known)) {
-			faults = append(faults, findUnknownBelow(fmt.Sprintf("%s[%d]", path, i), given[i], known[i])...)
+		for i := range given {
+			faults = append(faults, findUnknownBelow(fmt.Sprintf("%s[%d]", path, i), given[i], t)...)
 		}
 	}
 	return faults
+}
+
+// listFieldTypes returns the fields of a struct, or of those that a pointer or list holds, by their names in a document.
+func listFieldTypes(t reflect.Type) map[string]reflect.Type {
+	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	types := map[string]reflect.Type{}
+	for field := range t.Fields() {
+		if name := field.Tag.Get("v"); name != "" {
+			types[name] = field.Type
+		}
+	}
+	return types
 }
 
 // decodePolicy decodes a policy as a node would, or says what is wrong with it.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -176,6 +177,8 @@ func formatReportCell(columnType string, cell any) string {
 	switch {
 	case err == nil && columnType == report.TypeShare:
 		return fmt.Sprintf("%.1f%%", 100*number)
+	case err == nil && columnType == report.TypeScore && number != 0 && math.Abs(number) < 0.01:
+		return text // among a million visitors, three places would show nothing
 	case err == nil && columnType == report.TypeScore:
 		return fmt.Sprintf("%.3f", number)
 	}

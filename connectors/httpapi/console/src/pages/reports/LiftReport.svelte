@@ -27,7 +27,8 @@
   function formatMean(row?: Row): string {
     if (!row?.per_customer) return "";
     if (row.metric === "buyers") return formatShare(row.per_customer);
-    return row.metric === "revenue" ? formatMoney(row.per_customer) : formatRounded(row.per_customer);
+    const isSizeableAmount = row.metric === "revenue" && Number(row.per_customer) >= 1;
+    return isSizeableAmount ? formatMoney(row.per_customer) : formatRounded(row.per_customer);
   }
 </script>
 
