@@ -54,7 +54,8 @@ func newErasureShop(t *testing.T, level uint64, groups int) *erasureShop {
 	s.rig.LetIdle()
 	s.rig.Emitted = func(r *operators.Record) { s.records = append(s.records, r) }
 	for _, sample := range erasuretest.Setup {
-		isTooNew := level < feature.Deadlines && strings.Contains(sample.Fields, `"name":"deadlines"`)
+		isTooNew := level < feature.Deadlines && strings.Contains(sample.Fields, `"name":"deadlines"`) ||
+			level < feature.HoldOuts && strings.Contains(sample.Fields, `"hold_outs"`)
 		if !isTooNew {
 			s.send(sample)
 		}
