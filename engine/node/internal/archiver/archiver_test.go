@@ -6,14 +6,17 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
+	"anabranch.dev/connectors/objectstore"
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/diskspace"
 	"anabranch.dev/operators"
+	"anabranch.dev/state/codec"
 )
 
 func TestSpoolOfLongOutage(t *testing.T) {
@@ -121,5 +124,32 @@ func TestJournalOfNewerBuildIsKept(t *testing.T) {
 	}
 	if _, err := os.Stat(j.path); err != nil {
 		t.Errorf("the file is not kept: %v", err)
+	}
+}
+
+func TestErasureFromBeforeARecovery(t *testing.T) {
+	store, j := &objectstore.Memory{}, newJournal(&config.Config{Codec: codec.New()}, nil)
+	writer, err := archive.NewWriter(archive.Config{Store: store, Cluster: "shop", Key: []byte("key")}, "ORIGIN", archive.TimelineID{Incarnation: 2, ClusterID: "LATER"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	event, err := j.cfg.Codec.Append(nil, core.Level, &operators.Event{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	entry := journalEntry{Timeline: archive.TimelineID{Incarnation: 1, ClusterID: "EARLIER"}, Events: [][]byte{event}}
+	if err := j.uploadEntry(t.Context(), writer, entry); err != nil {
+		t.Fatal(err)
+	}
+	objects, err := store.List(t.Context(), "erasures/", "", 2)
+	if err != nil || len(objects) != 1 || !strings.Contains(objects[0].Name, "EARLIER") {
+		t.Errorf("erasures = %v, %v; want one of the earlier timeline", objects, err)
+	}
+
+	if err := store.Delete(t.Context(), "anabranch-archive"); err != nil {
+		t.Fatal(err)
+	}
+	if err := j.uploadEntry(t.Context(), writer, entry); !errors.Is(err, archive.ErrVanished) {
+		t.Errorf("an upload without the root = %v; want %v", err, archive.ErrVanished)
 	}
 }
