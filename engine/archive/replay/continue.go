@@ -59,7 +59,7 @@ type Report struct {
 // Continue begins a new incarnation at the cut, and brings it up to what must not be lost. Afterwards the stores are a
 // consistent cut at their applied indexes. Call it once, after the last [Replay.ApplyLogs].
 func (r *Replay) Continue(ctx context.Context, next Continuation) (report Report, err error) {
-	defer catchFault(&err)
+	defer CatchFault(&err)
 	if err := r.validateContinuation(next); err != nil {
 		return Report{}, err
 	}

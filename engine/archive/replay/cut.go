@@ -47,15 +47,11 @@ type GroupCut struct {
 // An entry waits until the other groups have its causes. Applying an entry never takes a cause away, so the
 // order in which the groups take turns does not matter, and no consistent cut is later in any group.
 func (r *Replay) ApplyLogs(ctx context.Context, logs []Log, bound Bound) (cut Cut, err error) {
-	defer catchFault(&err)
+	defer CatchFault(&err)
 	if len(logs) != len(r.groups) || bound.Indexes != nil && len(bound.Indexes) != len(logs) {
 		return Cut{}, fmt.Errorf("%w: %d logs and %d bounds for %d groups", ErrInconsistent, len(logs), len(bound.Indexes), len(r.groups))
 	}
-	var after []uint64
-	for _, g := range r.groups {
-		after = append(after, g.read)
-	}
-	err = readLogs(logs, after, func(cursors []*cursor) error {
+	err = readLogs(logs, r.groups.listRead(), func(cursors []*cursor) error {
 		for before := -1; before != r.entries; {
 			before = r.entries
 			for _, c := range cursors {
@@ -82,7 +78,8 @@ func (r *Replay) advanceGroup(ctx context.Context, c *cursor, bound Bound) error
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := r.applyEntry(g, c.head); err != nil {
+		r.noteLanes(c.head.Entry)
+		if _, err := r.applyEntry(g, c.head); err != nil {
 			return err
 		}
 		if err := c.advance(); err != nil {
@@ -92,10 +89,9 @@ func (r *Replay) advanceGroup(ctx context.Context, c *cursor, bound Bound) error
 	return nil
 }
 
-func (r *Replay) applyEntry(g *group, e Entry) error {
+func (r *Replay) applyEntry(g *group, e Entry) (*core.Output, error) {
 	r.entries++
 	g.read = e.Index
-	r.noteLanes(e.Entry)
 	if e.Moment >= max(r.last.time, r.last.present) {
 		r.last = stampOf(e.Entry)
 	}
@@ -109,8 +105,8 @@ func (r *Replay) applyEntry(g *group, e Entry) error {
 		g.applied = e.Index
 	}
 	if e.Digest == nil {
-		return nil
+		return out, nil
 	}
 	r.digests++
-	return r.compareDigest(g, *e.Digest)
+	return out, r.compareDigest(g, *e.Digest)
 }

@@ -42,7 +42,7 @@ type groups []*group
 
 // New opens the cores of a snapshot's groups, which must be in order. The caller keeps the stores, and closes them.
 func New(snapshot []Group) (r *Replay, err error) {
-	defer catchFault(&err)
+	defer CatchFault(&err)
 	if len(snapshot) == 0 {
 		return nil, errors.New("the snapshot has no groups")
 	}
@@ -51,14 +51,18 @@ func New(snapshot []Group) (r *Replay, err error) {
 		if part.Config.Group != id || part.Config.Groups != len(snapshot) {
 			return nil, fmt.Errorf("part %d of %d is configured as group %d of %d", id, len(snapshot), part.Config.Group, part.Config.Groups)
 		}
-		index := max(part.Index, part.Store.Applied())
-		g := &group{Group: part, read: index, applied: index}
-		if err := g.openCore(); err != nil {
+		if err := r.addGroup(part); err != nil {
 			return nil, err
 		}
-		r.groups = append(r.groups, g)
 	}
 	return r, nil
+}
+
+func (r *Replay) addGroup(part Group) error {
+	index := max(part.Index, part.Store.Applied())
+	g := &group{Group: part, read: index, applied: index}
+	r.groups = append(r.groups, g)
+	return g.openCore()
 }
 
 // Core returns a group's core, for reading. [Replay.Continue] replaces it.
@@ -94,10 +98,18 @@ func (gs groups) findPlacement(s state.Shard) core.Placement {
 func (gs groups) findOwner(s state.Shard) *group { return gs[gs.findPlacement(s).Group] }
 
 // countShards counts the group shards too.
-func (gs groups) countShards() uint64 { return uint64(gs[0].Config.Shards + len(gs)) }
+func (gs groups) countShards() uint64 { return uint64(gs[0].Config.Shards + gs[0].Config.Groups) }
 
-// catchFault turns a fault of a store or core into an error. It must be deferred.
-func catchFault(err *error) {
+// listRead returns the last entry that was taken from each log.
+func (gs groups) listRead() (indexes []uint64) {
+	for _, g := range gs {
+		indexes = append(indexes, g.read)
+	}
+	return indexes
+}
+
+// CatchFault turns a fault of a store or core into an error. It must be deferred.
+func CatchFault(err *error) {
 	switch cause := recover().(type) {
 	case nil:
 	case *state.Fault:

@@ -40,13 +40,21 @@ func (w *Workspace) openSource(timeline *archive.Timeline) replay.Source {
 
 func (w *Workspace) stateDir(g int) string { return backup.GroupDir(filepath.Join(w.Dir, "state"), g) }
 
-// downloadSnapshot replaces the states in the folder.
-func (w *Workspace) downloadSnapshot(ctx context.Context, s *archive.Snapshot) error {
+// checkSnapshot refuses a snapshot that this program cannot replay.
+func (w *Workspace) checkSnapshot(s *archive.Snapshot) error {
 	switch {
 	case s.Topology != w.Node.Plan.Name:
 		return fmt.Errorf("the archive is of the topology %s, and this program runs %s", s.Topology, w.Node.Plan.Name)
 	case s.FeatureLevel > core.Level:
 		return fmt.Errorf("the archive is of feature level %d, and this build knows %d; use version %s", s.FeatureLevel, core.Level, s.Program)
+	}
+	return nil
+}
+
+// downloadSnapshot replaces the states in the folder.
+func (w *Workspace) downloadSnapshot(ctx context.Context, s *archive.Snapshot) error {
+	if err := w.checkSnapshot(s); err != nil {
+		return err
 	}
 	for g, part := range s.Groups {
 		w.Progress("downloading group %d of the snapshot of %s, %d MiB in all", g, s.Time, s.Bytes()>>20)

@@ -1,0 +1,62 @@
+package restore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/archive/backtest"
+	"anabranch.dev/state"
+)
+
+// choosePeriod returns the newest range that holds the start of a backtest, and its last snapshot up to then. Without
+// a start, it is the newest range that begins before the end, with its first snapshot. Either time may be 0.
+func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *archive.Snapshot, error) {
+	// A snapshot that is ahead of the archived log is a range of its own for a moment, with nothing to replay.
+	ranges := slices.DeleteFunc(slices.Clone(c.Ranges), func(r *archive.Range) bool { return r.From == r.To && r.Fault == nil })
+	if len(ranges) == 0 {
+		return nil, nil, backtest.Refusef("the archive has no snapshot with a log after it yet")
+	}
+	for _, r := range slices.Backward(ranges) {
+		if start != 0 && (start < r.From || start > r.To) || to != 0 && to <= r.From {
+			continue
+		}
+		if cause := describeBreak(c, r); cause != "" && to > r.To {
+			return nil, nil, backtest.Refusef("a backtest cannot go past %s, where %s; the archive has %s", r.To, cause, describeRanges(ranges))
+		}
+		within := *c
+		within.Ranges = []*archive.Range{r}
+		return within.ChooseSnapshot(max(start, r.From))
+	}
+	if start == 0 {
+		return nil, nil, backtest.Refusef("the period ends at %s, and the archive has only %s", to, describeRanges(ranges))
+	}
+	return nil, nil, backtest.Refusef("the period, with any warm-up, begins at %s, and the archive has only %s", start, describeRanges(ranges))
+}
+
+// describeBreak says why a range ends, or returns "" if nothing has come after it yet.
+func describeBreak(c *archive.Catalog, r *archive.Range) string {
+	later := c.Timelines[slices.Index(c.Timelines, r.Timeline)+1:]
+	switch {
+	case r.Fault != nil:
+		return fmt.Sprintf("the archive is damaged (%v)", r.Fault)
+	case r.EndsInGap:
+		return "the archive has a gap"
+	case slices.ContainsFunc(later, (*archive.Timeline).HasEntries):
+		return "the cluster was restored or recovered"
+	}
+	return ""
+}
+
+func describeRanges(ranges []*archive.Range) string {
+	var periods []string
+	for _, r := range ranges {
+		if r.From == 0 { // under the replay clock, a new cluster has no time
+			periods = append(periods, fmt.Sprintf("the time up to %s", r.To))
+		} else {
+			periods = append(periods, fmt.Sprintf("%s to %s", r.From, r.To))
+		}
+	}
+	return strings.Join(periods, ", ")
+}
