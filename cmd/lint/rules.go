@@ -148,7 +148,7 @@ var layers = []struct {
 	{"internal/cli/importfile", []string{"state", "operators/event", "connectors/httpapi/retailapi/importbody", "connectors/mapping", "connectors/wire", "connectors/wire/document", "internal/cli/ui", "internal/extsort", "internal/textfile"}},
 	{"internal/cli/toolcmd", []string{"..."}},
 	{"internal/cli/...", []string{"engine/archive/...", "connectors/objectstore/...", "state", "state/codec", "topology", "engine/core", "engine/node", "engine/peer", "engine/backup", "engine/verify", "connectors", "connectors/httpapi", "connectors/httpapi/access", "connectors/httpapi/signin", "connectors/kafka/...", "connectors/registry", "connectors/wire", "internal/assembly", "internal/authority", "internal/cli/api", "internal/cli/nodeconfig", "internal/cli/tokenfile", "internal/cli/ui", "internal/config", "internal/reload", "internal/secretfile", "internal/settled"}},
-	{"internal/retailbacktest", []string{"state", "operators/...", "topology/...", "engine/core", "engine/archive/backtest"}},
+	{"internal/retailbacktest/...", []string{"state", "operators/...", "topology/...", "engine/core", "engine/archive/backtest"}},
 	{"internal/userplan", []string{"topology", "connectors/httpapi", "connectors/wire", "internal/assembly", "internal/cli"}},
 	{"internal/fit/...", []string{"state", "operators/...", "internal/textfile"}},
 	{"internal/testing/simload", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim", "connectors", "connectors/wire", "connectors/wire/retailwire"}},

@@ -11,6 +11,7 @@ import (
 	"fmt"
 
 	"anabranch.dev/engine/archive/backtest"
+	"anabranch.dev/internal/retailbacktest/consequence"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -34,6 +35,7 @@ type Variant struct {
 // Backtest has a trial for each variant, in their order. Observers may be added before it runs.
 type Backtest struct {
 	backtest.Backtest
+	Rules *consequence.Rules // have a report for each trial once it has run
 
 	policies []*testedPolicy // by trial; nil for one without a policy
 }
@@ -54,7 +56,7 @@ func New(q Question) (*Backtest, error) {
 	if err := b.Validate(); err != nil {
 		return nil, err
 	}
-	b.attachRules()
+	b.Rules = consequence.Attach(&b.Backtest)
 	return b, nil
 }
 

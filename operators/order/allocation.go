@@ -192,6 +192,7 @@ type Allocation struct {
 	lister       lister
 	reader       reader
 	rehearser    rehearser
+	interceptor  Interceptor
 }
 
 // No limit: [maxSearchResources] replaces it from feature.LargeShipments on, and no accepted order has more.

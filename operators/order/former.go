@@ -1,11 +1,8 @@
 package order
 
 import (
-	"slices"
-
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 )
 
 // shipFormer ships units from a place where they were formerly reserved, and returns how many.
@@ -31,7 +28,7 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 	}
 	l.Expired -= expired
 	units -= expired
-	if !sh.mayExceedOrder() {
+	if !sh.rows.MayExceedOrder() {
 		units = min(units, l.Reserved()+l.Backordered+l.Failed+l.Cancelled)
 	}
 	late := l.TakeFormer(location, units, false, note)
@@ -51,28 +48,4 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 		u.claims = append(u.claims, gone)
 	}
 	return expired + late
-}
-
-// mayExceedOrder reports whether former places can rightly have shipped more than the order still asks for. An edit
-// may have removed units that had left, and after a move two places have been told to ship the same.
-func (sh *shipping) mayExceedOrder() bool {
-	return sh.rows.IsEdited() || sh.head.ReadExtras().WasMoved()
-}
-
-// findEarlierSender returns where a shipment from before the order's first move is from, if all its open lines have
-// left one and the same place. Otherwise it returns "".
-func (sh *shipping) findEarlierSender(p *Parked) (location string) {
-	named := trade.SumBySKU(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, kindShipped))
-	for _, l := range sh.rows.ListLines(nil) {
-		if len(l.Parts) == 0 || len(named) > 0 && named[l.SKU] == 0 {
-			continue
-		}
-		if location == "" && len(l.Former) > 0 {
-			location = l.Former[0].Location
-		}
-		if l.FormerAt(location) < l.Reserved() || slices.ContainsFunc(l.Former, func(f FormerPart) bool { return f.Location != location }) {
-			return ""
-		}
-	}
-	return location
 }

@@ -117,6 +117,8 @@ const (
 	kindEdited    = "edited"
 	kindShortfall = intake.KindShortfall
 	kindReady     = intake.KindReady // supply
-	kindPicking   = "picking"
-	kindPicked    = "picked"
+	kindPicking   = intake.KindPicking
+	kindPicked    = intake.KindPicked
+
+	kindIntervened = intake.KindIntervened
 )

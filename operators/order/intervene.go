@@ -16,8 +16,6 @@ import (
 // Remedy: Look at the order, and send another.
 const CodeInterventionRefused = "intervention_refused"
 
-const kindIntervened = "intervened" // Document is the event's id, and Parts are its lines
-
 // Limit (retention): How long an order on hold keeps its reservations.
 // Beyond: They expire, and the order stays listed as at risk.
 const longestHold = 365 * state.Day

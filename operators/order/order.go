@@ -58,6 +58,7 @@ type Order struct {
 	enforcer    enforcer
 
 	expiryTimer operators.Timer
+	interceptor Interceptor
 }
 
 // call is what all parts of an [Order] know of the call in progress.
@@ -93,8 +94,8 @@ func (o *Order) save() {
 	o.rows.Store()
 }
 
-// applyEvent applies an event to a decided order.
-func (o *Order) applyEvent(p *Parked) error {
+// Apply applies an event to a decided order, without asking an [Interceptor].
+func (o *Order) Apply(p *Parked) error {
 	if o.head.IsReservation() && (hasDocument(p.Kind) || p.Kind == kindVoided || p.Kind == kindPicking || p.Kind == kindPicked) {
 		return operators.Rejectf(CodeOrderUnknown, "%s is a reservation: place an order that takes it over", o.c.Key())
 	}

@@ -60,7 +60,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
 	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && sh.documentLog.IsReportedTwice(sh.c, p.Document)
 	if p.Location == "" && p.Time < sh.head.ReadExtras().MovedAt {
-		p.Location = sh.findEarlierSender(p)
+		p.Location = sh.rows.FindEarlierSender(p.Lines)
 	}
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {
@@ -152,7 +152,7 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 	})
 	meant := (*Line).Reserved
 	if len(p.Lines) == 0 && !reservedThere {
-		meant = sh.guessUnits(lines, p.Location)
+		meant = sh.rows.GuessShipped(lines, p.Location)
 	}
 	changed = given[:0] // overwrites only lines that are done
 	for i := range lines {
@@ -183,27 +183,6 @@ func (sh *shipping) rejectShipment(l *Line, units, got int64) error {
 		return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved there", l.Line, units, got)
 	}
 	return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved; name the location that they left from", l.Line, units, got)
-}
-
-// guessUnits says what a shipment without lines means at a location where nothing is reserved.
-func (sh *shipping) guessUnits(lines []Line, location string) func(*Line) int64 {
-	former := func(l *Line) int64 {
-		if sh.mayExceedOrder() {
-			return l.FormerAt(location)
-		}
-		return min(l.FormerAt(location), l.Quantity-l.Shipped)
-	}
-	allocated := func(l *Line) int64 { return l.Reserved() + l.Expired }
-	isAny := func(units func(*Line) int64) bool {
-		return slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && units(&l) > 0 })
-	}
-	switch {
-	case sh.level < feature.ShipmentsAsSent || location == "" || isAny(former) || sh.rows.HasShipped():
-		return former
-	case isAny(allocated):
-		return allocated
-	}
-	return func(l *Line) int64 { return l.Backordered + l.Failed }
 }
 
 // addShipped counts units of a line as shipped, and stores the line.

@@ -15,3 +15,10 @@ const (
 	KindGivenUp   = "given up" // of a reservation
 	KindNotice    = "told "    // begins the kind of a notification
 )
+
+// Kinds of events that have no document.
+const (
+	KindPicking    = "picking"
+	KindPicked     = "picked"
+	KindIntervened = "intervened" // Document is the event's id, and Parts are its lines
+)

@@ -1,8 +1,13 @@
 package orderrow
 
 import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/trade"
 )
 
 // A shipment may arrive after the event that took its reservation away, such as a count of the
@@ -56,4 +61,49 @@ func (l *Line) TakeFormer(location string, units int64, expired bool, fn func(po
 	}
 	l.Former = former
 	return got
+}
+
+// MayExceedOrder reports whether former places can rightly have shipped more than the order still asks for. An edit
+// may have removed units that had left, and after a move two places have been told to ship the same.
+func (w *Rows) MayExceedOrder() bool {
+	return w.IsEdited() || w.Head.ReadExtras().WasMoved()
+}
+
+// FindEarlierSender returns where a shipment from before the order's first move is from, if all its open lines have
+// left one and the same place. Otherwise it returns "".
+func (w *Rows) FindEarlierSender(shipped []event.Line) (location string) {
+	named := trade.SumBySKU(ExpandBundles(w.level, w, shipped, intake.KindShipped))
+	for _, l := range w.ListLines(nil) {
+		if len(l.Parts) == 0 || len(named) > 0 && named[l.SKU] == 0 {
+			continue
+		}
+		if location == "" && len(l.Former) > 0 {
+			location = l.Former[0].Location
+		}
+		if l.FormerAt(location) < l.Reserved() || slices.ContainsFunc(l.Former, func(f FormerPart) bool { return f.Location != location }) {
+			return ""
+		}
+	}
+	return location
+}
+
+// GuessShipped says what a shipment without lines means at a location where nothing is reserved.
+func (w *Rows) GuessShipped(lines []Line, location string) func(*Line) int64 {
+	former := func(l *Line) int64 {
+		if w.MayExceedOrder() {
+			return l.FormerAt(location)
+		}
+		return min(l.FormerAt(location), l.Quantity-l.Shipped)
+	}
+	allocated := func(l *Line) int64 { return l.Reserved() + l.Expired }
+	isAny := func(units func(*Line) int64) bool {
+		return slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && units(&l) > 0 })
+	}
+	switch {
+	case w.level < feature.ShipmentsAsSent || location == "" || isAny(former) || w.HasShipped():
+		return former
+	case isAny(allocated):
+		return allocated
+	}
+	return func(l *Line) int64 { return l.Backordered + l.Failed }
 }

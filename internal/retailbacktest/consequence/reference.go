@@ -1,0 +1,65 @@
+package consequence
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/masterdata"
+)
+
+// overrides are the reference records that further events have replaced. They stand until the end, because a
+// nightly export would otherwise open a closed store again.
+type overrides struct {
+	keys      map[string]bool
+	locations map[string]locationVersions
+	zones     reference.TimeZones
+}
+
+// locationVersions are a location's records in history, where it may have none, and in the trial.
+type locationVersions struct{ past, own *event.Location }
+
+func (t *trial) wrapReference() {
+	t.overrides.keys, t.overrides.locations = map[string]bool{}, map[string]locationVersions{}
+	o := t.Plan.Stage(masterdata.StageReference).Operator.(*reference.Operator)
+	for _, in := range []*operators.InPort{o.Location.InPort, o.Product.InPort, o.Price.InPort, o.Service.InPort} {
+		wrapPort(in, t.keepOverride)
+	}
+	wrapInput(o.Location, func(c operators.Context, e *event.Location, next handler) error {
+		t.overrides.noteLocation(o.Locations.Get(c, e.Location), *e, t.isFurther(c.Cause()))
+		return next(c, e)
+	})
+}
+
+func (t *trial) keepOverride(c operators.Context, e state.Visitable, next handler) error {
+	switch {
+	case t.isFurther(c.Cause()):
+		t.overrides.keys[c.Key()] = true
+	case t.overrides.keys[c.Key()]:
+		t.uses[recordKept]++
+		return nil
+	}
+	return next(c, e)
+}
+
+func (o *overrides) noteLocation(stored *event.Location, sent event.Location, isFurther bool) {
+	sent.Timezone = reference.TranslateZone(sent.Timezone)
+	switch v, isOverridden := o.locations[sent.Location]; {
+	case isFurther && isOverridden:
+		o.locations[sent.Location] = locationVersions{past: v.past, own: &sent}
+	case isFurther:
+		o.locations[sent.Location] = locationVersions{past: stored, own: &sent}
+	case isOverridden:
+		o.locations[sent.Location] = locationVersions{past: &sent, own: v.own}
+	}
+}
+
+// isClosed reports whether a further event has closed a location at a time. Tills also sell outside
+// their store's hours, so only hours that history had open count.
+func (o *overrides) isClosed(location string, at state.Time) bool {
+	v, isOverridden := o.locations[location]
+	if !isOverridden {
+		return false
+	}
+	return v.own.Deleted || !o.zones.IsOpen(v.own, at) && (v.past == nil || o.zones.IsOpen(v.past, at))
+}

@@ -1,0 +1,81 @@
+package consequence
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/ordering"
+)
+
+// run is what the rules read and wrap of one plan, be it history's or a trial's.
+type run struct {
+	orders                 *order.Allocation
+	stock                  *inventory.Operator
+	orderStage, stockStage *operators.Declaration
+
+	heads     operators.Table[order.Head]
+	lines     operators.Table[order.Line]
+	transfers operators.Table[inventory.Transfer]
+	accounts  operators.Table[inventory.Accounts]
+
+	deadLetters map[string]int64 // by code
+}
+
+// newRun finds tables by their stored names, which never change.
+func newRun(plan *topology.Plan) run {
+	orders, stock := plan.Stage(ordering.StageAllocation), plan.Stage(ordering.StageInventory)
+	return run{
+		orders: orders.Operator.(*order.Allocation), orderStage: orders.Decl,
+		stock: stock.Operator.(*inventory.Operator), stockStage: stock.Decl,
+		heads:       findTable[order.Head](orders.Decl, "heads"),
+		lines:       findTable[order.Line](orders.Decl, "lines"),
+		transfers:   findTable[inventory.Transfer](stock.Decl, "transfers"),
+		accounts:    findTable[inventory.Accounts](stock.Decl, "accounts"),
+		deadLetters: map[string]int64{},
+	}
+}
+
+func findTable[R any](d *operators.Declaration, name string) operators.Table[R] {
+	i := slices.IndexFunc(d.Tables, func(t *state.Table) bool { return t.Name == name })
+	return operators.Table[R]{Spec: d.Tables[i]}
+}
+
+func (r *run) countDeadLetters(records []*operators.Record) {
+	for _, record := range records {
+		if letter, isDead := record.Payload.Value.(*operators.DeadLetter); isDead {
+			r.deadLetters[letter.Code]++
+		}
+	}
+}
+
+type (
+	handler      = func(operators.Context, state.Visitable) error
+	timerHandler = func(c operators.Context, id string) error
+)
+
+// wrapPort puts a wrapper in the place of a port's handler. The runs share their events, so it must change only copies.
+func wrapPort(in *operators.InPort, wrapper func(c operators.Context, e state.Visitable, next handler) error) {
+	next := in.Handle
+	in.Handle = func(c operators.Context, e state.Visitable) error { return wrapper(c, e, next) }
+}
+
+// wrapInput is wrapPort with the type of the event.
+func wrapInput[E any](in operators.In[E], wrapper func(c operators.Context, e *E, next handler) error) {
+	next := in.Handle
+	in.Handle = func(c operators.Context, e state.Visitable) error { return wrapper(c, any(e).(*E), next) }
+}
+
+func wrapTimer(t *operators.TimerPort, wrapper func(c operators.Context, id string, next timerHandler) error) {
+	next := t.Fire
+	t.Fire = func(c operators.Context, id string) error { return wrapper(c, id, next) }
+}
+
+// findExpiryTimer returns the timer of an order's deadlines and of its expiry.
+func (r *run) findExpiryTimer() *operators.TimerPort {
+	i := slices.IndexFunc(r.orderStage.Timers, func(t *operators.TimerPort) bool { return t.Name == "expiry" })
+	return r.orderStage.Timers[i]
+}

@@ -1,0 +1,35 @@
+package order
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/intake"
+)
+
+// Interceptor gets each event about a decided order when it has its turn: it is no repeat, and waits no longer.
+// It calls [Order.Apply] for whatever is to happen instead. Only the plans of a backtest have one.
+type Interceptor func(c operators.Context, o *Order, p *Parked) error
+
+// Intercept sets the interceptor, before the stage's first call.
+func (o *Allocation) Intercept(i Interceptor) { o.interceptor = i }
+
+// Open returns the order of a call of this stage, for a backtest's own events.
+func (o *Allocation) Open(c operators.Context) (_ *Order, known bool) { return o.openOrder(c) }
+
+// Parking returns where events wait for their turn.
+func (o *Allocation) Parking() *intake.Parking { return &o.parking }
+
+// Head returns the working copy of the order's head, which the next event stores.
+func (o *Order) Head() *Head { return &o.head }
+
+// ListDeadlines returns the open deadlines of a decided order.
+func (o *Order) ListDeadlines() []deadline.Deadline {
+	return o.shared.load().deadlines.ListDeadlines(o.c, &o.rows)
+}
+
+func (o *Order) applyEvent(p *Parked) error {
+	if o.interceptor != nil {
+		return o.interceptor(o.c, o, p)
+	}
+	return o.Apply(p)
+}
