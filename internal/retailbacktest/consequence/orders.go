@@ -108,7 +108,7 @@ func (t *trial) followEvent(c operators.Context, o *order.Order, p *order.Parked
 		err = tx.applyEvent(p)
 	}
 	if err == nil && hasSurplus(tx.own, past.after) {
-		t.planReview(c, tx.own, tx.own.findStart(""))
+		t.planReview(c, tx.own, max(tx.own.findStart(""), c.LogTime()-t.rules.findDelays(tx.own).findUsual()))
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -34,7 +35,15 @@ type script struct {
 // All events share one partition, so that the watermark follows them.
 var partition = core.Partition{Topic: "sales", TopicID: strings.Repeat("0", 32)}
 
-func buildPlan(t *testing.T) *topology.Plan { return storytest.BuildPlan(t, &ordering.Feature{}) }
+// shop is the feature ordering, with an input for what a count session has seen of an SKU.
+type shop struct{}
+
+func (*shop) Attach(b *topology.Builder) {
+	stock := topology.Include(b, &ordering.Feature{}).Inventory
+	topology.Source(b, "stock", stock.ItemCounted, func(e *event.ItemCounted) string { return e.SKU })
+}
+
+func buildPlan(t *testing.T) *topology.Plan { return storytest.BuildPlan(t, &shop{}) }
 
 func newStory(t *testing.T, through func(*operators.Event)) *operatortest.Story {
 	suite := storytest.NewSuite(buildPlan(t), 1)
@@ -66,7 +75,8 @@ func newScript(t *testing.T) *script {
 func (s *script) recordEvent(e *operators.Event) {
 	sent := *e
 	sent.Offset = int64(len(s.items))
-	s.items = append(s.items, core.Item{Range: &core.Range{Partition: partition, From: sent.Offset, To: sent.Offset + 1, Time: s.live.Now(), Events: []operators.Event{sent}}})
+	s.items = append(s.items, core.Item{Range: &core.Range{Partition: partition, From: sent.Offset, To: sent.Offset + 1, Time: s.live.Now(),
+		IsDelayed: e.Source == "delayed", Events: []operators.Event{sent}}})
 }
 
 // tellf takes a directive, which takes a second. Its lines follow a bar, as in "| 2 X | 1 Y". "wait N" lets hours pass.
@@ -107,6 +117,7 @@ type fate struct {
 	records []*operators.Record
 	shelves map[string]*event.StockLevel // by SKU and location
 	sent    []string
+	ledger  inventory.Accounts // of X
 }
 
 func watchFate(plan *topology.Plan, start state.Time) *fate {
@@ -127,6 +138,10 @@ func (f *fate) addRecords(records []*operators.Record) {
 			f.shelves[level.SKU+"@"+level.Location] = level
 		}
 	}
+}
+
+func (f *fate) readLedger(cores backtest.Cores, plan *topology.Plan) {
+	cores.Any().ReadKey(plan.Stage(ordering.StageInventory), "X", func(r operators.Reader) { f.ledger, _ = newRun(plan).accounts.Get(r, "") })
 }
 
 // openSource cuts the log into entries of so many events. The last few have their own, so that the trials come to rest.
@@ -168,6 +183,11 @@ func (s *script) runBacktest(perEntry int) (history, trial *fate, report Report)
 		if !isSame {
 			return fmt.Errorf("the unchanged trial has other records at %s", step.Time)
 		}
+		return nil
+	}})
+	b.Observers = append(b.Observers, backtest.Observer{End: func(past backtest.Cores, trials []backtest.Cores) error {
+		history.readLedger(past, b.Plan)
+		trial.readLedger(trials[0], b.Trials[0].Plan)
 		return nil
 	}})
 	if _, err := b.Run(t.Context(), s.openSource(perEntry)); err != nil {

@@ -54,10 +54,11 @@ func (t *trial) takeWake(c operators.Context, e *event.OrderShipped, next handle
 	return nil
 }
 
+// planReview may set the timer in the past: the goods would have left by then, which only shows now.
 func (t *trial) planReview(c operators.Context, own view, decided state.Time) {
 	delays := t.rules.findDelays(own)
 	t.hasAssumedDelay = t.hasAssumedDelay || delays.count == 0
-	t.reviewTimer.Set(c, timerReview, max(decided+delays.findUsual(), c.LogTime()))
+	t.reviewTimer.Set(c, timerReview, decided+delays.findUsual())
 }
 
 // isBusy reports whether an attempt runs, or events wait that the rules' own must not pass.

@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
