@@ -69,7 +69,7 @@ func (tx *txn) meetDeadlines(past view, by state.Time) error {
 }
 
 func (tx *txn) meetDeadline(d *deadline.Deadline, past view) error {
-	p := &order.Parked{Location: d.Location, Time: d.Due}
+	p := &order.Parked{Location: d.Location, Time: max(d.Due, tx.c.EventTime())}
 	switch d.Step {
 	case deadline.StepAccept:
 		p.Kind = intake.KindPicking

@@ -20,7 +20,7 @@ type arrival struct {
 	err     error
 }
 
-// step is the note of an event that has had its turn, or of a review of deadlines.
+// step is the note of an event that has had its turn, of a review of deadlines, or of a decision.
 type step struct {
 	id            stepID
 	at            state.Time // log time
@@ -93,6 +93,7 @@ func (r *Rules) beginStep(c operators.Context, id stepID) *step {
 	if r.hasBegun() {
 		for _, t := range r.trials {
 			t.steps.addNote(c.Key(), s)
+			t.endWait(c)
 		}
 	}
 	return s
@@ -125,7 +126,7 @@ func (r *Rules) noteDecision(c operators.Context, head *order.Head) {
 	if head.Attempt <= 1 && !slices.ContainsFunc(v.lines, func(l *order.Line) bool { return l.Failed+l.Backordered > 0 }) {
 		return
 	}
-	note := new(v)
+	note := &step{at: c.LogTime(), after: v}
 	for _, t := range r.trials {
 		t.shortages.addNote(c.Key(), note)
 	}

@@ -52,14 +52,16 @@ func (j *journal[N]) takeNote(key string, matches func(*N) bool) *N {
 	return nil
 }
 
-// takeKeys removes all notes, and returns their keys in order.
-func (j *journal[N]) takeKeys() []string {
+// drainNotes removes all notes, and visits their keys in order.
+func (j *journal[N]) drainNotes(visit func(key string, newest *N)) {
 	if len(j.byKey) == 0 {
-		return nil
+		return
 	}
-	keys := slices.Sorted(maps.Keys(j.byKey))
+	for _, key := range slices.Sorted(maps.Keys(j.byKey)) {
+		entries := j.byKey[key]
+		visit(key, entries[len(entries)-1].note)
+	}
 	j.byKey = nil
-	return keys
 }
 
 func (j *journal[N]) sweepNotes() {

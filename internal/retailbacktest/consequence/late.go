@@ -57,7 +57,8 @@ func (r *run) listCountedSince(c operators.Context, e state.Visitable) (counted 
 			add(p.Location, p.Pool, e.Time)
 		}
 	case *event.ConsignmentMoved:
-		add(e.Location, e.Pool, e.Time)
+		transfer, _ := r.transfers.Get(c, event.NameConsignment(e.Order, e.Claim))
+		add(transfer.Location, transfer.Pool, e.Time)
 		for _, p := range e.Parts {
 			add(p.From.Location, p.From.Pool, e.Time)
 		}

@@ -108,7 +108,7 @@ func (t *trial) followEvent(c operators.Context, o *order.Order, p *order.Parked
 		err = tx.applyEvent(p)
 	}
 	if err == nil && hasSurplus(tx.own, past.after) {
-		t.planReview(c, tx.own, max(tx.own.findStart(""), c.LogTime()-t.rules.findDelays(tx.own).findUsual()))
+		t.planReview(c, tx.own, tx.own.findStart(""), c.LogTime())
 	}
 	return err
 }
@@ -119,9 +119,19 @@ func (t *trial) applyUnnoted(c operators.Context, o *order.Order, p *order.Parke
 	waits, err := t.rules.isWaiting(c.Key(), identifyEvent(p))
 	t.countIf(err != nil, notCovered)
 	if waits {
-		return t.orders.Parking().JoinQueue(c, p)
+		p.Told = false // or it would count as failed
+		t.waiting[c.Key()] = true
+		return t.orders.Parking().ParkEvent(c, p, true)
 	}
 	return o.Apply(p)
+}
+
+// endWait is called within a step of history, which may be the one that the trial's order waits for.
+func (t *trial) endWait(history operators.Context) {
+	if t.waiting[history.Key()] {
+		delete(t.waiting, history.Key())
+		t.wakeOrder(history.Key(), history.LogTime())
+	}
 }
 
 // lineChange is a line before and after a step of history, and as the trial has it.

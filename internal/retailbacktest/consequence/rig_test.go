@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
@@ -29,6 +30,7 @@ type script struct {
 	t               *testing.T
 	live, ofFurther *operatortest.Story
 	items           []core.Item
+	offset          int64
 	further         []operators.Event
 }
 
@@ -74,7 +76,12 @@ func newScript(t *testing.T) *script {
 
 func (s *script) recordEvent(e *operators.Event) {
 	sent := *e
-	sent.Offset = int64(len(s.items))
+	if e.Type == "policy.published" { // it has no topic
+		s.items = append(s.items, core.Item{Command: &core.Command{Event: sent}})
+		return
+	}
+	sent.Offset = s.offset
+	s.offset++
 	s.items = append(s.items, core.Item{Range: &core.Range{Partition: partition, From: sent.Offset, To: sent.Offset + 1, Time: s.live.Now(),
 		IsDelayed: e.Source == "delayed", Events: []operators.Event{sent}}})
 }
@@ -89,6 +96,10 @@ func (s *script) tellf(format string, args ...any) {
 			s.live.Skip(state.Hour)
 			s.tellf("product sku=tick")
 		}
+		return
+	}
+	if text == "book sessions" {
+		s.bookSessions()
 		return
 	}
 	if rest, isFurther := strings.CutPrefix(text, "further "); isFurther {
@@ -110,6 +121,15 @@ func (s *script) tellf(format string, args ...any) {
 		s.t.Fatalf("%s: %v", text, err)
 	}
 	s.live.Skip(state.Second)
+}
+
+// bookSessions lets counts by RFID change the book.
+func (s *script) bookSessions() {
+	e := &event.PolicyPublished{Name: policy.NameStock, Stock: policy.Default(policy.NameStock).Stock}
+	e.Stock.Shelves.Book = event.BookFullCounts
+	if _, err := s.live.Rig.Tell("policy.published", e, operatortest.Envelope{}); err != nil {
+		s.t.Fatal(err)
+	}
 }
 
 // fate is what has come of history or a trial.

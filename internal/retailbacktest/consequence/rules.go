@@ -30,7 +30,7 @@ type trial struct {
 	// History's notes.
 	arrivals  journal[arrival]
 	steps     journal[step]
-	shortages journal[view] // of the decisions that left units unserved
+	shortages journal[step] // see [Rules.noteDecision]
 	readings  journal[reading]
 	absorbed  map[shelfID]int64 // see late.go
 
@@ -43,6 +43,7 @@ type trial struct {
 	sale        *event.SaleCompleted // the latest
 	overrides   overrides
 	further     map[[2]string]bool // the sources and ids of further events, as the trial applies them
+	waiting     map[string]bool    // the orders with an event that waits for history
 	ownEvents   uint64
 
 	uses            [ruleCount]int64
@@ -69,7 +70,7 @@ func Attach(b *backtest.Backtest) *Rules {
 }
 
 func (r *Rules) addTrial(given *backtest.Trial) {
-	t := &trial{Trial: given, run: newRun(given.Plan), rules: r, absorbed: map[shelfID]int64{}}
+	t := &trial{Trial: given, run: newRun(given.Plan), rules: r, absorbed: map[shelfID]int64{}, waiting: map[string]bool{}}
 	t.lost.Value = map[string]state.Decimal{}
 	t.further = map[[2]string]bool{}
 	for i, e := range given.Events {
@@ -107,7 +108,7 @@ func (r *Rules) endEntry(s *backtest.Step) error {
 	r.history.countDeadLetters(s.History.Records)
 	for i, t := range r.trials {
 		t.countDeadLetters(s.Trials[i].Records)
-		t.wakeOrders(s.Time)
+		t.wakeOrders()
 		t.reviseCounts(s.Time)
 	}
 	r.sweepJournals(s.Time)

@@ -27,38 +27,42 @@ func hasSurplus(own, past view) bool {
 
 // compareDecision follows a decision of the trial.
 func (t *trial) compareDecision(c operators.Context, head *order.Head) {
-	past := t.shortages.takeNote(c.Key(), func(v *view) bool { return v.head.Attempt == head.Attempt })
+	past := t.shortages.takeNote(c.Key(), func(s *step) bool { return s.after.head.Attempt == head.Attempt })
 	if head.Reserved == 0 || past == nil && head.Attempt <= 1 && !t.isFurther(c.Cause()) {
 		return
 	}
-	if own := t.readOrder(c); past == nil || hasSurplus(own, *past) {
-		t.planReview(c, own, c.LogTime())
+	if own := t.readOrder(c); past == nil || hasSurplus(own, past.after) {
+		t.planReview(c, own, c.LogTime(), c.LogTime())
 	}
 }
 
 // wakeOrders has the orders reviewed about which history alone has decided in this entry.
-func (t *trial) wakeOrders(now state.Time) {
-	for _, key := range t.shortages.takeKeys() {
-		t.scheduleEvent(t.orders.Shipped.InPort, now, &event.OrderShipped{Order: key})
-	}
+func (t *trial) wakeOrders() {
+	t.shortages.drainNotes(func(key string, newest *step) { t.wakeOrder(key, newest.at) })
 }
 
-// takeWake takes the events of wakeOrders.
+// wakeOrder leads to a call of an order. Only an input can do that, so it sends a shipment that is never booked.
+func (t *trial) wakeOrder(key string, at state.Time) {
+	t.scheduleEvent(t.orders.Shipped.InPort, at, &event.OrderShipped{Order: key})
+}
+
+// takeWake takes the events of wakeOrder.
 func (t *trial) takeWake(c operators.Context, e *event.OrderShipped, next handler) error {
 	if c.Cause().Source != ownSource {
 		return next(c, e)
 	}
 	if own := t.readOrder(c); own.head != nil {
-		t.planReview(c, own, own.findStart(""))
+		t.orders.Parking().ResumeParked(c)
+		t.planReview(c, own, own.findStart(""), c.EventTime())
 	}
 	return nil
 }
 
-// planReview may set the timer in the past: the goods would have left by then, which only shows now.
-func (t *trial) planReview(c operators.Context, own view, decided state.Time) {
+// planReview sets the timer for the usual delay after a decision, but not before the surplus has come about.
+func (t *trial) planReview(c operators.Context, own view, decided, since state.Time) {
 	delays := t.rules.findDelays(own)
 	t.hasAssumedDelay = t.hasAssumedDelay || delays.count == 0
-	t.reviewTimer.Set(c, timerReview, decided+delays.findUsual())
+	t.reviewTimer.Set(c, timerReview, max(decided+delays.findUsual(), since))
 }
 
 // isBusy reports whether an attempt runs, or events wait that the rules' own must not pass.
