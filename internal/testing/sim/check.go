@@ -47,8 +47,12 @@ func (w *world) checkInvariants(checkers []Checker) {
 	w.report.Tables = fmt.Sprintf("%016x", sum.Sum64())
 	w.checkAccounts(f)
 	w.checkNumbers()
+	f.Logs = w.openLogs()
 	for _, check := range checkers {
 		w.errs = append(w.errs, check(f)...)
+	}
+	if w.cfg.AlsoCheck != nil {
+		w.errs = append(w.errs, w.cfg.AlsoCheck(f)...)
 	}
 	for _, g := range f.Groups {
 		if err := g.View.Close(); err != nil {

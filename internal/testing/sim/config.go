@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -60,6 +61,8 @@ type Config struct {
 	// SkipReapplying leaves out the checks that apply each log again (V1, V12 and a part of V6). They
 	// take a third of the time of a long run.
 	SkipReapplying bool
+	// AlsoCheck, if set, runs after the checkers of the workload.
+	AlsoCheck Checker
 	// ReplayCommand reruns this seed. Failures print it.
 	ReplayCommand string
 	// Trace receives one line per step, if set. Its hash is in the report
@@ -163,6 +166,8 @@ type Final struct {
 	Counts map[string]int64
 	// Lost events were gone from their topic before they could be read.
 	Lost []operators.Event
+	// Logs has the state that each group began with, and its log. It is not for a run with [Config.Lossy].
+	Logs *backtest.Memory
 }
 
 // ShardOf returns the shard of a stage's key.

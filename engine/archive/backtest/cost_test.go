@@ -1,0 +1,160 @@
+//go:build unix
+
+package backtest_test
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"runtime"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"anabranch.dev/engine/archive/backtest"
+	"anabranch.dev/engine/archive/replay"
+	"anabranch.dev/engine/archive/restore"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/node"
+	"anabranch.dev/internal/retailbacktest"
+	"anabranch.dev/internal/retailbacktest/tally"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+var orders = flag.Int("orders", 50_000, "the orders in the log of BenchmarkCost; BenchmarkMemory has four times as many")
+
+// maxCostRatio is how many times the processor time of applying a log its backtest may take.
+const maxCostRatio = 2.5
+
+// BenchmarkCost compares whole backtests, with rules and result, with applying their archive once. The figures are medians.
+//
+//	go test ./engine/archive/backtest -run '^$' -bench Cost -benchtime 5x
+func BenchmarkCost(b *testing.B) {
+	// Where an order is sent changes, and not the work of deciding it.
+	changed := newBuiltIn(policy.NameAllocation)
+	changed.Allocation.SafetyStock, changed.Allocation.SplitPerParcel = 4, 0
+	policies := map[string]*event.PolicyPublished{"unchanged": newBuiltIn(policy.NameAllocation), "changed": changed, "actions": newBuiltIn(policy.NameActions)}
+	for _, groups := range []int{1, 4} {
+		b.Run(fmt.Sprint(groups, " groups"), func(b *testing.B) {
+			openWorkspace := archiveTrade(b, groups, *orders)
+			ratios := map[string][]float64{}
+			for b.Loop() {
+				once := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { applyOnce(b, w, groups) })
+				for name, p := range policies {
+					took := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { comparePolicy(b, w, p, nil) })
+					ratios[name] = append(ratios[name], float64(took)/float64(once))
+				}
+				b.ReportMetric(once.Seconds(), "s/apply")
+			}
+			for name, all := range ratios {
+				slices.Sort(all)
+				b.Logf("%s: %.2f", name, all)
+				if median := all[len(all)/2]; median > maxCostRatio {
+					b.Errorf("%s: the backtest takes %.2f times as long as applying the log; want at most %.1f", name, median, maxCostRatio)
+				}
+			}
+		})
+	}
+}
+
+// BenchmarkMemory wants the heap of a backtest no larger in its last quarter than in its second, give or take a quarter.
+//
+//	go test ./engine/archive/backtest -run '^$' -bench Memory -benchtime 1x
+func BenchmarkMemory(b *testing.B) {
+	openWorkspace := archiveTrade(b, 1, 4**orders)
+	for b.Loop() {
+		const perQuarter = 5
+		var heaps []uint64
+		comparePolicy(b, openWorkspace(), newChoosyAllocation(), func(p backtest.Progress) {
+			if p.Fraction*4*perQuarter >= float64(len(heaps)+1) {
+				var stats runtime.MemStats
+				runtime.GC()
+				runtime.ReadMemStats(&stats)
+				heaps = append(heaps, stats.HeapAlloc>>20)
+			}
+		})
+		b.Logf("MiB of heap: %d", heaps)
+		if early, late := slices.Max(heaps[perQuarter:2*perQuarter]), slices.Max(heaps[3*perQuarter:]); late > early+early/4 {
+			b.Errorf("the heap has grown from %d to %d MiB", early, late)
+		}
+	}
+}
+
+// archiveTrade runs 50 stores with orders, their shipments an hour later, till sales and deliveries.
+func archiveTrade(b *testing.B, groups, orders int) (openWorkspace func() *restore.Workspace) {
+	ctx, stop := context.WithCancel(b.Context())
+	closed := make(chan error, groups)
+	c := newEmptyChain(b, state.ReserveShards(64, groups), groups, core.ClockWall, func(cfg core.Config) state.Store {
+		store, err := openOnDisk(node.StoreOptions{Dir: b.TempDir(), Tables: core.Tables(cfg.Plan), HotMemory: 256 << 20})
+		must(b, err)
+		go func() { closed <- errors.Join(store.Run(ctx), store.Close()) }()
+		return store
+	})
+	var decided []*operators.Record
+	c.onRecord = func(r *operators.Record) {
+		if r.Type == "allocation.decided" {
+			decided = append(decided, r)
+		}
+	}
+	c.stockStores(50, 200, 6)
+	for i := range orders {
+		order, store := c.drawOrder(i), newStore(c.rand.IntN(c.places)).Location
+		if i%2 == 0 {
+			order.Customer = []event.Identifier{{Type: "device", Value: fmt.Sprint("d-", c.rand.IntN(5000)), Authenticated: true}}
+		}
+		c.produce("order.placed", order)
+		if i%2 == 0 {
+			c.produce("sale.completed", &event.SaleCompleted{Receipt: fmt.Sprint("r-", i), Channel: "own_store", Location: store, Currency: "EUR", Lines: c.drawLines()})
+		} else {
+			c.produce("stock.received", &event.StockReceived{SKU: order.Lines[0].SKU, Location: store, Quantity: 6, Document: fmt.Sprint("in-", i)})
+		}
+		for len(decided) > 0 && decided[0].Time < c.now-state.Hour {
+			c.produce("order.shipped", &event.OrderShipped{Order: decided[0].Key, Document: fmt.Sprint("out-", c.events)})
+			decided = decided[1:]
+		}
+		if i%20 == 19 {
+			c.pass(state.Minute)
+		}
+	}
+	stop()
+	for range groups {
+		must(b, <-closed)
+	}
+	return c.writeArchive()
+}
+
+func applyOnce(b *testing.B, w *restore.Workspace, count int) {
+	source := w.BacktestSource()
+	_, err := source.Locate(0, 0)
+	must(b, err)
+	groups, err := source.OpenGroups(b.Context(), w.Node.Plan, count, 0)
+	must(b, err)
+	r, err := replay.New(groups)
+	must(b, err)
+	_, err = r.ApplyLogs(b.Context(), source.OpenLogs(b.Context()), replay.Bound{})
+	must(b, errors.Join(err, source.Close()))
+}
+
+func comparePolicy(b *testing.B, w *restore.Workspace, p *event.PolicyPublished, progress func(backtest.Progress)) {
+	test, err := retailbacktest.New(retailbacktest.Question{Variants: []retailbacktest.Variant{{Name: "trial", Policy: p}}})
+	must(b, err)
+	test.Progress = progress
+	_, err = test.Compare(b.Context(), w.BacktestSource(), tally.Config{Dir: b.TempDir()})
+	must(b, err)
+}
+
+// measureProcessor keeps all rows in memory, since a dearer replay would flatter the backtest.
+func measureProcessor(b *testing.B, w *restore.Workspace, run func(*restore.Workspace)) time.Duration {
+	w.Node.HotMemory = 4 << 30
+	var before, after syscall.Rusage
+	runtime.GC()
+	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &before))
+	run(w)
+	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &after))
+	return time.Duration(after.Utime.Nano() + after.Stime.Nano() - before.Utime.Nano() - before.Stime.Nano())
+}
