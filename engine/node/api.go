@@ -28,6 +28,9 @@ func (n *Node) PeerAddr() string {
 // HotMemory returns the part of [Config.HotMemory] that the groups on this node may fill. A node without groups counts one.
 func (n *Node) HotMemory() int64 { return n.replicas.HotMemory() }
 
+// SpareDiskBytes returns what the disk can take before the node warns. It is -1 if that is nothing, and 0 if it is not known.
+func (n *Node) SpareDiskBytes() int64 { return n.disk.Usage().SpareBytes() }
+
 // IsFromFirstRelease reports whether the cluster was formed at the first feature level. Upgrades,
 // restores and recoveries do not change that.
 func (n *Node) IsFromFirstRelease() bool {

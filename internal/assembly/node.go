@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"os"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -14,6 +15,7 @@ import (
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/engine/peer"
@@ -100,7 +102,9 @@ type Node struct {
 	Decoder connectors.Decoder
 	Encoder connectors.Encoder
 	Metrics *metrics.Registry
+	Archive *archive.Config // nil if there is none
 
+	parts node.Config
 	key    wire.Key
 	broker *kafka.Config // nil if the output does not go to Kafka
 }
@@ -117,6 +121,13 @@ func Open(cfg Config) (*Node, error) {
 	}
 	if n.Node, err = node.Open(parts); err != nil {
 		return nil, fmt.Errorf("node %s: %w", n.ID, err)
+	}
+	n.parts = parts
+	if parts.Archive != nil {
+		n.Archive = &parts.Archive.Config
+	}
+	if err := os.RemoveAll(n.ScratchDir()); err != nil {
+		parts.Log.Warn("the folder of an unfinished backtest remains; delete it", "error", err)
 	}
 	return n, nil
 }

@@ -92,6 +92,11 @@ func (p *Program) NewRoot() *cobra.Command {
 	return root
 }
 
+// Blueprint returns what the program gives to each of its nodes.
+func (p *Program) Blueprint() nodeconfig.Blueprint {
+	return nodeconfig.Blueprint{Version: p.Version, Plan: p.Plan, Formats: p.Formats, Features: p.Features, Configure: p.ConfigureNode}
+}
+
 // newFixedCommands builds the tree without the commands that are derived from the plan.
 func (p *Program) newFixedCommands() *cobra.Command {
 	root := ui.NewRoot(p.Name)
@@ -103,7 +108,7 @@ as ANABRANCH_TOKEN_FILE (but --data as ANABRANCH_DATA_DIR). The command line win
 
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`
 	p.warnOfEnvironment(root)
-	nodes := nodeconfig.Blueprint{Version: p.Version, Plan: p.Plan, Formats: p.Formats, Features: p.Features, Configure: p.ConfigureNode}
+	nodes := p.Blueprint()
 	root.AddCommand(
 		runcmd.NewDev(nodes, p.Sample, cmp.Or(p.invocation, p.Name)),
 		runcmd.NewKafka(p.Plan),

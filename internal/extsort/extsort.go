@@ -18,6 +18,9 @@ import (
 
 // Sorter orders records by their keys. Those with equal keys stay in the order in which they were added.
 type Sorter struct {
+	// Dir is the folder of the temporary file. If it is empty, TMPDIR names that.
+	Dir string
+
 	maxBytes int
 	data     []byte
 	spans    []span
@@ -76,7 +79,7 @@ func (s *Sorter) Close() (err error) {
 	if s.isNamed {
 		err = errors.Join(err, os.Remove(s.file.Name()))
 	}
-	*s = Sorter{maxBytes: s.maxBytes}
+	*s = Sorter{Dir: s.Dir, maxBytes: s.maxBytes}
 	return err
 }
 
@@ -91,7 +94,10 @@ func (s *Sorter) sortBuffer() {
 
 func (s *Sorter) flush() {
 	if s.err == nil && len(s.spans) > 0 {
-		if err := s.writeRun(); err != nil {
+		err := s.writeRun()
+		if err != nil && s.Dir != "" {
+			s.err = fmt.Errorf("sort in a temporary file: %w", err)
+		} else if err != nil {
 			s.err = fmt.Errorf("sort in a temporary file, whose folder TMPDIR names: %w", err)
 		}
 	}
@@ -101,7 +107,7 @@ func (s *Sorter) flush() {
 // writeRun appends the buffer's records to the file, each after the lengths of its key and of itself.
 func (s *Sorter) writeRun() (err error) {
 	if s.file == nil {
-		if s.file, err = os.CreateTemp("", "anabranch-sort-"); err != nil {
+		if s.file, err = os.CreateTemp(s.Dir, "anabranch-sort-"); err != nil {
 			return err
 		}
 		s.isNamed = os.Remove(s.file.Name()) != nil

@@ -9,7 +9,10 @@ import (
 )
 
 // Features returns all of retail's features. They hold no state, so several servers may share them.
-func Features() []httpapi.Feature {
+func Features() []httpapi.Feature { return FeaturesWith(nil) }
+
+// FeaturesWith is [Features] for a program that can run backtests.
+func FeaturesWith(backtests Backtester) []httpapi.Feature {
 	return []httpapi.Feature{
 		{Domain: newDomain()},
 		{AddRoutes: addSwitches},
@@ -28,6 +31,7 @@ func Features() []httpapi.Feature {
 		{AddRoutes: addActionRoutes},
 		{AddRoutes: addRecommendationRoutes},
 		{AddRoutes: addPolicyRoutes},
+		{AddRoutes: backtests.addRoutes},
 		{AddRoutes: addReportRoutes},
 		{AddRoutes: addShelfRules},
 		{AddRoutes: addCreditRules},

@@ -37,8 +37,8 @@ func NewArchive(b nodeconfig.Blueprint, findOrder OrderFinder, toldWarnings map[
 		newList(b), newVerify(b), newRestore(b, findOrder, toldWarnings))
 }
 
-// source is the archive that a command's flags name. Its other fields are set by openArchive.
-type source struct {
+// Source is the archive that a command's flags name. Its other fields are set by openArchive.
+type Source struct {
 	blueprint    nodeconfig.Blueprint
 	configFile   string
 	identityFile string
@@ -49,14 +49,15 @@ type source struct {
 	catalog *archive.Catalog
 }
 
-func addSourceFlags(cmd *cobra.Command, b nodeconfig.Blueprint) *source {
-	s := &source{blueprint: b}
+// AddSourceFlags gives a command the flags --config and --identity.
+func AddSourceFlags(cmd *cobra.Command, b nodeconfig.Blueprint) *Source {
+	s := &Source{blueprint: b}
 	cmd.Flags().StringVar(&s.configFile, "config", "", "configuration file of any node, YAML (required)")
 	cmd.Flags().StringVar(&s.identityFile, "identity", "", "file with age's secret keys, to verify or restore an encrypted archive")
 	return s
 }
 
-func (s *source) openArchive(cmd *cobra.Command) (err error) {
+func (s *Source) openArchive(cmd *cobra.Command) (err error) {
 	s.file, err = nodeconfig.Load(s.blueprint, s.configFile)
 	if err != nil {
 		return err
@@ -84,7 +85,7 @@ func (s *source) openArchive(cmd *cobra.Command) (err error) {
 	return nil
 }
 
-func (s *source) readIdentities() (string, error) {
+func (s *Source) readIdentities() (string, error) {
 	if s.identityFile == "" {
 		return "", nil
 	}
@@ -95,8 +96,25 @@ func (s *source) readIdentities() (string, error) {
 	return string(text), err
 }
 
+// UseWorkspace opens the archive, and gives it a temporary folder while use runs.
+func (s *Source) UseWorkspace(cmd *cobra.Command, use func(*restore.Workspace) error) (err error) {
+	if err := s.openArchive(cmd); err != nil {
+		return addAdvice(err)
+	}
+	dir, err := os.MkdirTemp("", "anabranch-"+cmd.Name()+"-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	w, err := s.newWorkspace(dir, cmd.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	return addAdvice(use(w))
+}
+
 // newWorkspace prepares a replay in an empty folder. Progress and the engine's warnings go to errs.
-func (s *source) newWorkspace(dir string, errs io.Writer) (*restore.Workspace, error) {
+func (s *Source) newWorkspace(dir string, errs io.Writer) (*restore.Workspace, error) {
 	// Every version of the key opens the archive, but the state has pseudonyms of the newest.
 	for _, r := range s.catalog.Ranges {
 		if used := r.Snapshots[len(r.Snapshots)-1].Fingerprint; s.key.AsOf(used).Fingerprint() != used {
@@ -140,8 +158,8 @@ func addAdvice(err error) error {
 	return fmt.Errorf("%w; %s", err, advice)
 }
 
-// parseTime reads a flag's value. It takes no time without a zone, since a guess could be hours off.
-func parseTime(cmd *cobra.Command, flag string, otherwise state.Time) (state.Time, error) {
+// ParseTime reads a flag's value. It takes no time without a zone, since a guess could be hours off.
+func ParseTime(cmd *cobra.Command, flag string, otherwise state.Time) (state.Time, error) {
 	given := cmd.Flags().Lookup(flag)
 	if !given.Changed {
 		return otherwise, nil

@@ -28,8 +28,8 @@ func TestTimeAsPeopleWriteIt(t *testing.T) {
 		if err := cmd.Flags().Set("to", text); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := parseTime(cmd, "to", 0); (err == nil) != isValid || isValid && got != want {
-			t.Errorf("parseTime(%q) = %s, %v; want it valid: %v", text, got, err, isValid)
+		if got, err := ParseTime(cmd, "to", 0); (err == nil) != isValid || isValid && got != want {
+			t.Errorf("ParseTime(%q) = %s, %v; want it valid: %v", text, got, err, isValid)
 		}
 	}
 }

@@ -20,7 +20,7 @@ Only 'anabranch archive verify' reads the logs and snapshots themselves.`,
 		Example: "  anabranch archive list --config anabranch.yaml",
 		Args:    cobra.NoArgs,
 	}
-	from, out := addSourceFlags(cmd, b), ui.AddOutputFlag(cmd)
+	from, out := AddSourceFlags(cmd, b), ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := from.openArchive(cmd); err != nil {
 			return addAdvice(err)

@@ -25,7 +25,7 @@ const (
 
 // restoreRun is one run of restore.
 type restoreRun struct {
-	*source
+	*Source
 	findOrder    OrderFinder
 	toldWarnings map[string]string
 	without      []string
@@ -55,7 +55,7 @@ from now on is not in the backup. See docs/operate/point-in-time.md.`,
   anabranch archive restore undone --config anabranch.yaml --to 2026-11-23T09:41Z --without anabranch:import`,
 		Args: cobra.ExactArgs(1),
 	}
-	r := &restoreRun{source: addSourceFlags(cmd, b), findOrder: findOrder, toldWarnings: toldWarnings}
+	r := &restoreRun{Source: AddSourceFlags(cmd, b), findOrder: findOrder, toldWarnings: toldWarnings}
 	flags := cmd.Flags()
 	flags.String("to", "", "`TIME` to go back to, in RFC 3339; by default the end of the archive")
 	flags.StringArrayVar(&r.without, "without", nil, "leave out the later events of a `SOURCE`, or with SOURCE=TYPE those of one type; may be repeated")
@@ -79,7 +79,7 @@ from now on is not in the backup. See docs/operate/point-in-time.md.`,
 }
 
 func (r *restoreRun) parseRequest(cmd *cobra.Command, dir string) (err error) {
-	r.request.To, err = parseTime(cmd, "to", archive.End)
+	r.request.To, err = ParseTime(cmd, "to", archive.End)
 	switch {
 	case err != nil:
 		return err

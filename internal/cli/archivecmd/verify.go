@@ -30,12 +30,12 @@ not run or had nothing to compare.`,
   anabranch archive verify --config anabranch.yaml --from 2026-11-22T00:00:00Z`,
 		Args: cobra.NoArgs,
 	}
-	archived, out := addSourceFlags(cmd, b), ui.AddOutputFlag(cmd)
+	archived, out := AddSourceFlags(cmd, b), ui.AddOutputFlag(cmd)
 	cmd.Flags().String("from", "", "begin at the last snapshot up to this `TIME`, and not at the oldest")
 	cmd.Flags().String("to", "", "replay up to this `TIME`, and not to the end")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		from, fromErr := parseTime(cmd, "from", 0)
-		to, toErr := parseTime(cmd, "to", archive.End)
+		from, fromErr := ParseTime(cmd, "from", 0)
+		to, toErr := ParseTime(cmd, "to", archive.End)
 		if err := errors.Join(fromErr, toErr); err != nil {
 			return err
 		}
@@ -61,7 +61,7 @@ not run or had nothing to compare.`,
 	return cmd
 }
 
-func (s *source) verifyArchive(cmd *cobra.Command, from, to state.Time) (_ *restore.Verdict, err error) {
+func (s *Source) verifyArchive(cmd *cobra.Command, from, to state.Time) (_ *restore.Verdict, err error) {
 	err = s.openArchive(cmd)
 	if errors.Is(err, archive.ErrDamaged) || errors.Is(err, archive.ErrMissing) {
 		return &restore.Verdict{Findings: []string{err.Error()}}, nil

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"time"
@@ -192,6 +193,19 @@ func renderOutcomes(w *ui.Page, outcomes []eventOutcome) {
 type fileEvent struct {
 	line int
 	text []byte
+}
+
+// ReadEvents returns the events of a file such as send takes.
+func ReadEvents(stdin io.Reader, file string) (texts []json.RawMessage, err error) {
+	text, err := ui.ReadFile(stdin, file)
+	if err != nil {
+		return nil, err
+	}
+	events, err := splitEvents(file, text)
+	for _, e := range events {
+		texts = append(texts, e.text)
+	}
+	return texts, err
 }
 
 // splitEvents reads a sequence of JSON values. An array stands for its members.

@@ -7,6 +7,7 @@
 package retailcmd
 
 import (
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
+	"anabranch.dev/internal/cli/backtestcmd"
 	"anabranch.dev/internal/cli/secretcmd"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -23,7 +25,7 @@ import (
 
 // NewProgram returns the anabranch program without the tools of package toolcmd.
 func NewProgram(version string) *cli.Program {
-	return &cli.Program{
+	p := &cli.Program{
 		Name:    "anabranch",
 		Version: version,
 		Short:   "Live stock and order allocation between Kafka topics, replicated and exactly once",
@@ -33,7 +35,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
   anabranch get stock glasses-7 # what is where, in another terminal`,
 		Plan:            retail.Plan,
 		Formats:         retailwire.Formats(),
-		Features:        retailapi.Features(),
+		Features:        retailapi.FeaturesWith(backtestcmd.PrepareOnNode),
 		CheckInvariants: checkInvariants,
 		FindOrder:       findOrder,
 		ToldWarnings:    toldWarnings,
@@ -45,6 +47,9 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		LookupViews: lookupViews,
 		Commands:    []*cobra.Command{newGet(), newReport(), newOrder(), newCoupon(), newAction(), newErase(), newPolicy(), newImport()},
 	}
+	readTested := func(stdin io.Reader, file string) ([]byte, []string, error) { return checkPolicyFile(stdin, file, false) }
+	p.Commands = append(p.Commands, backtestcmd.NewBacktest(p.Blueprint(), readTested))
+	return p
 }
 
 // checkInvariants ignores work in flight, because the groups of a stopped node are not

@@ -1,0 +1,112 @@
+package comparison
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Difference is an order, or an occasion for an action, that a run has decided otherwise than history.
+type Difference struct {
+	Order   string         `json:"order,omitempty"`
+	Trigger string         `json:"trigger,omitempty" doc:"of an action"`
+	Time    time.Time      `json:"time"`
+	History DifferenceSide `json:"history"`
+	Trial   DifferenceSide `json:"trial"`
+
+	// Whoever keeps a result needs these to drop a difference when its person is erased. Either or both are empty.
+	BuyerKey string `json:"-"`
+	Customer string `json:"-"`
+}
+
+// DifferenceSide is what one run has done, and why.
+type DifferenceSide struct {
+	Summary  string             `json:"summary"`
+	Cost     Amount             `json:"cost,omitempty" doc:"of the order, by the common tariffs"`
+	Currency string             `json:"currency,omitempty"`
+	Attempts []ExplainedAttempt `json:"attempts,omitempty" doc:"up to 3, from the first that differs"`
+	Actions  []ExplainedAction  `json:"actions,omitempty"`
+}
+
+// ExplainedAttempt is a decision about an order. Its costs are those that its own policy has seen.
+type ExplainedAttempt struct {
+	ID        string           `json:"id,omitempty" doc:"only in history"`
+	Attempt   int64            `json:"attempt"`
+	Because   string           `json:"because"`
+	Places    []ExplainedPlace `json:"places" doc:"the best, and those that the other run has chosen"`
+	Lines     []ExplainedLine  `json:"lines" doc:"up to 8, first those that differ"`
+	MoreLines int              `json:"more_lines"`
+}
+
+// ExplainedPlace is a candidate of a decision.
+type ExplainedPlace struct {
+	Location    string `json:"location"`
+	Kilometres  int64  `json:"kilometres"`
+	Fills       string `json:"fills" doc:"the units that it could send alone"`
+	Alone       Amount `json:"alone" doc:"what that would cost"`
+	Opportunity Amount `json:"opportunity" doc:"the bid prices in that cost"`
+	Chosen      bool   `json:"chosen"`
+	Why         string `json:"why" doc:"it was not chosen"`
+}
+
+// ExplainedLine is what a decision has done with one line.
+type ExplainedLine struct {
+	Line    int64  `json:"line"`
+	SKU     string `json:"sku"`
+	Outcome string `json:"outcome"`
+	Reason  string `json:"reason" doc:"why not all units were allocated"`
+	From    string `json:"from" doc:"such as: 2 from riverside/store"`
+}
+
+// ExplainedAction is an action that was considered.
+type ExplainedAction struct {
+	Rule     string `json:"rule"`
+	Action   string `json:"action"`
+	SKU      string `json:"sku,omitempty"`
+	Priority Amount `json:"priority,omitempty"`
+	Fate     string `json:"fate" doc:"offered, or why not"`
+}
+
+// Title names what was decided.
+func (d *Difference) Title() string {
+	if d.Order != "" {
+		return d.Order
+	}
+	return "after " + d.Trigger
+}
+
+// Describe puts the outcome into one line.
+func (s *DifferenceSide) Describe() string {
+	if s.Cost == "" {
+		return s.Summary
+	}
+	return fmt.Sprintf("%s, %s %s", s.Summary, formatNumber(s.Cost.Float(), 2), s.Currency)
+}
+
+// Explain gives the reasons in one line, with those against the places that the other side has chosen.
+func (s *DifferenceSide) Explain(other *DifferenceSide) string {
+	var reasons []string
+	for _, a := range s.Actions {
+		reasons = append(reasons, "rule "+a.Rule+": "+a.Fate)
+	}
+	if len(s.Attempts) > 0 {
+		reasons = append(reasons, s.Attempts[0].Because)
+		for _, p := range s.Attempts[0].Places {
+			if !p.Chosen && other.hasChosen(p.Location) {
+				reasons = append(reasons, "not "+p.Location+": "+p.Why)
+			}
+		}
+	}
+	return strings.Join(reasons, "; ")
+}
+
+func (s *DifferenceSide) hasChosen(location string) bool {
+	for _, a := range s.Attempts {
+		for _, p := range a.Places {
+			if p.Chosen && p.Location == location {
+				return true
+			}
+		}
+	}
+	return false
+}

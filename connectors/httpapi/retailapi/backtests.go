@@ -1,0 +1,202 @@
+package retailapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/comparison"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/identity"
+)
+
+// Backtester prepares a backtest on a server's own node, and returns that node's name. Its error wraps
+// [comparison.ErrRequest], or else says why the node can run no backtest.
+type Backtester func(connectors.Cluster, *comparison.Request) (node string, job comparison.Job, err error)
+
+// backtestAPI starts, shows and cancels backtests. Their results name no customer, so there is nothing to audit.
+type backtestAPI struct {
+	prepare Backtester // nil in a program without backtests
+	cluster connectors.Cluster
+	stages  *backend.Stages
+}
+
+// BacktestRequest asks for a backtest.
+type BacktestRequest struct{ comparison.Request }
+
+// BacktestBody is a backtest, with its result once it is done.
+type BacktestBody struct{ comparison.Status }
+
+// BacktestsBody lists the backtests of one node.
+type BacktestsBody struct {
+	Backtests []BacktestBody `json:"backtests" doc:"newest first, without results"`
+}
+
+// How long a request waits for a backtest to end.
+const (
+	backtestWait = time.Second
+	cancelWait   = 5 * time.Second
+)
+
+func (prepare Backtester) addRoutes(r *route.Router, parts backend.Parts) {
+	if !hasStockAndOrders(parts.Plan) {
+		return
+	}
+	a := &backtestAPI{prepare: prepare, cluster: parts.Cluster, stages: parts.Stages}
+	// The conditions of a policy can ask anything about orders, stock and customers, and further events can be any.
+	rule := access.AllRightsOnly
+	route.Add(r, route.Route{Pattern: "POST /v1/backtests", Rule: rule, Status: http.StatusAccepted,
+		ID: "start-backtest", Summary: "Live a period of the archive again under other policies",
+		Description: "It runs on this node, which takes one at a time, and changes nothing.",
+		Request:     r.Schemas.DescribeType(reflect.TypeFor[BacktestRequest]())}, a.startBacktest)
+	route.Add(r, route.Route{Pattern: "GET /v1/backtests", Rule: rule,
+		ID: "list-backtests", Summary: "The last backtests of this node"}, a.listBacktests)
+	op := route.Add(r, route.Route{Pattern: "GET /v1/backtests/{id}", Rule: rule,
+		ID: "get-backtest", Summary: "A backtest's progress, or its result as JSON or HTML", Description: "It waits up to a second for the end.",
+		Response: r.Schemas.DescribeType(reflect.TypeFor[BacktestBody]())}, a.getBacktest)
+	op.Responses["200"].Content["text/html"] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
+	route.Add(r, route.Route{Pattern: "DELETE /v1/backtests/{id}", Rule: rule,
+		ID: "cancel-backtest", Summary: "Cancel a backtest, unless it has ended"}, a.cancelBacktest)
+}
+
+// findRunner returns a closed one without [httpapi.Serve], since nobody would own a backtest that outlives its request.
+func findRunner(ctx context.Context) *comparison.Runner {
+	runner, isServed := route.Share(ctx, func() *comparison.Runner { return new(comparison.Runner) })
+	if !isServed {
+		runner = new(comparison.Runner)
+		runner.Close()
+	}
+	return runner
+}
+
+type backtestStart struct {
+	RawBody []byte `contentType:"application/json"`
+}
+
+func (a *backtestAPI) startBacktest(ctx context.Context, in *backtestStart) (*route.Response[BacktestBody], error) {
+	if a.prepare == nil {
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this program has a topology of its own, for which there are no backtests")
+	}
+	var request comparison.Request
+	fields := json.NewDecoder(bytes.NewReader(in.RawBody))
+	fields.DisallowUnknownFields() // with a mistyped field it would spend an hour on another question
+	if err := fields.Decode(&request); err != nil {
+		return nil, problem.New(http.StatusBadRequest, problem.CodeBadRequest, "read the body: "+err.Error())
+	}
+	node, job, err := a.prepare(a.cluster, &request)
+	if errors.Is(err, comparison.ErrRequest) {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
+	}
+	if err != nil {
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, err.Error())
+	}
+	// The index is read first, so that no backtest runs whose id nobody was told.
+	out, err := backend.RespondWithIndex(ctx, a.cluster, "backtest", BacktestBody{})
+	if err != nil {
+		return nil, err
+	}
+	out.Body.Status, err = findRunner(ctx).Start(node, job)
+	if errors.Is(err, comparison.ErrBusy) {
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, err.Error())
+	}
+	if err != nil {
+		return nil, problem.Of("backtest", err)
+	}
+	return out, nil
+}
+
+func (a *backtestAPI) listBacktests(ctx context.Context, _ *struct{}) (*route.Response[BacktestsBody], error) {
+	list := route.MapBodies(findRunner(ctx).List(), func(s comparison.Status) BacktestBody { return BacktestBody{s} })
+	return backend.RespondWithIndex(ctx, a.cluster, "backtests", BacktestsBody{list})
+}
+
+type backtestLookup struct {
+	ID     string `path:"id"`
+	Format string `query:"format" enum:"json,html" default:"json" doc:"of a result; without one the answer is JSON"`
+}
+
+func (a *backtestAPI) getBacktest(ctx context.Context, in *backtestLookup) (*route.RawResponse, error) {
+	found, err := a.awaitBacktest(ctx, in.ID, backtestWait)
+	if err != nil {
+		return nil, err
+	}
+	out := route.RawJSON(found.Index, nil)
+	if result := found.Body.Result; result != nil && in.Format == "html" {
+		out.ContentType = "text/html; charset=utf-8"
+		out.Body, err = result.MarshalHTML()
+	} else {
+		out.Body, err = json.Marshal(found.Body)
+	}
+	if err != nil {
+		return nil, problem.Of("backtest", err)
+	}
+	return out, nil
+}
+
+type backtestCancellation struct {
+	ID string `path:"id"`
+}
+
+func (a *backtestAPI) cancelBacktest(ctx context.Context, in *backtestCancellation) (*route.Response[BacktestBody], error) {
+	if err := findRunner(ctx).Cancel(in.ID); err != nil {
+		return nil, problem.Of("backtest", err)
+	}
+	return a.awaitBacktest(ctx, in.ID, cancelWait)
+}
+
+func (a *backtestAPI) awaitBacktest(ctx context.Context, id string, wait time.Duration) (*route.Response[BacktestBody], error) {
+	limited, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	status, err := findRunner(ctx).Await(limited, id)
+	if err == nil && status.Result != nil {
+		status.Result, err = a.dropErased(ctx, *status.Result)
+	}
+	if err != nil {
+		return nil, problem.Of("backtest", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "backtest", BacktestBody{status})
+}
+
+// dropErased leaves out the differences of those who were erased after the backtest has read the archive.
+func (a *backtestAPI) dropErased(ctx context.Context, result comparison.Result) (*comparison.Result, error) {
+	result.Runs = slices.Clone(result.Runs)
+	for i := range result.Runs {
+		kept := []comparison.Difference{}
+		for _, d := range result.Runs[i].Differences {
+			isErased, err := a.isErased(ctx, &d)
+			if err != nil && !errors.Is(err, connectors.ErrNotFound) { // an erasure leaves a tombstone
+				return nil, err
+			}
+			if !isErased {
+				kept = append(kept, d)
+			}
+		}
+		result.Runs[i].Differences = kept
+	}
+	return &result, nil
+}
+
+func (a *backtestAPI) isErased(ctx context.Context, d *comparison.Difference) (bool, error) {
+	switch {
+	case d.BuyerKey != "":
+		status, _, err := backend.Query[identity.Status](ctx, a.stages, "identifier", "place", d.BuyerKey, &identity.Question{}, connectors.Linearizable)
+		return err == nil && status.Erased != 0, err
+	case d.Customer != "":
+		question := &customer.DirectoryQuestion{Customer: d.Customer}
+		entry, _, err := backend.Query[customer.DirectoryEntry](ctx, a.stages, "directory", "entry", d.Customer, question, connectors.Linearizable)
+		return err == nil && entry.Identifier == "", err
+	}
+	return false, nil
+}

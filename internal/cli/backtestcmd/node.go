@@ -1,0 +1,95 @@
+package backtestcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/comparison"
+	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/archive/restore"
+	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/retailbacktest"
+)
+
+const runElsewhere = "run 'anabranch backtest --config' on another machine"
+
+var errNoRoom = errors.New("the node's disk has no room for a backtest above its alarm; " + runElsewhere)
+
+// nodeJob is a backtest beside a running node, which must not suffer from it.
+type nodeJob struct {
+	node     *assembly.Node
+	prepared *retailbacktest.Prepared
+	runs     int
+	rested   time.Time
+}
+
+// PrepareOnNode prepares a backtest that the API of a node was asked for.
+func PrepareOnNode(cluster connectors.Cluster, r *comparison.Request) (node string, job comparison.Job, err error) {
+	n, isNode := cluster.(*assembly.Node)
+	switch {
+	case !isNode || n.Archive == nil:
+		return "", nil, errors.New("a backtest needs an archive, and this node has none; set archive.url, or start 'anabranch dev' with --archive")
+	case len(n.Archive.Recipients) > 0:
+		return "", nil, errors.New("the archive is encrypted, and no node has its secret key; run 'anabranch backtest' with --config and --identity")
+	case n.SpareDiskBytes() < 0:
+		return "", nil, errNoRoom
+	}
+	j := &nodeJob{node: n, runs: 1 + max(1, len(r.Policies))}
+	j.prepared, err = retailbacktest.Prepare(r, n.Plan, n.Decoder)
+	return n.ID, j.runBacktest, err
+}
+
+func (j *nodeJob) runBacktest(ctx context.Context, report func(string, float64)) (result *comparison.Result, err error) {
+	w, err := j.openWorkspace(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(w.Dir)) }()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	j.rested = time.Now()
+	result, err = j.prepared.CompareIn(ctx, w, func(activity string, done float64) {
+		report(activity, done)
+		if j.node.SpareDiskBytes() < 0 {
+			stop(errNoRoom)
+		}
+		j.restInTurn()
+	})
+	if err != nil && errors.Is(context.Cause(ctx), errNoRoom) {
+		return nil, errNoRoom
+	}
+	return result, err
+}
+
+func (j *nodeJob) openWorkspace(ctx context.Context) (w *restore.Workspace, err error) {
+	w = &restore.Workspace{Node: j.node.ConfigureReplays(j.runs), Dir: j.node.ScratchDir()}
+	w.Reader, err = archive.OpenReader(ctx, *j.node.Archive)
+	if err == nil {
+		w.Catalog, err = w.Reader.ReadCatalog(ctx)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open the archive: %w", err)
+	}
+	// Nothing looks at the disk during a download, so there must be room beforehand.
+	if ranges := w.Catalog.Ranges; len(ranges) > 0 {
+		snapshots := ranges[len(ranges)-1].Snapshots
+		needed := int64(j.runs) * snapshots[len(snapshots)-1].Bytes()
+		if spare := j.node.SpareDiskBytes(); spare != 0 && spare < needed {
+			return nil, fmt.Errorf("%d copies of the state take %d MiB: %w", j.runs, needed>>20, errNoRoom)
+		}
+	}
+	return w, errors.Join(os.RemoveAll(w.Dir), os.Mkdir(w.Dir, 0o700))
+}
+
+// restInTurn sleeps for as long as the replay has worked, so that it takes half of one processor.
+func (j *nodeJob) restInTurn() {
+	const shortestTurn, longestRest = 2 * time.Millisecond, 200 * time.Millisecond
+	if worked := time.Since(j.rested); worked >= shortestTurn {
+		time.Sleep(min(worked, longestRest))
+		j.rested = time.Now()
+	}
+}

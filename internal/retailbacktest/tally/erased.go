@@ -1,0 +1,52 @@
+package tally
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+)
+
+// erasedSet has the hashes of erased identifiers, and of the customer ids that are derived from them. The archive has
+// an erasure for each identifier that one has reached, so a link that was made after the period needs no search.
+type erasedSet map[uint64]struct{}
+
+func (s erasedSet) has(name string) bool {
+	_, found := s[xxh3.HashString(name)]
+	return found
+}
+
+// unarchivedIDs allows for the customer ids that an identifier has used up without an archived erasure: before the
+// archive began, or by becoming an employee's. Beyond it a difference is listed, which still names nobody.
+const unarchivedIDs = 4
+
+func (t *Tally) readErased(ctx context.Context) (erasedSet, error) {
+	if t.cfg.ReadErasures == nil || t.cfg.Differences == 0 {
+		return nil, nil
+	}
+	events, err := t.cfg.ReadErasures(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read who was erased: %w", err)
+	}
+	counts := map[string]int64{}
+	for _, e := range events {
+		erasure, isDecoded := e.Payload.Value.(*event.SubjectErased)
+		if !isDecoded {
+			return nil, fmt.Errorf("read who was erased: erasure %s is an unreadable %s", e.ID, e.Type)
+		}
+		for _, id := range erasure.Identifiers {
+			counts[event.IdentifierKey(id)]++
+		}
+	}
+	erased := erasedSet{}
+	for key, count := range counts {
+		erased[xxh3.HashString(key)] = struct{}{}
+		for i := int64(0); t.cfg.Actions && i < count+unarchivedIDs; i++ {
+			erased[xxh3.HashString(identity.CustomerID(key, i))] = struct{}{}
+		}
+	}
+	return erased, nil
+}

@@ -1,0 +1,151 @@
+package tally
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"anabranch.dev/connectors/comparison"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/ordering"
+)
+
+// KeyReader calls read with the rows that a key has in a run, unless its group is not replayed.
+type KeyReader func(stage *topology.Stage, key string, read func(operators.Reader))
+
+// Watcher takes the notes of one run.
+type Watcher struct {
+	tally   *Tally
+	run     int64
+	name    string
+	readKey KeyReader
+
+	orderStage, actionStage *topology.Stage
+	allocation              *order.Allocation
+	heads                   operators.Table[orderrow.Head]
+	lineRows                operators.Table[orderrow.Line]
+	decisions, explanations operators.Table[order.Explanation]
+	buyerKeys               operators.Table[order.BuyerKey]
+	alerts                  operators.Table[action.Alert]
+
+	pricer        pricer
+	actions       *comparison.ActionCounts // nil unless they count
+	lostTillSales map[string]state.WideDecimal
+	anyPromise    bool                     // until an order has one, it does not matter when reserved goods leave
+	pages         *event.AllocationDecided // the records so far of a decision that has several
+
+	// What the entry has done to orders without a record.
+	shipments []event.HoldSettled
+	changed   []string
+
+	// Of the order that is being noted.
+	head  *orderrow.Head
+	lines []*orderrow.Line
+	note  orderNote
+	text  []byte
+}
+
+// Watch adds a run, of which history must be the first. It wraps ports of the plan, which must be retail's.
+func (t *Tally) Watch(name string, plan *topology.Plan, readKey KeyReader) *Watcher {
+	orders, actions := plan.Stage(ordering.StageAllocation), plan.Stage(customers.StageAction)
+	w := &Watcher{tally: t, run: int64(len(t.watchers)), name: name, readKey: readKey,
+		orderStage: orders, actionStage: actions, allocation: orders.Operator.(*order.Allocation)}
+	w.heads.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
+	w.decisions.Spec, w.explanations.Spec = findTable(orders, "packed_decisions"), findTable(orders, "explanations")
+	w.buyerKeys.Spec, w.alerts.Spec = findTable(orders, "buyer_key"), findTable(actions, "alerts")
+	w.pricer.bindTables(w.allocation)
+	if t.cfg.Actions {
+		w.actions = &comparison.ActionCounts{ByAction: map[string]int64{}, ByReason: map[string]int64{}}
+	}
+	w.observePort(plan.Stage(ordering.StageInventory).Operator.(*inventory.Operator).HoldSettled.InPort, w.observeShipment)
+	w.observePort(w.allocation.Cancelled.InPort, w.observeChange)
+	w.observePort(w.allocation.Resumed.InPort, w.observeChange)
+	w.observePort(w.allocation.Placed.InPort, func(c operators.Context, e state.Visitable) {
+		if w.heads.Stored(c, orderrow.HeadKey) != nil { // it may be an edit
+			w.observeChange(c, e)
+		}
+	})
+	t.watchers = append(t.watchers, w)
+	return w
+}
+
+// findTable goes by a stored name, which never changes.
+func findTable(stage *topology.Stage, name string) *state.Table {
+	at := slices.IndexFunc(stage.Decl.Tables, func(t *state.Table) bool { return t.Name == name })
+	if at < 0 {
+		panic(fmt.Sprintf("tally: stage %s has no table %s", stage.Name, name))
+	}
+	return stage.Decl.Tables[at]
+}
+
+func (w *Watcher) observePort(port *operators.InPort, observe func(operators.Context, state.Visitable)) {
+	handle := port.Handle
+	port.Handle = func(c operators.Context, e state.Visitable) error {
+		if w.isInPeriod(c.LogTime()) {
+			observe(c, e)
+		}
+		return handle(c, e)
+	}
+}
+
+func (w *Watcher) isInPeriod(t state.Time) bool { return w.tally.from != 0 && t >= w.tally.from }
+
+func (w *Watcher) observeChange(c operators.Context, _ state.Visitable) {
+	w.changed = append(w.changed, c.Key())
+}
+
+func (w *Watcher) observeShipment(c operators.Context, e state.Visitable) {
+	settled := *e.(*event.HoldSettled)
+	settled.Time = cmp.Or(settled.Time, c.EventTime())
+	w.shipments = append(w.shipments, settled)
+}
+
+// SetLostTillSales gives the run's sums by currency. It must precede [Tally.Finish].
+func (w *Watcher) SetLostTillSales(sums map[string]state.WideDecimal) { w.lostTillSales = sums }
+
+// NoteEntry must follow each entry that the run applies, with the records that this has emitted.
+func (w *Watcher) NoteEntry(records []*operators.Record) {
+	for _, r := range records {
+		if w.isInPeriod(r.Time) {
+			w.noteRecord(r)
+		}
+	}
+	// Each SKU of a shipment has had a message of its own.
+	for rest := w.shipments; len(rest) > 0; {
+		first, n := &rest[0], 1
+		for n < len(rest) && rest[n].Order == first.Order && rest[n].Attempt == first.Attempt && rest[n].Time == first.Time {
+			n++
+		}
+		w.noteShipment(rest[:n])
+		rest = rest[n:]
+	}
+	for _, number := range slices.Compact(w.changed) {
+		w.noteStep(number, stepChanged, 0, func(operators.Reader) {})
+	}
+	w.shipments, w.changed = w.shipments[:0], w.changed[:0]
+}
+
+func (w *Watcher) noteRecord(r *operators.Record) {
+	switch e := r.Payload.Value.(type) {
+	case *event.AllocationDecided:
+		w.noteDecision(r, stepDecided, e)
+	case *event.ReservationDecided:
+		w.noteDecision(r, stepReserved, &event.AllocationDecided{Attempt: e.Attempt, Lines: e.Lines, Because: e.Because, More: e.More, Page: e.Page})
+	case *event.AllocationReleased:
+		w.noteRelease(r, e)
+	case *event.OrderChanged:
+		w.noteChange(e)
+	default:
+		if w.actions != nil {
+			w.noteAction(r)
+		}
+	}
+}
