@@ -25,7 +25,7 @@ type Result struct {
 	PricedBy string    `json:"priced_by" doc:"the policy whose tariffs price all runs"`
 	Runs     []Run     `json:"runs" doc:"history, and then one for each tested policy"`
 	Warnings []string  `json:"warnings"`
-	Caveat string `json:"caveat" doc:"what no backtest can show"`
+	Caveat   string    `json:"caveat" doc:"what no backtest can show"`
 }
 
 // Run is what has come of one policy.

@@ -104,7 +104,7 @@ type Node struct {
 	Metrics *metrics.Registry
 	Archive *archive.Config // nil if there is none
 
-	parts node.Config
+	parts  node.Config
 	key    wire.Key
 	broker *kafka.Config // nil if the output does not go to Kafka
 }

@@ -47,7 +47,9 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		LookupViews: lookupViews,
 		Commands:    []*cobra.Command{newGet(), newReport(), newOrder(), newCoupon(), newAction(), newErase(), newPolicy(), newImport()},
 	}
-	readTested := func(stdin io.Reader, file string) ([]byte, []string, error) { return checkPolicyFile(stdin, file, false) }
+	readTested := func(stdin io.Reader, file string) ([]byte, []string, error) {
+		return checkPolicyFile(stdin, file, false)
+	}
 	p.Commands = append(p.Commands, backtestcmd.NewBacktest(p.Blueprint(), readTested))
 	return p
 }

@@ -21,7 +21,7 @@ import (
 // occasionBytes is the size of an occasion's hash.
 const occasionBytes = 8
 
-func (w *Watcher) noteAction(record *operators.Record) {
+func (w *watcher) noteAction(record *operators.Record) {
 	switch e := record.Payload.Value.(type) {
 	case *event.ActionOffered:
 		w.noteOffer(record, e)
@@ -35,7 +35,7 @@ func (w *Watcher) noteAction(record *operators.Record) {
 	}
 }
 
-func (w *Watcher) noteOffer(record *operators.Record, e *event.ActionOffered) {
+func (w *watcher) noteOffer(record *operators.Record, e *event.ActionOffered) {
 	if e.Level > 0 {
 		w.actions.Escalations++
 		return
@@ -45,22 +45,24 @@ func (w *Watcher) noteOffer(record *operators.Record, e *event.ActionOffered) {
 	n := &actionNote{Trigger: e.Trigger, To: cmp.Or(e.To.Medium, e.To.Role),
 		Decided: candidate{Rule: e.Rule, Action: e.Action, SKU: e.Facts.SKU, Priority: e.Score.Priority, Fate: fateOffered},
 		Content: w.hashTexts(e.Action, e.Facts.SKU, e.To.Role, e.To.Location, e.To.Staff, e.To.Medium)}
-	w.readKey(w.actionStage, record.Key, func(r operators.Reader) {
-		if alert := w.alerts.Stored(r, record.ID); alert != nil {
+	w.readKey(w.actionStage, record.Key, func(r operators.Reader) bool {
+		alert := w.alerts.Stored(r, record.ID)
+		if alert != nil {
 			for _, c := range alert.Candidates {
 				n.Candidates = append(n.Candidates, candidate{Rule: c.Rule, Action: c.Action, SKU: c.SKU, Priority: c.Score.Priority, Fate: c.Fate})
 			}
 		}
+		return alert != nil
 	})
 	w.addActionNote(record, e.Causes, n)
 }
 
-func (w *Watcher) hashTexts(texts ...string) uint64 {
+func (w *watcher) hashTexts(texts ...string) uint64 {
 	w.text = appendTexts(w.text[:0], texts...)
 	return xxh3.Hash(w.text)
 }
 
-func (w *Watcher) addActionNote(record *operators.Record, causes []string, n *actionNote) {
+func (w *watcher) addActionNote(record *operators.Record, causes []string, n *actionNote) {
 	n.Run, n.Time = w.run, record.Time
 	key := append(append(w.tally.key[:0], ofOccasion), record.Key...)
 	w.tally.addNote(binary.BigEndian.AppendUint64(key, w.hashTexts(n.Trigger)+w.hashTexts(causes...)), n)

@@ -33,9 +33,9 @@ func (t *Tally) readErased(ctx context.Context) (erasedSet, error) {
 	}
 	counts := map[string]int64{}
 	for _, e := range events {
-		erasure, isDecoded := e.Payload.Value.(*event.SubjectErased)
-		if !isDecoded {
-			return nil, fmt.Errorf("read who was erased: erasure %s is an unreadable %s", e.ID, e.Type)
+		var erasure event.SubjectErased // retail has no other
+		if err := t.codec.Decode(e.Event.Payload.Raw, &erasure); err != nil {
+			return nil, fmt.Errorf("read erasure %s: %w", e.Event.ID, err)
 		}
 		for _, id := range erasure.Identifiers {
 			counts[event.IdentifierKey(id)]++

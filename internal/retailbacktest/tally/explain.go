@@ -61,7 +61,9 @@ func summariseOrder(a *account, tariffs *event.AllocationPolicy) (side compariso
 	return side
 }
 
-func formatUnits(thousandths int64) string { return strconv.FormatFloat(inUnits(thousandths), 'f', -1, 64) }
+func formatUnits(thousandths int64) string {
+	return strconv.FormatFloat(inUnits(thousandths), 'f', -1, 64)
+}
 
 // expandAttempts begins with the last decision if the run has needed no further one.
 func expandAttempts(a *account, first int) (attempts []comparison.ExplainedAttempt) {

@@ -18,14 +18,14 @@ type orderNote struct {
 	Standing standing   `v:"standing"`
 
 	// Of a decision.
-	Content  uint64  `v:"content"`  // a hash of what it has decided
-	Asked    int64   `v:"asked"`    // units
-	Because  string  `v:"because"`  // if it has no facts
-	Facts    []byte  `v:"facts"`    // its packed explanation, unless that has expired
-	Further  []facts `v:"further"`  // of the lines that don't fit there
-	Weighed  []byte  `v:"weighed"`  // the numbers of its lines that count thousandths, as varints
-	BuyerKey string  `v:"buyer"`    // the buyer's strongest identifier
-	IsHidden bool    `v:"hidden"` // the order has forgotten its buyer, who may have been erased
+	Content  uint64  `v:"content"` // a hash of what it has decided
+	Asked    int64   `v:"asked"`   // units
+	Because  string  `v:"because"` // if it has no facts
+	Facts    []byte  `v:"facts"`   // its packed explanation, unless that has expired
+	Further  []facts `v:"further"` // of the lines that don't fit there
+	Weighed  []byte  `v:"weighed"` // the numbers of its lines that count thousandths, as varints
+	BuyerKey string  `v:"buyer"`   // the buyer's strongest identifier
+	IsHidden bool    `v:"hidden"`  // the order has forgotten its buyer, who may have been erased
 }
 
 type facts struct {

@@ -33,7 +33,7 @@ func newOrderJudge(t *Tally, runs []comparison.Run, end state.Time, erased erase
 	for _, w := range t.watchers {
 		sums := totals{from: t.from, end: max(end, t.from), money: map[string]*moneyTotals{}, places: map[string]*placeTotals{}}
 		for currency, lost := range w.lostTillSales {
-			findOrAdd(sums.money, currency).lostAtTills = sum{lost}
+			findOrAdd(sums.money, currency).lostAtTills.add(lost)
 		}
 		j.totals = append(j.totals, sums)
 	}
@@ -114,7 +114,9 @@ func (j *orderJudge) fillResult(result *comparison.Result) {
 		maps.Copy(places, j.totals[i].places)
 	}
 	currencies, locations := slices.Sorted(maps.Keys(money)), slices.Sorted(maps.Keys(places))
-	warn := func(format string, args ...any) { result.Warnings = append(result.Warnings, fmt.Sprintf(format, args...)) }
+	warn := func(format string, args ...any) {
+		result.Warnings = append(result.Warnings, fmt.Sprintf(format, args...))
+	}
 	for i := range j.runs {
 		run := &j.runs[i]
 		j.totals[i].fillRun(run, currencies, locations)

@@ -30,12 +30,12 @@ func (p *pricer) bindTables(a *order.Allocation) {
 }
 
 // chooseTariffs waits for the first decision, because an archive begins before the shop has published its policy.
-func (t *Tally) chooseTariffs(decider *Watcher, e *event.AllocationDecided) {
+func (t *Tally) chooseTariffs(decider *watcher, e *event.AllocationDecided) {
 	if t.cfg.Tariffs != nil {
 		return
 	}
 	history := t.watchers[0]
-	history.readKey(history.orderStage, e.Order, func(r operators.Reader) {
+	history.cores.Any().ReadKey(history.orderStage, e.Order, func(r operators.Reader) {
 		p := policy.Allocation(r, history.allocation.Policies)
 		if decider == history {
 			p = cmp.Or(policy.AllocationVersion(r, history.allocation.Policies, e.Policy.Version), p)
@@ -52,7 +52,7 @@ func (p *pricer) adoptTariffs(tariffs *event.AllocationPolicy) {
 }
 
 // priceParcels prices those of the note, which has the goods of e.
-func (w *Watcher) priceParcels(r operators.Reader, e *event.AllocationDecided) {
+func (w *watcher) priceParcels(r operators.Reader, e *event.AllocationDecided) {
 	p, place := &w.pricer, &w.pricer.place
 	if p.Policy == nil {
 		p.adoptTariffs(w.tally.cfg.Tariffs)
@@ -96,7 +96,7 @@ func findDelivery(e *event.AllocationDecided, location string) *event.Delivery {
 }
 
 // priceGoods applies the rules that read a line to what the place sends.
-func (w *Watcher) priceGoods(lines []event.DecidedLine) {
+func (w *watcher) priceGoods(lines []event.DecidedLine) {
 	quantities, place := map[string]int64{}, &w.pricer.place
 	for i := range lines {
 		quantities[lines[i].SKU] += lines[i].Quantity
@@ -111,7 +111,7 @@ func (w *Watcher) priceGoods(lines []event.DecidedLine) {
 }
 
 // countTaken returns how many parcels of its day the place had taken when it was chosen.
-func (w *Watcher) countTaken(r operators.Reader, e *event.AllocationDecided) int64 {
+func (w *watcher) countTaken(r operators.Reader, e *event.AllocationDecided) int64 {
 	p := &w.pricer
 	limit := state.Decimal(p.place.DailyCapacity())
 	// The cost of a single parcel mostly tells, which saves expanding the explanation.

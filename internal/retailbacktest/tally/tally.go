@@ -1,7 +1,7 @@
 // Package tally sums up the runs of a backtest, and finds the decisions in which they differ.
 //
 // An order can be decided again, released or shipped weeks later, and at another moment in each run. So nothing is
-// summed during the replay. A [Watcher] writes a short note of each such step to an external sort, and
+// summed during the replay. A watcher writes a short note of each such step to an external sort, and
 // [Tally.Finish] reads the notes back order by order and customer by customer, with all runs side by side. Memory
 // therefore does not grow with the orders, and only the few explanations that are listed are ever expanded.
 //
@@ -19,9 +19,10 @@ import (
 	"fmt"
 
 	"anabranch.dev/connectors/comparison"
+	"anabranch.dev/engine/archive"
+	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/internal/extsort"
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -37,8 +38,8 @@ type Config struct {
 	Tariffs *event.AllocationPolicy
 	// TariffsName is how the result calls those.
 	TariffsName string
-	// ReadErasures, if set, returns the events that repeat all erasures so far. It is called when the replay has ended.
-	ReadErasures func(context.Context) ([]operators.Event, error)
+	// ReadErasures, if set, returns all archived erasures so far. It is called when the replay has ended.
+	ReadErasures func(context.Context) ([]archive.Erasure, error)
 	// Progress, if set, is told often which share of the notes has been read.
 	Progress func(done float64)
 }
@@ -50,7 +51,7 @@ const sortBytes = 8 << 20
 type Tally struct {
 	cfg      Config
 	from     state.Time // 0 until the period begins
-	watchers []*Watcher // history's first
+	watchers []*watcher // history's first
 	notes    *extsort.Sorter
 	count    int64 // of the notes
 	codec    state.Codec
@@ -60,15 +61,35 @@ type Tally struct {
 	key, value []byte // buffers
 }
 
-// New returns a tally without runs.
-func New(cfg Config) *Tally {
+// Attach makes a tally watch a backtest of retail's topology that has yet to run.
+func Attach(b *backtest.Backtest, cfg Config) *Tally {
 	t := &Tally{cfg: cfg, notes: extsort.New(sortBytes), codec: codec.New()}
 	t.notes.Dir = cfg.Dir
+	t.watchRun(comparison.History, b.Plan)
+	for _, trial := range b.Trials {
+		t.watchRun(trial.Name, trial.Plan)
+	}
+	b.Observers = append(b.Observers, backtest.Observer{Begin: t.beginPeriod, Step: t.noteStep})
 	return t
 }
 
-// Begin sets the log time from which records count.
-func (t *Tally) Begin(from state.Time) { t.from = from }
+func (t *Tally) beginPeriod(from state.Time, _ backtest.Cores) error {
+	t.from = from
+	return nil
+}
+
+func (t *Tally) noteStep(s *backtest.Step) error {
+	t.watchers[0].noteEntry(s.Group, s.History)
+	for i, effects := range s.Trials {
+		t.watchers[1+i].noteEntry(s.Group, effects)
+	}
+	return t.err
+}
+
+// SetLostTillSales gives the sums of a trial by currency. It must precede [Tally.Finish].
+func (t *Tally) SetLostTillSales(trial int, sums map[string]state.Decimal) {
+	t.watchers[1+trial].lostTillSales = sums
+}
 
 // Close drops the notes.
 func (t *Tally) Close() error { return t.notes.Close() }
@@ -95,9 +116,6 @@ type judge interface {
 
 // Finish compares the runs as they stand at the end of the period.
 func (t *Tally) Finish(ctx context.Context, end state.Time) (*comparison.Result, error) {
-	if t.err != nil {
-		return nil, fmt.Errorf("write a note: %w", t.err)
-	}
 	erased, err := t.readErased(ctx)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors/comparison"
+	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
@@ -18,15 +19,13 @@ import (
 	"anabranch.dev/topology/retail/ordering"
 )
 
-// KeyReader calls read with the rows that a key has in a run, unless its group is not replayed.
-type KeyReader func(stage *topology.Stage, key string, read func(operators.Reader))
-
-// Watcher takes the notes of one run.
-type Watcher struct {
-	tally   *Tally
-	run     int64
-	name    string
-	readKey KeyReader
+// watcher takes the notes of one run.
+type watcher struct {
+	tally *Tally
+	run   int64
+	name  string
+	cores backtest.Cores
+	group int // whose entry is being noted
 
 	orderStage, actionStage *topology.Stage
 	allocation              *order.Allocation
@@ -38,7 +37,7 @@ type Watcher struct {
 
 	pricer        pricer
 	actions       *comparison.ActionCounts // nil unless they count
-	lostTillSales map[string]state.WideDecimal
+	lostTillSales map[string]state.Decimal
 	anyPromise    bool                     // until an order has one, it does not matter when reserved goods leave
 	pages         *event.AllocationDecided // the records so far of a decision that has several
 
@@ -53,16 +52,16 @@ type Watcher struct {
 	text  []byte
 }
 
-// Watch adds a run, of which history must be the first. It wraps ports of the plan, which must be retail's.
-func (t *Tally) Watch(name string, plan *topology.Plan, readKey KeyReader) *Watcher {
+func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	orders, actions := plan.Stage(ordering.StageAllocation), plan.Stage(customers.StageAction)
-	w := &Watcher{tally: t, run: int64(len(t.watchers)), name: name, readKey: readKey,
+	w := &watcher{tally: t, run: int64(len(t.watchers)), name: name,
 		orderStage: orders, actionStage: actions, allocation: orders.Operator.(*order.Allocation)}
 	w.heads.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
 	w.decisions.Spec, w.explanations.Spec = findTable(orders, "packed_decisions"), findTable(orders, "explanations")
-	w.buyerKeys.Spec, w.alerts.Spec = findTable(orders, "buyer_key"), findTable(actions, "alerts")
+	w.buyerKeys.Spec = findTable(orders, "buyer_key")
 	w.pricer.bindTables(w.allocation)
 	if t.cfg.Actions {
+		w.alerts.Spec = findTable(actions, "alerts")
 		w.actions = &comparison.ActionCounts{ByAction: map[string]int64{}, ByReason: map[string]int64{}}
 	}
 	w.observePort(plan.Stage(ordering.StageInventory).Operator.(*inventory.Operator).HoldSettled.InPort, w.observeShipment)
@@ -74,7 +73,6 @@ func (t *Tally) Watch(name string, plan *topology.Plan, readKey KeyReader) *Watc
 		}
 	})
 	t.watchers = append(t.watchers, w)
-	return w
 }
 
 // findTable goes by a stored name, which never changes.
@@ -86,7 +84,7 @@ func findTable(stage *topology.Stage, name string) *state.Table {
 	return stage.Decl.Tables[at]
 }
 
-func (w *Watcher) observePort(port *operators.InPort, observe func(operators.Context, state.Visitable)) {
+func (w *watcher) observePort(port *operators.InPort, observe func(operators.Context, state.Visitable)) {
 	handle := port.Handle
 	port.Handle = func(c operators.Context, e state.Visitable) error {
 		if w.isInPeriod(c.LogTime()) {
@@ -96,24 +94,32 @@ func (w *Watcher) observePort(port *operators.InPort, observe func(operators.Con
 	}
 }
 
-func (w *Watcher) isInPeriod(t state.Time) bool { return w.tally.from != 0 && t >= w.tally.from }
+func (w *watcher) isInPeriod(t state.Time) bool { return w.tally.from != 0 && t >= w.tally.from }
 
-func (w *Watcher) observeChange(c operators.Context, _ state.Visitable) {
+func (w *watcher) observeChange(c operators.Context, _ state.Visitable) {
 	w.changed = append(w.changed, c.Key())
 }
 
-func (w *Watcher) observeShipment(c operators.Context, e state.Visitable) {
+func (w *watcher) observeShipment(c operators.Context, e state.Visitable) {
 	settled := *e.(*event.HoldSettled)
 	settled.Time = cmp.Or(settled.Time, c.EventTime())
 	w.shipments = append(w.shipments, settled)
 }
 
-// SetLostTillSales gives the run's sums by currency. It must precede [Tally.Finish].
-func (w *Watcher) SetLostTillSales(sums map[string]state.WideDecimal) { w.lostTillSales = sums }
+// readKey calls read with the rows of a key in one group after the other, until that finds them. They are nearly
+// always in the group of the entry.
+func (w *watcher) readKey(stage *topology.Stage, key string, read func(operators.Reader) (found bool)) {
+	found := false
+	for i := 0; i < len(w.cores) && !found; i++ {
+		if c := w.cores[(w.group+i)%len(w.cores)]; c != nil {
+			c.ReadKey(stage, key, func(r operators.Reader) { found = read(r) })
+		}
+	}
+}
 
-// NoteEntry must follow each entry that the run applies, with the records that this has emitted.
-func (w *Watcher) NoteEntry(records []*operators.Record) {
-	for _, r := range records {
+func (w *watcher) noteEntry(group int, effects backtest.Effects) {
+	w.group, w.cores = group, effects.Cores
+	for _, r := range effects.Records {
 		if w.isInPeriod(r.Time) {
 			w.noteRecord(r)
 		}
@@ -133,7 +139,7 @@ func (w *Watcher) NoteEntry(records []*operators.Record) {
 	w.shipments, w.changed = w.shipments[:0], w.changed[:0]
 }
 
-func (w *Watcher) noteRecord(r *operators.Record) {
+func (w *watcher) noteRecord(r *operators.Record) {
 	switch e := r.Payload.Value.(type) {
 	case *event.AllocationDecided:
 		w.noteDecision(r, stepDecided, e)

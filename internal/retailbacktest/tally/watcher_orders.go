@@ -16,21 +16,22 @@ import (
 )
 
 // noteStep writes a note with the order's standing, and with what fill adds to it.
-func (w *Watcher) noteStep(number string, step int64, at state.Time, fill func(operators.Reader)) {
-	w.readKey(w.orderStage, number, func(r operators.Reader) {
+func (w *watcher) noteStep(number string, step int64, at state.Time, fill func(operators.Reader)) {
+	w.readKey(w.orderStage, number, func(r operators.Reader) bool {
 		w.head = w.heads.Stored(r, orderrow.HeadKey)
 		if w.head == nil { // an event has come before its order
-			return
+			return false
 		}
 		w.note = orderNote{Run: w.run, Step: step, Time: at, Parcels: w.note.Parcels[:0]}
 		w.readLines(r)
 		w.readStanding(&w.note.Standing)
 		fill(r)
 		w.tally.addNote(append(append(w.tally.key[:0], ofOrder), number...), &w.note)
+		return true
 	})
 }
 
-func (w *Watcher) readLines(r operators.Reader) {
+func (w *watcher) readLines(r operators.Reader) {
 	w.lines = w.lines[:0]
 	if w.head.Small == nil {
 		w.lineRows.Each(r, "", func(_ string, l *orderrow.Line) { w.lines = append(w.lines, l) })
@@ -41,7 +42,7 @@ func (w *Watcher) readLines(r operators.Reader) {
 	}
 }
 
-func (w *Watcher) readStanding(s *standing) {
+func (w *watcher) readStanding(s *standing) {
 	s.Currency, s.PromisedBy, s.IsPickup = w.head.Currency, w.head.PromisedBy, w.head.ReadExtras().Pickup != nil
 	w.anyPromise = w.anyPromise || s.PromisedBy != 0
 	for _, l := range w.lines {
@@ -59,7 +60,7 @@ func (w *Watcher) readStanding(s *standing) {
 	}
 }
 
-func (w *Watcher) findDecimals(line int64) int64 {
+func (w *watcher) findDecimals(line int64) int64 {
 	if line >= 1 && line <= int64(len(w.lines)) && w.lines[line-1].Line == line { // lines are mostly numbered from 1
 		return w.lines[line-1].Decimals
 	}
@@ -71,7 +72,7 @@ func (w *Watcher) findDecimals(line int64) int64 {
 }
 
 // addParts puts units of a line into the note's parcels.
-func (w *Watcher) addParts(line int64, parts []event.Part) {
+func (w *watcher) addParts(line int64, parts []event.Part) {
 	scale := event.Scale(unitDecimals - w.findDecimals(line))
 	for _, part := range parts {
 		at := 0
@@ -85,7 +86,7 @@ func (w *Watcher) addParts(line int64, parts []event.Part) {
 	}
 }
 
-func (w *Watcher) noteDecision(record *operators.Record, step int64, e *event.AllocationDecided) {
+func (w *watcher) noteDecision(record *operators.Record, step int64, e *event.AllocationDecided) {
 	if e.More || e.Page > 0 {
 		e = w.joinPages(e)
 	}
@@ -118,7 +119,7 @@ func (w *Watcher) noteDecision(record *operators.Record, step int64, e *event.Al
 }
 
 // joinPages returns all of a decision that has come so far. Its records follow one another.
-func (w *Watcher) joinPages(e *event.AllocationDecided) *event.AllocationDecided {
+func (w *watcher) joinPages(e *event.AllocationDecided) *event.AllocationDecided {
 	if e.Page == 0 {
 		w.pages = new(*e)
 		return w.pages
@@ -129,7 +130,7 @@ func (w *Watcher) joinPages(e *event.AllocationDecided) *event.AllocationDecided
 }
 
 // hashDecision covers what happens to the goods. Ids, costs and reasons differ between policies that choose alike.
-func (w *Watcher) hashDecision(e *event.AllocationDecided) uint64 {
+func (w *watcher) hashDecision(e *event.AllocationDecided) uint64 {
 	text := w.text[:0]
 	for i := range e.Lines {
 		l := &e.Lines[i]
@@ -159,7 +160,7 @@ func appendTexts(b []byte, texts ...string) []byte {
 	return b
 }
 
-func (w *Watcher) readExplanation(r operators.Reader, e *event.AllocationDecided) {
+func (w *watcher) readExplanation(r operators.Reader, e *event.AllocationDecided) {
 	row := w.decisions.Stored(r, orderrow.DecisionRow(e.Attempt))
 	if row == nil { // under the replay clock one entry can outlast it
 		w.note.Because = e.Because
@@ -173,7 +174,7 @@ func (w *Watcher) readExplanation(r operators.Reader, e *event.AllocationDecided
 	}
 }
 
-func (w *Watcher) readBuyer(r operators.Reader) {
+func (w *watcher) readBuyer(r operators.Reader) {
 	if !w.head.Known {
 		return
 	}
@@ -184,7 +185,7 @@ func (w *Watcher) readBuyer(r operators.Reader) {
 	}
 }
 
-func (w *Watcher) noteRelease(record *operators.Record, e *event.AllocationReleased) {
+func (w *watcher) noteRelease(record *operators.Record, e *event.AllocationReleased) {
 	w.noteStep(e.Order, stepReleased, record.Time, func(operators.Reader) {
 		switch {
 		case e.Reason == "expired":
@@ -200,7 +201,7 @@ func (w *Watcher) noteRelease(record *operators.Record, e *event.AllocationRelea
 	})
 }
 
-func (w *Watcher) noteChange(e *event.OrderChanged) {
+func (w *watcher) noteChange(e *event.OrderChanged) {
 	w.noteStep(e.Order, stepChanged, e.At, func(operators.Reader) {
 		switch e.Change {
 		case event.ChangeReady:
@@ -215,7 +216,7 @@ func (w *Watcher) noteChange(e *event.OrderChanged) {
 }
 
 // noteShipment takes the messages of one order, claim and time.
-func (w *Watcher) noteShipment(settled []event.HoldSettled) {
+func (w *watcher) noteShipment(settled []event.HoldSettled) {
 	first := &settled[0]
 	isReserved := first.Attempt != 0
 	if isReserved && !w.anyPromise || w.tally.cfg.Tariffs == nil { // without tariffs, no order of the period has come yet
