@@ -78,6 +78,7 @@ func TestBacktestOfMonth(t *testing.T) {
 
 func describeSourcing(hasBidPrices bool) jsonObject {
 	return jsonObject{"shipping_per_parcel": "1", "shipping_per_km": fmt.Sprintf("%.6f", 10/squareKM), "partial_orders": true,
+		"split_per_parcel": "0", "handling_per_unit": "0", "capacity_price": "0", "rejection_cost": "0",
 		"order_timeout_us": time.Minute.Microseconds(), "reservation_ttl_us": (30 * 24 * time.Hour).Microseconds(), "returns_to": "on_hand",
 		"bid_prices": jsonObject{"enabled": hasBidPrices, "sell_through": "0.95"}}
 }

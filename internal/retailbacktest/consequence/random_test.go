@@ -79,7 +79,7 @@ func (s *honestShop) serveOrder(key string, number int) {
 
 // If history neither loses nor finds a unit, no trial may. Nor may it refuse an event that history took.
 func TestRulesInventNoStock(t *testing.T) {
-	seeds := uint64(8)
+	seeds := uint64(16)
 	if tier.IsFull() {
 		seeds = 500
 	}

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"anabranch.dev/connectors/objectstore/location"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/archive"
@@ -39,7 +38,9 @@ func (r *archivedReplay) openArchive(b *retailbacktest.Backtest) (backtest.Sourc
 	if err != nil {
 		return nil, err
 	}
-	cfg, err := (&assembly.ArchiveConfig{Store: location.Config{URL: filepath.Join(r.data, "archive")}}).Open("dev", key)
+	var stored assembly.ArchiveConfig
+	stored.Store.URL = filepath.Join(r.data, "archive")
+	cfg, err := stored.Open("dev", key)
 	if err != nil {
 		return nil, err
 	}
