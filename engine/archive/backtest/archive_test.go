@@ -31,7 +31,7 @@ func (c *chain) writeArchive() (openWorkspace func() *restore.Workspace) {
 		Topology: first.Plan.Name, Shards: first.Shards, Clock: string(c.clock), Lateness: 10 * time.Second}}
 	writer, err := archive.NewWriter(cfg, empty.Origin, archive.TimelineID{Incarnation: 1, ClusterID: "test"})
 	must(t, err)
-	for id, log := range c.logs {
+	for id := range c.logs {
 		dir := filepath.Join(empty.dir, strconv.Itoa(id))
 		must(t, group.CheckpointSaved(ctx, stores.StoreOpener(id), t.TempDir(), dir, false))
 		files, err := os.ReadDir(dir)
@@ -43,15 +43,16 @@ func (c *chain) writeArchive() (openWorkspace func() *restore.Workspace) {
 			part.Files = append(part.Files, connectors.SnapshotFile{Name: file.Name(), Size: info.Size()})
 		}
 		empty.Parts = append(empty.Parts, part)
-
+	}
+	_, err = writer.UploadSnapshot(ctx, opening.Wall(), empty)
+	must(t, err)
+	for id, log := range c.logs {
 		shipper := writer.NewShipper(archive.ShipperConfig{Group: id, Log: log})
 		for wait := time.Duration(0); wait == 0; {
 			wait, err = shipper.Step(ctx, opening.Wall(), archive.SoleLeader)
 			must(t, err)
 		}
 	}
-	_, err = writer.UploadSnapshot(ctx, opening.Wall(), empty)
-	must(t, err)
 	reader, err := archive.OpenReader(ctx, cfg)
 	must(t, err)
 	catalog, err := reader.ReadCatalog(ctx)
