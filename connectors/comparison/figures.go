@@ -62,7 +62,7 @@ func (f Figure) Change(run int) string {
 	case f.Values[0] == 0:
 		return "new"
 	}
-	return sign + formatNumber(100*change/f.Values[0], 1) + " %"
+	return sign + formatNumber(100*change/f.Values[0], 2) + " %"
 }
 
 // formatNumber groups the thousands.

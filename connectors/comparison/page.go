@@ -53,7 +53,7 @@ func (r *Result) layOutPage() *page {
 	for _, s := range r.ListSections() {
 		p.Tables = append(p.Tables, pageTable{s, r.Runs, scaleByWholes(s.Figures)})
 		for _, f := range s.Figures {
-			if !f.IsPart && slices.Contains([]string{"offers", "suppressions", "parcels", "fill rate", "promises kept"}, f.Label) {
+			if !f.IsPart && !math.IsNaN(f.Values[0]) && slices.Contains([]string{"offers", "suppressions", "parcels", "fill rate", "promises kept"}, f.Label) {
 				p.Headlines = append(p.Headlines, f)
 			}
 		}

@@ -23,6 +23,7 @@ type Result struct {
 	From     time.Time `json:"from"`
 	To       time.Time `json:"to"`
 	PricedBy string    `json:"priced_by" doc:"the policy whose tariffs price all runs"`
+	Events   int       `json:"further_events" doc:"how many every run but history was given"`
 	Runs     []Run     `json:"runs" doc:"history, and then one for each tested policy"`
 	Warnings []string  `json:"warnings"`
 	Caveat   string    `json:"caveat" doc:"what no backtest can show"`

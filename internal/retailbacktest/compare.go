@@ -54,6 +54,7 @@ func (b *Backtest) reportRules(trial int, result *comparison.Result) {
 type Prepared struct {
 	backtest *Backtest
 	tally    tally.Config
+	events   int
 	warnings []string
 }
 
@@ -67,7 +68,7 @@ func Prepare(r *comparison.Request, plan *topology.Plan, decoder connectors.Deco
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", comparison.ErrRequest, err)
 	}
-	return &Prepared{backtest: b, tally: reader.tally, warnings: reader.warnings}, nil
+	return &Prepared{backtest: b, tally: reader.tally, events: len(r.Events), warnings: reader.warnings}, nil
 }
 
 // replayShare is about how much of the work the replay is. The rest is reading the tally's notes.
@@ -84,6 +85,7 @@ func (p *Prepared) CompareIn(ctx context.Context, w *restore.Workspace, report f
 		return nil, err
 	}
 	report("", 1)
+	result.Events = p.events
 	result.Warnings = slices.Insert(result.Warnings, 0, p.warnings...)
 	return result, nil
 }

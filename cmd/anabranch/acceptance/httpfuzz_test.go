@@ -86,6 +86,7 @@ var eventBodies = map[string][]string{
 		`{"id":"p-%d","name":"allocation","comment":"%d","allocation":{"shipping_per_parcel":"3.00","split_per_parcel":"2.00","order_timeout_us":30000000,"reservation_ttl_us":1209600000000,"returns_to":"on_hand","partial_orders":true}}`,
 		`{"id":"p-%d","name":"nothing-%d"}`,
 	},
+	"start-backtest":         {`{"events":[{"type":"location","location":"s-%d","deleted":true}],"warm_up":"1h"}`},
 	"capture-epcis-event":    {epcisEvent},
 	"capture-epcis-document": {epcisDocument},
 	"next-actions": {

@@ -11,7 +11,11 @@ import (
 const shownPlaces = 10
 
 func renderResult(w *ui.Page, r *comparison.Result) {
-	w.Printf("%s to %s, priced by %s\n\n", r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), r.PricedBy)
+	w.Printf("%s to %s, priced by %s\n", r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), r.PricedBy)
+	if r.Events > 0 {
+		w.Printf("with %s in all runs but history\n", ui.Plural(r.Events, "further event"))
+	}
+	w.Println()
 	columns := []string{"", ">" + comparison.History}
 	for _, run := range r.Runs[1:] {
 		columns = append(columns, ">"+run.Name, ">change")

@@ -39,6 +39,17 @@ func (a *account) isCounted() bool {
 	return len(a.decisions) > 0 && a.decisions[0].Attempt == 1 && a.decisions[0].Step == stepDecided
 }
 
+// failIfRefused makes a failed order of one that only history has taken, such as a pickup at a store that is now
+// deleted. Otherwise it would just be missing, and closing the store would lose no sale.
+func (a *account) failIfRefused(history *account) {
+	if len(a.notes) == 0 || !history.isCounted() || slices.ContainsFunc(a.notes, func(n orderNote) bool { return n.Step != stepRefused }) {
+		return
+	}
+	n, first := &a.notes[0], history.decisions[0]
+	n.Step, n.Attempt, n.Asked, n.BuyerKey = stepDecided, 1, first.Asked, first.BuyerKey
+	n.Standing = standing{Currency: history.Currency, PromisedBy: history.PromisedBy, Wanted: history.Wanted, Failed: history.Wanted, Lost: history.Worth}
+}
+
 func (a *account) settle(splitPrice state.Decimal) {
 	*a = account{notes: a.notes, decisions: a.decisions[:0], parcels: a.parcels[:0]}
 	for i := range a.notes {
@@ -56,7 +67,9 @@ func (a *account) settle(splitPrice state.Decimal) {
 }
 
 func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
-	a.standing = n.Standing
+	if n.Step != stepRefused {
+		a.standing = n.Standing
+	}
 	switch n.Step {
 	case stepDecided, stepReserved:
 		first := len(a.parcels)

@@ -43,6 +43,7 @@ const (
 	stepUnreserved        // units have left a place where they were not reserved
 	stepVoided            // they have not left after all
 	stepReady             // a pickup can be collected
+	stepRefused           // its placement is a dead letter; the note has no standing
 )
 
 // parcel is what one place sends of an order, or hands over.
@@ -73,6 +74,7 @@ type standing struct {
 	Shipped    int64         `v:"shipped"`
 	ShippedAt  state.Time    `v:"shipped_at"` // of the last shipment
 	Lost       state.Decimal `v:"lost"`       // the price of the failed units
+	Worth      state.Decimal `v:"worth"`      // that of the wanted ones
 }
 
 func (s *standing) countServed() int64 { return s.Wanted - s.Failed - s.Waiting }

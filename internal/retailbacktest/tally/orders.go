@@ -54,6 +54,9 @@ func (j *orderJudge) closeKey(number []byte) {
 	history, isCommon := &j.accounts[0], true
 	for i := range j.accounts {
 		a := &j.accounts[i]
+		if a != history {
+			a.failIfRefused(history)
+		}
 		a.settle(j.tariffs.SplitPerParcel)
 		isCommon = isCommon && a.isCounted() && a.countServed() == history.countServed()
 	}

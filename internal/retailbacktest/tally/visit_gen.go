@@ -78,13 +78,13 @@ func (x *parcel) Visit(v state.Visitor) {
 
 func (x *standing) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(10).String(x.Currency).Int(int64(x.PromisedBy)).Bool(x.IsPickup).Int(x.Wanted).Int(x.Failed).Int(x.Waiting).Int(x.Expired).Int(x.Shipped).
-			Int(int64(x.ShippedAt)).Int(int64(x.Lost)))
+		e.End(e.Fields(11).String(x.Currency).Int(int64(x.PromisedBy)).Bool(x.IsPickup).Int(x.Wanted).Int(x.Failed).Int(x.Waiting).Int(x.Expired).Int(x.Shipped).
+			Int(int64(x.ShippedAt)).Int(int64(x.Lost)).Int(int64(x.Worth)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(10).String(&x.Currency).Int((*int64)(&x.PromisedBy)).Bool(&x.IsPickup).Int(&x.Wanted).Int(&x.Failed).Int(&x.Waiting).Int(&x.Expired).Int(&x.Shipped).
-			Int((*int64)(&x.ShippedAt)).Int((*int64)(&x.Lost))
+		d.Fields(11).String(&x.Currency).Int((*int64)(&x.PromisedBy)).Bool(&x.IsPickup).Int(&x.Wanted).Int(&x.Failed).Int(&x.Waiting).Int(&x.Expired).Int(&x.Shipped).
+			Int((*int64)(&x.ShippedAt)).Int((*int64)(&x.Lost)).Int((*int64)(&x.Worth))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(78 + len(x.Currency))
+		b.Add(87 + len(x.Currency))
 	} else {
 		v.String("currency", &x.Currency)
 		v.Time("promised_by", &x.PromisedBy)
@@ -96,6 +96,7 @@ func (x *standing) Visit(v state.Visitor) {
 		v.Int("shipped", &x.Shipped)
 		v.Time("shipped_at", &x.ShippedAt)
 		v.Decimal("lost", &x.Lost)
+		v.Decimal("worth", &x.Worth)
 	}
 }
 

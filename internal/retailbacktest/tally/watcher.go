@@ -149,6 +149,8 @@ func (w *watcher) noteRecord(r *operators.Record) {
 		w.noteRelease(r, e)
 	case *event.OrderChanged:
 		w.noteChange(e)
+	case *operators.DeadLetter:
+		w.noteDeadLetter(e)
 	default:
 		if w.actions != nil {
 			w.noteAction(r)

@@ -26,9 +26,20 @@ func (w *watcher) noteStep(number string, step int64, at state.Time, fill func(o
 		w.readLines(r)
 		w.readStanding(&w.note.Standing)
 		fill(r)
-		w.tally.addNote(append(append(w.tally.key[:0], ofOrder), number...), &w.note)
+		w.addOrderNote(number)
 		return true
 	})
+}
+
+func (w *watcher) addOrderNote(number string) {
+	w.tally.addNote(append(append(w.tally.key[:0], ofOrder), number...), &w.note)
+}
+
+func (w *watcher) noteDeadLetter(e *operators.DeadLetter) {
+	if e.Type == w.allocation.Placed.Name && e.Key != "" {
+		w.note = orderNote{Run: w.run, Step: stepRefused, Time: e.LogTime, Because: "refused as " + e.Code}
+		w.addOrderNote(e.Key)
+	}
 }
 
 func (w *watcher) readLines(r operators.Reader) {
@@ -56,6 +67,7 @@ func (w *watcher) readStanding(s *standing) {
 		s.Expired += scale * l.Expired
 		s.Shipped += scale * l.Shipped
 		s.ShippedAt = max(s.ShippedAt, l.ShippedAt)
+		s.Worth += event.Amount(l.UnitPrice, l.Quantity-l.Cancelled, l.Decimals)
 		s.Lost += event.Amount(l.UnitPrice, l.Failed, l.Decimals)
 	}
 }
