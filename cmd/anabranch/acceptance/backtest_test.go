@@ -24,8 +24,8 @@ import (
 const hoardingPolicy = `{"name":"allocation","allocation":{"safety_stock":100,"order_timeout_us":30000000,"reservation_ttl_us":1209600000000,"returns_to":"on_hand"}}`
 
 // Under this one every order leads to an action.
-const thankingPolicy = `{"name":"actions","actions":{"rules":[{"rule":"thanks","action":"thank","purpose":"service","on":["order.placed"],
-"to":"customer","once":"event","valid_us":3600000000,"propensity":"0.5","context":"1","lever":"1"}]}}`
+const thankingPolicy = `{"name":"actions","actions":{"half_value":"100","rules":[{"rule":"thanks","action":"thank","purpose":"service","on":["order.placed"],
+"to":"customer","once":"order","valid_us":3600000000,"propensity":"0.5","context":"1","lever":"1"}]}}`
 
 func TestBacktestByRouteAndCommand(t *testing.T) {
 	t.Parallel()

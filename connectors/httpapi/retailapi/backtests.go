@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 )
@@ -85,17 +86,35 @@ type backtestStart struct {
 	RawBody []byte `contentType:"application/json"`
 }
 
+// decodeRequest refuses unknown fields. With a mistyped one, a node would spend an hour on another question.
+func (in *backtestStart) decodeRequest() (*comparison.Request, error) {
+	var fields map[string]json.RawMessage
+	err := json.Unmarshal(in.RawBody, &fields)
+	for name, value := range fields {
+		if wire.IsDryRun(name, string(value)) {
+			return nil, problem.New(http.StatusBadRequest, wire.CodeDryRun, "field "+name+": "+wire.DescribeCode(wire.CodeDryRun))
+		}
+	}
+	request, strict := new(comparison.Request), json.NewDecoder(bytes.NewReader(in.RawBody))
+	strict.DisallowUnknownFields()
+	if err == nil {
+		err = strict.Decode(request)
+	}
+	if err != nil {
+		return nil, problem.New(http.StatusBadRequest, problem.CodeBadRequest, "read the body: "+err.Error())
+	}
+	return request, nil
+}
+
 func (a *backtestAPI) startBacktest(ctx context.Context, in *backtestStart) (*route.Response[BacktestBody], error) {
+	request, err := in.decodeRequest()
+	if err != nil {
+		return nil, err
+	}
 	if a.prepare == nil {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this program has a topology of its own, for which there are no backtests")
 	}
-	var request comparison.Request
-	fields := json.NewDecoder(bytes.NewReader(in.RawBody))
-	fields.DisallowUnknownFields() // with a mistyped field it would spend an hour on another question
-	if err := fields.Decode(&request); err != nil {
-		return nil, problem.New(http.StatusBadRequest, problem.CodeBadRequest, "read the body: "+err.Error())
-	}
-	node, job, err := a.prepare(a.cluster, &request)
+	node, job, err := a.prepare(a.cluster, request)
 	if errors.Is(err, comparison.ErrRequest) {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}

@@ -133,6 +133,9 @@ func (s *script) compareRuns() *comparison.Result {
 	b := &backtest.Backtest{From: s.from, Plan: buildPlan(t), Trials: []*backtest.Trial{{Name: "trial", Plan: buildPlan(t), Events: s.further}}}
 	b.Observers = []backtest.Observer{{Step: func(step *backtest.Step) error {
 		for _, r := range step.History.Records {
+			if refused := operatortest.DeadLetterOf(r); refused != nil {
+				return fmt.Errorf("the story has an event that is refused: %s %v", refused.Code, refused.Fields)
+			}
 			if e, ok := r.Payload.Value.(*event.AllocationDecided); ok && e.Order != "earlier" {
 				published[e.Cost.Currency] += e.Cost.Total
 			}
