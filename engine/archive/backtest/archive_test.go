@@ -19,7 +19,8 @@ import (
 )
 
 func openOnDisk(o node.StoreOptions) (group.Store, error) {
-	return pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: slog.New(slog.DiscardHandler), HotBytes: o.HotMemory, CacheBytes: 32 << 20})
+	return pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: slog.New(slog.DiscardHandler),
+		HotBytes: o.HotMemory, FlushEvery: time.Minute})
 }
 
 // writeArchive archives a snapshot of the empty state, and the logs.

@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"syscall"
 	"testing"
@@ -39,21 +40,34 @@ func BenchmarkCost(b *testing.B) {
 	changed := newBuiltIn(policy.NameAllocation)
 	changed.Allocation.SafetyStock, changed.Allocation.SplitPerParcel = 4, 0
 	policies := map[string]*event.PolicyPublished{"unchanged": newBuiltIn(policy.NameAllocation), "changed": changed, "actions": newBuiltIn(policy.NameActions)}
-	for _, groups := range []int{1, 4} {
-		b.Run(fmt.Sprint(groups, " groups"), func(b *testing.B) {
-			openWorkspace := archiveTrade(b, groups, *orders)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as a node with a large heap
+	for _, load := range []struct {
+		name           string
+		groups, places int
+		policies       []string
+	}{
+		{"one place", 1, 1, []string{"unchanged"}}, // its orders are the cheapest to decide
+		{"chain", 1, 50, []string{"unchanged", "changed"}},
+		{"four groups", 4, 50, []string{"changed", "actions"}},
+	} {
+		b.Run(load.name, func(b *testing.B) {
+			openWorkspace := archiveTrade(b, load.groups, load.places, *orders)
+			measureOnce := func() time.Duration {
+				return measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { applyOnce(b, w, load.groups) })
+			}
+			before := measureOnce()
 			ratios := map[string][]float64{}
 			for b.Loop() {
-				once := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { applyOnce(b, w, groups) })
-				for name, p := range policies {
-					took := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { comparePolicy(b, w, p, nil) })
-					ratios[name] = append(ratios[name], float64(took)/float64(once))
+				for _, name := range load.policies {
+					took := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { comparePolicy(b, w, policies[name], nil) })
+					after := measureOnce() // the speed of a machine drifts
+					ratios[name] = append(ratios[name], 2*float64(took)/float64(before+after))
+					before = after
 				}
-				b.ReportMetric(once.Seconds(), "s/apply")
 			}
 			for name, all := range ratios {
 				slices.Sort(all)
-				b.Logf("%s: %.2f", name, all)
+				b.Logf("%s: %.2f times about %.1f s", name, all, before.Seconds())
 				if median := all[len(all)/2]; median > maxCostRatio {
 					b.Errorf("%s: the backtest takes %.2f times as long as applying the log; want at most %.1f", name, median, maxCostRatio)
 				}
@@ -66,7 +80,7 @@ func BenchmarkCost(b *testing.B) {
 //
 //	go test ./engine/archive/backtest -run '^$' -bench Memory -benchtime 1x
 func BenchmarkMemory(b *testing.B) {
-	openWorkspace := archiveTrade(b, 1, 4**orders)
+	openWorkspace := archiveTrade(b, 1, 50, 4**orders)
 	for b.Loop() {
 		const perQuarter = 5
 		var heaps []uint64
@@ -85,8 +99,8 @@ func BenchmarkMemory(b *testing.B) {
 	}
 }
 
-// archiveTrade runs 50 stores with orders, their shipments an hour later, till sales and deliveries.
-func archiveTrade(b *testing.B, groups, orders int) (openWorkspace func() *restore.Workspace) {
+// archiveTrade runs stores with orders, their shipments an hour later, till sales and deliveries.
+func archiveTrade(b *testing.B, groups, places, orders int) (openWorkspace func() *restore.Workspace) {
 	ctx, stop := context.WithCancel(b.Context())
 	closed := make(chan error, groups)
 	c := newEmptyChain(b, state.ReserveShards(64, groups), groups, core.ClockWall, func(cfg core.Config) state.Store {
@@ -101,10 +115,10 @@ func archiveTrade(b *testing.B, groups, orders int) (openWorkspace func() *resto
 			decided = append(decided, r)
 		}
 	}
-	c.stockStores(50, 200, 6)
+	c.stockStores(places, 200, int64(300/places))
 	for i := range orders {
 		order, store := c.drawOrder(i), newStore(c.rand.IntN(c.places)).Location
-		if i%2 == 0 {
+		if i%2 == 0 && places > 1 {
 			order.Customer = []event.Identifier{{Type: "device", Value: fmt.Sprint("d-", c.rand.IntN(5000)), Authenticated: true}}
 		}
 		c.produce("order.placed", order)
