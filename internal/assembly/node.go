@@ -225,6 +225,9 @@ func (c *Config) storeOptions(o node.StoreOptions) pebblestate.Options {
 	if c.Clock == node.ClockReplay && o.HotMemory > 512<<20 {
 		opts.FlushBytes, opts.FlushEvery = min(o.HotMemory/8, 256<<20), 15*time.Second
 	}
+	if o.Copy { // nothing restarts from it, so it need not write its busiest rows again every few seconds
+		opts.FlushEvery = time.Minute
+	}
 	return opts
 }
 

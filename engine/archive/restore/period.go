@@ -13,8 +13,7 @@ import (
 // choosePeriod returns the newest range that holds the start of a backtest, and its last snapshot up to then. Without
 // a start, it is the newest range that begins before the end, with its first snapshot. Either time may be 0.
 func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *archive.Snapshot, error) {
-	// A snapshot that is ahead of the archived log is a range of its own for a moment, with nothing to replay.
-	ranges := slices.DeleteFunc(slices.Clone(c.Ranges), func(r *archive.Range) bool { return r.From == r.To && r.Fault == nil })
+	ranges := listReplayable(c)
 	if len(ranges) == 0 {
 		return nil, nil, backtest.Refusef("the archive has no snapshot with a log after it yet")
 	}
@@ -33,6 +32,23 @@ func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *ar
 		return nil, nil, backtest.Refusef("the period ends at %s, and the archive has only %s", to, describeRanges(ranges))
 	}
 	return nil, nil, backtest.Refusef("the period, with any warm-up, begins at %s, and the archive has only %s", start, describeRanges(ranges))
+}
+
+// listReplayable leaves out the ranges without a log, and those that the range before is about to take in. A new
+// snapshot is ahead of the archived log for a moment, and so has a range of its own.
+func listReplayable(c *archive.Catalog) (ranges []*archive.Range) {
+	for _, r := range c.Ranges {
+		isEmpty := r.From == r.To && r.Fault == nil
+		isAhead := false
+		if len(ranges) > 0 {
+			before := ranges[len(ranges)-1]
+			isAhead = before.Timeline == r.Timeline && !before.EndsInGap && before.Fault == nil
+		}
+		if !isEmpty && !isAhead {
+			ranges = append(ranges, r)
+		}
+	}
+	return ranges
 }
 
 // describeBreak says why a range ends, or returns "" if nothing has come after it yet.

@@ -17,7 +17,7 @@ func TestChoosePeriod(t *testing.T) {
 		{Timeline: first, From: 10, To: 20, EndsInGap: true, Snapshots: []*archive.Snapshot{{Time: 10}}},
 		{Timeline: first, From: 30, To: 40, Snapshots: []*archive.Snapshot{{Time: 30}}},
 		{Timeline: restored, From: 50, To: 70, Snapshots: []*archive.Snapshot{{Time: 50}, {Time: 60}}},
-		{Timeline: restored, From: 71, To: 71, Snapshots: []*archive.Snapshot{{Time: 71}}},
+		{Timeline: restored, From: 69, To: 70, Snapshots: []*archive.Snapshot{{Time: 69}}},
 	}}
 	for _, test := range []struct {
 		start, to, snapshot state.Time

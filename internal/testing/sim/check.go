@@ -47,7 +47,7 @@ func (w *world) checkInvariants(checkers []Checker) {
 	w.report.Tables = fmt.Sprintf("%016x", sum.Sum64())
 	w.checkAccounts(f)
 	w.checkNumbers()
-	f.Logs = w.openLogs()
+	f.Logs = openLogs(w)
 	for _, check := range checkers {
 		w.errs = append(w.errs, check(f)...)
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // openLogs returns what an archive without gaps would have of the present incarnation.
-func (w *world) openLogs() *backtest.Memory {
+func openLogs(w *world) *backtest.Memory {
 	source := &backtest.Memory{}
 	for _, g := range w.groups {
 		store := cmp.Or(g.base.store, memstate.New(w.tables, w.codec))
