@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/connectors"
 )
 
-// Limit (api): Backtests whose results one node keeps, until it stops.
+// Limit (retention): Backtests whose results one node keeps, until it stops.
 // Beyond: The oldest is unknown.
 const maxKept = 4
 

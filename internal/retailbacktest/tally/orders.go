@@ -125,12 +125,13 @@ func (j *orderJudge) fillResult(result *comparison.Result) {
 		j.totals[i].fillRun(run, currencies, locations)
 		run.Differences = j.largest[i].appendTo(run.Differences)
 		if j.earlier[i] > 0 {
-			warn("%s differs in %d reservations or orders from before the period. They are compared, but are in no total.", run.Name, j.earlier[i])
+			warn("%s: reservations, and orders from before the period, are in no total. Of those, the decisions of %d differ.", run.Name, j.earlier[i])
 		}
 	}
 	history := &j.runs[0].Orders
 	if result.ServesUnequally() {
-		warn("The runs do not serve the same units, and what is not served costs nothing. Compare the cost of the %d common orders, and the lost sales.", history.Common)
+		warn("The runs do not serve the same units, and what is not served costs nothing. Compare the lost sales, and the cost of the common orders, "+
+			"which are %d of %d.", history.Common, history.Count)
 	}
 	if history.ExpiredUnits > 0 {
 		warn("In history the reservations of %s units expired without a shipment. Expired units count as served and sent, in all runs.", formatUnits(j.totals[0].expired))

@@ -53,11 +53,23 @@ type script struct {
 	from            state.Time
 }
 
+// rulesByComment gives history's policies their rules, which a directive can't express.
+var rulesByComment = map[string][]event.AllocationRule{
+	"bulky": {{Rule: "bulky", When: "line.quantity > 1", Effect: event.EffectCost, Cost: state.One / 2}},
+	"spare": {
+		{Rule: "spare", When: "place.tier == 1", Effect: event.EffectForbid},
+		{Rule: "toll", When: "place.tier == 1", Effect: event.EffectCost, Cost: 3 * state.One},
+	},
+}
+
 func buildPlan(t *testing.T) *topology.Plan { return storytest.BuildPlan(t, &ordering.Feature{}) }
 
 func newScript(t *testing.T) *script {
 	s := &script{t: t}
 	s.live = s.newStory(func(e *operators.Event) error {
+		if p, ok := e.Payload.Value.(*event.PolicyPublished); ok {
+			p.Allocation.Rules = rulesByComment[p.Comment]
+		}
 		s.log = append(s.log, &core.Entry{Level: core.Level, Time: s.live.Now(), Items: []core.Item{{Command: &core.Command{Event: *e}}}})
 		return nil
 	})
