@@ -43,8 +43,6 @@ var (
 func TestBacktestOfMonth(t *testing.T) {
 	tier.Require(t, tier.Full) // replays two months four times
 	instance := cmp.Or(os.Getenv("ANABRANCH_INSTANCE"), "1")
-	withBids := serveMonths(t, instance, true)
-	interrupt(t, withBids.Dev)
 	nearest := serveMonths(t, instance, false)
 
 	document, err := json.Marshal(jsonObject{"name": "allocation", "allocation": describeSourcing(true)})
@@ -52,8 +50,8 @@ func TestBacktestOfMonth(t *testing.T) {
 		t.Fatal(err)
 	}
 	interrupt(t, nearest.Dev)
-	config := writeSecret(t, fmt.Sprintf("node: {id: n1, data: %q}\ncluster: {name: dev}\nkafka: {brokers: [%q]}\narchive: {url: %q}\n",
-		nearest.data, nearest.Kafka, filepath.Join(nearest.data, "archive")))
+	config := writeSecret(t, fmt.Sprintf("node: {id: n1, data: %q}\ncluster: {name: dev}\nkafka: {brokers: [%q]}\narchive: {url: %q}\nprivacy: {pseudonym_key_file: %q}\n",
+		t.TempDir(), nearest.Kafka, filepath.Join(nearest.data, "archive"), filepath.Join(nearest.data, "pseudonym.key")))
 	p := process.Start(t, "backtest", "--config", config, "-f", writeSecret(t, string(document)), "--from", "2011-10-01", "--warm-up", "30d", "-o", "json")
 	if code := p.AwaitExitWithin(long); code != 0 {
 		t.Fatalf("backtest = %d: %s", code, p.Output())
@@ -62,6 +60,8 @@ func TestBacktestOfMonth(t *testing.T) {
 	if err := json.Unmarshal([]byte(p.Stdout()), &result); err != nil {
 		t.Fatal(err)
 	}
+
+	withBids := serveMonths(t, instance, true)
 	for i, live := range []*monthShop{nearest, withBids} {
 		run := result.Runs[i]
 		cost := live.parseNumber(string(run.Money[0].Cost)) + lostUnitCost*run.Orders.FailedUnits
