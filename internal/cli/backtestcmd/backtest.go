@@ -21,6 +21,8 @@ import (
 
 	"anabranch.dev/connectors/comparison"
 	"anabranch.dev/engine/archive/restore"
+	"anabranch.dev/engine/node"
+	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/archivecmd"
 	"anabranch.dev/internal/cli/eventcmd"
@@ -176,6 +178,7 @@ func (c *command) runHere(ctx context.Context, report func(string, float64)) (re
 		if err != nil {
 			return err
 		}
+		assembly.Tune(node.MemoryNeeded(w.Node.HotMemory))
 		result, err = prepared.CompareIn(ctx, w, report)
 		return err
 	})

@@ -24,6 +24,7 @@ import (
 	"anabranch.dev/internal/extsort"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -75,6 +76,9 @@ func Attach(b *backtest.Backtest, cfg Config) *Tally {
 
 func (t *Tally) beginPeriod(from state.Time, _ backtest.Cores) error {
 	t.from = from
+	for _, w := range t.watchers {
+		w.heads.kept = map[string]*orderrow.Head{}
+	}
 	return nil
 }
 

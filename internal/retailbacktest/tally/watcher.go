@@ -29,7 +29,7 @@ type watcher struct {
 
 	orderStage, actionStage *topology.Stage
 	allocation              *order.Allocation
-	heads                   operators.Table[orderrow.Head]
+	heads                   headCache
 	lineRows                operators.Table[orderrow.Line]
 	decisions, explanations operators.Table[order.Explanation]
 	buyerKeys               operators.Table[order.BuyerKey]
@@ -56,7 +56,7 @@ func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	orders, actions := plan.Stage(ordering.StageAllocation), plan.Stage(customers.StageAction)
 	w := &watcher{tally: t, run: int64(len(t.watchers)), name: name,
 		orderStage: orders, actionStage: actions, allocation: orders.Operator.(*order.Allocation)}
-	w.heads.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
+	w.heads.table.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
 	w.decisions.Spec, w.explanations.Spec = findTable(orders, "packed_decisions"), findTable(orders, "explanations")
 	w.buyerKeys.Spec = findTable(orders, "buyer_key")
 	w.pricer.bindTables(w.allocation)
@@ -68,10 +68,11 @@ func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	w.observePort(w.allocation.Cancelled.InPort, w.observeChange)
 	w.observePort(w.allocation.Resumed.InPort, w.observeChange)
 	w.observePort(w.allocation.Placed.InPort, func(c operators.Context, e state.Visitable) {
-		if w.heads.Stored(c, orderrow.HeadKey) != nil { // it may be an edit
+		if w.heads.table.HasRows(c) { // it may be an edit
 			w.observeChange(c, e)
 		}
 	})
+	w.heads.followCalls(orders.Decl)
 	t.watchers = append(t.watchers, w)
 }
 
@@ -119,6 +120,7 @@ func (w *watcher) readKey(stage *topology.Stage, key string, read func(operators
 
 func (w *watcher) noteEntry(group int, effects backtest.Effects) {
 	w.group, w.cores = group, effects.Cores
+	w.heads.dropIfRolledBack(effects.Records)
 	for _, r := range effects.Records {
 		if w.isInPeriod(r.Time) {
 			w.noteRecord(r)
@@ -137,6 +139,7 @@ func (w *watcher) noteEntry(group int, effects backtest.Effects) {
 		w.noteStep(number, stepChanged, 0, func(operators.Reader) {})
 	}
 	w.shipments, w.changed = w.shipments[:0], w.changed[:0]
+	clear(w.heads.kept)
 }
 
 func (w *watcher) noteRecord(r *operators.Record) {

@@ -18,7 +18,7 @@ import (
 // noteStep writes a note with the order's standing, and with what fill adds to it.
 func (w *watcher) noteStep(number string, step int64, at state.Time, fill func(operators.Reader)) {
 	w.readKey(w.orderStage, number, func(r operators.Reader) bool {
-		w.head = w.heads.Stored(r, orderrow.HeadKey)
+		w.head = w.heads.readHead(r)
 		if w.head == nil { // an event has come before its order
 			return false
 		}
