@@ -192,7 +192,8 @@ type Allocation struct {
 	lister       lister
 	reader       reader
 	rehearser    rehearser
-	interceptor  Interceptor
+
+	Interceptor Interceptor // or nil; it must be set before the stage's first call
 }
 
 // No limit: [maxSearchResources] replaces it from feature.LargeShipments on, and no accepted order has more.

@@ -36,7 +36,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 func (o *Order) bindParts(a *Allocation) {
 	c := &o.call
 	o.rows.Bind(&c.head, a.reader.tables)
-	o.parking, o.expiryTimer, o.interceptor = &a.parking, a.expiryTimer, a.interceptor
+	o.parking, o.expiryTimer, o.interceptor = &a.parking, a.expiryTimer, a.Interceptor
 	o.shared = sharedCache{call: c, DemandMap: a.DemandMap, Policies: a.Policies}
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
 		Acceptances: a.Acceptances, LowScores: a.LowScores}

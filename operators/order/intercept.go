@@ -10,9 +10,6 @@ import (
 // It calls [Order.Apply] for whatever is to happen instead. Only the plans of a backtest have one.
 type Interceptor func(c operators.Context, o *Order, p *Parked) error
 
-// Intercept sets the interceptor, before the stage's first call.
-func (o *Allocation) Intercept(i Interceptor) { o.interceptor = i }
-
 // Open returns the order of a call of this stage, for a backtest's own events.
 func (o *Allocation) Open(c operators.Context) (_ *Order, known bool) { return o.openOrder(c) }
 

@@ -59,7 +59,7 @@ func (r *Rules) watchOrders(plan *topology.Plan) {
 	for _, f := range r.history.listFollowUps() {
 		wrapPort(f.port, r.noteArrival)
 	}
-	r.history.orders.Intercept(r.noteEvent)
+	r.history.orders.Interceptor = r.noteEvent
 	wrapTimer(r.history.findExpiryTimer(), r.noteExpiry)
 	r.watchDecisions(&r.history, r.noteDecision)
 

@@ -18,7 +18,7 @@ func (t *trial) wrapOrders() {
 			return t.admitEvent(c, e, next, f.rule)
 		})
 	}
-	t.orders.Intercept(t.followEvent)
+	t.orders.Interceptor = t.followEvent
 	wrapInput(t.orders.Shipped, t.takeWake)
 	t.reviewTimer.TimerPort = t.findExpiryTimer()
 	wrapTimer(t.reviewTimer.TimerPort, t.fireExpiry)
