@@ -56,8 +56,9 @@ func (prepare Backtester) addRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	a := &backtestAPI{prepare: prepare, cluster: parts.Cluster, stages: parts.Stages}
-	// The conditions of a policy can ask anything about orders, stock and customers, and further events can be any.
-	rule := access.AllRightsOnly
+	// The conditions of a policy can ask anything about orders, stock and customers. But a backtest acts on nobody.
+	rule := access.OperatorsOnly
+	rule.Also = []access.Role{access.RoleStock, access.RoleOrders, access.RoleCustomers}
 	route.Add(r, route.Route{Pattern: "POST /v1/backtests", Rule: rule, Status: http.StatusAccepted,
 		ID: "start-backtest", Summary: "Live a period of the archive again under other policies",
 		Description: "It runs on this node, which takes one at a time, and changes nothing.",
