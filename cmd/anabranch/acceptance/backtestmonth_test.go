@@ -70,7 +70,6 @@ func TestBacktestOfMonth(t *testing.T) {
 			t.Errorf("%s costs %.0f; want within 1 %% of %.0f", run.Name, cost, live.cost)
 		}
 	}
-	t.Logf("rules %v, warnings %q", result.Runs[1].Rules, result.Warnings)
 	if withBids.cost > 0.975*nearest.cost {
 		t.Errorf("bid prices cost %.0f and the nearest place %.0f, which is too close to tell them apart", withBids.cost, nearest.cost)
 	}
