@@ -17,8 +17,10 @@ import (
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
 )
@@ -189,6 +191,10 @@ func checkInvariants(f *sim.Final, got *result, trial int) error {
 		views = append(views, check.View{Reader: core.WithInlineRows(view, plan, g.Config.Codec), Shards: f.Groups[g.Config.Group].Core.Shards()})
 	}
 	violations, err := check.State(plan, views, true)
+	// The log ends once history is at rest. An order that lacks units only in the trial may still be waiting its few seconds for them.
+	violations = slices.DeleteFunc(violations, func(v check.Violation) bool {
+		return v.Code == check.CodeUndecided && isPostponed(views[0].Reader, plan.Stage(retail.StageAllocation), f.ShardOf(retail.StageAllocation, v.Key), v.Key)
+	})
 	if count < got.Groups { // these compare stages of several groups
 		violations = slices.DeleteFunc(violations, func(v check.Violation) bool { return v.Code == check.CodeUnmet })
 	}
@@ -209,4 +215,10 @@ func checkInvariants(f *sim.Final, got *result, trial int) error {
 		return fmt.Errorf("%q", got.Warnings)
 	}
 	return nil
+}
+
+func isPostponed(view state.Reader, orders *topology.Stage, shard state.Shard, number string) bool {
+	heads := slices.IndexFunc(orders.Decl.Tables, func(t *state.Table) bool { return t.Name == "heads" })
+	head, err := view.Get(state.CellID{Shard: shard, Stage: orders.ID, Key: number}, orders.Decl.Tables[heads], orderrow.HeadKey)
+	return err == nil && head != nil && head.(*orderrow.Head).IsPostponed()
 }
