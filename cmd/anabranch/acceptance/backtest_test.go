@@ -41,6 +41,7 @@ func TestBacktestByRouteAndCommand(t *testing.T) {
 	n.Submit(strings.Replace(order("<b>other", 2), phone, "+8613800000000", 1))
 	n.awaitDelivery(0)
 	end := formatNow()
+	wantOutput(t, 0, "2 of 2 decisions differ", "backtest", "-f", writeSecret(t, hoardingPolicy), "--addr", d.HTTP) // It waits for their upload.
 	awaitArchived(t, n.config, 1, time.Now())
 	published := readFirstAttempts(t, d.Kafka)
 

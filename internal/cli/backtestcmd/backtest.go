@@ -74,7 +74,7 @@ See docs/guides/backtest.md.`,
 	flags.String("from", "", "`TIME` at which the period begins, in RFC 3339, or a date for its 00:00 UTC; by default the first event plus --warm-up")
 	flags.String("to", "", "`TIME` before which it ends; by default the end of the archive")
 	flags.StringVar(&c.request.WarmUp, "warm-up", "", "`DURATION` before --from in which the policies learn in shadow, such as 30d")
-	flags.StringVar(&c.request.PriceBy, "price-by", "", "tested `FILE` whose tariffs price all runs; by default those of the policy in force")
+	flags.StringVar(&c.request.PriceBy, "price-by", "", "tested `FILE` whose tariffs price all runs; by default those of the period's first decision")
 	c.request.Differences = flags.Int("differences", comparison.DefaultDifferences, "how many of the decisions that differ most to list")
 	flags.StringVar(&c.pageFile, "html", "", "also write the result to `FILE`, as one page with charts")
 	cmd.RunE = func(*cobra.Command, []string) error { return c.runBacktest() }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -12,6 +13,7 @@ import (
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/archive/restore"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/retailbacktest"
 )
 
@@ -44,6 +46,11 @@ func PrepareOnNode(cluster connectors.Cluster, r *comparison.Request) (node stri
 }
 
 func (j *nodeJob) runBacktest(ctx context.Context, report func(string, float64)) (result *comparison.Result, err error) {
+	report("waiting for the archive", 0)
+	isCurrent, err := j.awaitArchived(ctx)
+	if err != nil {
+		return nil, err
+	}
 	w, err := j.openWorkspace(ctx)
 	if err != nil {
 		return nil, err
@@ -62,7 +69,26 @@ func (j *nodeJob) runBacktest(ctx context.Context, report func(string, float64))
 	if err != nil && errors.Is(context.Cause(ctx), errNoRoom) {
 		return nil, errNoRoom
 	}
+	if err == nil && !isCurrent {
+		result.Warnings = append(result.Warnings, "The archive is behind, and lacks the newest events. 'anabranch cluster status' says why.")
+	}
 	return result, err
+}
+
+// awaitArchived waits a while for the upload of what is applied by now. Under the replay clock, the last seconds may be days of orders.
+func (j *nodeJob) awaitArchived(ctx context.Context) (isCurrent bool, err error) {
+	const pause, patience = 100 * time.Millisecond, 10 * time.Second
+	noticed := time.Now().Add(500 * time.Millisecond) // An entry counts towards the lag only once the log has been sampled.
+	isBehind := func(g connectors.ArchivedGroup) bool { return g.Lag > time.Since(noticed) }
+	for time.Since(noticed) < patience {
+		if status := j.node.ReadArchive(); status.Restorable && !slices.ContainsFunc(status.Groups, isBehind) {
+			return true, nil
+		}
+		if err := api.Sleep(ctx, pause); err != nil {
+			return false, err
+		}
+	}
+	return false, nil
 }
 
 func (j *nodeJob) openWorkspace(ctx context.Context) (w *restore.Workspace, err error) {
