@@ -19,6 +19,7 @@ import (
 func (b *Backtest) Compare(ctx context.Context, source backtest.Source, cfg tally.Config) (_ *comparison.Result, err error) {
 	t := tally.Attach(&b.Backtest, cfg)
 	defer func() { err = errors.Join(err, t.Close()) }()
+	doubts := attachDoubts(b)
 	outcome, err := b.Run(ctx, source)
 	if err != nil {
 		return nil, err
@@ -30,7 +31,7 @@ func (b *Backtest) Compare(ctx context.Context, source backtest.Source, cfg tall
 	if err != nil {
 		return nil, err
 	}
-	result.Warnings = slices.Insert(result.Warnings, 0, outcome.Warnings...)
+	result.Warnings = slices.Insert(result.Warnings, 0, slices.Concat(outcome.Warnings, doubts.listWarnings())...)
 	for i := range b.Trials {
 		b.reportRules(i, result)
 	}

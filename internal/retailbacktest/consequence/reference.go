@@ -1,6 +1,10 @@
 package consequence
 
 import (
+	"fmt"
+	"maps"
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -62,4 +66,18 @@ func (o *overrides) isClosed(location string, at state.Time) bool {
 		return false
 	}
 	return v.own.Deleted || !o.zones.IsOpen(v.own, at) && (v.past == nil || o.zones.IsOpen(v.past, at))
+}
+
+// listWarnings names the further locations that look like slips.
+func (o *overrides) listWarnings() (warnings []string) {
+	hasPosition := func(l *event.Location) bool { return l != nil && (l.Lat != 0 || l.Lon != 0) }
+	for _, name := range slices.Sorted(maps.Keys(o.locations)) {
+		switch v := o.locations[name]; {
+		case v.own.Deleted && v.past == nil:
+			warnings = append(warnings, fmt.Sprintf("A further event deletes the location %q, of which history has no record.", name))
+		case !v.own.Deleted && hasPosition(v.past) && !hasPosition(v.own):
+			warnings = append(warnings, fmt.Sprintf("A further event replaces the whole record of %q, and has no coordinates. Its parcels count as 0 km.", name))
+		}
+	}
+	return warnings
 }

@@ -78,7 +78,7 @@ type LostSales struct {
 // Report returns the report of a trial so far. Trials are numbered from 0.
 func (r *Rules) Report(number int) Report {
 	t := r.trials[number]
-	report := Report{LostSales: t.lost, DeadLetters: map[string]int64{}}
+	report := Report{LostSales: t.lost, DeadLetters: map[string]int64{}, Warnings: t.overrides.listWarnings()}
 	for i, use := range descriptions {
 		use.Count = t.uses[i]
 		report.Uses = append(report.Uses, use)

@@ -39,6 +39,15 @@ func (a *account) isCounted() bool {
 	return len(a.decisions) > 0 && a.decisions[0].Attempt == 1 && a.decisions[0].Step == stepDecided
 }
 
+// wasCutAfterShortage reports whether the first decision left units unserved, and the order wants fewer by now.
+func (a *account) wasCutAfterShortage() bool {
+	if !a.isCounted() {
+		return false
+	}
+	first := a.decisions[0]
+	return first.sumUnits() < first.Asked && a.Wanted < first.Asked
+}
+
 // failIfRefused makes a failed order of one that only history has taken, such as a pickup at a store that is now
 // deleted. Otherwise it would just be missing, and closing the store would lose no sale.
 func (a *account) failIfRefused(history *account) {

@@ -28,6 +28,13 @@ type orderNote struct {
 	IsHidden bool    `v:"hidden"`  // the order has forgotten its buyer, who may have been erased
 }
 
+func (n *orderNote) sumUnits() (units int64) {
+	for i := range n.Parcels {
+		units += n.Parcels[i].Units
+	}
+	return units
+}
+
 type facts struct {
 	Packed []byte `v:"packed"`
 }

@@ -24,7 +24,8 @@ type orderJudge struct {
 	largest  []ranking
 	earlier  []int64 // orders from before the period that differ
 
-	note orderNote
+	note    orderNote
+	givenUp int64 // orders of history that were short of units, and then lost units to a cancellation or an edit
 }
 
 func newOrderJudge(t *Tally, runs []comparison.Run, end state.Time, erased erasedSet) *orderJudge {
@@ -65,6 +66,9 @@ func (j *orderJudge) closeKey(number []byte) {
 			j.totals[i].addOrder(a, cmp.Or(j.tariffs.Currency, a.Currency), isCommon)
 		}
 		j.compareOrder(number, i)
+	}
+	if history.wasCutAfterShortage() {
+		j.givenUp++
 	}
 	for i := range j.accounts {
 		j.accounts[i].notes = j.accounts[i].notes[:0]
@@ -134,7 +138,11 @@ func (j *orderJudge) fillResult(result *comparison.Result) {
 			"which are %d of %d.", history.Common, history.Count)
 	}
 	if history.ExpiredUnits > 0 {
-		warn("In history the reservations of %s units expired without a shipment. Expired units count as served and sent, in all runs.", formatUnits(j.totals[0].expired))
+		warn("In history the reservations of %s units expired without a shipment. Expired units count as served and paid for in all runs, but keep no promise.", formatUnits(j.totals[0].expired))
+	}
+	if j.givenUp > 0 {
+		warn("Orders that history could not fill, and that were then cancelled in whole or in part: %d. No run counts those units as lost or as served, "+
+			"so compare the fill rate at the first decision.", j.givenUp)
 	}
 	if !slices.ContainsFunc(j.runs, func(r comparison.Run) bool { return r.Decisions > 0 }) {
 		warn("Nothing was decided in the period.")

@@ -120,14 +120,15 @@ type judge interface {
 
 // Finish compares the runs as they stand at the end of the period.
 func (t *Tally) Finish(ctx context.Context, end state.Time) (*comparison.Result, error) {
-	erased, err := t.readErased(ctx)
-	if err != nil {
-		return nil, err
-	}
 	result := &comparison.Result{From: t.from.Wall().UTC(), To: end.Wall().UTC(), Warnings: []string{}, Caveat: comparison.Caveat,
 		PricedBy: cmp.Or(t.cfg.TariffsName, "the policy in force")}
 	for _, w := range t.watchers {
 		result.Runs = append(result.Runs, comparison.Run{Name: w.name, Actions: w.actions, Rules: []comparison.RuleUse{}, Differences: []comparison.Difference{}})
+	}
+	erased, err := t.readErased(ctx)
+	if err != nil { // The totals name nobody, and may have taken hours.
+		t.cfg.Differences = 0
+		result.Warnings = append(result.Warnings, fmt.Sprintf("No decisions are listed, because the backtest could not %v.", err))
 	}
 	orders, actions := newOrderJudge(t, result.Runs, end, erased), newActionJudge(t, result.Runs, erased)
 	if err := t.readNotes(ctx, orders, actions); err != nil {

@@ -60,9 +60,7 @@ func (t *totals) addOrder(a *account, costCurrency string, isCommon bool) {
 	t.waiting += a.Waiting
 	t.expired += a.Expired
 	t.firstAsked += first.Asked
-	for i := range first.Parcels {
-		t.firstServed += first.Parcels[i].Units
-	}
+	t.firstServed += first.sumUnits()
 	if a.Failed > 0 {
 		t.counts.Failed++
 		findOrAdd(t.money, a.Currency).lost.add(a.Lost)

@@ -1,0 +1,40 @@
+package retailbacktest
+
+import (
+	"strings"
+	"testing"
+
+	"anabranch.dev/engine/archive/backtest"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+func TestDoubtsAboutTheQuestion(t *testing.T) {
+	bids := *policy.Default(policy.NameAllocation).Allocation
+	bids.BidPrices = &event.BidPricePolicy{Enabled: true}
+	count := operators.Event{Type: "stock.counted", Payload: state.Nested{Value: &event.StockCounted{SKU: "X", Location: "A"}}}
+	variant := Variant{Name: "trial", Policy: &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &bids}, Events: []operators.Event{count}}
+	var step backtest.Step
+	for version := range int64(2) { // one on each day
+		decision := &event.AllocationDecided{Policy: event.PolicyRef{Version: version}}
+		step.History.Records = append(step.History.Records, &operators.Record{Time: state.Time(1+version) * state.Day, Payload: state.Nested{Value: decision}})
+	}
+	for _, warmUp := range []state.Time{0, state.Day} {
+		b, err := New(Question{WarmUp: warmUp, Variants: []Variant{variant}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := &doubts{Backtest: b, from: state.Day + warmUp}
+		if err := d.noteDecisions(&step); err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(d.listWarnings(), " ")
+		for _, text := range []string{"version 1 alone, begin the period at 1970-01-03", "learning demand", "opening stock"} {
+			if strings.Contains(got, text) != (warmUp == 0) {
+				t.Errorf("warnings with a warm-up of %d days = %q; want %q only without one", warmUp/state.Day, got, text)
+			}
+		}
+	}
+}
