@@ -37,10 +37,11 @@ func TestPolicyIsRefusedWhileItsTopicCannotBeWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	for topic, p := range map[string]*event.PolicyPublished{
-		"retail.credits":  {Credit: &event.CreditPolicy{Enabled: true}},
-		"retail.service":  {Service: &event.ServicePolicy{Enabled: true}},
-		"retail.segments": {Segments: &event.SegmentsPolicy{Declared: []event.Segment{{Live: true}}}},
-		"retail.alerts":   {Coupons: &event.CouponsPolicy{Enabled: true}},
+		"retail.credits":         {Credit: &event.CreditPolicy{Enabled: true}},
+		"retail.service":         {Service: &event.ServicePolicy{Enabled: true}},
+		"retail.segments":        {Segments: &event.SegmentsPolicy{Declared: []event.Segment{{Live: true}}}},
+		"retail.stock-movements": {Stock: &event.StockPolicy{PublishMovements: true}},
+		"retail.alerts":          {Coupons: &event.CouponsPolicy{Enabled: true}},
 	} {
 		e := operators.Event{Payload: state.Nested{Value: p}}
 		reply, err := n.Submit(t.Context(), e, false)

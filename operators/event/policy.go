@@ -74,8 +74,8 @@ func (e *PolicyPublished) NeededTopics() []string {
 		return []string{"service"}
 	case e.Segments != nil && e.Segments.HasLive():
 		return []string{"segments"}
-	case e.Stock != nil && len(e.Stock.FollowedGroups) > 0:
-		return []string{"stock-availability"}
+	case e.Stock != nil:
+		return e.Stock.listNeededTopics()
 	case e.Coupons != nil && e.Coupons.Enabled, e.Scores != nil && e.Scores.Enabled:
 		return []string{"alerts"}
 	}

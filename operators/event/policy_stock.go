@@ -19,6 +19,18 @@ type StockPolicy struct {
 	// Up to 64 location groups for which `availability.changed` is published. A new group, or a change of its locations, applies to
 	// an SKU when its stock in the group next changes.
 	FollowedGroups []string `v:"followed_groups" privacy:"kept" since:"feature.LocationGroups" rare:"true"`
+	// Whether each movement of a shelf is published as `stock.moved`. See docs/reference/features/stock-history.md.
+	PublishMovements bool `v:"publish_movements" since:"feature.ShelfHistory" rare:"true"`
+}
+
+func (p *StockPolicy) listNeededTopics() (topics []string) {
+	if len(p.FollowedGroups) > 0 {
+		topics = append(topics, "stock-availability")
+	}
+	if p.PublishMovements {
+		topics = append(topics, "stock-movements")
+	}
+	return topics
 }
 
 // DefaultStockPolicy returns the built-in policy. Its lists must be empty, since a document

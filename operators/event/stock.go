@@ -159,6 +159,24 @@ type AvailabilityChanged struct {
 	ATP           int64  `v:"atp"`            // what they can promise together at this moment; later changes are not published
 }
 
+// StockMoved ("stock.moved", key sku/location/pool) is one movement of a shelf. It is published if the stock policy has
+// `publish_movements`.
+type StockMoved struct {
+	SKU      string     `v:"sku"`      // the product
+	Location string     `v:"location"` // the location
+	Pool     string     `v:"pool"`     // the pool
+	Sequence uint64     `v:"sequence"` // its number in the shelf's history, from 1. Unlike `number`, it also counts movements while the topic is off
+	MovedAt  state.Time `v:"moved_at"` // when the goods moved or were counted
+	Kind     string     `v:"kind"`     // what has moved them; see docs/reference/features/stock-history.md#causes
+	Document string     `v:"document"` // the number of the receipt, shipment, delivery, transfer or count, if it has one
+	Detail   string     `v:"detail"`   // depends on the kind, such as the reason of an adjustment
+	Quantity int64      `v:"quantity"` // the units that were reported as moved, counted, withheld or released; negative if they left
+	Change   int64      `v:"change"`   // by how much `on_hand` has changed
+	OnHand   int64      `v:"on_hand"`  // the units on hand afterwards
+	Deficit  int64      `v:"deficit"`  // afterwards, the units that were taken beyond the book
+	Withheld int64      `v:"withheld"` // the units that are withheld afterwards
+}
+
 // StockLevel ("stock.level", compacted, key sku/location/pool) gives the current
 // stock of one SKU in one pool of one location.
 type StockLevel struct {

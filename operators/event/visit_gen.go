@@ -4977,13 +4977,31 @@ func (x *SkillGroup) Visit(v state.Visitor) {
 func (x *StockPolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Presence).Struct(e, &x.Shelves).Struct(e, &x.Gates).Struct(e, &x.EPCIS).Struct(e, &x.Proposals))
-		if e.Level() >= feature.LocationGroups && (len(x.FollowedGroups) > 0) {
+		if e.Level() >= feature.LocationGroups && (len(x.FollowedGroups) > 0 || x.PublishMovements) {
 			e.End(e.Fields(1).Strings(e, x.FollowedGroups))
+		}
+		if e.Level() >= feature.ShelfHistory && (x.PublishMovements) {
+			e.End(e.Fields(1).Bool(x.PublishMovements))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "presence", &x.Presence)
+		state.VisitStruct(v, "shelves", &x.Shelves)
+		state.VisitStruct(v, "gates", &x.Gates)
+		state.VisitStruct(v, "epcis", &x.EPCIS)
+		state.VisitStruct(v, "proposals", &x.Proposals)
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			state.VisitStrings(v, "followed_groups", &x.FollowedGroups)
+		}
+		if d.Level() >= feature.ShelfHistory && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.PublishMovements)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25).AddStruct(true, &x.Presence).AddStruct(true, &x.Shelves).AddStruct(true, &x.Gates).AddStruct(true, &x.EPCIS).AddStruct(true, &x.Proposals)
-		if b.Level() >= feature.LocationGroups && (len(x.FollowedGroups) > 0) {
+		if b.Level() >= feature.LocationGroups && (len(x.FollowedGroups) > 0 || x.PublishMovements) {
 			b.Add(5).AddStrings(x.FollowedGroups)
+		}
+		if b.Level() >= feature.ShelfHistory && (x.PublishMovements) {
+			b.Add(1)
 		}
 	} else {
 		state.VisitStruct(v, "presence", &x.Presence)
@@ -4991,8 +5009,11 @@ func (x *StockPolicy) Visit(v state.Visitor) {
 		state.VisitStruct(v, "gates", &x.Gates)
 		state.VisitStruct(v, "epcis", &x.EPCIS)
 		state.VisitStruct(v, "proposals", &x.Proposals)
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, len(x.FollowedGroups) > 0) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, len(x.FollowedGroups) > 0 || x.PublishMovements) {
 			state.VisitStrings(v, "followed_groups", &x.FollowedGroups)
+		}
+		if v.Level() >= feature.ShelfHistory && state.VisitsRare(v, x.PublishMovements) {
+			v.Bool("publish_movements", &x.PublishMovements)
 		}
 	}
 }
@@ -7080,6 +7101,32 @@ func (x *AvailabilityChanged) Visit(v state.Visitor) {
 		v.String("location_group", &x.LocationGroup)
 		v.Bool("in_stock", &x.InStock)
 		v.Int("atp", &x.ATP)
+	}
+}
+
+func (x *StockMoved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.SKU).String(x.Location).String(x.Pool).Uint(x.Sequence).Int(int64(x.MovedAt)).String(x.Kind).String(x.Document).String(x.Detail).
+			Int(x.Quantity).Int(x.Change).Int(x.OnHand).Int(x.Deficit).Int(x.Withheld))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(13).String(&x.SKU).String(&x.Location).String(&x.Pool).Uint(&x.Sequence).Int((*int64)(&x.MovedAt)).String(&x.Kind).String(&x.Document).
+			String(&x.Detail).Int(&x.Quantity).Int(&x.Change).Int(&x.OnHand).Int(&x.Deficit).Int(&x.Withheld)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(93 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Kind) + len(x.Document) + len(x.Detail))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Uint("sequence", &x.Sequence)
+		v.Time("moved_at", &x.MovedAt)
+		v.String("kind", &x.Kind)
+		v.String("document", &x.Document)
+		v.String("detail", &x.Detail)
+		v.Int("quantity", &x.Quantity)
+		v.Int("change", &x.Change)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("deficit", &x.Deficit)
+		v.Int("withheld", &x.Withheld)
 	}
 }
 

@@ -62,6 +62,7 @@ func (tx *txn) storeChanges() error {
 	tx.serveQueues()
 	tx.checkInvariants()
 	tx.updateAlerts()
+	tx.recorder.storeBookings()
 	if tx.accounts != tx.before {
 		tx.o.accounts.Set(tx.c, "", tx.accounts)
 	}

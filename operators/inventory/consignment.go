@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/state"
 )
 
@@ -34,7 +35,7 @@ func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
 	for _, p := range e.Parts {
 		from := cs.resolveShelf(p.From.Location, p.From.Pool)
 		cs.o.book.SettleHold(cs.c, cs.txn, e.Order, p.Attempt, []event.HoldPart{p.From})
-		cs.bookMovement(from, &cs.accounts.InTransit, -p.From.Quantity, e.Time)
+		cs.bookMovement(from, &cs.accounts.InTransit, -p.From.Quantity, e.Time, journal.Cause{Kind: journal.TransferOut, Document: next.Document, Detail: e.Location})
 		cs.announceTransfer(&next, from, to, &event.StockTransferred{Document: next.Document, Quantity: p.From.Quantity})
 		next.Sent += p.From.Quantity
 	}
@@ -48,7 +49,7 @@ func (cs consigner) takeBack(t Transfer, e *event.ConsignmentMoved) {
 	var back int64
 	for _, p := range e.Parts {
 		units := min(p.From.Quantity, t.Coming()-back)
-		cs.bookMovement(cs.resolveShelf(p.From.Location, p.From.Pool), &cs.accounts.InTransit, units, e.Time)
+		cs.bookMovement(cs.resolveShelf(p.From.Location, p.From.Pool), &cs.accounts.InTransit, units, e.Time, journal.Cause{Kind: journal.Void, Document: t.Document})
 		back += units
 	}
 	cs.updateTransfer(t, func(t *Transfer) { t.Sent -= back }, cs.resolveShelf(t.Location, t.Pool))
@@ -60,7 +61,7 @@ func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 		return
 	}
 	sh := cs.loadShelf(hold.Place{Location: t.Location, Pool: t.Pool})
-	cs.bookMovement(sh, &cs.accounts.InTransit, units, at)
+	cs.bookMovement(sh, &cs.accounts.InTransit, units, at, journal.Cause{Kind: journal.TransferIn, Document: t.Document})
 	if t.Earmark == nil {
 		sh.row.NotFound = sh.row.NotFound.AfterReceipt(units, at)
 	}

@@ -12,7 +12,8 @@
 // A handler checks its event, begins a txn (txn.go), changes shelves and accounts there, and calls
 // commit (commit.go), which stores them, raises alerts (alert.go) and publishes stock.level. Receipts,
 // transfers and till sales are in movement.go, counts and the booking itself in ledger.go, and goods
-// on order in supplier.go. Order lines wait for new units in package backorder.
+// on order in supplier.go. Order lines wait for new units in package backorder. Package journal
+// keeps each booking with its cause.
 //
 // # Invariants
 //

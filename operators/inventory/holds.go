@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -364,9 +365,10 @@ func (o *Operator) settleHold(c operators.Context, e *event.HoldSettled) error {
 		}
 	}
 	o.book.SettleHold(c, tx, e.Order, e.Attempt, parts)
+	why := journal.Cause{Kind: journal.Shipment, Document: e.Order + "/" + e.Document}
 	for _, p := range parts {
 		sh := tx.loadShelf(hold.Place{Location: p.Location, Pool: p.Pool})
-		tx.bookMovement(sh, &tx.accounts.Sold, -p.Quantity, cmp.Or(e.Time, c.EventTime()))
+		tx.bookMovement(sh, &tx.accounts.Sold, -p.Quantity, cmp.Or(e.Time, c.EventTime()), why)
 		tx.notifyGates(sh, tx.accounts.Sold, event.GoodsBooked{Kind: event.BookedShipment, Document: e.Order,
 			Quantity: p.Quantity, Time: cmp.Or(e.Time, c.EventTime())})
 	}

@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/state"
 )
 
@@ -112,8 +113,13 @@ func (ct *counter) addToPendingCount(sh *shelf, units int64, at state.Time) {
 
 // finishCount applies a count with the movements that are left, and alerts if it differs from the book.
 func (ct *counter) finishCount(sh *shelf, k *PendingCount) {
-	opening := neverStocked(&sh.row)
+	opening, before := neverStocked(&sh.row), sh.row.balance()
+	why := journal.Cause{Kind: journal.Count, Document: k.Document}
+	if k.IsImported {
+		why = journal.Cause{Kind: journal.Import}
+	}
 	ct.applyCount(sh, k.Book, k.Time, k.Through, k.Document)
+	ct.recorder.noteBooking(sh, before, k.Quantity, k.Time, why)
 	expected := k.Quantity - sh.row.Difference
 	if ct.c.Level() >= feature.Deficits {
 		expected = max(0, expected) // a deficit had its own alert

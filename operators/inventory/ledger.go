@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/state"
 )
 
@@ -18,7 +19,8 @@ import (
 
 // bookMovement moves units from an account onto a shelf, or back if negative. The event time may precede
 // earlier bookings. At the exact time of a count, arrival decides the order.
-func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Time) {
+func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Time, why journal.Cause) {
+	before := sh.row.balance()
 	*account -= units
 	tx.accounts.OnHand += units
 	sh.row.OnHand += units
@@ -27,6 +29,7 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	}
 	if sh.row.Counted != 0 && at < sh.row.Counted {
 		tx.absorbIntoCount(sh, units)
+		tx.recorder.noteBooking(sh, before, units, at, why)
 		return
 	}
 	if sh.row.NotFound != nil && units < 0 {
@@ -55,6 +58,7 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	case at <= sh.row.FoundAt:
 		tx.reverseFinds(sh, units, at)
 	}
+	tx.recorder.noteBooking(sh, before, units, at, why)
 }
 
 // absorbIntoCount handles a movement before the last count. The count includes it, so only the count's

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/state"
 )
 
@@ -73,16 +74,17 @@ func (o *Operator) adjustStock(c operators.Context, e *event.StockAdjusted) erro
 	if tx.rules.isBundle() && (rest > 0 || -rest > sh.row.OnHand) {
 		return refuseBundleStock(c)
 	}
+	why := journal.Cause{Kind: journal.Adjustment, Document: e.Document, Detail: e.Reason}
 	if rest < 0 {
-		tx.bookMovement(sh, &tx.accounts.Shrink, rest, c.EventTime())
+		tx.bookMovement(sh, &tx.accounts.Shrink, rest, c.EventTime(), why)
 		return tx.commit()
 	}
 	if inspected := min(rest, tx.accounts.Returned); inspected > 0 && event.IsSameWord(c.Level(), e.Reason, ReasonInspected) {
-		tx.bookMovement(sh, &tx.accounts.Returned, inspected, c.EventTime())
+		tx.bookMovement(sh, &tx.accounts.Returned, inspected, c.EventTime(), why)
 		rest -= inspected
 	}
 	if rest > 0 {
-		tx.bookMovement(sh, &tx.accounts.Found, rest, c.EventTime())
+		tx.bookMovement(sh, &tx.accounts.Found, rest, c.EventTime(), why)
 	}
 	return tx.commit()
 }
@@ -98,7 +100,7 @@ func (o *Operator) withholdStock(c operators.Context, e *event.StockWithheld) er
 	if tx.rules.isBundle() {
 		return refuseBundleStock(c)
 	}
-	tx.resolveShelf(e.Location, e.Pool).row.Withheld += e.Quantity
+	tx.recorder.bookWithheld(tx.resolveShelf(e.Location, e.Pool), e.Quantity, journal.Cause{Kind: journal.Withheld, Document: e.Document})
 	return tx.commit()
 }
 
@@ -114,7 +116,7 @@ func (o *Operator) releaseWithheld(c operators.Context, e *event.StockReleased) 
 	if e.Quantity > sh.row.Withheld {
 		return operators.Rejectf(CodeNotWithheld, "%s: %d released, %d withheld", sh.at.Location, e.Quantity, sh.row.Withheld)
 	}
-	sh.row.Withheld -= e.Quantity
+	tx.recorder.bookWithheld(sh, -e.Quantity, journal.Cause{Kind: journal.Released, Document: e.Document})
 	return tx.commit()
 }
 
@@ -138,26 +140,27 @@ func (o *Operator) moveGoods(c operators.Context, e *event.GoodsMoved) error {
 		return operators.Rejectf(CodeKindUnknown, "goods moved by %q", e.Kind)
 	}
 	tx := o.beginTxn(c)
-	if !tx.recordDocument(e.Kind, e.Document, strconv.FormatInt(e.Line, 10), e.Location) {
+	// A shipment may be reported and voided again under its number, so only its order can tell a repeated void.
+	if e.Kind != KindVoid && !tx.recordDocument(e.Kind, e.Document, strconv.FormatInt(e.Line, 10), e.Location) {
 		return nil
 	}
 	sh, at := tx.resolveShelf(e.Location, e.Pool), cmp.Or(e.Time, c.EventTime())
 	if e.Kind == KindVoid {
-		tx.bookMovement(sh, &tx.accounts.Sold, e.Quantity, at)
+		tx.bookMovement(sh, &tx.accounts.Sold, e.Quantity, at, journal.Cause{Kind: journal.Void, Document: e.Document})
 		return tx.commit()
 	}
 	tx.notifyGates(sh, e.Line, event.GoodsBooked{Kind: e.Kind, Document: e.Document, Quantity: e.Quantity, Time: at, EPCs: e.EPCs})
 	if e.Kind == KindSale {
 		sh.sameDemand = e.Line > 1 && at <= max(sh.row.Moved, sh.row.Counted) && tx.continuesReceipt(e)
 		tx.pricer.countTillSale(e.Location, e.Quantity)
-		tx.bookMovement(sh, &tx.accounts.Sold, -e.Quantity, at)
+		tx.bookMovement(sh, &tx.accounts.Sold, -e.Quantity, at, journal.Cause{Kind: journal.Sale, Document: e.Document})
 		return tx.commit()
 	}
 	tx.alertReturn(sh.at, e)
 	tx.accounts.Sold -= e.Quantity
 	tx.accounts.Returned += e.Quantity
 	if !tx.rules.inspect {
-		tx.bookMovement(sh, &tx.accounts.Returned, e.Quantity, at)
+		tx.bookMovement(sh, &tx.accounts.Returned, e.Quantity, at, journal.Cause{Kind: journal.Return, Document: e.Document})
 	}
 	return tx.commit()
 }
@@ -179,7 +182,7 @@ func (o *Operator) moveTracedGoods(c operators.Context, e *event.GoodsMoved) err
 	case event.StepDestroyed:
 		account = &tx.accounts.Shrink
 	}
-	tx.bookMovement(sh, account, event.StepSign(e.Kind)*e.Quantity, e.Time)
+	tx.bookMovement(sh, account, event.StepSign(e.Kind)*e.Quantity, e.Time, journal.Cause{Kind: journal.EPCIS, Document: e.Document, Detail: e.Kind})
 	if account == &tx.accounts.Supplier && e.Quantity > 0 {
 		sh.row.NotFound = sh.row.NotFound.AfterReceipt(event.StepSign(e.Kind)*e.Quantity, e.Time)
 	}
@@ -212,7 +215,7 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 		o.receiveOrdered(c, sh.at, e)
 	}
 	if e.Transfer == "" {
-		tx.bookMovement(sh, &tx.accounts.Supplier, e.Quantity, c.EventTime())
+		tx.bookMovement(sh, &tx.accounts.Supplier, e.Quantity, c.EventTime(), journal.Cause{Kind: journal.Receipt, Document: e.Document, Detail: e.SupplierOrder})
 		sh.row.NotFound = sh.row.NotFound.AfterReceipt(e.Quantity, c.EventTime())
 		tx.notifyGates(sh, 0, event.GoodsBooked{Kind: event.BookedReceipt, Document: e.Document, Quantity: e.Quantity, Time: c.EventTime()})
 		return tx.commit()
@@ -224,7 +227,7 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 	scanned := min(e.Quantity, t.Scanned)
 	units := e.Quantity - scanned
 	if units > 0 {
-		tx.bookMovement(sh, &tx.accounts.InTransit, units, c.EventTime())
+		tx.bookMovement(sh, &tx.accounts.InTransit, units, c.EventTime(), journal.Cause{Kind: journal.TransferIn, Document: e.Transfer, Detail: e.Document})
 	}
 	if t.Earmark == nil {
 		sh.row.NotFound = sh.row.NotFound.AfterReceipt(units, c.EventTime())
@@ -254,7 +257,7 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 		return refuseBundleStock(c)
 	}
 	from := tx.resolveShelf(e.Location, e.Pool)
-	tx.bookMovement(from, &tx.accounts.InTransit, -e.Quantity, c.EventTime())
+	tx.bookMovement(from, &tx.accounts.InTransit, -e.Quantity, c.EventTime(), journal.Cause{Kind: journal.TransferOut, Document: e.Document, Detail: e.To})
 	to := tx.resolveShelf(e.To, e.ToPool)
 	tx.announceTransfer(&t, from, to, e)
 	tx.updateTransfer(t, func(t *Transfer) {

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/backorder"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/operators/inventory/notfound"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/policy"
@@ -110,6 +111,10 @@ type Operator struct {
 	AvailabilityChanged operators.Out[event.AvailabilityChanged]            `name:"availability.changed" topic:"stock-availability" since:"feature.LocationGroups"` // key sku/location group
 	Members             operators.Broadcast[reference.Member]               `name:"location_groups"`
 	groupStocks         operators.Table[GroupStock]                         `name:"group_stocks" lifetime:"groupStockKept"` // by location group
+
+	// For the history of shelves.
+	Journal journal.Journal                                   `opts:"part"`
+	History operators.Query[journal.Question, journal.Answer] `name:"history" call:"answerHistory"`
 
 	// For SKUs with many shelves.
 	AskNumbers   operators.Out[placeset.NumbersRequested] `name:"numbers.asked" since:"feature.PlaceSearch"`
@@ -247,6 +252,9 @@ type Shelf struct {
 	LevelNumber uint64 `v:"level_number" since:"feature.ShelfNumbers" rare:"true"`
 	// NotFound is the part of OnHand that the location has looked for in vain.
 	NotFound *notfound.Mark `v:"not_found" since:"feature.UnfoundUnits" rare:"true"`
+	// JournalSequence and JournalPage are the [journal.Head] of its history.
+	JournalSequence uint64 `v:"journal_sequence" since:"feature.ShelfHistory" rare:"true"`
+	JournalPage     uint64 `v:"journal_page" since:"feature.ShelfHistory" rare:"true"`
 }
 
 // Confidence is how far the book is to be trusted.

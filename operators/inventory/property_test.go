@@ -36,6 +36,7 @@ type machine struct {
 	// claims is what is open as the answers say: by order.
 	claims map[string]*claim
 	orders []string
+	moved  []*event.StockMoved // as published
 }
 
 type claim struct {
@@ -140,6 +141,8 @@ func (m *machine) effects(effects *operatortest.Effects) (refused bool) {
 					m.t.Fatalf("order %s was granted more than %s can promise: %+v", e.Order, p.Location, at)
 				}
 			}
+		case *event.StockMoved:
+			m.moved = append(m.moved, e)
 		case *event.StockAlert:
 			m.alert(e, places)
 		case *event.ShortfallFound:

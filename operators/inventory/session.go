@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/state"
 )
 
@@ -265,12 +266,14 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 	}
 	for i, loss := range spreadLoss(shelves, max(0, -units)) {
 		sh := shelves[i]
-		was, asOf := sh.row.OnHand, max(at, sh.row.Counted)
+		before, asOf := sh.row.balance(), max(at, sh.row.Counted)
 		if i == 0 {
 			loss -= max(0, units)
 		}
 		came, left := v.tx.sumMovements(shelves[i:i+1], asOf)
-		v.tx.applyCount(sh, max(0, was-loss-came+left), asOf, asOf, document)
-		b.Gap -= sh.row.OnHand - was
+		counted := max(0, before.OnHand-loss-came+left)
+		v.tx.applyCount(sh, counted, asOf, asOf, document)
+		v.tx.recorder.noteBooking(sh, before, counted, asOf, journal.Cause{Kind: journal.RFID, Document: document})
+		b.Gap -= sh.row.OnHand - before.OnHand
 	}
 }

@@ -32,7 +32,7 @@ func (s *Shelves) Visit(v state.Visitor) { state.VisitPointers(v, "shelves", &s.
 
 // MostBytes implements [operators.Sized].
 func (s *Shelves) MostBytes() int {
-	return (len(s.List) + 1) * (maxFewNameBytes + maxMovementsBytes + 256)
+	return (len(s.List) + 1) * (maxFewNameBytes + maxMovementsBytes + 288)
 }
 
 func (s *Shelf) place() hold.Place { return hold.Place{Location: s.Location, Pool: s.Pool} }

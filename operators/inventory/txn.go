@@ -35,7 +35,8 @@ type txn struct {
 	followedGroups []string                // of the stock policy
 	sku            string                  // whose rules are known under that version
 
-	pricing *event.AllocationPolicy // see [policy.FindBidPricing]
+	pricing            *event.AllocationPolicy // see [policy.FindBidPricing]
+	publishesMovements bool                    // by the stock policy
 
 	answers    operators.Slab[event.HoldAnswered]
 	levels     operators.Slab[event.StockLevel]
@@ -52,6 +53,7 @@ type txn struct {
 	waker    waker
 	counter  counter
 	arrivals arrivalReader
+	recorder recorder
 }
 
 // shelf is the working copy of a Shelf row.
@@ -89,10 +91,11 @@ func (o *Operator) beginRead(c operators.Context) *txn {
 	tx := operators.Scratch[txn](c)
 	if tx.version.Update(c) { // as in the first call
 		tx.indexer.txn, tx.surveyor.txn, tx.finder.txn, tx.pricer.txn = tx, tx, tx, tx
-		tx.waker.txn, tx.counter.txn, tx.arrivals.txn = tx, tx, tx
+		tx.waker.txn, tx.counter.txn, tx.arrivals.txn, tx.recorder.txn = tx, tx, tx, tx
 		tx.policy, tx.sku = policy.Allocation(c, o.Policies).Allocation, ""
 		tx.scoresOn = policy.Scores(c, o.Policies).Scores.Enabled
-		tx.followedGroups = policy.Stock(c, o.Policies).Stock.FollowedGroups
+		stock := policy.Stock(c, o.Policies).Stock
+		tx.followedGroups, tx.publishesMovements = stock.FollowedGroups, stock.PublishMovements
 		_, deletion := o.Deletions.First(c, "")
 		tx.anyDeleted = deletion != nil
 		tx.pricing = policy.FindBidPricing(c, o.Policies)
@@ -115,6 +118,7 @@ func (o *Operator) beginTxn(c operators.Context) *txn {
 	tx := o.beginRead(c)
 	tx.accounts, _ = o.accounts.Get(c, "")
 	tx.before = tx.accounts
+	tx.recorder.bookings = tx.recorder.bookings[:0]
 	return tx
 }
 

@@ -116,6 +116,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Storefront = operators.Answers(d, "stocked", o.answerStorefront)
 	o.Members = operators.Reads[reference.Member](d, "location_groups")
 	o.groupStocks = operators.Keeps[GroupStock](d, "group_stocks", operators.Lifetime(groupStockKept))
+	o.Journal.Declare(d)
+	o.History = operators.Answers(d, "history", o.answerHistory)
 	o.index.Declare(d)
 	o.indexTimer = operators.OnTimer(d, "stock_index", operators.LogClock, o.maintainIndex)
 	o.refreshTimer = operators.OnTimer(d, "refresh", operators.LogClock, o.refreshLevels)
@@ -510,14 +512,17 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShelfMovements {
 			e.End(e.Fields(1).String(x.Movements))
 		}
-		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil) {
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			e.End(e.Fields(1).Int(x.Demands))
 		}
-		if e.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0 || x.NotFound != nil) {
+		if e.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0 || x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			e.End(e.Fields(1).Uint(x.LevelNumber))
 		}
-		if e.Level() >= feature.UnfoundUnits && (x.NotFound != nil) {
+		if e.Level() >= feature.UnfoundUnits && (x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			e.End(e.Fields(1).Optional(e, x.NotFound != nil, x.NotFound))
+		}
+		if e.Level() >= feature.ShelfHistory && (x.JournalSequence != 0 || x.JournalPage != 0) {
+			e.End(e.Fields(2).Uint(x.JournalSequence).Uint(x.JournalPage))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Withheld).Int(&x.InTransit)
@@ -539,6 +544,9 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if d.Level() >= feature.UnfoundUnits && d.VisitsRare(false) {
 			state.VisitOptional(v, "not_found", &x.NotFound)
 		}
+		if d.Level() >= feature.ShelfHistory && d.VisitsRare(false) {
+			d.Fields(2).Uint(&x.JournalSequence).Uint(&x.JournalPage)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(120+len(x.Location)+len(x.Pool)+len(x.CountDocument)).AddStruct(true, &x.Marks)
 		if b.Level() >= feature.ShelfSupply {
@@ -547,14 +555,17 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if b.Level() >= feature.ShelfMovements {
 			b.Add(5 + len(x.Movements))
 		}
-		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil) {
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0 || x.NotFound != nil) {
+		if b.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0 || x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.UnfoundUnits && (x.NotFound != nil) {
+		if b.Level() >= feature.UnfoundUnits && (x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			b.Add(5).AddStruct(x.NotFound != nil, x.NotFound)
+		}
+		if b.Level() >= feature.ShelfHistory && (x.JournalSequence != 0 || x.JournalPage != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.String("location", &x.Location)
@@ -579,14 +590,18 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if v.Level() >= feature.ShelfMovements {
 			v.String("movements", &x.Movements)
 		}
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.LevelNumber != 0 || x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			v.Int("demands", &x.Demands)
 		}
-		if v.Level() >= feature.ShelfNumbers && state.VisitsRare(v, x.LevelNumber != 0 || x.NotFound != nil) {
+		if v.Level() >= feature.ShelfNumbers && state.VisitsRare(v, x.LevelNumber != 0 || x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			v.Uint("level_number", &x.LevelNumber)
 		}
-		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFound != nil) {
+		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFound != nil || x.JournalSequence != 0 || x.JournalPage != 0) {
 			state.VisitOptional(v, "not_found", &x.NotFound)
+		}
+		if v.Level() >= feature.ShelfHistory && state.VisitsRare(v, x.JournalSequence != 0 || x.JournalPage != 0) {
+			v.Uint("journal_sequence", &x.JournalSequence)
+			v.Uint("journal_page", &x.JournalPage)
 		}
 	}
 }

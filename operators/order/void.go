@@ -91,7 +91,7 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 		addDifference(&ordered, &Line{Quantity: before.Quantity, UnitPrice: l.UnitPrice}, &Line{Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 		removed = l.AppendNotice(removed, excess+c.Cancelled, l.UnitPrice)
 		for _, part := range c.Parts {
-			vd.MoveGoods.Emit(vd.c, l.SKU, &event.GoodsMoved{SKU: l.SKU, Kind: "void", Location: part.Location, Pool: part.Pool, Quantity: part.Quantity, Time: p.Time})
+			vd.MoveGoods.Emit(vd.c, l.SKU, &event.GoodsMoved{SKU: l.SKU, Kind: "void", Document: intake.NameVoid(vd.c, p.Document), Location: part.Location, Pool: part.Pool, Quantity: part.Quantity, Time: p.Time})
 			locations = append(locations, part.Location)
 		}
 		vd.rows.SetLine(&l)

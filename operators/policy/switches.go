@@ -104,6 +104,11 @@ var Switches = []Switch{
 		WhileOff: "no location group's stock goes to Kafka",
 		IsOn:     func(p *event.Policy) bool { return len(p.Stock.FollowedGroups) > 0 },
 	},
+	{
+		Name: "movements-topic", Policy: NameStock, Field: "publish_movements",
+		WhileOff: "stock movements are not written to Kafka",
+		IsOn:     func(p *event.Policy) bool { return p.Stock.PublishMovements },
+	},
 }
 
 func isEvent[E state.Visitable](e state.Visitable) bool {

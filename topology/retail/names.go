@@ -103,6 +103,7 @@ const (
 	TopicService      = outline.TopicService
 	TopicSegments     = outline.TopicSegments
 	TopicAvailability = outline.TopicAvailability
+	TopicMovements    = outline.TopicMovements
 	TopicDeadLetters  = outline.TopicDeadLetters
 )
 

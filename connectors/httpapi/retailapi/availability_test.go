@@ -27,6 +27,7 @@ func TestStorefrontOfAChain(t *testing.T) {
 		all = append(all, fmt.Sprintf("s%02d", stores-1-i))
 	}
 	wantPlaces(t, s, "stock/mug?near=60,9", strings.Join(all, " "))
+	checkStockHistory(t, s)
 
 	for _, tt := range []struct {
 		query  string

@@ -14,6 +14,7 @@ func Features() []httpapi.Feature {
 		{Domain: newDomain()},
 		{AddRoutes: addSwitches},
 		{AddRoutes: addStockRoutes},
+		{AddRoutes: addStockHistoryRoutes},
 		{AddRoutes: addAvailabilityRoutes},
 		{AddRoutes: addTagRoutes},
 		{AddRoutes: addEPCISRoutes},

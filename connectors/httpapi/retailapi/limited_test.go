@@ -275,6 +275,10 @@ func (s twoStores) checkStock() {
 		s.SendEvent("stock.ordered", "'sku':'rug','location':'%s','quantity':9,'supplier_order':'po-%[1]s','arrives':'%s'", at, indextest.TimeOf(90_000))
 	}
 	s.readAsB("stock/rug", "'A'", "po-B", "!po-A", "'unmet'.*'B'", "!'unmet'.*'A'")
+	s.readAsB("stock/rug/history", "'location':'B'.*'cause':'count'", "!'A'")
+	s.readAsB("stock/rug/history?location=A", isForbidden)
+	s.readAsB("stock/rug/history?location=A&pool=store", isForbidden)
+	s.readAsB("stock/lamp/history?location=B&pool=store&after=1-0-0", "!'cause':'count'")
 	s.readAsB("reports/unmet-demand?by=place", "!'A'")
 	for _, to := range []string{"B", "C"} {
 		s.SendEvent("stock.transferred", "'sku':'rug','location':'A','to':'%s','quantity':1,'document':'to-%[1]s'", to)

@@ -44,13 +44,14 @@ func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
 
 // outputRules says who may follow the shipped record types of each topic on the live feed.
 var outputRules = map[string]access.Rule{
-	"stock-levels": access.Allow(access.ScopeOwn, access.RoleStock),
-	"allocations":  access.Allow(access.ScopeOwn, access.RoleOrders),
-	"credits":      access.Allow(access.ScopeNone, access.RoleOrders),
-	"alerts":       access.Allow(access.ScopeOwn, access.RoleAct),
-	"service":      access.Allow(access.ScopeNone, access.RoleAct),
-	"customers":    access.Allow(access.ScopeNone, access.RoleCustomers),
-	"segments":     access.Allow(access.ScopeNone, access.RoleCustomers),
+	"stock-levels":    access.Allow(access.ScopeOwn, access.RoleStock),
+	"stock-movements": access.Allow(access.ScopeOwn, access.RoleStock),
+	"allocations":     access.Allow(access.ScopeOwn, access.RoleOrders),
+	"credits":         access.Allow(access.ScopeNone, access.RoleOrders),
+	"alerts":          access.Allow(access.ScopeOwn, access.RoleAct),
+	"service":         access.Allow(access.ScopeNone, access.RoleAct),
+	"customers":       access.Allow(access.ScopeNone, access.RoleCustomers),
+	"segments":        access.Allow(access.ScopeNone, access.RoleCustomers),
 }
 
 // FindRecordRule implements [access.Policy]. A type that can name a customer also needs that role.

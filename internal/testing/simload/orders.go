@@ -80,10 +80,14 @@ func RunOrders(cfg sim.Config, orders int) (*sim.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Orders{Load: Load{plan: plan, left: orders}, shelves: map[shelfKey]int64{}, unseen: map[shelfKey]bool{},
-		byNumber: map[string]*shopOrder{}, carts: map[string]*cart{}, reports: map[state.Time]*report{}, counts: map[string]int64{}}
+	w := newOrders(plan, orders)
 	cfg.Calm, cfg.Without = true, append(slices.Clone(cfg.Without), sim.Upgrades)
 	return sim.Run(cfg, w, w.Check)
+}
+
+func newOrders(plan *topology.Plan, orders int) *Orders {
+	return &Orders{Load: Load{plan: plan, left: orders}, shelves: map[shelfKey]int64{}, unseen: map[shelfKey]bool{},
+		byNumber: map[string]*shopOrder{}, carts: map[string]*cart{}, reports: map[state.Time]*report{}, counts: map[string]int64{}}
 }
 
 // planWithEveryLevel returns the stages for orders and stock. It publishes every stock level, not only the

@@ -219,3 +219,11 @@ func TrimDocument(document string) string {
 	}
 	return document
 }
+
+// NameVoid returns the name of a voided shipment in the history of its shelves.
+func NameVoid(c operators.Context, document string) string {
+	if c.Level() < feature.ShelfHistory {
+		return ""
+	}
+	return c.Key() + "/" + document
+}

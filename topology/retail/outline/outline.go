@@ -27,6 +27,7 @@ const (
 	TopicService      = "service"
 	TopicSegments     = "segments"
 	TopicAvailability = "stock-availability"
+	TopicMovements    = "stock-movements"
 	TopicDeadLetters  = "dead-letters" // the core's own
 )
 
@@ -35,7 +36,7 @@ func DefaultTopics() map[string]string {
 	names := map[string]string{}
 	for _, alias := range []string{
 		TopicSales, TopicStock, TopicInteractions, TopicClicks, TopicBeacons, TopicRFID, TopicIdentities, TopicReference,
-		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicSegments, TopicAvailability, TopicDeadLetters,
+		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicSegments, TopicAvailability, TopicMovements, TopicDeadLetters,
 	} {
 		names[alias] = "retail." + alias
 	}
@@ -62,6 +63,7 @@ func New() *topology.Builder {
 	topology.OptionalOutput(b, TopicService)
 	topology.OptionalOutput(b, TopicSegments)
 	topology.OptionalOutput(b, TopicAvailability)
+	topology.OptionalOutput(b, TopicMovements)
 	return b
 }
 

@@ -1,0 +1,114 @@
+package retailapi
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+
+	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/journal"
+)
+
+// Limit (api): Shelves in the history of an SKU's stock.
+// Beyond (refusal): The answer has the first by name, and says `more_shelves`. Name a location to see another.
+const maxHistoryShelves = 50
+
+func addStockHistoryRoutes(r *route.Router, parts backend.Parts) {
+	if findShipped(parts.Plan, "inventory", "history") == nil {
+		return
+	}
+	a := &stockAPI{stages: parts.Stages}
+	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/history", Rule: access.Allow(access.ScopeOwn, access.RoleStock),
+		ID: "get-stock-history", Summary: "The recent movements of an SKU's shelves, each with its cause, document and source",
+		Response: r.Schemas.RegisterSchema("StockHistory", contract.OutputSchema(new(journal.Statements)))}, a.getHistory)
+}
+
+type stockHistoryInput struct {
+	route.ReadInput
+	SKU      string `path:"sku"`
+	Location string `query:"location" doc:"only the shelves of this location"`
+	Pool     string `query:"pool" doc:"only this pool of the location"`
+	Limit    int64  `query:"limit" minimum:"1" maximum:"100" default:"20" doc:"so many movements of each shelf, the newest first"`
+	After    string `query:"after" doc:"the next of a shelf's history, for its older movements; it needs location and pool"`
+}
+
+func (in *stockHistoryInput) check() error {
+	switch {
+	case in.Pool != "" && in.Location == "":
+		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "pool needs a location")
+	case in.After != "" && in.Pool == "":
+		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "after needs the location and the pool of its shelf")
+	}
+	return backend.CheckKey("stock", in.SKU)
+}
+
+// listPrefixes returns the prefixes of the row keys of the shelves that the caller wants and may see.
+func (in *stockHistoryInput) listPrefixes(caller *access.Caller) (prefixes []string, err error) {
+	switch {
+	case in.Location != "" && !caller.HasLocation(in.Location):
+		return nil, caller.RequireLocation("the history of a shelf", in.Location)
+	case in.Pool != "":
+		return []string{hold.Place{Location: in.Location, Pool: in.Pool}.Key()}, nil
+	case in.Location != "":
+		return []string{operators.RowKey(in.Location)}, nil
+	case !caller.IsLimited():
+		return []string{""}, nil
+	}
+	for _, location := range caller.Locations {
+		prefixes = append(prefixes, operators.RowKey(location))
+	}
+	slices.Sort(prefixes)
+	return slices.Compact(prefixes), nil
+}
+
+func (a *stockAPI) getHistory(ctx context.Context, in *stockHistoryInput) (*route.RawResponse, error) {
+	if err := in.check(); err != nil {
+		return nil, err
+	}
+	prefixes, err := in.listPrefixes(access.CallerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	if err := requireLevel(a.stages, feature.ShelfHistory, "the history of stock needs"); err != nil {
+		return nil, err
+	}
+	all, index, err := a.askStatements(ctx, in, prefixes)
+	if err != nil {
+		return nil, err
+	}
+	return route.EncodeAnswer("stock "+in.SKU, all, index, nil)
+}
+
+// askStatements asks for one shelf after the other. Its index is that of the first.
+func (a *stockAPI) askStatements(ctx context.Context, in *stockHistoryInput, prefixes []string) (all *journal.Statements, firstIndex uint64, err error) {
+	all = &journal.Statements{SKU: in.SKU}
+	for from := ""; len(prefixes) > 0 && !all.HasMore; {
+		question := &journal.Question{Prefix: prefixes[0], From: from, Cursor: in.After, Limit: in.Limit}
+		answer, index, err := backend.Query[journal.Answer](ctx, a.stages, "inventory", "history", in.SKU, question, in.Consistency)
+		switch {
+		case err != nil:
+			return nil, 0, problem.Of("stock "+in.SKU, err)
+		case answer.IsBadCursor:
+			return nil, 0, problem.New(http.StatusBadRequest, problem.CodeBadParameter, "after is not the next of this shelf's history")
+		case answer.Shelf == nil:
+		case len(all.Shelves) == maxHistoryShelves:
+			all.HasMore = true
+		default:
+			all.Shelves = append(all.Shelves, *answer.Shelf)
+		}
+		firstIndex = cmp.Or(firstIndex, index)
+		from = answer.NextShelf
+		if from == "" {
+			prefixes = prefixes[1:]
+		}
+	}
+	return all, firstIndex, nil
+}

@@ -1,0 +1,111 @@
+package journal
+
+import (
+	"encoding/binary"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
+)
+
+// Page has consecutive movements of all shelves of an SKU. They are packed, so that adding one looks at no other.
+// A number is a varint, and a text follows its length. A movement is:
+//
+//	numbers: sequence | page of the shelf's movement before | kind | log time | log time less event time |
+//	         quantity | change | on hand | deficit | change of the deficit | withheld | partition | offset
+//	texts:   location | pool | document | detail | source | event id | topic
+type Page struct {
+	Number uint64 `v:"number"`
+	Packed []byte `v:"packed"`
+}
+
+// pageBytes weighs the cost of a row for each page against that of storing the open page again with each movement.
+const pageBytes = 1024
+
+// MostBytes implements [operators.Sized].
+func (p *Page) MostBytes() int { return len(p.Packed) + 32 }
+
+func packMovement(packed []byte, c operators.Context, b *Booking, last Head) []byte {
+	origin, now := c.Cause(), c.LogTime()
+	numbers := [...]int64{
+		int64(last.Sequence + 1), int64(last.Page), int64(b.Kind), int64(now), int64(now - b.Time),
+		b.Quantity, b.After.OnHand - b.Before.OnHand, b.After.OnHand, b.After.Deficit, b.After.Deficit - b.Before.Deficit,
+		b.After.Withheld, origin.Partition, origin.Offset,
+	}
+	for _, n := range &numbers {
+		packed = binary.AppendVarint(packed, n)
+	}
+	texts := [...]string{b.Place.Location, b.Place.Pool, b.Document, b.Detail, origin.Source, origin.ID, origin.Topic}
+	for _, text := range &texts {
+		packed = binary.AppendVarint(packed, int64(len(text)))
+		packed = append(packed, text...)
+	}
+	return packed
+}
+
+// entry is an unpacked movement.
+type entry struct {
+	Movement
+	place        hold.Place
+	previousPage uint64
+}
+
+// findEntry returns a shelf's movement, and whether the page has it.
+func (p *Page) findEntry(at hold.Place, sequence uint64) (entry, bool) {
+	u := unpacker{packed: p.Packed, text: string(p.Packed)}
+	for u.offset < len(u.packed) {
+		if e := u.readEntry(); e.Sequence == sequence && e.place == at {
+			return e, true
+		}
+	}
+	return entry{}, false
+}
+
+// unpacker reads a page from its beginning.
+type unpacker struct {
+	packed []byte
+	text   string // the same bytes, so that reading a text allocates nothing
+	offset int
+}
+
+func (u *unpacker) readEntry() (e entry) {
+	e.Sequence = uint64(u.readNumber())
+	e.previousPage = uint64(u.readNumber())
+	kind := Kind(u.readNumber())
+	e.Booked = state.Time(u.readNumber())
+	e.Time = e.Booked - state.Time(u.readNumber())
+	e.Quantity = u.readNumber()
+	e.Change = u.readNumber()
+	e.OnHand = u.readNumber()
+	e.Deficit = u.readNumber()
+	deficitChange := u.readNumber()
+	e.Withheld = u.readNumber()
+	e.Partition = u.readNumber()
+	e.Offset = u.readNumber()
+
+	e.place.Location = u.readText()
+	e.place.Pool = u.readText()
+	e.Document = showDocument(kind, u.readText())
+	e.Detail = u.readText()
+	e.Source = u.readText()
+	e.EventID = u.readText()
+	e.Topic = u.readText()
+
+	e.Cause, e.Note = kind.String(), chooseNote(kind, &e.Movement, deficitChange)
+	return e
+}
+
+func (u *unpacker) readNumber() int64 {
+	n, size := binary.Varint(u.packed[u.offset:])
+	if size <= 0 {
+		panic("journal: a page ends within a movement")
+	}
+	u.offset += size
+	return n
+}
+
+func (u *unpacker) readText() string {
+	size := int(u.readNumber())
+	u.offset += size
+	return u.text[u.offset-size : u.offset]
+}
