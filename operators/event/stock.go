@@ -170,6 +170,7 @@ type StockMoved struct {
 	Kind     string     `v:"kind"`     // what has moved them; see docs/reference/features/stock-history.md#causes
 	Document string     `v:"document"` // the number of the receipt, shipment, delivery, transfer or count, if it has one
 	Detail   string     `v:"detail"`   // depends on the kind, such as the reason of an adjustment
+	Sender   string     `v:"sender"`   // the `source` of the event that led to it
 	Quantity int64      `v:"quantity"` // the units that were reported as moved, counted, withheld or released; negative if they left
 	Change   int64      `v:"change"`   // by how much `on_hand` has changed
 	OnHand   int64      `v:"on_hand"`  // the units on hand afterwards

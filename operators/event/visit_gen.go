@@ -7106,13 +7106,13 @@ func (x *AvailabilityChanged) Visit(v state.Visitor) {
 
 func (x *StockMoved) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.SKU).String(x.Location).String(x.Pool).Uint(x.Sequence).Int(int64(x.MovedAt)).String(x.Kind).String(x.Document).String(x.Detail).
-			Int(x.Quantity).Int(x.Change).Int(x.OnHand).Int(x.Deficit).Int(x.Withheld))
+		e.End(e.Fields(14).String(x.SKU).String(x.Location).String(x.Pool).Uint(x.Sequence).Int(int64(x.MovedAt)).String(x.Kind).String(x.Document).String(x.Detail).
+			String(x.Sender).Int(x.Quantity).Int(x.Change).Int(x.OnHand).Int(x.Deficit).Int(x.Withheld))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(13).String(&x.SKU).String(&x.Location).String(&x.Pool).Uint(&x.Sequence).Int((*int64)(&x.MovedAt)).String(&x.Kind).String(&x.Document).
-			String(&x.Detail).Int(&x.Quantity).Int(&x.Change).Int(&x.OnHand).Int(&x.Deficit).Int(&x.Withheld)
+		d.Fields(14).String(&x.SKU).String(&x.Location).String(&x.Pool).Uint(&x.Sequence).Int((*int64)(&x.MovedAt)).String(&x.Kind).String(&x.Document).
+			String(&x.Detail).String(&x.Sender).Int(&x.Quantity).Int(&x.Change).Int(&x.OnHand).Int(&x.Deficit).Int(&x.Withheld)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(93 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Kind) + len(x.Document) + len(x.Detail))
+		b.Add(98 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Kind) + len(x.Document) + len(x.Detail) + len(x.Sender))
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("location", &x.Location)
@@ -7122,6 +7122,7 @@ func (x *StockMoved) Visit(v state.Visitor) {
 		v.String("kind", &x.Kind)
 		v.String("document", &x.Document)
 		v.String("detail", &x.Detail)
+		v.String("sender", &x.Sender)
 		v.Int("quantity", &x.Quantity)
 		v.Int("change", &x.Change)
 		v.Int("on_hand", &x.OnHand)

@@ -194,3 +194,23 @@ func (b *Book) extendIndex(c operators.Context) (complete bool) {
 	}
 	return seen <= maxIndexStep
 }
+
+// MergeParts sums a line's parts at one place, which differ only until pools are resolved. A line's
+// parts must be adjacent.
+func MergeParts(parts []event.HoldPart) []event.HoldPart {
+	if len(parts) == 1 {
+		return parts
+	}
+	list := make([]event.HoldPart, 0, len(parts))
+next:
+	for _, p := range parts {
+		for i := len(list) - 1; i >= 0 && list[i].Line == p.Line; i-- {
+			if list[i].Location == p.Location && list[i].Pool == p.Pool {
+				list[i].Quantity += p.Quantity
+				continue next
+			}
+		}
+		list = append(list, p)
+	}
+	return list
+}

@@ -316,7 +316,10 @@ func (o *Operator) catchUp(c operators.Context, id string) error {
 // refreshProduct refreshes levels now and again in a minute, since the product's broadcast may arrive
 // later.
 func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed) error {
-	o.reviewProduct(c, e)
+	// A change of price needs a review, as does any change of a product that has stock.
+	if !e.Resent && (e.Repriced || o.shelves.HasRows(c)) {
+		o.RequestReview.Emit(c, c.Key(), &event.ReviewRequested{Urgent: e.Repriced})
+	}
 	if e.Repriced || !o.shelves.HasRows(c) {
 		return nil
 	}
@@ -327,13 +330,6 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 	}
 	o.resumeTimer.Set(c, "", c.LogTime()+state.Minute)
 	return o.refreshLevels(c, "")
-}
-
-// reviewProduct asks for a review after a change of price, or of a product that has stock.
-func (o *Operator) reviewProduct(c operators.Context, e *event.ProductDescribed) {
-	if !e.Resent && (e.Repriced || o.shelves.HasRows(c)) {
-		o.RequestReview.Emit(c, c.Key(), &event.ReviewRequested{Urgent: e.Repriced})
-	}
 }
 
 // maxRefreshed bounds the levels that one call refreshes.

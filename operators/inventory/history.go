@@ -35,12 +35,13 @@ func (rc *recorder) bookWithheld(sh *shelf, units int64, why journal.Cause) {
 	rc.noteBooking(sh, before, max(units, -units), rc.c.EventTime(), why)
 }
 
-// storeBookings changes the shelves' heads, so it must run before they are stored.
+// storeBookings changes the accounts' row and the shelves, so it must run before they are stored.
 func (rc *recorder) storeBookings() {
 	for i := range rc.bookings {
 		b := &rc.bookings[i]
 		row := &rc.loadedShelf(b.Place).row
-		head := rc.o.Journal.Append(rc.c, b, row.journalHead())
+		page, head := rc.o.Journal.Append(rc.c, rc.accounts.OpenPage, b, row.journalHead())
+		rc.accounts.OpenPage = page
 		row.JournalSequence, row.JournalPage = head.Sequence, head.Page
 		if rc.publishesMovements {
 			rc.o.Journal.Publish(rc.c, RecordKey(rc.c.Key(), b.Place), b, head.Sequence)
@@ -64,7 +65,8 @@ func (o *Operator) answerHistory(r operators.Reader, q *journal.Question) (*jour
 	})
 	if row != nil {
 		a.Shelf = o.beginQuery(r).finder.explainFigures(row)
-		o.Journal.ReadHistory(r, q, row.journalHead(), a)
+		accounts, _ := o.accounts.Get(r, "")
+		o.Journal.ReadHistory(r, q, accounts.OpenPage, row.journalHead(), a)
 	}
 	return a, nil
 }

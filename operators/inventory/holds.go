@@ -358,7 +358,7 @@ func (o *Operator) settleHold(c operators.Context, e *event.HoldSettled) error {
 	}
 	tx := o.beginTxn(c)
 	parts := make([]event.HoldPart, 0, len(e.Parts))
-	for _, p := range mergeParts(tx.resolvePools(e.Parts)) {
+	for _, p := range hold.MergeParts(tx.resolvePools(e.Parts)) {
 		if tx.recordDocument("settled", operators.RowKey(e.Order, strconv.FormatInt(e.Attempt, 10), e.Document),
 			strconv.FormatInt(p.Line, 10), p.Location, p.Pool) {
 			parts = append(parts, p)
@@ -373,24 +373,4 @@ func (o *Operator) settleHold(c operators.Context, e *event.HoldSettled) error {
 			Quantity: p.Quantity, Time: cmp.Or(e.Time, c.EventTime())})
 	}
 	return tx.commit()
-}
-
-// mergeParts sums a line's parts at one place, which differ only until pools are resolved. A line's
-// parts must be adjacent.
-func mergeParts(parts []event.HoldPart) []event.HoldPart {
-	if len(parts) == 1 {
-		return parts
-	}
-	list := make([]event.HoldPart, 0, len(parts))
-next:
-	for _, p := range parts {
-		for i := len(list) - 1; i >= 0 && list[i].Line == p.Line; i-- {
-			if list[i].Location == p.Location && list[i].Pool == p.Pool {
-				list[i].Quantity += p.Quantity
-				continue next
-			}
-		}
-		list = append(list, p)
-	}
-	return list
 }

@@ -58,7 +58,7 @@ func (o *Operator) importHold(c operators.Context, e *event.HoldImported) error 
 			sh.row.Supplied, sh.sameDemand = sh.row.Supplied-p.Quantity, true // or the forecast would take it for today's demand
 		}
 	}
-	claim.Parts = mergeParts(claim.Parts)
+	claim.Parts = hold.MergeParts(claim.Parts)
 	o.book.AddDecided(c, tx, claim)
 	o.ImportHeld.Emit(c, e.Order, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: held})
 	return tx.commit()

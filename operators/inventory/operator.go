@@ -283,6 +283,9 @@ type Accounts struct {
 	Returned  int64 `v:"returned"` // come back, not inspected yet
 	Shrink    int64 `v:"shrink"`
 	Found     int64 `v:"found"`
+
+	// OpenPage has the newest movements. It is no account, but changes with them, and a row of its own would cost more.
+	OpenPage *journal.Page `v:"open_page" since:"feature.ShelfHistory" rare:"true"`
 }
 
 // Sum is zero in a consistent ledger.

@@ -634,10 +634,19 @@ func (x *Find) Visit(v state.Visitor) {
 func (x *Accounts) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).Int(x.Supplier).Int(x.OnHand).Int(x.InTransit).Int(x.Sold).Int(x.Returned).Int(x.Shrink).Int(x.Found))
+		if e.Level() >= feature.ShelfHistory && (x.OpenPage != nil) {
+			e.End(e.Fields(1).Optional(e, x.OpenPage != nil, x.OpenPage))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).Int(&x.Supplier).Int(&x.OnHand).Int(&x.InTransit).Int(&x.Sold).Int(&x.Returned).Int(&x.Shrink).Int(&x.Found)
+		if d.Level() >= feature.ShelfHistory && d.VisitsRare(false) {
+			state.VisitOptional(v, "open_page", &x.OpenPage)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(63)
+		if b.Level() >= feature.ShelfHistory && (x.OpenPage != nil) {
+			b.Add(5).AddStruct(x.OpenPage != nil, x.OpenPage)
+		}
 	} else {
 		v.Int("supplier", &x.Supplier)
 		v.Int("on_hand", &x.OnHand)
@@ -646,6 +655,9 @@ func (x *Accounts) Visit(v state.Visitor) {
 		v.Int("returned", &x.Returned)
 		v.Int("shrink", &x.Shrink)
 		v.Int("found", &x.Found)
+		if v.Level() >= feature.ShelfHistory && state.VisitsRare(v, x.OpenPage != nil) {
+			state.VisitOptional(v, "open_page", &x.OpenPage)
+		}
 	}
 }
 

@@ -61,7 +61,7 @@ func renderFigures(s *journal.Statement, w *ui.Page) {
 	}
 	printUnits(s.Reserved, joinNonEmpty("reserved", ": ", describeHolders(s)))
 	printUnits(s.Withheld, "withheld")
-	printUnits(s.SafetyStock, "kept as safety stock")
+	printUnits(min(s.SafetyStock, s.OnHand-s.Reserved-s.Withheld), "kept as safety stock")
 	printUnits(s.Blocked, "blocked: "+strings.ReplaceAll(strings.Join(s.BlockedBy, ", "), "_", " "))
 	printUnits(s.Deficit, "taken beyond the book, which the next additions settle")
 	printUnits(s.InTransit, "in transit, not yet on hand")

@@ -63,6 +63,6 @@ func readStatement(at hold.Place, ask func(*journal.Question) (*journal.Answer, 
 }
 
 func isRecordOf(r *event.StockMoved, m *journal.Movement) bool {
-	return *r == event.StockMoved{SKU: r.SKU, Location: r.Location, Pool: r.Pool, Sequence: m.Sequence, MovedAt: m.Time, Kind: m.Cause,
+	return *r == event.StockMoved{SKU: r.SKU, Location: r.Location, Pool: r.Pool, Sequence: m.Sequence, MovedAt: m.Time, Kind: m.Cause, Sender: m.Source,
 		Document: m.Document, Detail: m.Detail, Quantity: m.Quantity, Change: m.Change, OnHand: m.OnHand, Deficit: m.Deficit, Withheld: m.Withheld}
 }

@@ -49,11 +49,16 @@ type Cause struct {
 
 // showDocument returns a document as its sender knows it. Those of an order begin with its number and a slash, may
 // have no number of their own, and may end in a suffix that tells several of one number apart.
-func showDocument(kind Kind, document string) string {
-	if kind != Shipment && kind != Void && kind != Return {
-		return document
+func (c Cause) showDocument() string {
+	switch c.Kind {
+	case Shipment, Void, Return:
+		return strings.TrimSuffix(intake.TrimDocument(c.Document), "/")
+	case EPCIS: // the event's hash is followed by the step and the goods
+		hash, _, _ := strings.Cut(c.Document, "/"+c.Detail+"/")
+		return hash
+	default:
+		return c.Document
 	}
-	return strings.TrimSuffix(intake.TrimDocument(document), "/")
 }
 
 // Balance is the figures of a shelf that movements change.

@@ -3,7 +3,8 @@
 //
 // The simple way is a list in each shelf's row. But every order copies and stores that row, and a chain has
 // millions of them in memory. A row for each movement would cost a sale more than its booking does. So all
-// shelves of an SKU append to one open [Page]. A full page gets a row that never changes again, and that the
+// shelves of an SKU append to one open [Page], which lies in a row that each booking changes anyway.
+// A full page gets a row that never changes again, and that the
 // store can leave on disk until it expires. A shelf keeps only its [Head], and each movement names the page of the
 // one before it. Reading a shelf's history thus takes at most one page for each movement, however busy the others are.
 //

@@ -95,9 +95,9 @@ func parseCursor(text string) (c cursor, isValid bool) {
 }
 
 // readMovements returns up to limit movements of a shelf, from a cursor backwards. It reports false if the cursor is another shelf's.
-func (j *Journal) readMovements(r operators.Reader, at hold.Place, from cursor, limit int64) (h History, isOwn bool) {
+func (j *Journal) readMovements(r operators.Reader, open *Page, at hold.Place, from cursor, limit int64) (h History, isOwn bool) {
 	for from.Sequence > 0 {
-		page := j.findPage(r, from.Page)
+		page := j.findPage(r, open, from.Page)
 		if page == nil {
 			h.Opening, h.Older = from.OnHand, OlderDropped
 			return h, true

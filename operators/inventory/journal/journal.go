@@ -16,7 +16,6 @@ const Kept = 92 * state.Day
 type Journal struct {
 	Moved operators.Out[event.StockMoved] `name:"stock.moved" topic:"stock-movements" since:"feature.ShelfHistory"` // key sku/location/pool
 
-	open operators.Table[Page] `name:"open_journal_page" rows:"1"`
 	full operators.Table[Page] `name:"journal_pages" lifetime:"Kept"` // by number
 }
 
@@ -26,33 +25,36 @@ type Head struct {
 	Page     uint64
 }
 
-// Append stores a booking as its shelf's next movement, and returns the shelf's new head.
-func (j *Journal) Append(c operators.Context, b *Booking, last Head) Head {
-	page, _ := j.open.Get(c, "")
+// Append adds a booking after its shelf's last movement. It returns the open page, which the caller must store
+// in place of the old one, and the shelf's new head. An SKU begins with a nil page.
+func (j *Journal) Append(c operators.Context, open *Page, b *Booking, last Head) (*Page, Head) {
 	var room [256]byte
-	packed := packMovement(room[:0], c, b, last)
-	if len(page.Packed) > 0 && len(page.Packed)+len(packed) > pageBytes {
-		j.full.Set(c, operators.RowNumber(page.Number), page)
-		page = Page{Number: page.Number + 1}
+	packed, page := packMovement(room[:0], c, b, last), new(Page)
+	switch {
+	case open == nil:
+	case len(open.Packed)+len(packed) <= pageBytes:
+		*page = *open
+	default:
+		j.full.Put(c, operators.RowNumber(open.Number), open)
+		*page = Page{Number: open.Number + 1, Packed: make([]byte, 0, pageBytes)}
 	}
-	// This may extend the stored row's memory. That row ends before the new bytes, so nobody sees it change.
+	// This may extend the old page's memory. That page ends before the new bytes, so nobody sees it change.
 	page.Packed = append(page.Packed, packed...)
-	j.open.Set(c, "", page)
-	return Head{Sequence: last.Sequence + 1, Page: page.Number}
+	return page, Head{Sequence: last.Sequence + 1, Page: page.Number}
 }
 
 // Publish emits the record of a booking.
 func (j *Journal) Publish(c operators.Context, key string, b *Booking, sequence uint64) {
 	j.Moved.Emit(c, key, &event.StockMoved{
 		SKU: c.Key(), Location: b.Place.Location, Pool: b.Place.Pool, Sequence: sequence, MovedAt: b.Time,
-		Kind: b.Kind.String(), Document: showDocument(b.Kind, b.Document), Detail: b.Detail, Quantity: b.Quantity,
+		Kind: b.Kind.String(), Document: b.showDocument(), Detail: b.Detail, Sender: c.Cause().Source, Quantity: b.Quantity,
 		Change: b.After.OnHand - b.Before.OnHand, OnHand: b.After.OnHand, Deficit: b.After.Deficit, Withheld: b.After.Withheld,
 	})
 }
 
 // findPage returns nil if a page has expired.
-func (j *Journal) findPage(r operators.Reader, number uint64) *Page {
-	if open := j.open.Stored(r, ""); open != nil && open.Number == number {
+func (j *Journal) findPage(r operators.Reader, open *Page, number uint64) *Page {
+	if open != nil && open.Number == number {
 		return open
 	}
 	return j.full.Stored(r, operators.RowNumber(number))

@@ -71,7 +71,7 @@ type unpacker struct {
 func (u *unpacker) readEntry() (e entry) {
 	e.Sequence = uint64(u.readNumber())
 	e.previousPage = uint64(u.readNumber())
-	kind := Kind(u.readNumber())
+	why := Cause{Kind: Kind(u.readNumber())}
 	e.Booked = state.Time(u.readNumber())
 	e.Time = e.Booked - state.Time(u.readNumber())
 	e.Quantity = u.readNumber()
@@ -85,13 +85,14 @@ func (u *unpacker) readEntry() (e entry) {
 
 	e.place.Location = u.readText()
 	e.place.Pool = u.readText()
-	e.Document = showDocument(kind, u.readText())
-	e.Detail = u.readText()
+	why.Document = u.readText()
+	why.Detail = u.readText()
 	e.Source = u.readText()
 	e.EventID = u.readText()
 	e.Topic = u.readText()
 
-	e.Cause, e.Note = kind.String(), chooseNote(kind, &e.Movement, deficitChange)
+	e.Cause, e.Document, e.Detail = why.Kind.String(), why.showDocument(), why.Detail
+	e.Note = chooseNote(why.Kind, &e.Movement, deficitChange)
 	return e
 }
 

@@ -74,7 +74,7 @@ func (s *Statement) ExplainBlocked(b Blockers) {
 }
 
 // ReadHistory completes an answer's statement with the movements that the question asks for. head is that of its shelf.
-func (j *Journal) ReadHistory(r operators.Reader, q *Question, head Head, a *Answer) {
+func (j *Journal) ReadHistory(r operators.Reader, q *Question, open *Page, head Head, a *Answer) {
 	from, isValid := cursor{head, a.Shelf.OnHand}, true
 	if q.Cursor != "" {
 		from, isValid = parseCursor(q.Cursor)
@@ -83,7 +83,7 @@ func (j *Journal) ReadHistory(r operators.Reader, q *Question, head Head, a *Ans
 		a.IsBadCursor = true
 		return
 	}
-	history, isOwn := j.readMovements(r, hold.Place{Location: a.Shelf.Location, Pool: a.Shelf.Pool}, from, q.Limit)
+	history, isOwn := j.readMovements(r, open, hold.Place{Location: a.Shelf.Location, Pool: a.Shelf.Pool}, from, q.Limit)
 	a.Shelf.History, a.IsBadCursor = history, !isOwn
 }
 

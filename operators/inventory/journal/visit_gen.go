@@ -15,7 +15,6 @@ func (o *Journal) Declare(d *operators.Declaration) {
 	o.Moved = operators.Emits[event.StockMoved](d, "stock.moved")
 	o.Moved.Sink = &operators.Sink{Topic: "stock-movements"}
 	o.Moved.Since = feature.ShelfHistory
-	o.open = operators.Keeps[Page](d, "open_journal_page", operators.MaxRows(1))
 	o.full = operators.Keeps[Page](d, "journal_pages", operators.Lifetime(Kept))
 }
 
