@@ -75,7 +75,7 @@ var Setup = []Sample{
 	{"policy.published", `"name":"service","service":{"enabled":true}`},
 	{"policy.published", `"name":"coupons","coupons":{"enabled":true}`},
 	{"policy.published", `"name":"scores","scores":{"enabled":true}`},
-	{"policy.published", `"name":"stock","stock":{"proposals":{"enabled":true}}`},
+	{"policy.published", `"name":"stock","stock":{"publish_movements":true,"proposals":{"enabled":true}}`},
 	{"policy.published", `"name":"deadlines","deadlines":{"enabled":true,"source_again":"always"}`},
 	{"policy.published", `"name":"worklists","worklists":{"enabled":true}`},
 	{"policy.published", `"name":"reports","reports":{"count_sales":true}`},
