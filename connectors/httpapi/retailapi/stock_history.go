@@ -84,6 +84,9 @@ func (a *stockAPI) getHistory(ctx context.Context, in *stockHistoryInput) (*rout
 	if err != nil {
 		return nil, err
 	}
+	if !access.CallerOf(ctx).HasRole(access.RoleOrders) {
+		all.HideOrders()
+	}
 	return route.EncodeAnswer("stock "+in.SKU, all, index, nil)
 }
 

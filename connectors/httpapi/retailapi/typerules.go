@@ -45,7 +45,7 @@ func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
 // outputRules says who may follow the shipped record types of each topic on the live feed.
 var outputRules = map[string]access.Rule{
 	"stock-levels":    access.Allow(access.ScopeOwn, access.RoleStock),
-	"stock-movements": access.Allow(access.ScopeOwn, access.RoleStock),
+	"stock-movements": {Scope: access.ScopeOwn, Roles: []access.Role{access.RoleStock}, Also: []access.Role{access.RoleOrders}},
 	"allocations":     access.Allow(access.ScopeOwn, access.RoleOrders),
 	"credits":         access.Allow(access.ScopeNone, access.RoleOrders),
 	"alerts":          access.Allow(access.ScopeOwn, access.RoleAct),

@@ -47,6 +47,9 @@ func renderStatements(all *journal.Statements, w *ui.Page) {
 		renderFigures(&all.Shelves[i], w)
 		renderMovements(&all.Shelves[i], w)
 	}
+	if all.HidesOrders {
+		w.Printf("\nThe numbers of orders and receipts are hidden, since the token lacks the role orders.\n")
+	}
 	if all.HasMore {
 		w.Printf("\nThere are more shelves. Choose one with --location and --pool.\n")
 	}

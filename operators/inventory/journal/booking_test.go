@@ -15,3 +15,20 @@ func TestDocumentsAreShownAsTheyWereSent(t *testing.T) {
 		}
 	}
 }
+
+func TestHideOrders(t *testing.T) {
+	movements := []Movement{{Cause: "shipment", Document: "A-1", EventID: "e"}, {Cause: "count", Document: "C-1"}}
+	all := Statements{Shelves: []Statement{{ReservedFor: []Holder{{Order: "A-1"}}, History: History{Movements: movements}}}}
+	all.HideOrders()
+	if all.Shelves[0].ReservedFor != nil || movements[0] != (Movement{Cause: "shipment"}) || movements[1].Document != "C-1" {
+		t.Errorf("HideOrders leaves %+v; want only the count's document", all)
+	}
+}
+
+func TestOldDeficitIsUnrecorded(t *testing.T) {
+	a := Answer{Shelf: &Statement{Deficit: 2}}
+	new(Journal).ReadHistory(nil, &Question{}, nil, Head{}, &a)
+	if got := a.Shelf.History.Older; got != OlderUnrecorded {
+		t.Errorf("older = %s; want %s", got, OlderUnrecorded)
+	}
+}

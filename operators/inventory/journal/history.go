@@ -95,7 +95,9 @@ func parseCursor(text string) (c cursor, isValid bool) {
 }
 
 // readMovements returns up to limit movements of a shelf, from a cursor backwards. It reports false if the cursor is another shelf's.
-func (j *Journal) readMovements(r operators.Reader, open *Page, at hold.Place, from cursor, limit int64) (h History, isOwn bool) {
+func (j *Journal) readMovements(r operators.Reader, open *Page, s *Statement, from cursor, limit int64) (h History, isOwn bool) {
+	at := hold.Place{Location: s.Location, Pool: s.Pool}
+	earliest := Balance{OnHand: s.OnHand, Deficit: s.Deficit, Withheld: s.Withheld}
 	for from.Sequence > 0 {
 		page := j.findPage(r, open, from.Page)
 		if page == nil {
@@ -111,10 +113,11 @@ func (j *Journal) readMovements(r operators.Reader, open *Page, at hold.Place, f
 			return History{}, false
 		}
 		h.Movements = append(h.Movements, e.Movement)
-		from = cursor{Head{Sequence: e.Sequence - 1, Page: e.previousPage}, e.OnHand - e.Change}
+		from = cursor{Head{Sequence: e.Sequence - 1, Page: e.previousPage}, e.before.OnHand}
+		earliest = e.before
 	}
 	h.Opening, h.Older = from.OnHand, OlderNone
-	if h.Opening != 0 {
+	if earliest != (Balance{}) {
 		h.Older = OlderUnrecorded
 	}
 	return h, true

@@ -1,6 +1,8 @@
 package journal
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -36,10 +38,10 @@ func (j *Journal) Append(c operators.Context, open *Page, b *Booking, last Head)
 		*page = *open
 	default:
 		j.full.Put(c, operators.RowNumber(open.Number), open)
-		*page = Page{Number: open.Number + 1, Packed: make([]byte, 0, pageBytes)}
+		page.Number = open.Number + 1
 	}
-	// This may extend the old page's memory. That page ends before the new bytes, so nobody sees it change.
-	page.Packed = append(page.Packed, packed...)
+	// The old page is copied, since an import's rehearsal or a copy of the state may append to it too.
+	page.Packed = slices.Concat(page.Packed, packed)
 	return page, Head{Sequence: last.Sequence + 1, Page: page.Number}
 }
 

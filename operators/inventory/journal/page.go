@@ -48,6 +48,7 @@ type entry struct {
 	Movement
 	place        hold.Place
 	previousPage uint64
+	before       Balance
 }
 
 // findEntry returns a shelf's movement, and whether the page has it.
@@ -93,6 +94,13 @@ func (u *unpacker) readEntry() (e entry) {
 
 	e.Cause, e.Document, e.Detail = why.Kind.String(), why.showDocument(), why.Detail
 	e.Note = chooseNote(why.Kind, &e.Movement, deficitChange)
+	e.before = Balance{OnHand: e.OnHand - e.Change, Deficit: e.Deficit - deficitChange, Withheld: e.Withheld}
+	if why.Kind == Withheld {
+		e.before.Withheld -= e.Quantity
+	}
+	if why.Kind == Released {
+		e.before.Withheld += e.Quantity
+	}
 	return e
 }
 

@@ -28,6 +28,23 @@ type Statements struct {
 	SKU     string      `v:"sku"`
 	Shelves []Statement `v:"shelves"`
 	HasMore bool        `v:"more_shelves"` // the list is cut
+
+	HidesOrders bool `v:"orders_hidden"` // see [Statements.HideOrders]
+}
+
+// HideOrders takes out what names an order or a receipt, for a reader who may see only stock.
+func (all *Statements) HideOrders() {
+	all.HidesOrders = true
+	for i := range all.Shelves {
+		s := &all.Shelves[i]
+		s.ReservedFor = nil
+		for j := range s.History.Movements {
+			switch m := &s.History.Movements[j]; m.Cause {
+			case Sale.String(), Shipment.String(), Void.String(), Return.String():
+				m.Document, m.EventID = "", ""
+			}
+		}
+	}
 }
 
 // Statement explains a shelf's figures. Its history leads to OnHand, and ATP is what the four figures
@@ -83,7 +100,7 @@ func (j *Journal) ReadHistory(r operators.Reader, q *Question, open *Page, head 
 		a.IsBadCursor = true
 		return
 	}
-	history, isOwn := j.readMovements(r, open, hold.Place{Location: a.Shelf.Location, Pool: a.Shelf.Pool}, from, q.Limit)
+	history, isOwn := j.readMovements(r, open, a.Shelf, from, q.Limit)
 	a.Shelf.History, a.IsBadCursor = history, !isOwn
 }
 

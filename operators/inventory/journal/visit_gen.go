@@ -110,17 +110,18 @@ func (x *Answer) Visit(v state.Visitor) {
 
 func (x *Statements) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.SKU).Structs(e, len(x.Shelves), func(i int) state.Visitable { return &x.Shelves[i] }).Bool(x.HasMore))
+		e.End(e.Fields(4).String(x.SKU).Structs(e, len(x.Shelves), func(i int) state.Visitable { return &x.Shelves[i] }).Bool(x.HasMore).Bool(x.HidesOrders))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.SKU)
 		state.VisitStructs(v, "shelves", &x.Shelves)
-		d.Fields(1).Bool(&x.HasMore)
+		d.Fields(2).Bool(&x.HasMore).Bool(&x.HidesOrders)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(11+len(x.SKU)).AddStructs(len(x.Shelves), func(i int) state.Visitable { return &x.Shelves[i] })
+		b.Add(12+len(x.SKU)).AddStructs(len(x.Shelves), func(i int) state.Visitable { return &x.Shelves[i] })
 	} else {
 		v.String("sku", &x.SKU)
 		state.VisitStructs(v, "shelves", &x.Shelves)
 		v.Bool("more_shelves", &x.HasMore)
+		v.Bool("orders_hidden", &x.HidesOrders)
 	}
 }
 
