@@ -17,6 +17,7 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 		{Domain: newDomain()},
 		{AddRoutes: addSwitches},
 		{AddRoutes: addStockRoutes},
+		{AddRoutes: addStockHistoryRoutes},
 		{AddRoutes: addAvailabilityRoutes},
 		{AddRoutes: addTagRoutes},
 		{AddRoutes: addEPCISRoutes},
