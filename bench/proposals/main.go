@@ -1,6 +1,6 @@
 // Command proposals compares stock proposals with doing nothing and with a fixed reorder point, on
 // the UCI Online Retail data set. Both rules are fitted on the two months before the one that they
-// are tested on. The assumptions are in month.go.
+// are tested on, which by default is each from April on. The assumptions are in month.go.
 //
 //	go run ./bench/proposals [--month 2011-10] DIR
 package main
@@ -23,8 +23,6 @@ const (
 	testedSKUs = 1000 // those with most order lines before the month
 	fitEvery   = 10   // of them is used for fitting
 )
-
-var october = time.Date(2011, time.October, 1, 0, 0, 0, 0, time.UTC)
 
 // parameter is one dimension of a search, which starts at values[at].
 type parameter struct {
@@ -69,54 +67,35 @@ func makeProposals(serviceLevel, coverDays, minEvidence float64) rule {
 }
 
 func main() {
-	name := flag.String("month", october.Format("2006-01"), "the month to test on")
+	var months []time.Time
+	flag.Func("month", "a month to test on, as YYYY-MM; by default all from April 2011 on", func(name string) error {
+		start, err := time.Parse("2006-01", name)
+		months = append(months, start)
+		return err
+	})
 	flag.Parse()
-	start, err := time.Parse("2006-01", *name)
-	if err != nil || flag.NArg() != 1 {
+	if flag.NArg() != 1 {
 		fmt.Fprintln(os.Stderr, "usage: proposals [--month YYYY-MM] DIR, the folder of online_retail.csv")
 		os.Exit(2)
 	}
-	if err := compareRules(flag.Arg(0), start); err != nil {
+	if err := compareRules(flag.Arg(0), months); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func compareRules(dir string, start time.Time) error {
+func compareRules(dir string, months []time.Time) error {
 	demand, err := replay.ReadUCIDemand(dir)
 	if err != nil {
 		return err
 	}
-	past := selectPeriod(demand, time.Time{}, start)
-	if len(past) == 0 || len(past) == len(demand) {
-		return fmt.Errorf("test %s: the data set must have orders before and in that month", start.Format("2006-01"))
+	if len(months) == 0 {
+		months = listMonths(demand)
 	}
-	ranks, prices := rankSKUs(past)
-	training := selectSKUs(past, ranks, fitEvery)
-	fixed, err := fitRule("reorder point", training, prices, start, reorderParameters, buildReorderPoint)
-	if err != nil {
-		return err
+	if len(months) == 0 {
+		return fmt.Errorf("%s lacks April 2011: name a month with --month", dir)
 	}
-	fitted, err := fitRule("proposals", training, prices, start, proposalParameters, buildProposals)
-	if err != nil {
-		return err
-	}
-	fmt.Println("\n| rule | lost units | of demand | lost sales, £ | moved units | bought units | sell-through | cost, £ |\n|---|---|---|---|---|---|---|---|")
-	for _, r := range []struct {
-		name string
-		rule rule
-	}{
-		{"nothing", rule{}}, {"fixed reorder point, fitted", fixed}, {"proposals, fitted", fitted},
-		{"proposals, built-in policy", rule{proposals: &event.DefaultStockPolicy().Proposals}},
-	} {
-		o, err := simulateMonth(selectSKUs(demand, ranks, 1), prices, start, r.rule)
-		if err != nil {
-			return fmt.Errorf("test %s: %w", r.name, err)
-		}
-		fmt.Printf("| %s | %d | %.1f %% | %.0f | %d | %d | %.1f %% | %.0f |\n", r.name, o.lost, 100*float64(o.lost)/float64(o.lost+o.sold),
-			o.lostRevenue, o.moved, o.bought, 100*float64(o.sold)/float64(o.opening+o.bought), o.cost)
-	}
-	return nil
+	return judgeMonths(demand, months)
 }
 
 // rankSKUs returns each SKU's rank by order lines, from 0, and its mean price.

@@ -10,7 +10,9 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// The parameters are those that the command fits before October.
+var october = time.Date(2011, time.October, 1, 0, 0, 0, 0, time.UTC)
+
+// The parameters were fitted before October.
 func TestProposalsBeatReorderPoint(t *testing.T) {
 	tier.Require(t, tier.Full) // simulates a month twice
 	demand, err := replay.ReadUCIDemand(dataset.Path(t, "uci-online-retail"))
@@ -27,5 +29,30 @@ func TestProposalsBeatReorderPoint(t *testing.T) {
 				t.Errorf("cost of October = £%.0f, %v; want less than the fitted reorder point's £%d", o.cost, err, reorderPointCost)
 			}
 		})
+	}
+}
+
+func TestForecastsHoldOnEveryMonth(t *testing.T) {
+	tier.Require(t, tier.Full) // fits and simulates seven months
+	demand, err := replay.ReadUCIDemand(dataset.Path(t, "uci-online-retail"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var fixed, builtIn float64
+	cheaperMonths := 0
+	for start := firstMonth; !start.After(october); start = start.AddDate(0, 1, 0) {
+		costs, err := judgeMonth(demand, start, reorderPoint, builtInProposals)
+		if err != nil {
+			t.Fatal(err)
+		}
+		fixed += costs[0]
+		builtIn += costs[1]
+		if costs[1] < costs[0] {
+			cheaperMonths++
+		}
+	}
+	t.Log(formatCosts("sum", []float64{fixed, builtIn}))
+	if cheaperMonths < 6 || builtIn > 0.95*fixed {
+		t.Errorf("built-in proposals cost £%.0f against £%.0f, and less in %d months; want 5 %% less, and at least 6", builtIn, fixed, cheaperMonths)
 	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"time"
 
 	"anabranch.dev/internal/fit/value"
 	"anabranch.dev/operators/customer"
@@ -11,7 +12,7 @@ import (
 )
 
 // bin sums up customers with a similar chance.
-type bin struct{ customers, expected, buyers, squaredError float64 }
+type bin struct{ customers, expected, buyers, squaredError, uncalibrated float64 }
 
 // measureChances compares each earlier buyer's chance with whether they bought.
 func measureChances(s *shop, data *sales) (bins [5]bin, all bin, err error) {
@@ -22,8 +23,12 @@ func measureChances(s *shop, data *sales) (bins [5]bin, all bin, err error) {
 			return bins, all, fmt.Errorf("read customer %s: %w", name, err)
 		}
 		chance, bought := float64(view.PurchaseChance)/float64(state.One), float64(min(1, len(buyers[name].Lines)))
+		uncalibrated := chance
+		if view.Calibration != nil {
+			uncalibrated = float64(view.Calibration.ModelChance) / float64(state.One)
+		}
 		for _, b := range []*bin{&all, &bins[min(int(chance*float64(len(bins))), len(bins)-1)]} {
-			*b = bin{b.customers + 1, b.expected + chance, b.buyers + bought, b.squaredError + (chance-bought)*(chance-bought)}
+			*b = bin{b.customers + 1, b.expected + chance, b.buyers + bought, b.squaredError + (chance-bought)*(chance-bought), b.uncalibrated + uncalibrated}
 		}
 	}
 	return bins, all, nil
@@ -55,7 +60,9 @@ func printCalibration(s *shop, data *sales) error {
 		return fmt.Errorf("fit the value policy: %w", err)
 	}
 	p.Purchases = fitted.Policy.Purchases
-	if s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: &p}); s.err != nil {
+	s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: &p})
+	s.advanceClock(data.start.Add(23 * time.Hour)) // without sales, so that the new model is surveyed
+	if s.err != nil {
 		return s.err
 	}
 	return printChances("fitted", s, data)

@@ -1,8 +1,8 @@
 // Command recommendations compares the shipped recommendations with bestsellers and with buying again, on
 // each customer's first basket of a month. Every rule knows only the sales before that month. It also
-// checks the chance of a purchase against who bought.
+// checks the chance of a purchase against who bought. With -chances it does only that, for every month from the given one on.
 //
-//	go run ./bench/recommendations [-month 2011-10] [-products products.csv] SALES.csv
+//	go run ./bench/recommendations [-month 2011-10] [-chances] [-products products.csv] SALES.csv
 package main
 
 import (
@@ -17,12 +17,19 @@ import (
 
 func main() {
 	month := flag.String("month", "2011-10", "the month to judge")
+	chances := flag.Bool("chances", false, "judge only the chance of a purchase, in that month and all later ones")
 	products := flag.String("products", "", "a CSV file with product_id and product_category")
 	if flag.Parse(); flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: recommendations [-month YYYY-MM] [-products FILE] SALES, a CSV file as for 'anabranch fit neighbours'; only SKUs that begin with a digit count")
+		fmt.Fprintln(os.Stderr, "usage: recommendations [-month YYYY-MM] [-chances] [-products FILE] SALES, a CSV file as for 'anabranch fit neighbours'; only SKUs that begin with a digit count")
 		os.Exit(2)
 	}
-	if err := judgeMonth(flag.Arg(0), *products, *month); err != nil {
+	var err error
+	if *chances {
+		err = judgeChances(flag.Arg(0), *month)
+	} else {
+		err = judgeMonth(flag.Arg(0), *products, *month)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}

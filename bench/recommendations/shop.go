@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"anabranch.dev/internal/fit/neighbours"
 	"anabranch.dev/internal/textfile"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
@@ -22,8 +23,9 @@ const store = "store"
 
 // shop is the shipped topology at the start of the month. Everything is in stock, and resting is off.
 type shop struct {
-	rig *operatortest.Rig
-	err error // the first of sending events
+	rig      *operatortest.Rig
+	receipts int
+	err      error // the first of sending events
 }
 
 func openShop(data *sales, fitted []event.Neighbours, products string) (*shop, error) {
@@ -50,19 +52,7 @@ func openShop(data *sales, fitted []event.Neighbours, products string) (*shop, e
 	for _, record := range fitted {
 		s.sendEvent("product", &event.Product{SKU: record.SKU, Category: categories[record.SKU]})
 	}
-	for i, b := range data.past {
-		if b.Customer == "" {
-			continue
-		}
-		// Sold elsewhere, so that the store never runs out.
-		sale := &event.SaleCompleted{Receipt: strconv.Itoa(i), Channel: "own_online", Location: "web", Currency: "GBP",
-			Customer: []event.Identifier{cardOf(b.Customer)}}
-		for n, l := range b.Lines {
-			sale.Lines = append(sale.Lines, event.Line{Line: int64(n + 1), SKU: l.SKU, Quantity: l.Units, UnitPrice: state.One})
-		}
-		s.advanceClock(b.Time)
-		s.sendEvent("sale.completed", sale)
-	}
+	s.sellBaskets(data.past)
 	s.advanceClock(data.start)
 	for _, record := range fitted {
 		s.sendEvent("neighbours", &record)
@@ -70,6 +60,23 @@ func openShop(data *sales, fitted []event.Neighbours, products string) (*shop, e
 	}
 	s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &actions})
 	return s, s.err
+}
+
+func (s *shop) sellBaskets(baskets []neighbours.Basket) {
+	for _, b := range baskets {
+		if b.Customer == "" {
+			continue
+		}
+		s.receipts++
+		// Sold elsewhere, so that the store never runs out.
+		sale := &event.SaleCompleted{Receipt: strconv.Itoa(s.receipts), Channel: "own_online", Location: "web", Currency: "GBP",
+			Customer: []event.Identifier{cardOf(b.Customer)}}
+		for n, l := range b.Lines {
+			sale.Lines = append(sale.Lines, event.Line{Line: int64(n + 1), SKU: l.SKU, Quantity: l.Units, UnitPrice: state.One})
+		}
+		s.advanceClock(b.Time)
+		s.sendEvent("sale.completed", sale)
+	}
 }
 
 func readCategories(path string) (map[string]string, error) {

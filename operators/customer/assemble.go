@@ -16,7 +16,7 @@ func (v *view) assemble(o *Operator) {
 	v.traits = traitStore{call: c, policies: &v.policies, roster: &v.roster, traits: o.traits, latestTraits: o.latestTraits}
 	v.profiles = profileReader{
 		call: c, policies: &v.policies, roster: &v.roster, histories: &v.histories, totals: &v.totals, consents: &v.consents,
-		traits: &v.traits, locations: o.Locations, products: o.Products, inactivityChecks: o.inactivityChecks,
+		traits: &v.traits, locations: o.Locations, products: o.Products, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
 	}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
 	v.forwarder = forwarder{
@@ -54,8 +54,9 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles,
 		inactivityTimer: o.inactivityTimer, inactivityChecks: o.inactivityChecks,
 	}
+	tx.surveys = surveyRequester{call: c, policies: &tx.policies, request: o.RequestSurvey, status: o.Calibration}
 	tx.publisher = publisher{
-		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles, journeys: &tx.journeys,
+		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles, journeys: &tx.journeys, surveys: &tx.surveys,
 		reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer, requestAction: o.RequestAction, requests: &o.Requests,
 	}
 
@@ -123,7 +124,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.sightings = sightingRecorder{call: c, roster: &tx.roster, partitioner: &tx.partitioner, updater: &tx.updater}
 	tx.facts = factRecorder{
 		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
-		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer,
+		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer, surveys: &tx.surveys,
 		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
 		staff: o.Staff,
 	}

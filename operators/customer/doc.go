@@ -19,7 +19,7 @@
 //
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. Package customerstats counts across customers, and package livesegment
-// publishes the live segments that homes find.
+// publishes the live segments that homes find. Package calibration corrects the chance of a purchase.
 //
 // # The parts of a home
 //
@@ -61,6 +61,7 @@
 //	valuer              inactivity.go   the value as of now, and the timer for its decay
 //	reporter            report.go       tells the directory, and the counts (counts.go)
 //	segmentFollower     segment.go      live segments
+//	surveyRequester     chance.go       has the chance of a purchase calibrated
 //
 // These work only in a large home:
 //

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -41,6 +42,11 @@ type Operator struct {
 	Requests    identity.Requests `opts:"part"`
 	Successions Successions       `opts:"part"`
 	Credit      credit.Ports      `opts:"part"`
+
+	Surveyed      operators.In[calibration.Question]      `name:"survey.asked" call:"answerSurvey" since:"feature.CalibratedChance"`
+	AnswerSurvey  operators.Out[calibration.Tally]        `name:"survey.answered" since:"feature.CalibratedChance"`
+	RequestSurvey operators.Out[calibration.Request]      `name:"survey.requested" since:"feature.CalibratedChance"`
+	Calibration   operators.Broadcast[calibration.Status] `name:"chance_calibration"`
 
 	inviteAllTimer  operators.Timer `name:"gather" call:"inviteAbsent"`   // invites all linked identifiers that live elsewhere
 	inviteTimer     operators.Timer `name:"invite" call:"sendInvitation"` // id: host, a zero byte, guest

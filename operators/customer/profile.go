@@ -2,6 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -20,6 +21,7 @@ type profileReader struct {
 
 	locations        operators.Broadcast[event.Location]
 	products         operators.Broadcast[event.Product]
+	calibration      operators.Broadcast[calibration.Status]
 	inactivityChecks operators.Table[InactivityCheck]
 
 	fold profile.Fold // see foldCustomer
@@ -87,12 +89,6 @@ func (pr *profileReader) readProfile(id string, list []resident) event.CustomerP
 	}
 	pr.completeProfile(&p, list, pr.r.LogTime())
 	return p
-}
-
-// readChance returns the chance of a purchase. The model says nothing before the first one.
-func (pr *profileReader) readChance(id string, list []resident) state.Decimal {
-	parts, now := pr.readParts(id, list)
-	return profile.PurchaseChance(parts, now, pr.policies.value)
 }
 
 // readParts returns a customer's partials, and the time as of which they are read.

@@ -20,6 +20,7 @@ type publisher struct {
 	reporter *reporter
 	segments *segmentFollower
 	valuer   *valuer
+	surveys  *surveyRequester
 
 	requestAction operators.Out[event.ActionTriggered]
 	requests      *identity.Requests
@@ -109,12 +110,14 @@ func (pb *publisher) publishRegrouped(id string, joined *event.LinkEvidence) {
 // revalueInactive publishes a customer whose check is due, unless they have been active since it was set.
 func (pb *publisher) revalueInactive(id string) {
 	list := pb.roster.relevantMembers(id)
-	newest := pb.profiles.foldCustomer(id, list).Newest
+	fold := pb.profiles.foldCustomer(id, list)
+	newest := fold.Newest
 	if newest == 0 || founderIndex(list, id) < 0 { // moved, removed or merged
 		pb.valuer.dropCheck(id)
 		return
 	}
 	pb.valuer.endImport(id)
+	pb.surveys.requestIfOutdated(fold)
 	next := newest + profile.InactivityStep
 	if pb.c.Watermark() >= next {
 		next = pb.publishCustomer(id, false, nil).NextChange()

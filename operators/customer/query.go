@@ -2,6 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -27,6 +28,8 @@ type View struct {
 	LinksTotal int64       `v:"links_total" since:"feature.ShownLinks" rare:"true"`
 
 	PurchaseChance state.Decimal `v:"purchase_chance" since:"feature.Recommendations" rare:"true"` // within [profile.ChanceDays]
+
+	Calibration *calibration.ChanceCalibration `v:"chance_calibration" since:"feature.CalibratedChance" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -43,7 +46,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	v := &View{Profile: in.profiles.readProfile(id, list)}
 	v.Profile.Consents = event.ConsentsAt(operators.LevelOf(r), v.Profile.Consents).AlignSpellings()
 	in.profiles.addSharedAttributes(&v.Profile)
-	v.PurchaseChance = in.profiles.readChance(id, list)
+	v.PurchaseChance, v.Calibration = in.profiles.readChance(id, list)
 	for i := range list {
 		if list[i].OwnID == id {
 			profile.AssignTier(&v.Profile.Value, list[i].Tier, in.policies.value)

@@ -22,6 +22,7 @@ type factRecorder struct {
 	journeys  *journeyStore
 	reporter  *reporter
 	valuer    *valuer
+	surveys   *surveyRequester
 	publisher *publisher
 	afterFact *factPublisher
 	agents    *agentTracker
@@ -39,6 +40,7 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	stay, items, imported := m.Whereabouts, m.TimelineRows, f.IsImported(fr.c)
 	if imported {
 		fr.valuer.rewindTier(m.Customer, f)
+		fr.surveys.requestSurvey() // the past has changed
 	}
 	fr.addFact(key, &m, f)
 	m.Whereabouts.noteAgent(fr.c, f)

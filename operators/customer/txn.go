@@ -25,6 +25,7 @@ type txn struct {
 	reporter  reporter
 	segments  segmentFollower
 	valuer    valuer
+	surveys   surveyRequester
 	publisher publisher
 
 	// Who lives here, and who is one customer.

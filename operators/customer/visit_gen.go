@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -60,6 +61,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.SaleLed.Since = feature.ServiceRouting
 	o.Segmented = operators.Emits[livesegment.Segmented](d, "customer.segmented")
 	o.Segmented.Since = feature.Segments
+	o.AnswerSurvey = operators.Emits[calibration.Tally](d, "survey.answered")
+	o.AnswerSurvey.Since = feature.CalibratedChance
+	o.RequestSurvey = operators.Emits[calibration.Request](d, "survey.requested")
+	o.RequestSurvey.Since = feature.CalibratedChance
 	o.Message = operators.On(d, "member.told", o.handleMessage)
 	o.Handover = operators.On(d, "member.handed", o.receiveHandover)
 	o.Walked = operators.On(d, "segments.due", o.reviewForWalk)
@@ -67,6 +72,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Requests.Declare(d)
 	o.Successions.Declare(d)
 	o.Credit.Declare(d)
+	o.Surveyed = operators.On(d, "survey.asked", o.answerSurvey)
+	o.Surveyed.Since = feature.CalibratedChance
+	o.Calibration = operators.Reads[calibration.Status](d, "chance_calibration")
 	o.inviteAllTimer = operators.OnTimer(d, "gather", operators.LogClock, o.inviteAbsent)
 	o.inviteTimer = operators.OnTimer(d, "invite", operators.LogClock, o.sendInvitation)
 	o.relayTimer = operators.OnTimer(d, "relay", operators.LogClock, o.relayQueued)
@@ -566,14 +574,17 @@ func (x *View) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Strings(e, x.Aliases).String(x.Moved))
-		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil) {
 			e.End(e.Fields(1).Strings(e, x.Segments))
 		}
-		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil) {
 			e.End(e.Fields(2).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
 		}
-		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0) {
+		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || x.Calibration != nil) {
 			e.End(e.Fields(1).Int(int64(x.PurchaseChance)))
+		}
+		if e.Level() >= feature.CalibratedChance && (x.Calibration != nil) {
+			e.End(e.Fields(1).Optional(e, x.Calibration != nil, x.Calibration))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -591,17 +602,23 @@ func (x *View) Visit(v state.Visitor) {
 		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.PurchaseChance))
 		}
+		if d.Level() >= feature.CalibratedChance && d.VisitsRare(false) {
+			state.VisitOptional(v, "chance_calibration", &x.Calibration)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStrings(x.Aliases)
-		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil) {
 			b.Add(5).AddStrings(x.Segments)
 		}
-		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil) {
 			b.Add(14).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
 		}
-		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0) {
+		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || x.Calibration != nil) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.CalibratedChance && (x.Calibration != nil) {
+			b.Add(5).AddStruct(x.Calibration != nil, x.Calibration)
 		}
 	} else {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -609,15 +626,18 @@ func (x *View) Visit(v state.Visitor) {
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		v.String("moved", &x.Moved)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil) {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
+		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil) {
 			state.VisitStructs(v, "links", &x.Links)
 			v.Int("links_total", &x.LinksTotal)
 		}
-		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0) {
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0 || x.Calibration != nil) {
 			v.Decimal("purchase_chance", &x.PurchaseChance)
+		}
+		if v.Level() >= feature.CalibratedChance && state.VisitsRare(v, x.Calibration != nil) {
+			state.VisitOptional(v, "chance_calibration", &x.Calibration)
 		}
 	}
 }

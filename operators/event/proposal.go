@@ -30,6 +30,11 @@ type Outlook struct {
 
 	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // `low`, `medium` or `high`; see docs/reference/features/proposals.md#evidence-and-confidence
 	Demands    int64  `v:"demands" since:"feature.DemandPosterior" rare:"true"`    // the separate orders and sales that `per_day` rests on
+
+	// The factor for the SKU's trend that `per_day` includes, such as 1.2 for a fifth more. It is not set where
+	// no trend applies; see docs/reference/features/proposals.md#the-trend.
+	Trend     state.Decimal `v:"trend" since:"feature.ShopTrend" rare:"true"`
+	ShopTrend state.Decimal `v:"shop_trend" since:"feature.ShopTrend" rare:"true"` // the trend of the whole shop, towards which `trend` was drawn
 }
 
 // TransferSuggested ("transfer.suggested") proposes to move goods to a place that runs short.

@@ -5142,11 +5142,14 @@ func (x *DeclaredTrait) Visit(v state.Visitor) {
 func (x *Outlook) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Int(x.Free).Int(x.InTransit).Int(int64(x.PerDay)).Int(int64(x.RunsOut)).Int(int64(x.Until)).String(x.Campaign).Int(x.AtRisk).Int(x.Surplus))
-		if e.Level() >= feature.SupplierOrders && (x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0) {
+		if e.Level() >= feature.SupplierOrders && (x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0 || x.Trend != 0 || x.ShopTrend != 0) {
 			e.End(e.Fields(1).Int(x.OnOrder))
 		}
-		if e.Level() >= feature.DemandPosterior && (x.Confidence != "" || x.Demands != 0) {
+		if e.Level() >= feature.DemandPosterior && (x.Confidence != "" || x.Demands != 0 || x.Trend != 0 || x.ShopTrend != 0) {
 			e.End(e.Fields(2).String(x.Confidence).Int(x.Demands))
+		}
+		if e.Level() >= feature.ShopTrend && (x.Trend != 0 || x.ShopTrend != 0) {
+			e.End(e.Fields(2).Int(int64(x.Trend)).Int(int64(x.ShopTrend)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).Int(&x.Free).Int(&x.InTransit).Int((*int64)(&x.PerDay)).Int((*int64)(&x.RunsOut)).Int((*int64)(&x.Until)).String(&x.Campaign).Int(&x.AtRisk).
@@ -5157,13 +5160,19 @@ func (x *Outlook) Visit(v state.Visitor) {
 		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
 			d.Fields(2).String(&x.Confidence).Int(&x.Demands)
 		}
+		if d.Level() >= feature.ShopTrend && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.Trend)).Int((*int64)(&x.ShopTrend))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(68 + len(x.Campaign))
-		if b.Level() >= feature.SupplierOrders && (x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0) {
+		if b.Level() >= feature.SupplierOrders && (x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0 || x.Trend != 0 || x.ShopTrend != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.DemandPosterior && (x.Confidence != "" || x.Demands != 0) {
+		if b.Level() >= feature.DemandPosterior && (x.Confidence != "" || x.Demands != 0 || x.Trend != 0 || x.ShopTrend != 0) {
 			b.Add(14 + len(x.Confidence))
+		}
+		if b.Level() >= feature.ShopTrend && (x.Trend != 0 || x.ShopTrend != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.Int("free", &x.Free)
@@ -5174,12 +5183,16 @@ func (x *Outlook) Visit(v state.Visitor) {
 		v.String("campaign", &x.Campaign)
 		v.Int("at_risk", &x.AtRisk)
 		v.Int("surplus", &x.Surplus)
-		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0) {
+		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0 || x.Trend != 0 || x.ShopTrend != 0) {
 			v.Int("on_order", &x.OnOrder)
 		}
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Confidence != "" || x.Demands != 0) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Confidence != "" || x.Demands != 0 || x.Trend != 0 || x.ShopTrend != 0) {
 			v.String("confidence", &x.Confidence)
 			v.Int("demands", &x.Demands)
+		}
+		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.Trend != 0 || x.ShopTrend != 0) {
+			v.Decimal("trend", &x.Trend)
+			v.Decimal("shop_trend", &x.ShopTrend)
 		}
 	}
 }

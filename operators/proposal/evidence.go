@@ -34,12 +34,21 @@ func (tx *txn) estimatePlaces() {
 	for i := range tx.places {
 		p := &tx.places[i]
 		if p.pace.isActive() {
-			p.setPosterior(estimateDemand(p.pace, tx.sumPeers(p)))
+			p.setPosterior(tx.estimatePlace(p))
 		}
 		if p.campaign != nil && p.free == 0 && !tx.isSelling(&p.forecast) {
 			tx.fallBackToUsualPace(p)
 		}
 	}
+}
+
+func (tx *txn) estimatePlace(p *place) posterior {
+	if !tx.isEstablished(&p.forecast) {
+		return estimateDemand(p.pace, tx.sumPeers(p), sizePriorDemands)
+	}
+	demand := estimateDemand(p.pace, tx.sumPeers(p), establishedSizePriorDemands)
+	demand.rate = multiply(demand.rate, tx.readTrend())
+	return demand
 }
 
 func (p *place) setPosterior(demand posterior) {
@@ -92,9 +101,18 @@ func (tx *txn) isSelling(f *forecast) bool {
 	if !tx.usesPosterior {
 		return true
 	}
-	// Three quarters of the evidence must be recent and its own. The rest may be older, or come from other places.
-	return 4*f.countDemands() >= 3*tx.minEvidence &&
+	// The rest of the evidence may be older, or come from other places.
+	return tx.hasOwnEvidence(f) &&
 		(f.campaign == nil && f.allDemands >= tx.minEvidence || roundUnits(tx.findPooled(f.campaign).Demands) >= tx.minEvidence)
+}
+
+// hasOwnEvidence reports whether enough of the evidence is recent and the place's own: three quarters, or half once its
+// pace is established. Those demands count with the trend, so that a slow place is refilled when its season begins.
+func (tx *txn) hasOwnEvidence(f *forecast) bool {
+	if tx.isEstablished(f) {
+		return 2*roundUnits(multiply(f.pace.Demands, tx.readTrend())) >= tx.minEvidence
+	}
+	return 4*f.countDemands() >= 3*tx.minEvidence
 }
 
 // countNeeded returns the stock with which a place lasts for a time, at the service level. A new place
@@ -107,6 +125,10 @@ func (tx *txn) countNeeded(p *place, span state.Time) int64 {
 	if days := p.stocked / state.Day; days < daysToKnowPace && p.campaign == nil {
 		deviations = mulDiv(deviations, days, daysToKnowPace)
 	}
+	// The margin need only last until another refill could arrive, as in an (s, S) policy.
+	if short, _ := tx.coverLimits(&p.forecast); span > short && p.campaign == nil && tx.followsTrend() {
+		return p.posterior.boundDemand(short, deviations) + p.demandIn(span-short)
+	}
 	return p.posterior.boundDemand(span, deviations)
 }
 
@@ -116,13 +138,17 @@ func (tx *txn) serviceDeviations() state.Decimal {
 
 // countKept returns the stock that a donor keeps for a time. A store is not emptied for having sold nothing yet.
 func (tx *txn) countKept(p *place, span state.Time) int64 {
+	deviations := tx.serviceDeviations()
+	if tx.isEstablished(&p.forecast) { // a transfer is wasted if the donor must then buy; a young pace has a wide spread already
+		deviations = max(deviations, surplusDeviations)
+	}
 	switch {
 	case !tx.usesPosterior:
 		return p.demandIn(span)
 	case p.pace.isActive() || tx.locationOf(p).ReadKind(tx.c) == "warehouse":
-		return p.posterior.boundDemand(span, tx.serviceDeviations())
+		return p.posterior.boundDemand(span, deviations)
 	}
-	return estimateLatentDemand(p.pace, tx.sumPeers(p), tx.scale).boundDemand(span, tx.serviceDeviations())
+	return estimateLatentDemand(p.pace, tx.sumPeers(p), tx.scale).boundDemand(span, deviations)
 }
 
 // isSurelyLeft reports whether stock outlasts a time even if demand is far higher than it seems.

@@ -29,6 +29,9 @@ type Operator struct {
 	PastDemand operators.In[event.DemandImported] `name:"demand.imported" call:"recordPastDemand" since:"feature.Imports"`
 	pastSales  operators.Table[PastSales]         `name:"past_sales" rows:"maxPlaces"` // by location
 
+	ReportOutcome operators.Out[Outcome]         `name:"outcome.reported" since:"feature.ShopTrend"` // to the [Shop]
+	ShopTrend     operators.Broadcast[ShopTrend] `name:"shop_trend"`
+
 	Worklists worklist.Reporter `opts:"part"`
 
 	Locations     operators.Broadcast[event.Location]     `name:"locations"`
@@ -71,6 +74,8 @@ type Head struct {
 
 	QuietUntil state.Time `v:"quiet_until" since:"feature.Imports" rare:"true"` // see imported.go
 	HasPast    bool       `v:"has_past" since:"feature.Imports" rare:"true"`    // it has [PastSales]
+
+	Trend *Trend `v:"trend" since:"feature.ShopTrend" rare:"true"`
 }
 
 // Place is what reviews know of a location and pool. It is not written while only time passes.

@@ -116,12 +116,15 @@ func nameOf(k *event.Campaign) string {
 	return k.Campaign
 }
 
-func (f *forecast) outlookAt(now state.Time, confidence string) event.Outlook {
+func (tx *txn) describeForecast(f *forecast, confidence string) event.Outlook {
 	missing := f.demandIn(f.left) - f.countSupply()
-	o := event.Outlook{Free: f.free, InTransit: f.inTransit, PerDay: f.perDay, Until: now + f.left,
+	o := event.Outlook{Free: f.free, InTransit: f.inTransit, PerDay: f.perDay, Until: tx.now + f.left,
 		Campaign: f.campaignName(), AtRisk: max(0, missing), Surplus: max(0, -missing), Confidence: confidence, Demands: f.countDemands()}
 	if cover := f.estimateCover(); cover < never {
-		o.RunsOut = (now + cover) / state.Second * state.Second
+		o.RunsOut = (tx.now + cover) / state.Second * state.Second
+	}
+	if t := tx.head.Trend; t != nil && tx.isEstablished(f) && f.pace.isActive() {
+		o.Trend, o.ShopTrend = t.Factor, t.Shop
 	}
 	return o
 }

@@ -14,10 +14,12 @@ type posterior struct {
 	size  state.Decimal // units of one demand
 }
 
-// These were chosen on May to September 2011 of the data set of bench/proposals.
+// These were chosen on April to October 2011 of the data set of bench/proposals.
 const (
 	ratePriorDemands = 4 * state.One // how many demands the prior of the rate stands for
 	sizePriorDemands = 8 * state.One // and that of the size, which varies more
+	// A place with an established pace is refilled on fewer demands, so its sizes lean more on its peers.
+	establishedSizePriorDemands = 16 * state.One
 	// A prior counts as at most this many times more or less than a place's own figure, since a web
 	// shop may sell a thousand times what a store does.
 	maxPriorFactor = 3
@@ -32,7 +34,8 @@ func measureDemand(p Pace) posterior {
 }
 
 // estimateDemand draws a place's own pace towards that of its peers. own must have demands.
-func estimateDemand(own, peers Pace) posterior {
+// sizeWeight is how many demands the prior of the size stands for.
+func estimateDemand(own, peers Pace, sizeWeight state.Decimal) posterior {
 	seen := measureDemand(own)
 	if peers.Demands <= 0 {
 		return seen
@@ -41,7 +44,7 @@ func estimateDemand(own, peers Pace) posterior {
 	rate, size := limitPrior(prior.rate, seen.rate), limitPrior(prior.size, seen.size)
 	return posterior{shape: shape,
 		rate: mulDiv(shape, state.Day, own.Span+mulDiv(state.Day, ratePriorDemands, rate)),
-		size: divide(own.Units+multiply(size, sizePriorDemands), own.Demands+sizePriorDemands)}
+		size: divide(own.Units+multiply(size, sizeWeight), own.Demands+sizeWeight)}
 }
 
 func limitPrior(prior, own state.Decimal) state.Decimal {

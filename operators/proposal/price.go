@@ -97,7 +97,7 @@ func (tx *txn) suggestPrice(kind string, f *forecast, prices []event.ChannelPric
 	if p := tx.o.Products.Get(tx.c, tx.c.Key()); len(prices) == 0 && p != nil {
 		prices = []event.ChannelPrice{{Price: p.Price, Currency: p.Currency}}
 	}
-	e := &event.PriceSuggested{SKU: tx.c.Key(), Kind: kind, Outlook: f.outlookAt(tx.now, tx.gradePrice(kind, f))}
+	e := &event.PriceSuggested{SKU: tx.c.Key(), Kind: kind, Outlook: tx.describeForecast(f, tx.gradePrice(kind, f))}
 	if len(prices) > 0 {
 		prices = tx.sortByWorth(prices)
 		base, factor := prices[0], state.One+tx.policy.PriceStep

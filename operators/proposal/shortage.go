@@ -77,8 +77,8 @@ func (p *place) withOrdered() *forecast {
 	return &f
 }
 
-func (p *place) describeOutlook(now state.Time, confidence string) event.Outlook {
-	o := p.outlookAt(now, confidence)
+func (tx *txn) describePlace(p *place, confidence string) event.Outlook {
+	o := tx.describeForecast(&p.forecast, confidence)
 	o.OnOrder = p.onOrder
 	return o
 }
@@ -219,7 +219,7 @@ func (tx *txn) refillPlace(p *place, donors []*place) {
 		from, to := &d.row.Stock, &p.row.Stock
 		tx.o.Transfer.Emit(tx.c, tx.recordKey(), &event.TransferSuggested{SKU: tx.c.Key(), Location: from.Location, Pool: from.Pool,
 			To: to.Location, ToPool: to.Pool, Quantity: units,
-			Outlook: p.describeOutlook(tx.now, confidence), Donor: d.outlookAt(tx.now, tx.gradePace(&d.forecast))})
+			Outlook: tx.describePlace(p, confidence), Donor: tx.describeForecast(&d.forecast, tx.gradePace(&d.forecast))})
 	}
 	if s.Suggested == 0 || supply+s.Suggested < tx.countNeeded(p, (short+full)/2) {
 		tx.raiseAlert(event.AlertReplenish, p, need-s.Suggested, confidence)

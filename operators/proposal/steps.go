@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -38,7 +39,11 @@ type Review struct {
 	Donors       []RankedPlace `v:"donors"`
 	HasMoreNeedy bool          `v:"has_more_needy"`
 	Refilled     int64         `v:"refilled"` // places, in all rounds
+
+	Outcome *Outcome `v:"outcome" since:"feature.ShopTrend" rare:"true"` // from passCount
 }
+
+func (r *Review) readOutcome() Outcome { return *cmp.Or(r.Outcome, &Outcome{}) }
 
 // The passes of a review, in their order.
 const (
@@ -209,6 +214,9 @@ func (o *Operator) splitFewPlaces(c operators.Context) {
 func (s *step) noteCounted() {
 	r := &s.review
 	r.Category = r.Category.addPace(s.sumUsualPaces())
+	if s.followsTrend() {
+		r.Outcome = new(r.readOutcome().addOutcome(s.sumOutcomes()))
+	}
 	s.poolPaces()
 	for i := range s.places {
 		p := &s.places[i]
@@ -233,6 +241,7 @@ func (s *step) noteOnOrder(p *place) {
 }
 
 func (s *step) endCount() {
+	s.updateTrend(s.review.readOutcome())
 	if s.head.HasPast && s.review.Fullest.Key != "" {
 		s.review.Pass = passPast
 		return

@@ -10,10 +10,12 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // lastDigits are those of a pace, which depend on how often its row was written.
@@ -32,12 +34,23 @@ func (s *shop) listReported() (proposals []string) {
 	return proposals
 }
 
-// The level of 0.3.0 reviews all places in one call. In steps, a review must propose the same: after a raise, in a campaign, with
+// buildPlanWithoutSteps has the inventory report all places at once, as at the level of 0.3.0.
+func buildPlanWithoutSteps(t *testing.T) *topology.Plan {
+	plan := buildPlan(t)
+	ins := plan.Stage("inventory").Decl.Ins
+	port := ins[slices.IndexFunc(ins, func(in *operators.InPort) bool { return in.Name == "positions.requested" })]
+	handle := port.Handle
+	port.Handle = func(c operators.Context, _ state.Visitable) error {
+		return handle(c, &event.PositionsRequested{SKU: c.Key()})
+	}
+	return plan
+}
+
+// In steps, a review must propose the same as in one call: after a raise, in a campaign, with
 // goods on order, and when more places run short than one round refills. Only the outlet, a slow seller, can spare goods, so no other donor competes.
 func TestReviewInStepsProposesAlike(t *testing.T) {
 	const stores, days = 300, 70
-	plan := buildPlan(t)
-	whole, inSteps := openShop(t, plan, feature.PlaceSearch-1), openShop(t, plan, feature.PlaceSearch-1)
+	whole, inSteps := openShop(t, buildPlanWithoutSteps(t), feature.PlaceSearch-1), openShop(t, buildPlan(t), feature.PlaceSearch-1)
 	both := func(do func(s *shop)) { do(whole); do(inSteps) }
 	name := func(store int) string { return fmt.Sprintf("store-%03d", store) }
 	both(func(s *shop) {
@@ -54,9 +67,11 @@ func TestReviewInStepsProposesAlike(t *testing.T) {
 	for day := range days {
 		switch day {
 		case 3:
-			if err := inSteps.rig.Raise(feature.PlaceSearch); err != nil {
-				t.Fatal(err)
-			}
+			both(func(s *shop) {
+				if err := s.rig.Raise(feature.PlaceSearch); err != nil {
+					t.Fatal(err)
+				}
+			})
 		case 30:
 			both(func(s *shop) {
 				s.sendEvent("campaign", &event.Campaign{Campaign: "hat days", Locations: []string{name(0), name(3), name(297)}, From: s.rig.Now(), Until: s.rig.Now() + 9*state.Day})
@@ -93,7 +108,7 @@ func TestReviewInStepsProposesAlike(t *testing.T) {
 			t.Fatalf("day %d: worklists:\n got %s\nwant %s", day, strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 		text := strings.Join(whole.alerts, "\n")
-		for _, kind := range []string{"transfer.suggested", "kind=replenish", "kind=slow_seller", "on_order="} {
+		for _, kind := range []string{"transfer.suggested", "kind=replenish", "kind=slow_seller", "on_order=", " trend="} {
 			kinds[kind] = kinds[kind] || strings.Contains(text, kind)
 		}
 		mostAtOnce = max(mostAtOnce, strings.Count(text, "transfer.suggested")+strings.Count(text, "kind=replenish"))

@@ -43,10 +43,11 @@ type place struct {
 	key       string
 	posterior posterior // set if its pace is active
 	row       Place
-	idle      Place // the row if only time had passed
-	arrived   int64 // supplied since the last review
-	spare     int64 // see listDonors
-	onOrder   int64 // see countOrdered
+	idle      Place   // the row if only time had passed
+	arrived   int64   // supplied since the last review
+	spare     int64   // see listDonors
+	onOrder   int64   // see countOrdered
+	outcome   Outcome // since the last review
 
 	usesUsualPace bool // see fallBackToUsualPace
 }
@@ -81,6 +82,7 @@ func (tx *txn) loadAllPlaces(stock []event.StockPosition) {
 		tx.addPastSales(tx.o.pastSales.Keys(tx.c, ""))
 		tx.head.HasPast = false
 	}
+	tx.updateTrend(tx.sumOutcomes())
 	if !tx.usesPosterior {
 		return
 	}
@@ -112,6 +114,7 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
 	row, stored := &p.row, tx.findPlace(key, stock, position)
 	if stored != nil {
 		*row = *stored
+		p.outcome = tx.measureOutcome(stored, stock.Demands-stored.Stock.Demands)
 	} else {
 		// New stock asks for a review, so it is no older than the shortest pause.
 		row.Stock, row.At = *stock, tx.now
@@ -220,7 +223,7 @@ func (tx *txn) recordKey() string { return "sku/" + tx.c.Key() }
 
 func (tx *txn) raiseAlert(kind string, p *place, quantity int64, confidence string) {
 	tx.o.Alert.Emit(tx.c, tx.c.Key(), &event.StockAlert{Kind: kind, Location: p.row.Stock.Location, Pool: p.row.Stock.Pool,
-		Here: p.free, Quantity: quantity, Outlook: new(p.describeOutlook(tx.now, confidence))})
+		Here: p.free, Quantity: quantity, Outlook: new(tx.describePlace(p, confidence))})
 }
 
 // commitChanges writes what has changed and schedules the next review.

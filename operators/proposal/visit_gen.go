@@ -77,12 +77,15 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Assortment = operators.Emits[event.AssortmentSuggested](d, "assortment.reviewed")
 	o.Report = operators.Emits[Pace](d, "pace.reported")
 	o.Report.Since = feature.DemandPosterior
+	o.ReportOutcome = operators.Emits[Outcome](d, "outcome.reported")
+	o.ReportOutcome.Since = feature.ShopTrend
 	o.Requested = operators.On(d, "review.requested", o.advanceReview)
 	o.Positions = operators.On(d, "positions.reported", o.reviewPositions)
 	o.Demanded = operators.On(d, "demand.assigned", o.recordDemand)
 	o.PastDemand = operators.On(d, "demand.imported", o.recordPastDemand)
 	o.PastDemand.Since = feature.Imports
 	o.pastSales = operators.Keeps[PastSales](d, "past_sales", operators.MaxRows(maxPlaces))
+	o.ShopTrend = operators.Reads[ShopTrend](d, "shop_trend")
 	o.Worklists.Declare(d)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
@@ -101,6 +104,15 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.reviews = operators.Keeps[Review](d, "reviews", operators.MaxRows(1))
 	o.earmarked = operators.Keeps[Earmarked](d, "earmarked", operators.MaxRows(maxPlaces))
 	o.stepTimer = operators.OnTimer(d, "review_step", operators.LogClock, o.continueReview)
+}
+
+// Declare implements [operators.Operator].
+func (o *Shop) Declare(d *operators.Declaration) {
+	o.Reported = operators.On(d, "outcome.reported", o.addOutcome)
+	o.Reported.Since = feature.ShopTrend
+	o.Trend = operators.Publishes[ShopTrend](d, "shop_trend")
+	o.Trend.Since = feature.ShopTrend
+	o.outcomes = operators.Keeps[DailyOutcomes](d, "outcomes", operators.MaxRows(1))
 }
 
 func (x *Demand) Visit(v state.Visitor) {
@@ -286,14 +298,17 @@ func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Reviewed)).Int(int64(x.Due)).Int(int64(x.Pause)).Bool(x.Diverged).
 			Structs(e, len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] }))
-		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast) {
+		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			e.End(e.Fields(1).Int(int64(x.Reported)))
 		}
-		if e.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast) {
+		if e.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			e.End(e.Fields(1).Bool(x.Listed))
 		}
-		if e.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast) {
+		if e.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			e.End(e.Fields(2).Int(int64(x.QuietUntil)).Bool(x.HasPast))
+		}
+		if e.Level() >= feature.ShopTrend && (x.Trend != nil) {
+			e.End(e.Fields(1).Optional(e, x.Trend != nil, x.Trend))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Reviewed)).Int((*int64)(&x.Due)).Int((*int64)(&x.Pause)).Bool(&x.Diverged)
@@ -307,16 +322,22 @@ func (x *Head) Visit(v state.Visitor) {
 		if d.Level() >= feature.Imports && d.VisitsRare(false) {
 			d.Fields(2).Int((*int64)(&x.QuietUntil)).Bool(&x.HasPast)
 		}
+		if d.Level() >= feature.ShopTrend && d.VisitsRare(false) {
+			state.VisitOptional(v, "trend", &x.Trend)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33).AddStructs(len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] })
-		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast) {
+		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast) {
+		if b.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast) {
+		if b.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			b.Add(10)
+		}
+		if b.Level() >= feature.ShopTrend && (x.Trend != nil) {
+			b.Add(5).AddStruct(x.Trend != nil, x.Trend)
 		}
 	} else {
 		v.Time("reviewed", &x.Reviewed)
@@ -324,15 +345,18 @@ func (x *Head) Visit(v state.Visitor) {
 		v.Time("pause", &x.Pause)
 		v.Bool("diverged", &x.Diverged)
 		state.VisitStructs(v, "repriced", &x.Repriced)
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			v.Time("reported", &x.Reported)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed || x.QuietUntil != 0 || x.HasPast) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			v.Bool("listed", &x.Listed)
 		}
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.QuietUntil != 0 || x.HasPast) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
 			v.Time("quiet_until", &x.QuietUntil)
 			v.Bool("has_past", &x.HasPast)
+		}
+		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.Trend != nil) {
+			state.VisitOptional(v, "trend", &x.Trend)
 		}
 	}
 }
@@ -416,6 +440,35 @@ func (x *Repricing) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ShopTrend) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Factor)).Int(int64(x.At)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Factor)).Int((*int64)(&x.At))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Decimal("factor", &x.Factor)
+		v.Time("at", &x.At)
+	}
+}
+
+func (x *DailyOutcomes) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Day).Struct(e, &x.Today).Structs(e, len(x.Earlier), func(i int) state.Visitable { return &x.Earlier[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Day)
+		state.VisitStruct(v, "today", &x.Today)
+		state.VisitStructs(v, "earlier", &x.Earlier)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStruct(true, &x.Today).AddStructs(len(x.Earlier), func(i int) state.Visitable { return &x.Earlier[i] })
+	} else {
+		v.Int("day", &x.Day)
+		state.VisitStruct(v, "today", &x.Today)
+		state.VisitStructs(v, "earlier", &x.Earlier)
+	}
+}
+
 func (x *Shortage) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.Since)).Int(x.Suggested).Int(x.Arrived).Structs(e, len(x.Earmarks), func(i int) state.Visitable { return &x.Earmarks[i] }))
@@ -452,6 +505,9 @@ func (x *Review) Visit(v state.Visitor) {
 			Structs(e, len(x.Sums), func(i int) state.Visitable { return &x.Sums[i] }).Int(int64(x.UsualDemands)).
 			Structs(e, len(x.Needy), func(i int) state.Visitable { return &x.Needy[i] }).Structs(e, len(x.Donors), func(i int) state.Visitable { return &x.Donors[i] }).
 			Bool(x.HasMoreNeedy).Int(x.Refilled))
+		if e.Level() >= feature.ShopTrend && (x.Outcome != nil) {
+			e.End(e.Fields(1).Optional(e, x.Outcome != nil, x.Outcome))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Now)).Int(&x.Pass).String(&x.From).Int((*int64)(&x.Next))
 		state.VisitStructs(v, "pooled", &x.Pooled)
@@ -463,10 +519,16 @@ func (x *Review) Visit(v state.Visitor) {
 		state.VisitStructs(v, "needy", &x.Needy)
 		state.VisitStructs(v, "donors", &x.Donors)
 		d.Fields(2).Bool(&x.HasMoreNeedy).Int(&x.Refilled)
+		if d.Level() >= feature.ShopTrend && d.VisitsRare(false) {
+			state.VisitOptional(v, "outcome", &x.Outcome)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(82+len(x.From)).AddStructs(len(x.Pooled), func(i int) state.Visitable { return &x.Pooled[i] }).AddStruct(true, &x.Category).AddStruct(true, &x.Fullest).
 			AddStructs(len(x.Sums), func(i int) state.Visitable { return &x.Sums[i] }).AddStructs(len(x.Needy), func(i int) state.Visitable { return &x.Needy[i] }).
 			AddStructs(len(x.Donors), func(i int) state.Visitable { return &x.Donors[i] })
+		if b.Level() >= feature.ShopTrend && (x.Outcome != nil) {
+			b.Add(5).AddStruct(x.Outcome != nil, x.Outcome)
+		}
 	} else {
 		v.Time("now", &x.Now)
 		v.Int("pass", &x.Pass)
@@ -482,6 +544,9 @@ func (x *Review) Visit(v state.Visitor) {
 		state.VisitStructs(v, "donors", &x.Donors)
 		v.Bool("has_more_needy", &x.HasMoreNeedy)
 		v.Int("refilled", &x.Refilled)
+		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.Outcome != nil) {
+			state.VisitOptional(v, "outcome", &x.Outcome)
+		}
 	}
 }
 
@@ -518,6 +583,39 @@ func (x *CampaignSum) Visit(v state.Visitor) {
 		v.Time("stocked", &x.Stocked)
 		v.Time("unsold", &x.Unsold)
 		v.Time("left", &x.Left)
+	}
+}
+
+func (x *Outcome) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Seen)).Int(int64(x.Expected)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Seen)).Int((*int64)(&x.Expected))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Decimal("seen", &x.Seen)
+		v.Decimal("expected", &x.Expected)
+	}
+}
+
+func (x *Trend) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.At)).Struct(e, &x.Recent).Struct(e, &x.Unreported).Int(int64(x.Reported)).Int(int64(x.Factor)).Int(int64(x.Shop)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.At))
+		state.VisitStruct(v, "recent", &x.Recent)
+		state.VisitStruct(v, "unreported", &x.Unreported)
+		d.Fields(3).Int((*int64)(&x.Reported)).Int((*int64)(&x.Factor)).Int((*int64)(&x.Shop))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46).AddStruct(true, &x.Recent).AddStruct(true, &x.Unreported)
+	} else {
+		v.Time("at", &x.At)
+		state.VisitStruct(v, "recent", &x.Recent)
+		state.VisitStruct(v, "unreported", &x.Unreported)
+		v.Time("reported", &x.Reported)
+		v.Decimal("factor", &x.Factor)
+		v.Decimal("shop", &x.Shop)
 	}
 }
 

@@ -45,6 +45,7 @@ const (
 	StageBestseller   = customers.StageBestseller
 	StageOrders       = customers.StageOrders
 	StageStages       = customers.StageStages
+	StageCalibration  = customers.StageCalibration
 	StageMembership   = customers.StageMembership
 	StageWalker       = customers.StageWalker
 
@@ -64,6 +65,7 @@ const (
 	StageCampaign  = proposals.StageCampaign
 	StageWorklist  = proposals.StageWorklist
 	StageCategory  = proposals.StageCategory
+	StageTrend     = proposals.StageTrend
 
 	StageWallet = coupons.StageWallet
 	StageBudget = coupons.StageBudget

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -65,6 +66,9 @@ type Customer struct {
 	LinksTotal int64                `v:"links_total"`
 
 	PurchaseChance state.Decimal `v:"purchase_chance"` // 0 to 1: of at least one purchase in the next 30 days; 0 before the first purchase
+
+	// What `purchase_chance` was corrected by, or null if it is the model's own.
+	Calibration *calibration.ChanceCalibration `v:"chance_calibration"`
 }
 
 type customerInput struct {
@@ -95,5 +99,6 @@ func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*rout
 		Purchases: k.Purchases, Presence: k.Presence, Interests: k.Interests, Bought: k.Bought, Brands: k.Brands, Tastes: k.Tastes,
 		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
 		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal, PurchaseChance: p.PurchaseChance,
+		Calibration: p.Calibration,
 	}, p.index, nil)
 }

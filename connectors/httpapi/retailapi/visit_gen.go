@@ -56,7 +56,7 @@ func (x *Ranked) Visit(v state.Visitor) {
 
 func (x *Customer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(24).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
+		e.End(e.Fields(25).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
 			Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Int(x.Visits).Int(x.Purchases).Optional(e, x.Presence != nil, x.Presence).
 			Structs(e, len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			Structs(e, len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).Strings(e, x.Brands).
@@ -65,7 +65,8 @@ func (x *Customer) Visit(v state.Visitor) {
 			Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).Strings(e, x.Segments).Strings(e, x.Media).
 			Optional(e, x.FirstTouch != nil, x.FirstTouch).Optional(e, x.LastTouch != nil, x.LastTouch).
 			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next).
-			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal).Int(int64(x.PurchaseChance)))
+			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal).Int(int64(x.PurchaseChance)).
+			Optional(e, x.Calibration != nil, x.Calibration))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -89,8 +90,9 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStruct(v, "next", &x.Next)
 		state.VisitStructs(v, "links", &x.Links)
 		d.Fields(2).Int(&x.LinksTotal).Int((*int64)(&x.PurchaseChance))
+		state.VisitOptional(v, "chance_calibration", &x.Calibration)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(136+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
+		b.Add(141+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			AddStructs(len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).AddStrings(x.Brands).
@@ -99,7 +101,7 @@ func (x *Customer) Visit(v state.Visitor) {
 			AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).AddStrings(x.Segments).AddStrings(x.Media).
 			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).
 			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next).
-			AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
+			AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).AddStruct(x.Calibration != nil, x.Calibration)
 	} else {
 		v.String("customer", &x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -125,6 +127,7 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStructs(v, "links", &x.Links)
 		v.Int("links_total", &x.LinksTotal)
 		v.Decimal("purchase_chance", &x.PurchaseChance)
+		state.VisitOptional(v, "chance_calibration", &x.Calibration)
 	}
 }
 

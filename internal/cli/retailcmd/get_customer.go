@@ -83,7 +83,12 @@ func formatChance(a *retailapi.Customer) string {
 	if a.Purchases == 0 {
 		return ""
 	}
-	return fmt.Sprintf("with a chance of %d %% in the next 30 days", (100*a.PurchaseChance+state.One/2)/state.One)
+	toPercent := func(share state.Decimal) int64 { return int64((100*share + state.One/2) / state.One) }
+	text := fmt.Sprintf("with a chance of %d %% in the next 30 days", toPercent(a.PurchaseChance))
+	if a.Calibration != nil {
+		text += fmt.Sprintf(" (%d %% before calibration)", toPercent(a.Calibration.ModelChance))
+	}
+	return text
 }
 
 func tabulateFacts(list []event.Fact) *ui.Table {

@@ -63,12 +63,13 @@ func (o *Walker) visitHomes(c operators.Context, _ string) error {
 	}
 	o.progress.Delete(c, "")
 	if done, shards := p.Walk.ShardsDone+1, lister.CountShards(); done < int64(shards) {
-		o.PassOn.Emit(c, findKeyInNextShard(c.Key(), shards), &event.SegmentWalk{Policy: p.Walk.Policy, ShardsDone: done})
+		o.PassOn.Emit(c, FindKeyInNextShard(c.Key(), shards), &event.SegmentWalk{Policy: p.Walk.Policy, ShardsDone: done})
 	}
 	return nil
 }
 
-func findKeyInNextShard(key string, shards int) string {
+// FindKeyInNextShard returns a key in the shard after that of another key. The first shard follows the last.
+func FindKeyInNextShard(key string, shards int) string {
 	next := (int(state.ShardOf(key, shards)) + 1) % shards
 	for n := 0; ; n++ {
 		if key = strconv.Itoa(n); int(state.ShardOf(key, shards)) == next {

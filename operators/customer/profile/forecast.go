@@ -52,12 +52,12 @@ const ChanceDays = 30
 
 // PurchaseChance returns the chance that a customer buys within [ChanceDays] of a time. The model
 // says nothing before their first purchase, and the result is then 0.
-func PurchaseChance(parts []*PartialProfile, now state.Time, r *ValueRules) state.Decimal {
+func PurchaseChance(parts []*PartialProfile, now state.Time, r *ValueRules, m *event.PurchaseModel) (_ state.Decimal, hasBought bool) {
 	p := foldPartials(parts, r).dropRefunded()
 	if h, bought := p.purchaseHistory(max(now, p.Newest)); bought {
-		return forecastChance(&r.Purchases, h)
+		return forecastChance(m, h), true
 	}
-	return 0
+	return 0, false
 }
 
 // forecastChance returns the probability of at least one purchase within t = [ChanceDays]:

@@ -59,6 +59,15 @@ func (f *Feature) connectIdentities(b *topology.Builder, master *masterdata.Feat
 	topology.Connect(b, f.Customer.Credit.Refer, f.Identifier.Requested, aside)
 }
 
+// connectSurveys connects the calibration of the chance of a purchase.
+func (f *Feature) connectSurveys(b *topology.Builder) {
+	topology.Connect(b, f.Customer.RequestSurvey, f.surveyor.Requested, aside)
+	topology.Connect(b, f.surveyor.Ask, f.Customer.Surveyed, aside)
+	topology.Connect(b, f.Customer.AnswerSurvey, f.surveyor.Answered, aside)
+	topology.Connect(b, f.surveyor.PassOn, f.surveyor.Passed, aside)
+	topology.Connect(b, f.surveyor.End, f.surveyor.Ended, aside)
+}
+
 // connectCounts leads to the stages that count for reports.
 func (f *Feature) connectCounts(b *topology.Builder, orders *ordering.Feature) {
 	topology.Connect(b, orders.Receipt.Counted, f.orderCounts.Counted)

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/topology"
@@ -30,6 +31,7 @@ const (
 	StageBestseller   = "bestseller"
 	StageOrders       = "orders"
 	StageStages       = "stages"
+	StageCalibration  = "calibration"
 	StageMembership   = "membership"
 	StageWalker       = "walker"
 )
@@ -50,6 +52,7 @@ type Feature struct {
 	bestseller  *rates.Bestsellers
 	orderCounts *customer.OrderCounts
 	stageCounts *customer.StageCounts
+	surveyor    *calibration.Surveyor
 	membership  *customer.Memberships
 	walker      *customer.Walker
 }
@@ -72,12 +75,14 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.bestseller = topology.Attach(b, StageBestseller, &rates.Bestsellers{})
 	f.orderCounts = topology.Attach(b, StageOrders, &customer.OrderCounts{})
 	f.stageCounts = topology.Attach(b, StageStages, &customer.StageCounts{})
+	f.surveyor = topology.Attach(b, StageCalibration, &calibration.Surveyor{HomeStage: StageCustomer})
 	f.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	f.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
 
 	f.connectInteractions(b, orders)
 	f.connectIdentities(b, master, orders)
 	f.connectCounts(b, orders)
+	f.connectSurveys(b)
 	f.connectActions(b, orders)
 	f.connectScores(b, orders)
 	masterdata.ConnectOff(b, f.Interactions.Off)

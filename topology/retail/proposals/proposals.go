@@ -20,6 +20,7 @@ const (
 	StageCampaign  = "campaign"
 	StageWorklist  = "worklist"
 	StageCategory  = "category"
+	StageTrend     = "trend"
 )
 
 // Feature is reviews, campaigns and worklists.
@@ -29,6 +30,7 @@ type Feature struct {
 	campaign  *proposal.Campaigns
 	worklist  *worklist.Operator
 	category  *proposal.Categories
+	shop      *proposal.Shop
 }
 
 // aside marks a connection for which the receiver's watermark does not wait.
@@ -44,6 +46,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.campaign = topology.Attach(b, StageCampaign, &proposal.Campaigns{})
 	f.worklist = topology.Attach(b, StageWorklist, &worklist.Operator{})
 	f.category = topology.Attach(b, StageCategory, &proposal.Categories{})
+	f.shop = topology.Attach(b, StageTrend, &proposal.Shop{})
 	topology.Together(b, StageProposal) // a review asks the stock of its own SKU
 
 	f.connectReviews(b, orders)
@@ -61,6 +64,7 @@ func (f *Feature) connectReviews(b *topology.Builder, orders *ordering.Feature) 
 	topology.Connect(b, orders.Inventory.Positions, f.proposal.Positions)
 	topology.Connect(b, f.proposal.Alert, orders.Inventory.AlertRaised, aside)
 	topology.Connect(b, f.proposal.Report, f.category.Reported, aside)
+	topology.Connect(b, f.proposal.ReportOutcome, f.shop.Reported, aside)
 }
 
 // connectDemand leads unmet demand and imported history to the forecast.

@@ -1,0 +1,131 @@
+package proposal
+
+import (
+	"cmp"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/state"
+)
+
+// A pace is an average over weeks, so it lags when demand rises or falls, and one place sees too few demands to tell.
+// Many places together can: each review compares the demands that came with those that the paces had expected.
+// The ratio for an SKU, drawn towards that of the whole [Shop], multiplies the SKU's paces.
+//
+//   - Demands are counted, not units. Otherwise one giant order would be a trend.
+//   - A place is compared only with itself, and only while it has stock. Otherwise a new store would be a rise, and an empty shelf a fall.
+//   - What is expected comes from the plain pace. So a trend ends by itself once the paces have caught up.
+
+// Outcome compares the demands of some places in some time with those that their paces had expected.
+type Outcome struct {
+	Seen     state.Decimal `v:"seen"`
+	Expected state.Decimal `v:"expected"`
+}
+
+func (o Outcome) addOutcome(more Outcome) Outcome {
+	return Outcome{Seen: min(o.Seen+more.Seen, maxResult), Expected: min(o.Expected+more.Expected, maxResult)}
+}
+
+// Trend is what the reviews of an SKU have found of its trend.
+type Trend struct {
+	At         state.Time    `v:"at"`     // up to which outcomes are counted
+	Recent     Outcome       `v:"recent"` // it fades as a pace does
+	Unreported Outcome       `v:"unreported"`
+	Reported   state.Time    `v:"reported"` // when the shop was last told
+	Factor     state.Decimal `v:"factor"`
+	Shop       state.Decimal `v:"shop"` // the factor that it was drawn towards
+}
+
+// These were chosen on April to October 2011 of the data set of bench/proposals.
+const (
+	trendPriorDemands = 16 * state.One // how many of an SKU's demands the shop's trend stands for
+	outcomePause      = 3 * state.Day  // between two reports of an SKU
+	// A place counts with at most twice its expected demands and this many more, since its own rush says little about the others.
+	rushDemands = 4 * state.One
+
+	highestTrend    = 2 * state.One
+	lowestShopTrend = state.One / 2
+	// An SKU can't tell its own fall from a closed week, so it goes only a little below the shop.
+	lowestOwnTrend = state.One * 9 / 10
+)
+
+// roundTrend rounds to whole percent, which is how proposals show it.
+func roundTrend(factor state.Decimal) state.Decimal {
+	const percent = state.One / 100
+	return (factor + percent/2) / percent * percent
+}
+
+func (tx *txn) followsTrend() bool { return tx.usesPosterior && tx.c.Level() >= feature.ShopTrend }
+
+// isEstablished reports whether the trend applies to a forecast. A campaign has a pace of its own, and a young pace does not lag.
+func (tx *txn) isEstablished(f *forecast) bool {
+	return f.campaign == nil && f.pace.Span >= daysToKnowPace*state.Day && tx.followsTrend()
+}
+
+// readTrend returns the factor for the established paces.
+func (tx *txn) readTrend() state.Decimal {
+	if tx.head.Trend == nil { // the level was raised between two steps
+		return state.One
+	}
+	return tx.head.Trend.Factor
+}
+
+// measureOutcome compares a place's demands since the last review with its stored pace. A place that has never sold is
+// left out, whatever was imported: it may not have opened, or its tills may not be connected yet.
+func (tx *txn) measureOutcome(stored *Place, demands int64) Outcome {
+	if tx.head.Trend == nil || stored.Campaign != "" || stored.Stock.Demands <= 0 || stored.Stock.Free == 0 {
+		return Outcome{}
+	}
+	from := max(stored.At, tx.head.Trend.At)
+	pace := stored.Usual
+	pace.addSales(0, from-stored.At, tx.policy.PaceWindow) // the row of an idle place is older than the last review
+	if from >= tx.now || pace.Span < daysToKnowPace*state.Day {
+		return Outcome{}
+	}
+	expected := mulDiv(pace.Demands, tx.now-from, pace.Span)
+	return Outcome{Seen: min(mulDiv(state.One, max(0, demands), 1), 2*expected+rushDemands), Expected: expected}
+}
+
+func (tx *txn) sumOutcomes() (sum Outcome) {
+	for i := range tx.places {
+		sum = sum.addOutcome(tx.places[i].outcome)
+	}
+	return sum
+}
+
+// updateTrend takes the outcome of all places, and sets the factor for the rest of the review.
+func (tx *txn) updateTrend(outcome Outcome) {
+	if !tx.followsTrend() {
+		tx.head.Trend = nil
+		return
+	}
+	t := *cmp.Or(tx.head.Trend, &Trend{})
+	sum, window := t.Recent.addOutcome(outcome), tx.policy.PaceWindow
+	span := window + max(0, tx.now-t.At)
+	t.At = tx.now
+	t.Recent = Outcome{Seen: mulDiv(sum.Seen, window, span), Expected: mulDiv(sum.Expected, window, span)}
+	t.Shop = tx.readShopTrend()
+	t.Factor = estimateTrend(t.Recent, t.Shop)
+
+	t.Unreported = t.Unreported.addOutcome(outcome)
+	t.Reported = min(t.Reported, tx.now) // log time can be rewound
+	if t.Unreported != (Outcome{}) && tx.now >= t.Reported+outcomePause {
+		tx.o.ReportOutcome.Emit(tx.c, shopKey, new(t.Unreported))
+		t.Unreported, t.Reported = Outcome{}, tx.now
+	}
+	tx.head.Trend = &t
+}
+
+func (tx *txn) readShopTrend() state.Decimal {
+	shop := tx.o.ShopTrend.Get(tx.c, shopKey)
+	if shop == nil || tx.now > shop.At+shopTrendLifetime {
+		return state.One
+	}
+	return shop.Factor
+}
+
+// estimateTrend is the mean of a Gamma-Poisson posterior whose prior is the shop's trend.
+func estimateTrend(own Outcome, shop state.Decimal) state.Decimal {
+	factor := divide(own.Seen+multiply(trendPriorDemands, shop), own.Expected+trendPriorDemands)
+	lowest := multiply(min(shop, state.One), lowestOwnTrend)
+	return roundTrend(min(max(factor, lowest), highestTrend))
+}

@@ -1,0 +1,114 @@
+package proposal_test
+
+import (
+	"fmt"
+	"testing"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+)
+
+var otherSKUs = []string{"1", "2", "3", "4", "5", "6", "7", "8"}
+
+func (s *shop) stockOthers(location string) {
+	for _, sku := range otherSKUs {
+		s.sendEvent("stock.received", &event.StockReceived{SKU: sku, Location: location, Quantity: 100_000})
+	}
+}
+
+// tradeOthers sells each of the other SKUs so many times a day at each location, and H at A every other day.
+func (s *shop) tradeOthers(days, daily int, locations ...string) {
+	for day := range days {
+		for i := range daily * len(locations) {
+			s.receipts++
+			s.sendEvent("sale.completed", &event.SaleCompleted{Receipt: fmt.Sprint(s.receipts), Channel: "own_store",
+				Location: locations[i/daily], Currency: "EUR", Lines: listLines(otherSKUs...)})
+		}
+		if day%2 == 0 {
+			s.sellUnits("A", 1)
+		}
+		s.passTime(state.Day)
+	}
+}
+
+// readOutlook empties A of H, and returns the forecast behind the refill.
+func (s *shop) readOutlook() (outlook *event.Outlook) {
+	s.rig.Emitted = func(r *operators.Record) {
+		if alert, ok := r.Payload.Value.(*event.StockAlert); ok && alert.Kind == event.AlertReplenish {
+			outlook = alert.Outlook
+		}
+	}
+	s.sendEvent("stock.counted", &event.StockCounted{SKU: "H", Location: "A"})
+	s.passTime(2 * state.Hour)
+	if outlook == nil {
+		s.t.Fatal("no refill was proposed")
+	}
+	return outlook
+}
+
+// H sells alike in all cases, so what changes its forecast is the rest of the shop.
+func TestForecastFollowsShop(t *testing.T) {
+	plan := buildPlan(t)
+	double := func(s *shop) { s.tradeOthers(20, 8, "A") }
+	for _, c := range []struct {
+		name         string
+		level        uint64
+		groups       int
+		then         func(*shop)
+		shop, perDay [2]state.Decimal // from and to, in hundredths
+	}{
+		{"steady", feature.ShopTrend, 1, func(s *shop) { s.tradeOthers(20, 4, "A") }, [2]state.Decimal{97, 103}, [2]state.Decimal{46, 53}},
+		{"rise", feature.ShopTrend, 1, double, [2]state.Decimal{125, 160}, [2]state.Decimal{56, 70}},
+		{"rise in four groups", feature.ShopTrend, 4, double, [2]state.Decimal{125, 160}, [2]state.Decimal{56, 70}},
+		{"rise below the level", feature.ShopTrend - 1, 1, double, [2]state.Decimal{0, 0}, [2]state.Decimal{46, 53}},
+		{"fall", feature.ShopTrend, 1, func(s *shop) { s.tradeOthers(28, 1, "A") }, [2]state.Decimal{50, 80}, [2]state.Decimal{35, 45}},
+		{"closed week", feature.ShopTrend, 1, func(s *shop) {
+			s.passTime(7 * state.Day)
+			s.tradeOthers(6, 4, "A")
+		}, [2]state.Decimal{95, 103}, [2]state.Decimal{36, 50}},
+		{"store that opens long after it was stocked", feature.ShopTrend, 1, func(s *shop) {
+			s.stockOthers("B")
+			s.tradeOthers(14, 4, "A")
+			s.tradeOthers(24, 4, "A", "B")
+		}, [2]state.Decimal{97, 105}, [2]state.Decimal{46, 53}},
+		{"giant orders", feature.ShopTrend, 1, func(s *shop) {
+			for range 3 {
+				s.sellLines(0, []event.Line{{Line: 1, SKU: otherSKUs[0], Quantity: 20_000, UnitPrice: state.One}})
+				s.tradeOthers(6, 4, "A")
+			}
+		}, [2]state.Decimal{97, 103}, [2]state.Decimal{46, 53}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			rig, err := operatortest.NewRigAt(c.level, c.groups, plan, 20_000*state.Day)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := watchShop(t, rig)
+			s.receiveUnits("A", 1000)
+			s.stockOthers("A")
+			s.passTime(12 * state.Hour)
+			s.tradeOthers(36, 4, "A")
+			c.then(s)
+			s.expectAlerts("code=", 0)
+			o := s.readOutlook()
+			isWithin := func(got state.Decimal, want [2]state.Decimal) bool {
+				return 100*got >= want[0]*state.One && 100*got <= want[1]*state.One
+			}
+			if !isWithin(o.ShopTrend, c.shop) || !isWithin(o.PerDay, c.perDay) {
+				t.Errorf("outlook = %s; want shop_trend in %d and per_day in %d hundredths", operatortest.Print(o), c.shop, c.perDay)
+			}
+		})
+	}
+}
+
+func TestRefillHasMarginForLeadTime(t *testing.T) {
+	s := openShop(t, buildPlan(t), feature.ShopTrend)
+	s.receiveUnits("A", 1000)
+	s.sellEvenly("A", 28, state.Day)
+	if got := s.measureRefill("A"); got < 25 || got > 26 {
+		t.Errorf("refill at one unit a day = %d; want 21, and a margin of about 4", got)
+	}
+}
