@@ -126,7 +126,7 @@ func (tx *txn) countNeeded(p *place, span state.Time) int64 {
 		deviations = mulDiv(deviations, days, daysToKnowPace)
 	}
 	// The margin need only last until another refill could arrive, as in an (s, S) policy.
-	if short, _ := tx.coverLimits(&p.forecast); span > short && p.campaign == nil && tx.followsTrend() {
+	if short, _ := tx.coverLimits(&p.forecast); span > short && tx.isEstablished(&p.forecast) {
 		return p.posterior.boundDemand(short, deviations) + p.demandIn(span-short)
 	}
 	return p.posterior.boundDemand(span, deviations)

@@ -92,6 +92,10 @@ type Place struct {
 	Delisted bool                `v:"delisted"` // removal was suggested
 
 	OnOrder int64 `v:"on_order" since:"feature.PlaceSearch" rare:"true"` // for the later passes of a [Review]; see countOrdered
+
+	// The part of Usual up to the review that found the first sale; see measureOutcome.
+	OpeningSpan    state.Time    `v:"opening_span" since:"feature.ShopTrend" rare:"true"`
+	OpeningDemands state.Decimal `v:"opening_demands" since:"feature.ShopTrend" rare:"true"`
 }
 
 // settleTime lets broadcasts arrive, and the prices of several channels follow each other.

@@ -125,7 +125,11 @@ func (tx *txn) isNeedy(p *place) bool {
 		return true
 	}
 	if f.countSupply() > 0 {
-		tx.reviewBy(tx.now + max(cover-short, short/8, tx.policy.MinPause))
+		wait := cover - short
+		if tx.isEstablished(f) { // a sale asks for no review, and half of all places run short before they are expected to
+			wait /= 2
+		}
+		tx.reviewBy(tx.now + max(wait, short/8, tx.policy.MinPause))
 	}
 	return false
 }

@@ -69,20 +69,35 @@ func (tx *txn) readTrend() state.Decimal {
 	return tx.head.Trend.Factor
 }
 
-// measureOutcome compares a place's demands since the last review with its stored pace. A place that has never sold is
-// left out, whatever was imported: it may not have opened, or its tills may not be connected yet.
+// measureOutcome compares a place's demands since the last review with its pace since its first sale. The time before
+// is left out, whatever was imported: the store may have been stocked before it opened, or before its tills were connected.
 func (tx *txn) measureOutcome(stored *Place, demands int64) Outcome {
 	if tx.head.Trend == nil || stored.Campaign != "" || stored.Stock.Demands <= 0 || stored.Stock.Free == 0 {
 		return Outcome{}
 	}
-	from := max(stored.At, tx.head.Trend.At)
-	pace := stored.Usual
-	pace.addSales(0, from-stored.At, tx.policy.PaceWindow) // the row of an idle place is older than the last review
-	if from >= tx.now || pace.Span < daysToKnowPace*state.Day {
+	if stored.At < tx.head.Trend.At { // the row of an idle place is older than the last review
+		aged := *stored
+		aged.countSales(0, tx.head.Trend.At, tx.policy.PaceWindow)
+		stored = &aged
+	}
+	span := stored.Usual.Span - stored.OpeningSpan
+	if stored.At >= tx.now || span < daysToKnowPace*state.Day {
 		return Outcome{}
 	}
-	expected := mulDiv(pace.Demands, tx.now-from, pace.Span)
+	expected := mulDiv(max(0, stored.Usual.Demands-stored.OpeningDemands), tx.now-stored.At, span)
 	return Outcome{Seen: min(mulDiv(state.One, max(0, demands), 1), 2*expected+rushDemands), Expected: expected}
+}
+
+// fadeOpening shrinks the opening as the usual pace will shrink when a span is added to it.
+func (p *Place) fadeOpening(span, window state.Time) {
+	whole := p.Usual.Span + span
+	if whole <= window || p.OpeningSpan == 0 {
+		return
+	}
+	p.OpeningSpan, p.OpeningDemands = mulDiv(p.OpeningSpan, window, whole), mulDiv(p.OpeningDemands, window, whole)
+	if p.OpeningSpan < state.Hour { // it is no longer worth its bytes
+		p.OpeningSpan, p.OpeningDemands = 0, 0
+	}
 }
 
 func (tx *txn) sumOutcomes() (sum Outcome) {

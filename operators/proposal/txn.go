@@ -127,6 +127,9 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
 		row.countSales(0, tx.head.Reviewed, tx.policy.PaceWindow)
 	}
 	row.countSales(tx.recordDemands(row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
+	if row.Stock.Demands <= 0 && stock.Demands > 0 && tx.followsTrend() {
+		row.OpeningSpan, row.OpeningDemands = row.Usual.Span, row.Usual.Demands
+	}
 	if stored != nil {
 		p.idle = *row
 	}
@@ -143,6 +146,9 @@ func (p *Place) countSales(sold int64, until, window state.Time) {
 	p.Stocked += span
 	if p.Unsold += span; sold > 0 {
 		p.Unsold = 0
+	}
+	if p.Campaign == "" {
+		p.fadeOpening(span, window)
 	}
 	p.currentPace().addSales(sold, span, window)
 }
