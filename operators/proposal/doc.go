@@ -6,7 +6,7 @@
 // condition ends only well clear of its threshold. Times are log time.
 //
 // Start at [Operator], then txn.go. The forecast is in posterior.go, and what it must show for a
-// proposal in evidence.go. [Categories] learns its prior, and [Shop] the trend that it follows (trend.go).
+// proposal in evidence.go and uptake.go. [Categories] learns its prior, and [Shop] the trend that it follows (trend.go).
 // [Catchment] assigns demand to stores, and [Campaigns] broadcasts the campaigns that have not ended.
 // An SKU with many places is reviewed in steps (steps.go).
 package proposal

@@ -106,15 +106,6 @@ func (tx *txn) isSelling(f *forecast) bool {
 		(f.campaign == nil && f.allDemands >= tx.minEvidence || roundUnits(tx.findPooled(f.campaign).Demands) >= tx.minEvidence)
 }
 
-// hasOwnEvidence reports whether enough of the evidence is recent and the place's own: three quarters, or half once its
-// pace is established. Those demands count with the trend, so that a slow place is refilled when its season begins.
-func (tx *txn) hasOwnEvidence(f *forecast) bool {
-	if tx.isEstablished(f) {
-		return 2*roundUnits(multiply(f.pace.Demands, tx.readTrend())) >= tx.minEvidence
-	}
-	return 4*f.countDemands() >= 3*tx.minEvidence
-}
-
 // countNeeded returns the stock with which a place lasts for a time, at the service level. A new place
 // gets its margin day by day, or the least evidence would cause the largest order.
 func (tx *txn) countNeeded(p *place, span state.Time) int64 {

@@ -124,7 +124,7 @@ func (tx *txn) describeForecast(f *forecast, confidence string) event.Outlook {
 		o.RunsOut = (tx.now + cover) / state.Second * state.Second
 	}
 	if t := tx.head.Trend; t != nil && tx.isEstablished(f) && f.pace.isActive() {
-		o.Trend, o.ShopTrend = t.Factor, t.Shop
+		o.Trend, o.ShopTrend = t.Factor, t.Shop.Factor
 	}
 	return o
 }

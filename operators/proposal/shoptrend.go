@@ -20,6 +20,8 @@ const shopKey = "shop"
 type ShopTrend struct {
 	Factor state.Decimal `v:"factor"`
 	At     state.Time    `v:"at"`
+
+	IgnoresRefills bool `v:"ignores_refills"` // see uptake.go
 }
 
 // DailyOutcomes sums the reports by the day on which they came.
@@ -43,7 +45,7 @@ func (o *Shop) addOutcome(c operators.Context, e *Outcome) error {
 	days, _ := o.outcomes.Get(c, "")
 	if today := int64(c.LogTime() / state.Day); today != days.Day {
 		days = days.beginDay(today)
-		o.Trend.Publish(c, shopKey, ShopTrend{Factor: days.estimateTrend(), At: c.LogTime()})
+		o.Trend.Publish(c, shopKey, ShopTrend{Factor: days.estimateTrend(), At: c.LogTime(), IgnoresRefills: days.ignoresRefills()})
 	}
 	days.Today = days.Today.addOutcome(*e)
 	o.outcomes.Set(c, "", days)

@@ -149,9 +149,12 @@ func (tx *txn) updateShortage(p *place) {
 		return
 	}
 	short, full := tx.refillLimits(p)
-	overdue := s.Since + tx.policy.LeadTime + tx.policy.LeadTime/4
+	overdue := tx.findOverdue(s)
 	switch {
 	case s.Arrived >= s.Suggested, s.Arrived > 0 && tx.now >= overdue, tx.estimateSafeCover(p, (short+full)/2) >= (short+full)/2:
+		if s.Arrived > 0 || p.onOrder > 0 {
+			tx.noteFollowed()
+		}
 		s = nil
 	case s.Arrived > 0:
 		tx.reviewBy(overdue)

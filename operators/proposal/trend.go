@@ -19,10 +19,15 @@ import (
 type Outcome struct {
 	Seen     state.Decimal `v:"seen"`
 	Expected state.Decimal `v:"expected"`
+
+	// What has become of their refills; see uptake.go.
+	Followed int64 `v:"followed"`
+	Ignored  int64 `v:"ignored"`
 }
 
 func (o Outcome) addOutcome(more Outcome) Outcome {
-	return Outcome{Seen: min(o.Seen+more.Seen, maxResult), Expected: min(o.Expected+more.Expected, maxResult)}
+	return Outcome{Seen: min(o.Seen+more.Seen, maxResult), Expected: min(o.Expected+more.Expected, maxResult),
+		Followed: o.Followed + more.Followed, Ignored: o.Ignored + more.Ignored}
 }
 
 // Trend is what the reviews of an SKU have found of its trend.
@@ -32,7 +37,7 @@ type Trend struct {
 	Unreported Outcome       `v:"unreported"`
 	Reported   state.Time    `v:"reported"` // when the shop was last told
 	Factor     state.Decimal `v:"factor"`
-	Shop       state.Decimal `v:"shop"` // the factor that it was drawn towards
+	Shop       ShopTrend     `v:"shop"` // as the review has found it, so that all its steps agree
 }
 
 // These were chosen on April to October 2011 of the data set of bench/proposals.
@@ -103,6 +108,9 @@ func (p *Place) fadeOpening(span, window state.Time) {
 func (tx *txn) sumOutcomes() (sum Outcome) {
 	for i := range tx.places {
 		sum = sum.addOutcome(tx.places[i].outcome)
+		if tx.isNewlyIgnored(&tx.places[i]) {
+			sum.Ignored++
+		}
 	}
 	return sum
 }
@@ -119,7 +127,7 @@ func (tx *txn) updateTrend(outcome Outcome) {
 	t.At = tx.now
 	t.Recent = Outcome{Seen: mulDiv(sum.Seen, window, span), Expected: mulDiv(sum.Expected, window, span)}
 	t.Shop = tx.readShopTrend()
-	t.Factor = estimateTrend(t.Recent, t.Shop)
+	t.Factor = estimateTrend(t.Recent, t.Shop.Factor)
 
 	t.Unreported = t.Unreported.addOutcome(outcome)
 	t.Reported = min(t.Reported, tx.now) // log time can be rewound
@@ -130,12 +138,12 @@ func (tx *txn) updateTrend(outcome Outcome) {
 	tx.head.Trend = &t
 }
 
-func (tx *txn) readShopTrend() state.Decimal {
+func (tx *txn) readShopTrend() ShopTrend {
 	shop := tx.o.ShopTrend.Get(tx.c, shopKey)
 	if shop == nil || tx.now > shop.At+shopTrendLifetime {
-		return state.One
+		return ShopTrend{Factor: state.One}
 	}
-	return shop.Factor
+	return *shop
 }
 
 // estimateTrend is the mean of a Gamma-Poisson posterior whose prior is the shop's trend.

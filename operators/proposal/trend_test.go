@@ -112,3 +112,26 @@ func TestRefillHasMarginForLeadTime(t *testing.T) {
 		t.Errorf("refill at one unit a day = %d; want 21, and a margin of about 4", got)
 	}
 }
+
+// H sells once a week, which is half of the evidence. Before it runs out, a refill of another SKU is proposed.
+func TestSlowPlaceIsRefilledUnlessRefillsAreIgnored(t *testing.T) {
+	plan := buildPlan(t)
+	for delivered, refills := range map[int64]int{0: 0, 1000: 1} {
+		s := openShop(t, plan, feature.ShopTrend)
+		s.receiveUnits("A", 100)
+		s.sellEvenly("A", 8, 7*state.Day)
+		s.sku = "G"
+		s.receiveUnits("A", 11)
+		s.sellEvenly("A", 10, state.Hour)
+		s.passTime(state.Day)
+		s.expectAlerts("kind=replenish sku=G", 1)
+		if delivered > 0 {
+			s.receiveUnits("A", delivered)
+		}
+		s.sku = "H"
+		s.sellEvenly("A", 4, 6*state.Day)
+		s.sendEvent("stock.counted", &event.StockCounted{SKU: "H", Location: "A"})
+		s.passTime(2 * state.Hour)
+		s.expectAlerts("kind=replenish sku=H", refills)
+	}
+}

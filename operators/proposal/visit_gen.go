@@ -455,14 +455,15 @@ func (x *Repricing) Visit(v state.Visitor) {
 
 func (x *ShopTrend) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(int64(x.Factor)).Int(int64(x.At)))
+		e.End(e.Fields(3).Int(int64(x.Factor)).Int(int64(x.At)).Bool(x.IgnoresRefills))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Factor)).Int((*int64)(&x.At))
+		d.Fields(3).Int((*int64)(&x.Factor)).Int((*int64)(&x.At)).Bool(&x.IgnoresRefills)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
+		b.Add(19)
 	} else {
 		v.Decimal("factor", &x.Factor)
 		v.Time("at", &x.At)
+		v.Bool("ignores_refills", &x.IgnoresRefills)
 	}
 }
 
@@ -601,34 +602,37 @@ func (x *CampaignSum) Visit(v state.Visitor) {
 
 func (x *Outcome) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(int64(x.Seen)).Int(int64(x.Expected)))
+		e.End(e.Fields(4).Int(int64(x.Seen)).Int(int64(x.Expected)).Int(x.Followed).Int(x.Ignored))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Seen)).Int((*int64)(&x.Expected))
+		d.Fields(4).Int((*int64)(&x.Seen)).Int((*int64)(&x.Expected)).Int(&x.Followed).Int(&x.Ignored)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
+		b.Add(36)
 	} else {
 		v.Decimal("seen", &x.Seen)
 		v.Decimal("expected", &x.Expected)
+		v.Int("followed", &x.Followed)
+		v.Int("ignored", &x.Ignored)
 	}
 }
 
 func (x *Trend) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).Int(int64(x.At)).Struct(e, &x.Recent).Struct(e, &x.Unreported).Int(int64(x.Reported)).Int(int64(x.Factor)).Int(int64(x.Shop)))
+		e.End(e.Fields(6).Int(int64(x.At)).Struct(e, &x.Recent).Struct(e, &x.Unreported).Int(int64(x.Reported)).Int(int64(x.Factor)).Struct(e, &x.Shop))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.At))
 		state.VisitStruct(v, "recent", &x.Recent)
 		state.VisitStruct(v, "unreported", &x.Unreported)
-		d.Fields(3).Int((*int64)(&x.Reported)).Int((*int64)(&x.Factor)).Int((*int64)(&x.Shop))
+		d.Fields(2).Int((*int64)(&x.Reported)).Int((*int64)(&x.Factor))
+		state.VisitStruct(v, "shop", &x.Shop)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(46).AddStruct(true, &x.Recent).AddStruct(true, &x.Unreported)
+		b.Add(42).AddStruct(true, &x.Recent).AddStruct(true, &x.Unreported).AddStruct(true, &x.Shop)
 	} else {
 		v.Time("at", &x.At)
 		state.VisitStruct(v, "recent", &x.Recent)
 		state.VisitStruct(v, "unreported", &x.Unreported)
 		v.Time("reported", &x.Reported)
 		v.Decimal("factor", &x.Factor)
-		v.Decimal("shop", &x.Shop)
+		state.VisitStruct(v, "shop", &x.Shop)
 	}
 }
 
