@@ -50,7 +50,7 @@ func TestImportCalibratesChance(t *testing.T) {
 	runImportingShop(t, func(s *importingShop) {
 		visitPurchases(func(day state.Time, sale *event.SaleCompleted) {
 			envelope := operatortest.Envelope{Source: operators.ImportSource, Time: importDay - (surveyedDays-day)*state.Day}
-			s.noteEffects(s.rig.Tell("sale.completed", sale, envelope))
+			s.noteEffects(s.rig.Tell("sale.imported", &event.SaleImported{Sold: sale}, envelope))
 			s.noteEffects(s.rig.Step(50 * state.Millisecond)) // some surveys see only a part of the import
 		})
 		s.wantPublished(state.Minute)
