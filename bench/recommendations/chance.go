@@ -65,6 +65,14 @@ func printCalibration(s *shop, data *sales) error {
 	if s.err != nil {
 		return s.err
 	}
+	view, err := s.readCustomer(lines[0].Customer)
+	if err != nil {
+		return err
+	}
+	if k := view.Calibration; k != nil && k.Surveyed < state.TimeOf(data.start) {
+		fmt.Println("\nThe fitted model was not surveyed within a day, so it has no chances to show.")
+		return nil
+	}
 	return printChances("fitted", s, data)
 }
 

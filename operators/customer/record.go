@@ -40,6 +40,8 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	stay, items, imported := m.Whereabouts, m.TimelineRows, f.IsImported(fr.c)
 	if imported {
 		fr.valuer.rewindTier(m.Customer, f)
+	}
+	if imported && profile.IsPurchaseOrRefund(f) {
 		fr.surveys.requestSurvey() // the past has changed
 	}
 	fr.addFact(key, &m, f)

@@ -45,7 +45,7 @@ func (o *Shop) addOutcome(c operators.Context, e *Outcome) error {
 	days, _ := o.outcomes.Get(c, "")
 	if today := int64(c.LogTime() / state.Day); today != days.Day {
 		days = days.beginDay(today)
-		o.Trend.Publish(c, shopKey, ShopTrend{Factor: days.estimateTrend(), At: c.LogTime(), IgnoresRefills: days.ignoresRefills()})
+		o.Trend.Publish(c, shopKey, ShopTrend{Factor: days.estimateTrend(), At: c.LogTime(), IgnoresRefills: days.ignoresRefills(o.Trend.Get(c, shopKey))})
 	}
 	days.Today = days.Today.addOutcome(*e)
 	o.outcomes.Set(c, "", days)

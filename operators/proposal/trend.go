@@ -141,7 +141,7 @@ func (tx *txn) updateTrend(outcome Outcome) {
 func (tx *txn) readShopTrend() ShopTrend {
 	shop := tx.o.ShopTrend.Get(tx.c, shopKey)
 	if shop == nil || tx.now > shop.At+shopTrendLifetime {
-		return ShopTrend{Factor: state.One}
+		return ShopTrend{Factor: state.One, IgnoresRefills: shop != nil && shop.IgnoresRefills}
 	}
 	return *shop
 }

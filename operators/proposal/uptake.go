@@ -41,11 +41,15 @@ func (tx *txn) noteFollowed() {
 	}
 }
 
-// ignoresRefills reports whether more refills were ignored than followed in the last weeks.
-func (d DailyOutcomes) ignoresRefills() bool {
+// ignoresRefills reports whether more refills were ignored than followed in the last weeks. A tie, as
+// in weeks without refills, keeps the last verdict, which may be nil.
+func (d DailyOutcomes) ignoresRefills(last *ShopTrend) bool {
 	var sum Outcome
 	for _, day := range d.Earlier {
 		sum = sum.addOutcome(day)
+	}
+	if sum.Ignored == sum.Followed {
+		return last != nil && last.IgnoresRefills
 	}
 	return sum.Ignored > sum.Followed
 }

@@ -27,8 +27,10 @@ func (*Request) Visit(state.Visitor) {}
 
 const (
 	surveyPause = 7 * state.Day
-	// startDelay gathers requests, and lets an import get on between two surveys.
+	// startDelay gathers requests.
 	startDelay = 10 * state.Second
+	// restFactor keeps surveys to a tenth of the time of a long import.
+	restFactor = 9
 	// A survey that takes longer has failed, or has lost a message in a recovery.
 	surveyTimeout = 6 * state.Hour
 )
@@ -71,6 +73,10 @@ func (o *Surveyor) endSurvey(c operators.Context, e *Survey) error {
 	}
 	s.IsRunning = false
 	o.storeStatus(c, s)
+	if s.IsPlanned { // an import is under way
+		rest := min(restFactor*(c.LogTime()-s.Begun), state.Hour)
+		o.beginTimer.Set(c, "", c.LogTime()+max(startDelay, rest))
+	}
 	return nil
 }
 

@@ -60,7 +60,7 @@ const (
 	homesPerStep = 16
 	stepPause    = 16 * state.Millisecond
 
-	// Either ends a survey, so that its cost does not grow with the chain.
+	// Either ends a survey. A step still costs more in a large cluster, since listing keys passes all that the shard has in memory.
 	enoughCases = 100_000
 	enoughHomes = 200_000
 )
