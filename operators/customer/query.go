@@ -2,6 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -29,8 +30,9 @@ type View struct {
 
 	PurchaseChance state.Decimal `v:"purchase_chance" since:"feature.Recommendations" rare:"true"` // within [profile.ChanceDays]
 
-	HeldOut       []string        `v:"held_out" since:"feature.HoldOuts" rare:"true"`
-	HoldOutTotals []holdout.Total `v:"hold_out_totals" since:"feature.HoldOuts" rare:"true"`
+	Calibration   *calibration.ChanceCalibration `v:"chance_calibration" since:"feature.CalibratedChance" rare:"true"`
+	HeldOut       []string                       `v:"held_out" since:"feature.HoldOuts" rare:"true"`
+	HoldOutTotals []holdout.Total                `v:"hold_out_totals" since:"feature.HoldOuts" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -47,7 +49,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	v := &View{Profile: in.profiles.readProfile(id, list)}
 	v.Profile.Consents = event.ConsentsAt(operators.LevelOf(r), v.Profile.Consents).AlignSpellings()
 	in.profiles.addSharedAttributes(&v.Profile)
-	v.PurchaseChance = in.profiles.readChance(id, list)
+	v.PurchaseChance, v.Calibration = in.profiles.readChance(id, list)
 	for i := range list {
 		if list[i].OwnID == id {
 			profile.AssignTier(&v.Profile.Value, list[i].Tier, in.policies.value)

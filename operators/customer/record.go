@@ -23,6 +23,7 @@ type factRecorder struct {
 	ledgers   *ledgerStore
 	reporter  *reporter
 	valuer    *valuer
+	surveys   *surveyRequester
 	publisher *publisher
 	afterFact *factPublisher
 	agents    *agentTracker
@@ -40,6 +41,9 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	stay, items, imported := m.Whereabouts, m.TimelineRows, f.IsImported(fr.c)
 	if imported {
 		fr.valuer.rewindTier(m.Customer, f)
+	}
+	if imported && profile.IsPurchaseOrRefund(f) {
+		fr.surveys.requestSurvey() // the past has changed
 	}
 	fr.addFact(key, &m, f)
 	m.Whereabouts.noteAgent(fr.c, f)

@@ -77,8 +77,8 @@ func (p *place) withOrdered() *forecast {
 	return &f
 }
 
-func (p *place) describeOutlook(now state.Time, confidence string) event.Outlook {
-	o := p.outlookAt(now, confidence)
+func (tx *txn) describePlace(p *place, confidence string) event.Outlook {
+	o := tx.describeForecast(&p.forecast, confidence)
 	o.OnOrder = p.onOrder
 	return o
 }
@@ -125,7 +125,11 @@ func (tx *txn) isNeedy(p *place) bool {
 		return true
 	}
 	if f.countSupply() > 0 {
-		tx.reviewBy(tx.now + max(cover-short, short/8, tx.policy.MinPause))
+		wait := cover - short
+		if tx.isEstablished(f) { // a sale asks for no review, and half of all places run short before they are expected to
+			wait /= 2
+		}
+		tx.reviewBy(tx.now + max(wait, short/8, tx.policy.MinPause))
 	}
 	return false
 }
@@ -145,9 +149,12 @@ func (tx *txn) updateShortage(p *place) {
 		return
 	}
 	short, full := tx.refillLimits(p)
-	overdue := s.Since + tx.policy.LeadTime + tx.policy.LeadTime/4
+	overdue := tx.findOverdue(s)
 	switch {
 	case s.Arrived >= s.Suggested, s.Arrived > 0 && tx.now >= overdue, tx.estimateSafeCover(p, (short+full)/2) >= (short+full)/2:
+		if s.Arrived > 0 || p.onOrder > 0 {
+			tx.noteFollowed()
+		}
 		s = nil
 	case s.Arrived > 0:
 		tx.reviewBy(overdue)
@@ -219,7 +226,7 @@ func (tx *txn) refillPlace(p *place, donors []*place) {
 		from, to := &d.row.Stock, &p.row.Stock
 		tx.o.Transfer.Emit(tx.c, tx.recordKey(), &event.TransferSuggested{SKU: tx.c.Key(), Location: from.Location, Pool: from.Pool,
 			To: to.Location, ToPool: to.Pool, Quantity: units,
-			Outlook: p.describeOutlook(tx.now, confidence), Donor: d.outlookAt(tx.now, tx.gradePace(&d.forecast))})
+			Outlook: tx.describePlace(p, confidence), Donor: tx.describeForecast(&d.forecast, tx.gradePace(&d.forecast))})
 	}
 	if s.Suggested == 0 || supply+s.Suggested < tx.countNeeded(p, (short+full)/2) {
 		tx.raiseAlert(event.AlertReplenish, p, need-s.Suggested, confidence)

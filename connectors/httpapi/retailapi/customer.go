@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -67,8 +68,10 @@ type Customer struct {
 
 	PurchaseChance state.Decimal `v:"purchase_chance"` // 0 to 1: of at least one purchase in the next 30 days; 0 before the first purchase
 
-	HeldOut       []string        `v:"held_out" rare:"true"`        // the hold-outs that keep marketing from them
-	HoldOutTotals []holdout.Total `v:"hold_out_totals" rare:"true"` // what they have bought during hold-outs, in either arm
+	// What `purchase_chance` was corrected by, or null if it is the model's own.
+	Calibration   *calibration.ChanceCalibration `v:"chance_calibration"`
+	HeldOut       []string                       `v:"held_out" rare:"true"`        // the hold-outs that keep marketing from them
+	HoldOutTotals []holdout.Total                `v:"hold_out_totals" rare:"true"` // what they have bought during hold-outs, in either arm
 }
 
 type customerInput struct {
@@ -99,6 +102,7 @@ func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*rout
 		Purchases: k.Purchases, Presence: k.Presence, Interests: k.Interests, Bought: k.Bought, Brands: k.Brands, Tastes: k.Tastes,
 		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
 		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal, PurchaseChance: p.PurchaseChance,
-		HeldOut: p.HeldOut, HoldOutTotals: p.HoldOutTotals,
+		Calibration: p.Calibration,
+		HeldOut:     p.HeldOut, HoldOutTotals: p.HoldOutTotals,
 	}, p.index, nil)
 }
