@@ -225,11 +225,14 @@ func (c *Config) storeOptions(o node.StoreOptions) pebblestate.Options {
 	if c.Clock == node.ClockReplay && o.HotMemory > 512<<20 {
 		opts.FlushBytes, opts.FlushEvery = min(o.HotMemory/8, 256<<20), 15*time.Second
 	}
-	if o.Copy { // nothing restarts from it, so it need not write its busiest rows again every few seconds
-		opts.FlushEvery = time.Minute
+	if o.Copy {
+		opts.FlushEvery = copyFlushEvery
 	}
 	return opts
 }
+
+// copyFlushEvery is long, since nothing restarts from a copy. It need not write its busiest rows again every few seconds.
+const copyFlushEvery = time.Minute
 
 // blockCacheBytes is a group's share of Pebble's cache: many groups must fit in the same
 // memory as few.

@@ -21,7 +21,7 @@ func (n *Node) ConfigureReplays(count int) node.Config {
 	stores := int64(count * cfg.WithDefaults().Groups)
 	cfg.OpenStore = func(o node.StoreOptions) (group.Store, error) {
 		s, err := pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: cfg.Codec, Log: cfg.Log,
-			HotBytes: o.HotMemory, CacheBytes: cacheBytes / stores})
+			HotBytes: o.HotMemory, CacheBytes: cacheBytes / stores, FlushEvery: copyFlushEvery})
 		if err != nil {
 			return nil, err
 		}

@@ -27,7 +27,7 @@ func openOnDisk(o node.StoreOptions) (group.Store, error) {
 func (c *chain) writeArchive() (openWorkspace func() *restore.Workspace) {
 	t, ctx, first := c.t, c.t.Context(), c.configs[0]
 	cfg := archive.Config{Store: objectstore.NewFolder(t.TempDir()), Cluster: "test", Key: []byte("key")}
-	stores := node.Config{Plan: first.Plan, Codec: first.Codec, OpenStore: openOnDisk, Groups: first.Groups, HotMemory: 64 << 20}
+	stores := node.Config{Plan: first.Plan, Codec: first.Codec, OpenStore: openOnDisk, Groups: first.Groups, HotMemory: 256 << 20}
 	empty := &savedSnapshot{dir: t.TempDir(), Snapshot: connectors.Snapshot{Cluster: cfg.Cluster, Origin: "TESTr" + strconv.Itoa(first.Reserved),
 		Topology: first.Plan.Name, Shards: first.Shards, Clock: string(c.clock), Lateness: 10 * time.Second}}
 	writer, err := archive.NewWriter(cfg, empty.Origin, archive.TimelineID{Incarnation: 1, ClusterID: "test"})

@@ -226,6 +226,14 @@ func TestArchiveOnDisk(t *testing.T) {
 		t.Errorf("fractions = %.2f; want them to rise evenly to 1", fractions)
 	}
 
+	early := q
+	early.From, early.WarmUp = opening-state.Day, state.Day
+	got, err = runBacktest(t.Context(), early, openWorkspace().BacktestSource())
+	must(t, err)
+	if got.From != opening || !slices.ContainsFunc(got.Warnings, mentions("period begins at")) || !slices.ContainsFunc(got.Warnings, mentions("warm-up is shorter")) {
+		t.Errorf("a period from before the archive = %+v; want it from the opening, with warnings", got.Outcome)
+	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	got, err = runBacktest(ctx, q, openWorkspace().BacktestSource(), func(b *retailbacktest.Backtest) {

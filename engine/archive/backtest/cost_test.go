@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/connectors/comparison"
 	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/engine/archive/replay"
 	"anabranch.dev/engine/archive/restore"
@@ -39,21 +40,27 @@ func BenchmarkCost(b *testing.B) {
 	// Where an order is sent changes, and not the work of deciding it.
 	changed := newBuiltIn(policy.NameAllocation)
 	changed.Allocation.SafetyStock, changed.Allocation.SplitPerParcel = 4, 0
-	policies := map[string]*event.PolicyPublished{"unchanged": newBuiltIn(policy.NameAllocation), "changed": changed, "actions": newBuiltIn(policy.NameActions)}
+	bids := newBuiltIn(policy.NameAllocation)
+	bids.Allocation.BidPrices = &event.BidPricePolicy{Enabled: true, SellThrough: state.One, Margin: state.One / 2}
+	actions, added := newBuiltIn(policy.NameActions), newEagerActions().Actions.Rules[0]
+	added.On, added.About, added.Suits = []string{"order.placed"}, "", ""
+	actions.Actions.Rules = append(actions.Actions.Rules, added)
+	policies := map[string]*event.PolicyPublished{"unchanged": newBuiltIn(policy.NameAllocation), "changed": changed, "bid prices": bids, "actions": actions}
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as a node with a large heap
 	for _, load := range []struct {
-		name           string
-		groups, places int
-		policies       []string
+		name                     string
+		groups, replayed, places int
+		policies                 []string
 	}{
-		{"one place", 1, 1, []string{"unchanged"}}, // its orders are the cheapest to decide
-		{"chain", 1, 50, []string{"unchanged", "changed"}},
-		{"four groups", 4, 50, []string{"changed", "actions"}},
+		{"one place", 1, 1, 1, []string{"unchanged"}}, // its orders are the cheapest to decide
+		{"chain", 1, 1, 50, []string{"unchanged", "changed", "bid prices"}},
+		{"first of four groups", 4, 1, 50, []string{"changed"}},
+		{"four groups", 4, 4, 50, []string{"actions"}},
 	} {
 		b.Run(load.name, func(b *testing.B) {
 			openWorkspace := archiveTrade(b, load.groups, load.places, *orders)
 			measureOnce := func() time.Duration {
-				return measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { applyOnce(b, w, load.groups) })
+				return measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { applyOnce(b, w, load.replayed) })
 			}
 			before := measureOnce()
 			ratios := map[string][]float64{}
@@ -148,9 +155,15 @@ func applyOnce(b *testing.B, w *restore.Workspace, count int) {
 	must(b, err)
 	groups, err := source.OpenGroups(b.Context(), w.Node.Plan, count, 0)
 	must(b, err)
-	r, err := replay.New(groups)
+	r, err := replay.NewFirstGroup(groups[0])
+	if count > 1 {
+		r, err = replay.New(groups)
+	}
 	must(b, err)
-	_, err = r.ApplyLogs(b.Context(), source.OpenLogs(b.Context()), replay.Bound{})
+	_, err = r.WalkLogs(b.Context(), source.OpenLogs(b.Context())[:count], func(group int, e replay.Entry) error {
+		_, err := r.ApplyEntry(group, e)
+		return err
+	})
 	must(b, errors.Join(err, source.Close()))
 }
 
@@ -158,13 +171,11 @@ func comparePolicy(b *testing.B, w *restore.Workspace, p *event.PolicyPublished,
 	test, err := retailbacktest.New(retailbacktest.Question{Variants: []retailbacktest.Variant{{Name: "trial", Policy: p}}})
 	must(b, err)
 	test.Progress = progress
-	_, err = test.Compare(b.Context(), w.BacktestSource(), tally.Config{Dir: b.TempDir()})
+	_, err = test.Compare(b.Context(), w.BacktestSource(), tally.Config{Dir: b.TempDir(), Differences: comparison.DefaultDifferences, Actions: p.Actions != nil})
 	must(b, err)
 }
 
-// measureProcessor keeps all rows in memory, since a dearer replay would flatter the backtest.
 func measureProcessor(b *testing.B, w *restore.Workspace, run func(*restore.Workspace)) time.Duration {
-	w.Node.HotMemory = 4 << 30
 	var before, after syscall.Rusage
 	runtime.GC()
 	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &before))

@@ -53,6 +53,9 @@ func (r *run) openSnapshot(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if extent.MayBeginLate {
+		r.from = 0 // until the first event
+	}
 	r.to = r.To
 	if r.To == 0 && extent.Break != 0 {
 		r.to = extent.Break
@@ -140,7 +143,7 @@ func (r *run) advancePhase(ctx context.Context, group int, e replay.Entry) error
 		if first == 0 {
 			return nil
 		}
-		r.from = first + r.WarmUp
+		r.fixStart(first)
 	}
 	reached := max(now, findLastTime(e.Entry, clock))
 	if r.phase == phaseLeadIn && reached >= r.from-r.WarmUp {
@@ -156,6 +159,22 @@ func (r *run) advancePhase(ctx context.Context, group int, e replay.Entry) error
 	return observers(r.Observers).reportBegin(r.from, r.history.cores)
 }
 
+// fixStart begins the period no earlier than the first event of the source.
+func (r *run) fixStart(first state.Time) {
+	if r.From == 0 {
+		r.from = first + r.WarmUp
+		return
+	}
+	r.from = max(r.From, first)
+	if first > r.From+endSlack {
+		r.warnf("The period begins at %s, with the first event of the archive.", first)
+	}
+	// A night without events is not worth a word.
+	if r.from-first < r.WarmUp-r.WarmUp/20 {
+		r.warnf("The warm-up is shorter than was asked for: the archive has no events before %s.", first)
+	}
+}
+
 func (r *run) forkTrials(ctx context.Context) error {
 	r.reportProgress("copying the state")
 	for _, t := range r.Trials {
@@ -169,7 +188,7 @@ func (r *run) forkTrials(ctx context.Context) error {
 	return observers(r.Observers).reportFork(r.from)
 }
 
-// endSlack is by how much the logs may end before the period without a warning. Those of several groups never end at one instant.
+// endSlack is by how much the logs may fall short of the period without a warning. Those of several groups never end at one instant.
 const endSlack = state.Minute
 
 // endPeriod takes the entries that could not be applied for want of their causes.

@@ -51,7 +51,7 @@ func TestSimulatedClusters(t *testing.T) {
 		run      func(sim.Config) (*sim.Report, error)
 		wanted   []string
 	}{
-		{"shop", 2, 40, runShop, []string{"leader crashed", "move done", "same: allocation.decided", "changed"}},
+		{"shop", 4, 40, runShop, []string{"leader crashed", "move done", "same: allocation.decided", "changed"}},
 		{"outage", 0, 8, simload.CompareOutage, []string{"cluster down", "same: action.offered", "changed"}},
 		{"bad day", 0, 6, badday.Run, []string{"node crashed", "move done", "same: allocation.released", "changed"}},
 		{"coupons", 0, 8, func(cfg sim.Config) (*sim.Report, error) { return simload.RunCoupons(cfg, 60) }, []string{"move done"}},
@@ -71,7 +71,8 @@ func TestSimulatedClusters(t *testing.T) {
 					ReplayCommand: fmt.Sprintf("ANABRANCH_TIER=ci go test ./engine/archive/backtest -run %s -first %d -seeds 1", t.Name(), seed)})
 			}, nil)
 			must(t, err)
-			for _, path := range append(load.wanted, "same") {
+			t.Logf("%s: %d", noPeriod, total.Counts[noPeriod])
+			for _, path := range append(load.wanted, "same recording", "same allocation", "same actions") {
 				t.Logf("%s: %d", path, total.Counts[path])
 				if total.Counts[path] == 0 {
 					t.Errorf("never happened: %s", path)
@@ -135,12 +136,16 @@ func findLastPolicies(f *sim.Final) (from map[string]state.Time, allocation, act
 	return from, allocation, actions, err
 }
 
+const noPeriod = "questions without a period"
+
 func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
 	if q.From < 0 { // the policy changed to the very end
+		f.Counts[noPeriod]++
 		return nil
 	}
 	got, err := runBacktest(context.Background(), q, f.Logs)
 	if err != nil && err.Error() == "the archive has no events in the period" { // only in groups that are not replayed
+		f.Counts[noPeriod]++
 		return nil
 	}
 	if err != nil {
@@ -156,6 +161,15 @@ func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
 			return fmt.Errorf("history has %s, which the cluster did not deliver", describeRecord(r))
 		}
 		want = append(want, describeRecord(delivered[r.ID]))
+		delete(delivered, r.ID)
+	}
+	for _, r := range delivered {
+		// Without a start, the period begins at an event. A group whose clock is ahead may have decided something before that.
+		isInPeriod := q.From != 0 && r.Time >= q.From
+		isReplayed := len(got.Replayed) == got.Groups || f.Config.ShardingOf(f.Plan).IsReserved(state.Shard(r.Shard))
+		if isInPeriod && isReplayed {
+			return fmt.Errorf("the cluster delivered %s, which the backtest from %s lacks", describeRecord(r), got.From)
+		}
 	}
 	var errs []error
 	for i, v := range q.Variants {
@@ -163,7 +177,7 @@ func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
 		if v.Name[:4] == "same" {
 			err = difference
 			for _, r := range got.trials[i] {
-				f.Counts["same"]++
+				f.Counts[v.Name]++
 				f.Counts["same: "+r.Type]++
 			}
 		} else {

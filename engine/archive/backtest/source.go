@@ -29,6 +29,8 @@ type Extent struct {
 	Sharding state.Sharding
 	Groups   int
 	Last     []uint64 // the last index of each log, or nil if that is unknown
+	// MayBeginLate is set if the snapshot is after the start that was asked for, or has no time.
+	MayBeginLate bool
 
 	// Break is set if the cluster went on after this time, and the logs do not. BreakCause says why.
 	Break      state.Time

@@ -21,6 +21,7 @@ type Trial struct {
 
 	agenda       agenda
 	hasScheduled bool
+	further      map[[2]string]bool // the sources and ids of Events
 }
 
 // Override replaces rows of broadcast tables, such as a policy.
@@ -49,6 +50,9 @@ func (t *Trial) Schedule(e operators.Event) {
 	t.hasScheduled = true
 	t.agenda.addTask(task{due: e.Time, event: &e})
 }
+
+// IsFurther reports whether a cause is one of [Trial.Events].
+func (t *Trial) IsFurther(c operators.Cause) bool { return t.further[[2]string{c.Source, c.ID}] }
 
 func (t *Trial) checkEvents(to state.Time) error {
 	for i, e := range t.Events {
@@ -80,9 +84,11 @@ func (t *Trial) fillAgenda(start, from state.Time) {
 		t.agenda.addTask(task{due: start, phase: phaseWarmUp})
 	}
 	t.agenda.addTask(task{due: from, phase: phasePeriod})
+	t.further = map[[2]string]bool{}
 	for i, e := range t.Events {
 		e.Source = cmp.Or(e.Source, EventSource)
 		e.ID = cmp.Or(e.ID, fmt.Sprintf("further-%d", i+1))
+		t.further[[2]string{e.Source, e.ID}] = true
 		e.Time = max(e.Time, from)
 		t.agenda.addTask(task{due: e.Time, event: &e, further: i + 1})
 	}

@@ -44,6 +44,7 @@ func (s *backtestSource) Locate(start, to state.Time) (extent backtest.Extent, e
 	s.timeline, s.snapshot, s.config = chosen.Timeline, snapshot, s.deriveNodeConfig(snapshot)
 	s.sharding, err = node.FindSharding(s.config, snapshot.Origin)
 	extent = backtest.Extent{Sharding: s.sharding, Groups: len(snapshot.Groups), Last: chosen.Last}
+	extent.MayBeginLate = start < snapshot.Time || snapshot.Time == 0
 	if cause := describeBreak(s.Catalog, chosen); cause != "" {
 		extent.Break, extent.BreakCause = chosen.To, cause
 	}

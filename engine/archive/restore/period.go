@@ -12,13 +12,14 @@ import (
 
 // choosePeriod returns the newest range that holds the start of a backtest, and its last snapshot up to then. Without
 // a start, it is the newest range that begins before the end, with its first snapshot. Either time may be 0.
+// A start before all ranges chooses the first.
 func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *archive.Snapshot, error) {
 	ranges := listReplayable(c)
 	if len(ranges) == 0 {
 		return nil, nil, backtest.Refusef("the archive has no snapshot with a log after it yet")
 	}
-	for _, r := range slices.Backward(ranges) {
-		if start != 0 && (start < r.From || start > r.To) || to != 0 && to <= r.From {
+	for i, r := range slices.Backward(ranges) {
+		if start != 0 && (start < r.From && i > 0 || start > r.To) || to != 0 && to <= r.From {
 			continue
 		}
 		if cause := describeBreak(c, r); cause != "" && to > r.To {

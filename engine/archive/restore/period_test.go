@@ -26,6 +26,8 @@ func TestChoosePeriod(t *testing.T) {
 		{snapshot: 50},
 		{start: 65, to: 99, snapshot: 60},
 		{start: 15, snapshot: 10},
+		{start: 5, to: 15, snapshot: 10},
+		{start: 2, to: 5, refusal: "begins at"},
 		{to: 35, snapshot: 30},
 		{start: 15, to: 35, refusal: "has a gap"},
 		{start: 35, to: 55, refusal: "was restored"},

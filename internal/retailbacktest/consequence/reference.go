@@ -26,14 +26,14 @@ func (t *trial) wrapReference() {
 		wrapPort(in, t.keepOverride)
 	}
 	wrapInput(o.Location, func(c operators.Context, e *event.Location, next handler) error {
-		t.overrides.noteLocation(o.Locations.Get(c, e.Location), *e, t.isFurther(c.Cause()))
+		t.overrides.noteLocation(o.Locations.Get(c, e.Location), *e, t.IsFurther(c.Cause()))
 		return next(c, e)
 	})
 }
 
 func (t *trial) keepOverride(c operators.Context, e state.Visitable, next handler) error {
 	switch {
-	case t.isFurther(c.Cause()):
+	case t.IsFurther(c.Cause()):
 		t.overrides.keys[c.Key()] = true
 	case t.overrides.keys[c.Key()]:
 		t.uses[recordKept]++

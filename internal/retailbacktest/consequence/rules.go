@@ -1,7 +1,6 @@
 package consequence
 
 import (
-	"cmp"
 	"strconv"
 
 	"anabranch.dev/engine/archive/backtest"
@@ -42,8 +41,7 @@ type trial struct {
 	returns     journal[receiptReturn]
 	sale        *event.SaleCompleted // the latest
 	overrides   overrides
-	further     map[[2]string]bool // the sources and ids of further events, as the trial applies them
-	waiting     map[string]bool    // the orders with an event that waits for history
+	waiting     map[string]bool // the orders with an event that waits for history
 	ownEvents   uint64
 
 	uses            [ruleCount]int64
@@ -72,10 +70,6 @@ func Attach(b *backtest.Backtest) *Rules {
 func (r *Rules) addTrial(given *backtest.Trial) {
 	t := &trial{Trial: given, run: newRun(given.Plan), rules: r, absorbed: map[shelfID]int64{}, waiting: map[string]bool{}}
 	t.lost.Value = map[string]state.Decimal{}
-	t.further = map[[2]string]bool{}
-	for i, e := range given.Events {
-		t.further[[2]string{cmp.Or(e.Source, backtest.EventSource), cmp.Or(e.ID, "further-"+strconv.Itoa(i+1))}] = true
-	}
 	kept := operators.Lifetime(event.BuyerRetention) // longer than a void or a return takes
 	t.parcels = operators.Keeps[amount](t.orderStage, "backtest_parcels", kept)
 	t.lostUnits = operators.Keeps[amount](t.stockStage, "backtest_lost", kept)
@@ -128,8 +122,6 @@ func (r *Rules) sweepJournals(now state.Time) {
 		t.returns.sweepNotes()
 	}
 }
-
-func (t *trial) isFurther(c operators.Cause) bool { return t.further[[2]string{c.Source, c.ID}] }
 
 // ownSource is the source of the events that the rules schedule.
 const ownSource = "backtest-rules"

@@ -28,7 +28,7 @@ func hasSurplus(own, past view) bool {
 // compareDecision follows a decision of the trial.
 func (t *trial) compareDecision(c operators.Context, head *order.Head) {
 	past := t.shortages.takeNote(c.Key(), func(s *step) bool { return s.after.head.Attempt == head.Attempt })
-	if head.Reserved == 0 || past == nil && head.Attempt <= 1 && !t.isFurther(c.Cause()) {
+	if head.Reserved == 0 || past == nil && head.Attempt <= 1 && !t.IsFurther(c.Cause()) {
 		return
 	}
 	if own := t.readOrder(c); past == nil || hasSurplus(own, past.after) {
