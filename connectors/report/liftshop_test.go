@@ -41,6 +41,11 @@ func (s liftShop) publishHoldOuts(list string) {
 		"purpose":"marketing","on":["code.scanned"],"to":"customer","once":"trigger","valid_us":60000000,"propensity":"1","context":"1","lever":"1"}]}`, list)
 }
 
+func parseIdentifier(key string) event.Identifier {
+	kind, value, _ := strings.Cut(key, ":")
+	return event.Identifier{Type: kind, Value: value}
+}
+
 // formatIdentifiers turns keys such as email:ann into JSON.
 func formatIdentifiers(keys ...string) string {
 	var list []string
@@ -80,8 +85,7 @@ func (s liftShop) placeOrder(who string, price int) string {
 
 // observeArm tells a customer's arm from what the cluster does for them.
 func (s liftShop) observeArm(who string) string {
-	kind, value, _ := strings.Cut(who, ":")
-	effects, err := s.Tell("code.scanned", &event.CodeScanned{Customer: []event.Identifier{{Type: kind, Value: value}}, Code: "poster"}, operatortest.Envelope{})
+	effects, err := s.Tell("code.scanned", &event.CodeScanned{Customer: []event.Identifier{parseIdentifier(who)}, Code: "poster"}, operatortest.Envelope{})
 	check(s.t, err)
 	for _, r := range effects.Records {
 		switch e := r.Payload.Value.(type) {
@@ -98,7 +102,9 @@ func (s liftShop) observeArm(who string) string {
 func (s liftShop) computeLift(filters map[string]string) (*Answer, error) {
 	inForce, err := s.Query("policy", "policy", policy.NameActions, &policy.Question{})
 	check(s.t, err)
-	view := policyView{s.copyStages(stageOfHomes, "identifier"), &inForce.(*policy.Answer).Current}
+	answer := inForce.(*policy.Answer)
+	answer.Current.HoldOutPeriods = answer.HoldOutPeriods // as it is broadcast
+	view := policyView{s.copyStages(stageOfHomes, "identifier"), &answer.Current}
 	return Compute(s.t.Context(), Source{s.plan, view}, Question{Measure: "lift", Filters: filters}, nil)
 }
 

@@ -70,12 +70,18 @@ func TestOnlyTheLastEndedPeriodsAreKept(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	a, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameActions, &policy.Question{})
+	a, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameActions, &policy.Question{History: true})
 	if err != nil {
 		t.Fatal(err)
 	}
+	answer := a.(*policy.Answer)
+	for _, p := range append(answer.History, answer.Current) {
+		if len(p.HoldOutPeriods) > 0 {
+			t.Errorf("version %d shows periods, so an earlier release can't publish it again", p.Version)
+		}
+	}
 	versions := map[bool][]int64{}
-	for _, p := range a.(*policy.Answer).Current.HoldOutPeriods {
+	for _, p := range answer.HoldOutPeriods {
 		versions[p.Ended == 0] = append(versions[p.Ended == 0], p.Version)
 	}
 	if got, want := fmt.Sprint(versions[true], versions[false]), "[11 1] [3 4 5 6 7 8 9 10]"; got != want {

@@ -129,6 +129,8 @@ type Answer struct {
 	Current event.Policy   `v:"current"`
 	History []event.Policy `v:"history"`
 	Shadow  *ShadowState   `v:"shadow"` // none: nothing is compared
+
+	HoldOutPeriods []event.HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // of the actions policy: those that have ended, then those that run
 }
 
 func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error) {
@@ -140,12 +142,17 @@ func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error)
 	if n, ok := o.newest.Get(r, rowNewest); ok && n.InForce > 0 {
 		a.Current, _ = o.history.Get(r, versionRow(n.InForce))
 	}
+	// Clients edit a version and publish it again, so it must have no field that they can't publish.
+	a.HoldOutPeriods = a.Current.HoldOutPeriods
+	a.Current.HoldOutPeriods = nil
 	if !q.History {
 		return a, nil
 	}
 	a.History = append(a.History, *standard)
 	o.history.Scan(r, "", func(_ string, p *event.Policy) bool {
-		a.History = append(a.History, *p)
+		version := *p
+		version.HoldOutPeriods = nil
+		a.History = append(a.History, version)
 		return true
 	})
 	slices.Reverse(a.History)

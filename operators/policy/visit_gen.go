@@ -70,12 +70,21 @@ func (x *Question) Visit(v state.Visitor) {
 func (x *Answer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.Current).Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Optional(e, x.Shadow != nil, x.Shadow))
+		if e.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] }))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15).AddStruct(true, &x.Current).AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] }).AddStruct(x.Shadow != nil, x.Shadow)
+		if b.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0) {
+			b.Add(5).AddStructs(len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] })
+		}
 	} else {
 		state.VisitStruct(v, "current", &x.Current)
 		state.VisitStructs(v, "history", &x.History)
 		state.VisitOptional(v, "shadow", &x.Shadow)
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOutPeriods) > 0) {
+			state.VisitStructs(v, "hold_out_periods", &x.HoldOutPeriods)
+		}
 	}
 }
 

@@ -71,7 +71,7 @@ func findUnknownFields(body []byte) ([]string, error) {
 	if err := json.Unmarshal(body, &given); err != nil {
 		return nil, err
 	}
-	for _, field := range []string{"id", "source", "type", "time", "version", "published", "hold_out_periods"} {
+	for _, field := range []string{"id", "source", "type", "time", "version", "published"} {
 		delete(given, field)
 	}
 	return findUnknownBelow("", given, reflect.TypeFor[event.PolicyPublished]()), nil

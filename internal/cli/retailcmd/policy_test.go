@@ -152,7 +152,7 @@ func TestPolicyInForceCanBePublished(t *testing.T) {
 
 // This is the policy in force, after its last hold-out was removed from the file.
 func TestEmptyRareFieldsAreKnown(t *testing.T) {
-	file := clitest.WriteFile(t, t.TempDir(), "p.yaml", `current: {name: actions, credit: null, hold_out_periods: [{hold_out: all}],
+	file := clitest.WriteFile(t, t.TempDir(), "p.yaml", `current: {name: actions, credit: null,
   actions: {half_value: 100, open_stores_first: false, hold_outs: []}}`)
 	if code, out, errs := run(t, "policy", "check", "-f", file); code != ui.ExitOK {
 		t.Errorf("policy check = %d: %s%s; want no fault", code, out, errs)
