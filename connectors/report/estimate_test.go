@@ -27,7 +27,7 @@ func (m market) runTrial(seed uint64, ids []string) *experiment {
 	p := event.HoldOutPeriod{HoldOut: "trial-" + strconv.FormatUint(seed, 10), Share: state.One / 10, Began: 10}
 	e := newExperiment(p)
 	for _, id := range ids {
-		c := holdout.Customer{ID: id, Members: []holdout.Member{{ID: id, Active: 1, Recognised: 1}}}
+		c := holdout.Customer{ID: id, Members: []holdout.Member{{Active: 1}}}
 		chance := 0.2
 		if m.lift != 0 && !policy.IsHeldOut(p.HoldOut, p.Share, id) {
 			chance *= 1 + m.lift
@@ -36,8 +36,7 @@ func (m market) runTrial(seed uint64, ids []string) *experiment {
 			spent := 40 * math.Exp(m.spread*dice.NormFloat64())
 			c.Members[0].Totals = []holdout.Total{{HoldOut: p.HoldOut, Currency: "EUR", Purchases: 1, Revenue: state.Decimal(spent * float64(state.One))}}
 			if dice.Float64() < m.merging {
-				c.Members = append(c.Members, holdout.Member{ID: id + "-other", Active: 2, Recognised: 2})
-				c.Links = []holdout.Link{{A: 0, B: 1, Since: 20}}
+				c.Members[0].Standings = holdout.ListMerges([]event.HoldOutPeriod{e.period}, id, []string{id + "-other"})
 			}
 		}
 		e.countCustomer(&c)

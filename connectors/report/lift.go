@@ -129,17 +129,18 @@ func (e *experiment) describePeriod() string {
 
 func (e *experiment) countCustomer(c *holdout.Customer) {
 	for _, subject := range holdout.ListSubjects(c, &e.period) {
-		e.customers[subject.Arm]++
+		arm := subject.FindArm()
+		e.customers[arm]++
 		purchases := int64(0)
 		for _, t := range subject.Totals {
 			purchases += t.Purchases
 			if t.Revenue != 0 || t.Currency != "" {
-				e.ensureRevenue(t.Currency)[subject.Arm].addValue(t.Revenue)
+				e.ensureRevenue(t.Currency)[arm].addValue(t.Revenue)
 			}
 		}
 		if purchases > 0 {
-			e.buyers[subject.Arm].addValue(state.One)
-			e.purchases[subject.Arm].addValue(state.Decimal(purchases) * state.One)
+			e.buyers[arm].addValue(state.One)
+			e.purchases[arm].addValue(state.Decimal(purchases) * state.One)
 		}
 	}
 }

@@ -31,12 +31,15 @@ func (p *shopper) mergeWithOther() {
 	p.grantConsent(p.other)
 	p.buyOnce(p.other)
 	p.buyOnce(p.who)
-	if p.observeArm(p.other) == p.arm {
-		p.arm = "merged_within"
-	} else {
-		p.arm = "merged_across"
-	}
+	p.arm = nameMerge(p.arm, p.observeArm(p.other))
 	p.linkIdentifiers(p.who, p.other)
+}
+
+func nameMerge(a, b string) string {
+	if a == b {
+		return "merged_within"
+	}
+	return "merged_across"
 }
 
 // habits are what shoppers do during the hold-out.
@@ -168,8 +171,8 @@ func TestLiftThroughAHoldOutsLife(t *testing.T) {
 	s.expectTotals("merged, and published again", "1", ann)
 
 	s.send("identity.split", `"identifiers":%s`, formatIdentifiers(ann.who, ann.other))
-	ann.arm, ann.purchases, ann.euros = s.observeArm(ann.who), 1, ann.price
-	bob := &shopper{arm: s.observeArm(ann.other), purchases: 1, euros: ann.price}
+	ann.purchases, ann.euros = 1, ann.price
+	bob := &shopper{arm: ann.arm, purchases: 1, euros: ann.price}
 	s.expectTotals("split", "1", ann, bob)
 
 	cleo := &shopper{who: "email:cleo"}
@@ -191,6 +194,8 @@ func TestLiftThroughAHoldOutsLife(t *testing.T) {
 // A long receipt reaches the home in parts, the ledger forgets old purchases, and the home grows large.
 func TestLiftOfARegular(t *testing.T) {
 	s := openLiftShop(t, 2)
+	older := &shopper{who: "weibo:older"}
+	s.grantConsent(older.who)
 	p := s.addShopper(1)
 	p.grantConsent(p.other)
 	s.linkIdentifiers(p.who, p.other) // a merge before the hold-out sets nobody apart
@@ -201,10 +206,20 @@ func TestLiftOfARegular(t *testing.T) {
 	}
 	s.sellLines(p.who, "EUR", lines...)
 	p.arm, p.purchases, p.euros = s.observeArm(p.who), 1, 500
+	older.arm = s.observeArm(older.who)
+	forgotten := s.placeOrder(p.who, 300)
 	for n := range 70 {
 		p.buyOnce(p.who)
 		p.buyOnce(fmt.Sprint("session:", n))
 		s.linkIdentifiers(p.who, fmt.Sprint("session:", n))
 	}
-	s.expectTotals("in the end", "1", p)
+	s.send("order.cancelled", `"order":%q`, forgotten)
+	p.purchases++ // only its revenue is taken back
+	s.expectTotals("in the end", "1", p, older)
+
+	s.publishHoldOuts(`{"hold_out":"next","share":"0.5"}`)
+	both := &shopper{arm: nameMerge(s.observeArm(p.who), s.observeArm(older.who))}
+	s.linkIdentifiers(p.who, older.who)
+	s.expectTotals("with a new id after the end", "1", p, older)
+	s.expectTotals("with a new id", "2", both)
 }

@@ -17,6 +17,7 @@ type announcer struct {
 	backlog  *backlog
 	reporter *reporter
 	segments *segmentFollower
+	ledgers  *ledgerStore
 
 	seek        operators.Out[event.MemberUpdated]
 	merged      operators.Out[event.CustomerMerged]
@@ -61,6 +62,9 @@ func (an *announcer) assignMember(key, label string, a *Assignment) {
 	}
 	if !a.Founder && r.Following != nil && !planted.Is("segment: an alias stays in its segments") {
 		an.segments.endFollowing(&r.Member, event.SegmentMerged)
+	}
+	if a.HoldOuts != nil {
+		an.ledgers.recordChange(&r, a.HoldOuts, an.policies.holdOuts)
 	}
 	an.reporter.setIdentified(&r, a.Identified)
 	r.Customer, r.Published, r.AliasOf, r.Version = label, a.Published, a.AliasOf, a.Version

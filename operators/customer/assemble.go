@@ -71,7 +71,7 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.announcer = announcer{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments,
-		seek: o.Seek, merged: o.Merged, split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions,
+		seek: o.Seek, merged: o.Merged, split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions, ledgers: &tx.ledgers,
 	}
 	tx.regrouper = regrouper{call: c, policies: &tx.policies, roster: &tx.roster, announcer: &tx.announcer, limits: &o.limits}
 	tx.partitioner = partitioner{

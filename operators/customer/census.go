@@ -29,7 +29,7 @@ func (o *Operator) NewCensus(r operators.Reader) *Census {
 
 // Record is one customer in a [Census]. It is valid until the next one, and must not be changed.
 type Record struct {
-	Identifiers  []string                // their keys, sorted
+	Identifiers  []string                // their keys
 	Facts        *profile.PartialProfile // with each visit once, without refunded purchases and without goods
 	Stages       []event.BrandStage      // as [StageCounts] has counted them
 	PurchaseDays int64

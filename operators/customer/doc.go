@@ -52,7 +52,7 @@
 //	consentStore        consent.go      consents and refusals
 //	traitStore          trait.go        traits
 //	journeyStore        journey.go      touches that may earn a share of a purchase
-//	ledgerStore         holdout.go      purchases during hold-outs
+//	ledgerStore         holdout.go      purchases and merges (holdoutmerge.go) during hold-outs
 //
 // These value and publish a customer:
 //

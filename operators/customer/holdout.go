@@ -1,13 +1,11 @@
 package customer
 
 import (
-	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 )
 
@@ -25,6 +23,16 @@ func (ls *ledgerStore) recordPurchase(key string, f *event.Fact, periods []event
 	ledger, _ := ls.ledgers.Get(ls.c, key)
 	ledger.AddFact(ls.c, f, periods)
 	ls.ledgers.Put(ls.c, key, &ledger)
+}
+
+// recordChange notes in a member's ledger what a regrouping has done to its arms.
+func (ls *ledgerStore) recordChange(r *resident, change *holdout.Change, periods []event.HoldOutPeriod) {
+	ledger, _ := ls.ledgers.Get(ls.c, r.key)
+	standings := holdout.ApplyChange(ledger.Standings, change, r.FirstSeen, periods)
+	if !slices.Equal(standings, ledger.Standings) {
+		ledger.Standings = standings
+		ls.ledgers.Put(ls.c, r.key, &ledger)
+	}
 }
 
 // findLedger returns nil for an identifier that has none.
@@ -75,33 +83,12 @@ func (o *Operator) listHoldOuts(r operators.Reader, id string) (names []string) 
 
 // ReadForHoldOuts returns what [holdout.ListSubjects] needs to know of the customer.
 func (x *Record) ReadForHoldOuts() *holdout.Customer {
-	v, c := x.view, &holdout.Customer{ID: x.founder.OwnID}
+	c := &holdout.Customer{ID: x.founder.OwnID, Members: make([]holdout.Member, len(x.members))}
 	for i := range x.members {
-		c.Members = append(c.Members, x.readHoldOutMember(i))
+		c.Members[i].Active = x.members[i].FirstSeen
+		if ledger := x.view.ledgers.findLedger(x.members[i].key); ledger != nil {
+			c.Members[i].Ledger = *ledger
+		}
 	}
-	if len(x.members) == 1 {
-		return c
-	}
-	for a, key := range x.Identifiers {
-		v.roster.links.Each(v.r, operators.RowKey(key), func(_ string, l *Link) {
-			if b, isOwn := slices.BinarySearch(x.Identifiers, l.B); isOwn {
-				c.Links = append(c.Links, holdout.Link{A: a, B: b, Since: l.Since})
-			}
-		})
-	}
-	slices.SortStableFunc(c.Links, func(a, b holdout.Link) int { return cmp.Compare(a.Since, b.Since) })
 	return c
-}
-
-func (x *Record) readHoldOutMember(i int) holdout.Member {
-	r, alone := &x.members[i], x.members[i:i+1]
-	m := holdout.Member{ID: r.OwnID, Active: r.FirstSeen, Totals: x.view.ledgers.sumTotals(alone)}
-	if identity.NamesPerson(r.key) {
-		m.Recognised = r.FirstSeen
-		return m
-	}
-	for _, consent := range x.view.consents.mergeConsents(alone) {
-		m.Recognised = holdout.Earliest(m.Recognised, consent.Time)
-	}
-	return m
 }

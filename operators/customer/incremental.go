@@ -34,6 +34,11 @@ func (up *indexUpdater) upToDate() bool {
 	return !up.large.Dirty && !up.large.Misplaced && up.large.Policy == up.policies.identityVersion
 }
 
+// concernsAllLedgers reports whether hold-outs must note a new id with every member, which takes a pass.
+func (up *indexUpdater) concernsAllLedgers(before, now *identity.Traits) bool {
+	return len(up.policies.holdOuts) > 0 && now.ID != before.ID
+}
+
 // indexSighting records that a member was seen or linked, which can change the founder.
 func (up *indexUpdater) indexSighting(r *resident, at state.Time) {
 	s := up.roster.findSummary(r.Customer)
@@ -42,7 +47,7 @@ func (up *indexUpdater) indexSighting(r *resident, at state.Time) {
 	if certain {
 		certain = s.Traits.RecordSighting(r.asMember(), at)
 	}
-	if !certain {
+	if !certain || up.concernsAllLedgers(&before, &s.Traits) {
 		up.large.Dirty = true
 	} else if s.Traits.ID != before.ID || s.Traits.First != before.First {
 		up.planChange(&s, &before, nil, nil)
@@ -160,6 +165,9 @@ func (up *indexUpdater) planAttachment(n *newcomers, guest *Summary) bool {
 	switch {
 	case up.policies.guards.AllowsJoin(&host.Traits, &guest.Traits, proved) && (host.Identified || !guest.Identified):
 		host.Traits, host.Weakest = up.policies.guards.JoinTraits(&host.Traits, &guest.Traits), weakerEvidence(up.policies.guards, host.Weakest, guest.Weakest)
+		if up.concernsAllLedgers(&before, &host.Traits) {
+			return false
+		}
 		for i := range n.bridges {
 			host.Weakest = weakerEvidence(up.policies.guards, host.Weakest, &n.bridges[i].Evidence)
 			n.bridges[i].B = before.Founder // the founder represents all earlier members

@@ -88,11 +88,13 @@ func (s *regrouping) announceMerges(c *identity.Customer) (joined *event.LinkEvi
 	if s.summary != nil {
 		label, known = s.summary.Label, s.summary.Identified
 	}
+	merges := s.listHoldOutMerges(c)
 	for _, key := range c.Members {
 		r := s.byKey[key]
 		r.Customer = label
 		s.announcer.submitTask(Task{Kind: taskAssign, Key: key, Customer: label,
-			Assignment: &Assignment{Published: r.Published, AliasOf: r.AliasOf, Version: r.Version, Founder: r == founder, Identified: known}})
+			Assignment: &Assignment{Published: r.Published, AliasOf: r.AliasOf, Version: r.Version, Founder: r == founder, Identified: known,
+				HoldOuts: s.findHoldOutChange(r, c.ID, merges)}})
 	}
 	return joined
 }

@@ -28,6 +28,7 @@ type regrouping struct {
 	customerOf map[string]string                 // new customer id by key
 	reasons    map[string]*event.LinkEvidence    // by customer, in place of because
 	bridges    map[[2]string]*event.LinkEvidence // see bestBridge
+	exposures  map[string]exposure               // by former customer; see wasExposed
 
 	// For an incremental change, where residents are only part of one customer: the new
 	// summary, and the former id of the members that were not read.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -32,6 +33,8 @@ type Assignment struct {
 	Version    int64  `v:"version"`
 	Founder    bool   `v:"head"`
 	Identified bool   `v:"identified"` // the customer has more than payment tokens
+
+	HoldOuts *holdout.Change `v:"hold_outs" since:"feature.HoldOuts" rare:"true"`
 }
 
 // Tasks is a stored batch of tasks, in order.
@@ -67,13 +70,16 @@ func (t *Task) mostBytes() int {
 	if t.Fact != nil {
 		return state.MaxRowBytes
 	}
-	const fixed, summary, perTime = 80, 300, 10
+	const fixed, summary, perTime, perStanding = 80, 300, 10, 60
 	n, evidence := fixed+len(t.Key)+len(t.Customer)+len(t.Other), t.Evidence
 	if t.Summary != nil {
 		n, evidence = n+summary, t.Summary.Weakest
 		for _, typ := range t.Summary.Traits.Types {
 			n += len(typ.Type) + perTime*len(typ.Firsts)
 		}
+	}
+	if a := t.Assignment; a != nil && a.HoldOuts != nil {
+		n += len(a.HoldOuts.Former) + perStanding*len(a.HoldOuts.Merges)
 	}
 	if evidence != nil {
 		n += len(evidence.Source) + len(evidence.ID) + len(evidence.Rule)

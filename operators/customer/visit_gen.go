@@ -708,16 +708,28 @@ func (x *Task) Visit(v state.Visitor) {
 func (x *Assignment) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Bool(x.Published).String(x.AliasOf).Int(x.Version).Bool(x.Founder).Bool(x.Identified))
+		if e.Level() >= feature.HoldOuts && (x.HoldOuts != nil) {
+			e.End(e.Fields(1).Optional(e, x.HoldOuts != nil, x.HoldOuts))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).Bool(&x.Founder).Bool(&x.Identified)
+		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
+			state.VisitOptional(v, "hold_outs", &x.HoldOuts)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(17 + len(x.AliasOf))
+		if b.Level() >= feature.HoldOuts && (x.HoldOuts != nil) {
+			b.Add(5).AddStruct(x.HoldOuts != nil, x.HoldOuts)
+		}
 	} else {
 		v.Bool("told", &x.Published)
 		v.String("into", &x.AliasOf)
 		v.Int("version", &x.Version)
 		v.Bool("head", &x.Founder)
 		v.Bool("identified", &x.Identified)
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.HoldOuts != nil) {
+			state.VisitOptional(v, "hold_outs", &x.HoldOuts)
+		}
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 type Ledger struct {
 	Totals []Total    `v:"totals"`
 	Recent []Purchase `v:"recent"` // in the order of their arrival
+
+	Standings []Standing `v:"standings"` // at most one for each period
 }
 
 // Total is what was bought in one period of a hold-out and in one currency.

@@ -1,10 +1,9 @@
 package holdout
 
 import (
-	"cmp"
+	"slices"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -23,139 +22,59 @@ const (
 	MergedWithin
 )
 
-// Customer is the identifiers that are one customer now, and how they came together.
+// Customer is the identifiers that are one customer now.
 type Customer struct {
 	ID      string
 	Members []Member
-	Links   []Link // sorted by Since
 }
 
-// Member is an identifier. Its times are event times, and 0 means never.
+// Member is an identifier.
 type Member struct {
-	ID         string     // that of a customer whom it has founded
-	Active     state.Time // its first fact or consent
-	Recognised state.Time // since when it is more than an anonymous visitor without consent
-	Totals     []Total
-}
-
-// Link joins two members, by their positions.
-type Link struct {
-	A, B  int
-	Since state.Time
+	Active state.Time // event time of its first fact or consent, or 0
+	Ledger
 }
 
 // Subject is a customer as one period of a hold-out has seen them.
 type Subject struct {
-	Arm    Arm
 	Totals []Total // one for each currency
+
+	standing Standing
+	isActive bool
 }
 
 // ListSubjects returns who a customer was at the end of a period, or is now if it runs. That is nobody if they
 // came later, and several people if they have merged since.
 func ListSubjects(c *Customer, p *event.HoldOutPeriod) (list []Subject) {
-	all := newForest(c, p)
-	for _, l := range c.Links {
-		if !p.HasEndedBy(l.Since) {
-			all.joinTrees(l, p)
-		}
-	}
 	for i := range c.Members {
-		root := &all[all.findRoot(i)]
-		for _, t := range c.Members[i].Totals {
+		m := &c.Members[i]
+		own := findStanding(m.Standings, p)
+		own.settleCustomer(c.ID, p)
+		at := slices.IndexFunc(list, func(s Subject) bool { return s.standing.Former == own.Former })
+		if at < 0 {
+			at = len(list)
+			list = append(list, Subject{standing: own})
+		}
+		s := &list[at]
+		s.standing.addMerge(own)
+		s.isActive = s.isActive || isActiveIn(m.Active, p)
+		for _, t := range m.Totals {
 			if t.isOf(p) {
-				root.totals = AddTotal(root.totals, t)
+				s.Totals = AddTotal(s.Totals, t)
 			}
 		}
 	}
-	for i := range all {
-		if n := &all[i]; n.parent == i && n.active != 0 && !p.HasEndedBy(n.active) {
-			list = append(list, Subject{Arm: n.findArm(), Totals: n.totals})
-		}
-	}
-	return list
+	return slices.DeleteFunc(list, func(s Subject) bool { return !s.isActive })
 }
 
-// forest is a union-find structure with a node for each member. The root of a tree is its customer's founder.
-type forest []node
-
-type node struct {
-	parent    int
-	id        string
-	first     state.Time // its first fact or link, which decides who founds a customer
-	isFounder bool       // of the customer as they are now
-	isHeldOut bool
-
-	// These are of the whole tree, and valid at its root.
-	active, recognised    state.Time
-	hasMerged, hasCrossed bool
-	totals                []Total
-}
-
-func newForest(c *Customer, p *event.HoldOutPeriod) forest {
-	all := make(forest, len(c.Members))
-	for i, m := range c.Members {
-		all[i] = node{parent: i, id: m.ID, first: m.Active, isFounder: m.ID == c.ID, active: m.Active, recognised: m.Recognised,
-			isHeldOut: policy.IsHeldOut(p.HoldOut, p.Share, m.ID)}
-	}
-	for _, l := range c.Links {
-		all[l.A].first = Earliest(all[l.A].first, l.Since)
-		all[l.B].first = Earliest(all[l.B].first, l.Since)
-	}
-	return all
-}
-
-func (f forest) findRoot(i int) int {
-	for f[i].parent != i {
-		f[i].parent = f[f[i].parent].parent
-		i = f[i].parent
-	}
-	return i
-}
-
-func (f forest) joinTrees(l Link, p *event.HoldOutPeriod) {
-	a, b := f.findRoot(l.A), f.findRoot(l.B)
-	if a == b {
-		return
-	}
-	if f[b].isOlderThan(&f[a]) {
-		a, b = b, a
-	}
-	survivor, alias := &f[a], &f[b]
-	alias.parent = a
-
-	// Most links add a new identifier, or a visitor who could get no marketing in either arm. That mixes nothing.
-	isMerge := p.Contains(l.Since) && alias.recognised != 0 && alias.recognised < l.Since
-	crosses := isMerge && alias.isHeldOut != survivor.isHeldOut
-	survivor.hasMerged = survivor.hasMerged || alias.hasMerged || isMerge
-	survivor.hasCrossed = survivor.hasCrossed || alias.hasCrossed || crosses
-	survivor.active = Earliest(survivor.active, alias.active)
-	survivor.recognised = Earliest(survivor.recognised, alias.recognised)
-}
-
-// isOlderThan chooses a founder as package identity does.
-func (n *node) isOlderThan(o *node) bool {
-	if n.isFounder || o.isFounder {
-		return n.isFounder
-	}
-	return cmp.Or(cmp.Compare(n.first, o.first), cmp.Compare(n.id, o.id)) < 0
-}
-
-func (n *node) findArm() Arm {
+// FindArm returns where the subject is counted.
+func (s *Subject) FindArm() Arm {
 	switch {
-	case n.hasCrossed:
+	case s.standing.Crossed:
 		return MergedAcross
-	case n.hasMerged:
+	case s.standing.Merged:
 		return MergedWithin
-	case n.isHeldOut:
+	case s.standing.WasHeldOut:
 		return HeldOut
 	}
 	return Treated
-}
-
-// Earliest returns the earlier of two times, of which 0 means never.
-func Earliest(a, b state.Time) state.Time {
-	if a == 0 || b == 0 {
-		return max(a, b)
-	}
-	return min(a, b)
 }

@@ -9,14 +9,17 @@ import (
 
 func (x *Ledger) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Structs(e, len(x.Totals), func(i int) state.Visitable { return &x.Totals[i] }).
-			Structs(e, len(x.Recent), func(i int) state.Visitable { return &x.Recent[i] }))
+		e.End(e.Fields(3).Structs(e, len(x.Totals), func(i int) state.Visitable { return &x.Totals[i] }).
+			Structs(e, len(x.Recent), func(i int) state.Visitable { return &x.Recent[i] }).
+			Structs(e, len(x.Standings), func(i int) state.Visitable { return &x.Standings[i] }))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10).AddStructs(len(x.Totals), func(i int) state.Visitable { return &x.Totals[i] }).
-			AddStructs(len(x.Recent), func(i int) state.Visitable { return &x.Recent[i] })
+		b.Add(15).AddStructs(len(x.Totals), func(i int) state.Visitable { return &x.Totals[i] }).
+			AddStructs(len(x.Recent), func(i int) state.Visitable { return &x.Recent[i] }).
+			AddStructs(len(x.Standings), func(i int) state.Visitable { return &x.Standings[i] })
 	} else {
 		state.VisitStructs(v, "totals", &x.Totals)
 		state.VisitStructs(v, "recent", &x.Recent)
+		state.VisitStructs(v, "standings", &x.Standings)
 	}
 }
 
@@ -46,5 +49,36 @@ func (x *Purchase) Visit(v state.Visitor) {
 	} else {
 		v.Uint("hash", &x.Hash)
 		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Standing) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.HoldOut).Int(x.Version).Bool(x.Merged).Bool(x.Crossed).Uint(x.Former).Bool(x.WasHeldOut))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.HoldOut).Int(&x.Version).Bool(&x.Merged).Bool(&x.Crossed).Uint(&x.Former).Bool(&x.WasHeldOut)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26 + len(x.HoldOut))
+	} else {
+		v.String("hold_out", &x.HoldOut)
+		v.Int("version", &x.Version)
+		v.Bool("merged", &x.Merged)
+		v.Bool("crossed", &x.Crossed)
+		v.Uint("former", &x.Former)
+		v.Bool("was_held_out", &x.WasHeldOut)
+	}
+}
+
+func (x *Change) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Merges), func(i int) state.Visitable { return &x.Merges[i] }).String(x.Former))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "merges", &x.Merges)
+		d.Fields(1).String(&x.Former)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Former)).AddStructs(len(x.Merges), func(i int) state.Visitable { return &x.Merges[i] })
+	} else {
+		state.VisitStructs(v, "merges", &x.Merges)
+		v.String("former", &x.Former)
 	}
 }
