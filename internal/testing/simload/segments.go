@@ -17,7 +17,7 @@ import (
 )
 
 // Segments is a workload in which people browse, buy, and give and withdraw consent, while their
-// identifiers are linked, split and erased. The first policy comes when half of that has happened.
+// identifiers are linked, split and erased. The first policy comes when half of that has happened. Hold-outs begin and end throughout.
 type Segments struct {
 	crowd
 	half   int               // of the actions
@@ -51,6 +51,9 @@ func (w *Segments) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) b
 	})
 	if !known || r.IntN(4) > 0 { // the pauses spread the events over more faults
 		return true
+	}
+	if r.IntN(8) == 0 {
+		w.renewHoldOut(now, emit)
 	}
 	return w.sendActions(r, now, emit, func(who event.Identifier) {
 		switch n, ids := r.IntN(10), []event.Identifier{who}; {
@@ -113,6 +116,7 @@ func (w *Segments) Check(f *sim.Final) (errs []error) {
 			errs = append(errs, fmt.Errorf("%s: the topic says %t, the profile %t", pair, folded[pair], want[pair]))
 		}
 	}
+	errs = append(errs, checkHoldOutLedgers(f)...)
 	isTombstone := func(v state.Visitable) bool {
 		m, is := v.(*customer.Membership)
 		return is && len(m.Segments) == 0

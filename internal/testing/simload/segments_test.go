@@ -11,7 +11,7 @@ import (
 // A consumer of the topic ends with the segments of the profiles, whatever happens to people, shards and leaders.
 func TestSegments(t *testing.T) {
 	tier.Require(t, tier.CI)
-	runCrowd(t, runSegments, "segment.entered: activity", "segment.entered: identity", "segment.left: identity",
+	runCrowd(t, runSegments, "hold-out total", "hold-out standing", "segment.entered: activity", "segment.entered: identity", "segment.left: identity",
 		"segment.entered: policy", "segment.left: consent", "segment.left: merged", "segment.left: erased")
 }
 
