@@ -9,6 +9,7 @@ package retailbacktest
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/internal/retailbacktest/consequence"
@@ -25,11 +26,17 @@ type Question struct {
 	Variants         []Variant
 }
 
+func (q *Question) comparesActions() bool {
+	return slices.ContainsFunc(q.Variants, func(v Variant) bool { return v.Policy != nil && v.Policy.Name == policy.NameActions })
+}
+
 // Variant is what one trial changes.
 type Variant struct {
 	Name   string
 	Policy *event.PolicyPublished // for allocation or actions; nil keeps the recorded ones
 	Events []operators.Event      // see [backtest.Trial]
+	// RunsAllStages is for observers that read more than decisions; see idle.go.
+	RunsAllStages bool
 }
 
 // Backtest has a trial for each variant, in their order. Observers may be added before it runs.
@@ -49,7 +56,7 @@ func New(q Question) (*Backtest, error) {
 	b := &Backtest{Backtest: backtest.Backtest{From: q.From, To: q.To, WarmUp: q.WarmUp, Plan: plan}}
 	b.NeedsAllGroups = b.needsAllGroups
 	for _, v := range q.Variants {
-		if err := b.addTrial(v); err != nil {
+		if err := b.addTrial(v, q.comparesActions()); err != nil {
 			return nil, fmt.Errorf("%s: %w", v.Name, err)
 		}
 	}
@@ -60,10 +67,13 @@ func New(q Question) (*Backtest, error) {
 	return b, nil
 }
 
-func (b *Backtest) addTrial(v Variant) error {
+func (b *Backtest) addTrial(v Variant, comparesActions bool) error {
 	plan, err := retail.Plan()
 	if err != nil {
 		return err
+	}
+	if !v.RunsAllStages {
+		idleUnreadStages(plan, comparesActions)
 	}
 	trial := &backtest.Trial{Name: v.Name, Plan: plan, Events: v.Events}
 	var tested *testedPolicy

@@ -66,7 +66,7 @@ func (rr *requestReader) readRequest(r *comparison.Request) error {
 	if len(r.Policies) == 0 {
 		rr.question.Variants = []Variant{{Name: eventsRun, Events: events}}
 	}
-	rr.tally.Actions = slices.ContainsFunc(rr.question.Variants, func(v Variant) bool { return v.Policy != nil && v.Policy.Name == policy.NameActions })
+	rr.tally.Actions = rr.question.comparesActions()
 	return rr.findTariffs(r.PriceBy)
 }
 

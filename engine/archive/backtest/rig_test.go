@@ -37,6 +37,9 @@ type result struct {
 }
 
 func runBacktest(ctx context.Context, q retailbacktest.Question, source backtest.Source, prepare ...func(*retailbacktest.Backtest)) (*result, error) {
+	for i, v := range q.Variants {
+		q.Variants[i].RunsAllStages = !isLean(v)
+	}
 	b, err := retailbacktest.New(q)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"anabranch.dev/engine/archive/backtest"
@@ -51,14 +52,14 @@ func TestSimulatedClusters(t *testing.T) {
 		run      func(sim.Config) (*sim.Report, error)
 		wanted   []string
 	}{
-		{"shop", 4, 40, runShop, []string{"leader crashed", "move done", "same: allocation.decided", "changed"}},
-		{"outage", 0, 8, simload.CompareOutage, []string{"cluster down", "same: action.offered", "changed"}},
-		{"bad day", 0, 6, badday.Run, []string{"node crashed", "move done", "same: allocation.released", "changed"}},
+		{"shop", 4, 40, runShop, []string{"leader crashed", "move done", "same: allocation.decided", "changed", leanAllocation, leanActions}},
+		{"outage", 0, 8, simload.CompareOutage, []string{"cluster down", "same: action.offered", "changed", leanAllocation, leanActions}},
+		{"bad day", 0, 6, badday.Run, []string{"node crashed", "move done", "same: allocation.released", "changed", leanAllocation, leanActions}},
 		{"coupons", 0, 8, func(cfg sim.Config) (*sim.Report, error) { return simload.RunCoupons(cfg, 60) }, []string{"move done"}},
 		{"replay clock", 1, 8, func(cfg sim.Config) (*sim.Report, error) {
 			cfg.Groups, cfg.Clock = 1, core.ClockReplay
 			return runShop(cfg)
-		}, []string{"same: allocation.decided", "changed"}},
+		}, []string{"same: allocation.decided", "changed", leanAllocation, leanActions}},
 	}
 	for _, load := range loads {
 		count := max(*seeds, tier.Pick(t, 0, load.ci, load.full))
@@ -89,12 +90,13 @@ func checkBacktests(f *sim.Final) (errs []error) {
 	}
 	// A question with an action policy replays all groups, and the others only the first.
 	type variants = []retailbacktest.Variant
-	whole := variants{{Name: "same actions", Policy: actions}, {Name: "changed actions", Policy: newEagerActions()}}
+	whole := variants{{Name: "same actions", Policy: actions}, {Name: leanActions, Policy: actions}, {Name: "changed actions", Policy: newEagerActions()}}
 	questions := []retailbacktest.Question{{Variants: variants{{Name: "same recording"}}}}
 	if len(f.Groups) == 1 || f.Config.ShardingOf(f.Plan).Reserved > 0 {
 		changed := retailbacktest.Variant{Name: "changed allocation", Policy: newChoosyAllocation()}
 		whole = append(whole, changed)
-		questions = append(questions, retailbacktest.Question{From: from[allocation.Name], Variants: variants{{Name: "same allocation", Policy: allocation}, changed}})
+		ofOrders := variants{{Name: "same allocation", Policy: allocation}, {Name: leanAllocation, Policy: allocation}, changed}
+		questions = append(questions, retailbacktest.Question{From: from[allocation.Name], Variants: ofOrders})
 	}
 	for _, q := range append(questions, retailbacktest.Question{From: from[actions.Name], Variants: whole}) {
 		if err := checkBacktest(f, q); err != nil {
@@ -136,6 +138,23 @@ func findLastPolicies(f *sim.Final) (from map[string]state.Time, allocation, act
 	return from, allocation, actions, err
 }
 
+// These trials run as the command's do, with idle stages. The others run all stages, so that every record can be compared.
+const (
+	leanAllocation = "same allocation with idle stages"
+	leanActions    = "same actions with idle stages"
+)
+
+func isLean(v retailbacktest.Variant) bool { return v.Name == leanAllocation || v.Name == leanActions }
+
+func selectDecisions(records []*operators.Record, v retailbacktest.Variant) (decisions []*operators.Record) {
+	for _, r := range records {
+		if r.Topic == retail.TopicAllocations || v.Name == leanActions && strings.HasPrefix(r.Type, "action.") {
+			decisions = append(decisions, r)
+		}
+	}
+	return decisions
+}
+
 const noPeriod = "questions without a period"
 
 func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
@@ -174,7 +193,11 @@ func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
 	var errs []error
 	for i, v := range q.Variants {
 		difference := compareLines(describeRecords(got.trials[i]), want)
-		if v.Name[:4] == "same" {
+		if isLean(v) {
+			decisions := selectDecisions(got.trials[i], v)
+			f.Counts[v.Name] += int64(len(decisions))
+			err = compareLines(describeRecords(decisions), describeRecords(selectDecisions(got.history, v)))
+		} else if v.Name[:4] == "same" {
 			err = difference
 			for _, r := range got.trials[i] {
 				f.Counts[v.Name]++

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/topology"
 )
 
-// BacktestSource returns the archive as the source of one backtest. Its states lie in the folder, and share the
+// BacktestSource returns the archive as the source of one backtest. Its states lie in the folder, and share twice the
 // node's memory. The workspace's Progress is not used.
 func (w *Workspace) BacktestSource() backtest.Source { return &backtestSource{Workspace: w} }
 
@@ -56,8 +56,9 @@ func (s *backtestSource) OpenLogs(ctx context.Context) []replay.Log {
 }
 
 func (s *backtestSource) OpenGroups(ctx context.Context, plan *topology.Plan, count, copies int) (groups []replay.Group, err error) {
-	// A node divides its memory by the groups of the cluster.
-	s.config.HotMemory = s.config.HotMemory / int64(count*(1+copies)) * int64(s.config.Groups)
+	// With less memory than its node had, a run reads its busiest rows again and again. So only more than two runs share it.
+	perRun := min(s.config.HotMemory, 2*s.config.HotMemory/int64(1+copies))
+	s.config.HotMemory = perRun / int64(count) * int64(s.config.Groups) // A node divides it by the groups of the cluster.
 	for g, part := range s.snapshot.Groups[:count] {
 		if err := s.Reader.DownloadGroup(ctx, part, s.stateDir(g)); err != nil {
 			return nil, err

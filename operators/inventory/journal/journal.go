@@ -19,6 +19,9 @@ type Journal struct {
 	Moved operators.Out[event.StockMoved] `name:"stock.moved" topic:"stock-movements" since:"feature.ShelfHistory"` // key sku/location/pool
 
 	full operators.Table[Page] `name:"journal_pages" lifetime:"Kept"` // by number
+
+	// IsIdle makes it keep nothing. Only the trials of a backtest set it.
+	IsIdle bool
 }
 
 // Head says where a shelf's newest movement is, or the newest that is yet to be read.
@@ -30,6 +33,9 @@ type Head struct {
 // Append adds a booking after its shelf's last movement. It returns the open page, which the caller must store
 // in place of the old one, and the shelf's new head. An SKU begins with a nil page.
 func (j *Journal) Append(c operators.Context, open *Page, b *Booking, last Head) (*Page, Head) {
+	if j.IsIdle {
+		return open, last
+	}
 	var room [256]byte
 	packed, page := packMovement(room[:0], c, b, last), new(Page)
 	switch {
