@@ -50,10 +50,12 @@ func (d *doubts) noteDecisions(s *backtest.Step) error {
 }
 
 func (d *doubts) listWarnings() (warnings []string) {
-	if d.versions > 1 {
+	isAllocation := func(p *testedPolicy) bool { return p != nil && p.document.Name == policy.NameAllocation }
+	if d.versions > 1 && slices.ContainsFunc(d.policies, isAllocation) {
 		warnings = append(warnings, fmt.Sprintf("History has decided by %d versions of the allocation policy. To compare with version %d alone, begin the period at %s.",
 			d.versions, d.newest, d.newestSince))
 	}
+	beginsWithArchive := d.WarmUp == 0 && d.from > d.From
 	isUntimedStock := func(e operators.Event) bool {
 		return e.Time == 0 && d.Plan.Input(e.Type).Port.Stage == ordering.StageInventory
 	}
@@ -62,7 +64,7 @@ func (d *doubts) listWarnings() (warnings []string) {
 		if usesBidPrices && d.WarmUp == 0 && !d.hadBidPrices {
 			warnings = append(warnings, trial.Name+": without a warm-up, bid prices may spend much of the period learning demand.")
 		}
-		if d.From == 0 && d.WarmUp == 0 && slices.ContainsFunc(trial.Events, isUntimedStock) {
+		if beginsWithArchive && slices.ContainsFunc(trial.Events, isUntimedStock) {
 			warnings = append(warnings, trial.Name+": further events without a time came before all others, so perhaps before the opening stock. Give them a time, or the period a start.")
 		}
 	}

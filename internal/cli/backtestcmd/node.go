@@ -26,6 +26,7 @@ type nodeJob struct {
 	node     *assembly.Node
 	prepared *retailbacktest.Prepared
 	runs     int
+	hasEnd   bool
 	rested   time.Time
 }
 
@@ -40,7 +41,7 @@ func PrepareOnNode(cluster connectors.Cluster, r *comparison.Request) (node stri
 	case n.SpareDiskBytes() < 0:
 		return "", nil, errNoRoom
 	}
-	j := &nodeJob{node: n, runs: 1 + max(1, len(r.Policies))}
+	j := &nodeJob{node: n, runs: 1 + max(1, len(r.Policies)), hasEnd: !r.To.IsZero()}
 	j.prepared, err = retailbacktest.Prepare(r, n.Plan, n.Decoder)
 	return n.ID, j.runBacktest, err
 }
@@ -69,7 +70,7 @@ func (j *nodeJob) runBacktest(ctx context.Context, report func(string, float64))
 	if err != nil && errors.Is(context.Cause(ctx), errNoRoom) {
 		return nil, errNoRoom
 	}
-	if err == nil && !isCurrent {
+	if err == nil && !isCurrent && !j.hasEnd { // The replay itself warns of an end that it does not reach.
 		result.Warnings = append(result.Warnings, "The archive is behind, and lacks the newest events. 'anabranch cluster status' says why.")
 	}
 	return result, err
