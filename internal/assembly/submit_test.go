@@ -30,7 +30,7 @@ func TestPolicyIsRefusedWhileItsTopicCannotBeWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan := &topology.Plan{Name: "retail", Topics: []topology.Topic{{Alias: "credits"}, {Alias: "service"}, {Alias: "segments"}, {Alias: "alerts"}}}
+	plan := &topology.Plan{Name: "retail", Topics: []topology.Topic{{Alias: "credits"}, {Alias: "service"}, {Alias: "segments"}, {Alias: "alerts"}, {Alias: "stock-movements"}}}
 	n, _, err := assembleParts(Config{Plan: plan, Key: key, Kafka: kafka.Config{Brokers: broker.ListenAddrs(),
 		SASL: &kafka.SASL{Mechanism: kafka.MechanismPlain, User: "shop", Password: "secret"}}})
 	if err != nil {
