@@ -253,7 +253,11 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 		for _, answer := range stock {
 			deleteFields(answer["places"], []string{"hours"}) // they tell the minute of the lookup
 		}
-		return []map[string]jsonObject{readAnswers(t, live, "/v1/customers/loyalty/", c.customers), readAnswers(t, live, "/v1/orders/", c.orders),
+		customers := readAnswers(t, live, "/v1/customers/loyalty/", c.customers)
+		for _, answer := range customers {
+			undoCalibration(answer) // a survey follows the leap to the present, in its own time
+		}
+		return []map[string]jsonObject{customers, readAnswers(t, live, "/v1/orders/", c.orders),
 			stock, readAnswers(t, live, "/v1/totals/", []string{"GBP"})}
 	}
 	before := readAll()
@@ -278,6 +282,13 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 		f.kill(i)
 	}
 	c.compareWithReplay(t, before[0], now)
+}
+
+// undoCalibration leaves a customer the model's own chance of a purchase.
+func undoCalibration(answer jsonObject) {
+	if calibration, isCalibrated := answer["chance_calibration"].(map[string]any); isCalibrated {
+		answer["purchase_chance"], answer["chance_calibration"] = calibration["model_chance"], nil
+	}
 }
 
 func valueOfCustomer(answer jsonObject) map[string]any {
