@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"anabranch.dev/operators/event"
@@ -98,6 +99,54 @@ func TestMergesCountAsTheyHappened(t *testing.T) {
 				further = append(further, sequels[n]()...)
 			}
 			s.expectTotals(fmt.Sprintf("%s, in %d groups", name, groups), "1", append(all, further...)...)
+		}
+	}
+}
+
+// signUp gives consent for several new identifiers at once, and returns the offers of the next minutes.
+func (s liftShop) signUp(keys ...string) (offers int) {
+	consent := &event.ConsentChanged{Purpose: event.PurposeMarketing, Granted: true}
+	for _, key := range keys {
+		consent.Identifiers = append(consent.Identifiers, parseIdentifier(key))
+	}
+	atOnce, err := s.Tell("consent.changed", consent, operatortest.Envelope{})
+	check(s.t, err)
+	later, err := s.Step(2 * state.Minute)
+	check(s.t, err)
+	for _, r := range slices.Concat(atOnce.Records, later.Records) {
+		if _, is := r.Payload.Value.(*event.ActionOffered); is {
+			offers++
+		}
+	}
+	return offers
+}
+
+// The identifiers of a sign-up are customers of their own until their link arrives, and a welcome may come before it.
+func TestWelcomedCustomersAreNotCountedAsHeldOut(t *testing.T) {
+	const people = 16
+	for _, groups := range []int{1, 4} {
+		for _, after := range []state.Time{0, state.Minute} {
+			s := openLiftShop(t, groups)
+			s.send("policy.published", `"name":"actions","actions":{"half_value":"100","hold_outs":[%s],"rules":[{"rule":"greet","action":"greet","purpose":"marketing",
+				"on":["consent.changed"],"after_us":%d,"to":"customer","once":"customer","valid_us":600000000,"propensity":"1","context":"1","lever":"1"}]}`, half, int64(after))
+			before := map[string]int{}
+			for n := range people {
+				offers := s.signUp(fmt.Sprint("email:", n), fmt.Sprint("loyalty:", n))
+				a, err := s.computeLift(nil)
+				check(t, err)
+				now := readTotals(t, a)
+				wrongArm := "held_out customers"
+				if offers == 0 {
+					wrongArm = "treated customers"
+				}
+				if now[wrongArm] != before[wrongArm] {
+					t.Errorf("%d groups, after %d µs: person %d has had %d offers, and counts among the %s", groups, int64(after), n, offers, wrongArm)
+				}
+				before = now
+			}
+			if before["held_out customers"] == 0 || before["treated customers"] == 0 {
+				t.Errorf("%d groups, after %d µs: %v; want those compared who keep the id of their address", groups, int64(after), before)
+			}
 		}
 	}
 }

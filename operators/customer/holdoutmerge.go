@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/customer/holdout"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -12,6 +14,8 @@ import (
 type exposure struct {
 	since        state.Time // their first fact or consent, or 0
 	isRecognised bool       // they are more than an anonymous visitor without consent
+	hasConsent   bool       // or a refusal
+	hasAddress   bool       // a message can be sent to them
 }
 
 // listHoldOutMerges returns the standings that set c apart in the running hold-outs, if any. Most links add a new
@@ -39,10 +43,22 @@ func (s *regrouping) wasExposed(id string, c *identity.Customer) bool {
 	if e.since == 0 || !e.isRecognised {
 		return false
 	}
+	// A consent reaches each of its identifiers, which may then have had an offer in an arm of its own.
+	if e.isMarketedOnConsent(policy.Actions(s.announcer.c, s.announcer.policies.table).Actions) {
+		return true
+	}
 	// One event can bring a new identifier's first fact and its link, and it must not matter which arrives first.
 	link := s.bestBridge(c, id)
 	cameWithLink := link != nil && link.Time == e.since && s.because == nil
 	return !cameWithLink
+}
+
+// isMarketedOnConsent reports whether their consent alone may have led to a marketing action.
+func (e exposure) isMarketedOnConsent(p *event.ActionPolicy) bool {
+	return e.hasConsent && slices.ContainsFunc(p.Rules, func(r event.ActionRule) bool {
+		hasAddressee := e.hasAddress || r.To != event.ToCustomer
+		return r.Purpose == event.PurposeMarketing && slices.Contains(r.On, kindConsentChanged) && hasAddressee
+	})
 }
 
 func (s *regrouping) findExposures() {
@@ -53,7 +69,9 @@ func (s *regrouping) findExposures() {
 		if r.FirstSeen != 0 && (e.since == 0 || r.FirstSeen < e.since) {
 			e.since = r.FirstSeen
 		}
-		e.isRecognised = e.isRecognised || r.Consents > 0 || identity.NamesPerson(r.key)
+		e.hasConsent = e.hasConsent || r.Consents > 0
+		e.hasAddress = e.hasAddress || mediumOf[identity.TypeOf(r.key)] != ""
+		e.isRecognised = e.isRecognised || e.hasConsent || identity.NamesPerson(r.key)
 		s.exposures[r.formerID] = e
 	}
 }
