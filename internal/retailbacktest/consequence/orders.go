@@ -137,6 +137,10 @@ func (t *trial) endWait(history operators.Context) {
 // lineChange is a line before and after a step of history, and as the trial has it.
 type lineChange struct{ before, after, own *order.Line }
 
+func (l lineChange) isNamedBy(named event.Line) bool {
+	return named.SKU == l.own.SKU || l.own.Bundle != nil && named.SKU == l.own.Bundle.SKU
+}
+
 func (tx *txn) listChanges(past *step) []lineChange {
 	changes := make([]lineChange, len(past.after.lines))
 	for i, after := range past.after.lines {
@@ -189,10 +193,33 @@ func (tx *txn) followReturn(p *order.Parked, past *step) error {
 	})
 }
 
+// followCancellation cancels no more than history has. One that means whatever is left would also take the units that
+// history has shipped and the trial has failed, and they would no longer be a lost sale.
 func (tx *txn) followCancellation(p *order.Parked, past *step) error {
-	return tx.applyWithin(p, past, cancellationLate, func(l lineChange) (units, room int64) {
+	measure := func(l lineChange) (units, room int64) {
 		return l.after.Cancelled - l.before.Cancelled, l.own.RoomFor(p.Kind)
-	})
+	}
+	wouldTakeMore := func(l lineChange) bool {
+		units, room := measure(l)
+		isMeant := len(p.Lines) == 0 || p.IfOpen && slices.ContainsFunc(p.Lines, l.isNamedBy)
+		return isMeant && l.after.RoomFor(p.Kind) == 0 && room > units && !l.own.WithoutStock
+	}
+	changes := tx.listChanges(past)
+	if !slices.ContainsFunc(changes, wouldTakeMore) {
+		return tx.applyWithin(p, past, cancellationLate, measure)
+	}
+	tx.uses[cancellationCut]++
+	named := *p
+	named.Lines = nil
+	for _, l := range changes {
+		if units, _ := measure(l); units > 0 && l.after.UnitPrice >= 0 {
+			named.Lines = append(named.Lines, nameUnits(l.own, units))
+		}
+	}
+	if len(named.Lines) == 0 {
+		return nil
+	}
+	return tx.applyWithin(&named, past, cancellationLate, measure)
 }
 
 // followPicking passes a place's news on to those that have its lines now. One that history has chosen too reports for itself.

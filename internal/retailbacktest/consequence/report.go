@@ -18,6 +18,7 @@ const (
 	rejectionIgnored
 	returnLost
 	cancellationLate
+	cancellationCut
 	substituteIgnored
 	pickingFollowed
 	moveIgnored
@@ -41,6 +42,7 @@ var descriptions = [ruleCount]Use{
 	rejectionIgnored:  {Name: "rejection_ignored", Text: "A rejection did not count, because another place was chosen."},
 	returnLost:        {Name: "return_lost", Text: "A return lost units that were not shipped or sold."},
 	cancellationLate:  {Name: "cancellation_late", Text: "A cancellation came after its units had shipped."},
+	cancellationCut:   {Name: "cancellation_cut", Text: "A cancellation of what is left spared units that history had shipped."},
 	substituteIgnored: {Name: "substitute_ignored", Text: "A substitute was not sent, because another place was chosen."},
 	pickingFollowed:   {Name: "picking_followed", Text: "News of picking followed the new reservation."},
 	moveIgnored:       {Name: "move_ignored", Text: "A person's move did not count, because another place was chosen."},
