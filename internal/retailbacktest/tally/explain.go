@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors/comparison"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // How much a difference shows.
@@ -75,7 +76,7 @@ func expandAttempts(a *account, first int) (attempts []comparison.ExplainedAttem
 }
 
 func expandAttempt(n *orderNote) comparison.ExplainedAttempt {
-	a := comparison.ExplainedAttempt{Attempt: n.Attempt, Because: n.Because}
+	a := comparison.ExplainedAttempt{Attempt: n.Attempt, Because: orderrow.HideAuthor(n.Because)}
 	if len(n.Facts) == 0 {
 		return a
 	}
@@ -85,7 +86,7 @@ func expandAttempt(n *orderNote) comparison.ExplainedAttempt {
 	}
 	subject := new(explanation.Subject)
 	row, lines := explanation.Unpack(n.Facts, subject).RenderWithLines(subject, further)
-	a.ID, a.Because = row.ID, row.Because
+	a.ID, a.Because = row.ID, orderrow.HideAuthor(row.Because)
 	for _, p := range row.Places {
 		a.Places = append(a.Places, comparison.ExplainedPlace{Location: p.Location, Kilometres: (p.Metres + 500) / 1000,
 			Fills: event.FormatUnits(p.Fills, row.Decimals), Alone: comparison.Amount(p.Alone.String()),

@@ -2,6 +2,7 @@ package orderrow
 
 import (
 	"slices"
+	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -73,6 +74,18 @@ func (m *Move) Describe() string {
 		return "sourced again by " + m.Author + ": " + m.Reason
 	}
 	return "moved to " + m.To + " by " + m.Author + ": " + m.Reason
+}
+
+// HideAuthor returns a decision's reason without the name and the words that [Move.Describe] has put first. They are
+// free text, so nothing tells where they end, and all that follows them goes too.
+func HideAuthor(because string) string {
+	switch {
+	case strings.HasPrefix(because, "sourced again by "):
+		return "sourced again by a person"
+	case strings.HasPrefix(because, "moved to "):
+		return "moved by a person"
+	}
+	return because
 }
 
 func (m *Move) mostBytes() int {
