@@ -20,8 +20,16 @@ type overrides struct {
 	zones     reference.TimeZones
 }
 
-// locationVersions are a location's records in history, where it may have none, and in the trial.
-type locationVersions struct{ past, own *event.Location }
+// locationVersions are a location's records.
+type locationVersions struct {
+	past *event.Location   // history's latest, or nil
+	own  []furtherLocation // oldest first; at least one
+}
+
+type furtherLocation struct {
+	*event.Location
+	since state.Time
+}
 
 func (t *trial) wrapReference() {
 	t.overrides.keys, t.overrides.locations = map[string]bool{}, map[string]locationVersions{}
@@ -30,7 +38,7 @@ func (t *trial) wrapReference() {
 		wrapPort(in, t.keepOverride)
 	}
 	wrapInput(o.Location, func(c operators.Context, e *event.Location, next handler) error {
-		t.overrides.noteLocation(o.Locations.Get(c, e.Location), *e, t.IsFurther(c.Cause()))
+		t.overrides.noteLocation(o.Locations.Get(c, e.Location), *e, c.EventTime(), t.IsFurther(c.Cause()))
 		return next(c, e)
 	})
 }
@@ -46,36 +54,39 @@ func (t *trial) keepOverride(c operators.Context, e state.Visitable, next handle
 	return next(c, e)
 }
 
-func (o *overrides) noteLocation(stored *event.Location, sent event.Location, isFurther bool) {
+func (o *overrides) noteLocation(stored *event.Location, sent event.Location, at state.Time, isFurther bool) {
 	sent.Timezone = reference.TranslateZone(sent.Timezone)
 	switch v, isOverridden := o.locations[sent.Location]; {
 	case isFurther && isOverridden:
-		o.locations[sent.Location] = locationVersions{past: v.past, own: &sent}
+		o.locations[sent.Location] = locationVersions{past: v.past, own: append(v.own, furtherLocation{&sent, at})}
 	case isFurther:
-		o.locations[sent.Location] = locationVersions{past: stored, own: &sent}
+		o.locations[sent.Location] = locationVersions{past: stored, own: []furtherLocation{{&sent, at}}}
 	case isOverridden:
 		o.locations[sent.Location] = locationVersions{past: &sent, own: v.own}
 	}
 }
 
-// isClosed reports whether a further event has closed a location at a time. Tills also sell outside
-// their store's hours, so only hours that history had open count.
+// isClosed reports whether a further event has closed a location at a time. That may be long past, since some tills
+// report only at night. They also sell outside their store's hours, so only hours that history had open count.
 func (o *overrides) isClosed(location string, at state.Time) bool {
-	v, isOverridden := o.locations[location]
-	if !isOverridden {
-		return false
+	v := o.locations[location]
+	for _, own := range slices.Backward(v.own) {
+		if own.since <= at {
+			return own.Deleted || !o.zones.IsOpen(own.Location, at) && (v.past == nil || o.zones.IsOpen(v.past, at))
+		}
 	}
-	return v.own.Deleted || !o.zones.IsOpen(v.own, at) && (v.past == nil || o.zones.IsOpen(v.past, at))
+	return false
 }
 
 // listWarnings names the further locations that look like slips.
 func (o *overrides) listWarnings() (warnings []string) {
 	hasPosition := func(l *event.Location) bool { return l != nil && (l.Lat != 0 || l.Lon != 0) }
 	for _, name := range slices.Sorted(maps.Keys(o.locations)) {
-		switch v := o.locations[name]; {
-		case v.own.Deleted && v.past == nil:
+		v := o.locations[name]
+		switch own := v.own[len(v.own)-1].Location; {
+		case own.Deleted && v.past == nil:
 			warnings = append(warnings, fmt.Sprintf("A further event deletes the location %q, of which history has no record.", name))
-		case !v.own.Deleted && hasPosition(v.past) && !hasPosition(v.own):
+		case !own.Deleted && hasPosition(v.past) && !hasPosition(own):
 			warnings = append(warnings, fmt.Sprintf("A further event replaces the whole record of %q, and has no coordinates. Its parcels count as 0 km.", name))
 		}
 	}
