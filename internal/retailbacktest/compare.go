@@ -40,7 +40,7 @@ func (b *Backtest) Compare(ctx context.Context, source backtest.Source, cfg tall
 
 func (b *Backtest) reportRules(trial int, result *comparison.Result) {
 	run, report := &result.Runs[1+trial], b.Rules.Report(trial)
-	run.LostTillUnits = float64(report.LostSales.Units)
+	run.LostTillUnits = report.LostSales.Units
 	for _, use := range report.Uses {
 		run.Rules = append(run.Rules, comparison.RuleUse{Rule: use.Name, Says: use.Text, Count: use.Count})
 	}

@@ -73,14 +73,16 @@ type Use struct {
 
 // LostSales is what tills have sold in history, and not in the trial.
 type LostSales struct {
-	Lines, Units int64
-	Value        map[string]state.Decimal // by currency, before the discounts of the receipt
+	Lines int64
+	Units float64                  // a kilogram counts as one
+	Value map[string]state.Decimal // by currency, before the discounts of the receipt
 }
 
 // Report returns the report of a trial so far. Trials are numbered from 0.
 func (r *Rules) Report(number int) Report {
 	t := r.trials[number]
 	report := Report{LostSales: t.lost, DeadLetters: map[string]int64{}, Warnings: t.overrides.listWarnings()}
+	report.LostSales.Units = float64(t.lostGoods) / float64(state.One)
 	for i, use := range descriptions {
 		use.Count = t.uses[i]
 		report.Uses = append(report.Uses, use)

@@ -45,7 +45,8 @@ type trial struct {
 	ownEvents   uint64
 
 	uses            [ruleCount]int64
-	lost            LostSales
+	lost            LostSales     // without its units
+	lostGoods       state.Decimal // those, exactly
 	hasAssumedDelay bool
 }
 

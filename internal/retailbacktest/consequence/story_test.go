@@ -40,7 +40,7 @@ func describeBacktest(history, trial *fate, report Report) string {
 		}
 	}
 	if lost := report.LostSales; lost.Lines > 0 {
-		text += fmt.Sprintf("; lost %d units for %s", lost.Units, lost.Value["CNY"])
+		text += fmt.Sprintf("; lost %v units for %s", lost.Units, lost.Value["CNY"])
 	}
 	return strings.Join(append([]string{strings.TrimSpace(text)}, report.Warnings...), "\n") + "\n"
 }

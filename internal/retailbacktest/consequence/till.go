@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
 )
 
@@ -54,7 +55,7 @@ func (t *trial) followSale(c operators.Context, e *event.GoodsMoved, lacking int
 	line, currency := t.findSoldLine(c, e)
 	t.uses[saleLost]++
 	t.lost.Lines++
-	t.lost.Units += event.WholeUnits(lacking, line.Decimals)
+	t.lostGoods += event.Amount(state.One, lacking, line.Decimals)
 	if currency != "" {
 		t.lost.Value[currency] += event.Amount(line.UnitPrice, lacking, line.Decimals)
 	}
