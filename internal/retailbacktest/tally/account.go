@@ -70,6 +70,7 @@ func (a *account) settle(splitPrice state.Decimal) {
 			a.bookVoid(n)
 		}
 	}
+	a.dropWithdrawn()
 	a.parcels = slices.DeleteFunc(a.parcels, func(p bookedParcel) bool { return p.Units == 0 })
 	a.terms = priceTogether(a.parcels, splitPrice)
 	a.cost = sourcing.SumTerms(&a.terms)
@@ -115,6 +116,17 @@ func (a *account) bookRelease(n *orderNote) {
 				p.Units -= units
 			}
 		}
+	}
+}
+
+// dropWithdrawn takes out the expired units that were cancelled, edited away or moved afterwards. No record releases
+// those again, and the order's standing only tells how many are left. They stay in the oldest parcels.
+func (a *account) dropWithdrawn() {
+	kept := a.Expired
+	for i := range a.parcels {
+		p := &a.parcels[i]
+		units := min(kept, p.expired)
+		p.Units, p.expired, kept = p.Units-(p.expired-units), units, kept-units
 	}
 }
 
