@@ -131,6 +131,9 @@ func (j *orderJudge) fillResult(result *comparison.Result) {
 		if j.earlier[i] > 0 {
 			warn("%s: reservations, and orders from before the period, are in no total. Of those, the decisions of %d differ.", run.Name, j.earlier[i])
 		}
+		if more := j.totals[i].expired - j.totals[0].expired; more > 0 {
+			warn("%s: the reservations of %s more units than in history expired without a shipment. They count as served and paid for.", run.Name, formatUnits(more))
+		}
 	}
 	history := &j.runs[0].Orders
 	if result.ServesUnequally() {
