@@ -11,6 +11,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -59,6 +60,12 @@ func TestBacktestOfMonth(t *testing.T) {
 	var result comparison.Result
 	if err := json.Unmarshal([]byte(p.Stdout()), &result); err != nil {
 		t.Fatal(err)
+	}
+
+	// Reservations alone would lead to the same cost.
+	isFollowed := func(u comparison.RuleUse) bool { return u.Rule == "shipment_followed" }
+	if used := result.Runs[1].ListUsedRules(); !slices.ContainsFunc(used, isFollowed) {
+		t.Errorf("rules used = %+v; want shipments that follow a new reservation", used)
 	}
 
 	withBids := serveMonths(t, instance, true)
