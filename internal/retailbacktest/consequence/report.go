@@ -18,6 +18,7 @@ const (
 	rejectionIgnored
 	returnLost
 	cancellationLate
+	cancellationCut
 	substituteIgnored
 	pickingFollowed
 	moveIgnored
@@ -41,6 +42,7 @@ var descriptions = [ruleCount]Use{
 	rejectionIgnored:  {Name: "rejection_ignored", Text: "A rejection did not count, because another place was chosen."},
 	returnLost:        {Name: "return_lost", Text: "A return lost units that were not shipped or sold."},
 	cancellationLate:  {Name: "cancellation_late", Text: "A cancellation came after its units had shipped."},
+	cancellationCut:   {Name: "cancellation_cut", Text: "A cancellation of what is left spared units that history had shipped."},
 	substituteIgnored: {Name: "substitute_ignored", Text: "A substitute was not sent, because another place was chosen."},
 	pickingFollowed:   {Name: "picking_followed", Text: "News of picking followed the new reservation."},
 	moveIgnored:       {Name: "move_ignored", Text: "A person's move did not count, because another place was chosen."},
@@ -71,14 +73,16 @@ type Use struct {
 
 // LostSales is what tills have sold in history, and not in the trial.
 type LostSales struct {
-	Lines, Units int64
-	Value        map[string]state.Decimal // by currency, before the discounts of the receipt
+	Lines int64
+	Units float64                  // a kilogram counts as one
+	Value map[string]state.Decimal // by currency, before the discounts of the receipt
 }
 
 // Report returns the report of a trial so far. Trials are numbered from 0.
 func (r *Rules) Report(number int) Report {
 	t := r.trials[number]
 	report := Report{LostSales: t.lost, DeadLetters: map[string]int64{}, Warnings: t.overrides.listWarnings()}
+	report.LostSales.Units = float64(t.lostGoods) / float64(state.One)
 	for i, use := range descriptions {
 		use.Count = t.uses[i]
 		report.Uses = append(report.Uses, use)
