@@ -223,6 +223,7 @@ const (
 	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
+	EarlyIDs          = 7 // the id of a customer without activity is published once an action rule is on their consent or traits
 	Exchanges         = 7 // an exchange is found from a contact's order, and products may list their sizes
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take

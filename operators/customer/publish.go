@@ -3,10 +3,12 @@ package customer
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
 )
 
 // publisher does all that follows when a customer may have changed. It has them valued, reported and
@@ -39,10 +41,13 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	}
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
-		if !membersChanged || newest == 0 { // the usual case: no profile is needed
+		if !membersChanged || newest == 0 && !pb.hasEarlyID(id, list) { // the usual case: no profile is needed
 			return now
 		}
 		trigger, triggers = &event.Fact{Kind: kindRegrouped, Time: pb.c.EventTime()}, true
+	}
+	if triggers && newest == 0 {
+		pb.publishEarlyID(id, list, trigger.Kind)
 	}
 	at := pb.c.EventTime()
 	if trigger != nil {
@@ -80,6 +85,28 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 		request(rest)
 	}
 	return now
+}
+
+// publishEarlyID publishes the id of a customer without facts, if a rule may act on a trigger of theirs. The action
+// stage then keeps offers and reminders under it, and it hears of merges and erasures only for a published id.
+func (pb *publisher) publishEarlyID(id string, list []resident, triggerKind string) {
+	i := founderIndex(list, id)
+	if i < 0 || list[i].Published || pb.c.Level() < feature.EarlyIDs {
+		return
+	}
+	isOnTrigger := func(r event.ActionRule) bool { return slices.Contains(r.On, triggerKind) }
+	if !slices.ContainsFunc(policy.Actions(pb.c, pb.policies.table).Actions.Rules, isOnTrigger) {
+		return
+	}
+	founder := &list[i]
+	pb.reporter.emitValue(founder, true, &event.CustomerValue{Customer: id})
+	pb.roster.members.Set(pb.c, founder.key, founder.Member)
+}
+
+// hasEarlyID reports whether a customer without facts has a published id, and so may have inherited reminders.
+func (pb *publisher) hasEarlyID(id string, list []resident) bool {
+	i := founderIndex(list, id)
+	return i >= 0 && list[i].Published && pb.c.Level() >= feature.EarlyIDs
 }
 
 // kindRegrouped is a trigger that matches no rule. It supplies the current profile for
