@@ -91,6 +91,10 @@ func (d *diskReader) closeIterator() error {
 
 var errRowLost = fmt.Errorf("%w: a row that was written is missing", state.ErrDamaged)
 
+// bulkyRowBytes is the size above which so few rows share a block that those of a piecemeal table are not worth reading ahead.
+// The first row stands for all.
+const bulkyRowBytes = 512
+
 // loadTables reads a cell's tables from Pebble, and the rows of the small ones. It may be called
 // again after a fault.
 func (c *cell) loadTables() {
@@ -109,6 +113,9 @@ func (c *cell) loadTables() {
 		limits := s.opts.limits
 		if tb.kind.isPiecemeal && !isCopied {
 			limits.loadRows, limits.noteRows = 2*limits.smallRows, 2*limits.smallRows
+		}
+		if tb.kind.Piecemeal && len(valueOf(it)) > bulkyRowBytes {
+			limits.loadRows, limits.noteRows = 0, 0
 		}
 		tb.count, tb.counted = tb.loadRows(it, limits)
 		if c.changed = true; !tb.counted {

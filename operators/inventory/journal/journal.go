@@ -18,7 +18,7 @@ const Kept = 92 * state.Day
 type Journal struct {
 	Moved operators.Out[event.StockMoved] `name:"stock.moved" topic:"stock-movements" since:"feature.ShelfHistory"` // key sku/location/pool
 
-	full operators.Table[Page] `name:"journal_pages" lifetime:"Kept"` // by number
+	full operators.Table[Page] `name:"journal_pages" lifetime:"Kept" opts:"piecemeal"` // by number
 
 	// IsIdle makes it keep nothing. Only the trials of a backtest set it.
 	IsIdle bool

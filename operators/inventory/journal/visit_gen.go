@@ -15,7 +15,7 @@ func (o *Journal) Declare(d *operators.Declaration) {
 	o.Moved = operators.Emits[event.StockMoved](d, "stock.moved")
 	o.Moved.Sink = &operators.Sink{Topic: "stock-movements"}
 	o.Moved.Since = feature.ShelfHistory
-	o.full = operators.Keeps[Page](d, "journal_pages", operators.Lifetime(Kept))
+	o.full = operators.Keeps[Page](d, "journal_pages", operators.Piecemeal(), operators.Lifetime(Kept))
 }
 
 func (x *Movement) Visit(v state.Visitor) {
