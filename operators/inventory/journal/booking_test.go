@@ -17,10 +17,10 @@ func TestDocumentsAreShownAsTheyWereSent(t *testing.T) {
 }
 
 func TestHideOrders(t *testing.T) {
-	movements := []Movement{{Cause: "shipment", Document: "A-1", EventID: "e"}, {Cause: "count", Document: "C-1"}}
+	movements := []Movement{{Cause: "shipment", Document: "A-1", EventID: "e"}, {Cause: "count", Document: "C-1"}, {Cause: "rfid", EventID: "A-1 shipped"}}
 	all := Statements{Shelves: []Statement{{ReservedFor: []Holder{{Order: "A-1"}}, History: History{Movements: movements}}}}
 	all.HideOrders()
-	if all.Shelves[0].ReservedFor != nil || movements[0] != (Movement{Cause: "shipment"}) || movements[1].Document != "C-1" {
+	if all.Shelves[0].ReservedFor != nil || movements[0] != (Movement{Cause: "shipment"}) || movements[1].Document != "C-1" || movements[2].EventID != "" {
 		t.Errorf("HideOrders leaves %+v; want only the count's document", all)
 	}
 }

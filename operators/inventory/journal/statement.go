@@ -42,6 +42,10 @@ func (all *Statements) HideOrders() {
 			switch m := &s.History.Movements[j]; m.Cause {
 			case Sale.String(), Shipment.String(), Void.String(), Return.String():
 				m.Document, m.EventID = "", ""
+			case RFID.String():
+				if m.Document == "" { // a timer has booked it, which a sale or a shipment may have set
+					m.EventID = ""
+				}
 			}
 		}
 	}
