@@ -79,5 +79,5 @@ func (d DailyOutcomes) compareWeek(back int) state.Decimal {
 	for _, day := range d.Earlier[back*daysPerWeek:][:daysPerWeek] {
 		sum = sum.addOutcome(day)
 	}
-	return divide(sum.Seen, sum.Expected)
+	return divide(max(0, sum.Seen), sum.Expected)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -17,7 +18,7 @@ import (
 
 // Outcome compares the demands of some places in some time with those that their paces had expected.
 type Outcome struct {
-	Seen     state.Decimal `v:"seen"`
+	Seen     state.Decimal `v:"seen"` // less cancellations, so it may be negative
 	Expected state.Decimal `v:"expected"`
 
 	// What has become of their refills; see uptake.go.
@@ -76,13 +77,13 @@ func (tx *txn) readTrend() state.Decimal {
 
 // measureOutcome compares a place's demands since the last review with its pace since its first sale. The time before
 // is left out, whatever was imported: the store may have been stocked before it opened, or before its tills were connected.
-func (tx *txn) measureOutcome(stored *Place, demands int64) Outcome {
+func (tx *txn) measureOutcome(stored *Place, stock *event.StockPosition) Outcome {
 	if tx.head.Trend == nil || stored.Campaign != "" || stored.Stock.Demands <= 0 || stored.Stock.Free == 0 {
 		return Outcome{}
 	}
 	if stored.At < tx.head.Trend.At { // the row of an idle place is older than the last review
 		aged := *stored
-		aged.countSales(0, tx.head.Trend.At, tx.policy.PaceWindow)
+		tx.countIdleTime(&aged, tx.head.Trend.At)
 		stored = &aged
 	}
 	span := stored.Usual.Span - stored.OpeningSpan
@@ -90,7 +91,35 @@ func (tx *txn) measureOutcome(stored *Place, demands int64) Outcome {
 		return Outcome{}
 	}
 	expected := mulDiv(max(0, stored.Usual.Demands-stored.OpeningDemands), tx.now-stored.At, span)
-	return Outcome{Seen: min(mulDiv(state.One, max(0, demands), 1), 2*expected+rushDemands), Expected: expected}
+	demands := stock.Demands - stored.Stock.Demands
+	if stock.Sold == stored.Stock.Sold { // returns have undone them, so the pace takes none either
+		demands = 0
+	}
+	return Outcome{Seen: min(state.Decimal(demands)*state.One, 2*expected+rushDemands), Expected: expected}
+}
+
+// discountPast prepares the usual pace for a span that is about to be added, so that its past fades as e^(−t/window).
+//
+// By itself [Pace.addSales] leaves window/(window+t) of it, which is much more if t is long. And t is long exactly where
+// nothing has sold, since an idle row is not written. Slow shelves would expect too much, and a steady chain would seem to fall.
+func (tx *txn) discountPast(p *Place, span state.Time) {
+	window := tx.policy.PaceWindow
+	excess := p.Usual.Span + span - window
+	if span == 0 || excess <= 0 || p.Campaign != "" || !tx.followsTrend() {
+		return
+	}
+	// whole is span + window × (eˣ − 1 − x), for x = excess/window. Where the series is cut short, next to nothing is left anyway.
+	whole, term := span, excess
+	for n := state.Time(2); n <= 6; n++ {
+		term = mulDiv(term, excess, window) / n
+		whole = min(whole+term, maxResult)
+	}
+	usual := &p.Usual
+	if usual.Demands > 0 { // 0 would mean that they were not counted
+		usual.Demands = max(1, mulDiv(usual.Demands, span, whole))
+	}
+	usual.Units, usual.Span = mulDiv(usual.Units, span, whole), mulDiv(usual.Span, span, whole)
+	p.OpeningSpan, p.OpeningDemands = mulDiv(p.OpeningSpan, span, whole), mulDiv(p.OpeningDemands, span, whole)
 }
 
 // fadeOpening shrinks the opening as the usual pace will shrink when a span is added to it.
@@ -125,7 +154,7 @@ func (tx *txn) updateTrend(outcome Outcome) {
 	sum, window := t.Recent.addOutcome(outcome), tx.policy.PaceWindow
 	span := window + max(0, tx.now-t.At)
 	t.At = tx.now
-	t.Recent = Outcome{Seen: mulDiv(sum.Seen, window, span), Expected: mulDiv(sum.Expected, window, span)}
+	t.Recent = Outcome{Seen: mulDiv(max(0, sum.Seen), window, span), Expected: mulDiv(sum.Expected, window, span)}
 	t.Shop = tx.readShopTrend()
 	t.Factor = estimateTrend(t.Recent, t.Shop.Factor)
 

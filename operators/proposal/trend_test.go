@@ -2,9 +2,11 @@ package proposal_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
@@ -99,6 +101,45 @@ func TestForecastFollowsShop(t *testing.T) {
 			}
 			if !isWithin(o.ShopTrend, c.shop) || !isWithin(o.PerDay, c.perDay) {
 				t.Errorf("outlook = %s; want shop_trend in %d and per_day in %d hundredths", operatortest.Print(o), c.shop, c.perDay)
+			}
+		})
+	}
+}
+
+// Most shelves of a chain sell seldom, and their rows are not written in between. Neither that nor
+// goods that come back may pass for a trend, or A's forecast would be off for good.
+func TestSteadyChainHasNoTrend(t *testing.T) {
+	tier.Require(t, tier.CI) // reviews 2,000 stores for 200 days
+	plan := buildPlan(t)
+	for name, c := range map[string]struct{ stores, returnPercent int }{
+		"slow shelves": {2000, 0},
+		"returns":      {500, 40},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rig, err := operatortest.NewRigAt(feature.ShopTrend, 4, plan, 20_000*state.Day)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, random := watchShop(t, rig), rand.New(rand.NewPCG(1, 2))
+			s.changePolicy(func(p *event.ProposalsPolicy) { p.MinTransfer = event.MaxQuantity }) // so that A's refill is bought
+			s.receiveUnits("A", 10_000)
+			for store := range c.stores {
+				s.receiveUnits(fmt.Sprint(store), 50)
+			}
+			for range 200 {
+				for range 35 {
+					store := fmt.Sprint(random.IntN(c.stores))
+					s.sellUnits(store, 1)
+					if random.IntN(100) < c.returnPercent {
+						s.sendEvent("return.received", &event.ReturnReceived{Document: fmt.Sprint(s.receipts), Location: store, Currency: "EUR", Lines: listLines("H")})
+					}
+				}
+				s.sellEvenly("A", 4, 6*state.Hour)
+			}
+			s.expectAlerts("code=", 0)
+			o := s.readOutlook()
+			if o.Trend < state.One*9/10 || o.Trend > state.One*11/10 || o.ShopTrend < state.One*95/100 || o.ShopTrend > state.One*105/100 {
+				t.Errorf("outlook = %s; want trend within a tenth of 1, and shop_trend within a twentieth", operatortest.Print(o))
 			}
 		})
 	}

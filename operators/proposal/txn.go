@@ -114,7 +114,7 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
 	row, stored := &p.row, tx.findPlace(key, stock, position)
 	if stored != nil {
 		*row = *stored
-		p.outcome = tx.measureOutcome(stored, stock.Demands-stored.Stock.Demands)
+		p.outcome = tx.measureOutcome(stored, stock)
 	} else {
 		// New stock asks for a review, so it is no older than the shortest pause.
 		row.Stock, row.At = *stock, tx.now
@@ -124,8 +124,9 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
 	}
 	sold := stock.Sold - row.Stock.Sold
 	if sold != 0 && row.At < tx.head.Reviewed {
-		row.countSales(0, tx.head.Reviewed, tx.policy.PaceWindow)
+		tx.countIdleTime(row, tx.head.Reviewed)
 	}
+	tx.discountPast(row, row.measureSpan(sold, tx.now))
 	row.countSales(tx.recordDemands(row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
 	if row.Stock.Demands <= 0 && stock.Demands > 0 && tx.followsTrend() {
 		row.OpeningSpan, row.OpeningDemands = row.Usual.Span, row.Usual.Demands
@@ -137,12 +138,23 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
 	row.Stock = *stock
 }
 
-// countSales counts the period up to a time. One without stock says nothing about demand.
-func (p *Place) countSales(sold int64, until, window state.Time) {
-	span := max(0, until-p.At)
-	if p.At = until; p.Stock.Free == 0 && sold <= 0 {
-		span = 0
+// measureSpan returns how much of the period up to a time counts. One without stock says nothing about demand.
+func (p *Place) measureSpan(sold int64, until state.Time) state.Time {
+	if p.Stock.Free == 0 && sold <= 0 {
+		return 0
 	}
+	return max(0, until-p.At)
+}
+
+func (tx *txn) countIdleTime(row *Place, until state.Time) {
+	tx.discountPast(row, row.measureSpan(0, until))
+	row.countSales(0, until, tx.policy.PaceWindow)
+}
+
+// countSales counts the period up to a time.
+func (p *Place) countSales(sold int64, until, window state.Time) {
+	span := p.measureSpan(sold, until)
+	p.At = until
 	p.Stocked += span
 	if p.Unsold += span; sold > 0 {
 		p.Unsold = 0
