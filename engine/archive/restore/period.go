@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// choosePeriod returns the newest range that holds the start of a backtest, and its last snapshot up to then. Without
+// choosePeriod returns the newest range that holds the start of a backtest, and its last snapshot before then. Without
 // a start, it is the newest range that begins before the end, with its first snapshot. Either time may be 0.
 // A start before all ranges chooses the first.
 func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *archive.Snapshot, error) {
@@ -27,7 +27,8 @@ func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *ar
 		}
 		within := *c
 		within.Ranges = []*archive.Range{r}
-		return within.ChooseSnapshot(max(start, r.From))
+		// One of that very time holds events of the period. Under the replay clock they may be a whole day's.
+		return within.ChooseSnapshot(max(start-1, r.From))
 	}
 	if start == 0 {
 		return nil, nil, backtest.Refusef("the period ends at %s, and the archive has only %s", to, describeRanges(ranges))

@@ -25,6 +25,8 @@ func TestChoosePeriod(t *testing.T) {
 	}{
 		{snapshot: 50},
 		{start: 65, to: 99, snapshot: 60},
+		{start: 60, snapshot: 50},
+		{start: 50, snapshot: 50},
 		{start: 15, snapshot: 10},
 		{start: 5, to: 15, snapshot: 10},
 		{start: 2, to: 5, refusal: "begins at"},
