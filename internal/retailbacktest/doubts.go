@@ -59,6 +59,7 @@ func (d *doubts) listWarnings() (warnings []string) {
 	isUntimedStock := func(e operators.Event) bool {
 		return e.Time == 0 && d.Plan.Input(e.Type).Port.Stage == ordering.StageInventory
 	}
+	isEarly := func(e operators.Event) bool { return e.Time != 0 && e.Time < d.from }
 	for i, trial := range d.Trials {
 		usesBidPrices := d.isTesting(i, policy.NameAllocation) && policy.UsesBidPrices(d.policies[i].document.Allocation)
 		if usesBidPrices && d.WarmUp == 0 && !d.hadBidPrices {
@@ -66,6 +67,9 @@ func (d *doubts) listWarnings() (warnings []string) {
 		}
 		if beginsWithArchive && slices.ContainsFunc(trial.Events, isUntimedStock) {
 			warnings = append(warnings, trial.Name+": further events without a time came before all others, so perhaps before the opening stock. Give them a time, or the period a start.")
+		}
+		if slices.ContainsFunc(trial.Events, isEarly) {
+			warnings = append(warnings, fmt.Sprintf("%s: further events with a time before the period were given that of its start, %s.", trial.Name, d.from))
 		}
 	}
 	return warnings

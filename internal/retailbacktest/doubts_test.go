@@ -38,3 +38,16 @@ func TestDoubtsAboutTheQuestion(t *testing.T) {
 		}
 	}
 }
+
+func TestFurtherEventBeforeThePeriod(t *testing.T) {
+	for at, want := range map[state.Time]int{0: 0, state.Day - 1: 1, state.Day: 0} {
+		closed := operators.Event{Type: "location", Time: at, Payload: state.Nested{Value: &event.Location{Location: "A", Deleted: true}}}
+		b, err := New(Question{From: state.Day, Variants: []Variant{{Name: "trial", Events: []operators.Event{closed}}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (&doubts{Backtest: b, from: state.Day}).listWarnings(); len(got) != want {
+			t.Errorf("warnings about an event at %s = %q; want %d", at, got, want)
+		}
+	}
+}
