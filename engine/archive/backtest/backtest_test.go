@@ -97,6 +97,18 @@ func TestTrialEqualsLiveRun(t *testing.T) {
 	}
 }
 
+// A new offer asks the group of the orders about stock. That must not set its clock.
+func TestGroupsKeepTheirClocks(t *testing.T) {
+	c := newChain(t, 4, core.ClockWall)
+	c.skew = 3 * state.Minute
+	got, err := runBacktest(t.Context(), newQuestion(newEagerActions()), c.trade(doNothing).openSource())
+	must(t, err)
+	if len(listDecisions(got.trials[0], "action.offered")) <= len(listDecisions(got.history, "action.offered")) {
+		t.Error("the trial has made no further offer")
+	}
+	must(t, compareLines(listDecisions(got.trials[0], "allocation.decided"), listDecisions(got.history, "allocation.decided")))
+}
+
 func TestPeriodWithinOneEntry(t *testing.T) {
 	q := newQuestion(newChoosyAllocation())
 	q.To = changeAt + 4*state.Minute

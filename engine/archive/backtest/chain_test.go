@@ -31,6 +31,7 @@ type chain struct {
 	places, skus int
 	rand         *rand.Rand
 	now          state.Time
+	skew         state.Time // by which the clocks of all groups but the first are ahead
 	events       int64
 	offset       int64
 
@@ -177,7 +178,7 @@ func (c *chain) pass(d state.Time) {
 func (c *chain) applyPending(id int) {
 	e := &core.Entry{Level: c.cores[id].Level(), Items: c.pending[id]}
 	if c.clock == core.ClockWall {
-		e.Time = c.now
+		e.Time = c.now + c.skew*state.Time(min(id, 1))
 	}
 	c.pending[id] = nil
 	encoded, err := c.configs[id].Codec.Append(nil, uint8(e.Level), e)

@@ -147,7 +147,7 @@ func (c *cluster) fireOwnTimers(ctx context.Context, before state.Time) error {
 		due := before - timerSlack
 		for id, g := range c.groups {
 			own, recorded := g.core.NextTimer(), c.history.nextTimers[id]
-			if g.core.LogTime() < own && own < due && (recorded == 0 || own < recorded) {
+			if g.core.LogTime() < own && own < due && (recorded == 0 || own < recorded) && c.history.limitTime(id, own) == own {
 				first, due = g, own
 			}
 		}

@@ -165,7 +165,7 @@ func (c *cluster) addDueItems(l *lane, entries map[*group]state.Time) error {
 			return err
 		}
 		receiver.items = append(receiver.items, core.Item{Lane: batch})
-		entries[receiver] = max(entries[receiver], l.sentAt)
+		entries[receiver] = max(entries[receiver], c.history.limitTime(receiver.Config.Group, l.sentAt))
 	}
 
 	sender := c.findOwner(l.from)

@@ -80,6 +80,16 @@ func (h *history) noteLanes(e *core.Entry) {
 	}
 }
 
+// limitTime returns a time, or the log time of a group's next entry if that is earlier. Clocks differ between groups, by days
+// during a backlog. A trial's group that took over another's would decide all that follows later than history did.
+func (h *history) limitTime(group int, at state.Time) state.Time {
+	next := h.replay.PeekEntry(group)
+	if next == nil {
+		return at
+	}
+	return min(at, max(next.Time, h.cores[group].LogTime()))
+}
+
 // isCurrent is false for messages that a core drops, because they were sent before a restore.
 func (h *history) isCurrent(l *core.Lane) bool { return l.Incarnation == h.config.Incarnation }
 

@@ -26,6 +26,7 @@ type Replay struct {
 	groups  groups
 	lanes   map[lane]bool // those that the applied entries name
 	last    stamp         // of the applied entry with the latest moment
+	walked  []*cursor     // by group, during WalkLogs
 	entries int
 	digests int
 }

@@ -27,6 +27,7 @@ func (r *Replay) WalkLogs(ctx context.Context, logs []Log, visit func(group int,
 	hasEnded := func(c *cursor) bool { return c.ended }
 	hasCauses := func(c *cursor) bool { return r.groups.haveCauses(r.groups[c.group], c.head.Entry) }
 	err = readLogs(logs, r.groups.listRead(), func(cursors []*cursor) error {
+		r.walked = slices.Clone(cursors)
 		for ctx.Err() == nil {
 			cursors = slices.DeleteFunc(cursors, hasEnded)
 			slices.SortFunc(cursors, byMoment)
@@ -55,4 +56,12 @@ func (r *Replay) WalkLogs(ctx context.Context, logs []Log, visit func(group int,
 // ApplyEntry applies the entry that [Replay.WalkLogs] visits, and compares its digest if it has one.
 func (r *Replay) ApplyEntry(group int, e Entry) (*core.Output, error) {
 	return r.applyEntry(r.groups[group], e)
+}
+
+// PeekEntry returns the entry of a group that [Replay.WalkLogs] visits now or next, or nil at the end of its log.
+func (r *Replay) PeekEntry(group int) *core.Entry {
+	if c := r.walked[group]; !c.ended {
+		return c.head.Entry
+	}
+	return nil
 }
