@@ -68,10 +68,11 @@ func (b *Backtest) Validate() error {
 }
 
 // Run replays the period, and closes the source.
-func (b *Backtest) Run(ctx context.Context, source Source) (*Outcome, error) {
+func (b *Backtest) Run(ctx context.Context, source Source) (_ *Outcome, err error) {
+	// A node outlives a panic of its backtest, and must not keep the stores.
+	defer func() { err = errors.Join(err, source.Close()) }()
 	r := &run{Backtest: b, source: source, from: b.From}
-	err := r.replayPeriod(ctx)
-	if err := errors.Join(err, source.Close()); err != nil {
+	if err := r.replayPeriod(ctx); err != nil {
 		return nil, err
 	}
 	return &r.outcome, nil

@@ -208,6 +208,51 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+// brokenSource has a gap, and notes that it was closed.
+type brokenSource struct {
+	*backtest.Memory
+	gapAt    state.Time
+	isClosed bool
+}
+
+func (s *brokenSource) Locate(start, to state.Time) (backtest.Extent, error) {
+	extent, err := s.Memory.Locate(start, to)
+	extent.Break, extent.BreakCause = s.gapAt, "the archive has a gap"
+	return extent, err
+}
+
+func (s *brokenSource) Close() error {
+	s.isClosed = true
+	return nil
+}
+
+func TestGapInTheArchive(t *testing.T) {
+	source := &brokenSource{Memory: newChain(t, 1, core.ClockWall).trade(doNothing).openSource(), gapAt: changeAt + 2*state.Minute}
+	q := newQuestion(newChoosyAllocation())
+	got, err := runBacktest(t.Context(), q, source)
+	must(t, err)
+	if got.To != source.gapAt || !slices.ContainsFunc(got.Warnings, mentions("has a gap")) {
+		t.Errorf("a period with a gap = %+v; want it to end there, with a warning", got.Outcome)
+	}
+	q.From, q.WarmUp = changeAt+5*state.Minute, 5*state.Minute
+	if _, err := runBacktest(t.Context(), q, source); !errors.Is(err, backtest.ErrRefused) || !strings.Contains(err.Error(), "has a gap") {
+		t.Errorf("a warm-up with a gap = %v; want a refusal that names the gap", err)
+	}
+}
+
+func TestSourceIsClosedAfterAPanic(t *testing.T) {
+	source := &brokenSource{Memory: newChain(t, 1, core.ClockWall).trade(doNothing).openSource()}
+	defer func() {
+		if cause := recover(); cause != "broken" || !source.isClosed {
+			t.Errorf("after the panic %v, the source is closed: %v; want true", cause, source.isClosed)
+		}
+	}()
+	_, err := runBacktest(t.Context(), newQuestion(nil), source, func(b *retailbacktest.Backtest) {
+		b.Observers = append(b.Observers, backtest.Observer{Step: func(*backtest.Step) error { panic("broken") }})
+	})
+	must(t, err)
+}
+
 func TestPeriodBeyondTheLog(t *testing.T) {
 	q := newQuestion(nil, newFurther("location", changeAt+state.Hour, newStore(9)))
 	q.To = changeAt + state.Day

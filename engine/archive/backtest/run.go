@@ -57,6 +57,9 @@ func (r *run) openSnapshot(ctx context.Context) error {
 		r.from = 0 // until the first event
 	}
 	r.to = r.To
+	if extent.Break != 0 && r.From >= extent.Break {
+		return Refusef("the warm-up cannot go past %s, where %s; shorten it, or begin the period later", extent.Break, extent.BreakCause)
+	}
 	if r.To == 0 && extent.Break != 0 {
 		r.to = extent.Break
 		r.warnf("The period ends at %s, where %s.", extent.Break, extent.BreakCause)
