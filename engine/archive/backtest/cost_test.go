@@ -45,7 +45,10 @@ func BenchmarkCost(b *testing.B) {
 	actions, added := newBuiltIn(policy.NameActions), newEagerActions().Actions.Rules[0]
 	added.On, added.About, added.Suits = []string{"order.placed"}, "", ""
 	actions.Actions.Rules = append(actions.Actions.Rules, added)
-	policies := map[string]*event.PolicyPublished{"unchanged": newBuiltIn(policy.NameAllocation), "changed": changed, "bid prices": bids, "actions": actions}
+	warmedUp := askAbout(bids)
+	warmedUp.WarmUp = state.Time(*orders/ordersPerMinute/2) * state.Minute
+	questions := map[string]retailbacktest.Question{"unchanged": askAbout(newBuiltIn(policy.NameAllocation)), "changed": askAbout(changed),
+		"bid prices": askAbout(bids), "bid prices, half in shadow": warmedUp, "actions": askAbout(actions)}
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as a node with a large heap
 	for _, load := range []struct {
 		name                     string
@@ -53,7 +56,7 @@ func BenchmarkCost(b *testing.B) {
 		policies                 []string
 	}{
 		{"one place", 1, 1, 1, []string{"unchanged"}}, // its orders are the cheapest to decide
-		{"chain", 1, 1, 50, []string{"unchanged", "changed", "bid prices"}},
+		{"chain", 1, 1, 50, []string{"unchanged", "changed", "bid prices", "bid prices, half in shadow"}},
 		{"first of four groups", 4, 1, 50, []string{"changed"}},
 		{"four groups", 4, 4, 50, []string{"actions"}},
 	} {
@@ -66,7 +69,7 @@ func BenchmarkCost(b *testing.B) {
 			ratios := map[string][]float64{}
 			for b.Loop() {
 				for _, name := range load.policies {
-					took := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { comparePolicy(b, w, policies[name], nil) })
+					took := measureProcessor(b, openWorkspace(), func(w *restore.Workspace) { comparePolicy(b, w, questions[name], nil) })
 					after := measureOnce() // the speed of a machine drifts
 					ratios[name] = append(ratios[name], 2*float64(took)/float64(before+after))
 					before = after
@@ -91,7 +94,7 @@ func BenchmarkMemory(b *testing.B) {
 	for b.Loop() {
 		const perQuarter = 5
 		var heaps []uint64
-		comparePolicy(b, openWorkspace(), newChoosyAllocation(), func(p backtest.Progress) {
+		comparePolicy(b, openWorkspace(), askAbout(newChoosyAllocation()), func(p backtest.Progress) {
 			if p.Fraction*4*perQuarter >= float64(len(heaps)+1) {
 				var stats runtime.MemStats
 				runtime.GC()
@@ -105,6 +108,8 @@ func BenchmarkMemory(b *testing.B) {
 		}
 	}
 }
+
+const ordersPerMinute = 20
 
 // archiveTrade runs stores with orders, their shipments an hour later, till sales and deliveries.
 func archiveTrade(b *testing.B, groups, places, orders int) (openWorkspace func() *restore.Workspace) {
@@ -138,7 +143,7 @@ func archiveTrade(b *testing.B, groups, places, orders int) (openWorkspace func(
 			c.produce("order.shipped", &event.OrderShipped{Order: decided[0].Key, Document: fmt.Sprint("out-", c.events)})
 			decided = decided[1:]
 		}
-		if i%20 == 19 {
+		if (i+1)%ordersPerMinute == 0 {
 			c.pass(state.Minute)
 		}
 	}
@@ -167,11 +172,15 @@ func applyOnce(b *testing.B, w *restore.Workspace, count int) {
 	must(b, errors.Join(err, source.Close()))
 }
 
-func comparePolicy(b *testing.B, w *restore.Workspace, p *event.PolicyPublished, progress func(backtest.Progress)) {
-	test, err := retailbacktest.New(retailbacktest.Question{Variants: []retailbacktest.Variant{{Name: "trial", Policy: p}}})
+func askAbout(p *event.PolicyPublished) retailbacktest.Question {
+	return retailbacktest.Question{Variants: []retailbacktest.Variant{{Name: "trial", Policy: p}}}
+}
+
+func comparePolicy(b *testing.B, w *restore.Workspace, q retailbacktest.Question, progress func(backtest.Progress)) {
+	test, err := retailbacktest.New(q)
 	must(b, err)
 	test.Progress = progress
-	_, err = test.Compare(b.Context(), w.BacktestSource(), tally.Config{Dir: b.TempDir(), Differences: comparison.DefaultDifferences, Actions: p.Actions != nil})
+	_, err = test.Compare(b.Context(), w.BacktestSource(), tally.Config{Dir: b.TempDir(), Differences: comparison.DefaultDifferences, Actions: q.Variants[0].Policy.Actions != nil})
 	must(b, err)
 }
 
