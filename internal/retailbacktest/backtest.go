@@ -44,7 +44,8 @@ type Backtest struct {
 	backtest.Backtest
 	Rules *consequence.Rules // have a report for each trial once it has run
 
-	policies []*testedPolicy // by trial; nil for one without a policy
+	policies             []*testedPolicy // by trial; nil for one without a policy
+	replaysSeveralGroups bool            // known once the archive is open
 }
 
 // New checks a question, and prepares its backtest.
@@ -73,7 +74,11 @@ func (b *Backtest) addTrial(v Variant, comparesActions bool) error {
 		return err
 	}
 	if !v.RunsAllStages {
-		idleUnreadStages(plan, comparesActions)
+		idleStockRecords(plan)
+		b.Observers = append(b.Observers, backtest.Observer{Fork: func(state.Time) error {
+			idleStages(plan, listUnreadStages(comparesActions, b.replaysSeveralGroups))
+			return nil
+		}})
 	}
 	trial := &backtest.Trial{Name: v.Name, Plan: plan, Events: v.Events}
 	var tested *testedPolicy
@@ -129,5 +134,6 @@ func (b *Backtest) needsAllGroups(sharding state.Sharding) (needsAll bool, err e
 			needsAll = needsAll || !trial.Plan.Input(e.Type).Together
 		}
 	}
-	return needsAll || sharding.Reserved == 0, nil
+	b.replaysSeveralGroups = needsAll || sharding.Reserved == 0
+	return b.replaysSeveralGroups, nil
 }

@@ -13,21 +13,29 @@ import (
 
 // A trial saves the work that no compared decision depends on. History can't, since it must match the archived digests.
 var (
-	// reportingStages only count, publish or advise.
-	reportingStages = []string{
-		retail.StageTotals, retail.StageStatistics, retail.StageOrders, retail.StageStages, retail.StageDirectory, retail.StageCalibration,
-		retail.StageProposal, retail.StageCategory, retail.StageTrend, retail.StageCatchment, retail.StageWorklist,
+	// countingStages only count or publish, and send nothing to another stage.
+	countingStages = []string{retail.StageTotals, retail.StageStatistics, retail.StageOrders, retail.StageStages, retail.StageDirectory}
+	// advisingStages ask other stages, but change no order and no action.
+	advisingStages = []string{
+		retail.StageCalibration, retail.StageProposal, retail.StageCategory, retail.StageTrend, retail.StageCatchment, retail.StageWorklist,
 	}
 	// actionStages read stock, but change no order.
 	actionStages = []string{retail.StageAction, retail.StageAlert, retail.StagePropensity, retail.StageBestseller}
 )
 
-// idleUnreadStages leaves the messages to those stages as they are, because a request is answered at once only if none waits.
-func idleUnreadStages(plan *topology.Plan, comparesActions bool) {
-	names := reportingStages
-	if !comparesActions {
-		names = slices.Concat(names, actionStages)
+func listUnreadStages(comparesActions, replaysSeveralGroups bool) []string {
+	switch {
+	case replaysSeveralGroups:
+		// Each message between groups sets the pace of others. With fewer, an unchanged policy would decide differently.
+		return countingStages
+	case comparesActions:
+		return slices.Concat(countingStages, advisingStages)
 	}
+	return slices.Concat(countingStages, advisingStages, actionStages)
+}
+
+// idleStages leaves the messages to those stages as they are, because a request is answered at once only if none waits.
+func idleStages(plan *topology.Plan, names []string) {
 	for _, name := range names {
 		stage := plan.Stage(name).Decl
 		for _, in := range stage.Ins {
@@ -37,6 +45,10 @@ func idleUnreadStages(plan *topology.Plan, comparesActions bool) {
 			timer.Fire = func(operators.Context, string) error { return nil }
 		}
 	}
+}
+
+// idleStockRecords saves the records about stock that only go to topics.
+func idleStockRecords(plan *topology.Plan) {
 	stock := plan.Stage(retail.StageInventory).Operator.(*inventory.Operator)
 	stock.Journal.IsIdle = true
 	stock.Level.Since = math.MaxUint8 // No feature level opens the port.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/retailbacktest"
+	"anabranch.dev/internal/retailbacktest/tally"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
 	"anabranch.dev/internal/testing/simload/badday"
@@ -52,7 +54,7 @@ func TestSimulatedClusters(t *testing.T) {
 		run      func(sim.Config) (*sim.Report, error)
 		wanted   []string
 	}{
-		{"shop", 4, 40, runShop, []string{"leader crashed", "move done", "same: allocation.decided", "changed", leanAllocation, leanActions}},
+		{"shop", 4, 40, runShop, []string{"leader crashed", "move done", shownAsSame, "same: allocation.decided", "changed", leanAllocation, leanActions}},
 		{"outage", 0, 8, simload.CompareOutage, []string{"cluster down", "same: action.offered", "changed", leanAllocation, leanActions}},
 		{"bad day", 0, 6, badday.Run, []string{"node crashed", "move done", "same: allocation.released", "changed", leanAllocation, leanActions}},
 		{"coupons", 0, 8, func(cfg sim.Config) (*sim.Report, error) { return simload.RunCoupons(cfg, 60) }, []string{"move done"}},
@@ -80,6 +82,15 @@ func TestSimulatedClusters(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// In these runs an unchanged policy would decide differently, if stages that send messages were idle while several groups are replayed.
+func TestPaceBetweenGroups(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, seed := range []uint64{1004, 1013} {
+		_, err := runShop(sim.Config{Seed: seed, Groups: 4, Replicas: 2, SkipReapplying: true, AlsoCheck: checkBacktests})
+		must(t, err)
 	}
 }
 
@@ -155,14 +166,24 @@ func selectDecisions(records []*operators.Record, v retailbacktest.Variant) (dec
 	return decisions
 }
 
-const noPeriod = "questions without a period"
+const (
+	noPeriod    = "questions without a period"
+	shownAsSame = "decisions that the result shows as the same"
+)
 
-func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
+func checkBacktest(f *sim.Final, q retailbacktest.Question) (err error) {
 	if q.From < 0 { // the policy changed to the very end
 		f.Counts[noPeriod]++
 		return nil
 	}
-	got, err := runBacktest(context.Background(), q, f.Logs)
+	var sums *tally.Tally
+	got, err := runBacktest(context.Background(), q, f.Logs, func(b *retailbacktest.Backtest) {
+		hasActions := slices.ContainsFunc(q.Variants, func(v retailbacktest.Variant) bool { return v.Name == leanActions })
+		sums = tally.Attach(&b.Backtest, tally.Config{Differences: 1, Actions: hasActions})
+	})
+	if sums != nil {
+		defer func() { err = errors.Join(err, sums.Close()) }()
+	}
 	if err != nil && err.Error() == "the archive has no events in the period" { // only in groups that are not replayed
 		f.Counts[noPeriod]++
 		return nil
@@ -190,7 +211,7 @@ func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
 			return fmt.Errorf("the cluster delivered %s, which the backtest from %s lacks", describeRecord(r), got.From)
 		}
 	}
-	var errs []error
+	errs := []error{compareLines(describeRecords(got.history), want), checkUnchangedRuns(f, got, sums)}
 	for i, v := range q.Variants {
 		difference := compareLines(describeRecords(got.trials[i]), want)
 		if isLean(v) {
@@ -214,6 +235,33 @@ func checkBacktest(f *sim.Final, q retailbacktest.Question) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// checkUnchangedRuns looks at what a user is shown: under the policy in force nothing differs, and no rule adapts an event.
+func checkUnchangedRuns(f *sim.Final, got *result, sums *tally.Tally) error {
+	shown, err := sums.Finish(context.Background(), got.To)
+	if err != nil {
+		return err
+	}
+	history := shown.Runs[0]
+	for i, run := range shown.Runs[1:] {
+		if !strings.HasPrefix(run.Name, "same") {
+			continue
+		}
+		f.Counts[shownAsSame] += run.Decisions
+		if run.Differing > 0 {
+			return fmt.Errorf("%s: %d of %d decisions are shown to differ, first %+v", run.Name, run.Differing, run.Decisions, run.Differences)
+		}
+		if !reflect.DeepEqual([]any{run.Orders, run.Promises, run.Money, run.Places}, []any{history.Orders, history.Promises, history.Money, history.Places}) {
+			return fmt.Errorf("%s has the figures %+v; want %+v", run.Name, run, history)
+		}
+		for _, use := range got.test.Rules.Report(i).Uses {
+			if use.Count > 0 {
+				return fmt.Errorf("%s: the rule %s was used %d times; want 0", run.Name, use.Name, use.Count)
+			}
+		}
+	}
+	return nil
 }
 
 // checkInvariants checks a trial's rows, and that its records are numbered without gaps, also across moves.
