@@ -94,6 +94,13 @@ func TestPaceBetweenGroups(t *testing.T) {
 	}
 }
 
+// In this run the groups have counted different changes of their reference data, so they can't share what a pricer remembers.
+func TestEachGroupPricesItsOwnDecisions(t *testing.T) {
+	tier.Require(t, tier.CI)
+	_, err := runShop(sim.Config{Seed: 1121, Groups: 4, Replicas: 2, SkipReapplying: true, AlsoCheck: checkBacktests})
+	must(t, err)
+}
+
 func checkBacktests(f *sim.Final) (errs []error) {
 	from, allocation, actions, err := findLastPolicies(f)
 	if err != nil {

@@ -53,7 +53,7 @@ func (p *pricer) adoptTariffs(tariffs *event.AllocationPolicy) {
 
 // priceParcels prices those of the note, which has the goods of e.
 func (w *watcher) priceParcels(r operators.Reader, e *event.AllocationDecided) {
-	p, place := &w.pricer, &w.pricer.place
+	p, place := w.pricer, &w.pricer.place
 	if p.Policy == nil {
 		p.adoptTariffs(w.tally.cfg.Tariffs)
 	}
@@ -112,7 +112,7 @@ func (w *watcher) priceGoods(lines []event.DecidedLine) {
 
 // countTaken returns how many parcels of its day the place had taken when it was chosen.
 func (w *watcher) countTaken(r operators.Reader, e *event.AllocationDecided) int64 {
-	p := &w.pricer
+	p := w.pricer
 	limit := state.Decimal(p.place.DailyCapacity())
 	// The cost of a single parcel mostly tells, which saves expanding the explanation.
 	if own := policy.AllocationVersion(r, w.allocation.Policies, e.Policy.Version); own != nil && len(w.note.Parcels) == 1 {

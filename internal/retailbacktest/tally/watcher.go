@@ -35,7 +35,8 @@ type watcher struct {
 	buyerKeys               operators.Table[order.BuyerKey]
 	alerts                  operators.Table[action.Alert]
 
-	pricer        pricer
+	pricers       []*pricer                // by group, since each counts the changes of its broadcast tables itself
+	pricer        *pricer                  // of the group that is being read
 	actions       *comparison.ActionCounts // nil unless they count
 	lostTillSales map[string]state.Decimal
 	anyPromise    bool                     // until an order has one, it does not matter when reserved goods leave
@@ -59,7 +60,6 @@ func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	w.heads.table.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
 	w.decisions.Spec, w.explanations.Spec = findTable(orders, "packed_decisions"), findTable(orders, "explanations")
 	w.buyerKeys.Spec = findTable(orders, "buyer_key")
-	w.pricer.bindTables(w.allocation)
 	if t.cfg.Actions {
 		w.alerts.Spec = findTable(actions, "alerts")
 		w.actions = &comparison.ActionCounts{ByAction: map[string]int64{}, ByReason: map[string]int64{}}
@@ -112,7 +112,9 @@ func (w *watcher) observeShipment(c operators.Context, e state.Visitable) {
 func (w *watcher) readKey(stage *topology.Stage, key string, read func(operators.Reader) (found bool)) {
 	found := false
 	for i := 0; i < len(w.cores) && !found; i++ {
-		if c := w.cores[(w.group+i)%len(w.cores)]; c != nil {
+		group := (w.group + i) % len(w.cores)
+		if c := w.cores[group]; c != nil {
+			w.pricer = w.pricers[group]
 			c.ReadKey(stage, key, func(r operators.Reader) { found = read(r) })
 		}
 	}
@@ -120,6 +122,11 @@ func (w *watcher) readKey(stage *topology.Stage, key string, read func(operators
 
 func (w *watcher) noteEntry(group int, effects backtest.Effects) {
 	w.group, w.cores = group, effects.Cores
+	for len(w.pricers) < len(w.cores) {
+		p := new(pricer)
+		p.bindTables(w.allocation)
+		w.pricers = append(w.pricers, p)
+	}
 	w.heads.dropIfRolledBack(effects.Records)
 	for _, r := range effects.Records {
 		if w.isInPeriod(r.Time) {
