@@ -95,7 +95,9 @@ func (tx *txn) measureOutcome(stored *Place, stock *event.StockPosition) Outcome
 	if stock.Sold == stored.Stock.Sold { // returns have undone them, so the pace takes none either
 		demands = 0
 	}
-	return Outcome{Seen: min(state.Decimal(demands)*state.One, 2*expected+rushDemands), Expected: expected}
+	seen := min(state.Decimal(demands)*state.One, 2*expected+rushDemands)
+	seen = max(seen, -rushDemands) // A rush has hardly counted, so its cancellation must not either.
+	return Outcome{Seen: seen, Expected: expected}
 }
 
 // discountPast prepares the usual pace for a span that is about to be added, so that its past fades as e^(−t/window).
@@ -104,7 +106,7 @@ func (tx *txn) measureOutcome(stored *Place, stock *event.StockPosition) Outcome
 // nothing has sold, since an idle row is not written. Slow shelves would expect too much, and a steady chain would seem to fall.
 func (tx *txn) discountPast(p *Place, span state.Time) {
 	window := tx.policy.PaceWindow
-	excess := p.Usual.Span + span - window
+	excess := min(p.Usual.Span, window) + span - window // A new policy may have shortened the window.
 	if span == 0 || excess <= 0 || p.Campaign != "" || !tx.followsTrend() {
 		return
 	}

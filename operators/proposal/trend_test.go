@@ -76,6 +76,20 @@ func TestForecastFollowsShop(t *testing.T) {
 			s.tradeOthers(14, 4, "A")
 			s.tradeOthers(24, 4, "A", "B")
 		}, [2]state.Decimal{97, 105}, [2]state.Decimal{46, 53}},
+		{"shorter window", feature.ShopTrend, 1, func(s *shop) {
+			s.changePolicy(func(p *event.ProposalsPolicy) { p.PaceWindow = 14 * state.Day })
+		}, [2]state.Decimal{97, 103}, [2]state.Decimal{44, 53}},
+		{"rise with a rush that is cancelled", feature.ShopTrend, 1, func(s *shop) {
+			s.tradeOthers(10, 8, "A")
+			for n := range 500 {
+				s.sendEvent("order.placed", &event.OrderPlaced{Order: fmt.Sprint(n), Channel: "own_online", Currency: "EUR", Lines: listLines(otherSKUs[0])})
+			}
+			s.tradeOthers(5, 8, "A")
+			for n := range 500 {
+				s.sendEvent("order.cancelled", &event.OrderCancelled{Order: fmt.Sprint(n)})
+			}
+			s.tradeOthers(5, 8, "A")
+		}, [2]state.Decimal{105, 160}, [2]state.Decimal{54, 70}}, // less than the plain rise, since the rush has raised what was expected
 		{"giant orders", feature.ShopTrend, 1, func(s *shop) {
 			for range 3 {
 				s.sellLines(0, []event.Line{{Line: 1, SKU: otherSKUs[0], Quantity: 20_000, UnitPrice: state.One}})
