@@ -39,15 +39,16 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	if pb.policies.segments.policy.Version > 0 {
 		pb.segments.followSegments(id, list, segmentReason(membersChanged, trigger))
 	}
+	mayHaveReminders := newest != 0
+	if newest == 0 {
+		mayHaveReminders = pb.publishEarlyID(id, list, membersChanged, trigger)
+	}
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
-		if !membersChanged || newest == 0 && !pb.hasEarlyID(id, list) { // the usual case: no profile is needed
+		if !membersChanged || !mayHaveReminders { // the usual case: no profile is needed
 			return now
 		}
 		trigger, triggers = &event.Fact{Kind: kindRegrouped, Time: pb.c.EventTime()}, true
-	}
-	if triggers && newest == 0 {
-		pb.publishEarlyID(id, list, trigger.Kind)
 	}
 	at := pb.c.EventTime()
 	if trigger != nil {
@@ -89,24 +90,31 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 
 // publishEarlyID publishes the id of a customer without facts, if a rule may act on a trigger of theirs. The action
 // stage then keeps offers and reminders under it, and it hears of merges and erasures only for a published id.
-func (pb *publisher) publishEarlyID(id string, list []resident, triggerKind string) {
+// It reports whether the id is published, by now or before.
+func (pb *publisher) publishEarlyID(id string, list []resident, membersChanged bool, trigger *event.Fact) bool {
 	i := founderIndex(list, id)
-	if i < 0 || list[i].Published || pb.c.Level() < feature.EarlyIDs {
-		return
-	}
-	isOnTrigger := func(r event.ActionRule) bool { return slices.Contains(r.On, triggerKind) }
-	if !slices.ContainsFunc(policy.Actions(pb.c, pb.policies.table).Actions.Rules, isOnTrigger) {
-		return
+	if i < 0 || pb.c.Level() < feature.EarlyIDs {
+		return false
 	}
 	founder := &list[i]
-	pb.reporter.emitValue(founder, true, &event.CustomerValue{Customer: id})
-	pb.roster.members.Set(pb.c, founder.key, founder.Member)
+	isNew := !founder.Published && pb.mayActOn(trigger)
+	// A merge or split publishes an id, and leaves its entry in the directory to a value, which this customer lacks.
+	mayLackEntry := founder.Published && membersChanged && founder.Stage == "" && founder.Tier == ""
+	if isNew || mayLackEntry {
+		pb.reporter.emitValue(founder, true, &event.CustomerValue{Customer: id})
+		pb.roster.members.Set(pb.c, founder.key, founder.Member)
+	}
+	return founder.Published
 }
 
-// hasEarlyID reports whether a customer without facts has a published id, and so may have inherited reminders.
-func (pb *publisher) hasEarlyID(id string, list []resident) bool {
-	i := founderIndex(list, id)
-	return i >= 0 && list[i].Published && pb.c.Level() >= feature.EarlyIDs
+// mayActOn reports whether any action rule is on a trigger, which may be nil.
+func (pb *publisher) mayActOn(trigger *event.Fact) bool {
+	if trigger == nil || trigger.IsImported(pb.c) {
+		return false
+	}
+	return slices.ContainsFunc(policy.Actions(pb.c, pb.policies.table).Actions.Rules, func(r event.ActionRule) bool {
+		return slices.Contains(r.On, trigger.Kind)
+	})
 }
 
 // kindRegrouped is a trigger that matches no rule. It supplies the current profile for

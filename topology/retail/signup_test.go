@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
@@ -46,8 +47,14 @@ func (s *signUpShop) countOffers(effects *operatortest.Effects, err error) {
 		s.t.Fatal(err)
 	}
 	for _, r := range effects.Records {
-		if _, is := r.Payload.Value.(*event.ActionOffered); is {
-			s.offers++
+		offer, is := r.Payload.Value.(*event.ActionOffered)
+		if !is {
+			continue
+		}
+		s.offers++
+		entry, err := s.rig.Query(retail.StageDirectory, "entry", offer.Customer, &customer.DirectoryQuestion{Customer: offer.Customer})
+		if found, _ := entry.(*customer.DirectoryEntry); err != nil || found == nil {
+			s.t.Errorf("the directory's entry of %s = %v, %v; want one for each id that has an offer", offer.Customer, entry, err)
 		}
 	}
 }
@@ -66,6 +73,11 @@ func TestWelcomeFollowsCustomerWithoutActivity(t *testing.T) {
 		"alone":       func(s *signUpShop, email, _ event.Identifier) { s.setConsent(true, email) },
 		"with a card": func(s *signUpShop, email, card event.Identifier) { s.setConsent(true, email, card) },
 		"linked afterwards": func(s *signUpShop, email, card event.Identifier) {
+			s.setConsent(true, email)
+			s.linkIdentifiers(email, card)
+		},
+		"joins a card that has done nothing": func(s *signUpShop, email, card event.Identifier) {
+			s.linkIdentifiers(card, event.Identifier{Type: "phone", Value: card.Value})
 			s.setConsent(true, email)
 			s.linkIdentifiers(email, card)
 		},
