@@ -114,7 +114,7 @@ func (c *cell) loadTables() {
 		if tb.kind.isPiecemeal && !isCopied {
 			limits.loadRows, limits.noteRows = 2*limits.smallRows, 2*limits.smallRows
 		}
-		if tb.kind.Piecemeal && len(valueOf(it)) > bulkyRowBytes {
+		if tb.kind.Piecemeal && !isCopied && len(valueOf(it)) > bulkyRowBytes {
 			limits.loadRows, limits.noteRows = 0, 0
 		}
 		tb.count, tb.counted = tb.loadRows(it, limits)
