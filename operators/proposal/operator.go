@@ -96,6 +96,8 @@ type Place struct {
 	// The part of Usual up to the review that found the first sale; see measureOutcome.
 	OpeningSpan    state.Time    `v:"opening_span" since:"feature.ShopTrend" rare:"true"`
 	OpeningDemands state.Decimal `v:"opening_demands" since:"feature.ShopTrend" rare:"true"`
+
+	UncountedDemands state.Decimal `v:"uncounted_demands" since:"feature.ShopTrend" rare:"true"` // for the trend; see dampRush
 }
 
 // settleTime lets broadcasts arrive, and the prices of several channels follow each other.

@@ -95,9 +95,19 @@ func (tx *txn) measureOutcome(stored *Place, stock *event.StockPosition) Outcome
 	if stock.Sold == stored.Stock.Sold { // returns have undone them, so the pace takes none either
 		demands = 0
 	}
-	seen := min(state.Decimal(demands)*state.One, 2*expected+rushDemands)
-	seen = max(seen, -rushDemands) // A rush has hardly counted, so its cancellation must not either.
-	return Outcome{Seen: seen, Expected: expected}
+	return Outcome{Seen: state.Decimal(demands) * state.One, Expected: expected}
+}
+
+// dampRush returns an outcome without the demands of a rush, and notes those in the row. Cancellations take them back
+// first, or a rush that is cancelled would be a fall. Other cancellations count in full, or they would be a rise.
+func (p *Place) dampRush(o Outcome) Outcome {
+	uncounted := max(0, o.Seen-2*o.Expected-rushDemands)
+	if o.Seen < 0 {
+		uncounted = max(o.Seen, -p.UncountedDemands)
+	}
+	p.UncountedDemands += uncounted
+	o.Seen -= uncounted
+	return o
 }
 
 // discountPast prepares the usual pace for a span that is about to be added, so that its past fades as e^(−t/window).

@@ -159,6 +159,27 @@ func TestSteadyChainHasNoTrend(t *testing.T) {
 	}
 }
 
+// A shop that cancels its unpaid orders each night is as steady as one that never took them.
+func TestNightlyCancellationsAreNoTrend(t *testing.T) {
+	s := openShop(t, buildPlan(t), feature.ShopTrend)
+	s.receiveUnits("A", 100_000)
+	for day := range 50 {
+		for hour := range 23 {
+			s.sendEvent("order.placed", &event.OrderPlaced{Order: fmt.Sprint(day, "-", hour), Channel: "own_online", Currency: "EUR", Lines: listLines("H")})
+			s.sellUnits("A", 1)
+			s.receiveUnits("A", 1) // which asks for a review
+			s.passTime(state.Hour)
+		}
+		for hour := range 23 {
+			s.sendEvent("order.cancelled", &event.OrderCancelled{Order: fmt.Sprint(day, "-", hour)})
+		}
+		s.passTime(state.Hour)
+	}
+	if o := s.readOutlook(); o.Trend < state.One*9/10 || o.Trend > state.One*11/10 {
+		t.Errorf("outlook = %s; want trend within a tenth of 1", operatortest.Print(o))
+	}
+}
+
 func TestRefillHasMarginForLeadTime(t *testing.T) {
 	s := openShop(t, buildPlan(t), feature.ShopTrend)
 	s.receiveUnits("A", 1000)

@@ -114,7 +114,7 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
 	row, stored := &p.row, tx.findPlace(key, stock, position)
 	if stored != nil {
 		*row = *stored
-		p.outcome = tx.measureOutcome(stored, stock)
+		p.outcome = row.dampRush(tx.measureOutcome(stored, stock))
 	} else {
 		// New stock asks for a review, so it is no older than the shortest pause.
 		row.Stock, row.At = *stock, tx.now

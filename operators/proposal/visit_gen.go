@@ -365,11 +365,11 @@ func (x *Place) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Struct(e, &x.Stock).Int(int64(x.At)).Struct(e, &x.Usual).String(x.Campaign).Struct(e, &x.Promoted).Int(int64(x.Stocked)).
 			Int(int64(x.Unsold)).Optional(e, x.Shortage != nil, x.Shortage).Bool(x.Slow).Bool(x.Delisted))
-		if e.Level() >= feature.PlaceSearch && (x.OnOrder != 0 || x.OpeningSpan != 0 || x.OpeningDemands != 0) {
+		if e.Level() >= feature.PlaceSearch && (x.OnOrder != 0 || x.OpeningSpan != 0 || x.OpeningDemands != 0 || x.UncountedDemands != 0) {
 			e.End(e.Fields(1).Int(x.OnOrder))
 		}
-		if e.Level() >= feature.ShopTrend && (x.OpeningSpan != 0 || x.OpeningDemands != 0) {
-			e.End(e.Fields(2).Int(int64(x.OpeningSpan)).Int(int64(x.OpeningDemands)))
+		if e.Level() >= feature.ShopTrend && (x.OpeningSpan != 0 || x.OpeningDemands != 0 || x.UncountedDemands != 0) {
+			e.End(e.Fields(3).Int(int64(x.OpeningSpan)).Int(int64(x.OpeningDemands)).Int(int64(x.UncountedDemands)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "stock", &x.Stock)
@@ -384,15 +384,15 @@ func (x *Place) Visit(v state.Visitor) {
 			d.Fields(1).Int(&x.OnOrder)
 		}
 		if d.Level() >= feature.ShopTrend && d.VisitsRare(false) {
-			d.Fields(2).Int((*int64)(&x.OpeningSpan)).Int((*int64)(&x.OpeningDemands))
+			d.Fields(3).Int((*int64)(&x.OpeningSpan)).Int((*int64)(&x.OpeningDemands)).Int((*int64)(&x.UncountedDemands))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Campaign)).AddStruct(true, &x.Stock).AddStruct(true, &x.Usual).AddStruct(true, &x.Promoted).AddStruct(x.Shortage != nil, x.Shortage)
-		if b.Level() >= feature.PlaceSearch && (x.OnOrder != 0 || x.OpeningSpan != 0 || x.OpeningDemands != 0) {
+		if b.Level() >= feature.PlaceSearch && (x.OnOrder != 0 || x.OpeningSpan != 0 || x.OpeningDemands != 0 || x.UncountedDemands != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.ShopTrend && (x.OpeningSpan != 0 || x.OpeningDemands != 0) {
-			b.Add(18)
+		if b.Level() >= feature.ShopTrend && (x.OpeningSpan != 0 || x.OpeningDemands != 0 || x.UncountedDemands != 0) {
+			b.Add(27)
 		}
 	} else {
 		state.VisitStruct(v, "stock", &x.Stock)
@@ -405,12 +405,13 @@ func (x *Place) Visit(v state.Visitor) {
 		state.VisitOptional(v, "shortage", &x.Shortage)
 		v.Bool("slow", &x.Slow)
 		v.Bool("delisted", &x.Delisted)
-		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.OnOrder != 0 || x.OpeningSpan != 0 || x.OpeningDemands != 0) {
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.OnOrder != 0 || x.OpeningSpan != 0 || x.OpeningDemands != 0 || x.UncountedDemands != 0) {
 			v.Int("on_order", &x.OnOrder)
 		}
-		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.OpeningSpan != 0 || x.OpeningDemands != 0) {
+		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.OpeningSpan != 0 || x.OpeningDemands != 0 || x.UncountedDemands != 0) {
 			v.Time("opening_span", &x.OpeningSpan)
 			v.Decimal("opening_demands", &x.OpeningDemands)
+			v.Decimal("uncounted_demands", &x.UncountedDemands)
 		}
 	}
 }
