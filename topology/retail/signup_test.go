@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
@@ -65,6 +66,23 @@ func (s *signUpShop) setConsent(isGranted bool, who ...event.Identifier) {
 
 func (s *signUpShop) linkIdentifiers(both ...event.Identifier) {
 	s.sendEvent("identity.linked", &event.IdentityLinked{Identifiers: both, Authenticated: true, Rule: "login"})
+}
+
+// No rule acts on history, so a million imported consents need no million published ids.
+func TestImportedConsentPublishesNoID(t *testing.T) {
+	s := newSignUpShop(t, 1)
+	consent := &event.ConsentChanged{Identifiers: []event.Identifier{{Type: "email", Value: "imported"}}, Purpose: event.PurposeMarketing, Granted: true}
+	s.countOffers(s.rig.Tell("consent.changed", consent, operatortest.Envelope{Source: operators.ImportSource}))
+	s.countOffers(s.rig.Step(3 * state.Minute))
+	entries := 0
+	err := s.rig.Stored(func(row state.StoredRow) {
+		if row.Cell.Stage == state.StageID(state.IDOf(retail.StageDirectory)) {
+			entries++
+		}
+	})
+	if err != nil || entries != 0 || s.offers != 0 {
+		t.Errorf("after an import: %d entries in the directory, %d offers, %v; want none", entries, s.offers, err)
+	}
 }
 
 // Somebody who has done nothing but consent can have a reminder, which must follow them as it does a buyer.
