@@ -67,6 +67,10 @@ type Product struct {
 	Parts        []BundlePart `v:"parts" since:"feature.Bundles" rare:"true"`         // up to 64 products that make it a bundle, which is reserved and sold as its parts; see docs/reference/features/orders.md#bundles
 
 	Sizes []string `v:"sizes" privacy:"kept" rules:"key" since:"feature.Exchanges" rare:"true"` // up to 64 SKUs of the same article, this one among them, from the smallest to the largest; see docs/reference/features/actions.md#exchanges
+
+	Name    string      `v:"name" privacy:"kept" since:"feature.ProductNames" rare:"true"`              // its name for people to read
+	Style   string      `v:"style" privacy:"kept" rules:"key" since:"feature.ProductNames" rare:"true"` // the article of which it is a variant. Each brand has its own styles
+	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"`                          // what tells it from the other SKUs of its style, such as `size` and `colour`
 }
 
 // BundlePart is a product in a bundle.

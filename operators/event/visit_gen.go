@@ -5688,11 +5688,14 @@ func (x *Product) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
 			e.End(e.Fields(2).Bool(x.WithoutStock).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
 		}
-		if e.Level() >= feature.Exchanges && (len(x.Sizes) > 0) {
+		if e.Level() >= feature.Exchanges && (len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
 			e.End(e.Fields(1).Strings(e, x.Sizes))
+		}
+		if e.Level() >= feature.ProductNames && (x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+			e.End(e.Fields(3).String(x.Name).String(x.Style).Structs(e, len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).String(&x.GTIN).String(&x.Brand).String(&x.Category)
@@ -5708,17 +5711,24 @@ func (x *Product) Visit(v state.Visitor) {
 		if d.Level() >= feature.Exchanges && d.VisitsRare(false) {
 			state.VisitStrings(v, "sizes", &x.Sizes)
 		}
+		if d.Level() >= feature.ProductNames && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Name).String(&x.Style)
+			state.VisitStructs(v, "variant", &x.Variant)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(67+len(x.SKU)+len(x.GTIN)+len(x.Brand)+len(x.Category)+len(x.Currency)).
 			AddStructs(len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
 			b.Add(6).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
 		}
-		if b.Level() >= feature.Exchanges && (len(x.Sizes) > 0) {
+		if b.Level() >= feature.Exchanges && (len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
 			b.Add(5).AddStrings(x.Sizes)
+		}
+		if b.Level() >= feature.ProductNames && (x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+			b.Add(15+len(x.Name)+len(x.Style)).AddStructs(len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] })
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -5735,12 +5745,17 @@ func (x *Product) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			state.VisitStructs(v, "parts", &x.Parts)
 		}
-		if v.Level() >= feature.Exchanges && state.VisitsRare(v, len(x.Sizes) > 0) {
+		if v.Level() >= feature.Exchanges && state.VisitsRare(v, len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
 			state.VisitStrings(v, "sizes", &x.Sizes)
+		}
+		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+			v.String("name", &x.Name)
+			v.String("style", &x.Style)
+			state.VisitStructs(v, "variant", &x.Variant)
 		}
 	}
 }
