@@ -2,17 +2,13 @@ package report
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/csv"
 	"fmt"
-	"maps"
 	"math/big"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
-
-	"anabranch.dev/state"
 )
 
 // Answer is a finished report.
@@ -20,6 +16,8 @@ type Answer struct {
 	Question  Question   `json:"question" doc:"with the dimensions that were used"`
 	Columns   []Column   `json:"columns" doc:"the dimensions, then the figures"`
 	Rows      [][]any    `json:"rows" doc:"each has a cell for each column. They are sorted by their dimensions"`
+	Totals    [][]any    `json:"totals" doc:"the rows that by=total gives, in the same columns: one, or one for each value of the measure's always_by, such as each currency. The other dimensions are null"`
+	Compared  *Period    `json:"compared,omitempty" doc:"the earlier period of a comparison. Each figure is then followed by NAME_before, and a count or an amount also by NAME_change"`
 	Positions []Position `json:"positions" doc:"the entry of each group's log at which the report is true"`
 	Limits    []string   `json:"limits" doc:"what bounds the figures of this measure"`
 	Warnings  []string   `json:"warnings" doc:"what this answer lacks, such as counts that are switched off. Show them"`
@@ -37,74 +35,14 @@ func (p Position) String() string {
 	return fmt.Sprintf("group %d at index %d (%s)", p.Group, p.Index, p.LogTime.Format(time.RFC3339))
 }
 
-func (s *scan) buildAnswer() *Answer {
-	a := &Answer{Question: s.Question, Rows: [][]any{}, Limits: slices.Clone(s.measure.limits)}
-	if s.computeRows != nil {
-		a.Rows = append(a.Rows, s.computeRows()...)
-	}
-	a.Warnings = append([]string{}, s.warnings...)
-	if s.limits != nil {
-		a.Limits = slices.Clone(s.limits)
-	}
-	for _, p := range s.view.Positions() {
-		a.Positions = append(a.Positions, Position{p.Group, p.Index, p.LogTime.Wall()})
-	}
-	if len(a.Positions) > 1 {
-		a.Limits = append(a.Limits, "What was on its way from one group to another at these positions is not counted yet.")
-	}
-	for _, d := range s.by {
-		a.Columns = append(a.Columns, Dimensions[d])
-	}
-	a.Columns = append(a.Columns, s.measure.listFigures()...)
-	for _, x := range slices.SortedFunc(maps.Values(s.rows), s.compareRows) {
-		cells := make([]any, 0, len(a.Columns))
-		for _, value := range x.values {
-			cells = append(cells, value)
-		}
-		for i := range s.measure.figures {
-			cells = append(cells, s.computeCell(x, &s.measure.figures[i]))
-		}
-		a.Rows = append(a.Rows, cells)
-	}
-	return a
-}
-
-func (s *scan) compareRows(x, y *row) int {
-	for i, d := range s.by {
-		natural, a, b := Dimensions[d].Values, x.values[i], y.values[i]
-		if a != b {
-			return cmp.Or(cmp.Compare(slices.Index(natural, a), slices.Index(natural, b)), strings.Compare(a, b))
-		}
-	}
-	return 0
-}
-
-func (s *scan) computeCell(x *row, f *figure) any {
-	readSum := func(number int) *big.Int {
-		if number == sumOfBase {
-			return big.NewInt(s.bases[x.base])
-		}
-		return &x.sums[number]
-	}
-	switch {
-	case f.Type == TypeCount:
-		return readSum(f.sum).Int64()
-	case f.Type == TypeMoney:
-		return formatQuotient(readSum(f.sum), big.NewInt(int64(state.One)))
-	case readSum(f.divisor).Sign() == 0:
-		return nil
-	}
-	return formatQuotient(readSum(f.sum), readSum(f.divisor))
-}
-
 // formatQuotient rounds to six places and shows at least two, as a [state.Decimal] does.
 func formatQuotient(a, b *big.Int) string {
 	text := new(big.Rat).SetFrac(a, b).FloatString(6)
 	return text[:len(text)-4] + strings.TrimRight(text[len(text)-4:], "0")
 }
 
-// MarshalCSV returns the report as RFC 4180. A last column says what the report is true of, in the first row only,
-// so that the file stays one table that any program can read and sum.
+// MarshalCSV returns the report as RFC 4180. A last column says what the report is true of and gives its totals, in the
+// first row only, so that the file stays one table that any program can read and sum.
 func (a *Answer) MarshalCSV() ([]byte, error) {
 	records := make([][]string, 1+max(1, len(a.Rows)))
 	for i := range records {
@@ -120,12 +58,34 @@ func (a *Answer) MarshalCSV() ([]byte, error) {
 			}
 		}
 	}
-	records[0][len(a.Columns)], records[1][len(a.Columns)] = "notes", escapeFormula(strings.Join(a.ListNotes(), " "))
+	records[0][len(a.Columns)], records[1][len(a.Columns)] = "notes", escapeFormula(strings.Join(append(a.ListNotes(), a.describeTotals()...), " "))
 	var text bytes.Buffer
 	w := csv.NewWriter(&text)
 	w.UseCRLF = true
 	err := w.WriteAll(records)
 	return text.Bytes(), err
+}
+
+// describeTotals puts each total into a sentence, unless the rows are the totals.
+func (a *Answer) describeTotals() (sentences []string) {
+	if !a.IsBrokenDown() {
+		return nil
+	}
+	for _, cells := range a.Totals {
+		var parts []string
+		for i, cell := range cells {
+			if cell != nil {
+				parts = append(parts, fmt.Sprint(a.Columns[i].Name, " ", cell))
+			}
+		}
+		sentences = append(sentences, "Total: "+strings.Join(parts, ", ")+".")
+	}
+	return sentences
+}
+
+// IsBrokenDown reports whether the rows have more dimensions than the totals, so that those add something.
+func (a *Answer) IsBrokenDown() bool {
+	return len(a.Totals) > 0 && slices.Contains(a.Totals[0][:len(a.Question.By)], nil)
 }
 
 // escapeFormula puts an apostrophe before what a spreadsheet would run. Depending on its language, a
@@ -161,8 +121,12 @@ func (a *Answer) ListNotes() (notes []string) {
 	addFilter("from", q.From)
 	addFilter("to", q.To)
 	addFilter("the token's places", strings.Join(q.Places, ", "))
+	addFilter("the token's brands", strings.Join(q.Brands, ", "))
 	if filters != nil {
 		notes = append(notes, "Only "+strings.Join(filters, ", ")+".")
+	}
+	if a.Compared != nil {
+		notes = append(notes, "Compared with "+a.Compared.From+" to "+a.Compared.To+".")
 	}
 	for _, p := range a.Positions {
 		positions = append(positions, p.String())

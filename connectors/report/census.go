@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -51,6 +50,10 @@ func readCustomers(count func(*census, *fact)) func(*scan, operators.Reader) (re
 			homes: s.plan.Stage(stageOfHomes).Operator.(*customer.Operator).NewCensus(r)}
 		if c.severalGroups {
 			s.laterPasses = []pass{c.checkIdentifiers()}
+		}
+		if at := slices.Index(s.measure.limits, limitOfFirstTouch); at >= 0 && s.LocalDays {
+			s.limits = slices.Clone(s.measure.limits)
+			s.limits[at] = limitOfLocalFirstTouch
 		}
 		if s.finish = c.addWarnings; s.uses(bySegment) {
 			return c.readHome, c.compileSegments(r)
@@ -113,7 +116,7 @@ func (c *census) countCustomer(x *customer.Record) {
 	f := &c.fact
 	clear(f[:])
 	if first := &x.Facts.First; first.Kind != "" {
-		f[byPlace], f[byChannel], f[byDay] = first.Location, first.Channel, first.Time.Wall().Format(time.DateOnly)
+		f[byPlace], f[byChannel], f[byDay] = first.Location, first.Channel, c.formatDay(first.Location, first.Time)
 	}
 	if !c.uses(byBrand) {
 		c.countSegments(f)

@@ -13,20 +13,26 @@ import (
 
 // This file has the measures of customers. census.go reads the customers for them.
 
+var customerMeasures = []*measure{customers, customerStages, stageFlow, revisit, repurchase, penetration, segments}
+
+// ofSeveral are the dimensions of which a customer may have several values.
+var ofSeveral = []dimension{byBrand, bySegment}
+
 func byCustomer(more ...dimension) []dimension {
 	return slices.Concat([]dimension{byPlace, byCityTier, byStoreFormat, byChannel, byDay, byCohort, byStage, bySegment}, more)
 }
 
 var (
-	limitOfFirstTouch = "A customer's place, channel, day and cohort are those of their first touch, by UTC."
-	limitOfBrands     = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", customer.CensusLimits.Brands)
+	limitOfFirstTouch      = "A customer's place, channel, day and cohort are those of their first touch, by UTC."
+	limitOfLocalFirstTouch = "A customer's place, channel, day and cohort are those of their first touch, in the time zone of that place."
+	limitOfBrands          = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", customer.CensusLimits.Brands)
 	// Released answers have this wording. From feature.KeptInterests on, the number holds for each kind of SKU.
 	limitOfSKUs = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", customer.CensusLimits.SKUs)
 )
 
 var customers = &measure{
 	name: "customers", help: "How many customers are recognisable, understood, reachable and serviceable", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), usual: []dimension{byChannel},
+	dimensions: byCustomer(byBrand), usual: []dimension{byChannel}, overlapping: ofSeveral,
 	figures: []figure{
 		newCount("customers", 0, "People with any activity, consent or trait, however anonymous"),
 		newCount("recognisable", 1, "Those with an identifier other than a cookie, a session, a device or a payment token"),
@@ -46,7 +52,7 @@ var customers = &measure{
 
 var customerStages = &measure{
 	name: "stages", help: "Customers who are aware, interested, have purchased or are loyal", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), always: []dimension{byStage},
+	dimensions: byCustomer(byBrand), always: []dimension{byStage}, overlapping: ofSeveral,
 	figures: []figure{newCount("customers", 0, "Customers in the stage"), newShare("share", 0, sumOfBase, "Of the customers in all stages")},
 	limits:  []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
@@ -70,7 +76,7 @@ var stageFlow = &measure{
 
 var revisit = &measure{
 	name: "revisit", help: "Customers who have visited a store, and who came again", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(), usual: []dimension{byCohort},
+	dimensions: byCustomer(), usual: []dimension{byCohort}, overlapping: ofSeveral,
 	figures: []figure{
 		newCount("customers", 0, "All customers"),
 		newCount("visitors", 1, "Those with a completed visit to any store"),
@@ -86,7 +92,7 @@ var revisit = &measure{
 
 var repurchase = &measure{
 	name: "repurchase", help: "Customers who have bought, and who bought again", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), usual: []dimension{byCohort},
+	dimensions: byCustomer(byBrand), usual: []dimension{byCohort}, overlapping: ofSeveral,
 	figures: []figure{
 		newCount("customers", 0, "All customers"),
 		newCount("buyers", 1, "Those with a purchase that was not wholly cancelled or returned"),
@@ -106,7 +112,7 @@ var repurchase = &measure{
 
 var penetration = &measure{
 	name: "penetration", help: "The share of buyers who have bought in each category", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand, byCategory), always: []dimension{byCategory},
+	dimensions: byCustomer(byBrand, byCategory), always: []dimension{byCategory}, overlapping: ofSeveral,
 	figures: []figure{
 		newCount("buyers", 0, "Customers who have bought and kept a unit of the category"),
 		newCount("all_buyers", sumOfBase, "Customers who have bought and kept a unit of any category"),
@@ -129,7 +135,7 @@ var penetration = &measure{
 
 var segments = &measure{
 	name: "segments", help: "Customers in each segment of the policy", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), always: []dimension{bySegment},
+	dimensions: byCustomer(byBrand), always: []dimension{bySegment}, overlapping: ofSeveral,
 	figures: []figure{newCount("customers", 0, "Customers in the segment"), newShare("share", 0, sumOfBase, "Of all customers")},
 	limits:  []string{"A customer may be in several segments. The row without a segment has those who are in none.", limitOfFirstTouch, limitOfSKUs, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"time"
 
 	"anabranch.dev/operators/event"
 )
@@ -28,6 +29,17 @@ type Column struct {
 // IsFigure reports whether the column holds numbers.
 func (c *Column) IsFigure() bool {
 	return c.Type != TypeText && c.Type != TypeDay && c.Type != TypeMonth
+}
+
+// findLayout returns how a day or a month is written, and "" for any other column.
+func (c *Column) findLayout() string {
+	switch c.Type {
+	case TypeDay:
+		return time.DateOnly
+	case TypeMonth:
+		return monthLayout
+	}
+	return ""
 }
 
 // dimension is a position in [Dimensions].

@@ -6,5 +6,6 @@
 //
 // [Compute] works in its caller's goroutine. [Runs] owns those of reports that outlive a request.
 //
-// Start at [Question] and measure.go. docs/reference/features/reports.md defines each measure.
+// Start at [Question] and measure.go. table.go adds the totals, and compare.go an earlier period.
+// docs/reference/features/reports.md defines each measure.
 package report

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -17,6 +18,13 @@ type measure struct {
 	always     []dimension // across which its figures can't be summed
 	figures    []figure
 	limits     []string
+	daysKept   int // 0: no limit
+
+	// overlapping are the dimensions by which one thing counts in several rows, so that the total is not their sum.
+	overlapping []dimension
+	// forBrands says that a token which is limited to brands may ask. The measure's rows of one brand, and its
+	// warnings and limits, must then be the same whatever the other brands have done.
+	forBrands bool
 
 	// begin returns the function that reads one key. r serves only for reading policies.
 	begin func(s *scan, r operators.Reader) (readKey, error)
@@ -28,6 +36,7 @@ type readKey func(r operators.Reader) error
 type figure struct {
 	Column
 	sum, divisor int
+	isMean       bool // an amount that is divided by a count
 }
 
 // sumOfBase numbers the sum that [scan.addToBase] adds to.
@@ -37,12 +46,21 @@ func newCount(name string, sum int, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeCount, Help: help}, sum: sum}
 }
 
-func newAmount(sum int, help string) figure {
-	return figure{Column: Column{Name: "amount", Type: TypeMoney, Help: help}, sum: sum}
+func newAmount(name string, sum int, help string) figure {
+	return figure{Column: Column{Name: name, Type: TypeMoney, Help: help}, sum: sum}
+}
+
+// newMeanAmount returns a figure that divides a sum of money by a count.
+func newMeanAmount(name string, sum, count int, help string) figure {
+	return figure{Column: Column{Name: name, Type: TypeMoney, Help: help}, sum: sum, divisor: count, isMean: true}
 }
 
 func newShare(name string, sum, divisor int, help string) figure {
-	return figure{Column{Name: name, Type: TypeShare, Help: help}, sum, divisor}
+	return figure{Column: Column{Name: name, Type: TypeShare, Help: help}, sum: sum, divisor: divisor}
+}
+
+func newScore(name string, sum, divisor int, help string) figure {
+	return figure{Column: Column{Name: name, Type: TypeScore, Help: help}, sum: sum, divisor: divisor}
 }
 
 // newComputed returns a figure whose cells come from [scan.computeRows].
@@ -50,10 +68,7 @@ func newComputed(name, columnType, help string) figure {
 	return figure{Column: Column{Name: name, Type: columnType, Help: help}}
 }
 
-var measures = []*measure{
-	anonymousOrders, conversion, salesByOrigin, salesByFulfiller, returns, feedback, unmetDemand, emptySearches,
-	customers, customerStages, stageFlow, revisit, repurchase, penetration, segments, credits, points, scores, lift,
-}
+var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasures, []*measure{lift})
 
 // Measure describes a kind of report.
 type Measure struct {
@@ -65,6 +80,7 @@ type Measure struct {
 	AlwaysBy   []string `json:"always_by" doc:"added to every question, since its figures can't be summed across them"`
 	Figures    []Column `json:"figures" doc:"its columns after those of the dimensions"`
 	Limits     []string `json:"limits"`
+	ForBrands  bool     `json:"for_brands" doc:"a token that is limited to brands may ask, and gets only their figures"`
 }
 
 // HasPlaces reports whether the measure's rows can be limited to locations.
@@ -74,7 +90,9 @@ func (m *Measure) HasPlaces() bool { return slices.Contains(m.Dimensions, Dimens
 func ListMeasures(plan *topology.Plan) (list []Measure) {
 	for _, m := range measures {
 		if plan.Stage(m.stage) != nil {
-			list = append(list, Measure{m.name, m.help, m.role, nameDimensions(m.dimensions), nameDimensions(m.usual), nameDimensions(m.always), m.listFigures(), m.limits})
+			list = append(list, Measure{Name: m.name, Help: m.help, Role: m.role,
+				Dimensions: nameDimensions(m.dimensions), DefaultBy: nameDimensions(m.usual), AlwaysBy: nameDimensions(m.always),
+				Figures: m.listFigures(), Limits: m.listLimits(m.limits), ForBrands: m.forBrands})
 		}
 	}
 	return list
@@ -85,4 +103,12 @@ func (m *measure) listFigures() (list []Column) {
 		list = append(list, f.Column)
 	}
 	return list
+}
+
+// listLimits puts how long the figures are kept before their other limits.
+func (m *measure) listLimits(others []string) []string {
+	if m.daysKept == 0 {
+		return slices.Clone(others)
+	}
+	return append([]string{fmt.Sprintf("Figures are kept for %d days after they last changed.", m.daysKept)}, others...)
 }

@@ -13,13 +13,15 @@ import (
 
 // This file has the measures of how people and places perform: credit, points and scores.
 
-var limitsOfCredit = []string{describeRetention(credit.DaysKept), "Only what happened while the policy credit was on counts. An employee's place is their present one."}
+var performanceMeasures = []*measure{credits, points, scores}
+
+var limitsOfCredit = []string{"Only what happened while the policy credit was on counts. An employee's place is their present one."}
 
 var credits = &measure{
 	name: "credits", help: "The shares of sales that staff, places, media and referrers have earned", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAccount, byKind, byRole, byCurrency), usual: []dimension{byKind, byRole}, always: []dimension{byCurrency},
-	figures: []figure{newAmount(0, "Credit, after the corrections that were booked on these days")},
-	limits:  limitsOfCredit,
+	figures: []figure{newAmount("amount", 0, "Credit, after the corrections that were booked on these days")},
+	limits:  limitsOfCredit, daysKept: credit.DaysKept,
 	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		for i, amount := range p.Balance.Roles.ByRole() {
 			if f[byRole] = event.CreditRoles[i]; *amount != (state.WideDecimal{}) {
@@ -33,7 +35,7 @@ var points = &measure{
 	name: "points", help: "The points of staff for captured contacts and saved sales", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAccount), usual: []dimension{byAccount},
 	figures: []figure{newCount("points", 0, "Points, without those that were taken back")},
-	limits:  limitsOfCredit,
+	limits:  limitsOfCredit, daysKept: credit.DaysKept,
 	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		if p.Points != 0 {
 			s.add(f, p.Points)
@@ -68,8 +70,8 @@ var scores = &measure{
 	dimensions: []dimension{byPlace, byCityTier, byStoreFormat}, usual: []dimension{byPlace},
 	figures: []figure{
 		newCount("places", 0, "Places of which there is evidence"),
-		{Column{Name: "service", Type: TypeScore, Help: "Their mean service score, from 0 to 1"}, 1, 2},
-		{Column{Name: "execution", Type: TypeScore, Help: "The mean execution score of the stores among them"}, 3, 4},
+		newScore("service", 1, 2, "Their mean service score, from 0 to 1"),
+		newScore("execution", 3, 4, "The mean execution score of the stores among them"),
 		newCount("ranking_last", 5, "Places whose service score is below the bar"),
 		newCount("alerted", 6, "Stores that have not recovered from an execution alert"),
 	},

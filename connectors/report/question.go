@@ -20,6 +20,9 @@ type Question struct {
 	From        string                 `json:"from,omitempty" doc:"the first day"`
 	To          string                 `json:"to,omitempty" doc:"the last day"`
 	Places      []string               `json:"places,omitempty" doc:"the locations to which the token is limited"` // nil: all
+	Brands      []string               `json:"brands,omitempty" doc:"the brands to which the token is limited"`    // nil: all
+	Compare     string                 `json:"compare,omitempty" enum:"previous,year" doc:"the earlier period that the days are compared with"`
+	LocalDays   bool                   `json:"local_days,omitempty" doc:"a measure that has the days of UTC takes those of each place"`
 	Consistency connectors.Consistency `json:"-"`
 }
 
@@ -53,7 +56,7 @@ func checkQuestion(asked Question) (*query, error) {
 		return nil, refusef("there is no measure %q", asked.Measure)
 	}
 	q := &query{Question: asked, measure: measures[at]}
-	for _, check := range []func() error{q.checkGrouping, q.checkFilters, q.checkDays} {
+	for _, check := range []func() error{q.checkGrouping, q.checkFilters, q.checkDays, q.checkComparison, q.checkBrands} {
 		if err := check(); err != nil {
 			return nil, err
 		}
@@ -123,12 +126,19 @@ func (q *query) checkDays() error {
 	return nil
 }
 
+func (q *query) checkBrands() error {
+	if q.Brands != nil && !q.measure.forBrands {
+		return refusef("%s cannot be limited to brands", q.Measure)
+	}
+	return nil
+}
+
 const monthLayout = "2006-01"
 
 // checkValue refuses a value that no row can have, since an empty report would hide the mistake.
 func checkValue(name string, d dimension, value string) error {
 	c := &Dimensions[d]
-	if layout := map[string]string{TypeDay: time.DateOnly, TypeMonth: monthLayout}[c.Type]; layout != "" {
+	if layout := c.findLayout(); layout != "" {
 		if _, err := time.Parse(layout, value); err != nil {
 			return refusef("%s %q is no %s such as %s", name, value, c.Type, "2026-11-20"[:len(layout)])
 		}
@@ -142,6 +152,11 @@ func checkValue(name string, d dimension, value string) error {
 // uses reports whether the question groups or filters by a dimension.
 func (q *query) uses(d dimension) bool { return q.filters[d] != "" || slices.Contains(q.by, d) }
 
+// hasBrand reports whether the token may see what belongs to a brand.
+func (q *query) hasBrand(brand string) bool {
+	return q.Brands == nil || slices.Contains(q.Brands, brand)
+}
+
 // admits reports whether a fact passes the filters, apart from those on some dimensions.
 func (q *query) admits(f *fact, ignored []dimension) bool {
 	for _, d := range q.measure.dimensions {
@@ -150,5 +165,6 @@ func (q *query) admits(f *fact, ignored []dimension) bool {
 		}
 	}
 	day := f[byDay]
-	return q.From <= day && (q.To == "" || day != "" && day <= q.To) && (q.Places == nil || slices.Contains(q.Places, f[byPlace]))
+	isInPeriod := q.From <= day && (q.To == "" || day != "" && day <= q.To)
+	return isInPeriod && (q.Places == nil || slices.Contains(q.Places, f[byPlace])) && q.hasBrand(f[byBrand])
 }

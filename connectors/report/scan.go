@@ -1,8 +1,6 @@
 package report
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"math/big"
 	"slices"
@@ -14,15 +12,10 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
-
-// Source is where reports are read from.
-type Source struct {
-	Plan   *topology.Plan
-	Viewer connectors.Viewer
-}
 
 // Bounds of a report's memory.
 const (
@@ -32,16 +25,14 @@ const (
 	maxNameBytes = 8 << 20 // of the dimensions of all rows
 )
 
-// openTimeout ends the wait for a replica that does not catch up.
-const openTimeout = 30 * time.Second
-
-// scan is the working state of one report.
+// scan sums the facts of one question. A report may have several: for its total, and for the period before.
 type scan struct {
 	*query
 	plan      *topology.Plan
 	view      connectors.View
 	reader    operators.Reader // of the key that is being read
 	locations operators.Broadcast[event.Location]
+	zones     reference.TimeZones
 
 	rows      map[string]*row  // by [scan.joinKey]
 	bases     map[string]int64 // likewise, without the dimensions that the measure always has
@@ -50,8 +41,9 @@ type scan struct {
 	warnings  []string
 	limits    []string // if set, they replace the measure's
 
-	laterPasses []pass // after that over the stage of the measure
-	finish      func() // if set, adds the warnings that are known only at the end
+	read        readKey // of the measure's stage
+	laterPasses []pass  // after that over the stage of the measure
+	finish      func()  // if set, adds the warnings that are known only at the end
 
 	computeRows func() [][]any // if set, returns the rows of a measure whose figures are more than sums and their quotients
 }
@@ -63,36 +55,14 @@ type row struct {
 	sums   []big.Int
 }
 
-// Compute answers a question. progress may be nil.
-func Compute(ctx context.Context, from Source, asked Question, progress func(done, total int)) (_ *Answer, err error) {
-	q, err := checkQuestion(asked)
-	if err != nil {
-		return nil, err
-	}
-	opening, cancel := context.WithTimeout(ctx, openTimeout)
-	defer cancel()
-	view, err := from.Viewer.OpenView(opening, q.Consistency)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, view.Close()) }()
-	s := &scan{query: q, plan: from.Plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}}
-	var read readKey
-	err = view.ReadKey(q.measure.stage, "", func(r operators.Reader) (err error) {
+// beginScan returns a scan that is ready for the keys of its measure's stage.
+func beginScan(q *query, plan *topology.Plan, view connectors.View) (*scan, error) {
+	s := &scan{query: q, plan: plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}}
+	return s, view.ReadKey(q.measure.stage, "", func(r operators.Reader) (err error) {
 		s.locations = findBroadcast[event.Location](s, "locations")
-		read, err = q.measure.begin(s, r)
+		s.read, err = q.measure.begin(s, r)
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-	if err := s.runPasses(ctx, append([]pass{{q.measure.stage, read}}, s.laterPasses...), progress); err != nil {
-		return nil, err
-	}
-	if s.finish != nil {
-		s.finish()
-	}
-	return s.buildAnswer(), nil
 }
 
 // pass reads all keys of a stage.
@@ -101,25 +71,13 @@ type pass struct {
 	read  readKey
 }
 
-func (s *scan) runPasses(ctx context.Context, passes []pass, progress func(done, total int)) error {
-	for i, p := range passes {
-		noteShard := func(done, shards int) {
-			if progress != nil {
-				progress(i*shards+done, len(passes)*shards)
-			}
-		}
-		err := s.view.ScanStage(ctx, p.stage, noteShard, func(r operators.Reader) error {
-			s.reader = r
-			if err := p.read(r); err != nil || !s.isTooLarge() {
-				return err
-			}
-			return refusef("the answer has more than %d rows or %d MiB of names; ask for fewer dimensions or days, or add a filter", maxRows, maxNameBytes>>20)
-		})
-		if err != nil {
-			return err
-		}
+// readKey gives one key to a pass of this scan.
+func (s *scan) readKey(r operators.Reader, read readKey) error {
+	s.reader = r
+	if err := read(r); err != nil || !s.isTooLarge() {
+		return err
 	}
-	return nil
+	return refusef("the answer has more than %d rows or %d MiB of names; ask for fewer dimensions or days, or add a filter", maxRows, maxNameBytes>>20)
 }
 
 func (s *scan) isTooLarge() bool {
@@ -135,10 +93,17 @@ func (s *scan) add(f *fact, numbers ...int64) {
 
 // addAmount is [scan.add] for a measure whose last sum is money.
 func (s *scan) addAmount(f *fact, amount state.WideDecimal, numbers ...int64) {
-	if x := s.ensureRow(f, len(numbers)+1); x != nil {
-		x.addNumbers(numbers)
-		money := &x.sums[len(numbers)]
-		money.Add(money, amount.Millionths())
+	s.addAmounts(f, numbers, amount)
+}
+
+// addAmounts is [scan.add] for a measure whose sums are some counts, and then several amounts.
+func (s *scan) addAmounts(f *fact, counts []int64, amounts ...state.WideDecimal) {
+	if x := s.ensureRow(f, len(counts)+len(amounts)); x != nil {
+		x.addNumbers(counts)
+		for i, amount := range amounts {
+			money := &x.sums[len(counts)+i]
+			money.Add(money, amount.Millionths())
+		}
 	}
 }
 
@@ -147,6 +112,11 @@ func (s *scan) ensureRow(f *fact, sums int) *row {
 	if s.deriveDimensions(f); !s.admits(f, nil) || s.isTooLarge() {
 		return nil
 	}
+	return s.openRow(f, sums)
+}
+
+// openRow returns the row that has a fact's dimensions, which may be new.
+func (s *scan) openRow(f *fact, sums int) *row {
 	x := s.rows[string(s.joinKey(f, nil))]
 	if x == nil {
 		x = &row{sums: make([]big.Int, sums)}
@@ -194,6 +164,16 @@ func (s *scan) deriveDimensions(f *fact) {
 			f[byCityTier] = strconv.FormatInt(l.Tier, 10)
 		}
 	}
+}
+
+// formatDay returns the day of a time by UTC, or at a place if the question asks for local days.
+func (s *scan) formatDay(place string, at state.Time) string {
+	if s.LocalDays {
+		if l := s.locations.Get(s.reader, place); l != nil {
+			return s.zones.LocalDate(l.Timezone, at)
+		}
+	}
+	return at.Wall().Format(time.DateOnly)
 }
 
 func (s *scan) warnIf(holds bool, format string, args ...any) {

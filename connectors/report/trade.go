@@ -9,17 +9,22 @@ import (
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
 // This file has the measures of orders, sales and demand. All are read from sums by day.
 
-func describeRetention(days int) string {
-	return fmt.Sprintf("Figures are kept for %d days after they last changed.", days)
-}
+var tradeMeasures = []*measure{anonymousOrders, conversion, salesByOrigin, salesByFulfiller, returns, feedback, unmetDemand, emptySearches}
 
 const limitOfOrderDays = "Orders without a location are left out. Days are those of UTC, unless the policy allocation says local_days."
+
+// warnOfUTC tells who asks for local days that orders and visits are not summed by them.
+func (s *scan) warnOfUTC(r operators.Reader) {
+	s.warnIf(s.LocalDays && !policy.Allocation(r, s.findPolicies()).Allocation.LocalDays,
+		"These days are those of UTC. Publish the policy allocation with local_days, and later orders and visits count by local days.")
+}
 
 var anonymousOrders = &measure{
 	name: "anonymous-orders", help: "Orders and till sales without a customer, at order time and after later links", role: "orders", stage: "orders",
@@ -31,9 +36,11 @@ var anonymousOrders = &measure{
 		newShare("share_at_order", 1, 0, "anonymous_at_order ÷ orders"),
 		newShare("share_now", 2, 0, "anonymous_now ÷ orders"),
 	},
-	limits: []string{describeRetention(customer.CensusLimits.OrderDays), limitOfOrderDays,
+	daysKept: customer.CensusLimits.OrderDays,
+	limits: []string{limitOfOrderDays,
 		fmt.Sprintf("A link reaches the last %d combinations of day, place and channel of a payment token.", customer.CensusLimits.AnonymousDays)},
-	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnOfUTC(r)
 		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
 			if d.Orders > 0 {
 				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, d.Orders, d.Anonymous, d.Anonymous-d.Identified)
@@ -50,9 +57,11 @@ var conversion = &measure{
 		newCount("orders", 1, "Orders and till sales of the same place, channel and day"),
 		newShare("conversion", 1, 0, "orders ÷ visits"),
 	},
-	limits: []string{describeRetention(customer.CensusLimits.OrderDays), limitOfOrderDays,
+	daysKept: customer.CensusLimits.OrderDays,
+	limits: []string{limitOfOrderDays,
 		"Only places and days with visits count. Beacons miss buyers without a device, so conversion can exceed 100 %."},
-	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnOfUTC(r)
 		s.finish = func() {
 			exceeds := false
 			for _, x := range s.rows {
@@ -76,7 +85,7 @@ var unmetDemand = &measure{
 		newCount("anonymous", 1, "Those that named no customer"),
 		newCount("units", 2, "Units asked for"),
 	},
-	limits: []string{describeRetention(int(inventory.UnmetKept / state.Day))},
+	daysKept: int(inventory.UnmetKept / state.Day),
 	begin: func(s *scan, _ operators.Reader) (readKey, error) {
 		products := findBroadcast[event.Product](s, "products")
 		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {
@@ -99,13 +108,14 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 	return &measure{
 		name: name, help: help, role: "orders", stage: "statistics",
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCategory, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
-		figures: []figure{newCount("units", 0, "Units that have left"), newAmount(1, "Their price after discounts, before returns")},
-		limits: []string{describeRetention(statistics.DaysKept),
+		figures:  []figure{newCount("units", 0, "Units that have left"), newAmount("amount", 1, "Their price after discounts, before returns")},
+		daysKept: statistics.DaysKept,
+		limits: []string{
 			"Live sales count only while the policy reports says count_sales. An order counts when it ships. Its fees have no fulfiller."},
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
 			s.warnIfOff(r, "sales-reports")
 			if operators.LevelOf(r) < feature.SpreadDiscounts {
-				s.limits = []string{describeRetention(statistics.DaysKept),
+				s.limits = []string{
 					"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."}
 			}
 			return readSums(event.StatisticSales, "sums", place)(s, r)
@@ -118,25 +128,28 @@ const limitOfStatistics = "Counting begins with feature level 6."
 var returns = &measure{
 	name: "returns", help: "Goods that came back, and why", role: "orders", stage: "statistics",
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byReason, byCurrency), usual: []dimension{bySKU, byReason}, always: []dimension{byCurrency},
-	figures: []figure{newCount("units", 0, "Units that came back"), newAmount(1, "What was paid back for them")},
-	limits:  []string{describeRetention(statistics.DaysKept), limitOfStatistics},
-	begin:   readSums(event.StatisticReturns, "sums", byPlace),
+	figures:  []figure{newCount("units", 0, "Units that came back"), newAmount("amount", 1, "What was paid back for them")},
+	daysKept: statistics.DaysKept,
+	limits:   []string{limitOfStatistics},
+	begin:    readSums(event.StatisticReturns, "sums", byPlace),
 }
 
 var feedback = &measure{
 	name: "feedback", help: "Praise, complaints and wishes, and their reasons", role: "act", stage: "statistics",
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byKind, byReason), usual: []dimension{bySKU, byKind, byReason},
-	figures: []figure{newCount("feedback", 0, "Events of the type feedback.given")},
-	limits:  []string{describeRetention(statistics.DaysKept), limitOfStatistics},
-	begin:   readSums(event.StatisticFeedback, "sums", byPlace),
+	figures:  []figure{newCount("feedback", 0, "Events of the type feedback.given")},
+	daysKept: statistics.DaysKept,
+	limits:   []string{limitOfStatistics},
+	begin:    readSums(event.StatisticFeedback, "sums", byPlace),
 }
 
 var emptySearches = &measure{
 	name: "empty-searches", help: "Searches that found nothing", role: "act", stage: "statistics",
 	dimensions: byPlaceAndDay(byChannel, byTerm), usual: []dimension{byTerm},
-	figures: []figure{newCount("searches", 0, "Events of the type product.searched whose found is 0 or missing")},
-	limits:  []string{describeRetention(statistics.SearchDaysKept), limitOfStatistics},
-	begin:   readSums(event.StatisticSearches, "searches", byPlace),
+	figures:  []figure{newCount("searches", 0, "Events of the type product.searched whose found is 0 or missing")},
+	daysKept: statistics.SearchDaysKept,
+	limits:   []string{limitOfStatistics},
+	begin:    readSums(event.StatisticSearches, "searches", byPlace),
 }
 
 // readSums reads one subject of the statistics. place is the dimension that serves as the place.

@@ -76,12 +76,14 @@ func (a *reportAPI) listReports(ctx context.Context, _ *struct{}) (*route.Respon
 
 type reportInput struct {
 	route.ReadInput
-	Measure string `path:"measure" example:"anonymous-orders"`
-	By      string `query:"by" doc:"dimensions, separated by commas, or total for none; default: the measure's default_by"`
-	From    string `query:"from" doc:"the first day, such as 2026-11-01"`
-	To      string `query:"to" doc:"the last day"`
-	Format  string `query:"format" enum:"json,csv" default:"json"`
-	Run     string `query:"run" doc:"of an earlier answer to the same question: continues that report, or gives it again in any format"`
+	Measure   string `path:"measure" example:"anonymous-orders"`
+	By        string `query:"by" doc:"dimensions, separated by commas, or total for none; default: the measure's default_by"`
+	From      string `query:"from" doc:"the first day, such as 2026-11-01"`
+	To        string `query:"to" doc:"the last day"`
+	Compare   string `query:"compare" enum:"previous,year" doc:"adds the figures of the period before from, or of the same period a year before"`
+	LocalDays bool   `query:"local_days" doc:"a measure that has the days of UTC takes those of each place"`
+	Format    string `query:"format" enum:"json,csv" default:"json"`
+	Run       string `query:"run" doc:"of an earlier answer to the same question: continues that report, or gives it again in any format"`
 
 	filters map[string]string
 }
@@ -115,7 +117,8 @@ func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResp
 	if err := a.admitReport(access.CallerOf(ctx), in); err != nil {
 		return nil, err
 	}
-	q := report.Question{Measure: in.Measure, Filters: in.filters, From: in.From, To: in.To, Places: access.CallerOf(ctx).Locations, Consistency: in.Consistency}
+	q := report.Question{Measure: in.Measure, Filters: in.filters, From: in.From, To: in.To, Compare: in.Compare, LocalDays: in.LocalDays,
+		Places: access.CallerOf(ctx).Locations, Consistency: in.Consistency}
 	if in.By != "" {
 		q.By = strings.Split(in.By, ",")
 	}

@@ -2,13 +2,10 @@ package retailcmd
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
-	"math"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,16 +32,24 @@ on standard error. No decision waits for a report.`,
 	by := cmd.Flags().StringSlice("by", nil, "dimensions, separated by commas, or total for none; each measure has a default")
 	where := cmd.Flags().StringArray("where", nil, "DIMENSION=VALUE: count only what has this value; may be repeated")
 	from, to := cmd.Flags().String("from", "", "the first day, such as 2026-11-01"), cmd.Flags().String("to", "", "the last day")
+	compare := cmd.Flags().String("compare", "", "previous or year: show the change since the period before --from, or since the same period a year before")
+	localDays := cmd.Flags().Bool("local-days", false, "give a measure that has the days of UTC those of each place")
 	consistency, client, out := api.AddConsistencyFlag(cmd), api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	format, flag := &formatWithCSV{Value: out}, cmd.Flags().Lookup("output")
 	flag.Value, flag.Usage = format, "output format: table, json, yaml or csv"
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if len(args) == 0 && (format.csv || len(*by)+len(*where) > 0 || *from+*to != "") {
+		if len(args) == 0 && (format.csv || len(*by)+len(*where) > 0 || *from+*to+*compare != "" || *localDays) {
 			return ui.Usagef("MEASURE is missing; '%s' alone lists them", cmd.CommandPath())
 		} else if len(args) == 0 {
 			return api.CallAndPrint(cmd.Context(), client, out, api.Get(nil, "reports"), renderMeasures)
 		}
 		query := url.Values{"by": *by, "from": {*from}, "to": {*to}, "consistency": {*consistency}}
+		if *compare != "" {
+			query.Set("compare", *compare)
+		}
+		if *localDays {
+			query.Set("local_days", "true")
+		}
 		if err := addFilters(query, *where); err != nil {
 			return err
 		}
@@ -143,44 +148,4 @@ func renderMeasures(list *retailapi.ReportsBody, w *ui.Page) {
 		t.AddRow(m.Name, ui.Lines(m.Help+"\n  by "+strings.Join(m.Dimensions, ", ")))
 	}
 	w.PrintTable(t)
-}
-
-func renderReport(a *report.Answer, w *ui.Page) {
-	var heads []string
-	for _, c := range a.Columns {
-		head := strings.ToUpper(strings.ReplaceAll(c.Name, "_", " "))
-		if c.IsFigure() {
-			head = ">" + head
-		}
-		heads = append(heads, head)
-	}
-	t := ui.NewTable(heads...)
-	for _, cells := range a.Rows {
-		shown := make([]any, len(cells))
-		for i, cell := range cells {
-			shown[i] = formatReportCell(a.Columns[i].Type, cell)
-		}
-		t.AddRow(shown...)
-	}
-	if w.PrintTable(t); len(a.Rows) == 0 {
-		w.Println("nothing has been counted for this question")
-	}
-	w.Println()
-	for _, note := range a.ListNotes() {
-		w.Println(note)
-	}
-}
-
-func formatReportCell(columnType string, cell any) string {
-	text := fmt.Sprint(cmp.Or(cell, ""))
-	number, err := strconv.ParseFloat(text, 64)
-	switch {
-	case err == nil && columnType == report.TypeShare:
-		return fmt.Sprintf("%.1f%%", 100*number)
-	case err == nil && columnType == report.TypeScore && number != 0 && math.Abs(number) < 0.01:
-		return text // among a million visitors, three places would show nothing
-	case err == nil && columnType == report.TypeScore:
-		return fmt.Sprintf("%.3f", number)
-	}
-	return cmp.Or(text, "-")
 }

@@ -1,0 +1,199 @@
+package report
+
+import (
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"time"
+
+	"anabranch.dev/operators"
+)
+
+// This file compares a period with an earlier one. Both are scanned in one view, and their rows are joined afterwards.
+
+// Values of [Question.Compare].
+const (
+	ComparePrevious = "previous" // the period that ends the day before
+	CompareYear     = "year"     // the same period a year before
+)
+
+// Suffixes of the columns that a comparison adds to a figure.
+const (
+	SuffixBefore = "_before"
+	SuffixChange = "_change"
+)
+
+// Period is a span of days.
+type Period struct {
+	From string `json:"from" doc:"the first day"`
+	To   string `json:"to" doc:"the last day"`
+}
+
+// distance is how far the earlier period lies back. One of its fields is 0.
+type distance struct{ months, days int }
+
+// weeksOfYear lets a day be compared with the same weekday, as retailers do.
+const weeksOfYear = 52
+
+func (q *query) checkComparison() error {
+	switch {
+	case q.Compare == "":
+		return nil
+	case q.Compare != ComparePrevious && q.Compare != CompareYear:
+		return refusef("compare %q is neither %s nor %s", q.Compare, ComparePrevious, CompareYear)
+	case !slices.Contains(q.measure.dimensions, byDay):
+		return refusef("%s has no days, so there is no period to compare with", q.Measure)
+	case q.From == "" || q.To == "":
+		return refusef("a comparison needs from and to")
+	case q.filters[byDay]+q.filters[byMonth]+q.filters[byCohort] != "":
+		return refusef("a comparison takes its period from from and to, and no filter by day, month or cohort")
+	case (q.uses(byMonth) || q.uses(byCohort)) && q.measureDistance().months == 0:
+		return refusef("to compare by month, from and to must span whole months, and day must not be a dimension")
+	case q.findEarlierStart().Year() < 1:
+		return refusef("there is no period before %s to %s", q.From, q.To)
+	}
+	return nil
+}
+
+// parseDay takes a day that has been checked.
+func parseDay(day string) time.Time {
+	t, _ := time.Parse(time.DateOnly, day)
+	return t
+}
+
+// measureDistance goes back by months if the period is whole months. A report by day goes back by days, so that each has a partner.
+func (q *query) measureDistance() distance {
+	start, end := parseDay(q.From), parseDay(q.To).AddDate(0, 0, 1)
+	byMonths := start.Day() == 1 && end.Day() == 1 && !q.uses(byDay)
+	switch {
+	case byMonths && q.Compare == CompareYear:
+		return distance{months: 12}
+	case byMonths:
+		return distance{months: 12*(end.Year()-start.Year()) + int(end.Month()-start.Month())}
+	case q.Compare == CompareYear:
+		return distance{days: 7 * weeksOfYear}
+	}
+	const secondsOfDay = 24 * 60 * 60 // a time.Duration would overflow after 292 years
+	return distance{days: int((end.Unix() - start.Unix()) / secondsOfDay)}
+}
+
+func (q *query) findEarlierStart() time.Time {
+	back := q.measureDistance()
+	return parseDay(q.From).AddDate(0, -back.months, -back.days)
+}
+
+func (q *query) askOfEarlierPeriod() *query {
+	back, earlier := q.measureDistance(), *q
+	end := parseDay(q.To).AddDate(0, 0, 1).AddDate(0, -back.months, -back.days)
+	earlier.From, earlier.To, earlier.Compare = q.findEarlierStart().Format(time.DateOnly), end.AddDate(0, 0, -1).Format(time.DateOnly), ""
+	return &earlier
+}
+
+// addComparison puts the figures of the earlier period beside those of the answer.
+func (q *query) addComparison(a, earlier *Answer) {
+	a.Compared = &Period{earlier.Question.From, earlier.Question.To}
+	a.Rows, a.Totals = q.joinRows(a.Rows, earlier.Rows), q.joinRows(a.Totals, earlier.Totals)
+	a.Columns = a.Columns[:len(q.by)]
+	for _, f := range q.measure.figures {
+		a.Columns = append(a.Columns, f.Column, Column{f.Name + SuffixBefore, f.Type, "The same in the earlier period", f.Values})
+		if f.hasChange() {
+			a.Columns = append(a.Columns, Column{Name: f.Name + SuffixChange, Type: TypeShare, Help: "By how much it has grown since the earlier period"})
+		}
+	}
+	for _, warning := range earlier.Warnings {
+		if !slices.Contains(a.Warnings, warning) {
+			a.Warnings = append(a.Warnings, "In the earlier period: "+warning)
+		}
+	}
+	if kept := q.measure.daysKept; kept > 0 && q.findEarlierStart().Before(a.Positions[0].LogTime.AddDate(0, 0, -kept)) {
+		a.Warnings = append(a.Warnings, fmt.Sprintf("The earlier period begins more than %d days ago, so its figures may be incomplete.", kept))
+	}
+}
+
+func (f *figure) hasChange() bool { return f.Type == TypeCount || f.Type == TypeMoney }
+
+// pair is the figures that the two periods have for the same dimensions. A period without such a row has nil.
+type pair struct {
+	dimensions  []any
+	values      []string // the same, with "" for nil
+	now, before []any
+}
+
+// joinRows returns a row for each combination of dimensions that either period has.
+func (q *query) joinRows(now, before [][]any) [][]any {
+	pairs := map[string]*pair{}
+	openPair := func(dimensions []any) *pair {
+		values := make([]string, len(dimensions))
+		for i, cell := range dimensions {
+			values[i], _ = cell.(string)
+		}
+		key := operators.RowKey(values...)
+		if pairs[key] == nil {
+			pairs[key] = &pair{dimensions: dimensions, values: values}
+		}
+		return pairs[key]
+	}
+	n, back := len(q.by), q.measureDistance()
+	for _, cells := range now {
+		openPair(cells[:n]).now = cells[n:]
+	}
+	for _, cells := range before {
+		openPair(q.moveForward(cells[:n], back)).before = cells[n:]
+	}
+	rows := [][]any{}
+	for _, p := range slices.SortedFunc(maps.Values(pairs), func(x, y *pair) int { return q.compareValues(x.values, y.values) }) {
+		rows = append(rows, q.listCells(p))
+	}
+	return rows
+}
+
+// moveForward gives a row of the earlier period the day or the month that it is compared with.
+func (q *query) moveForward(dimensions []any, by distance) []any {
+	moved := slices.Clone(dimensions)
+	for i, d := range q.by {
+		value, _ := moved[i].(string)
+		if layout := Dimensions[d].findLayout(); layout != "" && value != "" {
+			t, _ := time.Parse(layout, value) // the scan has formatted it
+			moved[i] = t.AddDate(0, by.months, by.days).Format(layout)
+		}
+	}
+	return moved
+}
+
+func (q *query) listCells(p *pair) []any {
+	cells := slices.Clone(p.dimensions)
+	for i, f := range q.measure.figures {
+		now, before := f.pickCell(p.now, i), f.pickCell(p.before, i)
+		cells = append(cells, now, before)
+		if f.hasChange() {
+			cells = append(cells, computeChange(now, before))
+		}
+	}
+	return cells
+}
+
+// pickCell returns one of a row's figures, or without a row what the figure is if nothing was counted.
+func (f *figure) pickCell(figures []any, i int) any {
+	switch {
+	case figures != nil:
+		return figures[i]
+	case f.Type == TypeCount:
+		return int64(0)
+	case f.Type == TypeMoney && !f.isMean:
+		return "0.00"
+	}
+	return nil
+}
+
+// computeChange returns (now − before) ÷ |before|, or nil if there was nothing before.
+func computeChange(now, before any) any {
+	change, hasNow := new(big.Rat).SetString(fmt.Sprint(now))
+	base, hasBase := new(big.Rat).SetString(fmt.Sprint(before))
+	if !hasNow || !hasBase || base.Sign() == 0 {
+		return nil
+	}
+	change.Sub(change, base)
+	change.Quo(change, base.Abs(base))
+	return formatQuotient(change.Num(), change.Denom())
+}

@@ -1,0 +1,90 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/operators"
+	"anabranch.dev/topology"
+)
+
+// Source is where reports are read from.
+type Source struct {
+	Plan   *topology.Plan
+	Viewer connectors.Viewer
+}
+
+// openTimeout ends the wait for a replica that does not catch up.
+const openTimeout = 30 * time.Second
+
+// Compute answers a question. progress may be nil.
+func Compute(ctx context.Context, from Source, asked Question, progress func(done, total int)) (_ *Answer, err error) {
+	q, err := checkQuestion(asked)
+	if err != nil {
+		return nil, err
+	}
+	opening, cancel := context.WithTimeout(ctx, openTimeout)
+	defer cancel()
+	view, err := from.Viewer.OpenView(opening, q.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, view.Close()) }()
+
+	queries := []*query{q}
+	if q.Compare != "" {
+		queries = append(queries, q.askOfEarlierPeriod())
+	}
+	var tables []*table
+	var scans []*scan
+	for _, q := range queries {
+		t, err := beginTable(q, from.Plan, view)
+		if err != nil {
+			return nil, err
+		}
+		tables, scans = append(tables, t), append(scans, t.listScans()...)
+	}
+	if err := runScans(ctx, view, scans, progress); err != nil {
+		return nil, err
+	}
+	answer := tables[0].buildAnswer()
+	if q.Compare != "" {
+		q.addComparison(answer, tables[1].buildAnswer())
+	}
+	return answer, nil
+}
+
+// runScans reads the stage of the scans' measure once for all of them, and then makes their later passes.
+func runScans(ctx context.Context, view connectors.View, scans []*scan, progress func(done, total int)) error {
+	passes := []pass{{scans[0].measure.stage, func(r operators.Reader) error {
+		for _, s := range scans {
+			if err := s.readKey(r, s.read); err != nil {
+				return err
+			}
+		}
+		return nil
+	}}}
+	for _, s := range scans {
+		for _, p := range s.laterPasses {
+			passes = append(passes, pass{p.stage, func(r operators.Reader) error { return s.readKey(r, p.read) }})
+		}
+	}
+	for i, p := range passes {
+		noteShard := func(done, shards int) {
+			if progress != nil {
+				progress(i*shards+done, len(passes)*shards)
+			}
+		}
+		if err := view.ScanStage(ctx, p.stage, noteShard, p.read); err != nil {
+			return err
+		}
+	}
+	for _, s := range scans {
+		if s.finish != nil {
+			s.finish()
+		}
+	}
+	return nil
+}

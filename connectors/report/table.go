@@ -1,0 +1,162 @@
+package report
+
+import (
+	"cmp"
+	"maps"
+	"math/big"
+	"slices"
+	"strings"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// table turns the scans of one period into rows and their totals.
+//
+// The totals are what the same question gets without dimensions. Mostly they are the sums of the rows. But a customer of
+// two brands is in two rows and still one customer, so such a question has a second scan for its totals.
+type table struct {
+	rows   *scan
+	totals *scan // nil if they follow from the rows
+}
+
+func beginTable(q *query, plan *topology.Plan, view connectors.View) (t *table, err error) {
+	t = new(table)
+	if t.rows, err = beginScan(q, plan, view); err != nil {
+		return nil, err
+	}
+	needsOwnScan := slices.ContainsFunc(q.by, func(d dimension) bool {
+		isSummedOver := !slices.Contains(q.measure.always, d)
+		return isSummedOver && (t.rows.computeRows != nil || slices.Contains(q.measure.overlapping, d))
+	})
+	if needsOwnScan {
+		t.totals, err = beginScan(q.askForTotal(), plan, view)
+	}
+	return t, err
+}
+
+// askForTotal returns the question with only the dimensions that its measure always has, in the same order.
+func (q *query) askForTotal() *query {
+	total := *q
+	total.by = slices.DeleteFunc(slices.Clone(q.by), func(d dimension) bool { return !slices.Contains(q.measure.always, d) })
+	total.By = nameDimensions(total.by)
+	return &total
+}
+
+func (t *table) listScans() []*scan {
+	if t.totals == nil {
+		return []*scan{t.rows}
+	}
+	return []*scan{t.rows, t.totals}
+}
+
+func (t *table) buildAnswer() *Answer {
+	s := t.rows
+	a := &Answer{Question: s.Question, Rows: s.listRows(), Limits: s.measure.listLimits(s.measure.limits)}
+	a.Totals = t.listTotals(a.Rows)
+	a.Warnings = append([]string{}, s.warnings...)
+	if s.limits != nil {
+		a.Limits = s.measure.listLimits(s.limits)
+	}
+	for _, p := range s.view.Positions() {
+		a.Positions = append(a.Positions, Position{p.Group, p.Index, p.LogTime.Wall()})
+	}
+	if len(a.Positions) > 1 {
+		a.Limits = append(a.Limits, "What was on its way from one group to another at these positions is not counted yet.")
+	}
+	for _, d := range s.by {
+		a.Columns = append(a.Columns, Dimensions[d])
+	}
+	a.Columns = append(a.Columns, s.measure.listFigures()...)
+	return a
+}
+
+// listTotals returns the totals in the columns of the rows, with nil for each dimension that they are summed over.
+func (t *table) listTotals(rows [][]any) [][]any {
+	by := t.rows.by
+	if len(by) == len(t.rows.measure.always) {
+		return slices.Clone(rows)
+	}
+	s := t.totals
+	if s == nil {
+		s = t.rows.sumRows()
+	}
+	totals := s.listRows()
+	for i, cells := range totals {
+		totals[i] = append(make([]any, len(by)), cells[len(s.by):]...)
+		for j, d := range s.by {
+			totals[i][slices.Index(by, d)] = cells[j]
+		}
+	}
+	return totals
+}
+
+// sumRows returns the scan that the question's total would have had.
+func (s *scan) sumRows() *scan {
+	total := &scan{query: s.askForTotal(), rows: map[string]*row{}, bases: map[string]int64{}}
+	for _, x := range s.rows {
+		var f fact
+		for i, d := range s.by {
+			f[d] = x.values[i]
+		}
+		sum := total.openRow(&f, len(x.sums))
+		for i := range x.sums {
+			sum.sums[i].Add(&sum.sums[i], &x.sums[i])
+		}
+	}
+	for _, base := range s.bases {
+		total.bases[""] += base // without the dimensions that the measure always has, a total has none
+	}
+	return total
+}
+
+func (s *scan) listRows() [][]any {
+	rows := [][]any{}
+	if s.computeRows != nil {
+		rows = append(rows, s.computeRows()...)
+	}
+	for _, x := range slices.SortedFunc(maps.Values(s.rows), func(x, y *row) int { return s.compareValues(x.values, y.values) }) {
+		cells := make([]any, 0, len(x.values)+len(s.measure.figures))
+		for _, value := range x.values {
+			cells = append(cells, value)
+		}
+		for i := range s.measure.figures {
+			cells = append(cells, s.computeCell(x, &s.measure.figures[i]))
+		}
+		rows = append(rows, cells)
+	}
+	return rows
+}
+
+// compareValues orders two rows by the values of their dimensions.
+func (q *query) compareValues(x, y []string) int {
+	for i, d := range q.by {
+		natural, a, b := Dimensions[d].Values, x[i], y[i]
+		if a != b {
+			return cmp.Or(cmp.Compare(slices.Index(natural, a), slices.Index(natural, b)), strings.Compare(a, b))
+		}
+	}
+	return 0
+}
+
+func (s *scan) computeCell(x *row, f *figure) any {
+	readSum := func(number int) *big.Int {
+		if number == sumOfBase {
+			return big.NewInt(s.bases[x.base])
+		}
+		return &x.sums[number]
+	}
+	one := big.NewInt(int64(state.One))
+	switch {
+	case f.Type == TypeCount:
+		return readSum(f.sum).Int64()
+	case f.Type == TypeMoney && !f.isMean:
+		return formatQuotient(readSum(f.sum), one)
+	case readSum(f.divisor).Sign() == 0:
+		return nil
+	case f.isMean:
+		return formatQuotient(readSum(f.sum), new(big.Int).Mul(readSum(f.divisor), one))
+	}
+	return formatQuotient(readSum(f.sum), readSum(f.divisor))
+}
