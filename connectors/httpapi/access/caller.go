@@ -30,6 +30,7 @@ type Caller struct {
 	Name      string
 	Roles     []Role
 	Locations []string // nil: all
+	Brands    []string // nil: all
 
 	Subject   string          // the identity provider's id of the account; empty for a static token
 	Expires   time.Time       // zero: never
@@ -70,8 +71,10 @@ func (c *Caller) HasRole(r Role) bool { return slices.Contains(c.Roles, r) }
 // IsLimited reports whether the caller is limited to locations.
 func (c *Caller) IsLimited() bool { return c.Locations != nil }
 
-// HasAllRights reports whether the caller has every role and every location.
-func (c *Caller) HasAllRights() bool { return len(c.Roles) == len(allRoles) && !c.IsLimited() }
+// HasAllRights reports whether the caller has every role, location and brand.
+func (c *Caller) HasAllRights() bool {
+	return len(c.Roles) == len(allRoles) && !c.IsLimited() && !c.IsTenant()
+}
 
 // HasLocation reports whether the caller may see what belongs to any of these locations. What
 // belongs to none is hidden from a limited caller.

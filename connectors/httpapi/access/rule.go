@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"reflect"
@@ -12,13 +13,13 @@ import (
 	"anabranch.dev/topology"
 )
 
-// Scope says what a token that is limited to locations gets of a route or an event type.
+// Scope says what a token that is limited to locations, or to brands, gets of a route or an event type.
 type Scope string
 
 // The scopes.
 const (
 	ScopeAny  Scope = "any"  // the same as every token
-	ScopeOwn  Scope = "own"  // what belongs to its locations; the handler must filter or check
+	ScopeOwn  Scope = "own"  // what belongs to its locations or brands; the handler must filter or check
 	ScopeNone Scope = "none" // nothing
 )
 
@@ -28,12 +29,23 @@ type Rule struct {
 	Roles []Role `json:"roles,omitempty"` // the caller needs one of these
 	Also  []Role `json:"also,omitempty"`  // and all of these
 	Scope Scope  `json:"locations,omitempty"`
+	// Brands is the scope of a token that is limited to brands. A rule that does not state it refuses such a token.
+	Brands Scope `json:"brands,omitempty"`
 	// AllRights stands for Also where a plan has no use for the other roles; see [FitRule].
 	AllRights bool `json:"all_rights,omitempty"`
 }
 
 // Allow returns the rule that admits each of the roles.
 func Allow(s Scope, roles ...Role) Rule { return Rule{Roles: roles, Scope: s} }
+
+// ForBrands returns the rule with a scope for tokens that are limited to brands.
+func (r Rule) ForBrands(s Scope) Rule {
+	r.Brands = s
+	return r
+}
+
+// AdmitsTenants reports whether the rule gives anything to a token that is limited to brands.
+func (r Rule) AdmitsTenants() bool { return r.Open || r.Brands == ScopeAny || r.Brands == ScopeOwn }
 
 // Rules that many routes share.
 var (
@@ -73,6 +85,9 @@ func (c *Caller) CheckRule(what string, r Rule) error {
 	if r.Roles == nil {
 		return problem.New(http.StatusForbidden, problem.CodeRoleMissing, what+" has no access rule, so nobody may use it")
 	}
+	if c.IsTenant() && !r.AdmitsTenants() {
+		return c.RequireAllBrands(what)
+	}
 	if err := c.RequireRole(what, r.Roles...); err != nil {
 		return err
 	}
@@ -105,8 +120,8 @@ func (r Rule) Describe() string {
 	if r.Also != nil {
 		text += ", and also " + joinRoles(r.Also, ", ")
 	}
-	return text + ". A token that is limited to locations " +
-		map[Scope]string{ScopeAny: "gets the same answer.", ScopeOwn: "reaches only what belongs to them.", ScopeNone: "is refused."}[r.Scope]
+	gets := map[Scope]string{ScopeAny: "gets the same answer.", ScopeOwn: "reaches only what belongs to them.", ScopeNone: "is refused."}
+	return text + ". A token that is limited to locations " + gets[r.Scope] + " One that is limited to brands " + gets[cmp.Or(r.Brands, ScopeNone)]
 }
 
 // FitRule adapts a rule to a plan without shipped events, where a token either operates or has all rights.

@@ -18,6 +18,8 @@ type Token struct {
 	Roles []Role
 	// Locations limits the token; nil: all locations.
 	Locations []string
+	// Brands limits the token; nil: all brands. The names that it makes begin with the first.
+	Brands []string
 }
 
 // ListRoles returns all roles.
@@ -41,6 +43,10 @@ func (t *Token) Validate() error {
 		return fmt.Errorf("role %d in the list is none of %s", unknown+1, joinRoles(allRoles, ", "))
 	case t.Locations != nil && (len(t.Locations) == 0 || slices.Contains(t.Locations, "")):
 		return errors.New("a location is empty: name one or more, or leave locations out to allow all")
+	case t.Brands != nil && (len(t.Brands) == 0 || slices.Contains(t.Brands, "")):
+		return errors.New("a brand is empty: name one or more, or leave brands out to allow all")
+	case slices.ContainsFunc(t.Brands, func(brand string) bool { return !IsTenantName(brand) }):
+		return fmt.Errorf("a brand has at most %d bytes, and no colon or control character", maxBrandBytes)
 	}
 	return nil
 }

@@ -79,10 +79,13 @@ func newHolder(t Token, sum [sha256.Size]byte) holder {
 		Name:      cmp.Or(t.Name, fmt.Sprintf("sha256:%x", sum[:6])),
 		Roles:     slices.DeleteFunc(ListRoles(), func(r Role) bool { return !slices.Contains(t.Roles, r) }),
 		Locations: slices.Clone(t.Locations),
+		Brands:    slices.Clone(t.Brands),
 		Withdrawn: withdrawn,
 	}}
 }
 
 func hasSameSettings(a, b *Caller) bool {
-	return a.Name == b.Name && slices.Equal(a.Roles, b.Roles) && a.IsLimited() == b.IsLimited() && slices.Equal(a.Locations, b.Locations)
+	sameLocations := a.IsLimited() == b.IsLimited() && slices.Equal(a.Locations, b.Locations)
+	sameBrands := a.IsTenant() == b.IsTenant() && slices.Equal(a.Brands, b.Brands)
+	return a.Name == b.Name && slices.Equal(a.Roles, b.Roles) && sameLocations && sameBrands
 }

@@ -84,6 +84,8 @@ const (
 	CodeRoleMissing = "role_missing"
 	// API error (403): The token is limited to some locations, and the request is not limited to those.
 	CodeLocationForbidden = "location_forbidden"
+	// API error (403): The token is limited to some brands, and the request is not limited to those.
+	CodeBrandForbidden = "brand_forbidden"
 	// API error (503): The audit record of this read could not be written, so no customer is shown.
 	CodeAuditFailed = "audit_failed"
 )

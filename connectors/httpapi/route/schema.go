@@ -131,7 +131,7 @@ func problemStatuses(path, method string, streams bool) []int {
 var codesByStatus = map[int][]string{
 	http.StatusBadRequest:            {problem.CodeBadRequest, problem.CodeBadParameter, featureCodes, operators.CodeKeyInvalid, wire.CodeDryRun},
 	http.StatusUnauthorized:          {problem.CodeTokenMissing},
-	http.StatusForbidden:             {problem.CodeOriginForeign, problem.CodeRoleMissing, problem.CodeLocationForbidden},
+	http.StatusForbidden:             {problem.CodeOriginForeign, problem.CodeRoleMissing, problem.CodeLocationForbidden, problem.CodeBrandForbidden},
 	http.StatusNotFound:              {problem.CodeNotFound, problem.CodeUnknownPath, featureCodes, problem.CodeIndexOff},
 	http.StatusRequestTimeout:        {problem.CodeTimeout},
 	http.StatusConflict:              {featureCodes, problem.CodeRefused},
