@@ -40,6 +40,10 @@ const FilterLocation = "location"
 // FilterCustomer is the filter that takes a customer id. Its tags are customer ids or the keys of identifiers.
 const FilterCustomer = "customer"
 
+// FilterOnly, before a filter's name, selects the same items as that filter. It also asks them to show and to sum up
+// only their parts that have one of its values; see [Listing.Selects]. Only the API's access rules set such a filter.
+const FilterOnly = "only:"
+
 // Listing receives the items of one key. Each is an Add, followed by its tags, and then by Show.
 type Listing interface {
 	// Add begins an item. Its id is unique among those of the key.

@@ -37,7 +37,7 @@ var homes = map[string][]string{
 }
 
 // everywhere are the packages that any other may import.
-var everywhere = []string{"internal/feature", "internal/vocabulary", "operators/fixed", "internal/planted", "internal/faultdisk"}
+var everywhere = []string{"internal/feature", "internal/vocabulary", "operators/fixed", "operators/tenant", "internal/planted", "internal/faultdisk"}
 
 // layers says what the packages of a folder may import of this module, besides their own children and [everywhere].
 // Generated files may also import state/codec. The first match counts.
@@ -53,6 +53,7 @@ var layers = []struct {
 	{"operators", []string{"state"}},
 	{"operators/rfid/epc", nil},
 	{"operators/fixed", nil},
+	{"operators/tenant", []string{"operators"}},
 	{"operators/bidprice", []string{"state", "operators", "operators/event", "operators/reference"}},
 	{"operators/rehearsal", []string{"state", "operators", "operators/event"}},
 	{"operators/placeset", []string{"state", "operators"}},
@@ -135,6 +136,7 @@ var layers = []struct {
 	{"connectors/wire/...", []string{"state", "operators", "operators/event", "operators/rfid/epc", "connectors", "connectors/epcis", "connectors/wire/...", "internal/eventtag"}},
 	{"connectors/contract", []string{"state", "operators", "operators/event", "connectors/wire", "engine/core", "topology", "internal/eventtag"}},
 	{"connectors/mapping", []string{"state", "operators", "operators/event", "connectors", "connectors/debezium", "connectors/registry", "connectors/wire", "internal/eventtag", "internal/timezone"}},
+	{"connectors/httpapi/retailapi/tenancy", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem"}},
 	{"connectors/httpapi/retailapi/importbody", []string{"engine/core"}},
 	{"connectors/httpapi/retailapi", []string{"state", "operators/...", "topology", "topology/retail", "engine/core", "connectors", "connectors/comparison", "connectors/contract", "connectors/epcis", "connectors/report", "connectors/wire/...", "connectors/httpapi/..."}},
 	{"connectors/httpapi/signin", []string{"connectors/httpapi/access", "connectors/httpapi/problem", "internal/reload"}},

@@ -55,13 +55,14 @@ func (x *Index) searchGroups(ctx context.Context, q *connectors.PageQuestion, gr
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	part = newPart(v, x.cfg.Shards)
+	filters := newFilterSets(q.Filters)
 	// The rows may be newer than the index, and then refute some candidates.
 	for wanted := q.Limit + 1; ctx.Err() == nil; wanted = min(2*wanted, q.Limit+maxRefuted) {
 		var found []candidate
 		if found, part.Since, err = x.findCandidates(l, part.Shards, newSearch(l, q, after, wanted)); err != nil {
 			return nil, err
 		}
-		if err := readItems(v, q.Filters, found); err != nil {
+		if err := readItems(v, filters, found); err != nil {
 			return nil, err
 		}
 		for i, c := range found {
@@ -82,8 +83,22 @@ func (x *Index) searchGroups(ctx context.Context, q *connectors.PageQuestion, gr
 // maxRefuted bounds the candidates that one search finds beyond those of a page.
 const maxRefuted = 4096
 
+// filterSets holds the values of each filter. One may have thousands, such as the SKUs of a brand.
+type filterSets map[string]map[string]bool
+
+func newFilterSets(filters map[string][]string) filterSets {
+	sets := filterSets{}
+	for name, values := range filters {
+		sets[name] = make(map[string]bool, len(values))
+		for _, value := range values {
+			sets[name][value] = true
+		}
+	}
+	return sets
+}
+
 // readItems sets the item of each candidate that its rows confirm. It reads each key once.
-func readItems(v *view.View, filters map[string][]string, found []candidate) error {
+func readItems(v *view.View, filters filterSets, found []candidate) error {
 	type cell struct {
 		source *source
 		key    string
@@ -109,7 +124,7 @@ func readItems(v *view.View, filters map[string][]string, found []candidate) err
 
 // itemReader is the [operators.Listing] that takes the items of a page.
 type itemReader struct {
-	filters map[string][]string
+	filters filterSets
 	wanted  map[string]*candidate // by id
 	current *candidate
 	met     []string // the filters that it has a tag for
@@ -119,8 +134,13 @@ type itemReader struct {
 func (r *itemReader) Add(id string, _ state.Time) { r.current, r.met = r.wanted[id], r.met[:0] }
 
 func (r *itemReader) Tag(filter, value string) {
-	if r.current != nil && value != "" && !slices.Contains(r.met, filter) && slices.Contains(r.filters[filter], value) {
-		r.met = append(r.met, filter)
+	if r.current == nil || value == "" {
+		return
+	}
+	for _, name := range [...]string{filter, operators.FilterOnly + filter} {
+		if r.filters[name][value] && !slices.Contains(r.met, name) {
+			r.met = append(r.met, name)
+		}
 	}
 }
 
@@ -130,7 +150,7 @@ func (r *itemReader) IsWanted() bool { return r.current != nil && len(r.met) == 
 
 func (r *itemReader) Selects(filter, value string) bool {
 	values, filtered := r.filters[filter]
-	return !filtered || slices.Contains(values, value)
+	return !filtered || values[value]
 }
 
 func (r *itemReader) Show(item state.Visitable) {

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -59,6 +61,7 @@ func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int)
 	}
 	for name, values := range q.Filters {
 		var f filter
+		name = strings.TrimPrefix(name, operators.FilterOnly)
 		for _, value := range values {
 			f.tags, f.bits = append(f.tags, hashTag(name, value)), append(f.bits, bitsOf(hashTag(name, value)))
 		}

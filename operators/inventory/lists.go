@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -16,7 +17,7 @@ const (
 
 // Lists implements [operators.Lister].
 func (o *Operator) Lists() []operators.List {
-	sku := operators.Filter{Name: "sku", Help: "of the goods"}
+	sku := operators.Filter{Name: tenant.FilterSKU, Help: "of the goods"}
 	return []operators.List{{
 		Name: "stock", Help: "The stock of each SKU, summed over all locations or over those that are named", ByID: true, Read: o.addStockItem,
 		NewItem: func() state.Visitable { return new(StockItem) },
@@ -60,6 +61,7 @@ func (o *Operator) addStockItem(r operators.Reader, to operators.Listing) {
 	}
 	item := &StockItem{SKU: r.Key(), Changed: changed}
 	to.Add(item.SKU, changed)
+	tenant.TagSKU(to, item.SKU)
 	for i, s := range shelves {
 		if i == 0 || s.Location != shelves[i-1].Location {
 			to.Tag(operators.FilterLocation, s.Location)
@@ -105,7 +107,7 @@ func (o *Operator) addReceiptItems(r operators.Reader, to operators.Listing) {
 		names := operators.SplitRowKey(row[len(prefix):]) // document, location, pool
 		to.Add(row[len(prefix):], d.Time)
 		to.Tag(operators.FilterLocation, names[1])
-		if to.Tag("sku", r.Key()); to.IsWanted() {
+		if tenant.TagSKU(to, r.Key()); to.IsWanted() {
 			to.Show(&ReceiptItem{Document: names[0], Time: d.Time, Location: names[1], Pool: names[2], SKU: r.Key(), Quantity: d.Quantity, Decimals: o.readDecimals(r)})
 		}
 	})
@@ -137,7 +139,7 @@ func (o *Operator) addTransferItems(r operators.Reader, to operators.Listing) {
 		to.Tag("state", status)
 		to.Tag(operators.FilterLocation, t.From)
 		to.Tag(operators.FilterLocation, t.Location)
-		if to.Tag("sku", r.Key()); to.IsWanted() {
+		if tenant.TagSKU(to, r.Key()); to.IsWanted() {
 			to.Show(&TransferItem{Document: document, Time: t.Began, State: status, SKU: r.Key(), From: t.From, To: t.Location,
 				Sent: t.Sent, Received: t.Received, Decimals: o.readDecimals(r), Arrives: t.Arrives})
 		}

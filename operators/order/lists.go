@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -15,7 +16,7 @@ var orderStates = [...]string{Deciding, "reserved", event.Backordered, event.Fai
 
 var (
 	locationFilter = operators.Filter{Name: operators.FilterLocation, Help: "where the order was placed, or is served from"}
-	skuFilter      = operators.Filter{Name: "sku", Help: "of one of the lines"}
+	skuFilter      = operators.Filter{Name: tenant.FilterSKU, Help: "of one of the lines"}
 )
 
 // Lists implements [operators.Lister].
@@ -86,19 +87,24 @@ func (ls *lister) readListed(r operators.Reader) (h *Head, lines []Line) {
 	return h, lines
 }
 
-// listServing returns the locations that hold or have sent an order's goods, sorted.
-func (ls *lister) listServing(r operators.Reader, h *Head, lines []Line) (locations []string) {
-	shipped := false
+// listHolding returns the locations at which goods of some lines are reserved, sorted.
+func listHolding(lines []Line) (locations []string) {
 	for i := range lines {
 		for _, p := range lines[i].Parts {
 			locations = append(locations, p.Location)
 		}
-		shipped = shipped || lines[i].Shipped > 0
 	}
+	slices.Sort(locations)
+	return slices.Compact(locations)
+}
+
+// listServing returns the locations that hold or have sent an order's goods, sorted.
+func (ls *lister) listServing(r operators.Reader, h *Head, lines []Line) (locations []string) {
+	locations = listHolding(lines)
 	if h.Extras != nil && h.Extras.Store != "" {
 		locations = append(locations, h.Extras.Store)
 	}
-	if shipped {
+	if slices.ContainsFunc(lines, func(l Line) bool { return l.Shipped > 0 }) {
 		locations = append(locations, ls.listSenders(r, h)...)
 	}
 	slices.Sort(locations)
@@ -141,7 +147,14 @@ func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
 	if h == nil {
 		return
 	}
-	item, states := OrderItem{Order: r.Key(), Placed: h.Placed, Channel: h.Channel, Location: h.Location, ServedBy: ls.listServing(r, h, lines), Currency: h.Currency}, uint(0)
+	item, states := OrderItem{Order: r.Key(), Placed: h.Placed, Channel: h.Channel, Location: h.Location, Currency: h.Currency}, uint(0)
+	isWhole := tenant.ShowsWhole(to, item.Order)
+	if isWhole {
+		item.ServedBy = ls.listServing(r, h, lines)
+	} else { // who has shipped, and what is overdue, is not known by line
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return !tenant.ShowsSKU(to, l.SKU) })
+		item.ServedBy = listHolding(lines)
+	}
 	to.Add(item.Order, h.Placed)
 	to.Tag("channel", h.Channel)
 	tagLocations(to, h, item.ServedBy)
@@ -151,9 +164,9 @@ func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
 	for i := range lines {
 		if l := &lines[i]; l.Quantity > 0 { // else an edit has removed it
 			states |= item.countLine(l)
-			to.Tag(skuFilter.Name, l.SKU)
+			tenant.TagSKU(to, l.SKU)
 			if l.Bundle != nil {
-				to.Tag(skuFilter.Name, l.Bundle.SKU)
+				tenant.TagSKU(to, l.Bundle.SKU)
 			}
 		}
 	}
@@ -163,7 +176,9 @@ func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
 			item.States = append(item.States, name)
 		}
 	}
-	item.Risks = tagRisks(to, ls.inspector.FindRisks(r, h, lines))
+	if isWhole {
+		item.Risks = tagRisks(to, ls.inspector.FindRisks(r, h, lines))
+	}
 	if to.IsWanted() {
 		to.Show(new(item))
 	}
@@ -208,6 +223,7 @@ func (ls *lister) addDecisionItems(r operators.Reader, to operators.Listing) {
 		}
 		to.Add(d.ID, d.Time)
 		to.Tag("outcome", outcome)
+		to.Tag(tenant.FilterSKU, tenant.FindPrefix(r.Key())) // a brand lists only the decisions of the orders that it has placed
 		tagLocations(to, h, serving)
 		if to.IsWanted() {
 			to.Show(&DecisionItem{ID: d.ID, Time: d.Time, Order: r.Key(), Attempt: d.Attempt, Outcome: outcome, Chosen: listChosen(d, h),

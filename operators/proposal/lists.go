@@ -3,6 +3,7 @@ package proposal
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"anabranch.dev/operators"
@@ -179,7 +180,10 @@ func (o *Campaigns) Lists() []operators.List {
 				for _, brand := range k.Brands {
 					to.Tag("brand", brand)
 				}
-				to.Show(k)
+				isOfOthers := func(brand string) bool { return !to.Selects(operators.FilterOnly+"brand", brand) }
+				if !slices.ContainsFunc(k.Brands, isOfOthers) {
+					to.Show(k)
+				}
 			}
 		},
 	}}

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -51,6 +52,9 @@ func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publ
 			if word, _ := vocabulary.Find(filterWords[filters[i]], value); word != value {
 				to.Tag(filters[i], word)
 			}
+		}
+		if product, isProduct := any(record).(*event.Product); isProduct {
+			tenant.TagProduct(to, product.SKU, product.Brand)
 		}
 		to.Show(any(record).(state.Visitable))
 	}

@@ -58,6 +58,8 @@ type Operator struct {
 	Described       operators.Out[event.ProductDescribed] `name:"product.described"`
 	DeletionChanged operators.Out[DeletionChanged]        `name:"deletion.changed" since:"feature.UnfitPlaces"` // key location
 
+	productQuery operators.Query[operators.NoQuestion, event.Product] `name:"product" call:"answerProduct"` // for the rights of brands
+
 	// For imports.
 	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 	weighedQuery   operators.Query[WeighedQuestion, WeighedAnswer]       `name:"weighed" call:"answerWeighed"`
@@ -148,6 +150,10 @@ func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
 	updateIndex(o, c, o.Items, itemRows(e), Item{SKU: e.SKU})
 	o.Described.Emit(c, e.SKU, &event.ProductDescribed{SKU: e.SKU, Resent: c.Level() >= feature.Proposals && known && before.Time == c.EventTime()})
 	return nil
+}
+
+func (o *Operator) answerProduct(r operators.Reader, _ *operators.NoQuestion) (*event.Product, error) {
+	return o.Products.Get(r, strings.TrimPrefix(r.Key(), ProductKey(new(event.Product)))), nil
 }
 
 func (o *Operator) updatePrice(c operators.Context, e *event.Price) error {

@@ -76,6 +76,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateMissing = operators.On(d, "exchange_rate.missing", o.alertMissingRate)
 	o.RateMissing.Since = feature.HomeCurrency
 	o.rateAlerts = operators.Keeps[RateAlert](d, "rate_alerts", operators.MaxRows(1))
+	o.productQuery = operators.Answers(d, "product", o.answerProduct)
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.weighedQuery = operators.Answers(d, "weighed", o.answerWeighed)
 	o.latest = operators.Keeps[Latest](d, "latest", operators.MaxRows(1))

@@ -5,10 +5,11 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
-var skuFilter = operators.Filter{Name: "sku", Help: "of one of the lines"}
+var skuFilter = operators.Filter{Name: tenant.FilterSKU, Help: "of one of the lines"}
 
 // Lists implements [operators.Lister].
 func (o *Sales) Lists() []operators.List {
@@ -40,9 +41,13 @@ func (o *Sales) addSaleItem(r operators.Reader, to operators.Listing) {
 	item := &SaleItem{Receipt: number, Time: stored.Time, Location: unescaper.Replace(location)}
 	to.Add(number, stored.Time)
 	to.Tag(operators.FilterLocation, item.Location)
+	isWhole := tenant.ShowsWhole(to, number)
 	addLines := func(_ string, c *ReceiptContent) {
 		for i := range c.Lines {
-			to.Tag(skuFilter.Name, c.Lines[i].SKU)
+			if !isWhole && !tenant.ShowsSKU(to, c.Lines[i].SKU) {
+				continue
+			}
+			tenant.TagSKU(to, c.Lines[i].SKU)
 			item.Lines, item.Amount, item.Currency = item.Lines+1, item.Amount+event.LineAmount(&c.Lines[i]), c.Currency
 		}
 	}
