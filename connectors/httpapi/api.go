@@ -148,7 +148,7 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 		}
 	}
 	// Lists and lookups come last: they take their rules from the features, and must not collide with any other route.
-	listErr := (&listAPI{cluster: cluster, policy: policy, audit: cfg.Audit}).addRoutes(r, plan, domain)
+	listErr := (&listAPI{stages: stages, policy: policy, audit: cfg.Audit}).addRoutes(r, plan, domain)
 	lookupErr := (&lookupAPI{stages: stages, answers: answers}).addRoutes(r, plan, domain)
 	return r, errors.Join(listErr, lookupErr, r.Err())
 }

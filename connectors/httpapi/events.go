@@ -27,7 +27,7 @@ type eventAPI struct {
 
 // addRoute admits whoever may send some event. Each event has a rule of its own, which the document shows too.
 func (a *eventAPI) addRoute(r *route.Router, plan *topology.Plan, policy access.Policy) {
-	op := route.Add(r, route.Route{Pattern: "POST /v1/events", Rule: access.Allow(access.ScopeOwn, RoleOrders, RoleAct, RoleOperate),
+	op := route.Add(r, route.Route{Pattern: "POST /v1/events", Rule: access.Allow(access.ScopeOwn, RoleOrders, RoleAct, RoleOperate).ForBrands(access.ScopeOwn),
 		ID: "submit-event", Summary: "Bring any event or a batch of them in, idempotent by (source, id)",
 		Request: r.Schemas.DescribeAnyEvent(), TakesParameter: backend.IsReaderParameter,
 		BodyFactor: wire.ReportFactor, // the intake refuses all but tag reads of such a size
@@ -129,7 +129,7 @@ type outcomeBody struct {
 	// Handlers set these only for members of a batch: the router adds those of the whole.
 	UnknownFields     []string `json:"unknown_fields,omitempty" doc:"that were ignored, such as lines[].colour"`
 	UnknownParameters []string `json:"unknown_parameters,omitempty" doc:"of the query, which were ignored"`
-	DroppedFields     []string `json:"dropped_fields,omitempty" doc:"from which a value was dropped, because a token that is limited to locations may not name it"`
+	DroppedFields     []string `json:"dropped_fields,omitempty" doc:"from which a value was dropped, because a token that is limited to locations or brands may not name it"`
 
 	Events []outcomeBody `json:"events,omitempty" doc:"of a batch of several: the outcome of each, in order"`
 }

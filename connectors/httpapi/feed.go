@@ -24,7 +24,7 @@ type feed struct {
 	encoder    connectors.Encoder
 	policy     access.Policy
 	readers    int          // guarded by feedHub.mu
-	limited    atomic.Int64 // readers that are limited to locations
+	limited    atomic.Int64 // readers that are limited to locations or brands
 	stop       context.CancelFunc
 	watchEnded chan struct{} // closed when the watch has ended
 	done       chan struct{} // closed when the goroutine has ended
@@ -51,6 +51,8 @@ const (
 	// that decisions never queue for a processor behind all readers.
 	feedWakes = 64
 	feedRest  = 50 * time.Microsecond
+	// divideTimeout ends the wait for the brands of a record's goods. Tenants then lose the record.
+	divideTimeout = 5 * time.Second
 )
 
 // Keys of subscriptions and counts, besides event types.
@@ -120,7 +122,7 @@ func (f *feed) hasEnded() bool {
 }
 
 func (f *feed) addReader(c *access.Caller, types []string) *feedReader {
-	if c.IsLimited() {
+	if getsParts(c) {
 		f.limited.Add(1)
 	}
 	if len(types) == 0 {
@@ -140,7 +142,7 @@ func (f *feed) addReader(c *access.Caller, types []string) *feedReader {
 }
 
 func (f *feed) removeReader(r *feedReader) {
-	if r.caller.IsLimited() {
+	if getsParts(r.caller) {
 		f.limited.Add(-1)
 	}
 	f.mu.Lock()
@@ -169,10 +171,10 @@ func (f *feed) run(ctx context.Context, watch <-chan connectors.Watched) {
 			if !open {
 				return
 			}
-			f.publishRecord(watched)
+			f.publishRecord(ctx, watched)
 			for range len(watch) {
 				if watched, open = <-watch; open {
-					f.publishRecord(watched)
+					f.publishRecord(ctx, watched)
 				}
 			}
 		}
@@ -209,7 +211,7 @@ func (f *feed) takeReadersToWake() []*feedReader {
 }
 
 // publishRecord encodes a record into the ring, if it has subscribers.
-func (f *feed) publishRecord(watched connectors.Watched) {
+func (f *feed) publishRecord(ctx context.Context, watched connectors.Watched) {
 	if watched.Lost > 0 {
 		f.appendFrame(lostFrame(uint64(watched.Lost)))
 	}
@@ -218,7 +220,13 @@ func (f *feed) publishRecord(watched connectors.Watched) {
 	}
 	fr := f.encodeFrame(watched.Record)
 	if f.limited.Load() > 0 && fr.key != keyLost {
-		fr.owners, fr.record = f.policy.ListRecordOwners(watched.Record.Payload.Value), watched.Record
+		payload := watched.Record.Payload.Value
+		fr.owners, fr.record = f.policy.ListRecordOwners(payload), watched.Record
+		fr.divide = sync.OnceValues(func() (access.RecordParts, error) {
+			ctx, cancel := context.WithTimeout(ctx, divideTimeout)
+			defer cancel()
+			return f.policy.DivideRecord(ctx, payload)
+		})
 	}
 	f.appendFrame(fr)
 }
@@ -236,16 +244,42 @@ func (f *feed) encodeFrame(record *operators.Record) frame {
 	return frame{key: record.Type, weight: 1, text: b.Bytes()}
 }
 
-// showFrame returns a frame's text for a caller. A limited one may get only a part of the record.
+// getsParts reports whether a caller may get only a part of a record.
+func getsParts(c *access.Caller) bool { return c.IsLimited() || c.IsTenant() }
+
+// showFrame returns a frame's text for a caller, or nil if it has no part in the record.
 func (f *feed) showFrame(c *access.Caller, fr *frame) []byte {
-	if !c.IsLimited() || fr.record == nil {
+	switch {
+	case !getsParts(c) || fr.key == keyLost:
 		return fr.text
+	case fr.record == nil: // it was encoded just before this reader came
+		return nil
 	}
-	part := f.policy.NarrowRecord(c, fr.record.Payload.Value)
-	if part == fr.record.Payload.Value {
+	part := fr.record.Payload.Value
+	if c.IsLimited() {
+		part = f.policy.NarrowRecord(c, part)
+	}
+	if c.IsTenant() {
+		selectPart, err := fr.divide()
+		if err != nil {
+			return lostFrame(1).text
+		}
+		part = selectPart(c, part)
+	}
+	hidesCause := c.IsTenant() && !c.HasMade(fr.record.Cause.Source) // it may be an event of another brand
+	switch {
+	case part == nil:
+		return nil
+	case part == fr.record.Payload.Value && !hidesCause:
 		return fr.text
 	}
 	record := *fr.record
+	if c.IsTenant() && part != record.Payload.Value && !c.HasMade(record.Key) {
+		record.Number = 0 // it also counts the records about the lines of others
+	}
+	if hidesCause {
+		record.Cause = operators.Cause{Time: record.Cause.Time}
+	}
 	record.Payload = state.Nested{Value: part}
 	return f.encodeFrame(&record).text
 }

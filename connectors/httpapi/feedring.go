@@ -18,6 +18,7 @@ type frame struct {
 	// These are set only while a limited caller reads.
 	owners []string // its locations
 	record *operators.Record
+	divide func() (access.RecordParts, error) // the first tenant that needs it asks the cluster, for all
 }
 
 // feedReader is one client's position in a feed. feed.mu guards next and seen.
@@ -79,9 +80,10 @@ func countFrame(counts map[string]uint64, fr *frame) {
 // readFrames is takeFrames as texts. What must be encoded for this reader alone holds up no other.
 func (f *feed) readFrames(r *feedReader) (texts [][]byte, more bool) {
 	frames, more := f.takeFrames(r)
-	texts = make([][]byte, len(frames))
 	for i := range frames {
-		texts[i] = f.showFrame(r.caller, &frames[i])
+		if text := f.showFrame(r.caller, &frames[i]); text != nil {
+			texts = append(texts, text)
+		}
 	}
 	return texts, more
 }

@@ -20,11 +20,7 @@ import (
 // own tokens.
 func guardAccess(cfg *Config, callers access.Authenticator, next http.Handler) http.Handler {
 	metricsTokens := cmp.Or(cfg.Credentials.MetricsTokens, access.NewTokenSet(cfg.MetricsTokens, nil))
-	limiter := rate.NewLimiter(rate.Inf, 0)
-	if cfg.RequestRate > 0 {
-		// The burst is a tenth of a second's worth.
-		limiter = rate.NewLimiter(rate.Limit(cfg.RequestRate), max(cfg.RequestRate/10, 1))
-	}
+	limiter, tenants := newRateLimiter(cfg.RequestRate), newTenantGuard(cfg)
 	return requireSameOrigin(cfg, callers.IsOpen(), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := r.URL.Path
 		c, err := findCaller(r, callers, metricsTokens)
@@ -37,12 +33,22 @@ func guardAccess(cfg *Config, callers access.Authenticator, next http.Handler) h
 				return
 			}
 			next.ServeHTTP(w, r)
+		case c.IsTenant():
+			tenants.serve(c, w, r, next)
 		case isProtected(path) && route.IsRateLimited(path) && !limiter.Allow():
 			problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, "this node takes no more requests in this second"))
 		default:
 			next.ServeHTTP(w, r)
 		}
 	}))
+}
+
+// newRateLimiter admits so many requests a second, or with 0 all. The burst is a tenth of a second's worth.
+func newRateLimiter(perSecond int) *rate.Limiter {
+	if perSecond == 0 {
+		return rate.NewLimiter(rate.Inf, 0)
+	}
+	return rate.NewLimiter(rate.Limit(perSecond), max(perSecond/10, 1))
 }
 
 // findCaller asks for the token that a request's path needs, if any.

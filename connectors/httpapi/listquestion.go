@@ -57,7 +57,10 @@ func (a *listAPI) readPageQuestion(ctx context.Context, l *operators.List, s acc
 		}
 	}
 	customers, err = a.policy.NarrowList(ctx, l, &q)
-	return q, customers, err
+	if err != nil {
+		return q, nil, problem.Of("list "+l.Name, err)
+	}
+	return q, customers, nil
 }
 
 // readFilters takes an empty value as absent, as the other routes do.

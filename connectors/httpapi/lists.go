@@ -3,9 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -14,6 +12,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
@@ -71,9 +70,9 @@ func checkList(l *operators.List) (fault string) {
 
 // listAPI answers the pages of the lists that a plan's operators declare.
 type listAPI struct {
-	cluster connectors.Cluster
-	policy  access.Policy
-	audit   access.AuditFunc
+	stages *backend.Stages
+	policy access.Policy
+	audit  access.AuditFunc
 }
 
 // addRoutes adds a route for each list. It must follow the built-in routes and those of features.
@@ -133,17 +132,9 @@ func (a *listAPI) answerPage(ctx context.Context, l *operators.List, s access.Sc
 	if err != nil {
 		return nil, err
 	}
-	page, err := connectors.Page{}, connectors.ErrNoIndex
-	if lister, ok := a.cluster.(connectors.Lister); ok {
-		page, err = lister.ReadPage(ctx, q)
-	}
-	switch {
-	case errors.Is(err, connectors.ErrBadCursor):
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
-	case errors.Is(err, connectors.ErrNoIndex):
-		return nil, problem.New(http.StatusNotFound, problem.CodeIndexOff, err.Error())
-	case err != nil:
-		return nil, problem.Of("list "+l.Name, err)
+	page, err := a.stages.ReadPage(ctx, q)
+	if err != nil {
+		return nil, err
 	}
 	page.Items, err = a.policy.NarrowPage(ctx, &q, page.Items)
 	if err != nil {

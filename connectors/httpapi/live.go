@@ -31,7 +31,7 @@ type liveAPI struct {
 // addRoute admits every token. Each record has a rule of its own, which the document shows too.
 // example is a value of the parameter types, or empty.
 func (a *liveAPI) addRoute(r *route.Router, plan *topology.Plan, example string) {
-	op := route.Add(r, route.Route{Pattern: "GET " + livePath, Rule: access.Allow(access.ScopeOwn, ListRoles()...), Streams: true,
+	op := route.Add(r, route.Route{Pattern: "GET " + livePath, Rule: access.Allow(access.ScopeOwn, ListRoles()...).ForBrands(access.ScopeOwn), Streams: true,
 		ID: "live", Summary: "Decisions as they are replicated, as server-sent events",
 		Description: "The event name is the record's type, the id its decision id, the data what goes to Kafka. " +
 			"A reader that is too slow gets an event \"lost\" with {\"records\":N} in place of what it missed."},

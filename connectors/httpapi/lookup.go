@@ -171,6 +171,13 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Loo
 	if stated.RespellKey != nil {
 		name = stated.RespellKey(name)
 	}
+	if stated.ResolveKey != nil {
+		resolved, err := stated.ResolveKey(ctx, name)
+		if err != nil {
+			return nil, problem.Of(l.Name+" "+name, err)
+		}
+		name = resolved
+	}
 	if l.Lookup.Key != "" && l.Key != "" {
 		fields[l.Key] = name
 	}

@@ -47,15 +47,16 @@ type TokenBody struct {
 	Name      string   `json:"name" doc:"anonymous on a node without tokens"`
 	Roles     []Role   `json:"roles" doc:"as in the x-access of each operation"`
 	Locations []string `json:"locations,omitempty" doc:"to which the token is limited; absent: all"`
+	Brands    []string `json:"brands,omitempty" doc:"to which the token is limited; absent: all"`
 	Audited   bool     `json:"audited" doc:"whether this node records who reads about a person"`
 }
 
 // addTokenRoute adds the route by which a client learns what it may offer to its user.
 func addTokenRoute(r *route.Router, cluster connectors.Cluster, audited bool) {
-	route.Add(r, route.Route{Pattern: "GET /v1/token", Rule: access.AnyToken,
-		ID: "describe-token", Summary: "The name, roles and locations of the caller's token"},
+	route.Add(r, route.Route{Pattern: "GET /v1/token", Rule: access.AnyToken.ForBrands(access.ScopeAny),
+		ID: "describe-token", Summary: "The name, roles, locations and brands of the caller's token"},
 		func(ctx context.Context, _ *struct{}) (*route.Response[TokenBody], error) {
 			c := access.CallerOf(ctx)
-			return backend.RespondWithIndex(ctx, cluster, "status", TokenBody{c.Name, c.Roles, c.Locations, audited})
+			return backend.RespondWithIndex(ctx, cluster, "status", TokenBody{c.Name, c.Roles, c.Locations, c.Brands, audited})
 		})
 }

@@ -17,19 +17,40 @@ import (
 const (
 	// Limit (api): Reports that one node runs or keeps at a time.
 	// Beyond (refusal): The request gets 429 `overloaded`.
-	maxRuns     = 24          // that wait, scan or keep their answer
-	idleTimeout = time.Minute // after which a run that nobody asks for is stopped and forgotten
+	maxRuns = 24 // that wait, scan or keep their answer
+	// Limit (api): Reports that one node runs or keeps for one brand's tokens. They do not count among the retailer's.
+	// Beyond (refusal): The request gets 429 `overloaded`.
+	maxRunsOfTenant = 4
+	// Limit (api): Reports that one node runs or keeps for all tokens that are limited to brands.
+	// Beyond (refusal): The request gets 429 `overloaded`.
+	maxRunsOfTenants = 256
+	idleTimeout      = time.Minute // after which a run that nobody asks for is stopped and forgotten
 )
 
 // Runs computes reports in the background. One report scans customers at a time, and one anything else, so that
 // a quick report does not wait for a slow one. The others wait their turn.
+//
+// Tenants have two such turns of their own, so the retailer never waits for them. Only one run of each tenant
+// waits for a turn, so they take it one after the other however many reports one asks for.
 type Runs struct {
-	customerTurn, otherTurn chan struct{}
-	workers                 sync.WaitGroup
+	retailer, tenants turns
+	workers           sync.WaitGroup
 
 	mu     sync.Mutex // guards what follows
 	runs   []*Run     // oldest first
 	closed bool
+}
+
+// turns are each held by the run that scans.
+type turns struct{ customers, other chan struct{} }
+
+func newTurns() turns { return turns{make(chan struct{}, 1), make(chan struct{}, 1)} }
+
+func (t turns) choose(m *measure) chan struct{} {
+	if m.stage == stageOfHomes {
+		return t.customers
+	}
+	return t.other
 }
 
 // Run is one report in the background.
@@ -37,6 +58,7 @@ type Run struct {
 	ID string
 
 	question  Question
+	tenant    string // the first brand of the question; empty for the retailer
 	stop      context.CancelFunc
 	idle      *time.Timer
 	percent   atomic.Int64
@@ -48,7 +70,7 @@ type Run struct {
 
 // NewRuns starts nothing. Its owner must call Close.
 func NewRuns() *Runs {
-	return &Runs{customerTurn: make(chan struct{}, 1), otherTurn: make(chan struct{}, 1)}
+	return &Runs{retailer: newTurns(), tenants: newTurns()}
 }
 
 var errStopped = fmt.Errorf("%w: the report was stopped", connectors.ErrUnavailable)
@@ -65,31 +87,69 @@ func (rs *Runs) Start(from Source, asked Question) (*Run, error) {
 	if rs.closed {
 		return nil, errStopped
 	}
-	if len(rs.runs) == maxRuns {
-		oldest := slices.IndexFunc(rs.runs, func(r *Run) bool { return r.delivered.Load() })
-		if oldest < 0 {
-			return nil, fmt.Errorf("%w: %d reports are under way", connectors.ErrOverloaded, maxRuns)
-		}
-		rs.forgetLocked(rs.runs[oldest])
+	r := &Run{ID: rand.Text(), question: asked, ended: make(chan struct{})}
+	turn := rs.retailer.choose(q.measure)
+	if len(asked.Brands) > 0 {
+		r.tenant, turn = asked.Brands[0], rs.tenants.choose(q.measure)
+	}
+	if err := rs.makeRoomLocked(r.tenant); err != nil {
+		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	r := &Run{ID: rand.Text(), question: asked, stop: stop, ended: make(chan struct{})}
+	r.stop = stop
 	r.idle = time.AfterFunc(idleTimeout, func() {
 		rs.mu.Lock()
 		defer rs.mu.Unlock()
 		rs.forgetLocked(r)
 	})
-	turn := rs.otherTurn
-	if q.measure.stage == stageOfHomes {
-		turn = rs.customerTurn
-	}
+	earlier := rs.listEarlierLocked(r.tenant)
 	rs.runs = append(rs.runs, r)
-	rs.workers.Go(func() { r.computeInTurn(ctx, from, turn) })
+	rs.workers.Go(func() { r.computeInTurn(ctx, from, earlier, turn) })
 	return r, nil
 }
 
-func (r *Run) computeInTurn(ctx context.Context, from Source, turn chan struct{}) {
+func (rs *Runs) makeRoomLocked(tenant string) error {
+	if tenant == "" {
+		return rs.limitLocked(maxRuns, "", func(r *Run) bool { return r.tenant == "" })
+	}
+	if err := rs.limitLocked(maxRunsOfTenant, " of the brand "+tenant, func(r *Run) bool { return r.tenant == tenant }); err != nil {
+		return err
+	}
+	return rs.limitLocked(maxRunsOfTenants, " of brands", func(r *Run) bool { return r.tenant != "" })
+}
+
+// limitLocked leaves room for one more run among those that count.
+func (rs *Runs) limitLocked(limit int, whose string, counts func(*Run) bool) error {
+	counted := slices.DeleteFunc(slices.Clone(rs.runs), func(r *Run) bool { return !counts(r) })
+	if len(counted) < limit {
+		return nil
+	}
+	oldest := slices.IndexFunc(counted, func(r *Run) bool { return r.delivered.Load() })
+	if oldest < 0 {
+		return fmt.Errorf("%w: %d reports%s are under way", connectors.ErrOverloaded, limit, whose)
+	}
+	rs.forgetLocked(counted[oldest])
+	return nil
+}
+
+// listEarlierLocked returns the ends of the runs that a tenant's next one waits for.
+func (rs *Runs) listEarlierLocked(tenant string) (ends []chan struct{}) {
+	for _, r := range rs.runs {
+		if tenant != "" && r.tenant == tenant {
+			ends = append(ends, r.ended)
+		}
+	}
+	return ends
+}
+
+func (r *Run) computeInTurn(ctx context.Context, from Source, earlier []chan struct{}, turn chan struct{}) {
 	defer close(r.ended)
+	for _, ended := range earlier {
+		select {
+		case <-ended:
+		case <-ctx.Done():
+		}
+	}
 	select {
 	case turn <- struct{}{}:
 		r.answer, r.err = Compute(ctx, from, r.question, func(done, shards int) { r.percent.Store(int64(100 * done / shards)) })

@@ -68,3 +68,36 @@ func TestRunsAreBoundedAndStop(t *testing.T) {
 		}
 	})
 }
+
+func TestTenantsUseUpOnlyTheirOwnRuns(t *testing.T) {
+	plan := openShop(t).plan
+	synctest.Test(t, func(t *testing.T) {
+		runs, slow := NewRuns(), Source{plan, slowView{}}
+		defer runs.Close()
+		start := func(from Source, brands ...string) (*Run, error) {
+			defer synctest.Wait()
+			return runs.Start(from, Question{Measure: "unmet-demand", Brands: brands})
+		}
+		var greedy []*Run
+		for range maxRunsOfTenant {
+			r, err := start(slow, "greedy")
+			check(t, err)
+			greedy = append(greedy, r)
+		}
+		if _, err := start(slow, "greedy"); !errors.Is(err, connectors.ErrOverloaded) {
+			t.Errorf("one run too many = %v", err)
+		}
+		modest, err := start(slow, "modest")
+		check(t, err)
+		ofRetailer, err := start(slow)
+		check(t, err)
+		if ofRetailer.Percent() == 0 {
+			t.Error("the retailer's report waits for a tenant's")
+		}
+		greedy[0].stop()
+		synctest.Wait()
+		if modest.Percent() == 0 || greedy[1].Percent() != 0 {
+			t.Errorf("after the first run, the other brand is at %d %% and the same at %d %%; want the other to go next", modest.Percent(), greedy[1].Percent())
+		}
+	})
+}

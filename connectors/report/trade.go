@@ -85,7 +85,7 @@ var unmetDemand = &measure{
 		newCount("anonymous", 1, "Those that named no customer"),
 		newCount("units", 2, "Units asked for"),
 	},
-	daysKept: int(inventory.UnmetKept / state.Day),
+	daysKept: int(inventory.UnmetKept / state.Day), forBrands: true,
 	begin: func(s *scan, _ operators.Reader) (readKey, error) {
 		products := findBroadcast[event.Product](s, "products")
 		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {

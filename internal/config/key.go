@@ -201,6 +201,10 @@ func bindOIDCKeys(o *OIDC) []key {
 		{"http.oidc.locations", listVar(&o.Locations, leaveUnchecked), false},
 		// Who has all locations, each as `CLAIM=VALUE`.
 		{"http.oidc.all_locations", listVar(&o.AllLocations, leaveUnchecked), false},
+		// Who has which brand, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> BRAND`. Without this key and the next, everybody has all brands.
+		{"http.oidc.brands", listVar(&o.Brands, leaveUnchecked), false},
+		// Who has all brands, each as `CLAIM=VALUE`.
+		{"http.oidc.all_brands", listVar(&o.AllBrands, leaveUnchecked), false},
 	}
 }
 

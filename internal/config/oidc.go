@@ -8,6 +8,7 @@ type OIDC struct {
 	NameClaim                  string
 	Roles                      struct{ Stock, Orders, Customers, Act, Operate []string }
 	Locations, AllLocations    []string
+	Brands, AllBrands          []string
 }
 
 // leaveUnchecked is the check of values that the node checks itself.

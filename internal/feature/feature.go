@@ -256,6 +256,7 @@ const (
 	SteppedLetters    = 7 // an erasure searches the dead letters in steps
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
+	Tenants           = 7 // a token may be limited to brands
 	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
 	UnfitPlaces       = 7 // closed and deleted places serve no order, and those without coordinates rank last
 	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received

@@ -8,13 +8,22 @@ import (
 	"unicode"
 
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators/tenant"
 )
 
 // IsTenant reports whether the caller is limited to brands.
 func (c *Caller) IsTenant() bool { return c.Brands != nil }
 
 // HasBrand reports whether the caller may see what belongs to a brand. What belongs to none is hidden from a tenant.
-func (c *Caller) HasBrand(brand string) bool { return !c.IsTenant() || slices.Contains(c.Brands, brand) }
+func (c *Caller) HasBrand(brand string) bool {
+	return !c.IsTenant() || slices.Contains(c.Brands, brand)
+}
+
+// HasMade reports whether a stored name begins with one of a tenant's brands.
+func (c *Caller) HasMade(name string) bool {
+	brand, _, isQualified := strings.Cut(name, tenant.Separator)
+	return isQualified && slices.Contains(c.Brands, brand)
+}
 
 // RequireBrand refuses a caller that lacks a brand which its request names.
 func (c *Caller) RequireBrand(what, brand string) error {
@@ -42,5 +51,5 @@ const maxBrandBytes = 64
 
 // IsTenantName reports whether a token can be limited to a brand. A colon would let one brand's names begin with another's.
 func IsTenantName(brand string) bool {
-	return brand != "" && len(brand) <= maxBrandBytes && !strings.ContainsFunc(brand, func(r rune) bool { return r == ':' || unicode.IsControl(r) })
+	return brand != "" && len(brand) <= maxBrandBytes && !strings.ContainsFunc(brand, func(r rune) bool { return string(r) == tenant.Separator || unicode.IsControl(r) })
 }

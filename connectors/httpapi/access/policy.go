@@ -18,7 +18,7 @@ type Policy interface {
 	FindEventRule(input *topology.Input) Rule
 	// IsDerived reports whether the decoder has added a variant to an event by itself, so that it needs no rights of its own.
 	IsDerived(variant, of *operators.Event) bool
-	// NewEventCheck returns the check of one body's events for a caller that is limited to locations.
+	// NewEventCheck returns the check of one body's events for a caller that is limited to locations or to brands.
 	NewEventCheck(c *Caller) EventCheck
 
 	// FindRecordRule says who may follow a sink's records on the live feed.
@@ -28,6 +28,9 @@ type Policy interface {
 	// NarrowRecord returns a record without what it says of other locations than a limited caller's.
 	// Like NarrowAnswer and NarrowPage, it does not change what it is given, which others may be reading.
 	NarrowRecord(c *Caller, payload state.Visitable) state.Visitable
+
+	// DivideRecord finds which parts of a record belong to which brand. It may ask the cluster.
+	DivideRecord(ctx context.Context, payload state.Visitable) (RecordParts, error)
 
 	// CheckOwner refuses an answer that the request's caller may not see. what names it in the refusal.
 	CheckOwner(ctx context.Context, what string, answer state.Visitable) error
@@ -40,7 +43,11 @@ type Policy interface {
 	NarrowList(ctx context.Context, list *operators.List, q *connectors.PageQuestion) (customers []string, err error)
 }
 
-// EventCheck refuses an event that concerns none of its caller's locations. It gets a body's events in
+// RecordParts returns a tenant's part of a record, or nil if it has none. It is given the record, or what
+// [Policy.NarrowRecord] has left of it.
+type RecordParts func(c *Caller, payload state.Visitable) state.Visitable
+
+// EventCheck refuses an event that is not of its caller's locations and brands. It gets a body's events in
 // order, each after its type's rule has admitted the caller. Where an event must not be lost for something
 // that it mentions, the check takes that out of the event, and returns the fields that have lost a value.
 type EventCheck func(ctx context.Context, e *operators.Event) (dropped []string, err error)
@@ -57,7 +64,7 @@ func (Closed) IsDerived(_, _ *operators.Event) bool { return false }
 // NewEventCheck implements [Policy].
 func (Closed) NewEventCheck(c *Caller) EventCheck {
 	return func(_ context.Context, e *operators.Event) ([]string, error) {
-		return nil, c.RequireAllLocations(e.Type)
+		return nil, c.CheckRule(e.Type, AllRightsOnly)
 	}
 }
 
@@ -66,6 +73,11 @@ func (Closed) FindRecordRule(*topology.SinkLink) Rule { return AllRightsOnly }
 
 // ListRecordOwners implements [Policy].
 func (Closed) ListRecordOwners(state.Visitable) []string { return nil }
+
+// DivideRecord implements [Policy].
+func (Closed) DivideRecord(context.Context, state.Visitable) (RecordParts, error) {
+	return func(*Caller, state.Visitable) state.Visitable { return nil }, nil
+}
 
 // CheckOwner implements [Policy].
 func (Closed) CheckOwner(ctx context.Context, what string, _ state.Visitable) error {

@@ -1,30 +1,32 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/tenant"
 )
 
 // CheckRights refuses a whole body if its caller may not send one of its events. It must run before
 // any is submitted. Each member is an event with its variants. It may drop values from the events (see
-// [access.EventCheck]), which the answer to the request then says.
+// [access.EventCheck]), which the answer to the request then says. It changes the names and the source of a tenant's events.
 func (i *Intake) CheckRights(ctx context.Context, sent BodyHeaders, members ...[]operators.Event) error {
 	c := access.CallerOf(ctx)
 	if c.HasAllRights() {
 		return nil
 	}
-	checkLocations := i.policy.NewEventCheck(c)
+	checkOwner := i.policy.NewEventCheck(c)
 	for member, events := range members {
 		for j := range events {
 			// A sender can give any event the id of a variant, so variants are checked too.
 			if j > 0 && events[0].Reject == nil && i.policy.IsDerived(&events[j], &events[0]) {
 				continue
 			}
-			dropped, err := i.checkEvent(ctx, c, checkLocations, &events[j])
+			dropped, err := i.checkEvent(ctx, c, checkOwner, &events[j])
 			if err != nil {
 				p := problem.Of("check the rights to "+events[j].Type, err)
 				if len(members) > 1 {
@@ -34,11 +36,14 @@ func (i *Intake) CheckRights(ctx context.Context, sent BodyHeaders, members ...[
 			}
 			sent.unknown.NoteDropped(member, dropped)
 		}
+		if err := qualifySources(c, events); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (i *Intake) checkEvent(ctx context.Context, c *access.Caller, checkLocations access.EventCheck, e *operators.Event) (dropped []string, err error) {
+func (i *Intake) checkEvent(ctx context.Context, c *access.Caller, checkOwner access.EventCheck, e *operators.Event) (dropped []string, err error) {
 	input := i.plan.Input(e.Type)
 	if input == nil && e.Reject != nil { // it is only counted, or becomes a dead letter that can't be redriven
 		return nil, nil
@@ -50,8 +55,22 @@ func (i *Intake) checkEvent(ctx context.Context, c *access.Caller, checkLocation
 	if err := c.CheckRule(e.Type, rule); err != nil {
 		return nil, err
 	}
-	if !c.IsLimited() || e.Reject != nil {
+	if !c.IsLimited() && !c.IsTenant() || e.Reject != nil {
 		return nil, nil
 	}
-	return checkLocations(ctx, e)
+	return checkOwner(ctx, e)
+}
+
+// qualifySources keeps the ids of a tenant's events apart from all others, since an id is unique within its source.
+func qualifySources(c *access.Caller, events []operators.Event) error {
+	if !c.IsTenant() {
+		return nil
+	}
+	for i := range events {
+		events[i].Source = tenant.Qualify(c.Brands[0], cmp.Or(events[i].Source, APISource))
+		if err := CheckKey("the source, with the brand before it", events[i].Source); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -51,6 +52,23 @@ func Query[A any](ctx context.Context, s *Stages, stage, query, key string, ques
 		return nil, 0, err
 	}
 	return any(answer).(*A), index, nil
+}
+
+// ReadPage reads a page of a list.
+func (s *Stages) ReadPage(ctx context.Context, q connectors.PageQuestion) (connectors.Page, error) {
+	page, err := connectors.Page{}, connectors.ErrNoIndex
+	if lister, ok := s.cluster.(connectors.Lister); ok {
+		page, err = lister.ReadPage(ctx, q)
+	}
+	switch {
+	case errors.Is(err, connectors.ErrBadCursor):
+		return page, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
+	case errors.Is(err, connectors.ErrNoIndex):
+		return page, problem.New(http.StatusNotFound, problem.CodeIndexOff, err.Error())
+	case err != nil:
+		return page, problem.Of("list "+q.List, err)
+	}
+	return page, nil
 }
 
 // FindDecision returns the stage and the key that made a decision.

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/state"
@@ -31,7 +32,28 @@ func (p *accessPolicy) IsDerived(variant, of *operators.Event) bool { return isR
 func (p *accessPolicy) NewEventCheck(c *access.Caller) access.EventCheck {
 	check := &eventCheck{stages: p.stages, caller: c, owned: map[subject]bool{},
 		links: linkCheck{homes: p.homes, holders: map[string]*holder{}}}
-	return check.checkEvent
+	if !c.IsTenant() {
+		return check.checkEvent
+	}
+	sender := tenancy.NewSender(c, p.stages)
+	return func(ctx context.Context, e *operators.Event) ([]string, error) {
+		dropped, err := sender.AdoptEvent(ctx, e) // first, since it says what the event's names stand for
+		if err != nil {
+			return nil, err
+		}
+		var more []string
+		if c.IsLimited() {
+			more, err = check.checkEvent(ctx, e)
+		} else {
+			more, err = check.links.dropOtherCustomers(ctx, e.Payload.Value)
+		}
+		return append(dropped, more...), err
+	}
+}
+
+// DivideRecord implements [access.Policy].
+func (p *accessPolicy) DivideRecord(ctx context.Context, payload state.Visitable) (access.RecordParts, error) {
+	return tenancy.DivideRecord(ctx, p.stages, payload)
 }
 
 // ListRecordOwners implements [access.Policy].
@@ -41,6 +63,11 @@ func (p *accessPolicy) ListRecordOwners(payload state.Visitable) []string {
 
 // CheckOwner implements [access.Policy].
 func (p *accessPolicy) CheckOwner(ctx context.Context, what string, answer state.Visitable) error {
+	if access.CallerOf(ctx).IsTenant() {
+		if err := tenancy.Of(ctx, p.stages).CheckOwner(ctx, what, answer); err != nil {
+			return err
+		}
+	}
 	return checkOwner(ctx, p.stages, what, answer)
 }
 
@@ -49,6 +76,11 @@ func (p *accessPolicy) NarrowList(ctx context.Context, list *operators.List, q *
 	c, item := access.CallerOf(ctx), list.NewItem()
 	if !isShipped(item) { // its filters mean what the user's operator says
 		return nil, c.CheckRule("list "+list.Name, access.AllRightsOnly)
+	}
+	if c.IsTenant() {
+		if err := tenancy.Of(ctx, p.stages).NarrowList(ctx, q); err != nil {
+			return nil, err
+		}
 	}
 	if _, ofAlerts := item.(*action.AlertItem); ofAlerts {
 		if err := narrowAlerts(c, q.Filters); err != nil {

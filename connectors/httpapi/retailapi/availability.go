@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -28,7 +29,7 @@ func addAvailabilityRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	a := &availabilityAPI{stages: parts.Stages}
-	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock),
+	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
 		ID: "get-availability", Summary: "What up to 100 SKUs can promise in a location group, or at up to 100 locations",
 		Response: r.Schemas.RegisterSchema("Availability", contract.OutputSchema(new(inventory.AvailabilityList)))}, a.getAvailability)
 }
@@ -63,6 +64,9 @@ func (a *availabilityAPI) getAvailability(ctx context.Context, in *availabilityI
 	}
 	if err := requireLevel(a.stages, feature.LocationGroups, "availability needs"); err != nil {
 		return nil, err
+	}
+	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, tenancy.PointTo(in.SKUs)...); err != nil {
+		return nil, problem.Of("availability", err)
 	}
 	question := &inventory.AvailabilityQuestion{LocationGroup: in.LocationGroup, Locations: in.Locations}
 	list, indexes := &inventory.AvailabilityList{SKUs: make([]inventory.Availability, len(in.SKUs))}, make([]uint64, len(in.SKUs))

@@ -16,8 +16,8 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
@@ -34,8 +34,11 @@ type changeAPI struct {
 
 func addChangeRoutes(r *route.Router, parts backend.Parts) {
 	a := &changeAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
-	rule := access.Allow(access.ScopeOwn, access.RoleOrders)
-	r.AllowLookup(route.Lookup{Path: "/v1/reservations/{reservation}", Rule: rule})
+	rule := allowOwn(access.RoleOrders)
+	r.AllowLookup(route.Lookup{Path: "/v1/reservations/{reservation}", Rule: rule,
+		ResolveKey: func(ctx context.Context, number string) (string, error) {
+			return tenancy.Of(ctx, parts.Stages).Qualify(number), nil
+		}})
 	if q := findShipped(parts.Plan, "allocation", "order"); q != nil {
 		route.Add(r, route.Route{Pattern: "PUT /v1/orders/{order}", Rule: rule,
 			ID: "edit-order", Summary: "Edit an order and get it as it is then",
@@ -66,13 +69,14 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+placed.Order+", the path of order "+in.Order)
 	}
 	placed.Edit = true
+	in.Order = tenancy.Of(ctx, a.stages).Qualify(in.Order) // a brand edits only the orders that it has placed
 	readOrder := func() (*route.RawResponse, error) {
 		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, isAtRest)
 	}
 	if _, err := readOrder(); err != nil { // a parked edit could be refused after its answer
 		return nil, err
 	}
-	if err := a.intake.CheckRights(ctx, in.Headers, []operators.Event{e}); err != nil {
+	if e, err = checkCommand(ctx, a.intake, in.Headers, e); err != nil {
 		return nil, err
 	}
 	return submitAndRead(ctx, a.cluster, "edit of order "+in.Order, e, readOrder)
@@ -86,7 +90,7 @@ func (a *changeAPI) placeReservation(ctx context.Context, in *backend.EventBody)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.intake.CheckRights(ctx, in.Headers, []operators.Event{e}); err != nil {
+	if e, err = checkCommand(ctx, a.intake, in.Headers, e); err != nil {
 		return nil, err
 	}
 	return submitAndRead(ctx, a.cluster, "reservation "+placed.Reservation, e, func() (*route.RawResponse, error) {

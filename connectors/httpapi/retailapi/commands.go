@@ -28,6 +28,13 @@ func decodeCommand[E any](intake *backend.Intake, body []byte, sent backend.Body
 	return e, payload, nil
 }
 
+// checkCommand returns a command as its caller may send it.
+func checkCommand(ctx context.Context, intake *backend.Intake, sent backend.BodyHeaders, e operators.Event) (operators.Event, error) {
+	events := []operators.Event{e}
+	err := intake.CheckRights(ctx, sent, events)
+	return events[0], err
+}
+
 // submitAndRead submits a command and, if it is accepted, answers with what read finds.
 func submitAndRead(ctx context.Context, cluster connectors.Cluster, what string, e operators.Event, read func() (*route.RawResponse, error)) (*route.RawResponse, error) {
 	reply, err := cluster.Submit(ctx, e, false)

@@ -2,6 +2,7 @@ package retailapi
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
 	"anabranch.dev/connectors"
@@ -11,6 +12,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
 )
 
 // decisionAPI explains a decision by its id.
@@ -21,15 +23,18 @@ type decisionAPI struct {
 
 // addDecisionRoutes adds the route of decisions. It is no lookup, because it must first find its key.
 func addDecisionRoutes(r *route.Router, parts backend.Parts) {
-	r.AllowList("decisions", access.Allow(access.ScopeOwn, access.RoleOrders))
+	r.AllowList("decisions", allowOwn(access.RoleOrders))
 	q := findShipped(parts.Plan, "allocation", "decision")
 	if q == nil {
 		return
 	}
 	a := &decisionAPI{stages: parts.Stages, answers: parts.Answers}
-	route.Add(r, route.Route{Pattern: "GET /v1/decisions/{id}", Rule: access.Allow(access.ScopeOwn, access.RoleOrders),
+	route.Add(r, route.Route{Pattern: "GET /v1/decisions/{id}", Rule: allowOwn(access.RoleOrders),
 		ID: "get-decision", Summary: "A decision with its full explanation", Response: r.Schemas.DescribeAnswer(q, "Decision")},
 		func(ctx context.Context, in *decisionInput) (*route.RawResponse, error) {
+			if access.CallerOf(ctx).IsTenant() {
+				return a.queryForTenant(ctx, in)
+			}
 			if in.WhyNot != "" {
 				return a.explainLoss(ctx, in)
 			}
@@ -54,6 +59,28 @@ func (a *decisionAPI) queryDecision(ctx context.Context, id string, consistency 
 	}
 	answer, index, err := a.stages.AskByID(ctx, stage, "decision", key, id, consistency)
 	return a.answers.Reveal(ctx, "decision "+id, answer, index, err)
+}
+
+// queryForTenant gives the same answer for another's decision or alert as for an id that nothing has.
+func (a *decisionAPI) queryForTenant(ctx context.Context, in *decisionInput) (*route.RawResponse, error) {
+	if in.WhyNot != "" { // it would tell costs
+		return nil, access.CallerOf(ctx).RequireAllBrands("why_not")
+	}
+	notFound := problem.Of("decision "+in.ID, connectors.ErrNotFound)
+	stage, key, err := a.stages.FindDecision(ctx, in.ID)
+	if err == nil && stage != "allocation" {
+		return nil, notFound
+	}
+	var answer state.Visitable
+	var index uint64
+	if err == nil {
+		answer, index, err = a.stages.AskByID(ctx, stage, "decision", key, in.ID, in.Consistency)
+	}
+	shown, err := a.answers.Reveal(ctx, "decision "+in.ID, answer, index, err)
+	if p, isProblem := errors.AsType[*problem.Problem](err); isProblem && p.Status == http.StatusNotFound {
+		return nil, notFound
+	}
+	return shown, err
 }
 
 // explainLoss is queryDecision for a decision about an order, with the reason why a location did not serve it.

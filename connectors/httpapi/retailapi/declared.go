@@ -1,8 +1,11 @@
 package retailapi
 
 import (
+	"context"
+
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
@@ -39,8 +42,12 @@ func addServiceRules(r *route.Router, _ backend.Parts) {
 	r.AllowList("contacts", rule)
 }
 
-func addProposalRules(r *route.Router, _ backend.Parts) {
+func addProposalRules(r *route.Router, parts backend.Parts) {
 	r.AllowList("proposals", access.Allow(access.ScopeOwn, access.RoleAct))
-	r.AllowLookup(route.Lookup{Path: "/v1/campaigns/{campaign}", Rule: access.Allow(access.ScopeNone, access.RoleAct)})
-	r.AllowList("campaigns", access.Allow(access.ScopeNone, access.RoleAct))
+	campaigns := access.Allow(access.ScopeNone, access.RoleAct).ForBrands(access.ScopeOwn)
+	r.AllowLookup(route.Lookup{Path: "/v1/campaigns/{campaign}", Rule: campaigns,
+		ResolveKey: func(ctx context.Context, name string) (string, error) {
+			return tenancy.Of(ctx, parts.Stages).ResolveCampaign(ctx, name)
+		}})
+	r.AllowList("campaigns", campaigns)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/wire"
@@ -45,6 +46,14 @@ func (a *keyClaims) claimKey(ctx context.Context, c *event.RequestMade) error {
 }
 
 const typeRequest = "request.made"
+
+// qualifyKey keeps a tenant's Idempotency-Keys apart from all others, none of which has a control character.
+func qualifyKey(ctx context.Context, key string) string {
+	if c := access.CallerOf(ctx); c.IsTenant() {
+		return c.Brands[0] + "\x00" + key
+	}
+	return key
+}
 
 // claimOf builds the event that binds an Idempotency-Key to a command's payload, without its
 // arrival time. It holds only hashes, because a key may contain anything; the payload's

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 )
@@ -28,6 +28,7 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	if fault := wish.FindFault(); fault != "" {
 		return nil, problem.New(http.StatusUnprocessableEntity, order.CodeInterventionRefused, fault)
 	}
+	in.Order = tenancy.Of(ctx, a.stages).Qualify(in.Order) // a brand changes only the orders that it has placed
 	var history []event.OrderChanged
 	readOrder := func() (*route.RawResponse, error) {
 		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *order.State) bool {
@@ -38,7 +39,7 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	if _, err := readOrder(); err != nil { // so that it is hardly ever parked, and a refusal comes with its reason
 		return nil, err
 	}
-	if err := a.intake.CheckRights(ctx, in.Headers, []operators.Event{e}); err != nil {
+	if e, err = checkCommand(ctx, a.intake, in.Headers, e); err != nil {
 		return nil, err
 	}
 	answer, err := submitAndRead(ctx, a.cluster, wish.Action+" of order "+in.Order, e, readOrder)

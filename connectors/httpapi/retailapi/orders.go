@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
@@ -32,10 +33,13 @@ type orderAPI struct {
 }
 
 func addOrderRoutes(r *route.Router, parts backend.Parts) {
-	r.AllowLookup(route.Lookup{Path: "/v1/orders/{order}", Rule: access.Allow(access.ScopeOwn, access.RoleOrders)})
+	r.AllowLookup(route.Lookup{Path: "/v1/orders/{order}", Rule: allowOwn(access.RoleOrders),
+		ResolveKey: func(ctx context.Context, number string) (string, error) {
+			return tenancy.Of(ctx, parts.Stages).ResolveOrder(ctx, number)
+		}})
 	r.AllowLookup(route.Lookup{Path: "/v1/totals/{currency}", RespellKey: strings.ToUpper, Rule: access.Allow(access.ScopeNone, access.RoleOrders)})
-	r.AllowList("orders", access.Allow(access.ScopeOwn, access.RoleOrders))
-	r.AllowList("sales", access.Allow(access.ScopeOwn, access.RoleOrders))
+	r.AllowList("orders", allowOwn(access.RoleOrders))
+	r.AllowList("sales", allowOwn(access.RoleOrders))
 	q := findShipped(parts.Plan, "allocation", "decision")
 	if q == nil {
 		return
@@ -43,7 +47,7 @@ func addOrderRoutes(r *route.Router, parts backend.Parts) {
 	a := &orderAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers,
 		decisions: &decisionAPI{stages: parts.Stages, answers: parts.Answers},
 		keys:      &keyClaims{plan: parts.Plan, cluster: parts.Cluster}}
-	route.Add(r, route.Route{Pattern: "POST /v1/orders", Rule: access.Allow(access.ScopeOwn, access.RoleOrders),
+	route.Add(r, route.Route{Pattern: "POST /v1/orders", Rule: allowOwn(access.RoleOrders),
 		ID: "place-order", Summary: "Place an order and get its decision",
 		Request: r.Schemas.DescribeEvent("order.placed"), Response: r.Schemas.DescribeAnswer(q, "Decision")}, a.placeOrder)
 }
@@ -65,13 +69,15 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 			"the body's type is "+e.Type+"; orders are order.placed, anything else goes to /v1/events")
 	}
 	// The key is bound to the order as it was sent, since the check may drop other values from a retry.
-	c, err := claimOf(in.Key, &e)
+	c, err := claimOf(qualifyKey(ctx, in.Key), &e)
 	if err != nil {
 		return nil, problem.Of("order", err)
 	}
-	if err := a.intake.CheckRights(ctx, in.headers, append([]operators.Event{e}, variants...)); err != nil {
+	events := append([]operators.Event{e}, variants...)
+	if err := a.intake.CheckRights(ctx, in.headers, events); err != nil {
 		return nil, err
 	}
+	e, variants = events[0], events[1:]
 	if err := a.keys.claimKey(ctx, c); err != nil {
 		return nil, err
 	}

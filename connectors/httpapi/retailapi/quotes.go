@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
@@ -31,7 +32,7 @@ func addQuoteRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	a := &quoteAPI{intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
-	route.Add(r, route.Route{Pattern: "POST /v1/quotes", Rule: access.Allow(access.ScopeAny, access.RoleOrders), ReadsOnly: true,
+	route.Add(r, route.Route{Pattern: "POST /v1/quotes", Rule: access.Allow(access.ScopeAny, access.RoleOrders).ForBrands(access.ScopeOwn), ReadsOnly: true,
 		ID: "quote-order", Summary: "Get the decision that an order would get now, without holding anything",
 		Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.RegisterSchema("Quote", contract.OutputSchema(new(order.Quote)))}, a.quoteOrder)
 }
@@ -46,6 +47,12 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 	_, placed, err := decodeCommand[event.OrderPlaced](a.intake, addMember(in.RawBody, "order", "quote"), in.Headers, "order.placed")
 	if err != nil {
 		return nil, err
+	}
+	caller := access.CallerOf(ctx)
+	if caller.IsTenant() {
+		if err := tenancy.NewSender(caller, a.stages).AdoptOrder(ctx, placed); err != nil {
+			return nil, problem.Of("quote", err)
+		}
 	}
 	q := &order.QuoteQuestion{Order: *placed, Now: state.TimeOf(time.Now())}
 	if placed.Reservation != "" {
@@ -64,6 +71,8 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 			return nil, problem.Of("quote", err)
 		case answer.Code != "":
 			return nil, problem.New(http.StatusUnprocessableEntity, answer.Code, answer.Detail)
+		case answer.Quote != nil && caller.IsTenant():
+			return route.EncodeAnswer("quote", tenancy.NarrowQuote(*answer.Quote), index, nil)
 		case answer.Quote != nil:
 			return route.EncodeAnswer("quote", answer.Quote, index, nil)
 		case len(answer.Stock)+len(answer.Capacities) == 0:

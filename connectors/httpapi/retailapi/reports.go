@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/topology"
@@ -25,6 +26,7 @@ import (
 type reportAPI struct {
 	plan    *topology.Plan
 	cluster connectors.Cluster
+	stages  *backend.Stages
 }
 
 // addReportRoutes adds the routes of reports. The role that a report needs depends on its measure.
@@ -32,15 +34,15 @@ func addReportRoutes(r *route.Router, parts backend.Parts) {
 	if !hasStockAndOrders(parts.Plan) {
 		return
 	}
-	a := &reportAPI{plan: parts.Plan, cluster: parts.Cluster}
-	route.Add(r, route.Route{Pattern: "GET /v1/reports", Rule: access.AnyToken,
+	a := &reportAPI{plan: parts.Plan, cluster: parts.Cluster, stages: parts.Stages}
+	route.Add(r, route.Route{Pattern: "GET /v1/reports", Rule: access.AnyToken.ForBrands(access.ScopeAny),
 		ID: "list-reports", Summary: "The measures that can be reported, with their dimensions and columns"}, a.listReports)
 	var filters []*huma.Param
 	for _, d := range report.Dimensions {
 		filters = append(filters, &huma.Param{Name: d.Name, In: "query", Description: "Only this value. " + d.Help, Schema: &huma.Schema{Type: huma.TypeString}})
 	}
 	op := route.Add(r, route.Route{Pattern: "GET /v1/reports/{measure}",
-		Rule: access.Allow(access.ScopeOwn, access.RoleStock, access.RoleOrders, access.RoleCustomers, access.RoleAct),
+		Rule: allowOwn(access.RoleStock, access.RoleOrders, access.RoleCustomers, access.RoleAct),
 		ID:   "get-report", Summary: "A measure by some dimensions, as JSON or CSV", Description: "Each measure needs the one role that /v1/reports names for it.",
 		Parameters: filters, Response: r.Schemas.DescribeType(reflect.TypeFor[ReportBody]())}, a.getReport)
 	op.Responses["200"].Content["text/csv"] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
@@ -117,8 +119,11 @@ func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResp
 	if err := a.admitReport(access.CallerOf(ctx), in); err != nil {
 		return nil, err
 	}
+	if err := a.resolveFilters(ctx, in.filters); err != nil {
+		return nil, problem.Of("report "+in.Measure, err)
+	}
 	q := report.Question{Measure: in.Measure, Filters: in.filters, From: in.From, To: in.To, Compare: in.Compare, LocalDays: in.LocalDays,
-		Places: access.CallerOf(ctx).Locations, Consistency: in.Consistency}
+		Places: access.CallerOf(ctx).Locations, Brands: access.CallerOf(ctx).Brands, Consistency: in.Consistency}
 	if in.By != "" {
 		q.By = strings.Split(in.By, ",")
 	}
@@ -157,12 +162,29 @@ func (a *reportAPI) admitReport(c *access.Caller, in *reportInput) error {
 	switch err := c.RequireRole(what, access.Role(measures[at].Role)); {
 	case err != nil:
 		return err
+	case c.IsTenant() && !measures[at].ForBrands:
+		return c.RequireAllBrands(what)
+	case in.filters["brand"] != "" && !c.HasBrand(in.filters["brand"]):
+		return c.RequireBrand(what, in.filters["brand"])
 	case !measures[at].HasPlaces():
 		return c.RequireAllLocations(what)
 	case in.filters["place"] != "":
 		return c.RequireLocation(what, in.filters["place"])
 	}
 	return nil
+}
+
+// resolveFilters gives the names in a tenant's filters their stored form.
+func (a *reportAPI) resolveFilters(ctx context.Context, filters map[string]string) (err error) {
+	t := tenancy.Of(ctx, a.stages)
+	if sku := filters["sku"]; sku != "" {
+		err = t.ResolveSKUs(ctx, &sku)
+		filters["sku"] = sku
+	}
+	if campaign := filters["campaign"]; campaign != "" && err == nil {
+		filters["campaign"], err = t.ResolveCampaign(ctx, campaign)
+	}
+	return err
 }
 
 // awaitReport starts a report, or continues the run with an id. The answer is nil if it has not ended in time.

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -33,16 +34,16 @@ func addStockRoutes(r *route.Router, parts backend.Parts) {
 		bids.Ask = a.askBidPrices
 	}
 	r.AllowLookup(bids)
-	r.AllowList("locations", access.AnyToken)
-	r.AllowList("products", access.AnyToken)
-	r.AllowList("stock", access.Allow(access.ScopeOwn, access.RoleStock))
-	r.AllowList("receipts", access.Allow(access.ScopeOwn, access.RoleStock))
-	r.AllowList("transfers", access.Allow(access.ScopeOwn, access.RoleStock))
+	r.AllowList("locations", access.AnyToken.ForBrands(access.ScopeAny))
+	r.AllowList("products", access.AnyToken.ForBrands(access.ScopeOwn))
+	r.AllowList("stock", allowOwn(access.RoleStock))
+	r.AllowList("receipts", allowOwn(access.RoleStock))
+	r.AllowList("transfers", allowOwn(access.RoleStock))
 	q := findShipped(parts.Plan, "inventory", "stock")
 	if q == nil {
 		return
 	}
-	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: access.Allow(access.ScopeAny, access.RoleStock),
+	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
 		ID: "get-stock", Summary: "Stock of an SKU per location and pool", Response: r.Schemas.DescribeAnswer(q, "Stock")}, a.getStock)
 }
 
@@ -62,6 +63,9 @@ type stockInput struct {
 func (a *stockAPI) getStock(ctx context.Context, in *stockInput) (*route.RawResponse, error) {
 	if err := backend.CheckKey("stock", in.SKU); err != nil {
 		return nil, err
+	}
+	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, &in.SKU); err != nil {
+		return nil, problem.Of("stock "+in.SKU, err)
 	}
 	question, err := readStockQuestion(in)
 	if err != nil {

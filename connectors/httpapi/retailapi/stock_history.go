@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -26,7 +27,7 @@ func addStockHistoryRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	a := &stockAPI{stages: parts.Stages}
-	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/history", Rule: access.Allow(access.ScopeOwn, access.RoleStock),
+	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/history", Rule: allowOwn(access.RoleStock),
 		ID: "get-stock-history", Summary: "The recent movements of an SKU's shelves, each with its cause, document and source",
 		Response: r.Schemas.RegisterSchema("StockHistory", contract.OutputSchema(new(journal.Statements)))}, a.getHistory)
 }
@@ -72,6 +73,9 @@ func (in *stockHistoryInput) listPrefixes(caller *access.Caller) (prefixes []str
 func (a *stockAPI) getHistory(ctx context.Context, in *stockHistoryInput) (*route.RawResponse, error) {
 	if err := in.check(); err != nil {
 		return nil, err
+	}
+	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, &in.SKU); err != nil {
+		return nil, problem.Of("stock "+in.SKU, err)
 	}
 	prefixes, err := in.listPrefixes(access.CallerOf(ctx))
 	if err != nil {

@@ -4,9 +4,15 @@ import (
 	"reflect"
 
 	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology"
 )
+
+// allowOwn returns the rule of a route that gives a token only what is of its locations and of its brands.
+func allowOwn(roles ...access.Role) access.Rule {
+	return access.Allow(access.ScopeOwn, roles...).ForBrands(access.ScopeOwn)
+}
 
 // inputRules says who may send the shipped event types of each topic.
 var inputRules = map[string]access.Rule{
@@ -31,15 +37,18 @@ var eventRules = map[string]access.Rule{
 
 // FindEventRule implements [access.Policy].
 func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
-	if isShipped(input.Port.New()) {
-		if r, ok := eventRules[input.Type]; ok {
-			return r
-		}
-		if r, ok := inputRules[input.Topic]; ok {
-			return r
-		}
+	payload := input.Port.New()
+	r, known := eventRules[input.Type]
+	if !known {
+		r, known = inputRules[input.Topic]
 	}
-	return access.AllRightsOnly
+	switch {
+	case !known || !isShipped(payload):
+		return access.AllRightsOnly
+	case tenancy.MaySend(payload):
+		return r.ForBrands(access.ScopeOwn)
+	}
+	return r
 }
 
 // outputRules says who may follow the shipped record types of each topic on the live feed.
@@ -63,6 +72,9 @@ func (*accessPolicy) FindRecordRule(sink *topology.SinkLink) access.Rule {
 	}
 	if _, named := reflect.TypeOf(payload).Elem().FieldByName("Customer"); named && !r.RevealsCustomers() {
 		r.Also = []access.Role{access.RoleCustomers}
+	}
+	if tenancy.MayFollow(payload) {
+		return r.ForBrands(access.ScopeOwn)
 	}
 	return r
 }

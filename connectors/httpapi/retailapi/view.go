@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
@@ -31,6 +32,14 @@ func selectItems[T any](items []T, keep func(*T) bool) (kept []T) {
 
 // NarrowAnswer implements [access.Policy].
 func (p *accessPolicy) NarrowAnswer(ctx context.Context, answer state.Visitable) (state.Visitable, error) {
+	answer, err := p.narrowToLocations(ctx, answer)
+	if err != nil || !access.CallerOf(ctx).IsTenant() {
+		return answer, err
+	}
+	return tenancy.Of(ctx, p.stages).NarrowAnswer(ctx, answer)
+}
+
+func (p *accessPolicy) narrowToLocations(ctx context.Context, answer state.Visitable) (state.Visitable, error) {
 	v := viewOf(ctx)
 	if !v.IsLimited() {
 		return answer, nil
@@ -86,6 +95,9 @@ func (*accessPolicy) NarrowRecord(c *access.Caller, payload state.Visitable) sta
 
 // narrowStock keeps what every place has and expects, by which an associate finds goods.
 func (v view) narrowStock(whole *inventory.StockAnswer) *inventory.StockAnswer {
+	if v.IsTenant() {
+		whole = tenancy.NarrowStock(*whole)
+	}
 	if !v.IsLimited() {
 		return whole
 	}

@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
@@ -125,6 +126,9 @@ func (v orderView) narrowReservation(ctx context.Context, r order.ReservationSta
 // NarrowPage implements [access.Policy]. Only an order's item sums up what may be another location's.
 func (p *accessPolicy) NarrowPage(ctx context.Context, q *connectors.PageQuestion, items []state.Visitable) ([]state.Visitable, error) {
 	v := orderView{viewOf(ctx), p.stages}
+	if v.IsTenant() {
+		items = tenancy.NarrowPage(items)
+	}
 	if !v.IsLimited() {
 		return items, nil
 	}
@@ -160,7 +164,11 @@ func (v orderView) narrowItem(ctx context.Context, item order.OrderItem, skus []
 	if err != nil || share == nil {
 		return &item, err
 	}
-	lines, matches := v.narrowLines(s.Lines, share), skus == nil
+	lines, err := tenancy.Of(ctx, v.stages).SelectLines(ctx, v.narrowLines(s.Lines, share))
+	if err != nil {
+		return nil, err
+	}
+	matches := skus == nil
 	item.Lines, item.Amount = int64(len(lines)), 0
 	for _, l := range lines {
 		item.Amount += event.Amount(l.UnitPrice, l.Quantity, l.Decimals)

@@ -17,6 +17,8 @@ type Lookup struct {
 	Schema string
 	// RespellKey, if set, gives the key in the path the spelling under which it is stored.
 	RespellKey func(key string) string
+	// ResolveKey, if set, returns the key that a name stands for to the request's caller.
+	ResolveKey func(ctx context.Context, name string) (string, error)
 	// Complete, if set, adjusts the question after the parameters were read into it.
 	Complete func(question state.Visitable)
 	// Ask, if set, takes the place of the one query, for an answer that is put together from several.

@@ -61,22 +61,22 @@ type condition struct {
 	claim          string
 	prefix, suffix string // around the wildcard; without one, prefix is the whole value
 	hasWildcard    bool
-	location       string // what follows the arrow
+	name           string // the location or brand that follows the arrow
 }
 
 func parseCondition(text string) (c condition, err error) {
-	test, location, hasArrow := strings.Cut(text, " ->")
+	test, name, hasArrow := strings.Cut(text, " ->")
 	claim, value, _ := strings.Cut(test, "=")
 	value = strings.TrimSpace(value)
-	c.claim, c.location = strings.TrimSpace(claim), strings.TrimSpace(location)
+	c.claim, c.name = strings.TrimSpace(claim), strings.TrimSpace(name)
 	c.prefix, c.suffix, c.hasWildcard = strings.Cut(value, "*")
 	switch {
 	case c.claim == "" || value == "":
 		return c, errors.New("want CLAIM=VALUE, such as groups=staff")
 	case strings.Contains(c.suffix, "*"):
 		return c, errors.New("a value has at most one *")
-	case hasArrow && c.location == "":
-		return c, errors.New("no location follows ->")
+	case hasArrow && c.name == "":
+		return c, errors.New("no name follows ->")
 	}
 	return c, nil
 }

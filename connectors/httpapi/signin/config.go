@@ -24,6 +24,8 @@ type Config struct {
 	AllLocations []string
 	// Locations lists conditions that each give the location that their * stands for, or the one that follows " -> ".
 	Locations []string
+	// Brands and AllBrands are to brands what those two are to locations. Without either, everybody has all brands.
+	Brands, AllBrands []string
 }
 
 // Validate reports every fault, without reading a file or asking the provider.

@@ -15,9 +15,29 @@ import (
 
 // mapping turns claims into a caller. Conditions only ever add rights, so a missing claim can't widen them.
 type mapping struct {
-	nameClaims              []string
-	roles                   map[access.Role][]condition
-	locations, allLocations []condition
+	nameClaims        []string
+	roles             map[access.Role][]condition
+	locations, brands scope
+}
+
+// scope says which locations, or which brands, an account gets.
+type scope struct {
+	some []condition // each gives a name
+	all  []condition
+}
+
+// listNames returns nil and true for an account that gets all, and false for one that gets none.
+func (s scope) listNames(all claims) (names []string, hasAny bool) {
+	if len(s.some)+len(s.all) == 0 || slices.ContainsFunc(s.all, all.satisfies) {
+		return nil, true
+	}
+	for _, c := range s.some {
+		for _, match := range c.listMatches(all) {
+			names = append(names, cmp.Or(c.name, match))
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), len(names) > 0
 }
 
 func parseMapping(cfg Config) (*mapping, error) {
@@ -25,7 +45,7 @@ func parseMapping(cfg Config) (*mapping, error) {
 	parseList := func(key string, texts []string) (conditions []condition) {
 		for _, text := range texts {
 			c, err := parseCondition(text)
-			if err := cmp.Or(err, checkLocation(c, key == "locations")); err != nil {
+			if err := cmp.Or(err, checkName(c, key)); err != nil {
 				faults = append(faults, fmt.Errorf("http.oidc.%s: %q: %w", key, text, err))
 			}
 			conditions = append(conditions, c)
@@ -33,10 +53,10 @@ func parseMapping(cfg Config) (*mapping, error) {
 		return conditions
 	}
 	m := &mapping{
-		nameClaims:   []string{cfg.NameClaim, "preferred_username", "upn", "email", "name", "sub"},
-		roles:        map[access.Role][]condition{},
-		locations:    parseList("locations", cfg.Locations),
-		allLocations: parseList("all_locations", cfg.AllLocations),
+		nameClaims: []string{cfg.NameClaim, "preferred_username", "upn", "email", "name", "sub"},
+		roles:      map[access.Role][]condition{},
+		locations:  scope{parseList("locations", cfg.Locations), parseList("all_locations", cfg.AllLocations)},
+		brands:     scope{parseList("brands", cfg.Brands), parseList("all_brands", cfg.AllBrands)},
 	}
 	for _, role := range access.ListRoles() {
 		if texts := cfg.Roles[role]; len(texts) > 0 {
@@ -46,23 +66,25 @@ func parseMapping(cfg Config) (*mapping, error) {
 	if len(m.roles) == 0 {
 		faults = append(faults, errors.New("http.oidc.roles is missing, so nobody could sign in"))
 	}
-	if len(m.locations)+len(m.allLocations) == 0 {
+	if len(cfg.Locations)+len(cfg.AllLocations) == 0 {
 		faults = append(faults, errors.New("http.oidc needs locations or all_locations; 'all_locations: [sub=*]' limits nobody"))
 	}
 	return m, errors.Join(faults...)
 }
 
-func checkLocation(c condition, givesLocation bool) error {
+// checkName checks that a condition gives a location or a brand exactly if its key needs one.
+func checkName(c condition, key string) error {
+	what, givesName := map[string]string{"locations": "location", "brands": "brand"}[key]
 	switch {
-	case givesLocation && c.location == "" && !c.hasWildcard:
-		return errors.New("want a * that stands for the location, or CLAIM=VALUE -> LOCATION")
-	case !givesLocation && c.location != "":
-		return errors.New("only http.oidc.locations takes ->")
+	case givesName && c.name == "" && !c.hasWildcard:
+		return fmt.Errorf("want a * that stands for the %s, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
+	case !givesName && c.name != "":
+		return errors.New("only http.oidc.names and http.oidc.brands take ->")
 	}
 	return nil
 }
 
-// mapClaims refuses an account that gets no role or no location.
+// mapClaims refuses an account that gets no role, no location or no brand.
 func (m *mapping) mapClaims(all claims) (*access.Caller, error) {
 	caller := &access.Caller{Name: m.chooseName(all)}
 	for _, role := range access.ListRoles() {
@@ -73,19 +95,16 @@ func (m *mapping) mapClaims(all claims) (*access.Caller, error) {
 	if len(caller.Roles) == 0 {
 		return nil, refuseAccount(problem.CodeRoleMissing, caller.Name+" has no role here: nothing in http.oidc.roles fits", all)
 	}
-	if slices.ContainsFunc(m.allLocations, all.satisfies) {
-		return caller, nil
+	var hasAny bool
+	if caller.Locations, hasAny = m.locations.listNames(all); !hasAny {
+		return nil, refuseAccount(problem.CodeLocationForbidden, caller.Name+" has no location here: nothing in http.oidc.names or all_locations fits", all)
 	}
-	for _, c := range m.locations {
-		for _, match := range c.listMatches(all) {
-			caller.Locations = append(caller.Locations, cmp.Or(c.location, match))
-		}
+	if caller.Brands, hasAny = m.brands.listNames(all); !hasAny {
+		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" has no brand here: nothing in http.oidc.brands or all_brands fits", all)
 	}
-	if len(caller.Locations) == 0 { // to a caller, nil would mean all
-		return nil, refuseAccount(problem.CodeLocationForbidden, caller.Name+" has no location here: nothing in http.oidc.locations or all_locations fits", all)
+	if slices.ContainsFunc(caller.Brands, func(brand string) bool { return !access.IsTenantName(brand) }) {
+		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" gets a brand that is empty or too long, or has a colon, from", all)
 	}
-	slices.Sort(caller.Locations)
-	caller.Locations = slices.Compact(caller.Locations)
 	return caller, nil
 }
 

@@ -51,15 +51,40 @@ func TestMapClaims(t *testing.T) {
 	}
 }
 
+func TestMapClaimsToBrands(t *testing.T) {
+	cfg := newConfig()
+	cfg.Brands, cfg.AllBrands = []string{"groups=/brands/*"}, []string{"groups=Mall"}
+	m, err := parseMapping(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for groups, want := range map[string]string{
+		`"/brands/north","/brands/east"`: "[east north]",
+		`"/brands/north","Mall"`:         "[]",
+		`"/brands/"`:                     "has no brand here",
+		`"/brands/north:east"`:           "has a colon",
+	} {
+		all, _ := decodeAs[claims]([]byte(`{"roles":["Stock.Read","HeadOffice"],"groups":[` + groups + `]}`))
+		caller, err := m.mapClaims(all)
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = fmt.Sprint(caller.Brands)
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("brands of the groups %s = %s; want %s", groups, got, want)
+		}
+	}
+}
+
 func TestFaultyConfig(t *testing.T) {
 	for want, spoil := range map[string]func(*Config){
-		"want https":         func(c *Config) { c.Issuer = "http://login.invalid" },
-		"roles is missing":   func(c *Config) { c.Roles = nil },
-		"needs locations":    func(c *Config) { c.Locations, c.AllLocations = nil, nil },
-		"want CLAIM=VALUE":   func(c *Config) { c.Roles["act"] = []string{"staff"} },
-		"at most one *":      func(c *Config) { c.Locations = []string{"groups=*/*"} },
-		"want a *":           func(c *Config) { c.Locations = []string{"groups=harbour"} },
-		"locations takes ->": func(c *Config) { c.AllLocations = []string{"groups=a -> harbour"} },
+		"want https":       func(c *Config) { c.Issuer = "http://login.invalid" },
+		"roles is missing": func(c *Config) { c.Roles = nil },
+		"needs locations":  func(c *Config) { c.Locations, c.AllLocations = nil, nil },
+		"want CLAIM=VALUE": func(c *Config) { c.Roles["act"] = []string{"staff"} },
+		"at most one *":    func(c *Config) { c.Locations = []string{"groups=*/*"} },
+		"want a *":         func(c *Config) { c.Locations = []string{"groups=harbour"} },
+		"brands take ->":   func(c *Config) { c.AllLocations = []string{"groups=a -> harbour"} },
 	} {
 		cfg := newConfig()
 		spoil(&cfg)

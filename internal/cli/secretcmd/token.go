@@ -39,7 +39,8 @@ read it. Set it as http.auth.tokens_file on every node; nodes follow its changes
 The token is printed only this once. Clients send it as 'Authorization: Bearer TOKEN',
 or pass a file that holds it to --token-file.
 
-Without --roles the token has all roles, and without --locations all locations.`,
+Without --roles the token has all roles, without --locations all locations, and without
+--brands all brands.`,
 		Example: `  anabranch token create tokens
   anabranch token create tokens --for dashboard`,
 		Args: cobra.ExactArgs(1),
@@ -51,6 +52,7 @@ Without --roles the token has all roles, and without --locations all locations.`
 	cmd.Flags().String("name", "", "name of the token in refusals and in the audit")
 	cmd.Flags().StringSlice("roles", nil, "what it may do: "+cmp.Or(help.Roles, "operate"))
 	cmd.Flags().StringSlice("locations", nil, "the locations that it is limited to")
+	cmd.Flags().StringSlice("brands", nil, "the brands that it is limited to")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if strings.ContainsFunc(*holder, func(r rune) bool { return r < ' ' }) {
 			return ui.Usagef("--for %q is more than a line", *holder)
@@ -78,7 +80,7 @@ func formatToken(token string, cmd *cobra.Command) (string, error) {
 		}
 		line += " name=" + name.Value.String()
 	}
-	for _, setting := range []string{"roles", "locations"} {
+	for _, setting := range []string{"roles", "locations", "brands"} {
 		values, err := cmd.Flags().GetStringSlice(setting)
 		if err != nil {
 			return "", err

@@ -72,5 +72,5 @@ func (f *follower) mayBeCutOff(rest, target string) bool {
 }
 
 func isRestricted(t httpapi.Token) bool {
-	return t.Locations != nil || !slices.Equal(t.Roles, httpapi.ListRoles())
+	return t.Locations != nil || t.Brands != nil || !slices.Equal(t.Roles, httpapi.ListRoles())
 }

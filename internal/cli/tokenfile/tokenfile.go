@@ -80,11 +80,11 @@ func Parse(path, text string) (tokens []httpapi.Token, err error) {
 }
 
 // tokenSetting matches a line that begins with a setting. Taken for a token, it would be easy to guess and have all rights.
-var tokenSetting = regexp.MustCompile(`^(name|roles?|locations?)=`)
+var tokenSetting = regexp.MustCompile(`^(name|roles?|locations?|brands?)=`)
 
 // ParseLine reads a line such as "TOKEN name=till-7 roles=stock,orders locations=riverside". Its errors quote
 // nothing, since any word may be a secret.
-func ParseLine(line string) (httpapi.Token, error) {
+func ParseLine(line string) (_ httpapi.Token, err error) {
 	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 	t := httpapi.Token{Secret: words[0], Roles: httpapi.ListRoles()}
 	if tokenSetting.MatchString(t.Secret) {
@@ -97,8 +97,8 @@ func ParseLine(line string) (httpapi.Token, error) {
 	for i, word := range words[1:] {
 		setting, value, _ := strings.Cut(word, "=")
 		switch {
-		case setting != "name" && setting != "roles" && setting != "locations":
-			return t, fmt.Errorf("word %d is none of name=NAME, roles=A,B and locations=A,B", i+2)
+		case !slices.Contains([]string{"name", "roles", "locations", "brands"}, setting):
+			return t, fmt.Errorf("word %d is none of name=NAME, roles=A,B, locations=A,B and brands=A,B", i+2)
 		case seen[setting]:
 			return t, fmt.Errorf("%s is given twice", setting)
 		case value == "":
@@ -110,16 +110,26 @@ func ParseLine(line string) (httpapi.Token, error) {
 			for role := range strings.SplitSeq(value, ",") {
 				t.Roles = append(t.Roles, httpapi.Role(role))
 			}
+		case setting == "locations":
+			t.Locations, err = unescapeNames("location", value)
 		default:
-			for escaped := range strings.SplitSeq(value, ",") {
-				location, err := url.PathUnescape(escaped)
-				if err != nil {
-					return t, errors.New("in a location, write a percent sign as %25, a space as %20 and a comma as %2C")
-				}
-				t.Locations = append(t.Locations, location)
-			}
+			t.Brands, err = unescapeNames("brand", value)
+		}
+		if err != nil {
+			return t, err
 		}
 		seen[setting] = true
 	}
 	return t, t.Validate()
+}
+
+func unescapeNames(what, list string) (names []string, err error) {
+	for escaped := range strings.SplitSeq(list, ",") {
+		name, err := url.PathUnescape(escaped)
+		if err != nil {
+			return nil, errors.New("in a " + what + ", write a percent sign as %25, a space as %20 and a comma as %2C")
+		}
+		names = append(names, name)
+	}
+	return names, nil
 }

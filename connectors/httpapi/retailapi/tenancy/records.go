@@ -1,0 +1,111 @@
+package tenancy
+
+import (
+	"context"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// record is what the live feed must know of a record to give each tenant its part.
+type record struct {
+	skus   []string
+	narrow func(t *Tenant) state.Visitable // returns nil if nothing is the tenant's
+}
+
+// MayFollow reports whether a tenant gets records of a type.
+func MayFollow(payload state.Visitable) bool { return describeRecord(payload).narrow != nil }
+
+// DivideRecord looks up the brands of a record's goods, once for all who read it. It reads stale, so it needs no leader.
+func DivideRecord(ctx context.Context, stages *backend.Stages, payload state.Visitable) (access.RecordParts, error) {
+	r, products := describeRecord(payload), newCatalogue(stages, connectors.Stale)
+	if err := products.load(ctx, r.skus); err != nil {
+		return nil, err
+	}
+	return func(c *access.Caller, payload state.Visitable) state.Visitable {
+		if narrow := describeRecord(payload).narrow; narrow != nil {
+			return narrow(&Tenant{caller: c, products: products})
+		}
+		return nil
+	}, nil
+}
+
+func describeRecord(payload state.Visitable) record {
+	switch r := payload.(type) {
+	case *event.StockLevel:
+		return describeStockRecord(r, r.SKU)
+	case *event.StockMoved:
+		return describeStockRecord(r, r.SKU)
+	case *event.AllocationDecided:
+		skus := listSKUs(r.Lines, skuOfDecided)
+		for _, l := range r.Lines {
+			if l.Bundle != nil {
+				skus = append(skus, l.Bundle.SKU)
+			}
+		}
+		return record{skus, func(t *Tenant) state.Visitable { return t.narrowDecided(*r) }}
+	case *event.AllocationReleased:
+		return record{listSKUs(r.Lines, skuOfReleased), func(t *Tenant) state.Visitable { return t.narrowReleased(*r) }}
+	case *event.OrderChanged:
+		return record{listSKUs(r.Lines, skuOfChanged), func(t *Tenant) state.Visitable { return t.narrowChange(*r) }}
+	case *event.ReservationDecided:
+		return describeReservationRecord(r, r.Reservation)
+	case *event.ReservationReleased:
+		return describeReservationRecord(r, r.Reservation)
+	}
+	return record{}
+}
+
+func describeStockRecord(whole state.Visitable, sku string) record {
+	return record{[]string{sku}, func(t *Tenant) state.Visitable { return showIf(t.hasSKU(sku), whole) }}
+}
+
+func describeReservationRecord(whole state.Visitable, number string) record {
+	return record{narrow: func(t *Tenant) state.Visitable { return showIf(t.hasMade(number), whole) }}
+}
+
+func showIf(isOwn bool, part state.Visitable) state.Visitable {
+	if !isOwn {
+		return nil
+	}
+	return part
+}
+
+func (t *Tenant) narrowDecided(r event.AllocationDecided) state.Visitable {
+	r.Lines, r.Cost, r.Candidate = selectLines(t, r.Lines, skuOfDecided), event.Cost{}, 0
+	var parts []event.Part
+	for i := range r.Lines {
+		l := &r.Lines[i]
+		l.Bundle, parts = t.narrowBundle(l.Bundle), append(parts, l.Parts...)
+	}
+	if t.hasMade(r.Order) {
+		return &r
+	}
+	r.Attempt, r.More, r.Page = 0, false, 0
+	r.Because, r.Deliveries = "", selectDeliveries(r.Deliveries, parts)
+	return showIf(len(r.Lines) > 0, &r)
+}
+
+func (t *Tenant) narrowReleased(r event.AllocationReleased) state.Visitable {
+	r.Lines = selectLines(t, r.Lines, skuOfReleased)
+	if !t.hasMade(r.Order) {
+		r.Attempt = 0
+	}
+	return showIf(len(r.Lines) > 0, &r)
+}
+
+// narrowChange leaves out the shipments of the retailer's orders, which are records only once some line has departed from its decision.
+func (t *Tenant) narrowChange(r event.OrderChanged) state.Visitable {
+	r.Lines = selectLines(t, r.Lines, skuOfChanged)
+	if t.hasMade(r.Order) {
+		return &r
+	}
+	r.Because, r.Author, r.Reason = "", "", ""
+	return showIf(len(r.Lines) > 0 && r.Change != event.ChangeShipped, &r)
+}
+
+func skuOfDecided(l *event.DecidedLine) string   { return l.SKU }
+func skuOfReleased(l *event.ReleasedLine) string { return l.SKU }

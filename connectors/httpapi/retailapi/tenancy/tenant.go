@@ -1,0 +1,194 @@
+package tenancy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/tenant"
+)
+
+// Tenant finds what the names in one request stand for. Its methods that resolve a name leave those of any other caller as they are.
+type Tenant struct {
+	caller   *access.Caller
+	stages   *backend.Stages
+	products *catalogue
+}
+
+// Of returns the tenant that has sent a request.
+func Of(ctx context.Context, stages *backend.Stages) *Tenant {
+	return newTenant(access.CallerOf(ctx), stages)
+}
+
+func newTenant(c *access.Caller, stages *backend.Stages) *Tenant {
+	return &Tenant{caller: c, stages: stages, products: newCatalogue(stages, connectors.Linearizable)}
+}
+
+func (t *Tenant) hasMade(name string) bool { return t.caller.HasMade(name) }
+
+// Qualify returns the stored form of a name that the tenant makes. It takes that form too.
+func (t *Tenant) Qualify(name string) string {
+	if !t.caller.IsTenant() || name == "" || t.hasMade(name) {
+		return name
+	}
+	return tenant.Qualify(t.caller.Brands[0], name)
+}
+
+// hasSKU reports whether an SKU is the tenant's. Its product must have been loaded.
+func (t *Tenant) hasSKU(sku string) bool {
+	p := t.products.find(sku)
+	return t.hasMade(sku) || p != nil && t.caller.HasBrand(p.Brand)
+}
+
+// loadOwners lets [Tenant.hasSKU] answer for some stored SKUs.
+func (t *Tenant) loadOwners(ctx context.Context, skus []string) error {
+	return t.products.load(ctx, slices.DeleteFunc(slices.Clone(skus), t.hasMade))
+}
+
+// loadMeanings lets [Tenant.findSKU] answer for some SKUs as the tenant writes them.
+func (t *Tenant) loadMeanings(ctx context.Context, names []string) error {
+	var skus []string
+	for _, name := range names {
+		if !t.hasMade(name) {
+			skus = append(skus, name, t.Qualify(name))
+		}
+	}
+	return t.products.load(ctx, skus)
+}
+
+// findSKU returns the tenant's own product of a name, or else the one that the retailer has given its brand.
+func (t *Tenant) findSKU(name string) (sku string, isFound bool) {
+	if made := t.Qualify(name); made == name || t.products.find(made) != nil {
+		return made, true
+	}
+	return name, t.hasSKU(name)
+}
+
+func (t *Tenant) refuseSKU(name string) error {
+	return t.caller.RefuseBrand(fmt.Sprintf("SKU %q is no product of the token's brands", name))
+}
+
+// ResolveSKUs replaces SKUs with their stored forms, and refuses one that is not the tenant's.
+func (t *Tenant) ResolveSKUs(ctx context.Context, names ...*string) error {
+	if !t.caller.IsTenant() {
+		return nil
+	}
+	if err := t.loadMeanings(ctx, readAll(names)); err != nil {
+		return err
+	}
+	for _, name := range names {
+		sku, isFound := t.findSKU(*name)
+		if !isFound {
+			return t.refuseSKU(*name)
+		}
+		*name = sku
+	}
+	return nil
+}
+
+func readAll(names []*string) (values []string) {
+	for _, name := range names {
+		values = append(values, *name)
+	}
+	return values
+}
+
+// PointTo returns a pointer to each name, for [Tenant.ResolveSKUs].
+func PointTo(names []string) (pointers []*string) {
+	for i := range names {
+		pointers = append(pointers, &names[i])
+	}
+	return pointers
+}
+
+// ResolveOrder returns the order that a number stands for: one that the tenant has placed, or one of the retailer's
+// that has a line of the tenant. A number that is neither stands for an order that the tenant has yet to place.
+func (t *Tenant) ResolveOrder(ctx context.Context, number string) (string, error) {
+	own := t.Qualify(number)
+	if own == number {
+		return number, nil
+	}
+	retailers, isExplicit := strings.CutPrefix(number, tenant.Separator)
+	hasShare, err := t.hasShareOf(ctx, retailers)
+	switch {
+	case err != nil || !hasShare:
+		return own, err
+	case isExplicit:
+		return retailers, nil
+	}
+	placed, err := t.readOrder(ctx, own)
+	if err == nil && placed != nil {
+		err = problem.New(http.StatusConflict, CodeAmbiguous,
+			fmt.Sprintf("two orders have the number %q; write %q for the token's own, or %q for the retailer's", number, own, tenant.Separator+number))
+	}
+	return number, err
+}
+
+// CodeAmbiguous refuses a number that would stand for two orders.
+//
+// API error (409): A brand has placed an order with this number, and has lines in one of the retailer's with the same. The field `detail` says how to name each.
+const CodeAmbiguous = "order_ambiguous"
+
+func (t *Tenant) hasShareOf(ctx context.Context, number string) (bool, error) {
+	s, err := t.readOrder(ctx, number)
+	if err != nil || s == nil {
+		return false, err
+	}
+	return t.hasOrder(ctx, s.Order, listSKUs(s.Lines, skuOfLine))
+}
+
+// hasOrder reports whether the tenant has placed an order or a reservation, or has a line in an order.
+func (t *Tenant) hasOrder(ctx context.Context, key string, skus []string) (bool, error) {
+	if number, isReservation := strings.CutPrefix(key, order.ReservationPrefix); isReservation || t.hasMade(key) {
+		return t.hasMade(number), nil
+	}
+	err := t.loadOwners(ctx, skus)
+	return slices.ContainsFunc(skus, t.hasSKU), err
+}
+
+// readOrder returns nil if there is no such order.
+func (t *Tenant) readOrder(ctx context.Context, key string) (*order.State, error) {
+	if backend.CheckKey("order", key) != nil {
+		return nil, nil
+	}
+	s, _, err := backend.Query[order.State](ctx, t.stages, "allocation", "order", key, &order.Question{}, connectors.Linearizable)
+	if errors.Is(err, connectors.ErrNotFound) {
+		return nil, nil
+	}
+	return s, err
+}
+
+// ResolveCampaign returns the tenant's own campaign of a name, or else the one that the retailer runs for its brands alone.
+func (t *Tenant) ResolveCampaign(ctx context.Context, name string) (string, error) {
+	own := t.Qualify(name)
+	if own == name {
+		return name, nil
+	}
+	for _, candidate := range []string{own, name} {
+		found := false
+		q := connectors.PageQuestion{List: "campaigns", Prefix: candidate, Filters: map[string][]string{onlyBrands: t.caller.Brands}}
+		err := readWholeList(ctx, t.stages, q, func(c *event.Campaign) { found = found || c.Campaign == candidate })
+		if err != nil || found {
+			return candidate, err
+		}
+	}
+	return own, nil
+}
+
+func listSKUs[L any](lines []L, skuOf func(*L) string) (skus []string) {
+	for i := range lines {
+		skus = append(skus, skuOf(&lines[i]))
+	}
+	return skus
+}
+
+func skuOfLine(l *order.Line) string { return l.SKU }
