@@ -77,6 +77,8 @@ type RawRecord struct {
 	OnUnknown func(field string)
 	// Pushed marks a request's body. A [Decoder] may allow it more bytes, since its sender can't split it.
 	Pushed bool
+	// AccountPrefix is put before each identifier of the type account, for a sender whose users' ids may equal another's.
+	AccountPrefix string
 }
 
 // Fetch is what one poll returned for one partition.

@@ -135,7 +135,7 @@ func (d *Decoder) Unmarshal(typeName string, body []byte) operators.Event {
 }
 
 func (tx *txn) beginRecord(topic string, r *connectors.RawRecord) {
-	tx.topic, tx.raw = topic, r
+	tx.topic, tx.raw, tx.in.accountPrefix = topic, r, r.AccountPrefix
 	tx.headers.read(r.Headers)
 	tx.root = document.None
 	tx.in.doc, tx.in.decoder, tx.in.privacy = &tx.doc, tx.decoder, tx.decoder.privacy

@@ -31,6 +31,8 @@ type reader struct {
 	field   string // and where it is
 	hint    string // and its likely cause
 
+	accountPrefix string // see [connectors.RawRecord]
+
 	respelled    []respelling // of all lists of the event
 	unknownWords []string     // see noteUnknownWord
 

@@ -239,6 +239,11 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 	if given {
 		ok = r.appendIdentifier(string(r.buffer[who.typeFrom:who.typeTo]), string(value))
 	}
+	// Whether it is blocked, such as "null", shows only without the prefix.
+	if ok && r.accountPrefix != "" && string(r.buffer[who.typeFrom:who.typeTo]) == typeAccount {
+		r.buffer = r.buffer[:who.typeTo]
+		ok = r.appendIdentifier(typeAccount, r.prefixAccount(typeAccount, string(value)))
+	}
 	if !given || !ok {
 		r.buffer = r.buffer[:who.typeFrom]
 		if flag, _ := r.doc.FindMember(i, "authenticated"); flag != document.None {
@@ -248,6 +253,16 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 	}
 	who.valueTo = len(r.buffer)
 	r.people = append(r.people, who)
+}
+
+const typeAccount = "account"
+
+// prefixAccount returns the value that an identifier has outside its sender.
+func (r *reader) prefixAccount(typ, typed string) string {
+	if typ != typeAccount || r.accountPrefix == "" {
+		return typed
+	}
+	return r.accountPrefix + strings.TrimPrefix(strings.TrimSpace(typed), r.accountPrefix)
 }
 
 // appendIdentifier appends a pseudonym to the buffer, unless the value is blocked, and notes if its

@@ -134,7 +134,7 @@ func (tx *txn) listVariants(ids []event.Identifier, guessSpellings bool) (found 
 		typed := strings.TrimSpace(string(tx.doc.ValueText(&tx.doc.Nodes[at])))
 		knownType, _ := vocabulary.Find(event.IdentifierTypes, id.Type)
 		for _, typ := range slices.Compact([]string{id.Type, knownType}) {
-			for _, pseudonym := range tx.in.privacy.listPseudonyms(typ, typed, guessSpellings) {
+			for _, pseudonym := range tx.in.privacy.listPseudonyms(typ, tx.in.prefixAccount(id.Type, typed), guessSpellings) {
 				if !seen[pseudonym] {
 					seen[pseudonym] = true
 					id.Type, id.Value = typ, pseudonym

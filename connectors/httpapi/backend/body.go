@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"context"
 	"net/http"
 	"net/url"
 	"slices"
@@ -10,8 +11,10 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -30,10 +33,11 @@ func (b *EventBody) Resolve(ctx huma.Context) []error {
 
 // BodyHeaders are the request headers that say how to read a body.
 type BodyHeaders struct {
-	list     []connectors.Header
-	encoding string
-	binary   bool                // CloudEvents' binary mode
-	unknown  *route.UnknownNames // of the request; nil for a body that the API has written itself
+	list          []connectors.Header
+	encoding      string
+	binary        bool                // CloudEvents' binary mode
+	accountPrefix string              // of a tenant
+	unknown       *route.UnknownNames // of the request; nil for a body that the API has written itself
 }
 
 // List returns the headers as a decoder takes them.
@@ -59,9 +63,23 @@ func (h *BodyHeaders) CheckEncoding() error {
 	return nil
 }
 
+// NewBodyHeaders returns those of a body that the API writes for a request's caller.
+func NewBodyHeaders(ctx context.Context) BodyHeaders {
+	return BodyHeaders{accountPrefix: findAccountPrefix(ctx)}
+}
+
+// findAccountPrefix keeps the users of two brands' shops apart, who may both have the number 42.
+func findAccountPrefix(ctx context.Context) string {
+	if c := access.CallerOf(ctx); c.IsTenant() {
+		return tenant.Qualify(c.Brands[0], "")
+	}
+	return ""
+}
+
 // ReadBodyHeaders returns the headers of a request, for a handler's huma.Resolver.
 func ReadBodyHeaders(ctx huma.Context) BodyHeaders {
-	h := BodyHeaders{encoding: ctx.Header("Content-Encoding"), binary: ctx.Header("Ce-Specversion") != "", unknown: route.FindUnknownNames(ctx)}
+	h := BodyHeaders{encoding: ctx.Header("Content-Encoding"), binary: ctx.Header("Ce-Specversion") != "", unknown: route.FindUnknownNames(ctx),
+		accountPrefix: findAccountPrefix(ctx.Context())}
 	for _, name := range [...]string{"Content-Type", "Ce-Specversion", "Ce-Id", "Ce-Source", "Ce-Type", "Ce-Time", "Ce-Traceparent"} {
 		value := ctx.Header(name)
 		if value == "" || value == "application/json" {

@@ -42,7 +42,7 @@ func (i *Intake) DecodeEvents(body []byte, sent BodyHeaders, defaults EnvelopeDe
 	}
 	// The decoder takes envelope defaults from CloudEvents headers; of two, the later counts.
 	now := time.Now()
-	record := connectors.RawRecord{Value: body, Pushed: true, Time: state.TimeOf(now), Headers: []connectors.Header{{Key: "ce_source", Value: []byte(APISource)}}}
+	record := connectors.RawRecord{Value: body, Pushed: true, AccountPrefix: sent.accountPrefix, Time: state.TimeOf(now), Headers: []connectors.Header{{Key: "ce_source", Value: []byte(APISource)}}}
 	if !sent.binary { // there it would override the body's
 		record.Headers = append(record.Headers, connectors.Header{Key: "ce_time", Value: now.UTC().AppendFormat(nil, time.RFC3339Nano)})
 	}
