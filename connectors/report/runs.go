@@ -21,7 +21,7 @@ const (
 	// Limit (api): Reports that one node runs or keeps for one brand's tokens. They do not count among the retailer's.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxRunsOfTenant = 4
-	// Limit (api): Reports that one node runs or keeps for all tokens that are limited to brands.
+	// Limit (api): Reports that one node runs or keeps for all tokens that are limited to brands. A brand that has none may always begin one.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxRunsOfTenants = 256
 	idleTimeout      = time.Minute // after which a run that nobody asks for is stopped and forgotten
@@ -115,7 +115,11 @@ func (rs *Runs) makeRoomLocked(tenant string) error {
 	if err := rs.limitLocked(maxRunsOfTenant, " of the brand "+tenant, func(r *Run) bool { return r.tenant == tenant }); err != nil {
 		return err
 	}
-	return rs.limitLocked(maxRunsOfTenants, " of brands", func(r *Run) bool { return r.tenant != "" })
+	err := rs.limitLocked(maxRunsOfTenants, " of brands", func(r *Run) bool { return r.tenant != "" })
+	if len(rs.listEarlierLocked(tenant)) == 0 {
+		return nil // the others can't take a tenant's first
+	}
+	return err
 }
 
 // limitLocked leaves room for one more run among those that count.

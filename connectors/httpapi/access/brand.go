@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/tenant"
 )
 
@@ -49,7 +50,8 @@ func (c *Caller) RefuseBrand(why string) error {
 // No limit: it is that of a token's name, and leaves room in a key for the names that begin with the brand.
 const maxBrandBytes = 64
 
-// IsTenantName reports whether a token can be limited to a brand. A colon would let one brand's names begin with another's.
+// IsTenantName reports whether a token can be limited to a brand. A colon would let one brand's names begin with another's,
+// and the withdrawal of a consent to the brand "all" would hold for every brand.
 func IsTenantName(brand string) bool {
-	return brand != "" && len(brand) <= maxBrandBytes && !strings.ContainsFunc(brand, func(r rune) bool { return string(r) == tenant.Separator || unicode.IsControl(r) })
+	return !event.IsWildcard(brand) && len(brand) <= maxBrandBytes && !strings.ContainsFunc(brand, func(r rune) bool { return string(r) == tenant.Separator || unicode.IsControl(r) })
 }

@@ -46,7 +46,7 @@ func (t *Token) Validate() error {
 	case t.Brands != nil && (len(t.Brands) == 0 || slices.Contains(t.Brands, "")):
 		return errors.New("a brand is empty: name one or more, or leave brands out to allow all")
 	case slices.ContainsFunc(t.Brands, func(brand string) bool { return !IsTenantName(brand) }):
-		return fmt.Errorf("a brand has at most %d bytes, and no colon or control character", maxBrandBytes)
+		return fmt.Errorf("a brand has at most %d bytes and no colon or control character, and is not a word for all brands, such as all or *", maxBrandBytes)
 	}
 	return nil
 }

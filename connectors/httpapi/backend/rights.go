@@ -67,7 +67,9 @@ func qualifySources(c *access.Caller, events []operators.Event) error {
 		return nil
 	}
 	for i := range events {
-		events[i].Source = tenant.Qualify(c.Brands[0], cmp.Or(events[i].Source, APISource))
+		if !c.HasMade(events[i].Source) {
+			events[i].Source = tenant.Qualify(c.Brands[0], cmp.Or(events[i].Source, APISource))
+		}
 		if err := CheckKey("the source, with the brand before it", events[i].Source); err != nil {
 			return err
 		}

@@ -156,8 +156,14 @@ func (c *client) serveRetailersOrders() {
 	}
 	c.write(http.MethodPut, "orders/mixed", online+","+lamp, isNotFound)
 
-	c.send("order.placed", "'order':'twin',"+online+","+writeLines(writeLine(1, "shirt", 1, "20")))
-	c.send("order.cancelled", "'order':'twin',"+lamp, "'code':'order_ambiguous'")
+	c.send("order.collected", "'order':'mixed',"+lamp, isBrandDenied)
+	c.send("order.cancelled", "'order':':unknown',"+lamp, isNotFound)
+
+	twin := "'order':'twin'," + online + "," + writeLines(writeLine(1, "shirt", 1, "20"))
+	batch := "[{'id':'b1','type':'order.placed'," + twin + "},{'id':'b2','type':'order.cancelled','order':'twin'," + lamp + "}]"
+	c.want(c.call(http.MethodPost, "events", strings.ReplaceAll(batch, "BRAND", c.token)), "'code':'name_ambiguous'")
+	c.send("order.placed", twin)
+	c.send("order.cancelled", "'order':'twin',"+lamp, "'code':'name_ambiguous'")
 	c.read("orders/:twin", "lamp-of-BRAND", "!shirt")
 	c.read("orders/"+c.token+":twin", "!lamp", "shirt")
 }
@@ -171,6 +177,13 @@ func (c *client) engageCustomer() {
 	}
 	c.send("product.viewed", "'sku':'shirt','channel':'own_online','customer':[{'type':'cookie','value':'only-of-BRAND'}]")
 	c.send("feedback.given", "'kind':'complaint','sku':'shirt','order':'1','location':'B','reason':'seam',"+theCustomer)
+	c.send("promotion.clicked", "'campaign':'week-of-BRAND',"+theCustomer)
+
+	// Each brand's shop has a user 42, and they are different people.
+	c.send("identity.linked", "'identifiers':[{'type':'cookie','value':'only-of-BRAND'},{'type':'account','value':'42'}]")
+	segment := "{'batch':[{'type':'identify','messageId':'s1','timestamp':'TIME','anonymousId':'phone-of-BRAND','userId':'42'}," +
+		"{'type':'track','messageId':'s2','timestamp':'TIME','userId':'42','event':'Product Viewed','properties':{'sku':'new-in','brand':'Our Label'}}]}"
+	c.want(c.call(http.MethodPost, "events", strings.NewReplacer("BRAND", c.token, "TIME", indextest.TimeOf(c.events)).Replace(segment)), "^{[^{]*"+isApplied)
 }
 
 // reachForOthers names what is a neighbour's in every place where a name can stand.
@@ -180,7 +193,7 @@ func (c *client) reachForOthers(neighbour string) {
 		c.send("stock.counted", "'sku':'"+sku+"','location':'A','quantity':0", isBrandDenied)
 		c.send("price", "'sku':'"+sku+"','channel':'own_online','price':'1','currency':'EUR'", isBrandDenied)
 		c.send("product", "'sku':'set','parts':[{'sku':'"+sku+"','quantity':1}]", isBrandDenied)
-		c.send("product.reviewed", "'sku':'"+sku+"','score':1,"+theCustomer, isBrandDenied)
+		c.send("product.reviewed", "'sku':'"+sku+"','score':1") // of a product that the sender has yet to describe
 		c.send("order.cancelled", "'order':'mixed',"+theirs, isBrandDenied)
 		c.send("order.shipped", "'order':'mixed','substitutes':[{'sku':'shirt','quantity':1,'replaces':'"+sku+"'}]", isBrandDenied)
 		c.send("sale.completed", "'receipt':'9','location':'A',"+inStore+","+theirs, isBrandDenied)
@@ -194,7 +207,9 @@ func (c *client) reachForOthers(neighbour string) {
 	c.send("product", "'sku':'cap','brand':'"+neighbour+"'", isBrandDenied)
 	c.send("campaign", "'campaign':'summer','brands':['"+neighbour+"']", isBrandDenied)
 	c.send("campaign", "'campaign':'week-of-"+neighbour+"','deleted':true")
-	c.send("ad.shown", "'brand':'"+neighbour+"',"+theCustomer, isBrandDenied)
+	c.send("ad.shown", "'brand':'"+neighbour+"',"+theCustomer, `'dropped_fields':\['brand'\]`)
+	c.send("consent.changed", "'identifiers':[{'type':'loyalty','value':'7001'}],'purpose':'profiling','granted':false", isBrandDenied)
+	c.send("product", "'sku':'lamp-of-BRAND','deleted':true", isBrandDenied)
 	c.send("consent.changed", "'identifiers':[{'type':'loyalty','value':'7001'}],'purpose':'marketing','granted':false,'brand':'"+neighbour+"'", isBrandDenied)
 	c.send("reservation.cancelled", "'reservation':'"+neighbour+":1','owner':'shop'", "'outcome'")
 	for _, path := range []string{"orders/" + neighbour + ":1", "reservations/" + neighbour + ":1",

@@ -16,7 +16,7 @@ var brandFields = map[string]string{
 	"checked":   "brand brands",
 	"dropped":   "staff gtin epcs",
 	"shared":    "location locations location_group districts from to receipt_location type value payment_token session", // places and identity links
-	"plain": "action author category channel currency kind medium name owner platform pool purpose query reason receipt_day region " +
+	"plain": "action author category channel currency kind medium name owner platform pool purpose query reason receipt_day region rule " +
 		"service style supplier_order to_pool transfer url",
 }
 

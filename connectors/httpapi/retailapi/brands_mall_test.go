@@ -30,6 +30,7 @@ const (
 	ourBrand    = "acme"
 	otherBrands = "rival" // what the names of the others begin with
 	inShopB     = "acme-in-B"
+	twoBrands   = "acme-and-rival0"
 	retailer    = "all"
 )
 
@@ -40,6 +41,7 @@ func openMall(t *testing.T, key wire.Key, brands int) *mall {
 		{Secret: ourBrand, Name: "ours", Roles: httpapi.ListRoles(), Brands: []string{ourBrand}},
 		{Secret: inShopB, Name: "ours-in-B", Roles: httpapi.ListRoles(), Brands: []string{ourBrand}, Locations: []string{"B"}},
 	}
+	tokens = append(tokens, httpapi.Token{Secret: twoBrands, Name: "group", Roles: httpapi.ListRoles(), Brands: []string{ourBrand, otherBrands + "0"}})
 	for i := range brands {
 		brand := fmt.Sprint(otherBrands, i)
 		m.others = append(m.others, brand)

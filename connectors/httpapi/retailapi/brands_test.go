@@ -8,24 +8,19 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"anabranch.dev/connectors/httpapi/retailapi"
-	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/testing/tier"
 )
 
 // A brand lives the same day twice: alone in a mall, and among other brands that live it too. Everything that its token can
 // reach is read and written, and the two transcripts must be equal but for positions in the log.
 func TestBrandCannotTellWhetherOthersExist(t *testing.T) {
-	key, err := wire.CreateKey(filepath.Join(t.TempDir(), "key"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	key := createKey(t)
 	alone, amongOthers := liveDay(openMall(t, key, 0)), liveDay(openMall(t, key, tier.Pick(t, 70, 999, 999)))
 	if len(alone) != len(amongOthers) {
 		t.Errorf("%d answers and records alone, %d among others", len(alone), len(amongOthers))
@@ -245,7 +240,7 @@ func (c *client) walkRefusals(rules *brandRules) {
 		c.read("live?types="+name, isBrandDenied)
 	}
 	c.send("location", "'location':'A','deleted':true", isBrandDenied)
-	c.send("identity.linked", "'identifiers':[{'type':'loyalty','value':'7001'},{'type':'loyalty','value':'7002'}]", isBrandDenied)
+	c.send("subject.erased", "'identifiers':[{'type':'loyalty','value':'7001'}]", isBrandDenied)
 	r, w := httptest.NewRequest(http.MethodGet, "/debug/pprof/", nil), httptest.NewRecorder()
 	r.Header.Set("Authorization", "Bearer "+c.token)
 	c.APIs[0].ServeHTTP(w, r)

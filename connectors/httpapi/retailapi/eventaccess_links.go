@@ -39,6 +39,10 @@ func namesPerson(key string) bool { return !slices.Contains(anonymousTypes, iden
 // stays, so the event counts for the same person, and a retry is still recognised.
 func (k *linkCheck) dropOtherCustomers(ctx context.Context, payload state.Visitable) (dropped []string, err error) {
 	named, token := findField[[]event.Identifier](payload, "Customer"), findField[string](payload, "PaymentToken")
+	field := "customer"
+	if link, isLink := payload.(*event.IdentityLinked); isLink {
+		named, field = &link.Identifiers, "identifiers"
+	}
 	all := identity.BuyerIdentifiers(*named, *token)
 	if len(all) < 2 || !identity.CanStore(all) { // it links nothing
 		return nil, nil
@@ -55,7 +59,7 @@ func (k *linkCheck) dropOtherCustomers(ctx context.Context, payload state.Visita
 		}
 		if at := slices.Index(*named, id); at >= 0 {
 			*named = slices.Concat((*named)[:at], (*named)[at+1:])
-			dropped = append(dropped, "customer")
+			dropped = append(dropped, field)
 		}
 		if id.Value == *token {
 			*token = ""

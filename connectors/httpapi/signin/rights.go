@@ -79,7 +79,7 @@ func checkName(c condition, key string) error {
 	case givesName && c.name == "" && !c.hasWildcard:
 		return fmt.Errorf("want a * that stands for the %s, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
 	case !givesName && c.name != "":
-		return errors.New("only http.oidc.names and http.oidc.brands take ->")
+		return errors.New("only http.oidc.locations and http.oidc.brands take ->")
 	}
 	return nil
 }
@@ -97,13 +97,13 @@ func (m *mapping) mapClaims(all claims) (*access.Caller, error) {
 	}
 	var hasAny bool
 	if caller.Locations, hasAny = m.locations.listNames(all); !hasAny {
-		return nil, refuseAccount(problem.CodeLocationForbidden, caller.Name+" has no location here: nothing in http.oidc.names or all_locations fits", all)
+		return nil, refuseAccount(problem.CodeLocationForbidden, caller.Name+" has no location here: nothing in http.oidc.locations or all_locations fits", all)
 	}
 	if caller.Brands, hasAny = m.brands.listNames(all); !hasAny {
 		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" has no brand here: nothing in http.oidc.brands or all_brands fits", all)
 	}
 	if slices.ContainsFunc(caller.Brands, func(brand string) bool { return !access.IsTenantName(brand) }) {
-		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" gets a brand that is empty or too long, or has a colon, from", all)
+		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" gets a brand that is too long, has a colon or stands for all, from", all)
 	}
 	return caller, nil
 }

@@ -59,7 +59,7 @@ func (t *Tenant) NarrowAnswer(ctx context.Context, answer state.Visitable) (stat
 
 // NarrowQuote returns a quote without its cost.
 func NarrowQuote(q order.Quote) *order.Quote {
-	q.Cost = event.Cost{}
+	q.Cost, q.Deliveries = event.Cost{}, hideDeliveryPrices(q.Deliveries)
 	return &q
 }
 
@@ -125,6 +125,9 @@ func (t *Tenant) narrowOrder(ctx context.Context, s order.State) (_ *order.State
 		}
 		return &s, nil
 	}
+	if len(s.Lines) == 0 { // the token is also limited to locations, and those serve only the lines of others
+		return nil, t.caller.RequireOwner("order " + s.Order)
+	}
 	return narrowRetailersOrder(&s), nil
 }
 
@@ -165,7 +168,7 @@ func hideCosts(decisions []order.DecisionRow) (shown []order.DecisionRow) {
 
 func hideCost(d order.DecisionRow) order.DecisionRow {
 	return order.DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
-		Policy: d.Policy, Origin: d.Origin, Decimals: d.Decimals, Deliveries: d.Deliveries}
+		Policy: d.Policy, Origin: d.Origin, Decimals: d.Decimals, Deliveries: hideDeliveryPrices(d.Deliveries)}
 }
 
 func (t *Tenant) narrowDecision(ctx context.Context, d order.DecisionState) (*order.DecisionState, error) {
@@ -206,15 +209,22 @@ func hidePrices(candidates []order.LineOffered) []order.LineOffered {
 // whyDearer is followed by an amount in a candidate's reason.
 const whyDearer = "dearer"
 
-// selectDeliveries returns the dates of the places that serve some parts, without what the retailer pays for them.
+// selectDeliveries returns the dates of the places that serve some parts.
 func selectDeliveries(deliveries []event.Delivery, parts []event.Part) (shown []event.Delivery) {
 	for _, d := range deliveries {
 		if !d.Backordered && slices.ContainsFunc(parts, func(p event.Part) bool { return p.Location == d.Location }) {
-			d.Price, d.Currency = 0, ""
 			shown = append(shown, d)
 		}
 	}
 	return shown
+}
+
+func hideDeliveryPrices(deliveries []event.Delivery) []event.Delivery {
+	deliveries = slices.Clone(deliveries)
+	for i := range deliveries {
+		deliveries[i].Price, deliveries[i].Currency = 0, ""
+	}
+	return deliveries
 }
 
 func skuOfChanged(l *event.ChangedLine) string { return l.SKU }

@@ -1,26 +1,31 @@
 package tenancy
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"slices"
+	"strings"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
 // Sender turns the events of one body into the tenant's own, or refuses them.
 type Sender struct {
 	*Tenant
-	dropped []string // the fields that the event at hand has lost
+	campaigns map[string]string // the stored name of each that the body has named
+	dropped   []string          // the fields that the event at hand has lost
 }
 
 // NewSender returns the sender of one body.
 func NewSender(c *access.Caller, stages *backend.Stages) *Sender {
-	return &Sender{Tenant: newTenant(c, stages)}
+	return &Sender{Tenant: newTenant(c, stages), campaigns: map[string]string{}}
 }
 
 // MaySend reports whether a tenant may send events of a type.
@@ -76,6 +81,8 @@ func (s *Sender) findRule(payload state.Visitable) rule {
 		return ruleOf(e, s.adoptAd)
 	case *event.FeedbackGiven:
 		return ruleOf(e, s.adoptFeedback)
+	case *event.IdentityLinked: // links are shared; the caller keeps it from joining two known customers
+		return func(context.Context, string) error { return nil }
 	case *event.ConsentChanged:
 		return ruleOf(e, s.adoptConsent)
 	}
@@ -91,9 +98,9 @@ func (s *Sender) ruleOfSKU(sku *string) rule {
 }
 
 // qualifyAll gives some names that the tenant makes their stored form.
-func (s *Sender) qualifyAll(names ...*string) error {
+func (t *Tenant) qualifyAll(names ...*string) error {
 	for _, name := range names {
-		*name = s.Qualify(*name)
+		*name = t.Qualify(*name)
 		if len(*name) > state.MaxKeyBytes {
 			return backend.CheckKey("with the brand before it, a name of this event is too long", *name)
 		}
@@ -108,75 +115,90 @@ func (s *Sender) drop(field string, value *string) {
 	}
 }
 
-// adoptBrand gives an event that names no brand the tenant's first.
-func (s *Sender) adoptBrand(what string, brand *string) error {
-	if *brand == "" {
-		*brand = s.caller.Brands[0]
+// limitToOwner returns the tenant as the brand that an event names, or else as the one whose prefix its name has.
+func (s *Sender) limitToOwner(what, brand, name string) (*Tenant, error) {
+	if brand == "" {
+		return s.limitToMaker(name), nil
 	}
-	return s.caller.RequireBrand(what, *brand)
+	if err := s.caller.RequireBrand(what, brand); err != nil {
+		return nil, err
+	}
+	if s.hasMade(name) && !s.limitTo(brand).hasMade(name) {
+		return nil, s.caller.RefuseBrand(fmt.Sprintf("%s has the prefix of another brand than %q", what, brand))
+	}
+	return s.limitTo(brand), nil
 }
 
 // adoptProduct takes a name that is none of the tenant's products yet for a new one, whoever else has such an SKU.
 func (s *Sender) adoptProduct(ctx context.Context, e *event.Product) error {
-	name := e.SKU
-	if err := s.loadMeanings(ctx, []string{name}); err != nil {
+	what := "product " + e.SKU
+	if err := s.loadMeanings(ctx, []string{e.SKU}); err != nil {
 		return err
 	}
-	sku, isKnown := s.findSKU(name)
-	if !isKnown {
-		if err := s.qualifyAll(&sku); err != nil {
-			return err
-		}
+	if given := s.products.find(strings.TrimPrefix(e.SKU, tenant.Separator)); e.Brand == "" && given != nil && s.caller.HasBrand(given.Brand) {
+		e.Brand = given.Brand
 	}
-	if err := s.products.load(ctx, []string{sku}); err != nil {
+	owner, err := s.limitToOwner(what, e.Brand, e.SKU)
+	if err != nil {
 		return err
 	}
-	before := s.products.find(sku)
-	if before == nil {
-		before = new(event.Product)
+	if e.SKU, err = owner.findOrMakeSKU(ctx, e.SKU); err != nil {
+		return err
 	}
-	if e.Brand == "" && s.caller.HasBrand(before.Brand) {
-		e.Brand = before.Brand
+	if e.Deleted && !owner.hasMade(e.SKU) { // without its product, its stock and its open lines would be nobody's
+		return s.caller.RefuseBrand(what + " is one that the retailer has given the brand, so only the retailer can delete it")
 	}
-	if err := s.adoptBrand("product "+name, &e.Brand); err != nil {
+	if err := s.products.load(ctx, []string{e.SKU}); err != nil {
 		return err
 	}
 	// A GTIN leads every reader's tags to one SKU, so with another's a tenant would take over their stock.
-	if e.GTIN != before.GTIN {
+	if before := cmp.Or(s.products.find(e.SKU), new(event.Product)); e.GTIN != before.GTIN {
 		s.drop("gtin", &e.GTIN)
 		e.GTIN = before.GTIN
 	}
-	e.SKU = sku
-	s.products.note(sku, e) // later events of the body may name it
-	return s.adoptRelatives(ctx, e)
+	e.Brand = owner.caller.Brands[0]
+	s.products.note(e.SKU, e) // later events of the body may name it
+	return owner.adoptRelatives(ctx, e)
+}
+
+// findOrMakeSKU is for what may come before its product is described.
+func (t *Tenant) findOrMakeSKU(ctx context.Context, name string) (string, error) {
+	if err := t.loadMeanings(ctx, []string{name}); err != nil {
+		return "", err
+	}
+	sku, isFound, err := t.findSKU(name)
+	if err == nil && !isFound {
+		err = t.qualifyAll(&sku)
+	}
+	return sku, err
 }
 
 // adoptRelatives resolves the other products that a product names. Its sizes name each other, so some are yet to be described.
-func (s *Sender) adoptRelatives(ctx context.Context, e *event.Product) error {
+func (t *Tenant) adoptRelatives(ctx context.Context, e *event.Product) (err error) {
 	for i := range e.Parts {
-		if err := s.ResolveSKUs(ctx, &e.Parts[i].SKU); err != nil {
+		if err := t.ResolveSKUs(ctx, &e.Parts[i].SKU); err != nil {
 			return err
 		}
 	}
-	if err := s.loadMeanings(ctx, e.Sizes); err != nil {
-		return err
-	}
 	for i, name := range e.Sizes {
-		if _, isKnown := s.findSKU(name); !isKnown || s.products.find(s.Qualify(name)) != nil {
-			e.Sizes[i] = s.Qualify(name)
+		if e.Sizes[i], err = t.findOrMakeSKU(ctx, name); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
 func (s *Sender) adoptCampaign(_ context.Context, e *event.Campaign) error {
-	if len(e.Brands) == 0 {
-		e.Brands = []string{s.caller.Brands[0]}
+	what := "campaign " + e.Campaign
+	if len(e.Brands) > 1 {
+		return s.caller.RefuseBrand(what + " is for several brands, so it would be the retailer's")
 	}
-	if at := slices.IndexFunc(e.Brands, func(brand string) bool { return !s.caller.HasBrand(brand) }); at >= 0 {
-		return s.caller.RequireBrand("campaign "+e.Campaign, e.Brands[at])
+	owner, err := s.limitToOwner(what, cmp.Or(e.Brands...), e.Campaign)
+	if err != nil {
+		return err
 	}
-	return s.qualifyAll(&e.Campaign)
+	e.Brands = owner.caller.Brands
+	return owner.qualifyAll(&e.Campaign)
 }
 
 func (s *Sender) adoptEnquiry(ctx context.Context, e *event.StockAsked) error {
@@ -184,20 +206,42 @@ func (s *Sender) adoptEnquiry(ctx context.Context, e *event.StockAsked) error {
 	return s.ResolveSKUs(ctx, &e.SKU)
 }
 
-// adoptTouch adopts what a customer has seen or done. With an SKU, the brand is that of its product.
-func (s *Sender) adoptTouch(ctx context.Context, sku, brand, campaign *string) error {
+// adoptTouch adopts what a customer has seen or done. It refuses nothing for its names, since an analytics tool
+// sends its batch only once: a brand that is spelt otherwise, or a product that is yet to be described, must not lose it.
+func (s *Sender) adoptTouch(ctx context.Context, sku, brand, campaign *string) (err error) {
+	if !s.caller.HasBrand(*brand) {
+		s.drop("brand", brand)
+	}
+	owner := s.limitToMaker(*campaign)
+	if *brand != "" {
+		owner = s.limitTo(*brand)
+	}
 	if *sku != "" {
-		if err := s.ResolveSKUs(ctx, sku); err != nil {
+		if *sku, err = s.findOrMakeSKU(ctx, *sku); err != nil {
 			return err
 		}
-		if p := s.products.find(*sku); p != nil && *brand == "" && s.caller.HasBrand(p.Brand) {
-			*brand = p.Brand
+		owner = s.limitToMaker(*sku)
+		if !s.hasMade(*sku) {
+			owner = s.limitTo(s.products.find(*sku).Brand)
 		}
 	}
-	if err := s.adoptBrand("the event", brand); err != nil {
-		return err
+	*brand = owner.caller.Brands[0]
+	return s.adoptCampaignName(ctx, owner, campaign)
+}
+
+// adoptCampaignName reads the index as it is, so that no click waits for it.
+func (s *Sender) adoptCampaignName(ctx context.Context, owner *Tenant, name *string) (err error) {
+	if *name == "" || s.hasMade(*name) {
+		return nil
 	}
-	return s.qualifyAll(campaign)
+	own := owner.Qualify(*name)
+	if s.campaigns[own] == "" {
+		if s.campaigns[own], err = owner.ResolveCampaign(ctx, *name, connectors.Stale); err != nil {
+			return err
+		}
+	}
+	*name = s.campaigns[own]
+	return nil
 }
 
 func (s *Sender) adoptClick(ctx context.Context, e *event.Click) error {
@@ -221,8 +265,12 @@ func (s *Sender) adoptFeedback(ctx context.Context, e *event.FeedbackGiven) erro
 }
 
 func (s *Sender) adoptConsent(_ context.Context, e *event.ConsentChanged) error {
-	if len(e.Identifiers) > 1 {
+	switch {
+	case len(e.Identifiers) > 1:
 		return s.caller.RefuseBrand(fmt.Sprintf("a consent has %d identifiers; send one for each", len(e.Identifiers)))
+	case !vocabulary.Equal(e.Purpose, "marketing"):
+		return s.caller.RefuseBrand("only a consent to marketing can hold for one brand, so the retailer must send one to " + e.Purpose)
 	}
-	return s.adoptBrand("the consent", &e.Brand)
+	e.Brand = cmp.Or(e.Brand, s.caller.Brands[0])
+	return s.caller.RequireBrand("the consent", e.Brand)
 }

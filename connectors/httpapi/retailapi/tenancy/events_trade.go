@@ -1,6 +1,7 @@
 package tenancy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -33,7 +34,7 @@ func (s *Sender) findRuleOfTrade(payload state.Visitable) rule {
 	case *event.OrderShipped:
 		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, e.Substitutes})
 	case *event.OrderCollected:
-		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, e.Substitutes})
+		return ruleOf(e, s.adoptHandover)
 	case *event.ShipmentVoided:
 		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, nil})
 	case *event.ReturnReceived:
@@ -51,38 +52,56 @@ func (s *Sender) findRuleOfTrade(payload state.Visitable) rule {
 // AdoptOrder gives the names in an order of the tenant's their stored form.
 func (s *Sender) AdoptOrder(ctx context.Context, e *event.OrderPlaced) error {
 	s.drop("staff", &e.Staff)
-	if err := s.qualifyAll(&e.Order, &e.Reservation); err != nil {
+	owner := s.limitToMaker(e.Order)
+	if err := owner.qualifyAll(&e.Order, &e.Reservation); err != nil {
 		return err
 	}
-	return s.adoptOwnLines(ctx, e.Lines)
+	s.placed[e.Order] = true
+	return owner.adoptOwnLines(ctx, e.Lines)
 }
 
 func (s *Sender) adoptReservation(ctx context.Context, e *event.ReservationPlaced) error {
 	if err := s.qualifyAll(&e.Reservation); err != nil {
 		return err
 	}
-	return s.adoptOwnLines(ctx, e.Lines)
+	return s.limitToMaker(e.Reservation).adoptOwnLines(ctx, e.Lines)
 }
 
 // adoptOwnLines adopts the lines of a sale of the tenant's own. A discount needs no product, so it may have any name.
-func (s *Sender) adoptOwnLines(ctx context.Context, lines []event.Line) error {
-	if err := s.loadMeanings(ctx, listSKUs(lines, func(l *event.Line) string { return l.SKU })); err != nil {
+func (t *Tenant) adoptOwnLines(ctx context.Context, lines []event.Line) error {
+	if err := t.loadMeanings(ctx, listSKUs(lines, skuOfSent)); err != nil {
 		return err
 	}
 	for i := range lines {
 		l := &lines[i]
-		sku, isKnown := s.findSKU(l.SKU)
-		switch {
-		case isKnown:
-			l.SKU = sku
-		case l.UnitPrice < 0:
-			l.SKU = s.Qualify(l.SKU)
-		default:
-			return s.refuseSKU(l.SKU)
+		sku, isFound, err := t.findSKU(l.SKU)
+		if err != nil {
+			return err
+		}
+		if !isFound && l.UnitPrice >= 0 {
+			return t.refuseSKU(l.SKU)
+		}
+		l.SKU = sku
+	}
+	return t.checkParts(ctx, lines)
+}
+
+// checkParts refuses a bundle that the retailer has given the tenant, and has put the goods of others into.
+func (t *Tenant) checkParts(ctx context.Context, lines []event.Line) error {
+	for _, l := range lines {
+		bundle := cmp.Or(t.products.find(l.SKU), new(event.Product))
+		parts := listSKUs(bundle.Parts, func(p *event.BundlePart) string { return p.SKU })
+		if err := t.loadOwners(ctx, parts); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(parts, func(sku string) bool { return !t.hasSKU(sku) }) {
+			return t.caller.RefuseBrand("bundle " + l.SKU + " has a part that is no product of the token's brands")
 		}
 	}
 	return nil
 }
+
+func skuOfSent(l *event.Line) string { return l.SKU }
 
 // document is what the events that change an order have in common.
 type document struct {
@@ -107,10 +126,11 @@ func (s *Sender) adoptDocument(ctx context.Context, d document) (err error) {
 		skus = append(skus, &d.substitutes[i].SKU, &d.substitutes[i].Replaces)
 	}
 	if *d.order == "" || s.hasMade(*d.order) {
-		if err := s.adoptOwnLines(ctx, d.lines); err != nil {
+		owner := s.limitToMaker(cmp.Or(*d.order, *d.number))
+		if err := owner.adoptOwnLines(ctx, d.lines); err != nil {
 			return err
 		}
-		return s.ResolveSKUs(ctx, skus...)
+		return owner.ResolveSKUs(ctx, skus...)
 	}
 	for i := range d.lines {
 		skus = append(skus, &d.lines[i].SKU)
@@ -118,7 +138,18 @@ func (s *Sender) adoptDocument(ctx context.Context, d document) (err error) {
 	if len(skus) == 0 {
 		return s.caller.RefuseBrand("order " + *d.order + " is the retailer's, so the event must name its lines")
 	}
-	return s.ResolveSKUs(ctx, skus...)
+	if err := s.ResolveSKUs(ctx, skus...); err != nil {
+		return err
+	}
+	return s.checkParts(ctx, d.lines)
+}
+
+// adoptHandover is only for the tenant's own orders, since a handover may have all goods of an order sent to its store.
+func (s *Sender) adoptHandover(ctx context.Context, e *event.OrderCollected) error {
+	if err := s.adoptDocument(ctx, document{&e.Order, &e.Document, e.Lines, e.Substitutes}); err != nil || s.hasMade(e.Order) {
+		return err
+	}
+	return s.caller.RefuseBrand("order " + e.Order + " is the retailer's, who hands it over")
 }
 
 // adoptProgress lets a tenant accept an order of the retailer's at a place that holds goods of its lines.
@@ -158,7 +189,7 @@ func (s *Sender) adoptSale(ctx context.Context, e *event.SaleCompleted) error {
 	if err := s.qualifyAll(&e.Receipt); err != nil {
 		return err
 	}
-	if err := s.adoptOwnLines(ctx, e.Lines); err != nil {
+	if err := s.limitToMaker(e.Receipt).adoptOwnLines(ctx, e.Lines); err != nil {
 		return err
 	}
 	return s.dropOtherTags(ctx, e.EPCs)

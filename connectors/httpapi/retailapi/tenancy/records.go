@@ -75,7 +75,8 @@ func showIf(isOwn bool, part state.Visitable) state.Visitable {
 }
 
 func (t *Tenant) narrowDecided(r event.AllocationDecided) state.Visitable {
-	r.Lines, r.Cost, r.Candidate = selectLines(t, r.Lines, skuOfDecided), event.Cost{}, 0
+	r.Lines = selectLines(t, r.Lines, skuOfDecided)
+	r.Cost, r.Candidate, r.Deliveries = event.Cost{}, 0, hideDeliveryPrices(r.Deliveries)
 	var parts []event.Part
 	for i := range r.Lines {
 		l := &r.Lines[i]

@@ -22,6 +22,7 @@ type Tenant struct {
 	caller   *access.Caller
 	stages   *backend.Stages
 	products *catalogue
+	placed   map[string]bool // the orders of earlier events in the body, which are not applied yet
 }
 
 // Of returns the tenant that has sent a request.
@@ -30,7 +31,7 @@ func Of(ctx context.Context, stages *backend.Stages) *Tenant {
 }
 
 func newTenant(c *access.Caller, stages *backend.Stages) *Tenant {
-	return &Tenant{caller: c, stages: stages, products: newCatalogue(stages, connectors.Linearizable)}
+	return &Tenant{caller: c, stages: stages, products: newCatalogue(stages, connectors.Linearizable), placed: map[string]bool{}}
 }
 
 func (t *Tenant) hasMade(name string) bool { return t.caller.HasMade(name) }
@@ -54,27 +55,59 @@ func (t *Tenant) loadOwners(ctx context.Context, skus []string) error {
 	return t.products.load(ctx, slices.DeleteFunc(slices.Clone(skus), t.hasMade))
 }
 
+// limitTo returns the tenant as a token of one of its brands. So a token with several gives no brand what is another's.
+func (t *Tenant) limitTo(brand string) *Tenant {
+	caller := *t.caller
+	caller.Brands = []string{brand}
+	return &Tenant{caller: &caller, stages: t.stages, products: t.products, placed: t.placed}
+}
+
+// limitToMaker returns the tenant as the brand whose prefix a name has, or will get.
+func (t *Tenant) limitToMaker(name string) *Tenant {
+	if brand, _, _ := strings.Cut(name, tenant.Separator); t.hasMade(name) {
+		return t.limitTo(brand)
+	}
+	return t.limitTo(t.caller.Brands[0])
+}
+
 // loadMeanings lets [Tenant.findSKU] answer for some SKUs as the tenant writes them.
 func (t *Tenant) loadMeanings(ctx context.Context, names []string) error {
 	var skus []string
 	for _, name := range names {
 		if !t.hasMade(name) {
-			skus = append(skus, name, t.Qualify(name))
+			skus = append(skus, strings.TrimPrefix(name, tenant.Separator), t.Qualify(name))
 		}
 	}
 	return t.products.load(ctx, skus)
 }
 
-// findSKU returns the tenant's own product of a name, or else the one that the retailer has given its brand.
-func (t *Tenant) findSKU(name string) (sku string, isFound bool) {
-	if made := t.Qualify(name); made == name || t.products.find(made) != nil {
-		return made, true
+// findSKU returns the tenant's own product of a name, or the one that the retailer has given its brand. If there
+// is neither, it returns the SKU that the tenant would make.
+func (t *Tenant) findSKU(name string) (sku string, isFound bool, err error) {
+	made := t.Qualify(name)
+	given, isExplicit := strings.CutPrefix(name, tenant.Separator)
+	isMade := made == name || t.products.find(made) != nil
+	switch {
+	case made == name || !t.hasSKU(given):
+		return made, isMade, nil
+	case isMade && !isExplicit:
+		return "", false, refuseAmbiguous("products", name, made)
 	}
-	return name, t.hasSKU(name)
+	return given, true, nil
 }
 
 func (t *Tenant) refuseSKU(name string) error {
 	return t.caller.RefuseBrand(fmt.Sprintf("SKU %q is no product of the token's brands", name))
+}
+
+// CodeAmbiguous refuses a name that would stand for two things.
+//
+// API error (409): A brand has made an order or a product with this name, and has a part in one of the retailer's with the same. The field `detail` says how to name each.
+const CodeAmbiguous = "name_ambiguous"
+
+func refuseAmbiguous(what, name, made string) error {
+	return problem.New(http.StatusConflict, CodeAmbiguous,
+		fmt.Sprintf("two %s have the name %q; write %q for the token's own, or %q for the retailer's", what, name, made, tenant.Separator+name))
 }
 
 // ResolveSKUs replaces SKUs with their stored forms, and refuses one that is not the tenant's.
@@ -86,7 +119,10 @@ func (t *Tenant) ResolveSKUs(ctx context.Context, names ...*string) error {
 		return err
 	}
 	for _, name := range names {
-		sku, isFound := t.findSKU(*name)
+		sku, isFound, err := t.findSKU(*name)
+		if err != nil {
+			return err
+		}
 		if !isFound {
 			return t.refuseSKU(*name)
 		}
@@ -120,23 +156,21 @@ func (t *Tenant) ResolveOrder(ctx context.Context, number string) (string, error
 	retailers, isExplicit := strings.CutPrefix(number, tenant.Separator)
 	hasShare, err := t.hasShareOf(ctx, retailers)
 	switch {
-	case err != nil || !hasShare:
-		return own, err
+	case err != nil:
+		return "", err
+	case isExplicit && !hasShare:
+		return "", problem.Of("order "+retailers+" of the retailer", connectors.ErrNotFound)
 	case isExplicit:
 		return retailers, nil
+	case !hasShare:
+		return own, nil
 	}
-	placed, err := t.readOrder(ctx, own)
-	if err == nil && placed != nil {
-		err = problem.New(http.StatusConflict, CodeAmbiguous,
-			fmt.Sprintf("two orders have the number %q; write %q for the token's own, or %q for the retailer's", number, own, tenant.Separator+number))
+	known, err := t.readOrder(ctx, own)
+	if err == nil && (known != nil || t.placed[own]) {
+		err = refuseAmbiguous("orders", number, own)
 	}
 	return number, err
 }
-
-// CodeAmbiguous refuses a number that would stand for two orders.
-//
-// API error (409): A brand has placed an order with this number, and has lines in one of the retailer's with the same. The field `detail` says how to name each.
-const CodeAmbiguous = "order_ambiguous"
 
 func (t *Tenant) hasShareOf(ctx context.Context, number string) (bool, error) {
 	s, err := t.readOrder(ctx, number)
@@ -168,14 +202,14 @@ func (t *Tenant) readOrder(ctx context.Context, key string) (*order.State, error
 }
 
 // ResolveCampaign returns the tenant's own campaign of a name, or else the one that the retailer runs for its brands alone.
-func (t *Tenant) ResolveCampaign(ctx context.Context, name string) (string, error) {
+func (t *Tenant) ResolveCampaign(ctx context.Context, name string, consistency connectors.Consistency) (string, error) {
 	own := t.Qualify(name)
 	if own == name {
 		return name, nil
 	}
 	for _, candidate := range []string{own, name} {
 		found := false
-		q := connectors.PageQuestion{List: "campaigns", Prefix: candidate, Filters: map[string][]string{onlyBrands: t.caller.Brands}}
+		q := connectors.PageQuestion{List: "campaigns", Prefix: candidate, Filters: map[string][]string{onlyBrands: t.caller.Brands}, Consistency: consistency}
 		err := readWholeList(ctx, t.stages, q, func(c *event.Campaign) { found = found || c.Campaign == candidate })
 		if err != nil || found {
 			return candidate, err
