@@ -67,6 +67,11 @@ const (
 	byTerm
 	byAccount
 	byRole
+	byCampaign
+	bySource
+	byMedium
+	byAgent
+	bySkill
 	byCurrency
 	byHoldOut
 	byVersion
@@ -103,6 +108,11 @@ var Dimensions = [dimensionCount]Column{
 	byTerm:        {"term", TypeText, "What was searched for", nil},
 	byAccount:     {"account", TypeText, "An account of credit, such as staff:lin", nil},
 	byRole:        {"role", TypeText, "The role in which a sale is credited", event.CreditRoles[:]},
+	byCampaign:    {"campaign", TypeText, "A campaign", nil},
+	bySource:      {"source", TypeText, "The platform or utm_source of a campaign", nil},
+	byMedium:      {"medium", TypeText, "The medium of an advertisement, or of a service contact", nil},
+	byAgent:       {"agent", TypeText, "A service agent, or (robot)", nil},
+	bySkill:       {"skill", TypeText, "The skill group, and so the queue, of a service contact", nil},
 	byCurrency:    {"currency", TypeText, "The currency of the amounts", nil},
 	byHoldOut:     {"hold_out", TypeText, "A hold-out of the actions policy", nil},
 	byVersion:     {"version", TypeText, "The version of the actions policy that began a hold-out, or changed it", nil},

@@ -13,9 +13,10 @@ import (
 
 // This file has the measures of how people and places perform: credit, points and scores.
 
-var performanceMeasures = []*measure{credits, points, scores}
+var performanceMeasures = []*measure{credits, points, scores, campaigns, serviceContacts, guidedSales}
 
-var limitsOfCredit = []string{"Only what happened while the policy credit was on counts. An employee's place is their present one."}
+var limitsOfCredit = []string{"Only what happened while the policy credit was on counts. An employee's place is their present one.",
+	"Days follow the time zone of the location of the sale or the contact. Without one, they are those of UTC."}
 
 var credits = &measure{
 	name: "credits", help: "The shares of sales that staff, places, media and referrers have earned", role: "act", stage: "account",

@@ -127,5 +127,8 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 		return tx.rejectRecord(in.code)
 	}
 	in.flushStrings()
+	if click, ok := tx.event.Payload.Value.(*event.Click); ok && (click.UTM != nil || in.taggedURL != nil) {
+		in.completeLanding(click)
+	}
 	return tx.event
 }

@@ -33,6 +33,7 @@ type reader struct {
 
 	respelled    []respelling // of all lists of the event
 	unknownWords []string     // see noteUnknownWord
+	taggedURL    []byte       // the event's URL if it has a query or a fragment; it points into the record
 
 	byName   Field  // see findRulesByName
 	currency string // the last one that was found valid
@@ -75,6 +76,7 @@ func (r *reader) beginVisit(k *kind, root uint32) {
 	r.outer = r.outer[:0]
 	r.lines.reset()
 	r.code, r.field, r.hint = "", "", ""
+	r.taggedURL = nil
 }
 
 // flushStrings sets the collected strings.
@@ -91,7 +93,7 @@ func (r *reader) reset() {
 	clear(r.buffer)
 	clear(r.outer[:cap(r.outer)])
 	r.texts, r.buffer, r.people, r.frame = r.texts[:0], r.buffer[:0], r.people[:0], frame{}
-	r.kind, r.respelled = nil, nil
+	r.kind, r.respelled, r.taggedURL = nil, nil, nil
 }
 
 // failField records the first fault.
@@ -138,7 +140,7 @@ func (r *reader) findField(name string) uint32 {
 	}
 	if i != document.None {
 		r.doc.Nodes[i].Read = true
-	} else if r.isRequired(name) && !(r.findRules(name).Has(eventtag.Till) && r.isDiscount()) {
+	} else if r.isRequired(name) && !(r.findRules(name).Has(eventtag.Till) && r.isDiscount()) && !r.takesFromLanding(name) {
 		r.failField(CodeMissingField, name)
 	}
 	return i

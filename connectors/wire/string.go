@@ -60,8 +60,13 @@ func (r *reader) String(name string, p *string) {
 			r.setString(p, b)
 		}
 	case eventtag.URL:
-		if b, ok := r.readUnchecked(name); ok && looksLikeCode(withoutQuery(b), MaxStringBytes) {
-			r.setString(p, withoutQuery(b))
+		b, _ := r.readUnchecked(name)
+		page := withoutQuery(b)
+		if looksLikeCode(page, MaxStringBytes) {
+			r.setString(p, page)
+		}
+		if len(page) < len(b) {
+			r.taggedURL = b
 		}
 	case eventtag.Dropped:
 		r.readUnchecked(name)

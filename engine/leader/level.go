@@ -18,6 +18,11 @@ type Trimmer interface {
 	TrimToLevel(level uint64) state.Visitable
 }
 
+// ignorable is a payload that the decoder has made of a record which the builds of earlier levels ignore.
+type ignorable interface {
+	IsIgnoredAt(level uint64) bool
+}
+
 // RejectAboveLevel turns an event into a reject if its type came after a feature level, or if
 // encoding it at that level would drop a field that is set: without its decimals, 1.5 kg would be
 // 1,500 units. Every build can apply a reject.
@@ -26,6 +31,10 @@ func RejectAboveLevel(e *operators.Event, level uint64, plan *topology.Plan, che
 		dropChange(e)
 	}
 	if level >= core.Level || e.Payload.Value == nil {
+		return
+	}
+	if i, ok := e.Payload.Value.(ignorable); ok && i.IsIgnoredAt(level) {
+		e.Payload, e.Reject = state.Nested{}, &operators.Reject{Code: operators.CodeIgnored}
 		return
 	}
 	field := check.FindLostField(e.Payload.Value, uint8(level))

@@ -217,6 +217,7 @@ const (
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	CalibratedChance  = 7 // the chance of a purchase is calibrated by what the cluster has seen
+	CampaignReports   = 7 // campaigns have cost and revenue, clicks have `utm` parameters, and a click may outweigh an impression
 	CompactSales      = 7 // the daily sums of sales are stored in short rows
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent
@@ -245,6 +246,7 @@ const (
 	ProductNames      = 7 // a product may have a name, a style and a variant
 	RelayedDigests    = 7 // nodes pass their digests on, so that a cluster can be verified through one address
 	RepeatGoods       = 7 // goods that are bought again and again do not rest after a purchase
+	ServiceReports    = 7 // contacts, ratings and guided sales are summed by agent and day
 	ServingStaff      = 7 // the contacts of an agent who signs out are routed again, and an agent is nobody's store associate
 	ShelfHistory      = 7 // a shelf keeps its recent movements with their causes, and a topic may have them all
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row

@@ -3,6 +3,7 @@ package activity
 import (
 	"cmp"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -46,7 +47,21 @@ func (o *Interactions) recordDedication(c operators.Context, e *event.AgentDedic
 // resolveContact passes a resolution on once routing has been published. Contacts that were
 // routed before it was switched off again still have agents to free.
 func (o *Cases) resolveContact(c operators.Context, e *event.ServiceResolved) {
-	if o.Policies.Get(c, policy.NameService) != nil {
-		o.ResolveContact.Emit(c, c.Key(), &event.ServiceResolved{Case: e.Case})
+	if o.Policies.Get(c, policy.NameService) == nil {
+		return
+	}
+	resolved := &event.ServiceResolved{Case: e.Case}
+	if c.Level() >= feature.ServiceReports {
+		resolved.Staff = e.Staff
+	}
+	o.ResolveContact.Emit(c, c.Key(), resolved)
+}
+
+// reportRating passes on a score for a case or an employee, without its customer. One without a case goes to a key
+// that no contact has.
+func (o *Interactions) reportRating(c operators.Context, e *event.FeedbackGiven) {
+	if e.Score > 0 && (e.Case != "" || e.Staff != "") {
+		o.Rated.Emit(c, cmp.Or(e.Case, "staff/"+e.Staff),
+			&event.FeedbackGiven{Case: e.Case, Staff: e.Staff, Channel: e.Channel, Location: e.Location, Score: e.Score})
 	}
 }

@@ -26,8 +26,15 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 		if f.Amount == 0 && e.Price > 0 {
 			operators.CountForgotten(c, "large_amounts", 1)
 		}
-		if o.emitFact(c, kind, clickIdentifiers(e), f) != nil {
+		if e.UTM != nil {
+			nameLanding(&f, kind, e.UTM)
+		}
+		isNamed := o.emitFact(c, kind, clickIdentifiers(e), f) != nil
+		if isNamed {
 			o.extendSession(c, e.Channel)
+		}
+		if f.Campaign != "" {
+			o.Campaigns.reportClick(c, kind, e, isNamed)
 		}
 		if kind == "product.searched" && e.Found == 0 && c.Level() >= feature.Proposals {
 			o.reportEmptySearch(c, e)
@@ -91,8 +98,10 @@ func (o *Interactions) recordAssistance(c operators.Context, e *event.StaffAssis
 }
 
 func (o *Interactions) recordScan(c operators.Context, e *event.CodeScanned) error {
-	o.emitVisitEvidence(c, o.emitFact(c, "code.scanned", e.Customer, event.Fact{Staff: e.Staff, Channel: e.Channel, Location: e.Location,
-		Zone: e.Zone, SKU: e.SKU, Campaign: e.Campaign}))
+	msg := o.emitFact(c, "code.scanned", e.Customer, event.Fact{Staff: e.Staff, Channel: e.Channel, Location: e.Location,
+		Zone: e.Zone, SKU: e.SKU, Campaign: e.Campaign})
+	o.emitVisitEvidence(c, msg)
+	o.Campaigns.reportScan(c, e, msg != nil)
 	if len(e.Referrer) > 0 {
 		o.requestReferral(c, e)
 	}
@@ -100,11 +109,15 @@ func (o *Interactions) recordScan(c operators.Context, e *event.CodeScanned) err
 }
 
 func (o *Interactions) recordAd(c operators.Context, e *event.AdShown) error {
+	if err := checkCost(e); err != nil {
+		return err
+	}
 	f := event.Fact{Channel: e.Channel, Medium: e.Medium, Campaign: e.Campaign, Brand: e.Brand, SKU: e.SKU, Location: e.Location}
 	if e.Clicked {
 		f.Quantity = 1
 	}
-	o.emitFact(c, "ad.shown", e.Customer, f)
+	msg := o.emitFact(c, "ad.shown", e.Customer, f)
+	o.Campaigns.reportAd(c, e, msg != nil)
 	return nil
 }
 
@@ -112,6 +125,7 @@ func (o *Interactions) recordFeedback(c operators.Context, e *event.FeedbackGive
 	s := event.Statistic{Subject: event.StatisticFeedback, Location: e.Location, Channel: e.Channel, Kind: e.Kind, Reason: e.Reason}
 	s.EmitItems(c, o.Statistics, c.EventTime(), event.StatisticItem{SKU: e.SKU, Count: 1})
 	o.reportComplaint(c, e.Kind, e.Order, e.Location, "", "")
+	o.reportRating(c, e)
 	o.emitFact(c, "feedback.given", e.Customer, event.Fact{Channel: e.Channel, Location: e.Location, Staff: e.Staff,
 		Order: e.Order, SKU: e.SKU, Reason: joinReason(e.Kind, e.Reason), Score: e.Score})
 	return nil

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -54,6 +55,9 @@ type Interactions struct {
 	PlaceObserved   operators.Out[event.PlaceObserved]   `name:"place.observed" since:"feature.PlaceScores"`   // to the location of a complaint without an order
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
+	Campaigns CampaignReporter                   `opts:"part"`
+	Rated     operators.Out[event.FeedbackGiven] `name:"contact.rated" since:"feature.ServiceReports"` // to the contact
 
 	Off policy.OffReporter `opts:"part"`
 
@@ -121,6 +125,8 @@ func (o *Interactions) declareMore(d *operators.Declaration) {
 type slabs struct {
 	messages operators.Slab[event.ActivityRecorded]
 	items    operators.Slab[event.FactItem]
+
+	zones reference.TimeZones // here because a stage has one scratch
 }
 
 // emitFact completes a fact and sends it to the identifier. It returns nil if the person is

@@ -13,6 +13,16 @@ import (
 )
 
 // Declare implements [operators.Operator].
+func (o *CampaignReporter) Declare(d *operators.Declaration) {
+	o.Count = operators.Emits[event.CampaignCounted](d, "campaign.counted")
+	o.Count.Since = feature.CampaignReports
+	o.Touch = operators.Emits[event.CampaignTouch](d, "campaign.touched")
+	o.Touch.Since = feature.CampaignReports
+	o.Owners = operators.Reads[event.CampaignOwner](d, "campaign_owners")
+	o.Locations = operators.Reads[event.Location](d, "locations")
+}
+
+// Declare implements [operators.Operator].
 func (o *Cases) Declare(d *operators.Declaration) {
 	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
 	o.ResolveContact = operators.Emits[event.ServiceResolved](d, "contact.resolved")
@@ -63,6 +73,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.Rated = operators.Emits[event.FeedbackGiven](d, "contact.rated")
+	o.Rated.Since = feature.ServiceReports
 	o.Redeem = operators.Emits[event.RedemptionRequested](d, "redemption.forwarded")
 	o.Redeem.Since = feature.Coupons
 	o.Assisted = operators.On(d, operators.InputType[event.StaffAssisted](), o.recordAssistance)
@@ -101,6 +113,7 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Dedicated.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.AgentDedicated); return PersonKey(e.Customer, e.Staff) }}
 	o.Dedicated.Since = feature.ServiceRouting
 	o.Requests.Declare(d)
+	o.Campaigns.Declare(d)
 	o.Off.Declare(d)
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")

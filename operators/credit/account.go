@@ -17,6 +17,7 @@ type Accounts struct {
 	Posted  operators.In[Posting]             `name:"credit.posted" call:"addPosting" since:"feature.Credits"`
 	Awarded operators.In[event.PointsBooked]  `name:"points.awarded" call:"bookPoints" since:"feature.Credits"`
 	Opened  operators.In[event.ReferrerNamed] `name:"referrer.opened" call:"announceReferrer" since:"feature.Credits"`
+	Guided  operators.In[GuidedSale]          `name:"sale.guided" call:"addGuidedSale" since:"feature.ServiceReports"`
 
 	Post   operators.Out[Posting]             `name:"credit.posted"` // to the department and the total
 	Points operators.Out[event.PointsBooked]  `name:"points.booked" topic:"credits"`
@@ -24,7 +25,8 @@ type Accounts struct {
 
 	Reference Reference `opts:"part"`
 
-	days operators.Table[DaySum] `name:"days" lifetime:"kept"` // row: day, currency
+	days   operators.Table[DaySum]    `name:"days" lifetime:"kept"`                          // row: day, currency
+	guided operators.Table[GuidedSum] `name:"guided_sales" lifetime:"kept" opts:"piecemeal"` // row: day, currency, location
 
 	staffQuery   operators.Query[AccountQuestion, AccountAnswer] `name:"staff" call:"queryAccount" route:"/v1/staff/{id}" prefix:"staffPrefix" help:"An employee's credit by role, and their points"`
 	accountQuery operators.Query[AccountQuestion, AccountAnswer] `name:"account" call:"queryAccount" route:"/v1/accounts/{account}" help:"The credit of an account, such as sales, department:NAME or location:NAME"`

@@ -7,6 +7,8 @@
 //   - [Customer] is no stage. A home keeps a [Journey] with each identifier, so that merges, splits and
 //     erasures reach it, and uses Customer to find who has helped with a sale and who gets points (points.go).
 //
+// The ledger also tells reports what campaigns have earned (attribution.go), and which agent has guided a sale (guide.go).
+//
 // Neither stage stores anything about a customer. A referrer is known by a name that only their journey leads to.
 //
 // Start at [Ledger].

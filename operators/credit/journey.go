@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -17,6 +18,8 @@ type Journey struct {
 	Efforts  []Effort           `v:"efforts"`
 	Referrer string             `v:"referrer"` // its name in chains of referrers
 	Used     state.Time         `v:"used"`     // log time
+
+	Campaigned state.Time `v:"campaigned" since:"feature.CampaignReports" rare:"true"` // the newest touch of a campaign, which its path has
 }
 
 // OpenSale is a sale whose touches are still looked for.
@@ -28,6 +31,11 @@ type OpenSale struct {
 	MediaFrom state.Time `v:"media_from"`
 	Version   int64      `v:"version"` // of the last answer
 	Answer    uint64     `v:"answer"`  // its hash
+
+	// IsFinal says that a touch is forgotten, so that the helpers stay as they are. Campaigns go on, since their touches are kept elsewhere.
+	IsFinal bool   `v:"is_final" since:"feature.CampaignReports" rare:"true"`
+	Paths   int64  `v:"paths" since:"feature.CampaignReports" rare:"true"`   // the number of the last [event.PathRequest]
+	Holders uint64 `v:"holders" since:"feature.CampaignReports" rare:"true"` // the hash of its identifiers; 0 for none
 }
 
 const (
@@ -71,6 +79,7 @@ type Customer struct {
 	Ports     *Ports
 	Reference Reference
 	Policy    *event.CreditPolicy
+	Policies  operators.Broadcast[event.Policy]
 	Table     operators.Table[Journey] // row: the identifier's key
 
 	journeys []*journey // by key
@@ -120,6 +129,7 @@ func (u *Customer) editJourney(key string) *journey {
 // Regroup moves credit and points after the customer has gained or lost identifiers.
 func (u *Customer) Regroup() {
 	u.attributeSales(func(*OpenSale) bool { return true })
+	u.followHolders()
 	u.settlePoints()
 }
 
@@ -167,10 +177,16 @@ func (u *Customer) trimTouches(j *journey, oldest state.Time) {
 // closeSales makes the credit of a sale final if one of its touches is forgotten. Otherwise
 // the next look at the sale would take that touch's share away.
 func (u *Customer) closeSales(forgotten []event.Touchpoint) {
-	needs := func(s OpenSale) bool { return slices.ContainsFunc(forgotten, s.follows) }
+	needs := func(s OpenSale) bool { return !s.IsFinal && slices.ContainsFunc(forgotten, s.follows) }
 	for _, j := range u.journeys {
-		if slices.ContainsFunc(j.Sales, needs) {
+		switch {
+		case !slices.ContainsFunc(j.Sales, needs):
+		case u.Context.Level() < feature.CampaignReports:
 			j.Sales = slices.DeleteFunc(j.edit().Sales, needs)
+		default:
+			for i, s := range j.edit().Sales {
+				j.Sales[i].IsFinal = s.IsFinal || needs(s)
+			}
 		}
 	}
 }

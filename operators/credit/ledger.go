@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/campaign"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -20,6 +21,10 @@ type Ledger struct {
 	Request operators.Out[event.CustomerRequest] `name:"customer.requested"` // to the buyer's identifier
 	Post    operators.Out[Posting]               `name:"credit.posted"`      // to the account
 	Booked  operators.Out[event.CreditBooked]    `name:"credit.booked" topic:"credits"`
+
+	Walked    operators.In[campaign.Walk] `name:"path.collected" call:"applyPath" since:"feature.CampaignReports"`
+	Campaigns Attribution                 `opts:"part"`
+	Guide     operators.Out[GuidedSale]   `name:"sale.guided" since:"feature.ServiceReports"` // to the agent's account
 
 	Policies  operators.Broadcast[event.Policy] `name:"policies"`
 	Reference Reference                         `opts:"part"`
@@ -58,6 +63,9 @@ type Sale struct {
 	Version int64 `v:"version"` // of its touches
 
 	Exchanged state.Decimal `v:"exchanged" since:"feature.TillRefunds" rare:"true"` // see [event.SaleStated]
+
+	Brands []event.BrandAmount `v:"brands" since:"feature.CampaignReports" rare:"true"` // likewise
+	Guide  string              `v:"guide" since:"feature.ServiceReports" rare:"true"`   // see [event.SaleInquiry]
 }
 
 // worth is negative only by what a receipt pays back for other sales, though a discount may exceed its goods.
@@ -88,6 +96,7 @@ func (o *Ledger) applyStatement(c operators.Context, e *event.SaleStated) error 
 	before := o.loadBooked(c)
 	s := *before
 	s.Sold, s.Backordered, s.Returned = e.Sold, e.Backordered, e.Returned
+	s.Brands = e.Brands
 	s.Parties = slices.Concat(s.Parties[:1], o.Reference.listFulfillers(c, e), slices.DeleteFunc(slices.Clone(s.Parties), Party.isStated))
 	reason := reasonChanged
 	switch {
@@ -99,8 +108,8 @@ func (o *Ledger) applyStatement(c operators.Context, e *event.SaleStated) error 
 		reason = reasonCancelled
 	}
 	o.bookChange(c, before, &s, reason)
-	if s.findEffort() != before.findEffort() {
-		o.askBuyer(c, e, &s, false)
+	if hasGrown := s.hasBrandsBeyond(before); hasGrown || s.findEffort() != before.findEffort() {
+		o.askBuyer(c, e, &s, event.SaleInquiry{HasGrown: hasGrown})
 	}
 	return nil
 }
@@ -109,20 +118,21 @@ func (o *Ledger) openSale(c operators.Context, e *event.SaleStated) {
 	p := policy.Credit(c, o.Policies)
 	s := &Sale{Time: e.Time, Location: e.Location, Currency: e.Currency, Sold: e.Sold, Backordered: e.Backordered, Returned: e.Returned,
 		Parties: append([]Party{o.Reference.findOriginator(c, e)}, o.Reference.listFulfillers(c, e)...),
-		Policy:  p.Version, Split: p.Credit.Split, BothTargets: p.Credit.BothTargets, Waiting: e.Buyer != "", Exchanged: e.Exchanged}
+		Policy:  p.Version, Split: p.Credit.Split, BothTargets: p.Credit.BothTargets, Waiting: e.Buyer != "", Exchanged: e.Exchanged, Brands: e.Brands}
+	o.Campaigns.forgetSale(c)
 	if !s.Waiting {
 		o.bookChange(c, &Sale{}, s, s.findFirstReason())
 		return
 	}
 	o.sales.Put(c, "", s)
 	o.waitTimer.Set(c, "", c.LogTime()+touchTimeout)
-	o.askBuyer(c, e, s, true)
+	o.askBuyer(c, e, s, event.SaleInquiry{Opens: true})
 }
 
-func (o *Ledger) askBuyer(c operators.Context, e *event.SaleStated, s *Sale, opens bool) {
+func (o *Ledger) askBuyer(c operators.Context, e *event.SaleStated, s *Sale, q event.SaleInquiry) {
 	if e.Buyer != "" {
-		o.Request.Emit(c, e.Buyer, &event.CustomerRequest{Time: s.Time,
-			Sale: &event.SaleInquiry{Sale: c.Key(), Opens: opens, Staff: e.Staff, Location: s.Location, Effort: s.findEffort()}})
+		q.Sale, q.Staff, q.Location, q.Effort = c.Key(), e.Staff, s.Location, s.findEffort()
+		o.Request.Emit(c, e.Buyer, &event.CustomerRequest{Time: s.Time, Sale: &q})
 	}
 }
 
@@ -131,6 +141,7 @@ func (o *Ledger) applyRefund(c operators.Context, e *event.SaleRefunded) error {
 	if before := o.loadBooked(c); before != nil {
 		s := *before
 		s.Returned += e.Amount
+		s.Brands = e.Brands
 		if c.Level() < feature.SpreadDiscounts { // the receipt passes on any prices and discounts that a return states
 			s.Returned = max(0, min(s.Returned, s.Sold))
 		}
@@ -142,16 +153,30 @@ func (o *Ledger) applyRefund(c operators.Context, e *event.SaleRefunded) error {
 // applyTouches replaces the sale's helpers. An answer without a customer has version 0, and only ends the wait.
 func (o *Ledger) applyTouches(c operators.Context, r *event.CustomerRequest) error {
 	before := o.sales.Stored(c, "")
+	if before != nil && r.Sale.Paths != nil {
+		o.Campaigns.beginWalks(c, before, r.Sale.Paths)
+		return nil
+	}
 	if before == nil || r.Sale.Version <= before.Version && !before.Waiting {
 		return nil
 	}
 	s := *before
+	s.Guide = r.Sale.Guide
 	stated := slices.DeleteFunc(slices.Clone(s.Parties), func(p Party) bool { return !p.isStated() })
 	s.Parties = append(stated, o.Reference.listHelpers(c, r.Sale.Touches, before.Parties, policy.Credit(c, o.Policies).Credit)...)
 	if s.Version = r.Sale.Version; s.Waiting {
 		o.bookWaiting(c, s)
 	} else {
 		o.bookChange(c, before, &s, reasonReattributed)
+	}
+	return nil
+}
+
+// applyPath takes the campaign touches that count for one brand's goods.
+func (o *Ledger) applyPath(c operators.Context, w *campaign.Walk) error {
+	if s := o.sales.Stored(c, ""); s != nil && s.Time == w.Until {
+		day := o.Reference.findDay(c, &operators.Scratch[booking](c).zones, s.Location, s.Time)
+		o.Campaigns.applyPath(c, s, day, w, policy.Credit(c, o.Policies).Credit)
 	}
 	return nil
 }

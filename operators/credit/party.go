@@ -159,30 +159,12 @@ func (ref Reference) listHelpers(r operators.Reader, touches []event.Touchpoint,
 			addHelper(t, staffPrefix+t.Names[0], ref.findDepartment(r, t.Names[0]), 1)
 		}
 	}
+	steps := make([]step, len(path))
 	for i, t := range path {
-		addHelper(t, mediaPrefix+t.Names[0], departmentMarketing, weighMedium(p, path, i))
+		steps[i] = step{name: t.Names[0], isClick: t.IsClick()}
+	}
+	for i, weight := range weighSteps(p, steps) {
+		addHelper(path[i], mediaPrefix+steps[i].name, departmentMarketing, weight)
 	}
 	return helpers
-}
-
-// weighMedium returns the weight of one step on the path of media that led to a sale.
-func weighMedium(p *event.CreditPolicy, path []*event.Touchpoint, step int) state.Decimal {
-	last, name := len(path)-1, path[step].Names[0]
-	switch p.MediaModel {
-	case event.MediaLast:
-		if step < last {
-			return 0
-		}
-	case event.MediaPosition: // each end has twice the weight of the whole middle
-		if step == 0 || step == last {
-			return 2 * state.Decimal(max(1, last-1))
-		}
-	case event.MediaWeights: // a removal effect is that of the medium as a whole, however often it is on the path
-		at := slices.IndexFunc(p.MediaWeights, func(w event.MediaWeight) bool { return w.Name == name })
-		if at < 0 || slices.ContainsFunc(path[:step], func(t *event.Touchpoint) bool { return t.Names[0] == name }) {
-			return 0
-		}
-		return p.MediaWeights[at].Weight
-	}
-	return 1
 }

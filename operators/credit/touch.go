@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -32,14 +33,16 @@ func (u *Customer) AddFact(key string, f *event.Fact) {
 	role, media := FindRoles(f)
 	channel := cmp.Or(f.Channel, u.Reference.findChannel(u.Context, f.Location))
 	if role != "" {
-		u.addTouch(key, event.Touchpoint{Time: f.Time, Role: role, Names: []string{f.Staff}, Kind: f.Kind, Channel: channel})
+		t := event.Touchpoint{Time: f.Time, Role: role, Names: []string{f.Staff}, Kind: f.Kind, Channel: channel}
+		if f.Kind == event.FactServiceContacted && u.Context.Level() >= feature.ServiceReports {
+			t.Assigned = f.Until
+		}
+		u.addTouch(key, t)
 	}
 	if media {
-		name := cmp.Or(f.Medium, f.Campaign)
-		if u.Policy.MediaBy == "campaign" {
-			name = cmp.Or(f.Campaign, f.Medium)
-		}
-		u.addTouch(key, event.Touchpoint{Time: f.Time, Role: event.CreditMedia, Names: []string{name}, Kind: f.Kind, Channel: channel})
+		clicked := f.Kind == "ad.shown" && f.Quantity > 0 && u.Context.Level() >= feature.CampaignReports
+		u.addTouch(key, event.Touchpoint{Time: f.Time, Role: event.CreditMedia, Names: []string{nameMedium(u.Policy, f.Medium, f.Campaign)},
+			Kind: f.Kind, Channel: channel, Clicked: clicked})
 	}
 	if kind, _, _ := strings.Cut(f.Reason, ": "); f.Kind == "staff.assisted" && event.IsSameWord(u.Context.Level(), kind, effortCaptured) {
 		u.recordEffort(key, Effort{Kind: effortCaptured, Staff: f.Staff}, f.Location, f.Time)
@@ -50,7 +53,15 @@ func compareTouches(a, b event.Touchpoint) int {
 	if a.Time != b.Time {
 		return cmp.Compare(a.Time, b.Time)
 	}
-	return cmp.Or(cmp.Compare(a.Role, b.Role), slices.Compare(a.Names, b.Names), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Channel, b.Channel))
+	return cmp.Or(cmp.Compare(a.Role, b.Role), slices.Compare(a.Names, b.Names), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Channel, b.Channel),
+		cmp.Compare(countIf(a.Clicked), countIf(b.Clicked)))
+}
+
+func countIf(holds bool) int64 {
+	if holds {
+		return 1
+	}
+	return 0
 }
 
 func (u *Customer) addTouch(key string, t event.Touchpoint) {
@@ -67,8 +78,11 @@ func (u *Customer) AddSale(key string, r *event.CustomerRequest) {
 		s := u.newOpenSale(q.Sale, r)
 		s.Seller = q.Staff
 		u.answerLedger(&s)
+		u.requestPaths(&s, "")
 		j := u.editJourney(key)
 		j.Sales = append(j.Sales, s)
+	} else if q.HasGrown {
+		u.renewPaths("", func(s *OpenSale) bool { return s.Sale == q.Sale })
 	}
 	if q := r.Sale; q.Staff != "" {
 		u.recordEffort(key, Effort{Kind: q.Effort, Staff: q.Staff, Sale: q.Sale}, q.Location, r.Time)
@@ -91,7 +105,7 @@ func (s *OpenSale) follows(t event.Touchpoint) bool {
 func (u *Customer) attributeSales(concerns func(*OpenSale) bool) {
 	for _, j := range u.journeys {
 		for i, s := range j.Sales {
-			if s.Time >= u.Context.LogTime()-openFor && concerns(&s) && u.answerLedger(&s) {
+			if !s.IsFinal && s.Time >= u.Context.LogTime()-openFor && concerns(&s) && u.answerLedger(&s) {
 				j.edit().Sales[i] = s
 			}
 		}
@@ -104,12 +118,19 @@ func (u *Customer) answerLedger(s *OpenSale) bool {
 	var hash uint64
 	for _, t := range touches {
 		hash = event.HashContent([]int64{int64(hash)}, append([]string{t.Role, t.Channel}, t.Names...)...)
+		if u.Policy.ClickWeight > 1 && t.Role == event.CreditMedia && t.IsClick() {
+			hash++
+		}
+	}
+	guide := u.findGuide(s)
+	if guide != "" {
+		hash = event.HashContent([]int64{int64(hash)}, guide)
 	}
 	if s.Version > 0 && hash == s.Answer {
 		return false
 	}
 	s.Version, s.Answer = s.Version+1, hash
-	u.Ports.Attribute.Emit(u.Context, s.Sale, &event.CustomerRequest{Sale: &event.SaleInquiry{Version: s.Version, Touches: touches}})
+	u.Ports.Attribute.Emit(u.Context, s.Sale, &event.CustomerRequest{Sale: &event.SaleInquiry{Version: s.Version, Touches: touches, Guide: guide}})
 	return true
 }
 
@@ -145,10 +166,7 @@ func (u *Customer) selectTouches(s *OpenSale) (selected []event.Touchpoint) {
 		}
 		switch {
 		case t.Role == event.CreditMedia:
-			if len(path) == 0 || path[len(path)-1].Names[0] != t.Names[0] {
-				operators.CountForgotten(u.Context, "credit_helpers", len(path)+1-maxPath)
-				path = append(path[:min(len(path), maxPath-1)], t) // a long path keeps its first step
-			}
+			path = u.prependStep(path, t)
 		case t.Role == event.CreditReferrer:
 			if t.Names = u.cutChain(t.Names); taken == 0 && len(t.Names) > 0 {
 				selected = append(selected, t)
@@ -163,6 +181,30 @@ func (u *Customer) selectTouches(s *OpenSale) (selected []event.Touchpoint) {
 	selected = append(selected, path...)
 	slices.SortFunc(selected, compareTouches)
 	return selected
+}
+
+// prependStep adds an earlier touch to a path of media, which has the latest first.
+func (u *Customer) prependStep(path []event.Touchpoint, t event.Touchpoint) []event.Touchpoint {
+	first, weighsClicks := len(path)-1, u.Policy.ClickWeight > 1
+	if first >= 0 && path[first].Names[0] == t.Names[0] {
+		if weighsClicks && t.IsClick() && !path[first].IsClick() {
+			path[first] = t // the click stands for the step
+		}
+		return path
+	}
+	if len(path) < maxPath {
+		return append(path, t)
+	}
+	// A long path keeps its first step, and a click rather than an impression.
+	operators.CountForgotten(u.Context, "credit_helpers", 1)
+	dropped := first
+	for weighsClicks && dropped >= 0 && path[dropped].IsClick() {
+		dropped--
+	}
+	if dropped < 0 {
+		dropped = first
+	}
+	return append(slices.Delete(path, dropped, dropped+1), t)
 }
 
 // cutChain ends a chain of referrers before the customer themself, so that no chain is a circle.

@@ -5,6 +5,7 @@ package credit
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/campaign"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
@@ -23,13 +24,26 @@ func (o *Accounts) Declare(d *operators.Declaration) {
 	o.Awarded.Since = feature.Credits
 	o.Opened = operators.On(d, "referrer.opened", o.announceReferrer)
 	o.Opened.Since = feature.Credits
+	o.Guided = operators.On(d, "sale.guided", o.addGuidedSale)
+	o.Guided.Since = feature.ServiceReports
 	o.Reference.Declare(d)
 	o.days = operators.Keeps[DaySum](d, "days", operators.Lifetime(kept))
+	o.guided = operators.Keeps[GuidedSum](d, "guided_sales", operators.Piecemeal(), operators.Lifetime(kept))
 	o.staffQuery = operators.Answers(d, "staff", o.queryAccount)
 	o.staffQuery.Lookup = &operators.Lookup{Route: "/v1/staff/{id}", Help: "An employee's credit by role, and their points", Prefix: staffPrefix}
 	o.accountQuery = operators.Answers(d, "account", o.queryAccount)
 	o.accountQuery.Lookup = &operators.Lookup{Route: "/v1/accounts/{account}", Help: "The credit of an account, such as sales, department:NAME or location:NAME"}
 	o.workplaceQuery = operators.Answers(d, "workplace", o.queryWorkplace)
+}
+
+// Declare implements [operators.Operator].
+func (o *Attribution) Declare(d *operators.Declaration) {
+	o.Walk = operators.Emits[campaign.Walk](d, "path.walked")
+	o.Walk.Since = feature.CampaignReports
+	o.Count = operators.Emits[event.CampaignCounted](d, "campaign.counted")
+	o.Count.Since = feature.CampaignReports
+	o.portions = operators.Keeps[Portion](d, "portions", operators.Lifetime(kept))
+	o.leads = operators.Keeps[Lead](d, "leads", operators.Lifetime(kept))
 }
 
 // Declare implements [operators.Operator].
@@ -50,12 +64,17 @@ func (o *Ledger) Declare(d *operators.Declaration) {
 	o.Post = operators.Emits[Posting](d, "credit.posted")
 	o.Booked = operators.Emits[event.CreditBooked](d, "credit.booked")
 	o.Booked.Sink = &operators.Sink{Topic: "credits"}
+	o.Guide = operators.Emits[GuidedSale](d, "sale.guided")
+	o.Guide.Since = feature.ServiceReports
 	o.Stated = operators.On(d, "sale.stated", o.applyStatement)
 	o.Stated.Since = feature.Credits
 	o.Refunded = operators.On(d, "sale.refunded", o.applyRefund)
 	o.Refunded.Since = feature.Credits
 	o.Answered = operators.On(d, "sale.attributed", o.applyTouches)
 	o.Answered.Since = feature.Credits
+	o.Walked = operators.On(d, "path.collected", o.applyPath)
+	o.Walked.Since = feature.CampaignReports
+	o.Campaigns.Declare(d)
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Reference.Declare(d)
 	o.sales = operators.Keeps[Sale](d, "sales", operators.Main(), operators.Lifetime(kept))
@@ -164,6 +183,53 @@ func (x *Workplace) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Portion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Brand).String(x.Day).Int(int64(x.Amount)).Structs(e, len(x.Earners), func(i int) state.Visitable { return &x.Earners[i] }).
+			Bool(x.Shortened).Int(x.Walk).Uint(x.Touches))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Brand).String(&x.Day).Int((*int64)(&x.Amount))
+		state.VisitStructs(v, "earners", &x.Earners)
+		d.Fields(3).Bool(&x.Shortened).Int(&x.Walk).Uint(&x.Touches)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Brand)+len(x.Day)).AddStructs(len(x.Earners), func(i int) state.Visitable { return &x.Earners[i] })
+	} else {
+		v.String("brand", &x.Brand)
+		v.String("day", &x.Day)
+		v.Decimal("amount", &x.Amount)
+		state.VisitStructs(v, "earners", &x.Earners)
+		v.Bool("shortened", &x.Shortened)
+		v.Int("walk", &x.Walk)
+		v.Uint("touches", &x.Touches)
+	}
+}
+
+func (x *Earner) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Placement).Int(int64(x.Weight)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "placement", &x.Placement)
+		d.Fields(1).Int((*int64)(&x.Weight))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Placement)
+	} else {
+		state.VisitStruct(v, "placement", &x.Placement)
+		v.Decimal("weight", &x.Weight)
+	}
+}
+
+func (x *Lead) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Portions))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Portions)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("portions", &x.Portions)
+	}
+}
+
 func (x *DaySum) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Day).String(x.Currency).Struct(e, &x.Balance).Int(x.Points))
@@ -217,35 +283,90 @@ func (x *RoleSums) Visit(v state.Visitor) {
 	}
 }
 
+func (x *GuidedSale) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Day).String(x.Location).String(x.Currency).Int(x.Sales).Int(int64(x.Amount)).Int(int64(x.Returned)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Day).String(&x.Location).String(&x.Currency).Int(&x.Sales).Int((*int64)(&x.Amount)).Int((*int64)(&x.Returned))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.Day) + len(x.Location) + len(x.Currency))
+	} else {
+		v.String("day", &x.Day)
+		v.String("location", &x.Location)
+		v.String("currency", &x.Currency)
+		v.Int("sales", &x.Sales)
+		v.Decimal("amount", &x.Amount)
+		v.Decimal("returned", &x.Returned)
+	}
+}
+
+func (x *GuidedSum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Day).String(x.Location).String(x.Currency).Int(x.Sales).WideDecimal(x.Amount).WideDecimal(x.Returned))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Day).String(&x.Location).String(&x.Currency).Int(&x.Sales).WideDecimal(&x.Amount).WideDecimal(&x.Returned)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.Day) + len(x.Location) + len(x.Currency)).AddWideDecimal(x.Amount).AddWideDecimal(x.Returned)
+	} else {
+		v.String("day", &x.Day)
+		v.String("location", &x.Location)
+		v.String("currency", &x.Currency)
+		v.Int("sales", &x.Sales)
+		state.VisitWideDecimal(v, "amount", &x.Amount)
+		state.VisitWideDecimal(v, "returned", &x.Returned)
+	}
+}
+
 func (x *Journey) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Structs(e, len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] }).
 			Structs(e, len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }).Structs(e, len(x.Efforts), func(i int) state.Visitable { return &x.Efforts[i] }).
 			String(x.Referrer).Int(int64(x.Used)))
+		if e.Level() >= feature.CampaignReports && (x.Campaigned != 0) {
+			e.End(e.Fields(1).Int(int64(x.Campaigned)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "touches", &x.Touches)
 		state.VisitStructs(v, "sales", &x.Sales)
 		state.VisitStructs(v, "efforts", &x.Efforts)
 		d.Fields(2).String(&x.Referrer).Int((*int64)(&x.Used))
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Campaigned))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29+len(x.Referrer)).AddStructs(len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] }).
 			AddStructs(len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }).AddStructs(len(x.Efforts), func(i int) state.Visitable { return &x.Efforts[i] })
+		if b.Level() >= feature.CampaignReports && (x.Campaigned != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStructs(v, "touches", &x.Touches)
 		state.VisitStructs(v, "sales", &x.Sales)
 		state.VisitStructs(v, "efforts", &x.Efforts)
 		v.String("referrer", &x.Referrer)
 		v.Time("used", &x.Used)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Campaigned != 0) {
+			v.Time("campaigned", &x.Campaigned)
+		}
 	}
 }
 
 func (x *OpenSale) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Sale).Int(int64(x.Time)).String(x.Seller).Int(int64(x.StaffFrom)).Int(int64(x.MediaFrom)).Int(x.Version).Uint(x.Answer))
+		if e.Level() >= feature.CampaignReports && (x.IsFinal || x.Paths != 0 || x.Holders != 0) {
+			e.End(e.Fields(3).Bool(x.IsFinal).Int(x.Paths).Uint(x.Holders))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Sale).Int((*int64)(&x.Time)).String(&x.Seller).Int((*int64)(&x.StaffFrom)).Int((*int64)(&x.MediaFrom)).Int(&x.Version).Uint(&x.Answer)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(3).Bool(&x.IsFinal).Int(&x.Paths).Uint(&x.Holders)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(55 + len(x.Sale) + len(x.Seller))
+		if b.Level() >= feature.CampaignReports && (x.IsFinal || x.Paths != 0 || x.Holders != 0) {
+			b.Add(19)
+		}
 	} else {
 		v.String("sale", &x.Sale)
 		v.Time("time", &x.Time)
@@ -254,6 +375,11 @@ func (x *OpenSale) Visit(v state.Visitor) {
 		v.Time("media_from", &x.MediaFrom)
 		v.Int("version", &x.Version)
 		v.Uint("answer", &x.Answer)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.IsFinal || x.Paths != 0 || x.Holders != 0) {
+			v.Bool("is_final", &x.IsFinal)
+			v.Int("paths", &x.Paths)
+			v.Uint("holders", &x.Holders)
+		}
 	}
 }
 
@@ -262,8 +388,14 @@ func (x *Sale) Visit(v state.Visitor) {
 		e.End(e.Fields(12).Int(int64(x.Time)).String(x.Location).String(x.Currency).Int(int64(x.Sold)).Int(int64(x.Backordered)).Int(int64(x.Returned)).
 			Structs(e, len(x.Parties), func(i int) state.Visitable { return &x.Parties[i] }).Int(x.Policy).Struct(e, &x.Split).Bool(x.BothTargets).Bool(x.Waiting).
 			Int(x.Version))
-		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "") {
 			e.End(e.Fields(1).Int(int64(x.Exchanged)))
+		}
+		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Guide != "") {
+			e.End(e.Fields(1).Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }))
+		}
+		if e.Level() >= feature.ServiceReports && (x.Guide != "") {
+			e.End(e.Fields(1).String(x.Guide))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Int((*int64)(&x.Time)).String(&x.Location).String(&x.Currency).Int((*int64)(&x.Sold)).Int((*int64)(&x.Backordered)).Int((*int64)(&x.Returned))
@@ -274,10 +406,22 @@ func (x *Sale) Visit(v state.Visitor) {
 		if d.Level() >= feature.TillRefunds && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Exchanged))
 		}
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			state.VisitStructs(v, "brands", &x.Brands)
+		}
+		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Guide)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(76+len(x.Location)+len(x.Currency)).AddStructs(len(x.Parties), func(i int) state.Visitable { return &x.Parties[i] }).AddStruct(true, &x.Split)
-		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "") {
 			b.Add(9)
+		}
+		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Guide != "") {
+			b.Add(5).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] })
+		}
+		if b.Level() >= feature.ServiceReports && (x.Guide != "") {
+			b.Add(5 + len(x.Guide))
 		}
 	} else {
 		v.Time("time", &x.Time)
@@ -292,8 +436,14 @@ func (x *Sale) Visit(v state.Visitor) {
 		v.Bool("both_targets", &x.BothTargets)
 		v.Bool("waiting", &x.Waiting)
 		v.Int("version", &x.Version)
-		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0) {
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "") {
 			v.Decimal("exchanged", &x.Exchanged)
+		}
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0 || x.Guide != "") {
+			state.VisitStructs(v, "brands", &x.Brands)
+		}
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Guide != "") {
+			v.String("guide", &x.Guide)
 		}
 	}
 }

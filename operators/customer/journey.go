@@ -28,6 +28,7 @@ func (js *journeyStore) hasJourneys() bool { return js.journeys.Count(js.c) > 0 
 func (js *journeyStore) updateJourneys(label string, change func(*credit.Customer)) {
 	u := &js.customer
 	u.Context, u.Policy, u.Ports, u.Table = js.c, js.policies.credit, js.credit, js.journeys
+	u.Policies = js.policies.table
 	u.Reference = credit.Reference{Staff: js.staff, Locations: js.locations}
 	u.Load(func(key string) bool {
 		m := js.roster.members.Stored(js.c, key)

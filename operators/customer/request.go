@@ -27,6 +27,8 @@ func (rr *requestRouter) deliverRequest(key string, m *Member, r *event.Customer
 		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.AddSale(key, r) })
 	case r.Referral != nil:
 		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.AddReferral(key, rr.roster.customerID(m.Customer), r) })
+	case r.Touch != nil:
+		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.AddCampaignTouch(key, r.Touch) })
 	case r.Inquiry != nil:
 		rr.requests.Deliver(rr.c, rr.agents.answerInquiry(m, r), rr.roster.customerID(m.Customer))
 	default:

@@ -72,6 +72,8 @@ type Click struct {
 	Found    int64         `v:"found"`                                     // how many products the search found
 	Score    int64         `v:"score"`                                     // of a review, on the shop's scale
 	URL      string        `v:"url" privacy:"url"`                         // stored without its query and fragment
+
+	UTM *UTM `v:"utm" since:"feature.CampaignReports" rare:"true"` // default: the `utm` parameters of `url`; see docs/reference/features/campaigns.md#utm-parameters
 }
 
 // StaffAssisted ("staff.assisted"): an employee has served a person.
@@ -116,6 +118,9 @@ type AdShown struct {
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`         // the product
 	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location
 	Clicked  bool         `v:"clicked"`                                 // true if the person followed the advertisement
+
+	Cost     state.Decimal `v:"cost" privacy:"shown" since:"feature.CampaignReports" rare:"true"`                      // what this impression or click has cost; it needs `campaign` and `currency`
+	Currency string        `v:"currency" privacy:"shown" rules:"currency" since:"feature.CampaignReports" rare:"true"` // the currency of `cost`
 }
 
 // FeedbackGiven ("feedback.given"): a person has given feedback. Its text is not taken in.
@@ -132,6 +137,8 @@ type FeedbackGiven struct {
 	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // what the feedback is
 	Reason   string       `v:"reason" privacy:"reason"`                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 	Score    int64        `v:"score"`                                           // on the sender's scale
+
+	Case string `v:"case" privacy:"shown" rules:"key" since:"feature.ServiceReports" rare:"true"` // the service case that `score` rates; see docs/reference/features/service.md#reports
 }
 
 // CouponClaimed ("coupon.claimed"): a person wants a coupon of a campaign.

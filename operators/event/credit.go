@@ -45,6 +45,8 @@ type SaleStated struct {
 	Fulfillers  []Fulfiller   `v:"fulfillers"` // by location
 
 	Exchanged state.Decimal `v:"exchanged" since:"feature.TillRefunds" rare:"true"` // what a receipt pays back for goods of other sales; Sold is without it
+
+	Brands []BrandAmount `v:"brands" since:"feature.CampaignReports" rare:"true"` // by name, if there is a buyer
 }
 
 // Fulfiller is a location with the price of the goods that it serves.
@@ -56,6 +58,8 @@ type Fulfiller struct {
 // SaleRefunded ("sale.refunded", receipt → ledger) says that goods of a receipt have come back.
 type SaleRefunded struct {
 	Amount state.Decimal `v:"amount"`
+
+	Brands []BrandAmount `v:"brands" since:"feature.CampaignReports" rare:"true"` // what is left of the sale, by name
 }
 
 // Touchpoint is a contact with a customer that earns a share of their next purchases.
@@ -65,7 +69,13 @@ type Touchpoint struct {
 	Names   []string   `v:"names"`   // one employee or medium, or a chain of referrers with the nearest first
 	Kind    string     `v:"kind"`    // the type of its event
 	Channel string     `v:"channel"` // if it is known
+
+	Clicked  bool       `v:"clicked" since:"feature.CampaignReports" rare:"true"` // of an advertisement; see [Touchpoint.IsClick]
+	Assigned state.Time `v:"assigned" since:"feature.ServiceReports" rare:"true"` // when an agent got the contact, which may have had others before
 }
+
+// IsClick reports whether the customer has followed a medium, rather than only seen it.
+func (t *Touchpoint) IsClick() bool { return t.Clicked || t.Kind != "ad.shown" }
 
 // SaleInquiry is the part of a [CustomerRequest] by which the ledger asks who has helped with a sale. The
 // home answers it, and answers again whenever it learns better.
@@ -78,6 +88,10 @@ type SaleInquiry struct {
 
 	Version int64        `v:"version"` // of the answer; the higher wins
 	Touches []Touchpoint `v:"touches"` // by time
+
+	Guide    string       `v:"guide" since:"feature.ServiceReports" rare:"true"`      // of the answer: the agent who served the buyer last, if that was recently
+	HasGrown bool         `v:"has_grown" since:"feature.CampaignReports" rare:"true"` // the sale has got goods of a further brand
+	Paths    *PathRequest `v:"paths" since:"feature.CampaignReports" rare:"true"`     // an answer of its own, without a version
 }
 
 // Referral is the part of a [CustomerRequest] that goes to a referrer, who adds the chain, and then to the person who was referred.

@@ -18,6 +18,10 @@ type CreditPolicy struct {
 
 	ContactPoints int64 `v:"contact_points"` // the points for a contact that is captured without a sale; 0 to 1,000,000
 	SavedPoints   int64 `v:"saved_points"`   // the points for an order that is taken in a store and served from elsewhere; 0 to 1,000,000
+
+	// How many impressions a click is worth, from 1 to 1,000; see docs/reference/features/credit.md#media. With 0 it stays
+	// as it is in force, which at first is 10.
+	ClickWeight int64 `v:"click_weight" since:"feature.CampaignReports" rare:"true"`
 }
 
 // CreditSplit gives each role a number: its share of a sale, or an amount.

@@ -20,6 +20,8 @@ type CustomerRequest struct {
 	Bundle   *BundleClaim    `v:"bundle"` // made by the home itself, and sent as a claim is
 	Sale     *SaleInquiry    `v:"sale"`
 	Referral *Referral       `v:"referral"` // it ends at a home
+
+	Touch *CampaignTouch `v:"touch" since:"feature.CampaignReports" rare:"true"` // it ends at the home, once its path has it
 }
 
 // Reasons why a request has no customer.

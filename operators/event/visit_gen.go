@@ -537,14 +537,23 @@ func (x *Click) Visit(v state.Visitor) {
 		e.End(e.Fields(15).String(x.Session).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).
 			String(x.SKU).String(x.Category).String(x.Brand).String(x.Campaign).Int(int64(x.Price)).String(x.Currency).Int(x.Quantity).String(x.Query).Int(x.Found).
 			Int(x.Score).String(x.URL))
+		if e.Level() >= feature.CampaignReports && (x.UTM != nil) {
+			e.End(e.Fields(1).Optional(e, x.UTM != nil, x.UTM))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Session)
 		state.VisitStructs(v, "customer", &x.Customer)
 		d.Fields(13).String(&x.Channel).String(&x.Location).String(&x.SKU).String(&x.Category).String(&x.Brand).String(&x.Campaign).Int((*int64)(&x.Price)).
 			String(&x.Currency).Int(&x.Quantity).String(&x.Query).Int(&x.Found).Int(&x.Score).String(&x.URL)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			state.VisitOptional(v, "utm", &x.UTM)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(91+len(x.Session)+len(x.Channel)+len(x.Location)+len(x.SKU)+len(x.Category)+len(x.Brand)+len(x.Campaign)+len(x.Currency)+len(x.Query)+len(x.URL)).
 			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+		if b.Level() >= feature.CampaignReports && (x.UTM != nil) {
+			b.Add(5).AddStruct(x.UTM != nil, x.UTM)
+		}
 	} else {
 		v.String("session", &x.Session)
 		state.VisitStructs(v, "customer", &x.Customer)
@@ -561,6 +570,9 @@ func (x *Click) Visit(v state.Visitor) {
 		v.Int("found", &x.Found)
 		v.Int("score", &x.Score)
 		v.String("url", &x.URL)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.UTM != nil) {
+			state.VisitOptional(v, "utm", &x.UTM)
+		}
 	}
 }
 
@@ -617,12 +629,21 @@ func (x *AdShown) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Medium).String(x.Platform).
 			String(x.Campaign).String(x.Brand).String(x.SKU).String(x.Location).Bool(x.Clicked))
+		if e.Level() >= feature.CampaignReports && (x.Cost != 0 || x.Currency != "") {
+			e.End(e.Fields(2).Int(int64(x.Cost)).String(x.Currency))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "customer", &x.Customer)
 		d.Fields(8).String(&x.Channel).String(&x.Medium).String(&x.Platform).String(&x.Campaign).String(&x.Brand).String(&x.SKU).String(&x.Location).Bool(&x.Clicked)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.Cost)).String(&x.Currency)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(41+len(x.Channel)+len(x.Medium)+len(x.Platform)+len(x.Campaign)+len(x.Brand)+len(x.SKU)+len(x.Location)).
 			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+		if b.Level() >= feature.CampaignReports && (x.Cost != 0 || x.Currency != "") {
+			b.Add(14 + len(x.Currency))
+		}
 	} else {
 		state.VisitStructs(v, "customer", &x.Customer)
 		v.String("channel", &x.Channel)
@@ -633,6 +654,10 @@ func (x *AdShown) Visit(v state.Visitor) {
 		v.String("sku", &x.SKU)
 		v.String("location", &x.Location)
 		v.Bool("clicked", &x.Clicked)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Cost != 0 || x.Currency != "") {
+			v.Decimal("cost", &x.Cost)
+			v.String("currency", &x.Currency)
+		}
 	}
 }
 
@@ -640,13 +665,22 @@ func (x *FeedbackGiven) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).String(x.Region).
 			String(x.Staff).String(x.Order).String(x.SKU).String(x.Kind).String(x.Reason).Int(x.Score))
+		if e.Level() >= feature.ServiceReports && (x.Case != "") {
+			e.End(e.Fields(1).String(x.Case))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "customer", &x.Customer)
 		d.Fields(9).String(&x.Channel).String(&x.Location).String(&x.Region).String(&x.Staff).String(&x.Order).String(&x.SKU).String(&x.Kind).String(&x.Reason).
 			Int(&x.Score)
+		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Case)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Channel)+len(x.Location)+len(x.Region)+len(x.Staff)+len(x.Order)+len(x.SKU)+len(x.Kind)+len(x.Reason)).
 			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+		if b.Level() >= feature.ServiceReports && (x.Case != "") {
+			b.Add(5 + len(x.Case))
+		}
 	} else {
 		state.VisitStructs(v, "customer", &x.Customer)
 		v.String("channel", &x.Channel)
@@ -658,6 +692,9 @@ func (x *FeedbackGiven) Visit(v state.Visitor) {
 		v.String("kind", &x.Kind)
 		v.String("reason", &x.Reason)
 		v.Int("score", &x.Score)
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Case != "") {
+			v.String("case", &x.Case)
+		}
 	}
 }
 
@@ -965,6 +1002,137 @@ func (x *Bundle) Visit(v state.Visitor) {
 		v.String("sku", &x.SKU)
 		v.Decimal("unit_price", &x.UnitPrice)
 		v.Int("each", &x.Each)
+	}
+}
+
+func (x *UTM) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Campaign).String(x.Source).String(x.Medium).Bool(x.PageView))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Campaign).String(&x.Source).String(&x.Medium).Bool(&x.PageView)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16 + len(x.Campaign) + len(x.Source) + len(x.Medium))
+	} else {
+		v.String("campaign", &x.Campaign)
+		v.String("source", &x.Source)
+		v.String("medium", &x.Medium)
+		v.Bool("page_view", &x.PageView)
+	}
+}
+
+func (x *CampaignSpent) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Campaign).String(x.Day).String(x.Platform).String(x.Medium).String(x.Channel).Int(int64(x.Cost)).String(x.Currency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Campaign).String(&x.Day).String(&x.Platform).String(&x.Medium).String(&x.Channel).Int((*int64)(&x.Cost)).String(&x.Currency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39 + len(x.Campaign) + len(x.Day) + len(x.Platform) + len(x.Medium) + len(x.Channel) + len(x.Currency))
+	} else {
+		v.String("campaign", &x.Campaign)
+		v.String("day", &x.Day)
+		v.String("platform", &x.Platform)
+		v.String("medium", &x.Medium)
+		v.String("channel", &x.Channel)
+		v.Decimal("cost", &x.Cost)
+		v.String("currency", &x.Currency)
+	}
+}
+
+func (x *Placement) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Campaign).String(x.Brand).String(x.Source).String(x.Medium).String(x.Channel))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Campaign).String(&x.Brand).String(&x.Source).String(&x.Medium).String(&x.Channel)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Campaign) + len(x.Brand) + len(x.Source) + len(x.Medium) + len(x.Channel))
+	} else {
+		v.String("campaign", &x.Campaign)
+		v.String("brand", &x.Brand)
+		v.String("source", &x.Source)
+		v.String("medium", &x.Medium)
+		v.String("channel", &x.Channel)
+	}
+}
+
+func (x *CampaignTouch) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Placement).Int(x.Kind).Int(int64(x.Time)).String(x.Day))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "placement", &x.Placement)
+		d.Fields(3).Int(&x.Kind).Int((*int64)(&x.Time)).String(&x.Day)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.Day)).AddStruct(true, &x.Placement)
+	} else {
+		state.VisitStruct(v, "placement", &x.Placement)
+		v.Int("kind", &x.Kind)
+		v.Time("time", &x.Time)
+		v.String("day", &x.Day)
+	}
+}
+
+func (x *CampaignCounted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Struct(e, &x.Placement).String(x.Day).String(x.Currency).Int(x.Impressions).Int(x.Clicks).Int(x.Orders).Int(x.Shortened).Int(int64(x.Cost)).
+			Int(int64(x.Revenue)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "placement", &x.Placement)
+		d.Fields(8).String(&x.Day).String(&x.Currency).Int(&x.Impressions).Int(&x.Clicks).Int(&x.Orders).Int(&x.Shortened).Int((*int64)(&x.Cost)).
+			Int((*int64)(&x.Revenue))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69+len(x.Day)+len(x.Currency)).AddStruct(true, &x.Placement)
+	} else {
+		state.VisitStruct(v, "placement", &x.Placement)
+		v.String("day", &x.Day)
+		v.String("currency", &x.Currency)
+		v.Int("impressions", &x.Impressions)
+		v.Int("clicks", &x.Clicks)
+		v.Int("orders", &x.Orders)
+		v.Int("shortened", &x.Shortened)
+		v.Decimal("cost", &x.Cost)
+		v.Decimal("revenue", &x.Revenue)
+	}
+}
+
+func (x *CampaignOwner) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Brand))
+	} else {
+		v.String("brand", &x.Brand)
+	}
+}
+
+func (x *BrandAmount) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Brand).Int(int64(x.Amount)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Brand).Int((*int64)(&x.Amount))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Brand))
+	} else {
+		v.String("brand", &x.Brand)
+		v.Decimal("amount", &x.Amount)
+	}
+}
+
+func (x *PathRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Number).Int(int64(x.From)).Int(int64(x.Until)).Strings(e, x.Identifiers).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Number).Int((*int64)(&x.From)).Int((*int64)(&x.Until))
+		state.VisitStrings(v, "identifiers", &x.Identifiers)
+		d.Fields(1).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37 + len(x.Brand)).AddStrings(x.Identifiers)
+	} else {
+		v.Int("number", &x.Number)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		state.VisitStrings(v, "identifiers", &x.Identifiers)
+		v.String("brand", &x.Brand)
 	}
 }
 
@@ -1416,8 +1584,11 @@ func (x *SaleStated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Int(int64(x.Time)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).String(x.Buyer).Int(int64(x.Sold)).
 			Int(int64(x.Backordered)).Int(int64(x.Returned)).Structs(e, len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] }))
-		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0) {
 			e.End(e.Fields(1).Int(int64(x.Exchanged)))
+		}
+		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Int((*int64)(&x.Time)).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency).String(&x.Buyer).Int((*int64)(&x.Sold)).
@@ -1426,11 +1597,17 @@ func (x *SaleStated) Visit(v state.Visitor) {
 		if d.Level() >= feature.TillRefunds && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Exchanged))
 		}
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			state.VisitStructs(v, "brands", &x.Brands)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(66+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Buyer)).
 			AddStructs(len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] })
-		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0) {
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+			b.Add(5).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] })
 		}
 	} else {
 		v.Time("time", &x.Time)
@@ -1443,8 +1620,11 @@ func (x *SaleStated) Visit(v state.Visitor) {
 		v.Decimal("backordered", &x.Backordered)
 		v.Decimal("returned", &x.Returned)
 		state.VisitStructs(v, "fulfillers", &x.Fulfillers)
-		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0) {
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0 || len(x.Brands) > 0) {
 			v.Decimal("exchanged", &x.Exchanged)
+		}
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0) {
+			state.VisitStructs(v, "brands", &x.Brands)
 		}
 	}
 }
@@ -1465,30 +1645,66 @@ func (x *Fulfiller) Visit(v state.Visitor) {
 func (x *SaleRefunded) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Int(int64(x.Amount)))
+		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Amount))
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			state.VisitStructs(v, "brands", &x.Brands)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
+		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+			b.Add(5).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] })
+		}
 	} else {
 		v.Decimal("amount", &x.Amount)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0) {
+			state.VisitStructs(v, "brands", &x.Brands)
+		}
 	}
 }
 
 func (x *Touchpoint) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Time)).String(x.Role).Strings(e, x.Names).String(x.Kind).String(x.Channel))
+		if e.Level() >= feature.CampaignReports && (x.Clicked || x.Assigned != 0) {
+			e.End(e.Fields(1).Bool(x.Clicked))
+		}
+		if e.Level() >= feature.ServiceReports && (x.Assigned != 0) {
+			e.End(e.Fields(1).Int(int64(x.Assigned)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int((*int64)(&x.Time)).String(&x.Role)
 		state.VisitStrings(v, "names", &x.Names)
 		d.Fields(2).String(&x.Kind).String(&x.Channel)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Clicked)
+		}
+		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Assigned))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.Role) + len(x.Kind) + len(x.Channel)).AddStrings(x.Names)
+		if b.Level() >= feature.CampaignReports && (x.Clicked || x.Assigned != 0) {
+			b.Add(1)
+		}
+		if b.Level() >= feature.ServiceReports && (x.Assigned != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.String("role", &x.Role)
 		state.VisitStrings(v, "names", &x.Names)
 		v.String("kind", &x.Kind)
 		v.String("channel", &x.Channel)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Clicked || x.Assigned != 0) {
+			v.Bool("clicked", &x.Clicked)
+		}
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Assigned != 0) {
+			v.Time("assigned", &x.Assigned)
+		}
 	}
 }
 
@@ -1496,11 +1712,30 @@ func (x *SaleInquiry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Sale).Bool(x.Opens).String(x.Staff).String(x.Location).String(x.Effort).Int(x.Version).
 			Structs(e, len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] }))
+		if e.Level() >= feature.ServiceReports && (x.Guide != "" || x.HasGrown || x.Paths != nil) {
+			e.End(e.Fields(1).String(x.Guide))
+		}
+		if e.Level() >= feature.CampaignReports && (x.HasGrown || x.Paths != nil) {
+			e.End(e.Fields(2).Bool(x.HasGrown).Optional(e, x.Paths != nil, x.Paths))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Sale).Bool(&x.Opens).String(&x.Staff).String(&x.Location).String(&x.Effort).Int(&x.Version)
 		state.VisitStructs(v, "touches", &x.Touches)
+		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Guide)
+		}
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.HasGrown)
+			state.VisitOptional(v, "paths", &x.Paths)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Sale)+len(x.Staff)+len(x.Location)+len(x.Effort)).AddStructs(len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] })
+		if b.Level() >= feature.ServiceReports && (x.Guide != "" || x.HasGrown || x.Paths != nil) {
+			b.Add(5 + len(x.Guide))
+		}
+		if b.Level() >= feature.CampaignReports && (x.HasGrown || x.Paths != nil) {
+			b.Add(6).AddStruct(x.Paths != nil, x.Paths)
+		}
 	} else {
 		v.String("sale", &x.Sale)
 		v.Bool("opens", &x.Opens)
@@ -1509,6 +1744,13 @@ func (x *SaleInquiry) Visit(v state.Visitor) {
 		v.String("effort", &x.Effort)
 		v.Int("version", &x.Version)
 		state.VisitStructs(v, "touches", &x.Touches)
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Guide != "" || x.HasGrown || x.Paths != nil) {
+			v.String("guide", &x.Guide)
+		}
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.HasGrown || x.Paths != nil) {
+			v.Bool("has_grown", &x.HasGrown)
+			state.VisitOptional(v, "paths", &x.Paths)
+		}
 	}
 }
 
@@ -4780,14 +5022,23 @@ func (x *CreditPolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Bool(x.Enabled).Struct(e, &x.Split).Bool(x.BothTargets).Int(int64(x.StaffWindow)).Int(int64(x.MediaWindow)).String(x.MediaBy).
 			String(x.MediaModel).Structs(e, len(x.MediaWeights), func(i int) state.Visitable { return &x.MediaWeights[i] }).Int(x.ContactPoints).Int(x.SavedPoints))
+		if e.Level() >= feature.CampaignReports && (x.ClickWeight != 0) {
+			e.End(e.Fields(1).Int(x.ClickWeight))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.Enabled)
 		state.VisitStruct(v, "split", &x.Split)
 		d.Fields(5).Bool(&x.BothTargets).Int((*int64)(&x.StaffWindow)).Int((*int64)(&x.MediaWindow)).String(&x.MediaBy).String(&x.MediaModel)
 		state.VisitStructs(v, "media_weights", &x.MediaWeights)
 		d.Fields(2).Int(&x.ContactPoints).Int(&x.SavedPoints)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.ClickWeight)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(58+len(x.MediaBy)+len(x.MediaModel)).AddStruct(true, &x.Split).AddStructs(len(x.MediaWeights), func(i int) state.Visitable { return &x.MediaWeights[i] })
+		if b.Level() >= feature.CampaignReports && (x.ClickWeight != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Bool("enabled", &x.Enabled)
 		state.VisitStruct(v, "split", &x.Split)
@@ -4799,6 +5050,9 @@ func (x *CreditPolicy) Visit(v state.Visitor) {
 		state.VisitStructs(v, "media_weights", &x.MediaWeights)
 		v.Int("contact_points", &x.ContactPoints)
 		v.Int("saved_points", &x.SavedPoints)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.ClickWeight != 0) {
+			v.Int("click_weight", &x.ClickWeight)
+		}
 	}
 }
 
@@ -5988,6 +6242,9 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		e.End(e.Fields(11).String(x.Customer).String(x.NoCustomer).String(x.Source).String(x.ID).Int(int64(x.Time)).Optional(e, x.Claim != nil, x.Claim).
 			Optional(e, x.Inquiry != nil, x.Inquiry).Optional(e, x.Routed != nil, x.Routed).Optional(e, x.Bundle != nil, x.Bundle).Optional(e, x.Sale != nil, x.Sale).
 			Optional(e, x.Referral != nil, x.Referral))
+		if e.Level() >= feature.CampaignReports && (x.Touch != nil) {
+			e.End(e.Fields(1).Optional(e, x.Touch != nil, x.Touch))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Customer).String(&x.NoCustomer).String(&x.Source).String(&x.ID).Int((*int64)(&x.Time))
 		state.VisitOptional(v, "claim", &x.Claim)
@@ -5996,9 +6253,15 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		state.VisitOptional(v, "bundle", &x.Bundle)
 		state.VisitOptional(v, "sale", &x.Sale)
 		state.VisitOptional(v, "referral", &x.Referral)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			state.VisitOptional(v, "touch", &x.Touch)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(59+len(x.Customer)+len(x.NoCustomer)+len(x.Source)+len(x.ID)).AddStruct(x.Claim != nil, x.Claim).AddStruct(x.Inquiry != nil, x.Inquiry).
 			AddStruct(x.Routed != nil, x.Routed).AddStruct(x.Bundle != nil, x.Bundle).AddStruct(x.Sale != nil, x.Sale).AddStruct(x.Referral != nil, x.Referral)
+		if b.Level() >= feature.CampaignReports && (x.Touch != nil) {
+			b.Add(5).AddStruct(x.Touch != nil, x.Touch)
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("no_customer", &x.NoCustomer)
@@ -6011,6 +6274,9 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		state.VisitOptional(v, "bundle", &x.Bundle)
 		state.VisitOptional(v, "sale", &x.Sale)
 		state.VisitOptional(v, "referral", &x.Referral)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Touch != nil) {
+			state.VisitOptional(v, "touch", &x.Touch)
+		}
 	}
 }
 
@@ -7525,6 +7791,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(Beacon) },
 	func() state.Visitable { return new(BeaconPing) },
 	func() state.Visitable { return new(Campaign) },
+	func() state.Visitable { return new(CampaignSpent) },
 	func() state.Visitable { return new(Click) },
 	func() state.Visitable { return new(CodeScanned) },
 	func() state.Visitable { return new(ConsentChanged) },

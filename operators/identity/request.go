@@ -35,7 +35,7 @@ func (p *Requests) emitRequest(c operators.Context, key string, r *event.Custome
 		p.Inquiry.Emit(c, r.Inquiry.Contact, r)
 	case r.Sale != nil:
 		p.Sale.Emit(c, r.Sale.Sale, r)
-	case r.Routed != nil, r.Referral != nil: // nobody waits for an answer
+	case r.Routed != nil, r.Referral != nil, r.Touch != nil: // nobody waits for an answer
 	default:
 		panic("identity: a request of no kind")
 	}

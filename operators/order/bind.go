@@ -52,7 +52,7 @@ func (o *Order) bindParts(a *Allocation) {
 		OrderChanged: a.OrderChanged, Products: a.Products, buyerKeys: a.buyerKeys, buyers: a.buyers}
 	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,
 		PlaceObserved: a.PlaceObserved, shippers: a.shippers, Statistics: a.Statistics, Sampled: a.Sampled,
-		buyerKeys: a.buyerKeys, deliveries: a.deliveries}
+		buyerKeys: a.buyerKeys, deliveries: a.deliveries, products: a.Products}
 	o.releaser = releaser{call: c, rows: &o.rows, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
 		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
 		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/money"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -30,8 +31,12 @@ func (rp *reporter) stateSale() {
 	if hasLostAllGoods(lines) { // nobody owes a fee for nothing
 		countOwed = func(l *Line) int64 { return l.Shipped }
 	}
-	if spread := money.Load(rp.level, rp.rows); spread != nil {
+	spread := money.Load(rp.level, rp.rows)
+	if spread != nil {
 		e.Sold = spread.CorrectWorth(countOwed)
+	}
+	if e.Buyer != "" {
+		e.Brands = trade.SumBrands(rp.c, rp.products, money.ListKept(spread, lines, countOwed))
 	}
 	for _, l := range lines {
 		e.Sold += event.Amount(l.UnitPrice, countOwed(l), l.Decimals)

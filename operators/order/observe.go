@@ -30,6 +30,7 @@ type reporter struct {
 	Sampled       operators.Out[event.OrderSampled]
 	buyerKeys     operators.Table[BuyerKey]
 	deliveries    operators.Table[Deliveries]
+	products      operators.Broadcast[event.Product]
 
 	// Memory that calls reuse.
 	sales event.StatisticSlabs

@@ -20,6 +20,8 @@ func BuiltIn(r operators.Reader, name string) *event.Policy {
 		p := Default(name)
 		p.Deadlines.Enabled = false // they begin with the upgrade
 		return p
+	case name == NameCredit && operators.LevelOf(r) >= feature.CampaignReports:
+		return &event.Policy{Name: name, Credit: completeCredit(*event.DefaultCreditPolicy(), nil)}
 	case IsNewCluster(r):
 		return NewClusterDefault(name)
 	}

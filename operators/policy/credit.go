@@ -19,6 +19,20 @@ func Credit(r operators.Reader, policies operators.Broadcast[event.Policy]) *eve
 	return cmp.Or(policies.Get(r, NameCredit), builtInCredit)
 }
 
+// builtInClickWeight lets a click outweigh the few impressions that usually surround it.
+const builtInClickWeight = 10
+
+// completeCredit fills in the weight of a click, so that the version shows what is in force. A publication that names
+// none keeps that of the version before, in which a click and an impression may have been alike.
+func completeCredit(p event.CreditPolicy, before *event.CreditPolicy) *event.CreditPolicy {
+	inForce := int64(builtInClickWeight)
+	if before != nil {
+		inForce = max(1, before.ClickWeight)
+	}
+	p.ClickWeight = cmp.Or(p.ClickWeight, inForce)
+	return &p
+}
+
 func (k *checker) checkCredit(p *event.CreditPolicy) {
 	var sum state.Decimal
 	for i, share := range p.Split.ByRole() {
@@ -32,6 +46,7 @@ func (k *checker) checkCredit(p *event.CreditPolicy) {
 	k.checkDuration("media_window_us", p.MediaWindow, event.MaxCreditWindow)
 	k.checkRange("contact_points", p.ContactPoints, 0, maxPoints)
 	k.checkRange("saved_points", p.SavedPoints, 0, maxPoints)
+	k.checkRange("click_weight", p.ClickWeight, 0, maxClickWeight)
 	k.checkOneOf("media_by", []string{p.MediaBy}, []string{"medium", "campaign"})
 	k.checkOneOf("media_model", []string{p.MediaModel}, []string{event.MediaLast, event.MediaLinear, event.MediaPosition, event.MediaWeights})
 	switch n := len(p.MediaWeights); {
@@ -56,4 +71,6 @@ const (
 	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	MaxMediaWeights = 200
 	maxPoints       = 1_000_000
+	// No limit: it is the range of a field.
+	maxClickWeight = 1_000
 )

@@ -75,6 +75,10 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 	if e.Deadlines != nil {
 		p.Deadlines = completeDeadlines(c, *e.Deadlines)
 	}
+	if e.Credit != nil && c.Level() >= feature.CampaignReports {
+		before, _ := o.history.Get(c, versionRow(n.InForce))
+		p.Credit = completeCredit(*e.Credit, before.Credit)
+	}
 	if p.Actions != nil && c.Level() >= feature.ZoneNames {
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)

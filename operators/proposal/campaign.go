@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -18,6 +19,8 @@ type Campaigns struct {
 	Campaigns operators.Publication[event.Campaign] `name:"campaigns"`        // row: the key
 	Products  operators.Broadcast[event.Product]    `name:"products"`
 	Policies  operators.Broadcast[event.Policy]     `name:"policies"`
+
+	Owners operators.Publication[event.CampaignOwner] `name:"campaign_owners" since:"feature.CampaignReports"` // row: see [event.CampaignKey]
 
 	Coupons CouponCampaigns    `opts:"part"`
 	Off     policy.OffReporter `opts:"part"`
@@ -60,6 +63,9 @@ func (o *Campaigns) updateCampaign(c operators.Context, e *event.Campaign) error
 	}
 	o.versions.Set(c, "", CampaignVersion{Time: c.EventTime(), Brands: e.Brands})
 	o.Coupons.publishCampaign(c, e)
+	if c.Level() >= feature.CampaignReports {
+		o.publishOwner(c, e)
+	}
 	if !e.Deleted && e.Coupons && !policy.Coupons(c, o.Policies).Coupons.Enabled {
 		o.Off.Report(c, policy.SwitchCoupons, "campaign")
 	}
@@ -71,6 +77,17 @@ func (o *Campaigns) updateCampaign(c operators.Context, e *event.Campaign) error
 	o.Campaigns.Publish(c, c.Key(), k)
 	o.endTimer.Set(c, "", k.Until)
 	return o.requestReviews(c, "")
+}
+
+// publishOwner says whose a campaign is, unless its name does. That lasts beyond its end, since clicks and costs come late.
+func (o *Campaigns) publishOwner(c operators.Context, e *event.Campaign) {
+	row := event.CampaignKey(e.Campaign)
+	switch {
+	case !e.Deleted && e.Owner() != event.ReadCampaignPrefix(e.Campaign):
+		o.Owners.Publish(c, row, event.CampaignOwner{Brand: e.Owner()})
+	case o.Owners.Get(c, row) != nil:
+		o.Owners.Withdraw(c, row)
+	}
 }
 
 func (o *Campaigns) withdrawCampaign(c operators.Context, _ string) error {

@@ -170,7 +170,7 @@ func (o *Catchment) Lists() []operators.List {
 func (o *Campaigns) Lists() []operators.List {
 	return []operators.List{{
 		Name: "campaigns", Help: "Campaigns that have an end still to come, and all that grant coupons", ByID: true, NewItem: o.Campaigns.Table.New,
-		Filters: []operators.Filter{{Name: "brand", Help: "that the campaign names"}},
+		Filters: []operators.Filter{{Name: "brand", Help: "that the campaign names"}, {Name: "owner", Help: "the only brand that the campaign names"}},
 		Read: func(r operators.Reader, to operators.Listing) {
 			_, name, _ := strings.Cut(r.Key(), "/")
 			if k := cmp.Or(o.Coupons.Campaigns.Get(r, name), o.Campaigns.Get(r, r.Key())); k != nil {
@@ -179,6 +179,7 @@ func (o *Campaigns) Lists() []operators.List {
 				for _, brand := range k.Brands {
 					to.Tag("brand", brand)
 				}
+				to.Tag("owner", k.Owner())
 				to.Show(k)
 			}
 		},

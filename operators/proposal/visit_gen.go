@@ -20,6 +20,8 @@ func (o *Campaigns) Declare(d *operators.Declaration) {
 	o.Campaigns = operators.Publishes[event.Campaign](d, "campaigns")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.Owners = operators.Publishes[event.CampaignOwner](d, "campaign_owners")
+	o.Owners.Since = feature.CampaignReports
 	o.Coupons.Declare(d)
 	o.Off.Declare(d)
 	o.versions = operators.Keeps[CampaignVersion](d, "versions", operators.MaxRows(1))

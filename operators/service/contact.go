@@ -19,16 +19,19 @@ type Contacts struct {
 	Routed   operators.In[Routed]                `name:"contact.routed" call:"recordRoute" since:"feature.ServiceRouting"`
 	Resolved operators.In[event.ServiceResolved] `name:"contact.resolved" call:"resolveContact" since:"feature.ServiceRouting"`
 	Erased   operators.In[event.ContactErased]   `name:"contact.erased" call:"eraseContacts" since:"feature.ServiceRouting"`
+	Rated    operators.In[event.FeedbackGiven]   `name:"contact.rated" call:"rateContact" since:"feature.ServiceReports"`
 
-	Request operators.Out[event.CustomerRequest] `name:"customer.requested"` // to an identifier
-	Route   operators.Out[RouteRequested]        `name:"route.requested"`    // to the desk
-	Release operators.Out[Released]              `name:"contact.released"`   // to the desk
+	Request operators.Out[event.CustomerRequest] `name:"customer.requested"`                           // to an identifier
+	Route   operators.Out[RouteRequested]        `name:"route.requested"`                              // to the desk
+	Release operators.Out[Released]              `name:"contact.released"`                             // to the desk
+	Count   operators.Out[Counted]               `name:"stint.counted" since:"feature.ServiceReports"` // to the agent's sums
 
 	Assigned operators.Out[event.ContactAssigned] `name:"contact.assigned" topic:"service"`
 	Queued   operators.Out[event.ContactQueued]   `name:"contact.queued" topic:"service"`
 	Ended    operators.Out[event.ContactEnded]    `name:"contact.ended" topic:"service"`
 
-	Policies operators.Broadcast[event.Policy] `name:"policies"`
+	Policies  operators.Broadcast[event.Policy]   `name:"policies"`
+	Locations operators.Broadcast[event.Location] `name:"locations"`
 
 	contacts operators.Table[Contact] `name:"contacts" rows:"maxSources" lifetime:"caseMemory" opts:"inline" erase:"by_handler"` // row: see [contactRow]
 	dueTimer operators.Timer          `name:"due" call:"handleDeadline"`                                                         // id: the row
@@ -66,6 +69,9 @@ type Contact struct {
 	LastAgent event.AgentSince `v:"last_agent"`
 
 	LastHeard state.Time `v:"last_heard" since:"feature.CaseLapse" rare:"true"` // in the round that has left it open
+
+	Stint      *Stint `v:"stint" since:"feature.ServiceReports" rare:"true"`       // the latest, as it is counted
+	ResolvedBy string `v:"resolved_by" since:"feature.ServiceReports" rare:"true"` // whom the latest resolution names
 }
 
 // LiveContact is a contact that has not ended.
@@ -89,6 +95,8 @@ type LiveContact struct {
 	Turn   int64  `v:"turn"`
 	Reason string `v:"reason"`
 	Agent  string `v:"agent"`
+
+	Began state.Time `v:"began" since:"feature.ServiceReports" rare:"true"` // event time of its first event; 0 if it is not counted
 }
 
 // contactRow is empty for a case. Otherwise it is the source, because ids are unique only within one.
@@ -109,11 +117,14 @@ func (o *Contacts) openContact(c operators.Context, e *event.ContactOpened) erro
 		return nil
 	case tx.Live == nil:
 		tx.beginRound()
+		tx.beginCounting(e.Fact.Time)
 	}
 	tx.addEvent(e, until)
 	switch {
 	case overtaken:
 		tx.endContact(EndResolved, "it was resolved before it could be routed")
+		k, _ := o.contacts.Get(c, "")
+		tx.resolveStint(k.ResolvedBy, k.Resolved)
 	case until <= c.LogTime():
 		tx.endContact(EndLate, "its time was over when the event arrived")
 	default:
@@ -183,7 +194,7 @@ func (o *Contacts) recordRoute(c operators.Context, e *Routed) error {
 
 // resolveContact ends the contact that a resolution names, and remembers it for one that is still on its way.
 // If the customer has written again since, the contact goes on.
-func (o *Contacts) resolveContact(c operators.Context, _ *event.ServiceResolved) error {
+func (o *Contacts) resolveContact(c operators.Context, e *event.ServiceResolved) error {
 	row := ""
 	if live := o.contacts.KeysWhere(c, func(k *Contact) bool { return k.Live != nil }); len(live) > 0 {
 		own := contactRow(&event.Fact{Source: c.Cause().Source})
@@ -192,9 +203,15 @@ func (o *Contacts) resolveContact(c operators.Context, _ *event.ServiceResolved)
 		}
 	}
 	tx := o.beginTxn(c, row)
+	if c.Level() >= feature.ServiceReports && c.EventTime() >= tx.Resolved {
+		tx.ResolvedBy = e.Staff
+	}
 	tx.Resolved, tx.Open = max(tx.Resolved, c.EventTime()), false
 	if tx.Live != nil && tx.Live.Heard <= c.EventTime() {
 		tx.endContact(EndResolved, "it was resolved")
+	}
+	if tx.Live == nil {
+		tx.resolveStint(e.Staff, c.EventTime())
 	}
 	tx.storeContact()
 	return nil

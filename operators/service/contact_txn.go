@@ -138,6 +138,7 @@ func (tx *contactTxn) publishRoute(r *Routed) {
 			Skill: r.Skill, Load: r.Load, Capacity: r.Capacity, Waited: r.Waited, Reason: r.Reason, Because: r.Because, Policy: r.Policy})
 	}
 	if r.Turn > l.Turn {
+		tx.followRoute(r)
 		l.Turn, l.Reason, l.Agent = r.Turn, r.Reason, r.Agent
 	}
 	if !l.Changed {
@@ -165,6 +166,7 @@ func (tx *contactTxn) endContact(reason, because string) {
 	l, name := tx.Live, tx.c.Key()
 	tx.o.Ended.Emit(tx.c, name, &event.ContactEnded{Contact: name, About: l.subject(), Agent: l.Agent, Reason: reason, Because: because})
 	tx.o.Release.Emit(tx.c, event.DeskKey, &Released{Ref: tx.ref(), Agent: l.Agent, Robot: l.Reason == ReasonRobot, Reason: reason})
+	tx.endStint()
 	if tx.Open = reason != EndResolved; tx.Open && reason != EndErased && l.Agent == "" {
 		tx.reportToHome()
 	}
@@ -181,6 +183,7 @@ func (tx *contactTxn) endContact(reason, because string) {
 func (tx *contactTxn) eraseContact() {
 	tx.endContact(EndErased, "the customer was erased")
 	tx.Open, tx.LastHeard, tx.LastAgent = false, 0, event.AgentSince{}
+	tx.Stint, tx.ResolvedBy = nil, ""
 	tx.storeContact()
 }
 

@@ -7,6 +7,8 @@
 // same free slot. Its indexes make the work per contact independent of the numbers of agents and of
 // waiting contacts. It knows contacts only by name.
 //
+// [Sums] has a key for each agent, and adds up their stints for reports (stint.go).
+//
 // A customer's own agents are stored in their home, with the identifier that was served. They therefore
 // follow merges, splits and erasures as facts do.
 //

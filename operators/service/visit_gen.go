@@ -15,6 +15,8 @@ func (o *Contacts) Declare(d *operators.Declaration) {
 	o.Request = operators.Emits[event.CustomerRequest](d, "customer.requested")
 	o.Route = operators.Emits[RouteRequested](d, "route.requested")
 	o.Release = operators.Emits[Released](d, "contact.released")
+	o.Count = operators.Emits[Counted](d, "stint.counted")
+	o.Count.Since = feature.ServiceReports
 	o.Assigned = operators.Emits[event.ContactAssigned](d, "contact.assigned")
 	o.Assigned.Sink = &operators.Sink{Topic: "service"}
 	o.Queued = operators.Emits[event.ContactQueued](d, "contact.queued")
@@ -31,7 +33,10 @@ func (o *Contacts) Declare(d *operators.Declaration) {
 	o.Resolved.Since = feature.ServiceRouting
 	o.Erased = operators.On(d, "contact.erased", o.eraseContacts)
 	o.Erased.Since = feature.ServiceRouting
+	o.Rated = operators.On(d, "contact.rated", o.rateContact)
+	o.Rated.Since = feature.ServiceReports
 	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.contacts = operators.Keeps[Contact](d, "contacts", operators.Inline(), operators.MaxRows(maxSources), operators.Lifetime(caseMemory), operators.Erase("by_handler"))
 	o.dueTimer = operators.OnTimer(d, "due", operators.LogClock, o.handleDeadline)
 	o.erasedTimer = operators.OnTimer(d, "erased", operators.LogClock, o.endErasedContact)
@@ -67,11 +72,21 @@ func (o *Desk) Declare(d *operators.Declaration) {
 	o.forgetTimer = operators.OnTimer(d, "forget", operators.LogClock, o.forgetAgent)
 }
 
+// Declare implements [operators.Operator].
+func (o *Sums) Declare(d *operators.Declaration) {
+	o.Counted = operators.On(d, "stint.counted", o.addStint)
+	o.Counted.Since = feature.ServiceReports
+	o.days = operators.Keeps[DaySum](d, "days", operators.Piecemeal(), operators.Lifetime(DaysKept*state.Day))
+}
+
 func (x *Contact) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Optional(e, x.Live != nil, x.Live).Int(x.Round).Int(x.Inquiry).Bool(x.Open).Int(int64(x.Resolved)).Struct(e, &x.LastAgent))
-		if e.Level() >= feature.CaseLapse && (x.LastHeard != 0) {
+		if e.Level() >= feature.CaseLapse && (x.LastHeard != 0 || x.Stint != nil || x.ResolvedBy != "") {
 			e.End(e.Fields(1).Int(int64(x.LastHeard)))
+		}
+		if e.Level() >= feature.ServiceReports && (x.Stint != nil || x.ResolvedBy != "") {
+			e.End(e.Fields(2).Optional(e, x.Stint != nil, x.Stint).String(x.ResolvedBy))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "live", &x.Live)
@@ -80,10 +95,17 @@ func (x *Contact) Visit(v state.Visitor) {
 		if d.Level() >= feature.CaseLapse && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.LastHeard))
 		}
+		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
+			state.VisitOptional(v, "stint", &x.Stint)
+			d.Fields(1).String(&x.ResolvedBy)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38).AddStruct(x.Live != nil, x.Live).AddStruct(true, &x.LastAgent)
-		if b.Level() >= feature.CaseLapse && (x.LastHeard != 0) {
+		if b.Level() >= feature.CaseLapse && (x.LastHeard != 0 || x.Stint != nil || x.ResolvedBy != "") {
 			b.Add(9)
+		}
+		if b.Level() >= feature.ServiceReports && (x.Stint != nil || x.ResolvedBy != "") {
+			b.Add(10+len(x.ResolvedBy)).AddStruct(x.Stint != nil, x.Stint)
 		}
 	} else {
 		state.VisitOptional(v, "live", &x.Live)
@@ -92,8 +114,12 @@ func (x *Contact) Visit(v state.Visitor) {
 		v.Bool("open", &x.Open)
 		v.Time("resolved", &x.Resolved)
 		state.VisitStruct(v, "last_agent", &x.LastAgent)
-		if v.Level() >= feature.CaseLapse && state.VisitsRare(v, x.LastHeard != 0) {
+		if v.Level() >= feature.CaseLapse && state.VisitsRare(v, x.LastHeard != 0 || x.Stint != nil || x.ResolvedBy != "") {
 			v.Time("last_heard", &x.LastHeard)
+		}
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Stint != nil || x.ResolvedBy != "") {
+			state.VisitOptional(v, "stint", &x.Stint)
+			v.String("resolved_by", &x.ResolvedBy)
 		}
 	}
 }
@@ -102,6 +128,9 @@ func (x *LiveContact) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).Struct(e, &x.Fact).String(x.Skill).String(x.Identifier).Int(int64(x.Heard)).Int(int64(x.Until)).Struct(e, &x.Agents).String(x.NoRobot).
 			String(x.Customer).Int(x.Pending).Optional(e, x.Deferred != nil, x.Deferred).Bool(x.Changed).Int(x.Turn).String(x.Reason).String(x.Agent))
+		if e.Level() >= feature.ServiceReports && (x.Began != 0) {
+			e.End(e.Fields(1).Int(int64(x.Began)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "fact", &x.Fact)
 		d.Fields(4).String(&x.Skill).String(&x.Identifier).Int((*int64)(&x.Heard)).Int((*int64)(&x.Until))
@@ -109,9 +138,15 @@ func (x *LiveContact) Visit(v state.Visitor) {
 		d.Fields(3).String(&x.NoRobot).String(&x.Customer).Int(&x.Pending)
 		state.VisitOptional(v, "deferred", &x.Deferred)
 		d.Fields(4).Bool(&x.Changed).Int(&x.Turn).String(&x.Reason).String(&x.Agent)
+		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Began))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(82+len(x.Skill)+len(x.Identifier)+len(x.NoRobot)+len(x.Customer)+len(x.Reason)+len(x.Agent)).AddStruct(true, &x.Fact).AddStruct(true, &x.Agents).
 			AddStruct(x.Deferred != nil, x.Deferred)
+		if b.Level() >= feature.ServiceReports && (x.Began != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "fact", &x.Fact)
 		v.String("skill", &x.Skill)
@@ -127,6 +162,9 @@ func (x *LiveContact) Visit(v state.Visitor) {
 		v.Int("turn", &x.Turn)
 		v.String("reason", &x.Reason)
 		v.String("agent", &x.Agent)
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Began != 0) {
+			v.Time("began", &x.Began)
+		}
 	}
 }
 
@@ -485,5 +523,86 @@ func (x *CaseParties) Visit(v state.Visitor) {
 	} else {
 		v.String("location", &x.Location)
 		v.String("identifier", &x.Identifier)
+	}
+}
+
+func (x *Stint) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Struct(e, &x.Details).String(x.Outcome).Int(int64(x.Since)).Int(int64(x.Heard)).Int(int64(x.Waited)).Int(int64(x.Handling)).Bool(x.IsTimed).
+			Bool(x.Reopened).Int(x.Score).Int(int64(x.Rated)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "details", &x.Details)
+		d.Fields(9).String(&x.Outcome).Int((*int64)(&x.Since)).Int((*int64)(&x.Heard)).Int((*int64)(&x.Waited)).Int((*int64)(&x.Handling)).Bool(&x.IsTimed).
+			Bool(&x.Reopened).Int(&x.Score).Int((*int64)(&x.Rated))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(66+len(x.Outcome)).AddStruct(true, &x.Details)
+	} else {
+		state.VisitStruct(v, "details", &x.Details)
+		v.String("outcome", &x.Outcome)
+		v.Time("since", &x.Since)
+		v.Time("heard", &x.Heard)
+		v.Time("waited", &x.Waited)
+		v.Time("handling", &x.Handling)
+		v.Bool("is_timed", &x.IsTimed)
+		v.Bool("reopened", &x.Reopened)
+		v.Int("score", &x.Score)
+		v.Time("rated", &x.Rated)
+	}
+}
+
+func (x *Details) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Agent).String(x.Day).String(x.Location).String(x.Channel).String(x.Medium).String(x.Skill))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Agent).String(&x.Day).String(&x.Location).String(&x.Channel).String(&x.Medium).String(&x.Skill)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30 + len(x.Agent) + len(x.Day) + len(x.Location) + len(x.Channel) + len(x.Medium) + len(x.Skill))
+	} else {
+		v.String("agent", &x.Agent)
+		v.String("day", &x.Day)
+		v.String("location", &x.Location)
+		v.String("channel", &x.Channel)
+		v.String("medium", &x.Medium)
+		v.String("skill", &x.Skill)
+	}
+}
+
+func (x *Counted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Stint).Int(x.Sign).Bool(x.IsRating))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "stint", &x.Stint)
+		d.Fields(2).Int(&x.Sign).Bool(&x.IsRating)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.Stint)
+	} else {
+		state.VisitStruct(v, "stint", &x.Stint)
+		v.Int("sign", &x.Sign)
+		v.Bool("is_rating", &x.IsRating)
+	}
+}
+
+func (x *DaySum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).Struct(e, &x.Details).Int(x.Contacts).Int(x.Resolved).Int(x.Transferred).Int(x.Unresolved).Int(x.Reopened).Int(x.Timed).Int(x.Ratings).
+			WideDecimal(x.Handling).WideDecimal(x.Waited).WideDecimal(x.Scores))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "details", &x.Details)
+		d.Fields(10).Int(&x.Contacts).Int(&x.Resolved).Int(&x.Transferred).Int(&x.Unresolved).Int(&x.Reopened).Int(&x.Timed).Int(&x.Ratings).WideDecimal(&x.Handling).
+			WideDecimal(&x.Waited).WideDecimal(&x.Scores)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(95).AddStruct(true, &x.Details).AddWideDecimal(x.Handling).AddWideDecimal(x.Waited).AddWideDecimal(x.Scores)
+	} else {
+		state.VisitStruct(v, "details", &x.Details)
+		v.Int("contacts", &x.Contacts)
+		v.Int("resolved", &x.Resolved)
+		v.Int("transferred", &x.Transferred)
+		v.Int("unresolved", &x.Unresolved)
+		v.Int("reopened", &x.Reopened)
+		v.Int("timed", &x.Timed)
+		v.Int("ratings", &x.Ratings)
+		state.VisitWideDecimal(v, "handling", &x.Handling)
+		state.VisitWideDecimal(v, "waited", &x.Waited)
+		state.VisitWideDecimal(v, "scores", &x.Scores)
 	}
 }

@@ -77,11 +77,14 @@ const (
 	StageEPCISArchive = tracing.StageEPCISArchive
 	StageEPCISIndex   = tracing.StageEPCISIndex
 
-	StageContact = contacts.StageContact
-	StageDesk    = contacts.StageDesk
+	StageContact     = contacts.StageContact
+	StageDesk        = contacts.StageDesk
+	StageServiceSums = contacts.StageServiceSums
 
-	StageLedger  = credits.StageLedger
-	StageAccount = credits.StageAccount
+	StageLedger       = credits.StageLedger
+	StageAccount      = credits.StageAccount
+	StagePath         = credits.StagePath
+	StageCampaignSums = credits.StageCampaignSums
 
 	StageTransactions = tables.StageTransactions
 	StageOrderRows    = tables.StageOrderRows

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 )
 
 // analyticsCall is what a document of Segment, RudderStack or Snowplow says, in our terms.
@@ -20,6 +21,7 @@ type analyticsCall struct {
 	times                        callTimes // from which time is found
 	identifiers                  []rawIdentifier
 	session, channel, url, query string
+	utm                          *event.UTM       // the campaign that has brought the visitor, if any
 	properties                   document.Loose   // of the call as a whole
 	subjects                     []document.Loose // products or promotions, an event each; none: the properties describe it
 }
@@ -42,6 +44,13 @@ const (
 	// Browsers lose and repeat events, and anybody can forge them: they must not move stock.
 	whyNoOrders = "orders, cancellations and returns are taken only from the system of record"
 )
+
+// readAsLanding makes a plain page view a click on its campaign, if it has one.
+func (c *analyticsCall) readAsLanding() {
+	if c.utm != nil {
+		c.eventType, c.properties, c.utm.PageView = "promotion.clicked", document.Loose{}, true
+	}
+}
 
 // decodeCall returns a call's first event, and adds the others as its siblings.
 func decodeCall(r wire.Record, call *analyticsCall) operators.Event {

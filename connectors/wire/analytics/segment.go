@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 )
 
 // Segment returns the format of Segment's calls (https://segment.com/docs/connections/spec/), which are
@@ -94,6 +95,7 @@ func readSegment(root document.Loose) *analyticsCall {
 		session:        properties.FindText("session_id"), // not context.sessionId: that is a time, which strangers share
 		url:            cmp.Or(properties.FindText("url"), context.FindMember("page").FindText("url")),
 		query:          properties.FindText("query"),
+		utm:            segmentCampaign(properties, context),
 		properties:     properties,
 	}
 	if channel := properties.FindText("channel"); !slices.Contains(segmentPlatforms, document.FoldName(channel)) {
@@ -103,10 +105,23 @@ func readSegment(root document.Loose) *analyticsCall {
 		c.sentName = root.FindText("event")
 		c.analyticsEvent = cmp.Or(segmentEvents[document.FoldName(c.sentName)], c.analyticsEvent)
 	}
+	if name == "page" || name == "screen" {
+		c.readAsLanding()
+	}
 	if subjectField(c.eventType) == "sku" && !properties.FindMember("sku", "product_id").IsPresent() {
 		c.subjects = properties.FindMember("products").ListItems()
 	}
 	return c
+}
+
+// segmentCampaign reads context.campaign, which the browser's library fills from the page's address, or else that
+// address. A call's own url is often the canonical one, which has no query.
+func segmentCampaign(properties, context document.Loose) *event.UTM {
+	named, page := context.FindMember("campaign"), context.FindMember("page")
+	return cmp.Or(
+		wire.NewUTM(cmp.Or(named.FindText("name"), named.FindText("id")), named.FindText("source"), named.FindText("medium")),
+		wire.ReadUTM(properties.FindText("url")), wire.ReadUTM(page.FindText("url")),
+		wire.ReadUTM(properties.FindText("search")), wire.ReadUTM(page.FindText("search")))
 }
 
 // segmentCallName returns a document's type. Bodies for the tracking API leave that to the URL, so

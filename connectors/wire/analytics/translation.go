@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -40,6 +41,15 @@ func (t *translation) writeIdentifier(typ, value string) {
 	t.EndContainer('}')
 }
 
+func (t *translation) writeUTM(utm *event.UTM) {
+	t.BeginObject("utm")
+	t.AddString("campaign", utm.Campaign)
+	t.AddString("source", utm.Source)
+	t.AddString("medium", utm.Medium)
+	t.AddNumber("page_view", strconv.FormatBool(utm.PageView)) // unquoted
+	t.EndContainer('}')
+}
+
 // translateSubject writes the event of one of the call's subjects as our JSON.
 func (c *analyticsCall) translateSubject(i int) []byte {
 	t, id := translation{document.Builder{Text: make([]byte, 0, 512)}}, c.id
@@ -57,6 +67,9 @@ func (c *analyticsCall) translateSubject(i int) []byte {
 		t.BeginList("identifiers")
 	} else {
 		c.writeClick(&t, c.subjects[i])
+		if i == 0 && c.utm != nil { // several products are still one landing
+			t.writeUTM(c.utm)
+		}
 		t.BeginList("customer")
 	}
 	for i, who := range c.identifiers {
@@ -82,7 +95,9 @@ func (c *analyticsCall) writeClick(t *translation, subject document.Loose) {
 	t.CopyText("campaign", campaign)
 	t.AddString("channel", cmp.Or(c.channel, "own_online"))
 	t.AddString("session", c.session)
-	t.AddString("url", c.url)
+	page, _, _ := strings.Cut(c.url, "#")
+	page, _, _ = strings.Cut(page, "?")
+	t.AddString("url", page)
 	t.AddString("query", c.query)
 	t.AddString("category", cmp.Or(subject.FindMember("category").ListItems()...).AsText())
 	t.AddString("brand", subject.FindText("brand"))

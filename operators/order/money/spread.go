@@ -2,6 +2,7 @@ package money
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"anabranch.dev/internal/feature"
@@ -132,4 +133,22 @@ func (s *Spread) storeRow() {
 // DiscountOf returns the share of a line's first sold units in the discounts.
 func (s *Spread) DiscountOf(line, units int64) state.Decimal {
 	return s.sold[s.positions[line]].DiscountOf(0, units)
+}
+
+// ListKept yields the SKU of each line of goods, and what was paid for its sold units that have not come back. s may be nil.
+func ListKept(s *Spread, lines []*orderrow.Line, countSold func(*orderrow.Line) int64) iter.Seq2[string, state.Decimal] {
+	sumPaid := func(l *orderrow.Line, units int64) state.Decimal {
+		paid := event.Amount(l.UnitPrice, units, l.Decimals)
+		if s != nil {
+			paid -= s.DiscountOf(l.Line, units)
+		}
+		return paid
+	}
+	return func(yield func(string, state.Decimal) bool) {
+		for _, l := range lines {
+			if !isDiscount(l) && !yield(l.SKU, sumPaid(l, countSold(l))-sumPaid(l, l.Returned)) {
+				return
+			}
+		}
+	}
 }

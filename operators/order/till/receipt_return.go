@@ -100,7 +100,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 	}
 	o.returns.Set(c, row, trade.Document{Time: c.EventTime()})
 	o.storeReturned(c, sale)
-	o.stateRefund(c, sale.time, credit)
+	o.stateRefund(c, sale, credit)
 	if operators.Scratch[salesScratch](c).scores.IsOn(c, o.Policies) && !operators.IsImport(c) {
 		o.PlaceObserved.Emit(c, e.ReceiptLocation, event.ObserveFault(event.ObservedRefund, "receipt", e.Receipt, e.ReceiptDay))
 	}

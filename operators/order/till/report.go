@@ -15,7 +15,8 @@ import (
 // This file tells the ledger of credit and the daily sums what receipts are worth.
 
 // stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one, even below 0.
-func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
+// booked has its lines with parts in place of bundles.
+func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted, booked []event.Line, resolved []event.ResolvedLine) {
 	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
 		Buyer: identity.AnchorKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken))}
 	for i := range e.Lines {
@@ -29,6 +30,9 @@ func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
 	s.Fulfillers = []event.Fulfiller{{Location: e.Location, Amount: s.Sold}}
 	if s.Exchanged > 0 { // the location has its part in a refund too
 		s.Fulfillers[0].Amount = max(s.Sold, s.Exchanged)
+	}
+	if s.Buyer != "" && c.Level() >= feature.CampaignReports {
+		s.Brands = trade.SumBrands(c, o.Products, newBasket(booked, noteBundles(resolved)).ListKept)
 	}
 	o.Stated.Emit(c, event.ReceiptSale(c.Key(), s.Time), s)
 }
@@ -44,11 +48,12 @@ func sumExchanged(level uint8, lines []event.Line) (sum state.Decimal) {
 }
 
 // stateRefund sends what a return has paid back. It does so after credit is switched off too.
-func (o *Sales) stateRefund(c operators.Context, sold state.Time, amount state.Decimal) {
+func (o *Sales) stateRefund(c operators.Context, sale *storedSale, amount state.Decimal) {
 	if o.Policies.Get(c, policy.NameCredit) == nil || operators.IsImport(c) {
 		return
 	}
-	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sold), &event.SaleRefunded{Amount: amount})
+	brands := trade.SumBrands(c, o.Products, newBasket(sale.lines, sale.notes).ListKept)
+	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sale.time), &event.SaleRefunded{Amount: amount, Brands: brands})
 }
 
 // countSale counts what a receipt sells.

@@ -139,13 +139,13 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 	if sells {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
 		if memory.creditOn {
-			o.stateSale(c, e)
+			o.stateSale(c, e, booked.Lines, resolved)
 		}
 		if memory.scores.IsOn(c, o.Policies) {
 			o.PlaceObserved.Emit(c, e.Location, event.ObserveCase(event.ObservedSale, len(e.Customer) == 0))
 		}
 	} else if memory.creditOn && sumExchanged(c.Level(), e.Lines) > 0 {
-		o.stateSale(c, e)
+		o.stateSale(c, e, booked.Lines, resolved)
 	}
 	if c.Level() >= feature.SaleContent {
 		o.storeSale(c, e, booked.Lines, noteBundles(resolved))

@@ -12,14 +12,16 @@ import (
 
 // Stored names of the stages.
 const (
-	StageContact = "contact"
-	StageDesk    = "desk"
+	StageContact     = "contact"
+	StageDesk        = "desk"
+	StageServiceSums = "service_sums"
 )
 
 // Feature is service contacts and the desk.
 type Feature struct {
 	contact *service.Contacts
 	desk    *service.Desk
+	sums    *service.Sums
 }
 
 // aside marks a connection for which the receiver's watermark does not wait.
@@ -31,6 +33,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 
 	f.contact = topology.Attach(b, StageContact, &service.Contacts{})
 	f.desk = topology.Attach(b, StageDesk, &service.Desk{})
+	f.sums = topology.Attach(b, StageServiceSums, &service.Sums{})
 
 	f.connectContacts(b, people)
 	masterdata.ConnectOff(b, f.desk.Off)
@@ -49,4 +52,6 @@ func (f *Feature) connectContacts(b *topology.Builder, people *customers.Feature
 	topology.Connect(b, f.contact.Release, f.desk.Released, aside)
 	topology.Connect(b, f.desk.Routed, f.contact.Routed, aside)
 	topology.Connect(b, people.Customer.SaleLed, f.desk.Led, aside)
+	topology.Connect(b, people.Interactions.Rated, f.contact.Rated, aside)
+	topology.Connect(b, f.contact.Count, f.sums.Counted, aside)
 }

@@ -5,6 +5,7 @@
 package credits
 
 import (
+	"anabranch.dev/operators/campaign"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/customers"
@@ -13,14 +14,18 @@ import (
 
 // Stored names of the stages.
 const (
-	StageLedger  = "ledger"
-	StageAccount = "account"
+	StageLedger       = "ledger"
+	StageAccount      = "account"
+	StagePath         = "path"
+	StageCampaignSums = "campaign_sums"
 )
 
-// Feature is the ledger of sales and the accounts.
+// Feature is the ledger of sales, the accounts, and what campaigns cost and earn.
 type Feature struct {
 	ledger  *credit.Ledger
 	account *credit.Accounts
+	path    *campaign.Paths
+	sums    *campaign.Sums
 }
 
 // aside marks a connection for which the receiver's watermark does not wait.
@@ -33,8 +38,23 @@ func (f *Feature) Attach(b *topology.Builder) {
 
 	f.ledger = topology.Attach(b, StageLedger, &credit.Ledger{})
 	f.account = topology.Attach(b, StageAccount, &credit.Accounts{})
+	f.path = topology.Attach(b, StagePath, &campaign.Paths{})
+	f.sums = topology.Attach(b, StageCampaignSums, &campaign.Sums{})
 
 	f.connectLedger(b, orders, people)
+	f.connectCampaigns(b, people)
+}
+
+// connectCampaigns leads touches to their paths, paths to the ledger, and all that is counted to its campaign.
+func (f *Feature) connectCampaigns(b *topology.Builder, people *customers.Feature) {
+	topology.Connect(b, people.Interactions.Campaigns.Touch, f.path.Touched, aside)
+	topology.Connect(b, people.Interactions.Campaigns.Count, f.sums.Counted, aside)
+	topology.Connect(b, f.path.Request, people.Identifier.Requested, aside)
+	topology.Connect(b, f.path.Count, f.sums.Counted, aside)
+	topology.Connect(b, f.ledger.Campaigns.Walk, f.path.Walked, aside)
+	topology.Connect(b, f.path.Walk, f.path.Walked, aside)
+	topology.Connect(b, f.path.Answer, f.ledger.Walked, aside)
+	topology.Connect(b, f.ledger.Campaigns.Count, f.sums.Counted, aside)
 }
 
 // connectLedger connects the ledger with sales, with their buyers' journeys and with accounts.
@@ -50,5 +70,6 @@ func (f *Feature) connectLedger(b *topology.Builder, orders *ordering.Feature, p
 	topology.Connect(b, people.Customer.Credit.Award, f.account.Awarded, aside)
 	topology.Connect(b, people.Customer.Credit.Open, f.account.Opened, aside)
 	topology.Connect(b, f.ledger.Post, f.account.Posted, aside)
+	topology.Connect(b, f.ledger.Guide, f.account.Guided, aside)
 	topology.Connect(b, f.account.Post, f.account.Posted, aside)
 }

@@ -1,0 +1,119 @@
+package report
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/campaign"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+var campaigns = &measure{
+	name: "campaigns", help: "What campaigns have cost, and the sales that they have brought", role: "act", stage: "campaign_sums",
+	dimensions: []dimension{byCampaign, bySource, byMedium, byBrand, byChannel, byDay, byMonth, byCurrency},
+	usual:      []dimension{byCampaign}, always: []dimension{byCurrency},
+	figures: []figure{
+		newCount("impressions", 0, "Advertisements and promotions that were shown"),
+		newCount("clicks", 1, "Clicks, scanned codes, and landings with utm parameters"),
+		newAmount("cost", 3, "The cost of single advertisements, and the latest figure of each day's spend"),
+		newCount("orders", 2, "Orders and receipts of which it has the largest share, unless nothing is left of them"),
+		newAmount("revenue", 4, "Its share of sales, less what was cancelled or returned since"),
+		newScore("return_on_spend", 4, 3, "revenue ÷ cost"),
+	},
+	daysKept: campaign.DaysKept, forBrands: true,
+	limits: []string{
+		"Revenue counts on the day of its sale, and only for known buyers while the policy credit is on. Returns, and for 31 days late clicks and links, change that day.",
+		"Late clicks and links reach the last 32 sales of an identifier, and a customer's 32 identifiers that were used last count.",
+		"The brand is the one whose campaign it is. Days follow the time zone of an event's location, or else UTC."},
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnIfOff(r, "credit")
+		s.warnIfNotUpgraded(r, feature.CampaignReports)
+		reader := &campaignReader{scan: s, days: findTable[campaign.DaySum](s.plan, s.measure.stage, "days"), strayBrands: map[string]bool{}}
+		s.finish = reader.addWarnings
+		return reader.readCampaign, nil
+	},
+}
+
+func (s *scan) warnIfNotUpgraded(r operators.Reader, level uint8) {
+	s.warnIf(operators.LevelOf(r) < level, "Nothing is counted below feature level %d. To raise it, run: anabranch cluster upgrade", level)
+}
+
+// campaignReader reads the sums of campaigns. It warns only of rows that the question admits, so that a brand
+// learns nothing about another.
+type campaignReader struct {
+	*scan
+	days operators.Table[campaign.DaySum]
+
+	isShortened, hasOverflowed bool
+
+	strayBrands map[string]bool // those of admitted rows that no product has
+	knownBrands map[string]bool // of all products; nil until a row has a brand
+}
+
+func (cr *campaignReader) readCampaign(r operators.Reader) error {
+	currencies := cr.findCurrencies(r)
+	cr.days.Scan(r, "", func(_ string, d *campaign.DaySum) bool {
+		x := &d.Placement
+		f := fact{byCampaign: x.Campaign, bySource: x.Source, byMedium: x.Medium, byBrand: x.Brand, byChannel: x.Channel, byDay: d.Day, byCurrency: d.Currency}
+		if d.Currency == "" {
+			f[byCurrency] = currencies[x.Brand]
+		}
+		cr.addAmounts(&f, []int64{d.Impressions, d.Clicks, d.Orders}, d.Cost, d.Revenue)
+		if cr.admits(&f, []dimension{bySource, byMedium}) {
+			cr.hasOverflowed = cr.hasOverflowed || x.Source == campaign.Other
+			cr.isShortened = cr.isShortened || d.Shortened > 0
+			cr.noteBrand(r, x.Brand)
+		}
+		return true
+	})
+	return nil
+}
+
+// findCurrencies returns the currency of a campaign's amounts if they have only one, for each brand that has owned it.
+// Its clicks then stand in the same row as its cost.
+func (cr *campaignReader) findCurrencies(r operators.Reader) map[string]string {
+	currencies := map[string]string{}
+	cr.days.Scan(r, "", func(_ string, d *campaign.DaySum) bool {
+		switch only, isKnown := currencies[d.Placement.Brand]; {
+		case d.Currency == "":
+		case !isKnown:
+			currencies[d.Placement.Brand] = d.Currency
+		case only != d.Currency:
+			currencies[d.Placement.Brand] = ""
+		}
+		return true
+	})
+	return currencies
+}
+
+// noteBrand finds the names that have a colon by chance. A token of a brand knows its own.
+func (cr *campaignReader) noteBrand(r operators.Reader, brand string) {
+	if brand == "" || cr.Brands != nil {
+		return
+	}
+	if cr.knownBrands == nil {
+		cr.knownBrands = map[string]bool{}
+		products := findBroadcast[event.Product](cr.scan, "products")
+		r.ScanBroadcast(products.Table, "", "", func(_ string, p state.Visitable) bool {
+			cr.knownBrands[p.(*event.Product).Brand] = true
+			return true
+		})
+	}
+	if !cr.knownBrands[brand] {
+		cr.strayBrands[brand] = true
+	}
+}
+
+func (cr *campaignReader) addWarnings() {
+	cr.warnIf(cr.isShortened, "Some buyers had met more campaigns than are kept, so the oldest impressions have no share of their sales.")
+	cr.warnIf(cr.hasOverflowed, "A campaign has more than %d combinations. The sources and media of the rest read %s, and filters miss them.",
+		campaign.MaxSums, campaign.Other)
+	const shown = 5
+	unknown := slices.Sorted(maps.Keys(cr.strayBrands))
+	cr.warnIf(len(unknown) > 0, "Campaigns earn nothing if no product has their brand, such as %s. A name that begins with BRAND: is that brand's, "+
+		"unless a campaign record says otherwise.", strings.Join(unknown[:min(len(unknown), shown)], ", "))
+}
