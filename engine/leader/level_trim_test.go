@@ -37,3 +37,16 @@ func TestEventThatEmbedsATrimmerIsRejected(t *testing.T) {
 		t.Errorf("at level 5: a %T, reject %v; want it rejected, not replaced by the event inside", e.Payload.Value, e.Reject)
 	}
 }
+
+func TestLandingsChangeNothingBeforeTheirLevel(t *testing.T) {
+	click := operators.Event{Payload: state.Nested{Value: &event.Click{SKU: "mug", UTM: &event.UTM{Campaign: "autumn"}}}}
+	page := operators.Event{Payload: state.Nested{Value: &event.Click{Campaign: "autumn", UTM: &event.UTM{Campaign: "autumn", PageView: true}}}}
+	leader.RejectAboveLevel(&click, 6, nil, new(state.LevelCheck))
+	leader.RejectAboveLevel(&page, 6, nil, new(state.LevelCheck))
+	if got, _ := click.Payload.Value.(*event.Click); click.Reject != nil || got.SKU != "mug" || got.UTM != nil {
+		t.Errorf("a click at level 6: %+v, reject %v; want it without its utm", got, click.Reject)
+	}
+	if page.Reject == nil || page.Reject.Code != operators.CodeIgnored {
+		t.Errorf("a page view at level 6: reject %v; want it ignored", page.Reject)
+	}
+}
