@@ -54,6 +54,35 @@ func TestOtherBrandsDisplaceNoTouch(t *testing.T) {
 	m.expectWarning(byCampaignOnly, "no product has their brand, such as brand-0")
 }
 
+func TestErasureDeletesTheMostPaths(t *testing.T) {
+	m := openCreditedMall(t)
+	for n := range 2_001 {
+		m.apply("ad.shown", `"campaign":"brand-%d:sale",%s`, n, mallBuyer)
+	}
+	m.apply("subject.erased", `"identifiers":[{"type":"loyalty","value":"card-1"}]`)
+	for _, key := range m.copyStages("path") {
+		if len(key.tables) > 0 {
+			t.Errorf("%s has paths after its erasure", key.key)
+		}
+	}
+	if got := m.Forgotten["campaign_touches"]; got != 1 {
+		t.Errorf("%d touches were forgotten; want 1", got)
+	}
+}
+
+func TestLongestCampaignNamesFit(t *testing.T) {
+	m := openMall(t, 2)
+	m.apply("policy.published", `"name":"credit","credit":{"enabled":true,"media_model":"linear"}`)
+	for n := range 60 {
+		name := fmt.Sprintf("%01024d", n)
+		m.apply("campaign", `"campaign":%q,"brands":[%q]`, name[600:], name)
+		m.apply("ad.shown", `"campaign":%q,"platform":%[1]q,"medium":%[1]q,%s`, name, mallBuyer)
+		m.apply("campaign.spent", `"campaign":%q,"platform":%[1]q,"day":"2024-10-04","cost":1,"currency":"EUR"`, name)
+	}
+	m.sellMug(1)
+	m.expectRows(Question{Measure: "campaigns", By: []string{Total}}, "[[EUR 60 0 60.00 1 100.00 1.666667]]")
+}
+
 func TestLongPathsKeepTheirClickAndWarn(t *testing.T) {
 	m := openCreditedMall(t)
 	m.apply("promotion.clicked", `"campaign":"letter",%s`, mallBuyer)
@@ -83,8 +112,12 @@ func TestRevenueFollowsSplitsButNotErasure(t *testing.T) {
 	m.apply("subject.erased", `"identifiers":[{"type":"loyalty","value":"card-1"}]`)
 	m.pass(state.Minute)
 	m.expectRows(total, "[[k-28 EUR 0 1 0.00 1 100.00 <nil>]]")
-	if paths := m.copyStages("path"); len(paths) != 1 {
-		t.Errorf("%d identifiers have paths after the erasure; want the one that was split off", len(paths))
+	paths := 0
+	for _, key := range m.copyStages("path") {
+		paths += len(key.tables)
+	}
+	if paths != 1 {
+		t.Errorf("%d identifiers have paths after the erasure; want the one that was split off", paths)
 	}
 }
 

@@ -69,8 +69,7 @@ func NewUTM(campaign, source, medium string) *event.UTM {
 	return &utm
 }
 
-// Limit (events): Bytes of a campaign's name in `utm` parameters.
-// Beyond: The name is left out, and the click counts for the campaign `(not set)`.
+// maxUTMBytes bounds a kept value; longer ones are likely prose or a token.
 const maxUTMBytes = 256
 
 // cleanUTMValue returns a copy, so that nothing else of the URL stays in memory. An address may have been escaped twice.

@@ -41,6 +41,9 @@ const (
 	// Beyond (forgets campaign_touches): The oldest are dropped, impressions before clicks, and the report warns.
 	maxTouches   = 100
 	maxPathBytes = 16 << 10
+	// Limit (credit): Brands whose campaigns' touches one identifier keeps.
+	// Beyond (forgets campaign_touches): The campaigns of further ones earn nothing from it, and each landing is a click.
+	maxPaths = 2_000 // an erasure deletes them in one call
 )
 
 // pathRow is the row of a brand's campaigns. A name may be too long for one.
@@ -87,7 +90,12 @@ func (o *Paths) addTouch(c operators.Context, t *event.CampaignTouch) error {
 		return nil // only clicks are needed, to count landings
 	}
 	row := pathRow(t.Placement.Brand)
-	p, _ := o.paths.Get(c, row)
+	p, hasPath := o.paths.Get(c, row)
+	if !hasPath && t.Placement.Brand != "" && o.paths.Count(c) >= maxPaths {
+		operators.CountForgotten(c, "campaign_touches", 1)
+		o.countLandings(c, nil, listLandings([]event.CampaignTouch{*t}, &t.Placement))
+		return nil
+	}
 	at, isKnown := slices.BinarySearchFunc(p.Touches, *t, compareTouches)
 	if isKnown {
 		return nil

@@ -17,7 +17,8 @@ type Budget struct {
 
 	Answered operators.Out[BudgetAnswered] `name:"budget.answered"` // to the wallet
 
-	Campaigns operators.Broadcast[event.Campaign] `name:"coupon_campaigns"`
+	Campaigns operators.Broadcast[event.Campaign]      `name:"coupon_campaigns"`
+	Owners    operators.Broadcast[event.CampaignOwner] `name:"campaign_owners"`
 
 	book   hold.Book                `opts:"part"`
 	totals operators.Table[Totals]  `name:"totals" rows:"1"`

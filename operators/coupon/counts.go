@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -97,6 +98,8 @@ type CampaignAnswer struct {
 	Brands   []BrandRow `v:"brands"`
 	Places   []Counted  `v:"places"`
 	Next     string     `v:"next"` // where the next page of places begins
+
+	Owner string `v:"owner" since:"feature.CampaignReports" rare:"true"` // the brand whose campaign it is, if any
 }
 
 // BrandRow has the [Counts] of a brand.
@@ -108,7 +111,9 @@ type BrandRow struct {
 func (o *Budget) queryCampaign(r operators.Reader, q *CampaignQuestion) (*CampaignAnswer, error) {
 	totals, counted := o.totals.Get(r, "")
 	a := &CampaignAnswer{Campaign: r.Key(), Held: totals.Marks.Reserved, Total: totals.Counts}
+	a.Owner = event.FindCampaignOwner(r, o.Owners, r.Key())
 	if k := o.Campaigns.Get(r, r.Key()); k != nil {
+		a.Owner = k.Owner() // a record from an earlier level has no row among the owners
 		a.Budget, a.Left = k.Budget, max(0, k.Budget-a.Total.Granted-a.Held)
 	} else if !counted {
 		return nil, nil

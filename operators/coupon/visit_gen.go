@@ -20,6 +20,7 @@ func (o *Budget) Declare(d *operators.Declaration) {
 	o.Counted = operators.On(d, "coupons.counted", o.addCounts)
 	o.Counted.Since = feature.Coupons
 	o.Campaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
+	o.Owners = operators.Reads[event.CampaignOwner](d, "campaign_owners")
 	o.book.Declare(d)
 	o.totals = operators.Keeps[Totals](d, "totals", operators.MaxRows(1))
 	o.brands = operators.Keeps[Counted](d, "brands", operators.MaxRows(maxBrands+1))
@@ -269,15 +270,24 @@ func (x *CampaignAnswer) Visit(v state.Visitor) {
 		e.End(e.Fields(8).String(x.Campaign).Int(x.Budget).Int(x.Held).Int(x.Left).Struct(e, &x.Total).
 			Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			String(x.Next))
+		if e.Level() >= feature.CampaignReports && (x.Owner != "") {
+			e.End(e.Fields(1).String(x.Owner))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Campaign).Int(&x.Budget).Int(&x.Held).Int(&x.Left)
 		state.VisitStruct(v, "total", &x.Total)
 		state.VisitStructs(v, "brands", &x.Brands)
 		state.VisitStructs(v, "places", &x.Places)
 		d.Fields(1).String(&x.Next)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Owner)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52+len(x.Campaign)+len(x.Next)).AddStruct(true, &x.Total).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }).
 			AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+		if b.Level() >= feature.CampaignReports && (x.Owner != "") {
+			b.Add(5 + len(x.Owner))
+		}
 	} else {
 		v.String("campaign", &x.Campaign)
 		v.Int("budget", &x.Budget)
@@ -287,6 +297,9 @@ func (x *CampaignAnswer) Visit(v state.Visitor) {
 		state.VisitStructs(v, "brands", &x.Brands)
 		state.VisitStructs(v, "places", &x.Places)
 		v.String("next", &x.Next)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Owner != "") {
+			v.String("owner", &x.Owner)
+		}
 	}
 }
 

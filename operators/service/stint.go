@@ -129,12 +129,11 @@ func (tx *contactTxn) resolveStint(staff string, at state.Time) {
 	})
 }
 
-// rateContact counts a score with the case's latest stint, in place of an earlier one. A score for another
-// employee, or for no known case, counts by itself.
+// rateContact counts a score with the case's latest stint, in place of an earlier one. Any other score counts by itself.
 func (o *Contacts) rateContact(c operators.Context, e *event.FeedbackGiven) error {
 	tx := o.beginTxn(c, "")
 	switch s := tx.Stint; {
-	case e.Case == "" || s == nil || e.Staff != "" && e.Staff != s.Details.Agent:
+	case s == nil || !s.isRatedBy(e):
 		details := Details{Agent: e.Staff, Day: tx.findDay(e.Location, c.EventTime()), Location: e.Location, Channel: e.Channel}
 		o.Count.Emit(c, sumsKey(e.Staff), &Counted{Stint: Stint{Details: details, Score: e.Score}, Sign: 1, IsRating: true})
 	case c.EventTime() >= s.Rated:
@@ -142,6 +141,12 @@ func (o *Contacts) rateContact(c operators.Context, e *event.FeedbackGiven) erro
 		o.contacts.Set(c, "", tx.Contact) // its timer stays
 	}
 	return nil
+}
+
+// isRatedBy reports whether a rating of the stint's case agrees with it. So no store rates the contacts of another.
+func (s *Stint) isRatedBy(e *event.FeedbackGiven) bool {
+	isElsewhere := e.Location != "" && s.Details.Location != "" && e.Location != s.Details.Location
+	return e.Case != "" && !isElsewhere && (e.Staff == "" || e.Staff == s.Details.Agent)
 }
 
 func (tx *contactTxn) describeContact(agent, skill string, at state.Time) Details {

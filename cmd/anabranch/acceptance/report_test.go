@@ -31,6 +31,9 @@ func TestReportsEqualBatchCount(t *testing.T) {
 			}
 			k := newReconciler(t, l.dev, l.sent, groups)
 			delete(k.measures, "lift") // its figures are no sums; see TestLiftCountsEveryCustomer
+			for _, name := range []string{"campaigns", "service", "guided-sales"} {
+				delete(k.measures, name) // they need loads of their own; see connectors/report
+			}
 			for name, m := range k.measures {
 				finest := k.compare(name, url.Values{"by": m.Dimensions})
 				for i, column := range finest.Columns {
