@@ -11,7 +11,7 @@ import (
 
 // Sums adds up one campaign by day. Its key is an [event.CampaignKey]. Nothing is decided from them, and they name no person.
 type Sums struct {
-	// An export may give a corrected figure the id of the first, so repeats are told by their content.
+	// An export may give a corrected figure the id of the first, so repeats on the topic are told by their content.
 	Spent   operators.In[event.CampaignSpent]   `call:"replaceSpend" topic:"interactions" key:"event.CampaignKey(e.Campaign)" opts:"idempotent" since:"feature.CampaignReports"`
 	Counted operators.In[event.CampaignCounted] `name:"campaign.counted" call:"addCounts" since:"feature.CampaignReports"`
 
