@@ -3,7 +3,6 @@ package proposal
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"anabranch.dev/operators"
@@ -171,7 +170,7 @@ func (o *Catchment) Lists() []operators.List {
 func (o *Campaigns) Lists() []operators.List {
 	return []operators.List{{
 		Name: "campaigns", Help: "Campaigns that have an end still to come, and all that grant coupons", ByID: true, NewItem: o.Campaigns.Table.New,
-		Filters: []operators.Filter{{Name: "brand", Help: "that the campaign names"}},
+		Filters: []operators.Filter{{Name: "brand", Help: "that the campaign names"}, {Name: "owner", Help: "the only brand that the campaign names"}},
 		Read: func(r operators.Reader, to operators.Listing) {
 			_, name, _ := strings.Cut(r.Key(), "/")
 			if k := cmp.Or(o.Coupons.Campaigns.Get(r, name), o.Campaigns.Get(r, r.Key())); k != nil {
@@ -180,10 +179,8 @@ func (o *Campaigns) Lists() []operators.List {
 				for _, brand := range k.Brands {
 					to.Tag("brand", brand)
 				}
-				isOfOthers := func(brand string) bool { return !to.Selects(operators.FilterOnly+"brand", brand) }
-				if !slices.ContainsFunc(k.Brands, isOfOthers) {
-					to.Show(k)
-				}
+				to.Tag("owner", k.Owner())
+				to.Show(k)
 			}
 		},
 	}}
