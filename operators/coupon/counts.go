@@ -108,12 +108,22 @@ type BrandRow struct {
 	Counts Counts `v:"counts"`
 }
 
+func (o *Budget) findOwner(r operators.Reader) string {
+	if k := o.Campaigns.Get(r, r.Key()); k != nil {
+		return k.Owner() // a record from an earlier level has no row among the owners
+	}
+	return event.FindCampaignOwner(r, o.Owners, r.Key())
+}
+
+func (o *Budget) queryOwner(r operators.Reader, _ *operators.NoQuestion) (*event.CampaignOwner, error) {
+	return &event.CampaignOwner{Brand: o.findOwner(r)}, nil
+}
+
 func (o *Budget) queryCampaign(r operators.Reader, q *CampaignQuestion) (*CampaignAnswer, error) {
 	totals, counted := o.totals.Get(r, "")
 	a := &CampaignAnswer{Campaign: r.Key(), Held: totals.Marks.Reserved, Total: totals.Counts}
-	a.Owner = event.FindCampaignOwner(r, o.Owners, r.Key())
+	a.Owner = o.findOwner(r)
 	if k := o.Campaigns.Get(r, r.Key()); k != nil {
-		a.Owner = k.Owner() // a record from an earlier level has no row among the owners
 		a.Budget, a.Left = k.Budget, max(0, k.Budget-a.Total.Granted-a.Held)
 	} else if !counted {
 		return nil, nil

@@ -178,6 +178,9 @@ func (c *client) engageCustomer() {
 	c.send("product.viewed", "'sku':'shirt','channel':'own_online','customer':[{'type':'cookie','value':'only-of-BRAND'}]")
 	c.send("feedback.given", "'kind':'complaint','sku':'shirt','order':'1','location':'B','reason':'seam',"+theCustomer)
 	c.send("promotion.clicked", "'campaign':'week-of-BRAND',"+theCustomer)
+	c.send("promotion.clicked", "'url':'https://shop.example/?utm_campaign=spring&utm_source=mail',"+theCustomer)
+	c.send("campaign.spent", "'campaign':'spring','day':'"+testBegan.Format(time.DateOnly)+"','cost':'12','currency':'EUR'")
+	c.send("campaign", "'campaign':'week-of-BRAND','coupons':true,'budget':1000", isBrandDenied)
 
 	// Each brand's shop has a user 42, and they are different people.
 	c.send("identity.linked", "'identifiers':[{'type':'cookie','value':'only-of-BRAND'},{'type':'account','value':'42'}]")
@@ -240,6 +243,7 @@ func (c *client) lookUp() {
 	c.read("campaigns/week-of-acme", "'budget':3")
 	c.read("sales?sku="+nameGivenSKU(ourBrand), "'receipt':'mixed'", "'lines':1,'amount':'210.00'")
 	c.read("orders?sku="+nameGivenSKU(ourBrand)+"&state=reserved", "'order':'twin'", "!mixed", "'lines':1,'amount':'210.00'")
+	c.read("reports/campaigns?campaign=spring", `'acme:spring','EUR',\d+,\d+,'12.00',\d+,'[1-9]`)
 	c.read("stock?", "'sku':'acme:hat'", "'sku':'lamp-of-acme'")
 	c.read("campaigns?", "acme:spring", "week-of-acme", "!for-several")
 }

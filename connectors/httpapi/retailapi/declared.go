@@ -3,7 +3,6 @@ package retailapi
 import (
 	"context"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
@@ -48,7 +47,7 @@ func addProposalRules(r *route.Router, parts backend.Parts) {
 	campaigns := access.Allow(access.ScopeNone, access.RoleAct).ForBrands(access.ScopeOwn)
 	r.AllowLookup(route.Lookup{Path: "/v1/campaigns/{campaign}", Rule: campaigns,
 		ResolveKey: func(ctx context.Context, name string) (string, error) {
-			return tenancy.Of(ctx, parts.Stages).ResolveCampaign(ctx, name, connectors.Linearizable)
+			return tenancy.Of(ctx, parts.Stages).ResolveCampaign(ctx, name)
 		}})
 	r.AllowList("campaigns", campaigns)
 }

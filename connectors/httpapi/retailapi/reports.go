@@ -182,7 +182,7 @@ func (a *reportAPI) resolveFilters(ctx context.Context, filters map[string]strin
 		filters["sku"] = sku
 	}
 	if campaign := filters["campaign"]; campaign != "" && err == nil {
-		filters["campaign"], err = t.ResolveCampaign(ctx, campaign, connectors.Linearizable)
+		filters["campaign"], err = t.ResolveCampaign(ctx, campaign)
 	}
 	return err
 }

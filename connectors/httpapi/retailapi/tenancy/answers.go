@@ -31,7 +31,10 @@ func (t *Tenant) CheckOwner(ctx context.Context, what string, answer state.Visit
 	case *order.ReservationState:
 		key = order.ReservationPrefix + a.Reservation
 	case *coupon.CampaignAnswer:
-		return nil // it does not say whose it is, but ResolveCampaign finds no other's
+		if !t.caller.HasBrand(a.Owner) {
+			return connectors.ErrNotFound
+		}
+		return nil
 	default:
 		return t.caller.RequireAllBrands(what)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/internal/vocabulary"
@@ -57,6 +56,8 @@ func (s *Sender) findRule(payload state.Visitable) rule {
 		return ruleOf(e, s.adoptProduct)
 	case *event.Campaign:
 		return ruleOf(e, s.adoptCampaign)
+	case *event.CampaignSpent:
+		return func(ctx context.Context, _ string) error { return s.adoptCampaignName(ctx, s.Tenant, &e.Campaign) }
 	case *event.Price:
 		return s.ruleOfSKU(&e.SKU)
 	case *event.StockCounted:
@@ -188,7 +189,7 @@ func (t *Tenant) adoptRelatives(ctx context.Context, e *event.Product) (err erro
 	return nil
 }
 
-func (s *Sender) adoptCampaign(_ context.Context, e *event.Campaign) error {
+func (s *Sender) adoptCampaign(ctx context.Context, e *event.Campaign) error {
 	what := "campaign " + e.Campaign
 	if len(e.Brands) > 1 {
 		return s.caller.RefuseBrand(what + " is for several brands, so it would be the retailer's")
@@ -197,8 +198,14 @@ func (s *Sender) adoptCampaign(_ context.Context, e *event.Campaign) error {
 	if err != nil {
 		return err
 	}
+	if err := s.adoptCampaignName(ctx, owner, &e.Campaign); err != nil {
+		return err
+	}
+	if !owner.hasMade(e.Campaign) {
+		return s.caller.RefuseBrand(what + " is one that the retailer runs for the brand, so only the retailer can change it")
+	}
 	e.Brands = owner.caller.Brands
-	return owner.qualifyAll(&e.Campaign)
+	return nil
 }
 
 func (s *Sender) adoptEnquiry(ctx context.Context, e *event.StockAsked) error {
@@ -229,14 +236,13 @@ func (s *Sender) adoptTouch(ctx context.Context, sku, brand, campaign *string) (
 	return s.adoptCampaignName(ctx, owner, campaign)
 }
 
-// adoptCampaignName reads the index as it is, so that no click waits for it.
 func (s *Sender) adoptCampaignName(ctx context.Context, owner *Tenant, name *string) (err error) {
 	if *name == "" || s.hasMade(*name) {
 		return nil
 	}
 	own := owner.Qualify(*name)
 	if s.campaigns[own] == "" {
-		if s.campaigns[own], err = owner.ResolveCampaign(ctx, *name, connectors.Stale); err != nil {
+		if s.campaigns[own], err = owner.ResolveCampaign(ctx, *name); err != nil {
 			return err
 		}
 	}
@@ -245,7 +251,10 @@ func (s *Sender) adoptCampaignName(ctx context.Context, owner *Tenant, name *str
 }
 
 func (s *Sender) adoptClick(ctx context.Context, e *event.Click) error {
-	return s.adoptTouch(ctx, &e.SKU, &e.Brand, &e.Campaign)
+	if err := s.adoptTouch(ctx, &e.SKU, &e.Brand, &e.Campaign); err != nil || e.UTM == nil {
+		return err
+	}
+	return s.adoptCampaignName(ctx, s.limitTo(e.Brand), &e.UTM.Campaign)
 }
 
 func (s *Sender) adoptAd(ctx context.Context, e *event.AdShown) error {
@@ -258,6 +267,7 @@ func (s *Sender) adoptFeedback(ctx context.Context, e *event.FeedbackGiven) erro
 		return s.caller.RefuseBrand("feedback without an SKU is about no brand")
 	}
 	s.drop("staff", &e.Staff)
+	s.drop("case", &e.Case)
 	if err := s.qualifyAll(&e.Order); err != nil {
 		return err
 	}

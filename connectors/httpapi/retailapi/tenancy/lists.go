@@ -6,9 +6,7 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/tenant"
@@ -18,35 +16,42 @@ import (
 // The index itself selects a tenant's items and their lines. Filtering its pages afterwards would leave them as
 // short as the others' items make them.
 
+// Filters whose values are brands.
 const (
 	filterBrand = "brand"
-	onlyBrands  = operators.FilterOnly + filterBrand
+	filterOwner = "owner" // of a campaign
 )
 
 // NarrowList changes a question so that it selects only what is the tenant's.
 func (t *Tenant) NarrowList(ctx context.Context, q *connectors.PageQuestion) error {
-	for _, brand := range q.Filters[filterBrand] {
-		if err := t.caller.RequireBrand("this list of "+q.List, brand); err != nil {
-			return err
-		}
-	}
 	if err := t.ResolveSKUs(ctx, PointTo(q.Filters[tenant.FilterSKU])...); err != nil {
 		return err
 	}
 	switch q.List {
 	case "locations":
 	case "campaigns":
-		q.Filters[onlyBrands] = t.caller.Brands
+		return t.narrowToBrands(q, filterOwner)
 	case "products", "customers":
-		if q.Filters[filterBrand] == nil {
-			q.Filters[filterBrand] = slices.Clone(t.caller.Brands)
-		}
+		return t.narrowToBrands(q, filterBrand)
 	case "decisions":
 		q.Filters[tenant.OnlySKUs] = t.listPrefixes()
 	default:
 		given, err := t.listGivenSKUs(ctx, q.Consistency)
 		q.Filters[tenant.OnlySKUs] = append(given, t.listPrefixes()...)
 		return err
+	}
+	return nil
+}
+
+// narrowToBrands refuses a filter that asks for another's brand. Without such a filter it adds the tenant's.
+func (t *Tenant) narrowToBrands(q *connectors.PageQuestion, filter string) error {
+	for _, brand := range q.Filters[filter] {
+		if err := t.caller.RequireBrand("this list of "+q.List, brand); err != nil {
+			return err
+		}
+	}
+	if q.Filters[filter] == nil {
+		q.Filters[filter] = slices.Clone(t.caller.Brands)
 	}
 	return nil
 }
@@ -61,29 +66,22 @@ func (t *Tenant) listPrefixes() (prefixes []string) {
 // listGivenSKUs returns the tenant's SKUs that lack its prefix. They are read for each page: a tag with the brand
 // would be outdated once a product is described after its first order, or gets another brand.
 func (t *Tenant) listGivenSKUs(ctx context.Context, consistency connectors.Consistency) (skus []string, err error) {
-	q := connectors.PageQuestion{List: "products", Filters: map[string][]string{tenant.FilterGiven: t.caller.Brands}, Consistency: consistency}
-	err = readWholeList(ctx, t.stages, q, func(p *event.Product) { skus = append(skus, p.SKU) })
-	return skus, err
-}
-
-// itemsAtOnce is the size of the pages in which a whole list is read.
-const itemsAtOnce = 10_000
-
-func readWholeList[I any](ctx context.Context, stages *backend.Stages, q connectors.PageQuestion, visit func(*I)) error {
-	for q.Limit = itemsAtOnce; ; {
-		page, err := stages.ReadPage(ctx, q)
+	const productsAtOnce = 10_000
+	q := connectors.PageQuestion{List: "products", Filters: map[string][]string{tenant.FilterGiven: t.caller.Brands}, Limit: productsAtOnce, Consistency: consistency}
+	for {
+		page, err := t.stages.ReadPage(ctx, q)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if page.Since != 0 {
-			return problem.New(http.StatusNotFound, problem.CodeIndexOff,
-				"the list of "+q.List+" is incomplete, so what is the token's can't be told; raise limits.index_memory")
+			return nil, problem.New(http.StatusNotFound, problem.CodeIndexOff,
+				"the list of products is incomplete, so what is the token's can't be told; raise limits.index_memory")
 		}
 		for _, item := range page.Items {
-			visit(any(item).(*I))
+			skus = append(skus, item.(*event.Product).SKU)
 		}
 		if q.After = page.Next; q.After == "" {
-			return nil
+			return skus, nil
 		}
 	}
 }

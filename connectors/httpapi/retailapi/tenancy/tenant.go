@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/tenant"
@@ -201,21 +202,17 @@ func (t *Tenant) readOrder(ctx context.Context, key string) (*order.State, error
 	return s, err
 }
 
-// ResolveCampaign returns the tenant's own campaign of a name, or else the one that the retailer runs for its brands alone.
-func (t *Tenant) ResolveCampaign(ctx context.Context, name string, consistency connectors.Consistency) (string, error) {
+// ResolveCampaign returns the campaign of a name that the retailer runs for one of the tenant's brands, or else the tenant's own.
+func (t *Tenant) ResolveCampaign(ctx context.Context, name string) (string, error) {
 	own := t.Qualify(name)
-	if own == name {
-		return name, nil
+	if own == name || backend.CheckKey("campaign", name) != nil {
+		return own, nil
 	}
-	for _, candidate := range []string{own, name} {
-		found := false
-		q := connectors.PageQuestion{List: "campaigns", Prefix: candidate, Filters: map[string][]string{onlyBrands: t.caller.Brands}, Consistency: consistency}
-		err := readWholeList(ctx, t.stages, q, func(c *event.Campaign) { found = found || c.Campaign == candidate })
-		if err != nil || found {
-			return candidate, err
-		}
+	owner, _, err := backend.Query[event.CampaignOwner](ctx, t.stages, "budget", "owner", name, &operators.NoQuestion{}, connectors.Linearizable)
+	if err != nil || !t.caller.HasBrand(owner.Brand) {
+		return own, err
 	}
-	return own, nil
+	return name, nil
 }
 
 func listSKUs[L any](lines []L, skuOf func(*L) string) (skus []string) {
