@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 )
@@ -23,21 +24,26 @@ const stageOfHomes = "customer"
 type census struct {
 	*scan
 	homes     *customer.Census
-	segmenter *policy.Segmenter // nil unless the question needs it
-	count     func(*census, *fact)
+	records   *brandrecord.Store
+	segmenter *policy.Segmenter    // nil unless the question needs it
+	tiers     tierMap              // likewise
+	visit     func(*census)        // counts a customer
+	count     func(*census, *fact) // see [readCustomers]
 
 	// Of the customer who is being counted.
-	customer *customer.Record
-	fact     fact
-	brand    *customer.Brand // nil unless the question is about brands
-	segments []string        // only "" if they are in none
-	goods    *customer.Goods // nil until they are read
+	customer   *customer.Record
+	fact       fact
+	brand      *customer.Brand // nil unless the question is about brands
+	segments   []string        // only "" if they are in none
+	goods      *customer.Goods // nil until they are read
+	onlineTier *string         // likewise
 
 	severalGroups bool
 	seed          maphash.Seed
 	seen          []uint64 // hashes of identifiers, if there are several groups
 	leftOut       int      // identifiers
 	full          int      // customers with as many SKUs as are kept
+	remote        int      // customers whose orders go where no location has a tier
 }
 
 // maxSeen bounds the memory for finding identifiers in two homes or in none, to 64 MiB.
@@ -46,20 +52,37 @@ const maxSeen = 8 << 20
 // readCustomers has count called for each customer. If the question is about brands or segments, it is called for each of theirs.
 func readCustomers(count func(*census, *fact)) func(*scan, operators.Reader) (readKey, error) {
 	return func(s *scan, r operators.Reader) (readKey, error) {
-		c := &census{scan: s, count: count, segments: inNoSegment, severalGroups: len(s.view.Positions()) > 1, seed: maphash.MakeSeed(),
-			homes: s.plan.Stage(stageOfHomes).Operator.(*customer.Operator).NewCensus(r)}
-		if c.severalGroups {
-			s.laterPasses = []pass{c.checkIdentifiers()}
-		}
-		if at := slices.Index(s.measure.limits, limitOfFirstTouch); at >= 0 && s.LocalDays {
-			s.limits = slices.Clone(s.measure.limits)
-			s.limits[at] = limitOfLocalFirstTouch
-		}
-		if s.finish = c.addWarnings; s.uses(bySegment) {
-			return c.readHome, c.compileSegments(r)
-		}
-		return c.readHome, nil
+		c, err := beginCensus(s, r)
+		c.visit, c.count = (*census).countBrands, count
+		return c.readHome, err
 	}
+}
+
+// beginCensus returns a census that lacks only its visit.
+func beginCensus(s *scan, r operators.Reader) (*census, error) {
+	homes := s.plan.Stage(stageOfHomes).Operator.(*customer.Operator)
+	c := &census{scan: s, homes: homes.NewCensus(r), records: &homes.Brands, segments: inNoSegment,
+		severalGroups: len(s.view.Positions()) > 1, seed: maphash.MakeSeed()}
+	s.finish = c.addWarnings
+	if s.limits == nil {
+		s.limits = slices.Clone(s.measure.limits)
+	}
+	if at := slices.Index(s.limits, limitOfFirstTouch); at >= 0 && s.LocalDays {
+		s.limits[at] = limitOfLocalFirstTouch
+	}
+	if s.uses(byCityTier) {
+		c.tiers, s.limits = readTierMap(r, s.locations), append(s.limits, limitOfOnlineTiers)
+	}
+	if c.severalGroups {
+		s.laterPasses = []pass{c.checkIdentifiers()}
+	}
+	switch {
+	case s.Brands != nil:
+		return c, c.limitToBrands(r)
+	case s.uses(bySegment):
+		return c, c.compileSegments(r)
+	}
+	return c, nil
 }
 
 var inNoSegment = []string{""}
@@ -84,6 +107,10 @@ func (c *census) compileSegments(r operators.Reader) (err error) {
 }
 
 func (c *census) readHome(r operators.Reader) error {
+	if c.Brands != nil {
+		c.readOwnHome(r)
+		return nil
+	}
 	c.leftOut += c.homes.ReadHome(r, c.countCustomer)
 	if c.severalGroups && len(c.seen) < maxSeen {
 		for _, key := range c.homes.ListIdentifiers(r) {
@@ -106,18 +133,33 @@ func (c *census) checkIdentifiers() pass {
 }
 
 func (c *census) countCustomer(x *customer.Record) {
-	c.customer, c.goods = x, nil
+	c.beginCustomer(x)
+	c.visit(c)
+}
+
+func (c *census) beginCustomer(x *customer.Record) {
+	c.customer, c.goods, c.onlineTier = x, nil, nil
 	if c.segmenter != nil { // a report is not replicated, so it meters conditions at every level
 		c.segments = c.segmenter.ListSegments(c.reader, new(x.ReadProfile()), feature.Newest)
 		if len(c.segments) == 0 {
 			c.segments = inNoSegment
 		}
 	}
+}
+
+// describeFirstTouch returns the dimensions that follow from the current customer's first touch.
+func (c *census) describeFirstTouch() *fact {
 	f := &c.fact
 	clear(f[:])
-	if first := &x.Facts.First; first.Kind != "" {
+	if first := &c.customer.Facts.First; first.Kind != "" {
 		f[byPlace], f[byChannel], f[byDay] = first.Location, first.Channel, c.formatDay(first.Location, first.Time)
 	}
+	f[byCityTier] = c.findOnlineTier(f[byPlace])
+	return f
+}
+
+func (c *census) countBrands() {
+	x, f := c.customer, c.describeFirstTouch()
 	if !c.uses(byBrand) {
 		c.countSegments(f)
 		return
@@ -144,11 +186,16 @@ func (c *census) countSegments(f *fact) {
 func (c *census) readGoods() *customer.Goods {
 	if c.goods == nil {
 		goods, full := c.customer.ReadGoods()
-		if c.goods = &goods; full && (c.Places == nil || slices.Contains(c.Places, c.customer.Facts.First.Location)) {
+		if c.goods = &goods; full && c.hasPlace(c.customer.Facts.First.Location) {
 			c.full++
 		}
 	}
 	return c.goods
+}
+
+// hasPlace reports whether the token may see what belongs to a location.
+func (c *census) hasPlace(place string) bool {
+	return c.Places == nil || slices.Contains(c.Places, place)
 }
 
 func (c *census) addWarnings() {
@@ -156,5 +203,7 @@ func (c *census) addWarnings() {
 	c.warnIf(c.leftOut > 0, "Identifiers that were being added, merged or split, and are left out: %d. Ask again to count them.", c.leftOut)
 	c.warnIf(twice > 0, "Identifiers that moved between groups, and are counted twice: %d. Ask again to count them once.", twice)
 	c.warnIf(len(c.seen) >= maxSeen, "There are more than %d identifiers, so those that were moving between groups are not all reported.", maxSeen)
+	c.warnIf(c.remote > 0, "Customers without a city tier, since their newest order's destination has no coordinates or is more than %d km from any location with one: %d.",
+		maxTierKilometres, c.remote)
 	c.warnIf(c.full > 0 && c.uses(byCategory), "Customers who have reached the limit of SKUs, and may have bought in more categories: %d.", c.full)
 }

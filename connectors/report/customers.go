@@ -1,19 +1,16 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 )
 
 // This file has the measures of customers. census.go reads the customers for them.
 
-var customerMeasures = []*measure{customers, customerStages, stageFlow, revisit, repurchase, penetration, segments}
+var customerMeasures = []*measure{customers, customerStages, stageFlow, revisit, repurchase, penetration, segments, segmentSales, worth}
 
 // ofSeveral are the dimensions of which a customer may have several values.
 var ofSeveral = []dimension{byBrand, bySegment}
@@ -32,7 +29,7 @@ var (
 
 var customers = &measure{
 	name: "customers", help: "How many customers are recognisable, understood, reachable and serviceable", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), usual: []dimension{byChannel}, overlapping: ofSeveral,
+	dimensions: byCustomer(byBrand), usual: []dimension{byChannel}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
 		newCount("customers", 0, "People with any activity, consent or trait, however anonymous"),
 		newCount("recognisable", 1, "Those with an identifier other than a cookie, a session, a device or a payment token"),
@@ -46,32 +43,19 @@ var customers = &measure{
 		recognisable := slices.ContainsFunc(x.Identifiers, identity.NamesPerson)
 		understood := slices.ContainsFunc(x.Facts.Brands, func(b customer.Brand) bool { return b.Brand != "" }) || len(c.readGoods().Categories) > 0
 		serviceable := recognisable && (x.Facts.Visits > 0 || x.Facts.Destination.Time != 0)
-		c.add(f, 1, countIf(recognisable), countIf(understood), countIf(x.IsReachable(f[byBrand])), countIf(serviceable))
+		c.add(f, 1, countIf(recognisable), countIf(understood), countIf(c.isReachable(f)), countIf(serviceable))
 	}),
 }
 
 var customerStages = &measure{
 	name: "stages", help: "Customers who are aware, interested, have purchased or are loyal", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), always: []dimension{byStage}, overlapping: ofSeveral,
+	dimensions: byCustomer(byBrand), always: []dimension{byStage}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{newCount("customers", 0, "Customers in the stage"), newShare("share", 0, sumOfBase, "Of the customers in all stages")},
 	limits:  []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
 		c.addToBase(f)
 		c.add(f, 1)
 	}),
-}
-
-var stageFlow = &measure{
-	name: "stage-flow", help: "How often customers have moved from one stage with a brand to another", role: "customers", stage: "stages",
-	dimensions: []dimension{byBrand, byFromStage, byToStage}, usual: []dimension{byBrand, byFromStage, byToStage},
-	figures: []figure{newCount("moves", 0, "Moves since the cluster was formed")},
-	limits:  []string{"A customer who is merged into another, or erased, moves to none.", limitOfBrands},
-	begin: func(s *scan, _ operators.Reader) (readKey, error) {
-		return readRows(s, "flows", func(r operators.Reader, flow *customer.Flow) {
-			brand := strings.TrimPrefix(r.Key(), customer.BrandKey(""))
-			s.add(&fact{byBrand: brand, byFromStage: cmp.Or(flow.From, noStage), byToStage: cmp.Or(flow.To, noStage)}, flow.Customers)
-		}), nil
-	},
 }
 
 var revisit = &measure{
@@ -92,7 +76,7 @@ var revisit = &measure{
 
 var repurchase = &measure{
 	name: "repurchase", help: "Customers who have bought, and who bought again", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand), usual: []dimension{byCohort}, overlapping: ofSeveral,
+	dimensions: byCustomer(byBrand), usual: []dimension{byCohort}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
 		newCount("customers", 0, "All customers"),
 		newCount("buyers", 1, "Those with a purchase that was not wholly cancelled or returned"),
@@ -112,7 +96,7 @@ var repurchase = &measure{
 
 var penetration = &measure{
 	name: "penetration", help: "The share of buyers who have bought in each category", role: "customers", stage: stageOfHomes,
-	dimensions: byCustomer(byBrand, byCategory), always: []dimension{byCategory}, overlapping: ofSeveral,
+	dimensions: byCustomer(byBrand, byCategory), always: []dimension{byCategory}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
 		newCount("buyers", 0, "Customers who have bought and kept a unit of the category"),
 		newCount("all_buyers", sumOfBase, "Customers who have bought and kept a unit of any category"),

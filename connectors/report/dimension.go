@@ -83,7 +83,7 @@ var stages = append([]string{noStage}, event.Stages...)
 // Dimensions lists those of all measures.
 var Dimensions = [dimensionCount]Column{
 	byPlace:       {"place", TypeText, "A location; of customers, that of their first touch", nil},
-	byCityTier:    {"city_tier", TypeText, "The tier that the place has now", nil},
+	byCityTier:    {"city_tier", TypeText, "The tier that the place has now; of online customers, that of where their orders go", nil},
 	byStoreFormat: {"store_format", TypeText, "The format that the place has now", nil},
 	byChannel:     {"channel", TypeText, "A channel class; of customers, that of their first touch", event.ChannelClasses},
 	byDay:         {"day", TypeDay, "A day, such as 2026-11-20; of customers, that of their first touch", nil},

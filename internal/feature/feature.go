@@ -214,10 +214,12 @@ const (
 // Below this level the latest time wins, Debezium's tombstones are ignored, and `grace` has no effect.
 const (
 	BisectedSilence   = 7 // the next change of a silent customer's value is found by bisection
+	BrandCustomers    = 7 // what a customer does with each brand can be kept apart, and valued by itself
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	CalibratedChance  = 7 // the chance of a purchase is calibrated by what the cluster has seen
 	CompactSales      = 7 // the daily sums of sales are stored in short rows
+	DailyFlows        = 7 // moves between lifecycle stages are counted by day
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent
 	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign

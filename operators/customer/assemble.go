@@ -1,5 +1,7 @@
 package customer
 
+import "anabranch.dev/operators/customer/brandrecord"
+
 // assemble gives each part of a view the tables, ports and parts that it uses.
 func (v *view) assemble(o *Operator) {
 	c := &v.call
@@ -17,7 +19,7 @@ func (v *view) assemble(o *Operator) {
 	v.ledgers = ledgerStore{call: c, ledgers: o.ledgers}
 	v.profiles = profileReader{
 		call: c, policies: &v.policies, roster: &v.roster, histories: &v.histories, totals: &v.totals, consents: &v.consents,
-		traits: &v.traits, locations: o.Locations, products: o.Products, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
+		traits: &v.traits, locations: o.Locations, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
 	}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
 	v.forwarder = forwarder{
@@ -38,9 +40,12 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, policies: &tx.policies, roster: &tx.roster, credit: &o.Credit,
 		locations: o.Locations, staff: o.Staff, journeys: o.journeys,
 	}
+	tx.brands = brandKeeper{call: c, policies: &tx.policies, roster: &tx.roster, Keeper: brandrecord.Keeper{
+		Store: &o.Brands, Home: &tx.brands, ReviewTimer: o.brandTimer, Locations: o.Locations, Products: o.Products, ExchangeRates: o.ExchangeRates,
+	}}
 	tx.data = memberData{
 		call: c, roster: &tx.roster, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories,
-		consents: &tx.consents, traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys, ledgers: &tx.ledgers,
+		consents: &tx.consents, traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys, ledgers: &tx.ledgers, brands: &tx.brands,
 	}
 
 	tx.reporter = reporter{
@@ -67,7 +72,7 @@ func (tx *txn) assemble(o *Operator) {
 		forward: o.Forward, seek: o.Seek, inviteTimer: o.inviteTimer,
 	}
 	tx.mover = mover{
-		call: c, roster: &tx.roster, forwarder: &tx.forwarder, data: &tx.data,
+		call: c, roster: &tx.roster, forwarder: &tx.forwarder, data: &tx.data, brands: &tx.brands,
 		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handovers: o.HandOver,
 	}
 	tx.announcer = announcer{
@@ -77,7 +82,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.regrouper = regrouper{call: c, policies: &tx.policies, roster: &tx.roster, announcer: &tx.announcer, limits: &o.limits}
 	tx.partitioner = partitioner{
 		call: c, policies: &tx.policies, roster: &tx.roster, publisher: &tx.publisher,
-		inviter: &tx.inviter, mover: &tx.mover, regrouper: &tx.regrouper,
+		inviter: &tx.inviter, mover: &tx.mover, regrouper: &tx.regrouper, brands: &tx.brands,
 	}
 	tx.eraser = eraser{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, journeys: &tx.journeys,
@@ -92,16 +97,16 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.passes = passPlanner{
 		call: c, policies: &tx.policies, roster: &tx.roster,
-		backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper,
+		backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, brands: &tx.brands,
 	}
 	tx.afterFact = factPublisher{call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
 	tx.runner = taskRunner{
-		call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter,
+		call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter, brands: &tx.brands,
 		mover: &tx.mover, announcer: &tx.announcer, eraser: &tx.eraser, indexer: &tx.indexer, afterFact: &tx.afterFact,
 	}
 	tx.updater = indexUpdater{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog,
-		linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, runner: &tx.runner,
+		linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, runner: &tx.runner, brands: &tx.brands,
 	}
 	tx.inbox = inbox{
 		call: c, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
@@ -110,7 +115,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.scheduler = scheduler{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
 		indexer: &tx.indexer, passes: &tx.passes, runner: &tx.runner, updater: &tx.updater,
-		inbox: &tx.inbox, workTimer: o.workTimer, largeRow: o.large, limits: &o.limits,
+		inbox: &tx.inbox, workTimer: o.workTimer, largeRow: o.large, limits: &o.limits, brands: &tx.brands,
 	}
 
 	tx.agents = agentTracker{
@@ -127,9 +132,9 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
 		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer, surveys: &tx.surveys,
 		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
-		staff: o.Staff, ledgers: &tx.ledgers,
+		staff: o.Staff, ledgers: &tx.ledgers, brands: &tx.brands,
 	}
 	tx.preferences = preferenceRecorder{
-		call: c, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact, sightings: &tx.sightings,
+		call: c, policies: &tx.policies, brands: &tx.brands, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact, sightings: &tx.sightings,
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -37,6 +38,10 @@ type Record struct {
 	view    *view
 	members []resident
 	founder *resident
+
+	// Of a record that is narrowed to brands.
+	own   *brandrecord.Customer
+	parts []*profile.PartialProfile
 }
 
 // ReadHome calls fn for each customer of a home. It returns how many identifiers it has left out, because the home
@@ -81,10 +86,31 @@ func (c *Census) readRecord(members []resident, founder *resident) *Record {
 	return x
 }
 
+// NarrowTo returns the customer as some brands know them, or nil if those do not.
+func (x *Record) NarrowTo(store *brandrecord.Store, brands []string) *Record {
+	own := store.ReadCustomer(x.view.r, x.view.policies.value, x.Identifiers, brands)
+	if own == nil {
+		return nil
+	}
+	narrow := &Record{Identifiers: x.Identifiers, Stages: own.ListStages(), view: x.view, members: x.members, own: own, parts: own.ReadParts()}
+	var fold profile.Fold
+	for _, part := range narrow.parts {
+		fold.AddPartial(part)
+	}
+	narrow.Facts = fold.Finish(x.view.policies.value).Reconcile()
+	narrow.PurchaseDays, _ = narrow.Facts.CountPurchaseDays()
+	return narrow
+}
+
 // ReadGoods returns the goods of all the customer's identifiers. full reports that one of them may have dropped purchases.
 func (x *Record) ReadGoods() (g profile.Goods, full bool) {
-	for i := range x.members {
-		part := x.view.histories.wholePartial(x.members[i].key)
+	parts := x.parts
+	if x.own == nil {
+		for i := range x.members {
+			parts = append(parts, x.view.histories.wholePartial(x.members[i].key))
+		}
+	}
+	for _, part := range parts {
 		g.MergeGoods(part.InlineGoods())
 		full = full || part.MayLackPurchases(operators.LevelOf(x.view.r))
 	}
@@ -94,11 +120,14 @@ func (x *Record) ReadGoods() (g profile.Goods, full bool) {
 // IsReachable reports whether the customer has an address, and allows marketing for a brand by its medium.
 func (x *Record) IsReachable(brand string) bool {
 	list := x.view.consents.mergeConsents(x.members)
+	if x.own != nil {
+		list = x.own.ListConsents(list)
+	}
 	consents := event.ConsentsAt(operators.LevelOf(x.view.r), list)
 	return len(list) > 0 && slices.ContainsFunc(contactMedia(x.members), func(medium string) bool { return consents.AllowsMarketing(medium, brand) })
 }
 
-// ReadProfile builds the profile that a query shows. It costs more than all the rest of a record.
+// ReadProfile builds the profile that a query shows. It costs more than all the rest of a record, which must not be narrowed.
 func (x *Record) ReadProfile() event.CustomerProfile {
 	p := x.view.profiles.readProfile(x.founder.OwnID, x.members)
 	profile.AssignTier(&p.Value, x.founder.Tier, x.view.policies.value)

@@ -20,7 +20,7 @@
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. Package customerstats counts across customers, and package livesegment
 // publishes the live segments that homes find. Package holdout counts purchases for the report of lift, and
-// package calibration corrects the chance of a purchase.
+// package calibration corrects the chance of a purchase. Package brandrecord keeps each brand's own record of a person.
 //
 // # The parts of a home
 //
@@ -54,6 +54,7 @@
 //	traitStore          trait.go        traits
 //	journeyStore        journey.go      touches that may earn a share of a purchase
 //	ledgerStore         holdout.go      purchases and merges (holdoutmerge.go) during hold-outs
+//	brandKeeper         brands.go       what was done with each brand, by itself
 //
 // These value and publish a customer:
 //

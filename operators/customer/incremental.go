@@ -27,6 +27,7 @@ type indexUpdater struct {
 	linkIndex *linkIndex
 	regrouper *regrouper
 	runner    *taskRunner
+	brands    *brandKeeper
 }
 
 // upToDate reports whether the index equals what a pass would build.
@@ -98,6 +99,7 @@ func (up *indexUpdater) admitNext() {
 	if up.upToDate() {
 		attached := up.attachNewcomers(keys)
 		if attached {
+			up.brands.planReview(up.backlog)
 			return
 		}
 	}

@@ -47,6 +47,8 @@ type Large struct {
 	ErasureOpen bool       `v:"erasure_open"` // an erasure waits in the inbox, or has steps left
 	ErasureUpTo int64      `v:"erasure_upto"` // number of the last message that may name the erased person
 	Invitation  Invitation `v:"invitation"`   // the last one, until it is answered
+
+	NextBrand string `v:"next_brand" since:"feature.BrandCustomers" rare:"true"` // where the review of brands goes on
 }
 
 // limits say when a home is large and how much it does at once.
@@ -82,6 +84,7 @@ type scheduler struct {
 	runner   *taskRunner
 	updater  *indexUpdater
 	inbox    *inbox
+	brands   *brandKeeper
 
 	workTimer operators.Timer
 	largeRow  operators.Table[Large]
@@ -98,7 +101,8 @@ func (sc *scheduler) openLarge() {
 				*t = 0
 			}
 		}
-	} else if sc.c.Level() >= feature.LargeHomes && sc.roster.exceedsSize(sc.limits.members, sc.limits.links) {
+	} else if sc.c.Level() >= feature.LargeHomes && sc.roster.exceedsSize(sc.limits.members, sc.limits.links) ||
+		sc.brands.countRecords() > smallHomeRecords {
 		sc.large = &Large{Stale: true}
 	} else {
 		return
@@ -181,7 +185,7 @@ func (sc *scheduler) finishCall() {
 		due = l.Earliest
 	case sc.inviter.awaitsInvited():
 		due = l.Invitation.Until
-	case !sc.roster.exceedsSize(sc.limits.members/2, sc.limits.links/2) && sc.indexer.canDropIndex():
+	case !sc.roster.exceedsSize(sc.limits.members/2, sc.limits.links/2) && sc.brands.countRecords() <= smallHomeRecords/2 && sc.indexer.canDropIndex():
 		sc.becomeSmall()
 		return
 	}

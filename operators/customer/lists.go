@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 )
@@ -17,15 +18,24 @@ type Item struct {
 	Strategy    string     `v:"strategy"`
 	FirstSeen   state.Time `v:"first_seen"`
 	Identifiers int64      `v:"identifiers"`
+
+	// With the filter brand, the other fields are of what the customer has done with that brand.
+	Brand         string `v:"brand" since:"feature.BrandCustomers" rare:"true"`
+	BrandCustomer string `v:"brand_customer" since:"feature.BrandCustomers" rare:"true"` // the id by which it knows them
 }
 
 // Lists implements [operators.Lister].
-func (o *Operator) Lists() []operators.List {
+func (o *Operator) Lists() []operators.List { return describeList(o.addCustomerItems) }
+
+const filterBrand = "brand"
+
+func describeList(read func(operators.Reader, operators.Listing)) []operators.List {
 	return []operators.List{{
-		Name: "customers", Help: "Customers who have engaged", Read: o.addCustomerItems,
+		Name: "customers", Help: "Customers who have engaged", Read: read,
 		NewItem: func() state.Visitable { return new(Item) },
 		Filters: []operators.Filter{{Name: "tier", Help: "as the value policy names it"},
-			{Name: "stage", Help: "the highest over all brands", Values: []string{"aware", "interested", "purchased", "loyal"}}},
+			{Name: "stage", Help: "the highest over all brands", Values: []string{"aware", "interested", "purchased", "loyal"}},
+			{Name: filterBrand, Help: "the customers of this brand, as it knows them"}},
 	}}
 }
 
@@ -50,6 +60,28 @@ func (o *Operator) addCustomerItems(r operators.Reader, to operators.Listing) {
 		to.Tag("tier", item.Tier)
 		to.Tag("stage", item.Stage)
 		to.Show(item)
+	}
+}
+
+// BrandDirectory is a [brandrecord.Directory] that adds each brand's customers to the list of customers.
+type BrandDirectory struct{ brandrecord.Directory }
+
+// Lists implements [operators.Lister].
+func (o *BrandDirectory) Lists() []operators.List { return describeList(o.addBrandItem) }
+
+func (o *BrandDirectory) addBrandItem(r operators.Reader, to operators.Listing) {
+	e := o.FindEntry(r)
+	if e == nil || e.Listing.Customer == "" {
+		return
+	}
+	l := &e.Listing
+	to.Add(r.Key(), l.FirstSeen)
+	to.Tag(filterBrand, e.Brand)
+	to.Tag("tier", l.Tier)
+	to.Tag("stage", l.Stage)
+	if isUnfiltered := to.Selects(filterBrand, ""); !isUnfiltered { // otherwise the page has each customer once, from their home
+		to.Show(&Item{Customer: l.Customer, Tier: l.Tier, Stage: l.Stage, Strategy: l.Strategy, FirstSeen: l.FirstSeen,
+			Identifiers: l.Identifiers, Brand: e.Brand, BrandCustomer: r.Key()})
 	}
 }
 

@@ -78,6 +78,13 @@ func asMembers(list []resident) []identity.Member {
 	return all
 }
 
+func listKeys(list []resident) (keys []string) {
+	for i := range list {
+		keys = append(keys, list[i].key)
+	}
+	return keys
+}
+
 // founderIndex returns the index of the member that id was derived from, or -1.
 func founderIndex(list []resident, id string) int {
 	return slices.IndexFunc(list, func(r resident) bool { return r.OwnID == id })

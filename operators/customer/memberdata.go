@@ -10,6 +10,7 @@ import (
 
 // memberData knows all rows that belong to one identifier. A new kind of such row must be added to each of
 // takeMember, storeMember and deleteRows. Otherwise a move would lose it, or it would outlive an erasure.
+// Only the records of brands travel apart, since they may be many: see [mover.handRecords].
 type memberData struct {
 	*call
 	roster    *roster
@@ -21,6 +22,7 @@ type memberData struct {
 	converter *currencyConverter
 	journeys  *journeyStore
 	ledgers   *ledgerStore
+	brands    *brandKeeper
 }
 
 // HandedMember is a member with all its rows.
@@ -75,6 +77,9 @@ func (md *memberData) deleteRows(key string) {
 	md.traits.takeTraits(key)
 	md.journeys.takeJourney(key)
 	md.ledgers.takeLedger(key)
+	for more := true; more; {
+		more = md.brands.DeleteRecords(key)
+	}
 }
 
 // takeHandedHistory deletes and returns an identifier's history with the rows that belong to it, or nil.

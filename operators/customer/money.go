@@ -61,43 +61,23 @@ func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact 
 		all.Home = home
 		cv.conversions.Set(cv.c, key, all)
 	}
-	one := profile.NewDayConversion(f)
-	switch known := all.FindDay(&one); {
-	case known != nil && known.Rate.IsKnown():
-		return scaleFact(f, known.Rate)
-	case known != nil: // it waits with the others of its day
-	case home == "" || f.Currency == home, f.Ordered != 0 && one.Day <= all.LastEarlierDay:
-		return f
-	default:
-		one.Rate = cv.findRate(&one)
-		if !one.Rate.IsKnown() {
-			cv.ratesTimer.Set(cv.c, key, cv.c.LogTime()+firstRateCheck)
-		}
+	converted := all.ConvertFact(f, cv.policies.value, cv.findRate)
+	if converted.BeginsWait {
+		cv.ratesTimer.Set(cv.c, key, cv.c.LogTime()+firstRateCheck)
 	}
-	if !one.Rate.IsKnown() {
-		one.HoldAmounts(f, cv.policies.value)
+	if converted.HasChanged {
+		operators.CountForgotten(cv.c, "conversion_days", converted.DroppedDays)
+		cv.conversions.Set(cv.c, key, all)
 	}
-	operators.CountForgotten(cv.c, "conversion_days", all.AddDay(one))
-	cv.conversions.Set(cv.c, key, all)
-	return scaleFact(f, one.Rate)
+	return converted.Fact
 }
 
-// findRate returns the rate of an entry's day. Without a home currency all amounts count at face value.
-func (cv *currencyConverter) findRate(d *profile.DayConversion) reference.Conversion {
-	return reference.FindConversion(cv.c, cv.exchangeRates, d.Currency, cmp.Or(cv.policies.value.Currency, d.Currency), state.Time(d.Day)*state.Day)
+// findRate returns the rate of a day. Without a home currency all amounts count at face value.
+func (cv *currencyConverter) findRate(currency string, day int64) reference.Conversion {
+	return reference.FindConversion(cv.c, cv.exchangeRates, currency, cmp.Or(cv.policies.value.Currency, currency), state.Time(day)*state.Day)
 }
 
-// scaleFact returns a copy of a fact with its amounts converted.
-func scaleFact(f *event.Fact, rate reference.Conversion) *event.Fact {
-	scaled := *f
-	scaled.Amount, scaled.Items = rate.Apply(f.Amount), slices.Clone(f.Items)
-	for i := range scaled.Items {
-		scaled.Items[i].Amount = rate.Apply(f.Items[i].Amount)
-	}
-	return &scaled
-}
-
-// maxLineUnits is where [scaleFact] and a profile stop counting.
+// maxLineUnits is where a conversion and a profile stop counting.
 //
 // Limit (customers): What one line adds to a customer's spending, in units of the home currency.
 // Beyond (forgets large_amounts): The line counts as that much. A view or cart that is worth more counts without its amount.
@@ -134,7 +114,7 @@ func (cv *currencyConverter) convertWaiting(key string, m *Member) (converted bo
 		if d.Rate.IsKnown() {
 			continue
 		}
-		d.Rate = cv.findRate(d)
+		d.Rate = cv.findRate(d.Currency, d.Day)
 		if d.Rate.IsKnown() {
 			d.ReleaseAmounts(cv.c.Level(), cv.histories.readPartial(key), &late)
 			converted = true

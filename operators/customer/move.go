@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/event"
 )
 
@@ -18,6 +19,8 @@ type Handover struct {
 	Members []HandedMember `v:"members"`
 	Last    bool           `v:"last"`
 	From    string         `v:"from" since:"feature.LargeHomes"` // the sending home
+
+	Records []brandrecord.Handed `v:"records" since:"feature.BrandCustomers" rare:"true"` // they go ahead of their member
 }
 
 // Limits of one [Handover].
@@ -32,6 +35,7 @@ type mover struct {
 	roster    *roster
 	forwarder *forwarder
 	data      *memberData
+	brands    *brandKeeper
 	segments  *segmentFollower
 	valuer    *valuer
 
@@ -42,7 +46,21 @@ type mover struct {
 // handOver moves members to another home and notifies their identifiers.
 func (mv *mover) handOver(keys []string, to string) {
 	mv.handLinks(keys, to)
+	for _, key := range keys {
+		for more := true; more; {
+			more = mv.handRecords(key, to)
+		}
+	}
 	mv.handMembers(keys, to, true)
+}
+
+// handRecords sends some of a member's records of brands, and reports whether there were any.
+func (mv *mover) handRecords(key, to string) (sent bool) {
+	records := mv.brands.TakeRecords(key)
+	if records != nil {
+		mv.handovers.Emit(mv.c, to, &Handover{Records: records, From: mv.senderKey()})
+	}
+	return records != nil
 }
 
 // senderKey returns [Handover.From], which must be empty below its feature level.
@@ -118,6 +136,7 @@ func (mv *mover) storeHandover(e *Handover) {
 	for _, l := range e.Links {
 		mv.roster.links.Set(mv.c, operators.RowKey(l.A, l.B), l)
 	}
+	mv.brands.StoreRecords(e.Records)
 	for i := range e.Members {
 		mv.data.storeMember(&e.Members[i])
 	}

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/livesegment"
@@ -43,6 +44,7 @@ type Operator struct {
 	Requests    identity.Requests `opts:"part"`
 	Successions Successions       `opts:"part"`
 	Credit      credit.Ports      `opts:"part"`
+	Brands      brandrecord.Store `opts:"part"`
 
 	Surveyed      operators.In[calibration.Question]      `name:"survey.asked" call:"answerSurvey" since:"feature.CalibratedChance"`
 	AnswerSurvey  operators.Out[calibration.Tally]        `name:"survey.answered" since:"feature.CalibratedChance"`
@@ -56,6 +58,7 @@ type Operator struct {
 	workTimer       operators.Timer `name:"work" call:"continueWork"`     // takes the next step of a large home
 	ratesTimer      operators.Timer `name:"rates" call:"checkRates"`      // id: identifier
 	segmentTimer    operators.Timer `name:"review" call:"reviewSegments"` // id: customer
+	brandTimer      operators.Timer `name:"brand" call:"reviewBrand"`     // id: brand
 
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`

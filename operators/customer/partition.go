@@ -16,6 +16,7 @@ type partitioner struct {
 	inviter   *inviter
 	mover     *mover
 	regrouper *regrouper
+	brands    *brandKeeper
 }
 
 // maxChangesPerCall bounds the changed customers and handovers of one call at a small home.
@@ -37,6 +38,7 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 		pt.publisher.publishRegrouped(c.ID, joined[c.ID])
 	}
 	s.proposeRefused(refused)
+	pt.brands.ReviewAll("", pt.brands.countRecords())
 	for _, p := range parts {
 		if p.Members[0] == pt.c.Key() {
 			continue

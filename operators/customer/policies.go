@@ -21,6 +21,8 @@ type homePolicies struct {
 	segments segmentRules
 	holdOuts []event.HoldOutPeriod
 
+	keepsBrands, mayHaveBrands bool // see [policy.KeepsBrandCustomers]
+
 	// These are loaded by the calls that need them.
 	guards          *identity.Guards
 	identityVersion int64 // of the guards
@@ -35,6 +37,7 @@ func (p *homePolicies) reload(c operators.Context) {
 	p.routing = policy.Service(c, p.table).Service.Enabled
 	p.credit = policy.Credit(c, p.table).Credit
 	p.holdOuts = policy.Actions(c, p.table).HoldOutPeriods
+	p.keepsBrands, p.mayHaveBrands = policy.KeepsBrandCustomers(c, p.table)
 	p.segments.setPolicy(policy.Segments(c, p.table))
 }
 

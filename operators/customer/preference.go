@@ -5,6 +5,8 @@ import "anabranch.dev/operators/event"
 // preferenceRecorder adds what a person has said of themselves, consents and traits, to the member that brought it.
 type preferenceRecorder struct {
 	*call
+	policies  *homePolicies
+	brands    *brandKeeper
 	consents  *consentStore
 	traits    *traitStore
 	afterFact *factPublisher
@@ -13,13 +15,24 @@ type preferenceRecorder struct {
 
 const kindConsentChanged = "consent.changed"
 
-// recordConsent stores a consent or refusal with its identifier. When the rows are full a consent may
-// be dropped, but a refusal is widened.
 func (pr *preferenceRecorder) recordConsent(key string, m Member, consent *event.Consent) {
+	if pr.policies.keepsBrands {
+		pr.brands.AddConsent(key, m.OwnID, consent)
+	}
+	pr.storeOrWiden(key, m, consent)
+}
+
+// storeOrWiden stores a consent or refusal with its identifier. When the rows are full a consent may
+// be dropped, but a refusal is widened.
+func (pr *preferenceRecorder) storeOrWiden(key string, m Member, consent *event.Consent) {
 	stored := pr.consents.storeConsent(key, &m, consent)
 	if !stored {
 		if !consent.Granted && consent.Brand+consent.Medium != "" { // refuse the whole purpose instead
-			pr.recordConsent(key, m, &event.Consent{Purpose: consent.Purpose, Time: consent.Time})
+			widened := &event.Consent{Purpose: consent.Purpose, Time: consent.Time}
+			if pr.policies.keepsBrands {
+				pr.brands.NoteWidened(key, m.OwnID, widened)
+			}
+			pr.storeOrWiden(key, m, widened)
 		}
 		return
 	}

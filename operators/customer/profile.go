@@ -20,7 +20,6 @@ type profileReader struct {
 	traits    *traitStore
 
 	locations        operators.Broadcast[event.Location]
-	products         operators.Broadcast[event.Product]
 	calibration      operators.Broadcast[calibration.Status]
 	inactivityChecks operators.Table[InactivityCheck]
 

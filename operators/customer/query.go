@@ -14,6 +14,8 @@ import (
 type Question struct {
 	Identifier string `v:"identifier"`                       // its key
 	Links      bool   `v:"links" since:"feature.ShownLinks"` // also list the links
+
+	Brand string `v:"brand" since:"feature.BrandCustomers" rare:"true"` // answer only with its profile and timeline
 }
 
 // View answers a [Question]. Building it only reads the home.
@@ -33,6 +35,9 @@ type View struct {
 	Calibration   *calibration.ChanceCalibration `v:"chance_calibration" since:"feature.CalibratedChance" rare:"true"`
 	HeldOut       []string                       `v:"held_out" since:"feature.HoldOuts" rare:"true"`
 	HoldOutTotals []holdout.Total                `v:"hold_out_totals" since:"feature.HoldOuts" rare:"true"`
+
+	// BrandCustomer is the id by which the brand of the question knows the customer, or empty if it does not.
+	BrandCustomer string `v:"brand_customer" since:"feature.BrandCustomers" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -46,9 +51,12 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 		return nil, nil
 	}
 	list, id := in.roster.appendMembers(nil, m.Customer), in.roster.customerID(m.Customer)
+	if q.Brand != "" {
+		return in.readBrandView(&o.Brands, id, list, q.Brand), nil
+	}
 	v := &View{Profile: in.profiles.readProfile(id, list)}
 	v.Profile.Consents = event.ConsentsAt(operators.LevelOf(r), v.Profile.Consents).AlignSpellings()
-	in.profiles.addSharedAttributes(&v.Profile)
+	profile.AddSharedAttributes(&v.Profile, func(sku string) *event.Product { return o.Products.Get(r, sku) })
 	v.PurchaseChance, v.Calibration = in.profiles.readChance(id, list)
 	for i := range list {
 		if list[i].OwnID == id {
@@ -81,9 +89,5 @@ func (o *Operator) queryMembers(r operators.Reader, q *Question) (*Members, erro
 	if !here || m.Erased || in.backlog.inTransition() {
 		return nil, nil
 	}
-	a := &Members{}
-	for _, member := range in.roster.appendMembers(nil, m.Customer) {
-		a.Keys = append(a.Keys, member.key)
-	}
-	return a, nil
+	return &Members{Keys: listKeys(in.roster.appendMembers(nil, m.Customer))}, nil
 }

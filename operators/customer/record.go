@@ -21,6 +21,7 @@ type factRecorder struct {
 	converter *currencyConverter
 	journeys  *journeyStore
 	ledgers   *ledgerStore
+	brands    *brandKeeper
 	reporter  *reporter
 	valuer    *valuer
 	surveys   *surveyRequester
@@ -44,6 +45,10 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	}
 	if imported && profile.IsPurchaseOrRefund(f) {
 		fr.surveys.requestSurvey() // the past has changed
+	}
+	if fr.policies.keepsBrands {
+		fr.roster.ensureMember(key, &m) // the review of a brand asks for its customer
+		fr.brands.AddFact(key, m.OwnID, f)
 	}
 	fr.addFact(key, &m, f)
 	m.Whereabouts.noteAgent(fr.c, f)

@@ -17,6 +17,7 @@ type passPlanner struct {
 	backlog   *backlog
 	linkIndex *linkIndex
 	regrouper *regrouper
+	brands    *brandKeeper
 }
 
 // planPass is partitionHome for a large home. It reads members and links once and plans the
@@ -123,6 +124,7 @@ func (pp *passPlanner) planCustomers(s *regrouping, leaving map[string]string) {
 		}
 	}
 	s.proposeRefused(refused)
+	pp.brands.planReview(pp.backlog)
 }
 
 // weakerEvidence returns the later in canonical order. Either may be nil.

@@ -151,6 +151,13 @@ func (ro *roster) customerID(label string) string {
 	return label
 }
 
+// ensureMember stores a member that is new.
+func (ro *roster) ensureMember(key string, m *Member) {
+	if ro.members.Stored(ro.c, key) == nil {
+		ro.members.Set(ro.c, key, *m)
+	}
+}
+
 func (ro *roster) relabelMember(key, label string) {
 	m, _ := ro.members.Get(ro.c, key)
 	m.Customer = label

@@ -14,6 +14,7 @@ type taskRunner struct {
 	eraser    *eraser
 	indexer   *indexer
 	afterFact *factPublisher
+	brands    *brandKeeper
 }
 
 // runNextTask runs the next task, of which there must be one.
@@ -29,8 +30,17 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 	switch t.Kind {
 	case taskAlertLarge, taskMerge, taskSplit, taskAssign, taskPropose:
 		tr.announcer.runTask(t)
-	case taskUnlink, taskErase, taskRemove:
+	case taskUnlink:
 		tr.eraser.runTask(t)
+	case taskErase, taskRemove:
+		deleted := tr.brands.DeleteRecords(t.Key)
+		if deleted {
+			return false
+		}
+		tr.eraser.runTask(t)
+	case taskReviewBrands:
+		tr.large.NextBrand = tr.brands.ReviewAll(tr.large.NextBrand, brandsPerTask)
+		return tr.large.NextBrand == ""
 	case taskPublish:
 		tr.publisher.publishRegrouped(t.Customer, t.Evidence)
 	case taskClearIndex:
@@ -46,6 +56,10 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 	case taskHandLinks:
 		tr.mover.handLinks([]string{t.Key}, t.Other)
 	case taskHandMember:
+		sent := tr.mover.handRecords(t.Key, t.Other)
+		if sent {
+			return false
+		}
 		tr.mover.handMembers([]string{t.Key}, t.Other, t.Last)
 	case taskReply:
 		tr.inviter.answerInvitation(t.Key, t.Meeting, t.Meeting.Home)

@@ -63,6 +63,7 @@ const (
 	taskRemove
 	taskEndPass
 	taskReact
+	taskReviewBrands
 )
 
 // mostBytes estimates a task's stored size; rows leave room for twice that.

@@ -19,6 +19,7 @@ type txn struct {
 	// The rows of members.
 	converter currencyConverter
 	journeys  journeyStore
+	brands    brandKeeper
 	data      memberData
 
 	// Valuing and publishing customers.

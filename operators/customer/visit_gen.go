@@ -73,6 +73,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Requests.Declare(d)
 	o.Successions.Declare(d)
 	o.Credit.Declare(d)
+	o.Brands.Declare(d)
 	o.Surveyed = operators.On(d, "survey.asked", o.answerSurvey)
 	o.Surveyed.Since = feature.CalibratedChance
 	o.Calibration = operators.Reads[calibration.Status](d, "chance_calibration")
@@ -83,6 +84,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.workTimer = operators.OnTimer(d, "work", operators.LogClock, o.continueWork)
 	o.ratesTimer = operators.OnTimer(d, "rates", operators.LogClock, o.checkRates)
 	o.segmentTimer = operators.OnTimer(d, "review", operators.LogClock, o.reviewSegments)
+	o.brandTimer = operators.OnTimer(d, "brand", operators.LogClock, o.reviewBrand)
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Locations = operators.Reads[event.Location](d, "locations")
@@ -284,14 +286,23 @@ func (x *Large) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Bool(x.Stale).Bool(x.Dirty).Int(int64(x.Earliest)).Bool(x.Misplaced).Bool(x.Erasing).Int(x.Policy).Int(int64(x.Resume)).Int(int64(x.Wake)).
 			Int(x.Sequence).Optional(e, x.Excluded != nil, x.Excluded).Bool(x.ErasureOpen).Int(x.ErasureUpTo).Struct(e, &x.Invitation))
+		if e.Level() >= feature.BrandCustomers && (x.NextBrand != "") {
+			e.End(e.Fields(1).String(x.NextBrand))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Bool(&x.Stale).Bool(&x.Dirty).Int((*int64)(&x.Earliest)).Bool(&x.Misplaced).Bool(&x.Erasing).Int(&x.Policy).Int((*int64)(&x.Resume)).
 			Int((*int64)(&x.Wake)).Int(&x.Sequence)
 		state.VisitOptional(v, "gone", &x.Excluded)
 		d.Fields(2).Bool(&x.ErasureOpen).Int(&x.ErasureUpTo)
 		state.VisitStruct(v, "invitation", &x.Invitation)
+		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
+			d.Fields(1).String(&x.NextBrand)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(69).AddStruct(x.Excluded != nil, x.Excluded).AddStruct(true, &x.Invitation)
+		if b.Level() >= feature.BrandCustomers && (x.NextBrand != "") {
+			b.Add(5 + len(x.NextBrand))
+		}
 	} else {
 		v.Bool("stale", &x.Stale)
 		v.Bool("dirty", &x.Dirty)
@@ -306,16 +317,28 @@ func (x *Large) Visit(v state.Visitor) {
 		v.Bool("erasure_open", &x.ErasureOpen)
 		v.Int("erasure_upto", &x.ErasureUpTo)
 		state.VisitStruct(v, "invitation", &x.Invitation)
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.NextBrand != "") {
+			v.String("next_brand", &x.NextBrand)
+		}
 	}
 }
 
 func (x *Item) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Customer).String(x.Tier).String(x.Stage).String(x.Strategy).Int(int64(x.FirstSeen)).Int(x.Identifiers))
+		if e.Level() >= feature.BrandCustomers && (x.Brand != "" || x.BrandCustomer != "") {
+			e.End(e.Fields(2).String(x.Brand).String(x.BrandCustomer))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Customer).String(&x.Tier).String(&x.Stage).String(&x.Strategy).Int((*int64)(&x.FirstSeen)).Int(&x.Identifiers)
+		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Brand).String(&x.BrandCustomer)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38 + len(x.Customer) + len(x.Tier) + len(x.Stage) + len(x.Strategy))
+		if b.Level() >= feature.BrandCustomers && (x.Brand != "" || x.BrandCustomer != "") {
+			b.Add(10 + len(x.Brand) + len(x.BrandCustomer))
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("tier", &x.Tier)
@@ -323,6 +346,10 @@ func (x *Item) Visit(v state.Visitor) {
 		v.String("strategy", &x.Strategy)
 		v.Time("first_seen", &x.FirstSeen)
 		v.Int("identifiers", &x.Identifiers)
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.Brand != "" || x.BrandCustomer != "") {
+			v.String("brand", &x.Brand)
+			v.String("brand_customer", &x.BrandCustomer)
+		}
 	}
 }
 
@@ -501,6 +528,9 @@ func (x *Handover) Visit(v state.Visitor) {
 		if e.Level() >= feature.LargeHomes {
 			e.End(e.Fields(1).String(x.From))
 		}
+		if e.Level() >= feature.BrandCustomers && (len(x.Records) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Records), func(i int) state.Visitable { return &x.Records[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "links", &x.Links)
 		state.VisitStructs(v, "members", &x.Members)
@@ -508,11 +538,17 @@ func (x *Handover) Visit(v state.Visitor) {
 		if d.Level() >= feature.LargeHomes {
 			d.Fields(1).String(&x.From)
 		}
+		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
+			state.VisitStructs(v, "records", &x.Records)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(11).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
 			AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] })
 		if b.Level() >= feature.LargeHomes {
 			b.Add(5 + len(x.From))
+		}
+		if b.Level() >= feature.BrandCustomers && (len(x.Records) > 0) {
+			b.Add(5).AddStructs(len(x.Records), func(i int) state.Visitable { return &x.Records[i] })
 		}
 	} else {
 		state.VisitStructs(v, "links", &x.Links)
@@ -520,6 +556,9 @@ func (x *Handover) Visit(v state.Visitor) {
 		v.Bool("last", &x.Last)
 		if v.Level() >= feature.LargeHomes {
 			v.String("from", &x.From)
+		}
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, len(x.Records) > 0) {
+			state.VisitStructs(v, "records", &x.Records)
 		}
 	}
 }
@@ -566,20 +605,32 @@ func (x *Question) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShownLinks {
 			e.End(e.Fields(1).Bool(x.Links))
 		}
+		if e.Level() >= feature.BrandCustomers && (x.Brand != "") {
+			e.End(e.Fields(1).String(x.Brand))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
 		if d.Level() >= feature.ShownLinks {
 			d.Fields(1).Bool(&x.Links)
+		}
+		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Brand)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Identifier))
 		if b.Level() >= feature.ShownLinks {
 			b.Add(1)
 		}
+		if b.Level() >= feature.BrandCustomers && (x.Brand != "") {
+			b.Add(5 + len(x.Brand))
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		if v.Level() >= feature.ShownLinks {
 			v.Bool("links", &x.Links)
+		}
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.Brand != "") {
+			v.String("brand", &x.Brand)
 		}
 	}
 }
@@ -588,20 +639,23 @@ func (x *View) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Strings(e, x.Aliases).String(x.Moved))
-		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			e.End(e.Fields(1).Strings(e, x.Segments))
 		}
-		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			e.End(e.Fields(2).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
 		}
-		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			e.End(e.Fields(1).Int(int64(x.PurchaseChance)))
 		}
-		if e.Level() >= feature.CalibratedChance && (x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if e.Level() >= feature.CalibratedChance && (x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			e.End(e.Fields(1).Optional(e, x.Calibration != nil, x.Calibration))
 		}
-		if e.Level() >= feature.HoldOuts && (len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if e.Level() >= feature.HoldOuts && (len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			e.End(e.Fields(2).Strings(e, x.HeldOut).Structs(e, len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] }))
+		}
+		if e.Level() >= feature.BrandCustomers && (x.BrandCustomer != "") {
+			e.End(e.Fields(1).String(x.BrandCustomer))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -626,23 +680,29 @@ func (x *View) Visit(v state.Visitor) {
 			state.VisitStrings(v, "held_out", &x.HeldOut)
 			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
 		}
+		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
+			d.Fields(1).String(&x.BrandCustomer)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStrings(x.Aliases)
-		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			b.Add(5).AddStrings(x.Segments)
 		}
-		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			b.Add(14).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
 		}
-		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			b.Add(9)
 		}
-		if b.Level() >= feature.CalibratedChance && (x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if b.Level() >= feature.CalibratedChance && (x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			b.Add(5).AddStruct(x.Calibration != nil, x.Calibration)
 		}
-		if b.Level() >= feature.HoldOuts && (len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if b.Level() >= feature.HoldOuts && (len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			b.Add(10).AddStrings(x.HeldOut).AddStructs(len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] })
+		}
+		if b.Level() >= feature.BrandCustomers && (x.BrandCustomer != "") {
+			b.Add(5 + len(x.BrandCustomer))
 		}
 	} else {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -650,22 +710,25 @@ func (x *View) Visit(v state.Visitor) {
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		v.String("moved", &x.Moved)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			state.VisitStructs(v, "links", &x.Links)
 			v.Int("links_total", &x.LinksTotal)
 		}
-		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0 || x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			v.Decimal("purchase_chance", &x.PurchaseChance)
 		}
-		if v.Level() >= feature.CalibratedChance && state.VisitsRare(v, x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if v.Level() >= feature.CalibratedChance && state.VisitsRare(v, x.Calibration != nil || len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			state.VisitOptional(v, "chance_calibration", &x.Calibration)
 		}
-		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.BrandCustomer != "") {
 			state.VisitStrings(v, "held_out", &x.HeldOut)
 			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
+		}
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.BrandCustomer != "") {
+			v.String("brand_customer", &x.BrandCustomer)
 		}
 	}
 }

@@ -13,6 +13,8 @@ import (
 // docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
 	CountSales bool `v:"count_sales"` // shipments and till sales are summed by origin and by fulfiller; a new cluster begins with true
+
+	BrandCustomers bool `v:"brand_customers" since:"feature.BrandCustomers" rare:"true"` // what each customer does with each brand is kept apart; see docs/reference/features/brand-customers.md
 }
 
 // Subjects of a [Statistic].

@@ -6902,12 +6902,24 @@ func (x *Difference) Visit(v state.Visitor) {
 func (x *ReportsPolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Bool(x.CountSales))
+		if e.Level() >= feature.BrandCustomers && (x.BrandCustomers) {
+			e.End(e.Fields(1).Bool(x.BrandCustomers))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.CountSales)
+		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.BrandCustomers)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(1)
+		if b.Level() >= feature.BrandCustomers && (x.BrandCustomers) {
+			b.Add(1)
+		}
 	} else {
 		v.Bool("count_sales", &x.CountSales)
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.BrandCustomers) {
+			v.Bool("brand_customers", &x.BrandCustomers)
+		}
 	}
 }
 

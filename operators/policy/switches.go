@@ -24,6 +24,12 @@ var Switches = []Switch{
 		IsOn:     func(p *event.Policy) bool { return p.Reports.CountSales },
 	},
 	{
+		Name: SwitchBrandCustomers, Policy: NameReports, Field: "brand_customers",
+		WhileOff: "what customers do is not kept by brand",
+		IsOn:     func(p *event.Policy) bool { return p.Reports.BrandCustomers },
+		Paths:    []string{"/v1/customers?brand", "/v1/customers/{type}/{value}?brand"},
+	},
+	{
 		Name: "deadlines", Policy: NameDeadlines, Field: "enabled",
 		WhileOff: "nobody is told of an overdue order",
 		IsOn:     func(p *event.Policy) bool { return p.Deadlines.Enabled },

@@ -2,6 +2,7 @@ package retailapi
 
 import (
 	"context"
+	"strings"
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
@@ -24,7 +25,7 @@ type customerAPI struct {
 
 // addCustomerRoutes adds the routes for customers and their erasure.
 func addCustomerRoutes(r *route.Router, parts backend.Parts) {
-	rule := access.Allow(access.ScopeNone, access.RoleCustomers)
+	rule := access.Allow(access.ScopeNone, access.RoleCustomers).ForBrands(access.ScopeOwn)
 	r.AllowList("customers", rule)
 	if findShipped(parts.Plan, "customer", "customer") == nil {
 		return
@@ -78,10 +79,21 @@ type customerInput struct {
 	route.ReadInput
 	Type  string `path:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
 	Value string `path:"value" doc:"as the person types it; the node keeps its pseudonym only"`
+	Brand string `query:"brand" doc:"show only what the person did with this brand, under its id for them; default for a token that is limited to brands: its first"`
 }
 
 func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*route.RawResponse, error) {
-	p, err := a.people.findPerson(ctx, in.Type, in.Value, withLinks, in.Consistency)
+	if in.Brand != "" || access.CallerOf(ctx).IsTenant() {
+		return a.getBrandCustomer(ctx, in)
+	}
+	name := in.Value
+	if strings.EqualFold(in.Type, typeCustomer) && isBrandID(name) { // the retailer may ask whom a brand means
+		var err error
+		if name, err = a.people.homes.resolveBrandID(ctx, name, nil, in.Consistency); err != nil {
+			return nil, err
+		}
+	}
+	p, err := a.people.findPerson(ctx, in.Type, name, withLinks, in.Consistency)
 	if err != nil {
 		return nil, err
 	}

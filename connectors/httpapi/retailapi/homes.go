@@ -41,6 +41,9 @@ func (h *homeFinder) findByKey(ctx context.Context, key string, d detail, consis
 		if err != nil {
 			return nil, problem.Of(shown, err)
 		}
+		if p != nil && d.brand != "" && p.BrandCustomer == "" {
+			return nil, refuseStranger()
+		}
 		if p != nil {
 			return p, nil
 		}
@@ -59,7 +62,7 @@ const maxMoves = 8
 // queryHome queries a home and follows the customer's moves. It returns nil while they are in transit.
 func (h *homeFinder) queryHome(ctx context.Context, home, key string, d detail, consistency connectors.Consistency) (*person, error) {
 	for range maxMoves {
-		view, index, err := backend.Query[customer.View](ctx, h.stages, "customer", "customer", home, &customer.Question{Identifier: key, Links: d == withLinks}, consistency)
+		view, index, err := backend.Query[customer.View](ctx, h.stages, "customer", "customer", home, &customer.Question{Identifier: key, Links: d.links, Brand: d.brand}, consistency)
 		switch {
 		case errors.Is(err, connectors.ErrNotFound):
 			return nil, nil

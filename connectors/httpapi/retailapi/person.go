@@ -26,11 +26,14 @@ type person struct {
 }
 
 // detail says how much of a person a lookup reads.
-type detail int
+type detail struct {
+	links bool
+	brand string // only what they did with it; a person who did nothing is not found
+}
 
-const (
-	profileOnly detail = iota
-	withLinks
+var (
+	profileOnly = detail{}
+	withLinks   = detail{links: true}
 )
 
 // typeCustomer is the identifier type for a lookup by customer id.
@@ -57,7 +60,7 @@ func (f *personFinder) findPerson(ctx context.Context, typ, value string, d deta
 	}
 	// What an earlier release has stored under a placeholder is shown with its links, so that it can be split or erased.
 	// But a till that sends one must not get offers for those people.
-	if d == profileOnly && wire.IsPlaceholder(value) {
+	if !d.links && wire.IsPlaceholder(value) {
 		return nil, refuseNobody()
 	}
 	keys, err := f.identifierKeys(typ, value)

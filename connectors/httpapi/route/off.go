@@ -8,6 +8,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/state"
 )
 
@@ -75,7 +76,9 @@ func (x *Switch) hasPath(path string, hasParameter func(name string) bool) bool 
 
 // noteOff is the middleware of such a route. Its answer then names what is off, even if it is a problem.
 func (s *Switches) noteOff(ctx huma.Context, next func(huma.Context)) {
-	hasParameter := func(name string) bool { return ctx.Query(name) != "" }
+	hasParameter := func(name string) bool { // a token that is limited to brands always asks for those
+		return ctx.Query(name) != "" || name == "brand" && access.CallerOf(ctx.Context()).IsTenant()
+	}
 	off := s.listWhere(ctx.Context(), func(x Switch) bool { return x.hasPath(ctx.Operation().Path, hasParameter) })
 	for _, feature := range off {
 		ctx.AppendHeader("Anabranch-Off", feature.Detail)

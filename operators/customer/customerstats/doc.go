@@ -1,5 +1,5 @@
-// Package customerstats counts across customers: how many are in each lifecycle stage of a brand, and
-// how many of a location's orders are anonymous.
+// Package customerstats counts across customers: how many are in each lifecycle stage of a brand, what
+// they are worth to it, and how many of a location's orders are anonymous.
 //
 // Its stages only add up the changes that they are sent, so the order of arrival does not matter. They
 // keep no customer id and no identifier, and never ask a home. Whoever has sent a change must

@@ -1,24 +1,36 @@
 package customerstats
 
 import (
+	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// StageCounts counts customers who move between lifecycle stages. Its key is a [BrandKey].
+// StageCounts counts customers who move between lifecycle stages, and sums their values. Its key is a [BrandKey].
 //
 // Homes report every change, including those from merges and splits. Counts only add up, so
 // the order of arrival does not matter.
 type StageCounts struct {
-	Moved operators.In[event.StageMoved] `name:"stage.moved" call:"countMove"`
+	Moved  operators.In[event.StageMoved] `name:"stage.moved" call:"countMove"`
+	Valued operators.In[BrandValued]      `name:"brand.valued" call:"countValuation" since:"feature.BrandCustomers"`
 
-	flows operators.Table[Flow] `name:"flows" rows:"(len(event.Stages)+1)*len(event.Stages)"` // row: from>to
+	// A move is in one of these two: the first has those from before feature.DailyFlows.
+	flows      operators.Table[Flow]      `name:"flows" rows:"(len(event.Stages)+1)*len(event.Stages)"` // row: from>to
+	dailyFlows operators.Table[DailyFlow] `name:"daily_flows" rows:"maxDailyRows" opts:"piecemeal"`     // row: day, from>to
+
+	// These follow from the brand's own records of its customers.
+	ownFlows operators.Table[DailyFlow]  `name:"own_flows" rows:"maxDailyRows" opts:"piecemeal"` // row: day, from>to
+	worth    operators.Table[DailyWorth] `name:"worth" rows:"maxDailyRows" opts:"piecemeal"`     // row: day, currency
 
 	stagesQuery operators.Query[StagesQuestion, StagesAnswer] `name:"stages" call:"queryStages"`
 }
+
+// No limit: it is the room of a table, for all kinds of moves on every day of centuries.
+const maxDailyRows = 2_000_000
 
 // BrandKey returns the key of a brand. The empty brand is the shop itself.
 func BrandKey(brand string) string { return "brand/" + brand }
@@ -33,6 +45,14 @@ type Flow struct {
 	From      string `v:"from"`
 	To        string `v:"to"`
 	Customers int64  `v:"customers"`
+}
+
+// DailyFlow is how often customers have gone from one stage to another on one day.
+type DailyFlow struct {
+	Day   int64  `v:"day"` // since 1970, by UTC
+	From  string `v:"from"`
+	To    string `v:"to"`
+	Moves int64  `v:"moves"`
 }
 
 // StagesQuestion ("stages") asks for the flow matrix of a brand.
@@ -53,13 +73,35 @@ type StageCount struct {
 	Customers int64  `v:"customers"`
 }
 
-func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error {
-	for _, stage := range [...]string{e.From, e.To} {
+func checkStages(from, to string) error {
+	for _, stage := range [...]string{from, to} {
 		if stage != "" && !slices.Contains(event.Stages, stage) {
 			return operators.Rejectf(CodeStage, "stage %q is none of %v", stage, event.Stages)
 		}
 	}
-	if e.From == e.To {
+	return nil
+}
+
+// findDay returns the day on which a time counts. That is never in the future, whatever a sender's clock says.
+func findDay(c operators.Context, t state.Time) int64 {
+	return int64(max(0, min(t, c.LogTime())) / state.Day)
+}
+
+func addFlow(c operators.Context, table operators.Table[DailyFlow], f DailyFlow) {
+	b := operators.AppendRowNumber(make([]byte, 0, operators.RowKeyBytes), uint64(f.Day))
+	row := string(append(append(append(b, f.From...), '>'), f.To...))
+	if before := table.Stored(c, row); before != nil {
+		f.Moves += before.Moves
+	}
+	table.Set(c, row, f)
+}
+
+func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error {
+	if err := checkStages(e.From, e.To); err != nil || e.From == e.To {
+		return err
+	}
+	if c.Level() >= feature.DailyFlows {
+		addFlow(c, o.dailyFlows, DailyFlow{Day: findDay(c, c.EventTime()), From: e.From, To: e.To, Moves: 1})
 		return nil
 	}
 	row := e.From + ">" + e.To
@@ -69,12 +111,11 @@ func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error 
 }
 
 func (o *StageCounts) queryStages(r operators.Reader, _ *StagesQuestion) (*StagesAnswer, error) {
-	a := &StagesAnswer{}
+	a := &StagesAnswer{Flows: o.sumFlows(r)}
 	for _, stage := range event.Stages {
 		a.Stages = append(a.Stages, StageCount{Stage: stage})
 	}
-	o.flows.Each(r, "", func(_ string, f *Flow) {
-		a.Flows = append(a.Flows, *f)
+	for _, f := range a.Flows {
 		for i := range a.Stages {
 			switch a.Stages[i].Stage {
 			case f.From:
@@ -83,9 +124,25 @@ func (o *StageCounts) queryStages(r operators.Reader, _ *StagesQuestion) (*Stage
 				a.Stages[i].Customers += f.Customers
 			}
 		}
-	})
+	}
 	if len(a.Flows) == 0 {
 		return nil, nil
 	}
 	return a, nil
+}
+
+// sumFlows returns those of all days, in the order of their rows.
+func (o *StageCounts) sumFlows(r operators.Reader) (sums []Flow) {
+	o.flows.Each(r, "", func(_ string, f *Flow) { sums = append(sums, *f) })
+	o.dailyFlows.Scan(r, "", func(_ string, f *DailyFlow) bool {
+		at, known := slices.BinarySearchFunc(sums, f, func(sum Flow, f *DailyFlow) int {
+			return cmp.Or(cmp.Compare(sum.From, f.From), cmp.Compare(sum.To, f.To))
+		})
+		if !known {
+			sums = slices.Insert(sums, at, Flow{From: f.From, To: f.To})
+		}
+		sums[at].Customers += f.Moves
+		return true
+	})
+	return sums
 }

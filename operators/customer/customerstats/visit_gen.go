@@ -3,6 +3,7 @@
 package customerstats
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -21,7 +22,12 @@ func (o *OrderCounts) Declare(d *operators.Declaration) {
 // Declare implements [operators.Operator].
 func (o *StageCounts) Declare(d *operators.Declaration) {
 	o.Moved = operators.On(d, "stage.moved", o.countMove)
+	o.Valued = operators.On(d, "brand.valued", o.countValuation)
+	o.Valued.Since = feature.BrandCustomers
 	o.flows = operators.Keeps[Flow](d, "flows", operators.MaxRows((len(event.Stages)+1)*len(event.Stages)))
+	o.dailyFlows = operators.Keeps[DailyFlow](d, "daily_flows", operators.Piecemeal(), operators.MaxRows(maxDailyRows))
+	o.ownFlows = operators.Keeps[DailyFlow](d, "own_flows", operators.Piecemeal(), operators.MaxRows(maxDailyRows))
+	o.worth = operators.Keeps[DailyWorth](d, "worth", operators.Piecemeal(), operators.MaxRows(maxDailyRows))
 	o.stagesQuery = operators.Answers(d, "stages", o.queryStages)
 }
 
@@ -85,6 +91,21 @@ func (x *Flow) Visit(v state.Visitor) {
 	}
 }
 
+func (x *DailyFlow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Day).String(x.From).String(x.To).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Day).String(&x.From).String(&x.To).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.From) + len(x.To))
+	} else {
+		v.Int("day", &x.Day)
+		v.String("from", &x.From)
+		v.String("to", &x.To)
+		v.Int("moves", &x.Moves)
+	}
+}
+
 func (x *StagesAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).
@@ -108,5 +129,53 @@ func (x *StageCount) Visit(v state.Visitor) {
 	} else {
 		v.String("stage", &x.Stage)
 		v.Int("customers", &x.Customers)
+	}
+}
+
+func (x *BrandValued) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.From).String(x.To).Int(x.Moves).Int(int64(x.Moved)).Structs(e, len(x.Changes), func(i int) state.Visitable { return &x.Changes[i] }).
+			Int(int64(x.Valued)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.From).String(&x.To).Int(&x.Moves).Int((*int64)(&x.Moved))
+		state.VisitStructs(v, "changes", &x.Changes)
+		d.Fields(1).Int((*int64)(&x.Valued))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42+len(x.From)+len(x.To)).AddStructs(len(x.Changes), func(i int) state.Visitable { return &x.Changes[i] })
+	} else {
+		v.String("from", &x.From)
+		v.String("to", &x.To)
+		v.Int("moves", &x.Moves)
+		v.Time("moved", &x.Moved)
+		state.VisitStructs(v, "changes", &x.Changes)
+		v.Time("valued", &x.Valued)
+	}
+}
+
+func (x *Worth) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Currency).Int(x.Customers).WideDecimal(x.Amount))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Currency).Int(&x.Customers).WideDecimal(&x.Amount)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Currency)).AddWideDecimal(x.Amount)
+	} else {
+		v.String("currency", &x.Currency)
+		v.Int("customers", &x.Customers)
+		state.VisitWideDecimal(v, "amount", &x.Amount)
+	}
+}
+
+func (x *DailyWorth) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Day).Struct(e, &x.Change))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Day)
+		state.VisitStruct(v, "change", &x.Change)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Change)
+	} else {
+		v.Int("day", &x.Day)
+		state.VisitStruct(v, "change", &x.Change)
 	}
 }

@@ -52,7 +52,7 @@ const maxConversions = 128
 // IsPurchaseOrRefund reports whether a fact's amounts count, and so must be converted.
 func IsPurchaseOrRefund(f *event.Fact) bool {
 	d, _, _ := engagementOf(f.Kind)
-	return d == bought || isRefund(f)
+	return d == bought || IsRefund(f)
 }
 
 // NewDayConversion returns the entry that a fact belongs to, without a rate. A refund belongs to the day of its order.
@@ -78,6 +78,45 @@ func (c *Conversions) AddDay(one DayConversion) (dropped int) {
 		return 1
 	}
 	return 0
+}
+
+// Converted is the result of [Conversions.ConvertFact].
+type Converted struct {
+	Fact        *event.Fact
+	HasChanged  bool // the conversions must be stored
+	BeginsWait  bool // it is the first of its day to lack the rate
+	DroppedDays int
+}
+
+// ConvertFact returns a purchase or refund with its amounts in the home currency. If the rate is missing they are zero,
+// and wait in c. It does not change the list that c had.
+func (c *Conversions) ConvertFact(f *event.Fact, r *ValueRules, findRate func(currency string, day int64) reference.Conversion) Converted {
+	one, result := NewDayConversion(f), Converted{HasChanged: true}
+	switch known := c.FindDay(&one); {
+	case known != nil && known.Rate.IsKnown():
+		return Converted{Fact: scaleFact(f, known.Rate)}
+	case known != nil: // it waits with the others of its day
+	case c.Home == "" || f.Currency == c.Home, f.Ordered != 0 && one.Day <= c.LastEarlierDay:
+		return Converted{Fact: f}
+	default:
+		one.Rate = findRate(one.Currency, one.Day)
+		result.BeginsWait = !one.Rate.IsKnown()
+	}
+	if !one.Rate.IsKnown() {
+		one.HoldAmounts(f, r)
+	}
+	result.Fact, result.DroppedDays = scaleFact(f, one.Rate), c.AddDay(one)
+	return result
+}
+
+// scaleFact returns a copy of a fact with its amounts converted.
+func scaleFact(f *event.Fact, rate reference.Conversion) *event.Fact {
+	scaled := *f
+	scaled.Amount, scaled.Items = rate.Apply(f.Amount), slices.Clone(f.Items)
+	for i := range scaled.Items {
+		scaled.Items[i].Amount = rate.Apply(f.Items[i].Amount)
+	}
+	return &scaled
 }
 
 // LacksRates reports whether any amounts wait for their rate.

@@ -54,6 +54,12 @@ func engagementOf(kind string) (d engagement, acted, counts bool) {
 	return d, true, true
 }
 
+// IsEngagement reports whether a fact is a person's act or an exposure, and so may count for their value.
+func IsEngagement(f *event.Fact) bool {
+	_, _, counts := engagementOf(f.Kind)
+	return counts
+}
+
 // setToFact makes p the partial of a single fact without its goods, ready to be merged. It reuses p's lists.
 func (p *PartialProfile) setToFact(f *event.Fact) {
 	p.clear()
@@ -101,7 +107,7 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 		p.Purchases = addEntry(p.Purchases, purchaseOf(f, item, amount))
 	case d == visited:
 		p.Visits, p.Stays = p.Visits+1, addEntry(p.Stays, stayOf(f))
-	case isRefund(f):
+	case IsRefund(f):
 		p.Returned = saturatingAdd(p.Returned, amount)
 		if f.Ordered != 0 {
 			day := dayOf(f.Ordered)
@@ -119,11 +125,12 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 	p.Brands = addEntry(p.Brands, brandOf(item.Brand, d, f.Time))
 }
 
-func isRefund(f *event.Fact) bool { return f.Kind == "return.received" || f.Kind == "order.cancelled" }
+// IsRefund reports whether a fact undoes a purchase.
+func IsRefund(f *event.Fact) bool { return f.Kind == "return.received" || f.Kind == "order.cancelled" }
 
 // isDiscount also knows a discount whose amount waits for an exchange rate, by its having no goods.
 func isDiscount(f *event.Fact, item *event.FactItem, d engagement) bool {
-	return item.Amount < 0 || (d == bought || isRefund(f)) && f.Currency != "" && *item == event.FactItem{}
+	return item.Amount < 0 || (d == bought || IsRefund(f)) && f.Currency != "" && *item == event.FactItem{}
 }
 
 // addDiscount books a discount as a refund without units, and one that is taken back as spending, so that no
@@ -136,7 +143,7 @@ func (p *PartialProfile) addDiscount(f *event.Fact, d engagement, amount state.D
 		p.FirstRefundDay, p.FirstRefund = state.Time(day)*state.Day, p.Returned
 		p.Purchases = addEntry(p.Purchases, Purchase{Day: day, Refunded: amount})
 		p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Refunded: amount})
-	case isRefund(f):
+	case IsRefund(f):
 		p.Spent = saturatingAdd(p.Spent, amount)
 		p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Spent: amount})
 		if f.Ordered != 0 {

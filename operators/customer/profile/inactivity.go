@@ -34,6 +34,19 @@ func (s *Inactivity) StartAtNewestFact(customer string, fold *PartialProfile, ti
 	s.computeValue()
 }
 
+// ValueAtLastStep values a fold at its newest fact, or at the last step after it up to now. It returns that time, and that
+// of the next step, which is 0 once all has decayed. tier is the one that the customer had before.
+func ValueAtLastStep(fold *PartialProfile, tier string, now state.Time, r *ValueRules) (v event.CustomerValue, at, next state.Time) {
+	p := fold.Reconcile()
+	steps := min(r.decaySteps(), max(0, now-p.Newest)/InactivityStep)
+	at = p.Newest + steps*InactivityStep
+	if steps < r.decaySteps() {
+		next = at + InactivityStep
+	}
+	v, _ = r.valueOf("", tier, p, at)
+	return v, at, next
+}
+
 // NewestFact returns the event time of the customer's newest fact, or 0 if they have none.
 func (s *Inactivity) NewestFact() state.Time { return s.profile.Newest }
 

@@ -49,6 +49,7 @@ func (f *Feature) connectIdentities(b *topology.Builder, master *masterdata.Feat
 	topology.Connect(b, f.Customer.Merged, f.directory.Merged)
 	topology.Connect(b, f.Customer.Split, f.directory.Split)
 	topology.Connect(b, f.Customer.Valued, f.directory.Valued)
+	topology.Connect(b, f.Customer.Brands.Listed, f.brandDirectory.Listed, aside)
 	topology.Connect(b, f.Customer.Segmented, f.membership.Segmented, aside)
 	topology.Connect(b, master.Policy.BeginWalk, f.walker.Begun, aside)
 	topology.Connect(b, f.walker.PassOn, f.walker.Begun, aside)
@@ -75,6 +76,7 @@ func (f *Feature) connectCounts(b *topology.Builder, orders *ordering.Feature) {
 	topology.Connect(b, f.Visit.Counted, f.orderCounts.Counted)
 	topology.Connect(b, f.Customer.Counted, f.orderCounts.Counted)
 	topology.Connect(b, f.Customer.StageMoved, f.stageCounts.Moved)
+	topology.Connect(b, f.Customer.Brands.Valued, f.stageCounts.Valued, aside)
 	topology.Connect(b, f.Interactions.Statistics, orders.Statistics.Added, aside)
 }
 

@@ -34,6 +34,8 @@ const (
 	StageCalibration  = "calibration"
 	StageMembership   = "membership"
 	StageWalker       = "walker"
+
+	StageBrandDirectory = "brand_directory"
 )
 
 // Feature is activity, identities, customers and actions. Other features connect to the exported stages.
@@ -55,6 +57,8 @@ type Feature struct {
 	surveyor    *calibration.Surveyor
 	membership  *customer.Memberships
 	walker      *customer.Walker
+
+	brandDirectory *customer.BrandDirectory
 }
 
 // Attach implements [topology.Feature].
@@ -78,6 +82,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.surveyor = topology.Attach(b, StageCalibration, &calibration.Surveyor{HomeStage: StageCustomer})
 	f.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	f.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
+	f.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
 
 	f.connectInteractions(b, orders)
 	f.connectIdentities(b, master, orders)

@@ -1,4 +1,4 @@
-package customer
+package profile
 
 import (
 	"cmp"
@@ -18,9 +18,9 @@ type attributeVote struct {
 	goods, weight int64
 }
 
-// addSharedAttributes adds to each taste the attribute values that most of the customer's
+// AddSharedAttributes adds to each taste the attribute values that most of the customer's
 // products in that category share, weighted by engagement.
-func (pr *profileReader) addSharedAttributes(p *event.CustomerProfile) {
+func AddSharedAttributes(p *event.CustomerProfile, findProduct func(sku string) *event.Product) {
 	goods := slices.Clip(p.Interests)
 	for i := range p.Bought {
 		if !slices.ContainsFunc(p.Interests, func(x event.Interest) bool { return x.SKU == p.Bought[i].SKU }) {
@@ -28,16 +28,16 @@ func (pr *profileReader) addSharedAttributes(p *event.CustomerProfile) {
 		}
 	}
 	for i := range p.Tastes {
-		p.Tastes[i].Attributes = majorityAttributes(pr.collectVotes(goods, p.Tastes[i].Category))
+		p.Tastes[i].Attributes = majorityAttributes(collectVotes(goods, p.Tastes[i].Category, findProduct))
 	}
 }
 
 // collectVotes returns one vote per product and attribute, and one under the empty value for
 // the attribute's total.
-func (pr *profileReader) collectVotes(goods []event.Interest, category string) (list []attributeVote) {
+func collectVotes(goods []event.Interest, category string, findProduct func(sku string) *event.Product) (list []attributeVote) {
 	for i := range goods {
 		x := &goods[i]
-		p := pr.products.Get(pr.r, x.SKU)
+		p := findProduct(x.SKU)
 		if p == nil || cmp.Or(x.Category, p.Category) != category {
 			continue
 		}

@@ -1,0 +1,85 @@
+package report
+
+import (
+	"hash/maphash"
+	"slices"
+	"sync"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/brandrecord"
+	"anabranch.dev/operators/policy"
+)
+
+// This file has the census for a token that is limited to brands. It counts only from those brands' own records,
+// because a customer's profile has limits that all brands share.
+
+const limitOfOwnRecords = "Only what happened while the feature brand-customers was on counts. A stage lapses up to a week late."
+
+// limitToBrands prepares such a census.
+func (c *census) limitToBrands(r operators.Reader) error {
+	if c.uses(bySegment) {
+		return refusef("segments are made from all that a customer does, so a report that is limited to brands has none")
+	}
+	c.warnIfOff(r, policy.SwitchBrandCustomers)
+	if c.severalGroups {
+		c.laterPasses = []pass{c.checkOwnRecords()}
+	}
+	if at := slices.Index(c.limits, limitOfBrands); at >= 0 {
+		c.limits[at] = limitOfOwnRecords
+	}
+	return nil
+}
+
+// readOwnHome is readHome. It passes over the homes that the brands do not know, so that those cause no warning.
+func (c *census) readOwnHome(r operators.Reader) {
+	ids := c.records.ListIDs(r, c.Brands)
+	if ids == nil {
+		return
+	}
+	if leftOut := c.homes.ReadHome(r, c.countOwnCustomer); leftOut > 0 {
+		c.leftOut += len(ids)
+	}
+	if c.severalGroups && len(c.seen) < maxSeen {
+		for _, id := range ids {
+			c.seen = append(c.seen, maphash.String(c.seed, id))
+		}
+	}
+}
+
+// checkOwnRecords is checkIdentifiers for the brands' records.
+func (c *census) checkOwnRecords() pass {
+	const stage = "brand_directory"
+	sortSeen := sync.OnceFunc(func() { slices.Sort(c.seen) })
+	return pass{stage, readRowsOf(c.plan, stage, "entries", func(r operators.Reader, e *brandrecord.Entry) {
+		sortSeen()
+		if _, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key())); !found && c.hasBrand(e.Brand) && len(c.seen) < maxSeen {
+			c.leftOut++
+		}
+	})}
+}
+
+// countOwnCustomer counts a customer once for all the token's brands, or for each if the question is about brands.
+func (c *census) countOwnCustomer(x *customer.Record) {
+	brands := slices.Compact(slices.Sorted(slices.Values(c.Brands)))
+	together := max(1, len(brands))
+	if c.uses(byBrand) {
+		together = 1
+	}
+	for some := range slices.Chunk(brands, together) {
+		if own := x.NarrowTo(c.records, some); own != nil {
+			c.beginCustomer(own)
+			f := c.describeFirstTouch()
+			f[byBrand] = some[0] // any of them passes the token's filter
+			c.countSegments(f)
+		}
+	}
+}
+
+// isReachable reports whether the current customer allows marketing for the brand of a fact, or for any that it stands for.
+func (c *census) isReachable(f *fact) bool {
+	if c.Brands == nil || c.uses(byBrand) {
+		return c.customer.IsReachable(f[byBrand])
+	}
+	return slices.ContainsFunc(c.Brands, c.customer.IsReachable)
+}

@@ -1,0 +1,80 @@
+package report
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+// This file has the measure of moves between lifecycle stages.
+
+const (
+	stageOfBrands  = "stages"
+	limitOfLeaving = "A customer who is merged into another, or erased, moves to none."
+	limitOfNoPlace = "Days are those of UTC, since these figures have no place."
+)
+
+var stageFlow = &measure{
+	name: "stage-flow", help: "How often customers have moved from one stage with a brand to another", role: "customers", stage: stageOfBrands,
+	dimensions: []dimension{byBrand, byFromStage, byToStage, byDay, byMonth}, usual: []dimension{byBrand, byFromStage, byToStage},
+	figures:   []figure{newCount("moves", 0, "Moves since the cluster was formed")},
+	limits:    []string{limitOfLeaving, limitOfBrands},
+	forBrands: true,
+	begin:     beginStageFlow,
+}
+
+func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
+	addMoves := func(r operators.Reader, day, from, to string, moves int64) {
+		if moves != 0 { // all may have been taken back
+			s.add(&fact{byBrand: findBrand(r), byDay: day, byFromStage: cmp.Or(from, noStage), byToStage: cmp.Or(to, noStage)}, moves)
+		}
+	}
+	addDaily := func(r operators.Reader, f *customerstats.DailyFlow) {
+		addMoves(r, formatDayNumber(f.Day), f.From, f.To, f.Moves)
+	}
+	s.warnIf(s.LocalDays, limitOfNoPlace)
+	if s.Brands != nil {
+		s.warnIfOff(r, policy.SwitchBrandCustomers)
+		s.limits = []string{limitOfLeaving, limitOfOwnRecords, limitOfNoPlace}
+		return s.skipOtherBrands(readRows(s, "own_flows", addDaily)), nil
+	}
+	if s.usesDays() {
+		s.limits = []string{limitOfLeaving, limitOfBrands, limitOfNoPlace}
+	}
+	undated := int64(0)
+	s.finish = func() {
+		s.warnIf(undated > 0 && s.usesDays(), "Moves from before feature level 7 have no day, and are in no period: %d.", undated)
+	}
+	readDaily := readRows(s, "daily_flows", addDaily)
+	readUndated := readRows(s, "flows", func(r operators.Reader, f *customer.Flow) {
+		undated += f.Customers
+		addMoves(r, "", f.From, f.To, f.Customers)
+	})
+	return s.skipOtherBrands(func(r operators.Reader) error { return cmp.Or(readUndated(r), readDaily(r)) }), nil
+}
+
+func (q *query) usesDays() bool { return q.uses(byDay) || q.uses(byMonth) || q.From+q.To != "" }
+
+// findBrand returns the brand of a key of [stageOfBrands].
+func findBrand(r operators.Reader) string { return strings.TrimPrefix(r.Key(), customer.BrandKey("")) }
+
+// skipOtherBrands reads only those keys of [stageOfBrands] that the question is about.
+func (q *query) skipOtherBrands(read readKey) readKey {
+	return func(r operators.Reader) error {
+		if brand := findBrand(r); !q.hasBrand(brand) || cmp.Or(q.filters[byBrand], brand) != brand {
+			return nil
+		}
+		return read(r)
+	}
+}
+
+// formatDayNumber takes the days since 1970.
+func formatDayNumber(day int64) string {
+	return (state.Time(day) * state.Day).Wall().Format(time.DateOnly)
+}

@@ -1,0 +1,122 @@
+package brandrecord
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// An identifier's own consents share one limit, so other brands can fill it. The records therefore have each consent once
+// more. A brand is shown both, since only the identifier has those from while the switch was off.
+
+const (
+	// Limit (customers): Consents and refusals of one identifier that are kept for one brand's view of it, and as many for all brands.
+	// Beyond (forgets brand_consents): The oldest is dropped. If it is a refusal, all that was granted before it counts as refused.
+	maxConsents     = 32
+	maxConsentBytes = 8 << 10 // of their texts
+)
+
+// AddConsent keeps a consent or refusal with the brand that it names. One for all brands goes to the shop's record.
+func (k *Keeper) AddConsent(key, ownID string, consent *event.Consent) {
+	brand := consent.Brand
+	if isForAllBrands(consent) {
+		brand = ""
+	}
+	x := k.openRecord(key, ownID, brand, consent.Time)
+	x.Consents = k.trimConsents(mergeConsent(x.Consents, consent), brand)
+	k.records.Put(k.Home.Context(), recordRow(brand, key), x)
+	k.reviewUnlessCrowded(brand, consent.Time)
+}
+
+// NoteWidened marks a refusal of a whole purpose that the person has not given. An identifier stores one in
+// place of a narrower refusal for which it has no room, and that may be another brand's.
+func (k *Keeper) NoteWidened(key, ownID string, refusal *event.Consent) {
+	x := k.openRecord(key, ownID, "", refusal.Time)
+	x.Widened = k.trimConsents(mergeConsent(x.Widened, refusal), "")
+	k.records.Put(k.Home.Context(), recordRow("", key), x)
+}
+
+func isForAllBrands(x *event.Consent) bool {
+	return x.Brand == "" || !x.Granted && event.IsWildcard(x.Brand)
+}
+
+func appliesTo(x *event.Consent, brand string) bool {
+	return isForAllBrands(x) || vocabulary.Equal(x.Brand, brand)
+}
+
+func compareScopes(a, b event.Consent) int {
+	return cmp.Or(cmp.Compare(a.Purpose, b.Purpose), cmp.Compare(a.Medium, b.Medium), cmp.Compare(a.Brand, b.Brand))
+}
+
+// mergeConsent returns a copy of a list that has the latest word on each purpose, medium and brand, oldest first.
+func mergeConsent(list []event.Consent, x *event.Consent) []event.Consent {
+	list = slices.Clone(list)
+	switch at := slices.IndexFunc(list, func(other event.Consent) bool { return compareScopes(other, *x) == 0 }); {
+	case at < 0:
+		list = append(list, *x)
+	case x.Overrides(&list[at]):
+		list[at] = *x
+	}
+	slices.SortStableFunc(list, func(a, b event.Consent) int { return cmp.Compare(a.Time, b.Time) })
+	return list
+}
+
+// trimConsents brings a list that no row shares within the limits. It never lifts a refusal.
+func (k *Keeper) trimConsents(list []event.Consent, brand string) []event.Consent {
+	for len(list) > maxConsents || countConsentBytes(list) > maxConsentBytes {
+		at := slices.IndexFunc(list, func(x event.Consent) bool { return compareScopes(x, event.Consent{Brand: brand}) != 0 })
+		oldest := list[at]
+		list = slices.Delete(list, at, at+1)
+		if !oldest.Granted {
+			list = mergeConsent(list, &event.Consent{Brand: brand, Time: oldest.Time})
+		}
+		operators.CountForgotten(k.Home.Context(), "brand_consents", 1)
+	}
+	return list
+}
+
+func countConsentBytes(list []event.Consent) (n int) {
+	for i := range list {
+		n += len(list[i].Purpose) + len(list[i].Medium) + len(list[i].Brand)
+	}
+	return n
+}
+
+// ListConsents returns the consents and refusals that apply to the customer's brands, sorted by purpose, medium and
+// brand. shared are those that the identifiers have themselves.
+func (u *Customer) ListConsents(shared []event.Consent) (list []event.Consent) {
+	shared = slices.Clone(shared)
+	for _, key := range u.keys {
+		if shop := u.store.records.Stored(u.reader, recordRow("", key)); shop != nil {
+			list = append(list, shop.Consents...)
+			shared = slices.DeleteFunc(shared, func(x event.Consent) bool { return slices.Contains(shop.Widened, x) })
+		}
+	}
+	for _, x := range u.records {
+		list = append(list, x.Consents...)
+	}
+	for i := range shared {
+		if slices.ContainsFunc(u.records, func(x *Record) bool { return appliesTo(&shared[i], x.Brand) }) {
+			list = append(list, shared[i])
+		}
+	}
+	slices.SortFunc(list, func(a, b event.Consent) int {
+		return cmp.Or(compareScopes(a, b), cmp.Compare(b.Time, a.Time), compareGrants(a, b))
+	})
+	list = slices.CompactFunc(list, func(a, b event.Consent) bool { return compareScopes(a, b) == 0 })
+	return event.ConsentsAt(operators.LevelOf(u.reader), list).AlignSpellings()
+}
+
+// compareGrants puts a refusal first.
+func compareGrants(a, b event.Consent) int {
+	switch {
+	case a.Granted == b.Granted:
+		return 0
+	case a.Granted:
+		return 1
+	}
+	return -1
+}
