@@ -145,15 +145,20 @@ func (a *listAPI) answerPage(ctx context.Context, l *operators.List, s access.Sc
 	case err != nil:
 		return nil, problem.Of("list "+l.Name, err)
 	}
+	whole := page
 	page.Items, err = a.policy.NarrowPage(ctx, &q, page.Items)
 	if err != nil {
 		return nil, problem.Of("list "+l.Name, err)
 	}
 	body, err := encodePage(&page)
+	audited := body
+	if err == nil && a.audit != nil && access.CallerOf(ctx).IsTenant() { // its page has its own ids, and the audit needs the retailer's
+		audited, err = encodePage(&whole)
+	}
 	if err != nil {
 		return nil, problem.Of("list "+l.Name, err)
 	}
-	if err := a.audit.RecordTexts(ctx, []byte(strings.Join(customers, " ")), body); err != nil {
+	if err := a.audit.RecordTexts(ctx, []byte(strings.Join(customers, " ")), audited); err != nil {
 		return nil, err
 	}
 	return route.RawJSON(page.Positions[0].Index, body), nil

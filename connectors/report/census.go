@@ -72,6 +72,7 @@ func beginCensus(s *scan, r operators.Reader) (*census, error) {
 	}
 	if s.uses(byCityTier) {
 		c.tiers, s.limits = readTierMap(r, s.locations), append(s.limits, limitOfOnlineTiers)
+		s.findMissingTier = c.findOnlineTier
 	}
 	if c.severalGroups {
 		s.laterPasses = []pass{c.checkIdentifiers()}
@@ -154,7 +155,6 @@ func (c *census) describeFirstTouch() *fact {
 	if first := &c.customer.Facts.First; first.Kind != "" {
 		f[byPlace], f[byChannel], f[byDay] = first.Location, first.Channel, c.formatDay(first.Location, first.Time)
 	}
-	f[byCityTier] = c.findOnlineTier(f[byPlace])
 	return f
 }
 

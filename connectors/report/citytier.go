@@ -61,13 +61,10 @@ func (m tierMap) findTier(lat, lon state.Decimal) (tier int64) {
 	return tier
 }
 
-// findOnlineTier returns the tier of the current customer's destination, if the question needs it for a place that has none.
+// findOnlineTier returns the tier of the current customer's destination, for a fact at a place that has none.
 func (c *census) findOnlineTier(place string) string {
 	to := &c.customer.Facts.Destination
 	if len(c.tiers) == 0 || to.Time == 0 || !c.hasPlace(place) {
-		return ""
-	}
-	if l := c.locations.Get(c.reader, place); l != nil && l.Tier != 0 {
 		return ""
 	}
 	if c.onlineTier == nil {

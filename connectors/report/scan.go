@@ -45,6 +45,8 @@ type scan struct {
 	laterPasses []pass  // after that over the stage of the measure
 	finish      func()  // if set, adds the warnings that are known only at the end
 
+	findMissingTier func(place string) string // if set, returns the city tier of a fact whose place has none
+
 	computeRows func() [][]any // if set, returns the rows of a measure whose figures are more than sums and their quotients
 }
 
@@ -163,6 +165,9 @@ func (s *scan) deriveDimensions(f *fact) {
 		if f[byStoreFormat] = l.Format; l.Tier != 0 {
 			f[byCityTier] = strconv.FormatInt(l.Tier, 10)
 		}
+	}
+	if f[byCityTier] == "" && s.findMissingTier != nil {
+		f[byCityTier] = s.findMissingTier(f[byPlace])
 	}
 }
 

@@ -2,12 +2,12 @@ package report
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/state"
 )
 
 // This file has the measure of what the members of segments buy.
@@ -98,17 +98,17 @@ func (t *segmentTally) countCustomer(c *census) {
 func (t *segmentTally) addDay(c *census, brand string, d *brandrecord.DaySales) {
 	for _, segment := range c.segments {
 		f := fact{byPlace: d.Location, byDay: d.Day, byChannel: d.Channel, byBrand: brand, bySegment: segment, byCurrency: d.Currency}
-		f[byCityTier] = c.findOnlineTier(d.Location)
 		x := c.ensureRow(&f, sumOfNetSales+1)
 		if x == nil {
 			continue
 		}
-		hasBought := d.Units > 0 || d.Sold != state.WideDecimal{}
+		sold, refunded := d.Sold.Millionths(), d.Refunded.Millionths()
+		hasBought := d.Units > 0 || sold.Sign() > 0
 		x.addNumbers([]int64{sumOfBuyers: countIf(hasBought && !t.counted[x]), sumOfUnits: d.Units})
 		t.counted[x] = t.counted[x] || hasBought
-		x.sums[sumOfSales].Add(&x.sums[sumOfSales], d.Sold.Millionths())
-		x.sums[sumOfRefunds].Add(&x.sums[sumOfRefunds], d.Refunded.Millionths())
-		x.sums[sumOfNetSales].Sub(&x.sums[sumOfSales], &x.sums[sumOfRefunds])
+		x.sums[sumOfSales].Add(&x.sums[sumOfSales], sold)
+		x.sums[sumOfRefunds].Add(&x.sums[sumOfRefunds], refunded)
+		x.sums[sumOfNetSales].Add(&x.sums[sumOfNetSales], new(big.Int).Sub(sold, refunded))
 	}
 }
 

@@ -232,6 +232,11 @@ func (r *Rig) Query(stage, query, key string, q state.Visitable) (state.Visitabl
 	return r.groupOfKey(stage, key).core.Query(stage, query, key, q)
 }
 
+// ReadKey calls fn with the reader that a query of a stage has for a key. The plan must have the stage.
+func (r *Rig) ReadKey(stage, key string, fn func(operators.Reader)) {
+	r.groupOfKey(stage, key).core.ReadKey(r.plan.Stage(stage), key, fn)
+}
+
 // Rows visits the rows of one key of a stage, table by table, in key order.
 func (r *Rig) Rows(stage, key string, fn func(t *state.Table, row string, value state.Visitable)) error {
 	s := r.plan.Stage(stage)

@@ -49,6 +49,8 @@ const (
 	StageMembership   = customers.StageMembership
 	StageWalker       = customers.StageWalker
 
+	StageBrandDirectory = customers.StageBrandDirectory
+
 	StageTag      = stores.StageTag
 	StageFitting  = stores.StageFitting
 	StageReader   = stores.StageReader

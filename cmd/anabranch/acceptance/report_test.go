@@ -31,6 +31,8 @@ func TestReportsEqualBatchCount(t *testing.T) {
 			}
 			k := newReconciler(t, l.dev, l.sent, groups)
 			delete(k.measures, "lift") // its figures are no sums; see TestLiftCountsEveryCustomer
+			delete(k.measures, "worth") // these two need a switch; see TestCustomerMeasuresEqualBatchCount in package report
+			delete(k.measures, "segment-sales")
 			for name, m := range k.measures {
 				finest := k.compare(name, url.Values{"by": m.Dimensions})
 				for i, column := range finest.Columns {

@@ -59,6 +59,8 @@ type batchCount struct {
 	visited map[string]bool         // by place, channel and day
 	served  map[string]batchFigures // decayed evidence, by place
 	zones   map[string]*time.Location
+
+	eventDay string // of the event that is being counted
 }
 
 func countBatch(t *testing.T, documents [][]byte) *batchCount {
@@ -76,6 +78,7 @@ func countBatch(t *testing.T, documents [][]byte) *batchCount {
 	b.today = events[len(events)-1].Time.Truncate(24 * time.Hour)
 	for i := range events {
 		if e := &events[i]; e.Type != "order.placed" || e.Lines[0].Quantity > 0 { // otherwise it is a dead letter
+			b.eventDay = dayByUTC(e.Time)
 			b.countEvent(e)
 			b.followPerson(e)
 		}

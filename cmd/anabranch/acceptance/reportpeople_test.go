@@ -127,7 +127,7 @@ func (b *batchCount) moveStages(p *batchPerson) {
 	for brand, stage := range interest {
 		now[brand] = batchStages[stage+min(2, p.countPurchaseDays(brand))]
 		if now[brand] != p.stages[brand] {
-			b.add("stage-flow", batchLabels{"brand": brand, "from_stage": cmp.Or(p.stages[brand], "none"), "to_stage": now[brand]}, batchFigures{"moves": 1})
+			b.add("stage-flow", b.label("", b.eventDay, "brand", brand, "from_stage", cmp.Or(p.stages[brand], "none"), "to_stage", now[brand]), batchFigures{"moves": 1})
 		}
 	}
 	p.stages = now
