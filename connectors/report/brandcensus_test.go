@@ -3,6 +3,7 @@ package report
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -117,7 +118,11 @@ func TestBrandIsUnaffectedByOtherBrands(t *testing.T) {
 		among.Peak.Work = alone.Peak.Work // the lines of a large sale may exceed the budget
 		both("grant", "consent.changed", `"identifiers":[%s],"purpose":"marketing","granted":true`, nameInMall(1, 1))
 		both("own grant", "consent.changed", `"identifiers":[%s],"purpose":"marketing","brand":%q,"granted":true`, nameInMall(0, 0), brand)
+		regroupings := 0
 		for n, a := range planMallActs(11) {
+			if a.person < 2 && a.lines == nil {
+				regroupings++
+			}
 			among.play(a, a.lines)
 			own := slices.DeleteFunc(slices.Clone(a.lines), func(l mallLine) bool { return l.brand != brand })
 			if len(own) > 0 || a.lines == nil {
@@ -131,6 +136,9 @@ func TestBrandIsUnaffectedByOtherBrands(t *testing.T) {
 				alone.stepTo(among.Now())
 				compare("on the way")
 			}
+		}
+		if regroupings < 4 {
+			t.Fatalf("persons 0 and 1 have merged or split %d times; want a load with more", regroupings)
 		}
 		alone.stepTo(among.Now())
 		both("link", "identity.linked", `"identifiers":[%s,%s],"rule":"login","authenticated":true`, nameInMall(0, 0), nameInMall(0, 1))
@@ -162,6 +170,49 @@ func TestBrandIsUnaffectedByOtherBrands(t *testing.T) {
 			t.Errorf("a brand that only person 0 knew is worth %v", rows)
 		}
 	})
+}
+
+// Facts, links, splits and an exclusion overtake the records of two identifiers, of which one makes its home large.
+func TestRecordsMeetMessagesInFlight(t *testing.T) {
+	for seed := range uint64(4) {
+		m, random, views := openMall(t, 4), rand.New(rand.NewPCG(seed, 1)), int64(0)
+		m.shopElsewhere(nameInMall(0, int(seed%2)), 0, 140)
+		deliver := func(most int) {
+			for more := true; more && most > 0; most-- {
+				effects, delivered, err := m.Deliver(random.IntN)
+				m.checkEffects(effects, err)
+				more = delivered
+			}
+		}
+		const device = `{"type":"device","value":"0"}`
+		m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Birch-0"`, device)
+		m.send("identity.linked", `"identifiers":[%s,%s],"rule":"login","authenticated":true`, nameInMall(0, 0), device)
+		m.Slow(true)
+		for n := range 41 {
+			m.Skip(state.Millisecond)
+			if n%4 == 0 { // the last of these is a link
+				kind, proof := []string{"identity.linked", "identity.split"}[n/4%2], []string{`,"authenticated":true`, ""}[n/4%2]
+				m.send(kind, `"identifiers":[%s,%s]%s`, nameInMall(0, 0), nameInMall(0, 1), proof)
+			} else {
+				m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Alder-0"`, nameInMall(0, random.IntN(2)))
+				views++
+			}
+			deliver(random.IntN(60))
+		}
+		m.send("staff", `"staff":"lin","location":"bund","role":"guide","own":[%s]`, device)
+		deliver(1 << 20)
+		m.Slow(false)
+		m.stepTo(m.Now() + state.Minute)
+
+		brands := []string{"Alder", "Birch", "other-0", "other-139"}
+		m.expect(Question{Measure: "worth", Brands: brands}, mallFigures{"Alder ": {1}, "other-0 ": {1}, "other-139 ": {1}})
+		m.expect(Question{Measure: "stages", By: []string{"brand"}, Brands: brands},
+			mallFigures{"Alder interested": {1}, "other-0 purchased": {1}, "other-139 purchased": {1}})
+		if v := m.lookUp("cookie:0", "Alder"); v.Profile.Interests[0].Viewed != views {
+			t.Errorf("seed %d: %d views; want %d", seed, v.Profile.Interests[0].Viewed, views)
+		}
+		m.showBrand("Alder") // compares the list with lookups
+	}
 }
 
 func TestCrowdedBrandFollowsWithinAMinute(t *testing.T) {

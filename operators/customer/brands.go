@@ -65,7 +65,8 @@ func (o *Operator) reviewBrand(c operators.Context, brand string) error {
 func (v *view) readBrandView(store *brandrecord.Store, id string, list []resident, brand string) *View {
 	answer := &View{}
 	if u := store.ReadCustomer(v.r, v.policies.value, listKeys(list), []string{brand}); u != nil {
-		answer.BrandCustomer, answer.Profile, answer.Timeline = u.ID(), u.BuildProfile(v.consents.mergeConsents(list)), u.ReadTimeline()
+		answer.BrandCustomer, answer.Timeline = u.ID(), u.ReadTimeline()
+		answer.Profile, answer.PurchaseChance = u.BuildProfile(v.consents.mergeConsents(list))
 	}
 	answer.Profile.Customer = id
 	return answer

@@ -30,7 +30,7 @@ func TestReportsEqualBatchCount(t *testing.T) {
 				l.playRound(round)
 			}
 			k := newReconciler(t, l.dev, l.sent, groups)
-			delete(k.measures, "lift") // its figures are no sums; see TestLiftCountsEveryCustomer
+			delete(k.measures, "lift")  // its figures are no sums; see TestLiftCountsEveryCustomer
 			delete(k.measures, "worth") // these two need a switch; see TestCustomerMeasuresEqualBatchCount in package report
 			delete(k.measures, "segment-sales")
 			for name, m := range k.measures {

@@ -66,6 +66,7 @@ func (a *customerAPI) getBrandCustomer(ctx context.Context, in *customerInput) (
 	return route.EncodeAnswer("answer", &Customer{
 		Customer: p.BrandCustomer, Value: k.Value, Stages: k.Stages, Purchases: k.Purchases, Interests: k.Interests, Bought: k.Bought,
 		Brands: k.Brands, Consents: k.Consents, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch, Timeline: p.Timeline,
+		PurchaseChance: p.PurchaseChance,
 	}, p.index, nil)
 }
 

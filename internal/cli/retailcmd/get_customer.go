@@ -16,13 +16,15 @@ import (
 )
 
 func newGetCustomer() *cobra.Command {
-	return api.NewLookupCommand(&cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "customer TYPE:VALUE",
 		Short: "Show a customer: identifiers, value, recent activity and next best actions",
 		Long: `Use any of the customer's identifiers (phone, email, loyalty, device), or the customer
 id from an alert. The node stores only pseudonyms and shows their first six digits.`,
 		Example: "  anabranch get customer phone:+8613800138000\n  anabranch get customer loyalty:17850 -o yaml",
-	}, "/v1/customers/{type}/{value}", printCustomer)
+	}
+	cmd.Flags().String("brand", "", "show only what they did with this brand, under its id for them")
+	return api.NewLookupCommand(cmd, "/v1/customers/{type}/{value}", printCustomer)
 }
 
 func printCustomer(ctx context.Context, l *api.Lookup) error {
@@ -33,11 +35,11 @@ func printCustomer(ctx context.Context, l *api.Lookup) error {
 	return printAnswer(ctx, l.Client, l.Out, api.Get(l.Query, "customers", typ, value), renderCustomer)
 }
 
-// parseIdentifier splits TYPE:VALUE. A customer id needs no type.
+// parseIdentifier splits TYPE:VALUE. A customer id, the retailer's or a brand's, needs no type.
 func parseIdentifier(arg string) (typ, value string, err error) {
 	typ, value, found := strings.Cut(arg, ":")
 	switch {
-	case !found && strings.HasPrefix(arg, "c-"):
+	case !found && (strings.HasPrefix(arg, "c-") || strings.HasPrefix(arg, "b-")):
 		return "customer", arg, nil
 	case typ == "" || value == "":
 		return "", "", ui.Usagef("want TYPE:VALUE, such as phone:+8613800138000, or a customer's id")
@@ -76,8 +78,10 @@ func renderCustomer(a *retailapi.Customer, w *ui.Page) {
 	}
 	w.PrintTable(t)
 	w.PrintFilledTables(tabulateFacts(a.Timeline[:min(len(a.Timeline), shownFacts)]))
-	w.Println()
-	renderActions(&a.Next, w)
+	if !strings.HasPrefix(a.Customer, "b-") { // a brand's view has no actions
+		w.Println()
+		renderActions(&a.Next, w)
+	}
 }
 
 func formatChance(a *retailapi.Customer) string {

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // Customer is a person as some brands know them. It is valid as long as its reader.
@@ -59,9 +60,12 @@ func (u *Customer) ReadParts() (parts []*profile.PartialProfile) {
 	return parts
 }
 
-// BuildProfile returns the profile that a single brand may see, as of now. shared is as for [Customer.ListConsents].
-func (u *Customer) BuildProfile(shared []event.Consent) event.CustomerProfile {
-	p := profile.BuildProfile(u.ID(), u.ReadParts(), u.reader.LogTime(), u.rules)
+// BuildProfile returns the profile that a single brand may see as of now, and the chance of a purchase from it. That is
+// the model's own, because its calibration is learned from all brands. shared is as for [Customer.ListConsents].
+func (u *Customer) BuildProfile(shared []event.Consent) (p event.CustomerProfile, chance state.Decimal) {
+	parts, now := u.ReadParts(), u.reader.LogTime()
+	p = profile.BuildProfile(u.ID(), parts, now, u.rules)
+	chance, _ = profile.PurchaseChance(parts, now, u.rules, &u.rules.Purchases)
 	if s := u.records[0].Standing; s != nil {
 		profile.AssignTier(&p.Value, s.Tier, u.rules)
 	}
@@ -72,7 +76,7 @@ func (u *Customer) BuildProfile(shared []event.Consent) event.CustomerProfile {
 			t.Campaign = u.showName(t.Campaign)
 		}
 	}
-	return p
+	return p, chance
 }
 
 // ReadTimeline returns the newest facts with a single brand, newest first.
