@@ -55,6 +55,7 @@ func newErasureShop(t *testing.T, level uint64, groups int) *erasureShop {
 	s.rig.Emitted = func(r *operators.Record) { s.records = append(s.records, r) }
 	for _, sample := range erasuretest.Setup {
 		isTooNew := level < feature.Deadlines && strings.Contains(sample.Fields, `"name":"deadlines"`) ||
+			level < feature.BrandCustomers && strings.Contains(sample.Fields, `"brand_customers"`) ||
 			level < feature.HoldOuts && strings.Contains(sample.Fields, `"hold_outs"`)
 		if !isTooNew {
 			s.send(sample)

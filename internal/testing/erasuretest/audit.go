@@ -47,7 +47,8 @@ var remnants = []remnant{
 	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
 	{text: "first allocation", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
-	{text: "Their orders"}, // this and the next four name nobody
+	{text: "Their orders"}, // this and the next five name nobody
+	{text: "[brands]"},
 	{text: "The marks of their"},
 	{text: "[stock history]"},
 	{text: "[Credit]"},

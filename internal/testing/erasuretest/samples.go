@@ -93,6 +93,7 @@ var Setup = []Sample{
 	{"policy.published", `"name":"stock","stock":{"publish_movements":true,"proposals":{"enabled":true}}`},
 	{"policy.published", `"name":"deadlines","deadlines":{"enabled":true,"source_again":"always"}`},
 	{"policy.published", `"name":"worklists","worklists":{"enabled":true}`},
+	{"policy.published", `"name":"reports","reports":{"count_sales":true}`},
 	{"policy.published", `"name":"reports","reports":{"count_sales":true,"brand_customers":true}`},
 	{"policy.published", `"name":"allocation","allocation":{"order_timeout_us":30000000,"reservation_ttl_us":86400000000,"return_days":30,"returns_to":"on_hand","partial_orders":true,"depletion_alerts":"online",
 		"bid_prices":{"enabled":true}}`},
