@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/brandrecord"
@@ -213,6 +214,49 @@ func TestRecordsMeetMessagesInFlight(t *testing.T) {
 		}
 		m.showBrand("Alder") // compares the list with lookups
 	}
+}
+
+func TestOtherBrandsRefusalsDoNotReachABrand(t *testing.T) {
+	m := openMall(t, 1)
+	consent := func(fields string, args ...any) {
+		m.Skip(state.Second)
+		m.send("consent.changed", `"identifiers":[{"type":"email","value":"e"}],`+fields, args...)
+	}
+	isAllowed := func() bool {
+		return event.ConsentsAt(feature.Newest, m.lookUp("email:e", "Alder").Profile.Consents).AllowsMarketing("email", "Alder")
+	}
+	m.send("product.viewed", `"customer":[{"type":"email","value":"e"}],"channel":"own_online","sku":"Alder-0"`)
+	consent(`"purpose":"marketing","granted":true`)
+	for i := range 70 { // the identifier has no room for the last ones, and refuses all marketing instead
+		consent(`"purpose":"marketing","brand":"other-%d","granted":false`, i)
+	}
+	m.expect(Question{Measure: "customers", By: []string{Total}, Brands: []string{"Alder"}}, mallFigures{"": {1, 1, 1, 1}})
+	if !isAllowed() {
+		t.Error("other brands' refusals have withdrawn a consent for all brands")
+	}
+	consent(`"purpose":"marketing","brand":"Alder","medium":"email","granted":false`)
+	for i := range 40 {
+		consent(`"purpose":"purpose-%d","brand":"Alder","granted":true`, i)
+	}
+	if isAllowed() || m.Forgotten["brand_consents"] == 0 {
+		t.Errorf("marketing is allowed: %t, after %d consents were dropped; want the brand's refusal to outlast its limit", isAllowed(), m.Forgotten["brand_consents"])
+	}
+}
+
+// The fact arrives before the link, in a small home and in one that other brands have made large.
+func TestIdentifierThatComesWithItsLinkIsNoNewCustomer(t *testing.T) {
+	inOneGroupAndFour(t, func(t *testing.T, groups int) {
+		m, cookie := openMall(t, groups), `{"type":"cookie","value":"%[1]d","authenticated":true}`
+		m.shopElsewhere(nameInMall(1, 1), 0, 140)
+		for person := range 2 {
+			for _, who := range []string{cookie, `{"type":"phone","value":"%[1]d","authenticated":true},` + cookie, `{"type":"account","value":"%[1]d","authenticated":true},` + cookie} {
+				m.stepTo(m.Now() + state.Second)
+				m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Alder-0"`, fmt.Sprintf(who, person))
+			}
+		}
+		m.stepTo(m.Now() + state.Second)
+		m.expect(Question{Measure: "stage-flow", Brands: []string{"Alder"}}, mallFigures{"Alder none interested": {2}})
+	})
 }
 
 func TestCrowdedBrandFollowsWithinAMinute(t *testing.T) {

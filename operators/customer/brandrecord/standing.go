@@ -46,8 +46,8 @@ func hashCause(c operators.Context) uint64 {
 
 // isProvisional reports whether the event at hand has brought a customer whom it may yet link to another.
 //
-// One event can bring a new identifier's first fact and its link. Which arrives first depends on the homes, and so on
-// other brands. If the fact does, its customer is taken back as if they had never been counted.
+// One event can bring a new identifier's first fact and its link. The fact arrives first, unless another brand's event has
+// made that link already. So that both count the same, the fact's customer is taken back when the link arrives.
 func (v *review) isProvisional(s *Standing) bool {
 	return s.Created != 0 && v.c.LogTime()-s.Created < state.Minute && s.Cause == hashCause(v.c)
 }
