@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// campaignLoad is what has happened in a mall, from which both its events and the batch count follow.
+// campaignLoad is what has happened in a marketingShop, from which both its events and the batch count follow.
 type campaignLoad struct {
 	touches []loadTouch
 	spends  []loadSpend
@@ -95,7 +95,7 @@ func newCampaignLoad(seed uint64, now state.Time) (l campaignLoad) {
 	return l
 }
 
-// withoutBrand returns the load as if a brand had never been in the mall.
+// withoutBrand returns the load as if a brand had never been in the marketingShop.
 func (l campaignLoad) withoutBrand(brand string) (rest campaignLoad) {
 	rest.touches = slices.DeleteFunc(slices.Clone(l.touches), func(t loadTouch) bool { return loadOwners[t.loadPlacement[0]] == brand })
 	rest.spends = slices.DeleteFunc(slices.Clone(l.spends), func(s loadSpend) bool { return loadOwners[s.loadPlacement[0]] == brand })
@@ -109,7 +109,7 @@ func (l campaignLoad) withoutBrand(brand string) (rest campaignLoad) {
 
 // sendTo sends the events in a random order, and some twice. People click with a cookie and buy with a card, and the
 // link may come last.
-func (l campaignLoad) sendTo(m *mall, model string) {
+func (l campaignLoad) sendTo(m *marketingShop, model string) {
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true,"media_model":%q,"media_window_us":%d}`, model, 2*state.Day)
 	m.apply("campaign", `"campaign":"fair","brands":["Halda"]`)
 	m.apply("campaign", `"campaign":"2026:both","brands":["Halda","Orrin"]`)
@@ -164,7 +164,7 @@ func (s loadSale) formatLines(count func(loadLine) int) string {
 	return strings.Join(lines, ",")
 }
 
-func (s loadSale) sendTo(m *mall, n int) {
+func (s loadSale) sendTo(m *marketingShop, n int) {
 	var lines []string
 	sum := 0
 	for i, l := range s.lines {
@@ -303,7 +303,7 @@ func TestCampaignsEqualBatchCount(t *testing.T) {
 	for seed, model := range []string{"last", "linear"} {
 		for _, groups := range []int{1, 4} {
 			t.Run(fmt.Sprint(model, groups), func(t *testing.T) {
-				m := openMall(t, groups)
+				m := openMarketingShop(t, groups)
 				load := newCampaignLoad(uint64(10*seed+groups), m.Now())
 				load.sendTo(m, model)
 				m.expectCount(Question{Measure: "campaigns", By: campaignDetails}, load.countCampaigns(model))
@@ -313,7 +313,7 @@ func TestCampaignsEqualBatchCount(t *testing.T) {
 }
 
 func TestCampaignsOfABrandDependOnNoOther(t *testing.T) {
-	with, without := openMall(t, 4), openMall(t, 4)
+	with, without := openMarketingShop(t, 4), openMarketingShop(t, 4)
 	load := newCampaignLoad(7, with.Now())
 	load.sendTo(with, "position")
 	load.withoutBrand("Orrin").sendTo(without, "position")

@@ -15,19 +15,19 @@ const mallBuyer = `"customer":[{"type":"loyalty","value":"card-1"}]`
 
 var byCampaignOnly = Question{Measure: "campaigns"}
 
-func openCreditedMall(t *testing.T) *mall {
-	m := openMall(t, 2)
+func openCreditedMall(t *testing.T) *marketingShop {
+	m := openMarketingShop(t, 2)
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true}`)
 	m.apply("product", `"sku":"mug","brand":"Halda"`)
 	return m
 }
 
-func (m *mall) sellMug(receipt int) {
+func (m *marketingShop) sellMug(receipt int) {
 	m.t.Helper()
 	m.apply("sale.completed", `"receipt":"%d","channel":"own_store","location":"east","currency":"EUR",%s,"lines":[{"line":1,"sku":"mug","quantity":1,"unit_price":100}]`, receipt, mallBuyer)
 }
 
-func (m *mall) expectWarning(q Question, want string) {
+func (m *marketingShop) expectWarning(q Question, want string) {
 	m.t.Helper()
 	if got := strings.Join(m.ask(q).Warnings, " "); !strings.Contains(got, want) || want == "" && got != "" {
 		m.t.Errorf("warnings of %s = %q; want %q", q.Measure, got, want)
@@ -71,7 +71,7 @@ func TestErasureDeletesTheMostPaths(t *testing.T) {
 }
 
 func TestLongestCampaignNamesFit(t *testing.T) {
-	m := openMall(t, 2)
+	m := openMarketingShop(t, 2)
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true,"media_model":"linear"}`)
 	for n := range 60 {
 		name := fmt.Sprintf("%01024d", n)
@@ -140,7 +140,7 @@ func TestEditedOrderEarnsForAFurtherBrand(t *testing.T) {
 }
 
 func TestSpendIsReplacedAndNeverConverted(t *testing.T) {
-	m := openMall(t, 1)
+	m := openMarketingShop(t, 1)
 	spend := func(at state.Time, fields string) {
 		m.post("the same id", at, "campaign.spent", `"campaign":"autumn",`+fields)
 	}
@@ -165,7 +165,7 @@ func TestSpendIsReplacedAndNeverConverted(t *testing.T) {
 }
 
 func TestClickWeightOfAPublishedPolicyStays(t *testing.T) {
-	m := openMallAt(t, feature.CampaignReports-1, 1)
+	m := openMarketingShopAt(t, feature.CampaignReports-1, 1)
 	media := Question{Measure: "credits", By: []string{"account"}, Filters: map[string]string{"role": "media"}}
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true}`)
 	check(t, m.Raise(feature.Newest))

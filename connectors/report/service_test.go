@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/state"
 )
 
-func (m *mall) openDesk() {
+func (m *marketingShop) openDesk() {
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true}`)
 	m.apply("policy.published", `"name":"service","service":{"enabled":true,"robot_kinds":["tracking"],"sale_window_us":%d}`, 3*state.Hour)
 }
@@ -27,7 +27,7 @@ type deskTurn struct {
 
 // deskLoad sends random events to a desk, and follows its records.
 type deskLoad struct {
-	*mall
+	*marketingShop
 	random *rand.Rand
 	read   int // records
 
@@ -173,7 +173,7 @@ func (l *deskLoad) countTurns() batchCount {
 
 func TestServiceEqualsBatchCount(t *testing.T) {
 	for _, groups := range []int{1, 4} {
-		l := &deskLoad{mall: openMall(t, groups), random: rand.New(rand.NewPCG(uint64(groups), 0)), latest: map[string]*deskTurn{},
+		l := &deskLoad{marketingShop: openMarketingShop(t, groups), random: rand.New(rand.NewPCG(uint64(groups), 0)), latest: map[string]*deskTurn{},
 			began: map[string]state.Time{}, heard: map[string]state.Time{}}
 		l.openDesk()
 		sent := map[string]state.Time{} // by id
@@ -192,7 +192,7 @@ func TestServiceEqualsBatchCount(t *testing.T) {
 }
 
 func TestServiceCountsWhatTheContactCentreTellsLater(t *testing.T) {
-	m, q := openMall(t, 2), Question{Measure: "service"}
+	m, q := openMarketingShop(t, 2), Question{Measure: "service"}
 	m.expectWarning(q, "anabranch policy enable service")
 	m.expectWarning(Question{Measure: "guided-sales"}, "anabranch policy enable credit")
 	m.openDesk()
