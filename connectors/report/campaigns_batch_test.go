@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// campaignLoad is what has happened in a marketingShop, from which both its events and the batch count follow.
+// campaignLoad is what has happened in a shop, from which both its events and the batch count follow.
 type campaignLoad struct {
 	touches []loadTouch
 	spends  []loadSpend
@@ -95,7 +95,7 @@ func newCampaignLoad(seed uint64, now state.Time) (l campaignLoad) {
 	return l
 }
 
-// withoutBrand returns the load as if a brand had never been in the marketingShop.
+// withoutBrand returns the load as if a brand had never been in the shop.
 func (l campaignLoad) withoutBrand(brand string) (rest campaignLoad) {
 	rest.touches = slices.DeleteFunc(slices.Clone(l.touches), func(t loadTouch) bool { return loadOwners[t.loadPlacement[0]] == brand })
 	rest.spends = slices.DeleteFunc(slices.Clone(l.spends), func(s loadSpend) bool { return loadOwners[s.loadPlacement[0]] == brand })

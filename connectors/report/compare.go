@@ -91,9 +91,11 @@ func (q *query) askOfEarlierPeriod() *query {
 }
 
 // addComparison puts the figures of the earlier period beside those of the answer.
-func (q *query) addComparison(a, earlier *Answer) {
+func (q *query) addComparison(a *Answer, now, before *table) {
+	earlier := before.buildAnswer()
 	a.Compared = &Period{earlier.Question.From, earlier.Question.To}
-	a.Rows, a.Totals = q.joinRows(a.Rows, earlier.Rows), q.joinRows(a.Totals, earlier.Totals)
+	a.Rows = q.joinRows(side{now.rows, a.Rows}, side{before.rows, earlier.Rows})
+	a.Totals = q.joinRows(side{now.totals, a.Totals}, side{before.totals, earlier.Totals})
 	a.Columns = a.Columns[:len(q.by)]
 	for _, f := range q.measure.figures {
 		a.Columns = append(a.Columns, f.Column, Column{f.Name + SuffixBefore, f.Type, "The same in the earlier period", f.Values})
@@ -120,8 +122,14 @@ type pair struct {
 	now, before []any
 }
 
+// side is the rows of one period, in the columns of the question, and the scan that has summed them.
+type side struct {
+	scan *scan
+	rows [][]any
+}
+
 // joinRows returns a row for each combination of dimensions that either period has.
-func (q *query) joinRows(now, before [][]any) [][]any {
+func (q *query) joinRows(now, before side) [][]any {
 	pairs := map[string]*pair{}
 	openPair := func(dimensions []any) *pair {
 		values := make([]string, len(dimensions))
@@ -135,21 +143,27 @@ func (q *query) joinRows(now, before [][]any) [][]any {
 		return pairs[key]
 	}
 	n, back := len(q.by), q.measureDistance()
-	for _, cells := range now {
+	for _, cells := range now.rows {
 		openPair(cells[:n]).now = cells[n:]
 	}
-	for _, cells := range before {
-		openPair(q.moveForward(cells[:n], back)).before = cells[n:]
+	for _, cells := range before.rows {
+		openPair(q.moveRow(cells[:n], back)).before = cells[n:]
 	}
 	rows := [][]any{}
 	for _, p := range slices.SortedFunc(maps.Values(pairs), func(x, y *pair) int { return q.compareValues(x.values, y.values) }) {
+		if p.now == nil {
+			p.now = now.scan.listEmptyFigures(q.by, p.dimensions)
+		}
+		if p.before == nil {
+			p.before = before.scan.listEmptyFigures(q.by, q.moveRow(p.dimensions, distance{-back.months, -back.days}))
+		}
 		rows = append(rows, q.listCells(p))
 	}
 	return rows
 }
 
-// moveForward gives a row of the earlier period the day or the month that it is compared with.
-func (q *query) moveForward(dimensions []any, by distance) []any {
+// moveRow gives a row the day or the month that it is compared with.
+func (q *query) moveRow(dimensions []any, by distance) []any {
 	moved := slices.Clone(dimensions)
 	for i, d := range q.by {
 		value, _ := moved[i].(string)
@@ -164,7 +178,7 @@ func (q *query) moveForward(dimensions []any, by distance) []any {
 func (q *query) listCells(p *pair) []any {
 	cells := slices.Clone(p.dimensions)
 	for i, f := range q.measure.figures {
-		now, before := f.pickCell(p.now, i), f.pickCell(p.before, i)
+		now, before := p.now[i], p.before[i]
 		cells = append(cells, now, before)
 		if f.hasChange() {
 			cells = append(cells, computeChange(now, before))
@@ -173,17 +187,17 @@ func (q *query) listCells(p *pair) []any {
 	return cells
 }
 
-// pickCell returns one of a row's figures, or without a row what the figure is if nothing was counted.
-func (f *figure) pickCell(figures []any, i int) any {
-	switch {
-	case figures != nil:
-		return figures[i]
-	case f.Type == TypeCount:
-		return int64(0)
-	case f.Type == TypeMoney && !f.isMean:
-		return "0.00"
+// listEmptyFigures returns those of a row for which nothing was counted. Its base, such as all buyers, may still be above 0.
+func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
+	var f fact
+	for i, d := range by {
+		f[d], _ = dimensions[i].(string)
 	}
-	return nil
+	sums := 0
+	for _, figure := range s.measure.figures {
+		sums = max(sums, figure.sum+1, figure.divisor+1)
+	}
+	return s.computeFigures(&row{base: string(s.joinKey(&f, s.measure.always)), sums: make([]big.Int, sums)})
 }
 
 // computeChange returns (now − before) ÷ |before|, or nil if there was nothing before.

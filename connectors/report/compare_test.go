@@ -81,3 +81,16 @@ func TestTotalCountsCustomerOfTwoBrandsOnce(t *testing.T) {
 		t.Errorf("rows and totals = %s; want %s", got, want)
 	}
 }
+
+func TestStageThatOnePeriodLacksHasNoShareOfIt(t *testing.T) {
+	s := openShop(t)
+	s.send("product.searched", `"channel":"own_online","customer":[{"type":"cookie","value":"a"}],"brand":"north","found":1`)
+	_, err := s.Step(state.Day)
+	check(t, err)
+	s.send("product.viewed", `"channel":"own_online","customer":[{"type":"cookie","value":"b"}],"sku":"mug"`)
+	a := s.compute(s.copyStages(stageOfHomes, "identifier"), Question{Measure: "stages", From: "2024-10-05", To: "2024-10-05", Compare: ComparePrevious})
+	const want = "[[aware 0 1 -1.00 0.00 1.00] [interested 1 0 <nil> 1.00 0.00]]"
+	if got := fmt.Sprint(a.Rows); got != want {
+		t.Errorf("rows = %s; want %s", got, want)
+	}
+}

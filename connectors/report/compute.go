@@ -51,7 +51,7 @@ func Compute(ctx context.Context, from Source, asked Question, progress func(don
 	}
 	answer := tables[0].buildAnswer()
 	if q.Compare != "" {
-		q.addComparison(answer, tables[1].buildAnswer())
+		q.addComparison(answer, tables[0], tables[1])
 	}
 	return answer, nil
 }

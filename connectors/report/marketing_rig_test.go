@@ -39,7 +39,9 @@ type marketingShop struct {
 // eastZone is the offset of the location "east".
 const eastZone = 8 * state.Hour
 
-func openMarketingShop(t *testing.T, groups int) *marketingShop { return openMarketingShopAt(t, feature.Newest, groups) }
+func openMarketingShop(t *testing.T, groups int) *marketingShop {
+	return openMarketingShopAt(t, feature.Newest, groups)
+}
 
 func openMarketingShopAt(t *testing.T, level uint64, groups int) *marketingShop {
 	plan := storytest.BuildPlan(t, &creditfeature.Feature{}, &contacts.Feature{}, &proposals.Feature{})

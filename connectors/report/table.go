@@ -18,7 +18,7 @@ import (
 // two brands is in two rows and still one customer, so such a question has a second scan for its totals.
 type table struct {
 	rows   *scan
-	totals *scan // nil if they follow from the rows
+	totals *scan // if they follow from the rows, it is nil until those are complete
 }
 
 func beginTable(q *query, plan *topology.Plan, view connectors.View) (t *table, err error) {
@@ -76,12 +76,13 @@ func (t *table) buildAnswer() *Answer {
 func (t *table) listTotals(rows [][]any) [][]any {
 	by := t.rows.by
 	if len(by) == len(t.rows.measure.always) {
+		t.totals = t.rows
 		return slices.Clone(rows)
 	}
-	s := t.totals
-	if s == nil {
-		s = t.rows.sumRows()
+	if t.totals == nil {
+		t.totals = t.rows.sumRows()
 	}
+	s := t.totals
 	totals := s.listRows()
 	for i, cells := range totals {
 		totals[i] = append(make([]any, len(by)), cells[len(s.by):]...)
@@ -121,12 +122,17 @@ func (s *scan) listRows() [][]any {
 		for _, value := range x.values {
 			cells = append(cells, value)
 		}
-		for i := range s.measure.figures {
-			cells = append(cells, s.computeCell(x, &s.measure.figures[i]))
-		}
-		rows = append(rows, cells)
+		rows = append(rows, append(cells, s.computeFigures(x)...))
 	}
 	return rows
+}
+
+func (s *scan) computeFigures(x *row) []any {
+	cells := make([]any, len(s.measure.figures))
+	for i := range cells {
+		cells[i] = s.computeCell(x, &s.measure.figures[i])
+	}
+	return cells
 }
 
 // compareValues orders two rows by the values of their dimensions.

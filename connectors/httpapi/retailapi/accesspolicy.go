@@ -95,6 +95,11 @@ func (p *accessPolicy) NarrowList(ctx context.Context, list *operators.List, q *
 		return nil, err
 	}
 	for _, id := range ids {
+		if c.IsTenant() {
+			if id, err = p.homes.resolveBrandID(ctx, id, c.Brands, q.Consistency); err != nil {
+				return nil, err
+			}
+		}
 		names, err := p.homes.listCustomerNames(ctx, id, q.Consistency)
 		if err != nil {
 			return nil, err

@@ -44,6 +44,7 @@ func (m *mall) furnish() {
 var mallPolicies = []string{
 	"'name':'coupons','coupons':{'enabled':true}",
 	"'name':'credit','credit':{'enabled':true}",
+	"'name':'reports','reports':{'count_sales':true,'brand_customers':true}",
 	"'name':'scores','scores':{'enabled':true}",
 	"'name':'stock','stock':{'publish_movements':true}",
 }
@@ -244,6 +245,11 @@ func (c *client) lookUp() {
 	c.read("sales?sku="+nameGivenSKU(ourBrand), "'receipt':'mixed'", "'lines':1,'amount':'210.00'")
 	c.read("orders?sku="+nameGivenSKU(ourBrand)+"&state=reserved", "'order':'twin'", "!mixed", "'lines':1,'amount':'210.00'")
 	c.read("reports/campaigns?campaign=spring", `'acme:spring','EUR',\d+,\d+,'12.00',\d+,'[1-9]`)
+	id := c.read("customers/loyalty/7001", "'customer':'b-", "acme:hat", "lamp-of-acme").findText("customer")
+	c.read("customers/customer/"+id, id)
+	c.read("orders?customer="+id, "'order':'acme:1'", "'order':'mixed'", "!theirs")
+	c.read("customers/account/42", "acme:new-in")
+	c.read("customers/cookie/only-of-"+otherBrands+"0", isNotFound)
 	c.read("stock?", "'sku':'acme:hat'", "'sku':'lamp-of-acme'")
 	c.read("campaigns?", "acme:spring", "week-of-acme", "!for-several")
 }

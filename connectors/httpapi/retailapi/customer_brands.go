@@ -15,9 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/brandrecord"
-	"anabranch.dev/state"
 )
 
 // This file shows customers as a brand knows them: by what they did with it, and under its own ids.
@@ -26,11 +24,6 @@ import (
 // a person deals with other brands, is an employee, or was erased.
 func refuseStranger() error {
 	return problem.New(http.StatusNotFound, problem.CodeNotFound, "the brand knows no such customer")
-}
-
-func hasStatus(err error, status int) bool {
-	var p *problem.Problem
-	return errors.As(err, &p) && p.Status == status
 }
 
 // hideIdentifier replaces the errors of a lookup that tell why an identifier is unknown, or show a part of its pseudonym.
@@ -111,47 +104,4 @@ func (h *homeFinder) resolveBrandID(ctx context.Context, id string, brands []str
 		return "", err
 	}
 	return p.Profile.Customer, nil
-}
-
-// findBrandID returns the id by which a brand knows a customer, or "" if it does not. name is the retailer's id of
-// the customer, or the key of one of their identifiers.
-func (h *homeFinder) findBrandID(ctx context.Context, name, brand string, consistency connectors.Consistency) (id string, err error) {
-	if name == "" || brand == "" || !h.keepsBrands() {
-		return "", nil
-	}
-	key := name
-	if !strings.Contains(name, ":") {
-		key, err = h.keyOfCustomer(ctx, name, consistency)
-	}
-	var p *person
-	if err == nil {
-		p, err = h.findByKey(ctx, key, detail{brand: brand}, consistency)
-	}
-	switch {
-	case hasStatus(err, http.StatusNotFound):
-		return "", nil
-	case err != nil:
-		return "", hideIdentifier(err)
-	}
-	return p.BrandCustomer, nil
-}
-
-// narrowCustomerPage gives a tenant its own customers, under its own ids. It leaves other callers' pages, and other lists, as they are.
-func narrowCustomerPage(ctx context.Context, _ *backend.Stages, _ *connectors.PageQuestion, items []state.Visitable) ([]state.Visitable, error) {
-	c := access.CallerOf(ctx)
-	if !c.IsTenant() {
-		return items, nil
-	}
-	narrowed := make([]state.Visitable, 0, len(items))
-	for _, item := range items {
-		switch x, isCustomer := item.(*customer.Item); {
-		case !isCustomer:
-			narrowed = append(narrowed, item)
-		case c.HasBrand(x.Brand):
-			own := *x
-			own.Customer = x.BrandCustomer
-			narrowed = append(narrowed, &own)
-		}
-	}
-	return narrowed, nil
 }

@@ -3,20 +3,16 @@ package retailapi_test
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/access"
-	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/engine/index/indextest"
 	"anabranch.dev/internal/assembly"
-	"anabranch.dev/operators/customer"
 )
 
 // openShopOfBrands has a token for Alder, one for Birch, and one for both. Loyalty number 1 has bought from
@@ -84,12 +80,6 @@ func TestBrandSeesOnlyItsOwnOfACustomer(t *testing.T) {
 			t.Errorf("%s for %s = %s, audited as %v; want %s, audited as %s", c.path, c.token, got, s.Audited, c.want, whole)
 		}
 	}
-	n := s.Cluster.Nodes[0]
-	for brand, want := range map[string]string{"Birch": ofBirch, "Cedar": ""} {
-		if got, err := retailapi.FindBrandID(t.Context(), backend.NewStages(n.Plan, n), whole, brand); got != want || err != nil {
-			t.Errorf("findBrandID(%s) = %q, %v; want %q", brand, got, err, want)
-		}
-	}
 
 	s.Token = "Alder"
 	body := s.Call(http.MethodGet, "customers/loyalty/1", "").Body.String()
@@ -125,17 +115,7 @@ func TestBrandListsItsCustomers(t *testing.T) {
 	if !slices.Equal(s.Audited, whole[1:]) {
 		t.Errorf("audited %v; want %v", s.Audited, whole[1:])
 	}
-	page, err := s.Cluster.Nodes[0].ReadPage(t.Context(), connectors.PageQuestion{List: "customers", Limit: 9, Filters: map[string][]string{"brand": {"Alder", "Birch"}}})
-	s.Check(err)
-	items, err := retailapi.NarrowCustomerPage(access.WithCaller(t.Context(), &access.Caller{Brands: []string{"Alder"}}), nil, nil, page.Items)
-	s.Check(err)
-	var shown []string
-	for _, item := range items {
-		shown = append(shown, item.(*customer.Item).Customer)
-	}
-	if !slices.Equal(shown, own) || strings.Contains(fmt.Sprint(items[0]), whole[0]) {
-		t.Errorf("a tenant's page has %v; want %v", shown, own)
-	}
+	s.WantList("customers?limit=1", "customer", own...)
 
 	s.Token = "all"
 	s.SendEvent("subject.erased", "'identifiers':[{'type':'loyalty','value':'3'}]")

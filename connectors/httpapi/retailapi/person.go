@@ -63,7 +63,7 @@ func (f *personFinder) findPerson(ctx context.Context, typ, value string, d deta
 	if !d.links && wire.IsPlaceholder(value) {
 		return nil, refuseNobody()
 	}
-	keys, err := f.identifierKeys(typ, value)
+	keys, err := f.identifierKeys(ctx, typ, value)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func (f *personFinder) findPerson(ctx context.Context, typ, value string, d deta
 
 // identifierKeys returns a raw identifier's keys by decoding it as an erasure. The decoder's error
 // is not passed on, because it would quote the identifier.
-func (f *personFinder) identifierKeys(typ, value string) (keys []string, err error) {
+func (f *personFinder) identifierKeys(ctx context.Context, typ, value string) (keys []string, err error) {
 	type identifier struct {
 		Type  string `json:"type"`
 		Value string `json:"value"`
@@ -92,7 +92,7 @@ func (f *personFinder) identifierKeys(typ, value string) (keys []string, err err
 	if err != nil {
 		return nil, problem.Of("identifier", err)
 	}
-	members, err := f.intake.DecodeEvents(body, backend.BodyHeaders{}, backend.EnvelopeDefaults{ID: "query", Type: "subject.erased"})
+	members, err := f.intake.DecodeEvents(body, backend.NewBodyHeaders(ctx), backend.EnvelopeDefaults{ID: "query", Type: "subject.erased"})
 	for _, e := range slices.Concat(members...) {
 		if named, ok := e.Payload.Value.(*event.SubjectErased); ok {
 			for _, id := range named.Identifiers {

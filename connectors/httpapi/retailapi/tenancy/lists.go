@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/tenant"
@@ -86,13 +87,18 @@ func (t *Tenant) listGivenSKUs(ctx context.Context, consistency connectors.Consi
 	}
 }
 
-// NarrowPage takes the costs out of a page's items.
+// NarrowPage takes the costs out of a page's items, and gives customers the ids by which their brand knows them.
 func NarrowPage(items []state.Visitable) []state.Visitable {
 	narrowed := slices.Clone(items)
 	for i, item := range items {
-		if whole, isDecision := item.(*order.DecisionItem); isDecision {
+		switch whole := item.(type) {
+		case *order.DecisionItem:
 			part := *whole
 			part.Cost, part.Currency = 0, ""
+			narrowed[i] = &part
+		case *customer.Item:
+			part := *whole
+			part.Customer = part.BrandCustomer
 			narrowed[i] = &part
 		}
 	}
