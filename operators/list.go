@@ -26,7 +26,17 @@ type List struct {
 type Filter struct {
 	Name, Help string
 	Values     []string // all that there are, if they are few
+
+	// SplitTerms is set for a filter that searches a text. An item then needs every term of every value, and
+	// gets them from [TagTerm].
+	SplitTerms func(value string) []string
 }
+
+// NameTerm returns the name under which one term of a filter is a switch of its own.
+func NameTerm(filter, term string) string { return filter + ":" + term }
+
+// TagTerm lets a filter with SplitTerms find an item by a term.
+func TagTerm(to Listing, filter, term string) { to.Tag(NameTerm(filter, term), FilterOn) }
 
 // FilterOn is the only value of a filter that is a switch. On the command line it may be left out.
 const FilterOn = "true"

@@ -74,12 +74,30 @@ func readFilters(l *operators.List, query string, filters map[string][]string) e
 			if value == "" {
 				continue
 			}
+			if f.SplitTerms != nil {
+				if err := addTerms(&f, value, filters); err != nil {
+					return err
+				}
+				continue
+			}
 			value, isKnown := vocabulary.Find(f.Values, value)
 			if f.Values != nil && !isKnown {
 				return fmt.Errorf("%s is %q; want one of %s", f.Name, value, strings.Join(f.Values, ", "))
 			}
 			filters[f.Name] = append(filters[f.Name], value)
 		}
+	}
+	return nil
+}
+
+// addTerms asks for each term of a search.
+func addTerms(f *operators.Filter, search string, filters map[string][]string) error {
+	terms := f.SplitTerms(search)
+	if len(terms) == 0 || len(terms) > maxFilterValues {
+		return fmt.Errorf("%s has %d words or pairs of characters to search for; want 1 to %d", f.Name, len(terms), maxFilterValues)
+	}
+	for _, term := range terms {
+		filters[operators.NameTerm(f.Name, term)] = []string{operators.FilterOn}
 	}
 	return nil
 }

@@ -103,7 +103,10 @@ func describeFilters(l *operators.List) (parameters []*huma.Param) {
 		for _, v := range f.Values {
 			value.Enum = append(value.Enum, v)
 		}
-		parameters = append(parameters, &huma.Param{Name: f.Name, In: "query", Description: f.Help + "; repeat it for any of several",
+		if f.SplitTerms == nil {
+			f.Help += "; repeat it for any of several"
+		}
+		parameters = append(parameters, &huma.Param{Name: f.Name, In: "query", Description: f.Help,
 			Explode: new(true), Schema: &huma.Schema{Type: huma.TypeArray, Items: value}})
 	}
 	return parameters

@@ -189,7 +189,7 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 			return ReasonResolved
 		}
 	case OutcomeBought:
-		if marketing && (about == "" || slices.Contains(e.SKUs, about)) {
+		if marketing && (about == "" || slices.Contains(e.SKUs, about) || o.isOtherSizeOfAny(r, about, e.SKUs)) {
 			return OutcomeBought
 		}
 	case ReasonConsent:

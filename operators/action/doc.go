@@ -15,8 +15,8 @@
 // escalation (alert.go). A flood of offers pushes the oldest out (forget.go).
 //
 // Items are ranked for a customer (ranking.go, score.go) both for the API (recommendation.go) and for
-// the new item of an alert (newitem.go). What an offer has named rests (rest.go). exchange.go finds
-// what could replace the goods of a complaint.
+// the new item of an alert (newitem.go). What an offer has named rests (rest.go), and other sizes of what the
+// customer has kept are left out (fit.go). exchange.go finds what could replace the goods of a complaint.
 //
 // Start at [Operator] and trigger.go.
 package action

@@ -36,7 +36,7 @@ func (tx *txn) addReplacements(complaint *event.Complaint) {
 			continue
 		}
 		goods++
-		for _, sku := range tx.listReplacements(own, product.Sizes, int(complaint.Size)) {
+		for _, sku := range tx.listReplacements(own, tx.o.openCatalogue().ListSizes(tx.r, product), int(complaint.Size)) {
 			if canBeKey(sku) {
 				tx.items = append(tx.items, tx.itemOf(StockLookup{SKU: sku, Exchange: true, Replaces: own}))
 			}
@@ -137,9 +137,9 @@ func (tx *txn) listFurtherExchanges(x *candidate) (list []*item) {
 
 func (tx *txn) describeExchanges(x *candidate) (parts []string) {
 	for _, it := range append([]*item{x.item}, tx.listFurtherExchanges(x)...) {
-		name := it.SKU
+		name := tx.o.nameProduct(tx.r, it.SKU)
 		if it.Replaces != "" && it.Replaces != it.SKU {
-			name += " for " + it.Replaces
+			name += " for " + tx.o.nameProduct(tx.r, it.Replaces)
 		}
 		parts = append(parts, name+": "+describeExchange(it.Found.Places))
 	}

@@ -13,7 +13,7 @@ import (
 type item struct {
 	StockLookup
 	interest   *event.Interest // or nil
-	inCoolDown bool            // bought recently
+	inCoolDown bool            // bought recently, or in another size
 }
 
 // maxInterests is how many interests an action mentions.
@@ -61,12 +61,21 @@ func (tx *txn) itemOf(l StockLookup) item {
 			break
 		}
 	}
-	it.inCoolDown = tx.inCoolDown(l.SKU, it.interest)
+	it.inCoolDown = tx.isResting(l.SKU, it.interest) || !l.Exchange && tx.isWrongSize(l.SKU)
 	return it
 }
 
-// inCoolDown reports whether an SKU was bought too recently to be offered.
+// inCoolDown reports whether the customer's purchases speak against offering an SKU.
 func (tx *txn) inCoolDown(sku string, x *event.Interest) bool {
+	return tx.isResting(sku, x) || tx.isWrongSize(sku)
+}
+
+func (tx *txn) isWrongSize(sku string) bool {
+	return tx.sizes.isWrongSize(tx.o, tx.r, tx.profile, sku, tx.now-tx.actions.CoolDown)
+}
+
+// isResting reports whether an SKU was bought too recently to be offered.
+func (tx *txn) isResting(sku string, x *event.Interest) bool {
 	return tx.isBoughtRecently(sku, x) && !tx.o.isBoughtRegularly(tx.r, tx.profile, sku)
 }
 

@@ -3,10 +3,14 @@ package action
 import (
 	"cmp"
 	"fmt"
+	"math"
+	"slices"
 	"strconv"
+	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -97,9 +101,50 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 		item.About, item.Kind, item.Location, item.SKU = AboutStock, a.Stock.Kind, a.Stock.Location, a.Stock.SKU
 	}
 	if item.addTo(to); to.IsWanted() && a.Stock != nil {
-		item.Message = describeStockAlert(a.Stock, cmp.Or(o.Products.Get(r, item.SKU), new(event.Product)).Decimals)
+		decimals := cmp.Or(o.Products.Get(r, item.SKU), noProduct).Decimals
+		item.Message = describeStockAlert(a.Stock, decimals)
+		if s := a.Stock; s.Name != "" || len(s.Variant) > 0 {
+			item.Message = event.FormatProduct(s.SKU, s.Name, s.Variant) + ": " + item.Message + o.describeNearest(r, s, decimals)
+		}
 	}
 	to.Show(item)
+}
+
+// maxNearest is how many places the sentence of an alert names.
+//
+// No limit: the alert itself lists the others.
+const maxNearest = 3
+
+// describeNearest tells an associate where to send a customer: to an open store if one has the goods, and to the nearest.
+func (o *AlertRouter) describeNearest(r operators.Reader, a *event.StockAlert, decimals int64) string {
+	if len(a.Places) == 0 {
+		return ""
+	}
+	here := o.Locations.Get(r, a.Location)
+	rank := func(p event.StockThere) []int64 {
+		l := o.Locations.Get(r, p.Location)
+		kind, metres := int64(0), int64(math.MaxInt64)
+		if l == nil || l.IsRemote(r) {
+			kind = 2
+		} else if p.Closed {
+			kind = 1
+		}
+		if l != nil && here != nil && (l.Lat != 0 || l.Lon != 0) {
+			metres = reference.Metres(here.Lat, here.Lon, l.Lat, l.Lon)
+		}
+		return []int64{kind, metres}
+	}
+	places := slices.Clone(a.Places)
+	slices.SortStableFunc(places, func(x, y event.StockThere) int { return slices.Compare(rank(x), rank(y)) })
+	var parts []string
+	for _, p := range places[:min(len(places), maxNearest)] {
+		part := event.FormatUnits(p.ATP, decimals) + " at " + p.Location
+		if p.Closed {
+			part += " (closed then)"
+		}
+		parts = append(parts, part)
+	}
+	return " Nearest: " + strings.Join(parts, ", ") + "."
 }
 
 func describeStockAlert(a *event.StockAlert, decimals int64) string {

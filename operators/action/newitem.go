@@ -99,7 +99,7 @@ func (tx *txn) searchNewItem() (needsStock bool) {
 // explainNewItem names the customer's item that the new one is bought with, if there is one.
 func (tx *txn) explainNewItem() string {
 	if i := slices.IndexFunc(tx.items, isNewItem); i >= 0 && tx.items[i].BoughtWith != "" {
-		return " (" + reasonWords[reasonTogether] + tx.items[i].BoughtWith + ")"
+		return " (" + reasonWords[reasonTogether] + tx.o.nameProduct(tx.r, tx.items[i].BoughtWith) + ")"
 	}
 	return ""
 }

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -222,7 +223,7 @@ func (tx *txn) deliveryPromise(it *item) *event.Promise {
 func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 	var parts []string
 	if x.rule.Warranty {
-		parts = append(parts, tx.trigger.SKU)
+		parts = append(parts, tx.o.nameProduct(tx.r, tx.trigger.SKU))
 	}
 	if x.rule.Say != "" {
 		parts = append(parts, x.rule.Say)
@@ -231,10 +232,10 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 		parts = append(parts, tx.profile.Value.Entitlements...)
 	}
 	for _, sku := range f.Viewed[:min(len(f.Viewed), maxInterests)] {
-		parts = append(parts, "looked at "+sku+tx.timesViewed(sku))
+		parts = append(parts, "looked at "+tx.o.nameProduct(tx.r, sku)+tx.timesViewed(sku))
 	}
 	for _, sku := range f.Tried[:min(len(f.Tried), maxInterests)] {
-		parts = append(parts, "tried "+sku)
+		parts = append(parts, "tried "+tx.o.nameProduct(tx.r, sku))
 	}
 	switch {
 	case f.SKU == "":
@@ -248,6 +249,12 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 		parts = append(parts, tx.describeStock(o.SKU, o.New, o.StockHere, o.Nearest))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// nameProduct returns how a message names an SKU.
+func (o *Operator) nameProduct(r operators.Reader, sku string) string {
+	p := cmp.Or(o.Products.Get(r, sku), noProduct)
+	return event.FormatProduct(sku, p.Name, p.Variant)
 }
 
 func (tx *txn) timesViewed(sku string) string {
@@ -268,13 +275,11 @@ func (tx *txn) noveltyLabel() string {
 
 // describeStock leaves out "here" for a customer who is not in a store.
 func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.StockNear) string {
-	var decimals int64
-	if p := tx.o.Products.Get(tx.r, sku); p != nil {
-		decimals = p.Decimals
-	}
-	text := sku + ": "
+	p := cmp.Or(tx.o.Products.Get(tx.r, sku), noProduct)
+	name, decimals := event.FormatProduct(sku, p.Name, p.Variant), p.Decimals
+	text := name + ": "
 	if isNew {
-		text = tx.noveltyLabel() + sku + tx.explainNewItem() + ": "
+		text = tx.noveltyLabel() + name + tx.explainNewItem() + ": "
 	}
 	at, _, _ := tx.customerPosition()
 	if at != "" {

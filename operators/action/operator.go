@@ -53,6 +53,8 @@ type Operator struct {
 	Neighbours   operators.Broadcast[event.Neighbours]   `name:"neighbours"`
 	PopularItems operators.Broadcast[reference.Item]     `name:"popular_items"`
 
+	Styles operators.Broadcast[reference.Item] `name:"styles"`
+
 	// These answer the API.
 	Explain   operators.Query[AlertQuestion, Alert]         `name:"alert" call:"queryAlert"`
 	Next      operators.Query[NextQuestion, NextAnswer]     `name:"next" call:"queryNext"`

@@ -26,6 +26,7 @@ type ranking struct {
 	limit        int
 
 	offered []event.OfferedItem
+	sizes   keptSizes
 	list    []Recommendation
 }
 
@@ -70,7 +71,7 @@ func (k *ranking) addVaried(s *scores) {
 	}
 }
 
-// addItem appends an item unless it is listed, rests or is unwelcome.
+// addItem appends an item unless it is listed, rests, is unwelcome or has the wrong size.
 func (k *ranking) addItem(x Recommendation) (added bool) {
 	own := k.findOwnItem(x.SKU)
 	if own != nil && (k.onlyNew || k.isResting(own.LastBought) && !k.o.isBoughtRegularly(k.r, k.profile, x.SKU)) {
@@ -79,6 +80,9 @@ func (k *ranking) addItem(x Recommendation) (added bool) {
 	offer := findOffered(k.offered, x.SKU)
 	if offer >= 0 && (k.onlyNew || k.isResting(k.offered[offer].Time)) ||
 		slices.ContainsFunc(k.list, func(y Recommendation) bool { return y.SKU == x.SKU }) || k.isBrandExcluded(x.SKU, own) {
+		return false
+	}
+	if k.sizes.isWrongSize(k.o, k.r, k.profile, x.SKU, k.now-k.rest) {
 		return false
 	}
 	x.New = own == nil && offer < 0

@@ -72,6 +72,9 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 	s.CategoriesLeftOut = k.addShopBestsellers()
 	for _, x := range k.list {
 		x.Message = reasonWords[x.Reason] + x.Because
+		if x.Reason == reasonTogether {
+			x.Message = reasonWords[x.Reason] + o.nameProduct(r, x.Because)
+		}
 		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, k.findOwnItem(x.SKU)))
 		if product := o.Products.Get(r, x.SKU); product != nil {
 			x.Decimals = product.Decimals

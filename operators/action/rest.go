@@ -87,5 +87,5 @@ func (o *Operator) isBoughtRegularly(r operators.Reader, p *event.CustomerProfil
 	if own := cmp.Or(findInterest(p.Bought, sku), findInterest(p.Interests, sku)); own != nil && own.Regular {
 		return true
 	}
-	return cmp.Or(o.Neighbours.Get(r, sku), noNeighbours).Repeat >= regularRepeat
+	return o.isConsumable(r, sku)
 }

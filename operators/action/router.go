@@ -20,7 +20,8 @@ type AlertRouter struct {
 
 	AnswerProposal operators.Out[event.ProposalAnswered] `name:"replenishment.answered" since:"feature.Worklists"` // key location
 
-	Products operators.Broadcast[event.Product] `name:"products"`
+	Products  operators.Broadcast[event.Product]  `name:"products"`
+	Locations operators.Broadcast[event.Location] `name:"locations"`
 
 	owners      operators.Table[AlertOwner]          `name:"owners" lifetime:"AlertOwnerKept" opts:"main" erase:"remains"` // one row
 	early       operators.Table[event.AlertAnswered] `name:"early" rows:"maxEarly" lifetime:"state.Day"`                   // answers that wait for the alert, by number

@@ -49,6 +49,7 @@ type txn struct {
 	ranksNew   bool // the new items come from the ranking
 	newAsked   int  // new items of the ranking that were added to items
 	candidates []candidate
+	sizes      keptSizes
 
 	stockRequest event.StockRequested // reused by readStock
 }
@@ -80,6 +81,7 @@ func (tx *txn) matchRules(o *Operator, r operators.Reader, level uint8) {
 	if p := tx.profile; len(p.Cases) > 0 && e.Rule != "" && policy.HasLapsed(r, o.Policies, cmp.Or(p.CaseContacted, p.Last)) {
 		p.Cases = nil // they have lapsed while the profile was stored for a reminder
 	}
+	tx.sizes = keptSizes{}
 	clear(tx.items)
 	clear(tx.candidates)
 	tx.matched, tx.items, tx.candidates = tx.matched[:0], tx.items[:0], tx.candidates[:0]

@@ -51,6 +51,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Bestsellers = operators.Reads[event.Bestsellers](d, "bestsellers")
 	o.Neighbours = operators.Reads[event.Neighbours](d, "neighbours")
 	o.PopularItems = operators.Reads[reference.Item](d, "popular_items")
+	o.Styles = operators.Reads[reference.Item](d, "styles")
 	o.Explain = operators.Answers(d, "alert", o.queryAlert)
 	o.Next = operators.Answers(d, "next", o.queryNext)
 	o.Shortlist = operators.Answers(d, "shortlist", o.queryShortlist)
@@ -81,6 +82,7 @@ func (o *AlertRouter) Declare(d *operators.Declaration) {
 	o.Outcome.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.AlertOutcome); return e.Alert }}
 	o.Explain = operators.Answers(d, "stock", o.queryStockAlert)
 	o.Products = operators.Reads[event.Product](d, "products")
+	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.owners = operators.Keeps[AlertOwner](d, "owners", operators.Main(), operators.Lifetime(AlertOwnerKept), operators.Erase("remains"))
 	o.early = operators.Keeps[event.AlertAnswered](d, "early", operators.MaxRows(maxEarly), operators.Lifetime(state.Day))
 	o.expiryTimer = operators.OnTimer(d, "nobody", operators.LogClock, o.rejectEarlyAnswer)

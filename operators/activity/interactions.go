@@ -55,6 +55,8 @@ type Interactions struct {
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
 
+	CountReview operators.Out[event.ReviewCounted] `name:"review.counted" since:"feature.ProductReviews"` // to the [review.Key]
+
 	Off policy.OffReporter `opts:"part"`
 
 	Products operators.Broadcast[event.Product] `name:"products"`

@@ -63,6 +63,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.CountReview = operators.Emits[event.ReviewCounted](d, "review.counted")
+	o.CountReview.Since = feature.ProductReviews
 	o.Redeem = operators.Emits[event.RedemptionRequested](d, "redemption.forwarded")
 	o.Redeem.Since = feature.Coupons
 	o.Assisted = operators.On(d, operators.InputType[event.StaffAssisted](), o.recordAssistance)

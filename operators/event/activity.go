@@ -70,7 +70,7 @@ type Click struct {
 	Quantity int64         `v:"quantity" privacy:"shown" rules:"quantity"` // above 0
 	Query    string        `v:"query" privacy:"query"`                     // the search text
 	Found    int64         `v:"found"`                                     // how many products the search found
-	Score    int64         `v:"score"`                                     // of a review, on the shop's scale
+	Score    int64         `v:"score"`                                     // the rating of a review, on the shop's scale from 1 to at most 100; 0 if it has none
 	URL      string        `v:"url" privacy:"url"`                         // stored without its query and fragment
 }
 

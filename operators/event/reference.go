@@ -50,7 +50,7 @@ type ProductDescribed struct {
 type Product struct {
 	_ operators.Input `type:"product"`
 
-	SKU          string        `v:"sku" privacy:"shown" rules:"id,key"`        // the product's name in all other events
+	SKU          string        `v:"sku" privacy:"shown" rules:"id,key"`        // by which all other events name the product
 	GTIN         string        `v:"gtin" privacy:"kept" rules:"gtin"`          // 8, 12, 13 or 14 digits with a valid check digit; it maps RFID tags to the SKU
 	Brand        string        `v:"brand" privacy:"kept"`                      // used by rules and for customers' preferences
 	Category     string        `v:"category" privacy:"kept"`                   // used by rules and for customers' preferences
@@ -66,11 +66,11 @@ type Product struct {
 	WithoutStock bool         `v:"without_stock" since:"feature.Bundles" rare:"true"` // true for a fee, a service or a bag: it is sold and ordered, but never reserved or taken from a shelf
 	Parts        []BundlePart `v:"parts" since:"feature.Bundles" rare:"true"`         // up to 64 products that make it a bundle, which is reserved and sold as its parts; see docs/reference/features/orders.md#bundles
 
-	Sizes []string `v:"sizes" privacy:"kept" rules:"key" since:"feature.Exchanges" rare:"true"` // up to 64 SKUs of the same article, this one among them, from the smallest to the largest; see docs/reference/features/actions.md#exchanges
+	Sizes []string `v:"sizes" privacy:"kept" rules:"key" since:"feature.Exchanges" rare:"true"` // up to 64 SKUs of the same article, this one among them, from the smallest to the largest. It is needed only where `style` and `variant` do not tell that; see docs/reference/features/products.md#sizes
 
-	Name    string      `v:"name" privacy:"kept" since:"feature.ProductNames" rare:"true"`              // its name for people to read
+	Name    string      `v:"name" privacy:"kept" since:"feature.ProductNames" rare:"true"`              // its name for people to read, of at most 1,024 bytes
 	Style   string      `v:"style" privacy:"kept" rules:"key" since:"feature.ProductNames" rare:"true"` // the article of which it is a variant. Each brand has its own styles
-	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"`                          // what tells it from the other SKUs of its style, such as `size` and `colour`
+	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"`                          // up to 8 options that tell it from the other SKUs of its style, such as `size` and `colour`; see docs/reference/features/products.md
 }
 
 // BundlePart is a product in a bundle.

@@ -231,6 +231,9 @@ type StockAlert struct {
 	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`   // for `price_diverges`, the channels' prices, the lowest first
 
 	Due state.Time `v:"due" since:"feature.Deadlines" rare:"true"` // for a missed deadline, when the step was due. `document` is then the order
+
+	Name    string      `v:"name" since:"feature.ProductNames" rare:"true"`    // the product's name
+	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"` // its options, such as its size and colour
 }
 
 // StockThere is a place and pool that has what another one lacks.

@@ -5230,6 +5230,22 @@ func (x *DeclaredTrait) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ReviewCounted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Location).String(x.Channel).Int(x.Rating).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Location).String(&x.Channel).Int(&x.Rating).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.SKU) + len(x.Location) + len(x.Channel))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("channel", &x.Channel)
+		v.Int("rating", &x.Rating)
+		v.Time("time", &x.Time)
+	}
+}
+
 func (x *Outlook) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Int(x.Free).Int(x.InTransit).Int(int64(x.PerDay)).Int(int64(x.RunsOut)).Int(int64(x.Until)).String(x.Campaign).Int(x.AtRisk).Int(x.Surplus))
@@ -7265,8 +7281,11 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		if e.Level() >= feature.Proposals {
 			e.End(e.Fields(3).Int(x.Quantity).Optional(e, x.Outlook != nil, x.Outlook).Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }))
 		}
-		if e.Level() >= feature.Deadlines && (x.Due != 0) {
+		if e.Level() >= feature.Deadlines && (x.Due != 0 || x.Name != "" || len(x.Variant) > 0) {
 			e.End(e.Fields(1).Int(int64(x.Due)))
+		}
+		if e.Level() >= feature.ProductNames && (x.Name != "" || len(x.Variant) > 0) {
+			e.End(e.Fields(2).String(x.Name).Structs(e, len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Kind).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Expected).Int(&x.Found).String(&x.Document).Int(&x.Here).
@@ -7287,6 +7306,10 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Due))
 		}
+		if d.Level() >= feature.ProductNames && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Name)
+			state.VisitStructs(v, "variant", &x.Variant)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(80+len(x.Kind)+len(x.SKU)+len(x.Location)+len(x.Pool)+len(x.Document)+len(x.Staff)).
 			AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
@@ -7299,8 +7322,11 @@ func (x *StockAlert) Visit(v state.Visitor) {
 		if b.Level() >= feature.Proposals {
 			b.Add(19).AddStruct(x.Outlook != nil, x.Outlook).AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
 		}
-		if b.Level() >= feature.Deadlines && (x.Due != 0) {
+		if b.Level() >= feature.Deadlines && (x.Due != 0 || x.Name != "" || len(x.Variant) > 0) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.ProductNames && (x.Name != "" || len(x.Variant) > 0) {
+			b.Add(10+len(x.Name)).AddStructs(len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] })
 		}
 	} else {
 		v.String("kind", &x.Kind)
@@ -7327,8 +7353,12 @@ func (x *StockAlert) Visit(v state.Visitor) {
 			state.VisitOptional(v, "outlook", &x.Outlook)
 			state.VisitStructs(v, "prices", &x.Prices)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Due != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Due != 0 || x.Name != "" || len(x.Variant) > 0) {
 			v.Time("due", &x.Due)
+		}
+		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Name != "" || len(x.Variant) > 0) {
+			v.String("name", &x.Name)
+			state.VisitStructs(v, "variant", &x.Variant)
 		}
 	}
 }

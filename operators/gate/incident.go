@@ -109,6 +109,9 @@ func (o *Operator) reportIncident(c operators.Context, row string) error {
 		a := &event.StockAlert{Kind: event.AlertUnsoldExit, Found: unsold, Zone: in.Zone, Gate: &event.GateReport{Tags: capList(c, added)}}
 		if !slices.ContainsFunc(added, func(t event.Tag) bool { return t.SKU != added[0].SKU }) {
 			a.SKU = added[0].SKU
+			if p := o.Products.Get(c, a.SKU); p != nil { // below feature.ProductNames it has neither
+				a.Name, a.Variant = p.Name, p.Variant
+			}
 		}
 		in.Alert = o.emitAlert(c, a)
 	}

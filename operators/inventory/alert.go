@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
 )
 
 // Each stock condition alerts once. Out of stock ends when goods arrive, not when a reservation is
@@ -97,7 +98,7 @@ type otherStock struct {
 
 // alertOutOfStock alerts that a place has run out, if another has stock. asked is the enquiry that showed it, or nil.
 func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAsked, others *otherStock) {
-	if tx.isAlerted(event.AlertOutOfStock, at) {
+	if tx.isAlerted(event.AlertOutOfStock, at) && !tx.isAnswerDue(at, asked) {
 		return
 	}
 	if others.shelves == nil {
@@ -123,6 +124,32 @@ func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAske
 		}
 	}
 	tx.openCondition(at, a)
+}
+
+// answerLasts is how long an employee who was told where a variant is gets no second alert for it.
+const answerLasts = state.Hour
+
+// isAnswerDue reports whether an employee must be told where a variant is, although its condition is open. A size
+// stays out for weeks, in which other associates are asked for it, and the places that have it change.
+func (tx *txn) isAnswerDue(at hold.Place, asked *event.StockAsked) bool {
+	if asked == nil || asked.Staff == "" || !tx.isVariant() {
+		return false
+	}
+	last := tx.o.conditions.Stored(tx.c, conditionKey(event.AlertOutOfStock, at))
+	return last.Staff != asked.Staff || tx.c.LogTime() >= last.Since+answerLasts
+}
+
+func (tx *txn) isVariant() bool {
+	p := tx.findProduct()
+	return p != nil && p.Style != ""
+}
+
+// findProduct returns nil at a level at which it could have neither a name nor a style.
+func (tx *txn) findProduct() *event.Product {
+	if tx.c.Level() < feature.ProductNames {
+		return nil
+	}
+	return tx.o.Products.Get(tx.c, tx.c.Key())
 }
 
 // updateSafetyAlert compares free units with the safety stock. A shelf that never had stock does not
@@ -176,13 +203,20 @@ func (tx *txn) openCondition(at hold.Place, a *event.StockAlert) {
 	if operators.IsImport(tx.c) {
 		return
 	}
-	tx.o.conditions.Set(tx.c, conditionKey(a.Kind, at), Condition{Since: tx.c.LogTime()})
+	condition := Condition{Since: tx.c.LogTime()}
+	if a.Staff != "" && tx.isVariant() {
+		condition.Staff = a.Staff
+	}
+	tx.o.conditions.Set(tx.c, conditionKey(a.Kind, at), condition)
 	tx.emitAlert(at, a)
 }
 
 // emitAlert sends an alert and registers it for responses.
 func (tx *txn) emitAlert(at hold.Place, a *event.StockAlert) {
 	a.SKU, a.Location, a.Pool = tx.c.Key(), at.Location, at.Pool
+	if p := tx.findProduct(); p != nil {
+		a.Name, a.Variant = p.Name, p.Variant
+	}
 	id := tx.o.Alert.Emit(tx.c, RecordKey(a.SKU, at), a)
 	tx.o.AlertRegistered.Emit(tx.c, id, event.RegisterStockAlert(tx.c.Level(), id, a))
 }

@@ -337,6 +337,8 @@ type Inbound struct {
 // Condition is an alerted state that has not ended.
 type Condition struct {
 	Since state.Time `v:"since"` // log time
+
+	Staff string `v:"staff" since:"feature.ProductNames" rare:"true"` // who was last told where a variant is
 }
 
 // Enquiry is a customer's unmet enquiry of one day. Of several the earliest counts, then the first

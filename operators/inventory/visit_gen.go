@@ -780,12 +780,24 @@ func (x *Inbound) Visit(v state.Visitor) {
 func (x *Condition) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Int(int64(x.Since)))
+		if e.Level() >= feature.ProductNames && (x.Staff != "") {
+			e.End(e.Fields(1).String(x.Staff))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Since))
+		if d.Level() >= feature.ProductNames && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Staff)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
+		if b.Level() >= feature.ProductNames && (x.Staff != "") {
+			b.Add(5 + len(x.Staff))
+		}
 	} else {
 		v.Time("since", &x.Since)
+		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Staff != "") {
+			v.String("staff", &x.Staff)
+		}
 	}
 }
 

@@ -6,7 +6,7 @@
 // version changes nothing. A deletion withdraws the record and keeps its time, so that a late
 // version can't bring it back.
 //
-// Products are also indexed by GTIN, and staff by post, device and card.
+// Products are also indexed by GTIN and by style (style.go, size.go), and staff by post, device and card.
 //
 // Start at [Operator]; the checks are in validate.go.
 package reference

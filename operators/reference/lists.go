@@ -16,8 +16,7 @@ func (o *Operator) Lists() []operators.List {
 	return []operators.List{
 		listRecords(o, "locations", "Stores, warehouses and web shops", "location/", o.Locations, []string{"kind", "city", "format", "owner"},
 			func(e *event.Location) []string { return []string{e.Kind, e.City, e.Format, e.Owner} }),
-		listRecords(o, "products", "Products", "product/", o.Products, []string{"brand", "category", "gtin"},
-			func(e *event.Product) []string { return []string{e.Brand, e.Category, e.GTIN} }),
+		o.listProducts(),
 		listRecords(o, "readers", "The antennas of RFID readers", "reader/", o.Readers, []string{location, "role"},
 			func(e *event.Reader) []string { return []string{e.Location, cmp.Or(e.Role, "shelf")} }),
 		listRecords(o, "staff", "Employees, without their own devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
@@ -26,6 +25,17 @@ func (o *Operator) Lists() []operators.List {
 				return []string{e.Location, e.Role, e.Manager}
 			}),
 	}
+}
+
+// filterOfNames searches the names of products.
+const filterOfNames = "words"
+
+func (o *Operator) listProducts() operators.List {
+	l := listRecords(o, "products", "Products", "product/", o.Products, []string{"brand", "category", "gtin", "style"},
+		func(e *event.Product) []string { return []string{e.Brand, e.Category, e.GTIN, e.Style} })
+	l.Filters = append(l.Filters, operators.Filter{Name: filterOfNames, SplitTerms: splitSearch,
+		Help: "of its name or variant, or their beginnings, in any case and order. It must have all of them"})
+	return l
 }
 
 // filterWords holds the words by which a filter also finds the records that spell them otherwise.
@@ -50,6 +60,11 @@ func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publ
 			to.Tag(filters[i], value)
 			if word, _ := vocabulary.Find(filterWords[filters[i]], value); word != value {
 				to.Tag(filters[i], word)
+			}
+		}
+		if product, isProduct := any(record).(*event.Product); isProduct {
+			for _, term := range listTerms(product) {
+				operators.TagTerm(to, filterOfNames, term)
 			}
 		}
 		to.Show(any(record).(state.Visitable))

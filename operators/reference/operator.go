@@ -48,6 +48,8 @@ type Operator struct {
 	Deletions operators.Publication[Deletion] `name:"deleted_locations" since:"feature.UnfitPlaces"` // row: location
 	Members   operators.Publication[Member]   `name:"location_groups" since:"feature.LocationGroups"`
 
+	Styles operators.Publication[Item] `name:"styles" since:"feature.ProductNames"` // see [Catalogue.WalkStyle]
+
 	ExchangeRate  operators.In[event.ExchangeRate]          `call:"updateExchangeRate" topic:"reference" key:"ExchangeRateKey(e)" since:"feature.HomeCurrency"`
 	ExchangeRates operators.Publication[event.ExchangeRate] `name:"exchange_rates" since:"feature.HomeCurrency"`                                // see [Convert]
 	RateMissing   operators.In[event.ExchangeRateMissing]   `name:"exchange_rate.missing" call:"alertMissingRate" since:"feature.HomeCurrency"` // from homes, to the [MissingRateKey]
@@ -62,6 +64,9 @@ type Operator struct {
 	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 	weighedQuery   operators.Query[WeighedQuestion, WeighedAnswer]       `name:"weighed" call:"answerWeighed"`
 
+	namesQuery operators.Query[NamesQuestion, NamesAnswer] `name:"names" call:"answerNames"`
+
+	styled  operators.Table[Styled]  `name:"styled" rows:"1"`
 	latest  operators.Table[Latest]  `name:"latest" rows:"1"`
 	indexed operators.Table[Indexed] `name:"indexed" rows:"maxOwn" erase:"remains"`
 }
@@ -130,6 +135,7 @@ func (o *Operator) updateLocation(c operators.Context, e *event.Location) error 
 }
 
 func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
+	e = dropEmptyOptions(e)
 	before, known := o.latest.Get(c, rowLatest)
 	newest, err := publishLatest(o, c, o.Products, e.SKU, e, e.Deleted, checkProduct)
 	if !newest {
@@ -146,6 +152,9 @@ func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
 		o.latest.Set(c, rowLatest, Latest{Time: c.EventTime(), Decimals: e.Decimals})
 	}
 	updateIndex(o, c, o.Items, itemRows(e), Item{SKU: e.SKU})
+	if c.Level() >= feature.ProductNames {
+		o.indexStyle(c, e)
+	}
 	o.Described.Emit(c, e.SKU, &event.ProductDescribed{SKU: e.SKU, Resent: c.Level() >= feature.Proposals && known && before.Time == c.EventTime()})
 	return nil
 }
@@ -209,7 +218,7 @@ func publishLatest[E any](o *Operator, c operators.Context, p operators.Publicat
 	return true, nil
 }
 
-// Item is an entry of an index of SKUs, by GTIN or by popularity.
+// Item is an entry of an index of SKUs, by GTIN, by style or by popularity.
 type Item struct {
 	SKU string `v:"sku"`
 }

@@ -98,7 +98,7 @@ func checkProduct(e *event.Product) error {
 	if len(e.Sizes) > maxSizes || len(e.Sizes) > 0 && !slices.Contains(e.Sizes, e.SKU) {
 		return rejectInvalid("product %s: sizes must list the product itself, and at most %d SKUs", e.SKU, maxSizes)
 	}
-	return checkParts(e)
+	return cmp.Or(checkParts(e), checkNaming(e))
 }
 
 // Limit (reference): Sizes that a product lists.

@@ -68,6 +68,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Deletions.Since = feature.UnfitPlaces
 	o.Members = operators.Publishes[Member](d, "location_groups")
 	o.Members.Since = feature.LocationGroups
+	o.Styles = operators.Publishes[Item](d, "styles")
+	o.Styles.Since = feature.ProductNames
 	o.ExchangeRate = operators.On(d, operators.InputType[event.ExchangeRate](), o.updateExchangeRate)
 	o.ExchangeRate.Source = &operators.Source{Topic: "reference", Key: func(v state.Visitable) string { e := v.(*event.ExchangeRate); return ExchangeRateKey(e) }}
 	o.ExchangeRate.Since = feature.HomeCurrency
@@ -78,6 +80,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.rateAlerts = operators.Keeps[RateAlert](d, "rate_alerts", operators.MaxRows(1))
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.weighedQuery = operators.Answers(d, "weighed", o.answerWeighed)
+	o.namesQuery = operators.Answers(d, "names", o.answerNames)
+	o.styled = operators.Keeps[Styled](d, "styled", operators.MaxRows(1))
 	o.latest = operators.Keeps[Latest](d, "latest", operators.MaxRows(1))
 	o.indexed = operators.Keeps[Indexed](d, "indexed", operators.MaxRows(maxOwn), operators.Erase("remains"))
 }
@@ -207,6 +211,43 @@ func (x *Gate) Visit(v state.Visitor) {
 	}
 }
 
+func (x *NamesQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.SKUs))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.SKUs)
+	} else {
+		state.VisitStrings(v, "skus", &x.SKUs)
+	}
+}
+
+func (x *NamesAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Products), func(i int) state.Visitable { return &x.Products[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Products), func(i int) state.Visitable { return &x.Products[i] })
+	} else {
+		state.VisitStructs(v, "products", &x.Products)
+	}
+}
+
+func (x *NamedProduct) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Brand).String(x.Name).String(x.Style).Structs(e, len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SKU).String(&x.Brand).String(&x.Name).String(&x.Style)
+		state.VisitStructs(v, "variant", &x.Variant)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.SKU)+len(x.Brand)+len(x.Name)+len(x.Style)).AddStructs(len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.String("name", &x.Name)
+		v.String("style", &x.Style)
+		state.VisitStructs(v, "variant", &x.Variant)
+	}
+}
+
 func (x *Latest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Time)).Bool(x.Deleted))
@@ -266,6 +307,18 @@ func (x *Indexed) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Time("since", &x.Since)
+	}
+}
+
+func (x *Styled) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Row))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Row)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Row))
+	} else {
+		v.String("row", &x.Row)
 	}
 }
 

@@ -76,6 +76,7 @@ func (f *Feature) connectCounts(b *topology.Builder, orders *ordering.Feature) {
 	topology.Connect(b, f.Customer.Counted, f.orderCounts.Counted)
 	topology.Connect(b, f.Customer.StageMoved, f.stageCounts.Moved)
 	topology.Connect(b, f.Interactions.Statistics, orders.Statistics.Added, aside)
+	topology.Connect(b, f.Interactions.CountReview, f.reviews.Counted, aside)
 }
 
 // connectActions connects next best actions, their stock lookups and their outcomes.

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/review"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/masterdata"
 	"anabranch.dev/topology/retail/ordering"
@@ -34,6 +35,7 @@ const (
 	StageCalibration  = "calibration"
 	StageMembership   = "membership"
 	StageWalker       = "walker"
+	StageReviews      = "reviews"
 )
 
 // Feature is activity, identities, customers and actions. Other features connect to the exported stages.
@@ -55,6 +57,7 @@ type Feature struct {
 	surveyor    *calibration.Surveyor
 	membership  *customer.Memberships
 	walker      *customer.Walker
+	reviews     *review.Operator
 }
 
 // Attach implements [topology.Feature].
@@ -78,6 +81,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.surveyor = topology.Attach(b, StageCalibration, &calibration.Surveyor{HomeStage: StageCustomer})
 	f.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	f.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
+	f.reviews = topology.Attach(b, StageReviews, &review.Operator{})
 
 	f.connectInteractions(b, orders)
 	f.connectIdentities(b, master, orders)
