@@ -64,6 +64,7 @@ var layers = []struct {
 	{"operators/identity/matching/...", []string{"state", "operators/identity/matching"}},
 	{"operators/identity", []string{"state", "operators", "operators/event", "operators/reference", "operators/policy"}},
 	{"operators/inventory/backorder", []string{"state", "operators", "operators/event", "operators/hold", "operators/order/sourcing"}},
+	{"operators/inventory/condition", []string{"state", "operators", "operators/event", "operators/hold"}},
 	{"operators/inventory/journal", []string{"state", "operators", "operators/event", "operators/hold", "operators/order/intake"}},
 	{"operators/inventory/notfound", []string{"state"}},
 	{"operators/inventory/stockpage", []string{"state", "operators/placeset"}},

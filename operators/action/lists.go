@@ -99,6 +99,7 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 		item.Message = fmt.Sprintf("The execution score is %s, below the bar of %s. Its weakest term is %s.", e.Score, e.Bar, e.Weakest)
 	} else {
 		item.About, item.Kind, item.Location, item.SKU = AboutStock, a.Stock.Kind, a.Stock.Location, a.Stock.SKU
+		item.Staff = cmp.Or(a.Staff, a.Stock.Staff)
 	}
 	if item.addTo(to); to.IsWanted() && a.Stock != nil {
 		decimals := cmp.Or(o.Products.Get(r, item.SKU), noProduct).Decimals
@@ -106,6 +107,9 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 		if s := a.Stock; s.Name != "" || len(s.Variant) > 0 {
 			item.Message = event.FormatProduct(s.SKU, s.Name, s.Variant) + ": " + item.Message + o.describeNearest(r, s, decimals)
 		}
+	}
+	if a.Stock != nil && a.Stock.Staff != item.Staff {
+		to.Tag("staff", a.Stock.Staff)
 	}
 	to.Show(item)
 }

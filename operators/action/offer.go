@@ -2,6 +2,7 @@ package action
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -242,7 +243,7 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 	case x.rule.About == event.AboutExchange:
 		return strings.Join(append(parts, tx.describeExchanges(x)...), "; ")
 	default:
-		parts = append(parts, tx.describeStock(f.SKU, x.item.New, f.StockHere, f.Nearest))
+		parts = append(parts, tx.describeStock(f.SKU, x.item.New, f.StockHere, f.Nearest)+tx.describeNearestStore(x, f))
 	}
 	for i := range f.Others {
 		o := &f.Others[i]
@@ -295,6 +296,26 @@ func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.Sto
 		text += event.FormatUnits(near.ATP, decimals) + " at " + near.Location + tx.noteIfClosed(near.Location)
 	}
 	return text
+}
+
+// describeNearestStore tells a guide who lacks a variant where the customer can try it on, if the nearest place that has it is no store.
+func (tx *txn) describeNearestStore(x *candidate, f *event.ActionFacts) string {
+	if x.rule.To != event.ToGuide || f.StockHere > 0 || len(f.Elsewhere) < 2 {
+		return ""
+	}
+	p := cmp.Or(tx.o.Products.Get(tx.r, f.SKU), noProduct)
+	if p.Style == "" { // as it is below feature.ProductNames
+		return ""
+	}
+	at := slices.IndexFunc(f.Elsewhere, func(place event.StockNear) bool {
+		l := tx.o.Locations.Get(tx.r, place.Location)
+		return l != nil && !l.IsRemote(tx.r)
+	})
+	if at < 1 {
+		return ""
+	}
+	store := &f.Elsewhere[at]
+	return ", " + event.FormatUnits(store.ATP, p.Decimals) + " at " + store.Location + tx.noteIfClosed(store.Location)
 }
 
 // noteIfClosed warns of a location that is closed, if the policy minds opening hours.

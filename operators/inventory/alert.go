@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/inventory/condition"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/state"
 )
 
 // Each stock condition alerts once. Out of stock ends when goods arrive, not when a reservation is
@@ -44,7 +44,7 @@ func (tx *txn) updateStockAlert(sh *shelf, others *otherStock) {
 	case is > 0 && tx.rules.reservableUnits(&sh.row) > tx.rules.reservableUnits(&sh.before):
 		if sh.sold < 0 && tx.readMinEvidence(sh) > 0 { // a return does not restock a warehouse
 			if was <= 0 && tx.alertsOnDepletion(sh.at.Location) { // its condition may have expired
-				tx.o.conditions.Set(tx.c, conditionKey(event.AlertOutOfStock, sh.at), Condition{Since: tx.c.LogTime()})
+				tx.o.conditions.Set(tx.c, condition.Key(event.AlertOutOfStock, sh.at), condition.Open{Since: tx.c.LogTime()})
 			}
 			return
 		}
@@ -98,7 +98,7 @@ type otherStock struct {
 
 // alertOutOfStock alerts that a place has run out, if another has stock. asked is the enquiry that showed it, or nil.
 func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAsked, others *otherStock) {
-	if tx.isAlerted(event.AlertOutOfStock, at) && !tx.isAnswerDue(at, asked) {
+	if open := tx.findCondition(event.AlertOutOfStock, at); open != nil && !open.IsAnswerDue(tx.c, tx.o.Products, asked) {
 		return
 	}
 	if others.shelves == nil {
@@ -126,32 +126,6 @@ func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAske
 	tx.openCondition(at, a)
 }
 
-// answerLasts is how long an employee who was told where a variant is gets no second alert for it.
-const answerLasts = state.Hour
-
-// isAnswerDue reports whether an employee must be told where a variant is, although its condition is open. A size
-// stays out for weeks, in which other associates are asked for it, and the places that have it change.
-func (tx *txn) isAnswerDue(at hold.Place, asked *event.StockAsked) bool {
-	if asked == nil || asked.Staff == "" || !tx.isVariant() {
-		return false
-	}
-	last := tx.o.conditions.Stored(tx.c, conditionKey(event.AlertOutOfStock, at))
-	return last.Staff != asked.Staff || tx.c.LogTime() >= last.Since+answerLasts
-}
-
-func (tx *txn) isVariant() bool {
-	p := tx.findProduct()
-	return p != nil && p.Style != ""
-}
-
-// findProduct returns nil at a level at which it could have neither a name nor a style.
-func (tx *txn) findProduct() *event.Product {
-	if tx.c.Level() < feature.ProductNames {
-		return nil
-	}
-	return tx.o.Products.Get(tx.c, tx.c.Key())
-}
-
 // updateSafetyAlert compares free units with the safety stock. A shelf that never had stock does not
 // alert.
 func (tx *txn) updateSafetyAlert(sh *shelf) {
@@ -159,10 +133,10 @@ func (tx *txn) updateSafetyAlert(sh *shelf) {
 	was, is := freeUnits(&sh.before), freeUnits(&sh.row)
 	switch {
 	case safety > 0 && is < safety && !neverStocked(&sh.row):
-		if !tx.isAlerted(event.AlertBelowSafety, sh.at) {
+		if tx.findCondition(event.AlertBelowSafety, sh.at) == nil {
 			tx.openCondition(sh.at, &event.StockAlert{Kind: event.AlertBelowSafety, Here: max(0, is), SafetyStock: safety})
 		}
-	case is >= recoveryLevel(safety) && was < recoveryLevel(sh.before.Safety):
+	case is >= condition.RecoveryLevel(safety) && was < condition.RecoveryLevel(sh.before.Safety):
 		tx.closeCondition(event.AlertBelowSafety, sh.at)
 	}
 }
@@ -180,22 +154,18 @@ func (tx *txn) alertReturn(at hold.Place, e *event.GoodsMoved) {
 	}
 }
 
-// recoveryLevel is the number of free units that clears a safety stock alert.
-func recoveryLevel(safety int64) int64 { return safety + max(1, safety/4) }
-
 func freeUnits(row *Shelf) int64 {
 	return row.OnHand - row.Withheld - row.Marks.Reserved - row.NotFound.CountUnits()
 }
 
 func neverStocked(row *Shelf) bool { return row.Counted == 0 && row.Moved == 0 }
 
-func conditionKey(kind string, at hold.Place) string {
-	return operators.RowKey(kind, at.Location, at.Pool)
-}
-
-// isAlerted reports whether a condition was alerted and has not ended.
-func (tx *txn) isAlerted(kind string, at hold.Place) bool {
-	return tx.o.conditions.HasRows(tx.c) && tx.o.conditions.Stored(tx.c, conditionKey(kind, at)) != nil
+// findCondition returns nil unless a condition was alerted and has not ended.
+func (tx *txn) findCondition(kind string, at hold.Place) *condition.Open {
+	if !tx.o.conditions.HasRows(tx.c) {
+		return nil
+	}
+	return tx.o.conditions.Stored(tx.c, condition.Key(kind, at))
 }
 
 // openCondition records a condition and sends its alert.
@@ -203,18 +173,14 @@ func (tx *txn) openCondition(at hold.Place, a *event.StockAlert) {
 	if operators.IsImport(tx.c) {
 		return
 	}
-	condition := Condition{Since: tx.c.LogTime()}
-	if a.Staff != "" && tx.isVariant() {
-		condition.Staff = a.Staff
-	}
-	tx.o.conditions.Set(tx.c, conditionKey(a.Kind, at), condition)
+	tx.o.conditions.Set(tx.c, condition.Key(a.Kind, at), condition.Begin(tx.c, tx.o.Products, a))
 	tx.emitAlert(at, a)
 }
 
 // emitAlert sends an alert and registers it for responses.
 func (tx *txn) emitAlert(at hold.Place, a *event.StockAlert) {
 	a.SKU, a.Location, a.Pool = tx.c.Key(), at.Location, at.Pool
-	if p := tx.findProduct(); p != nil {
+	if p := tx.o.Products.Get(tx.c, a.SKU); p != nil { // below feature.ProductNames it has neither
 		a.Name, a.Variant = p.Name, p.Variant
 	}
 	id := tx.o.Alert.Emit(tx.c, RecordKey(a.SKU, at), a)
@@ -222,8 +188,8 @@ func (tx *txn) emitAlert(at hold.Place, a *event.StockAlert) {
 }
 
 func (tx *txn) closeCondition(kind string, at hold.Place) {
-	if tx.isAlerted(kind, at) {
-		tx.o.conditions.Delete(tx.c, conditionKey(kind, at))
+	if tx.findCondition(kind, at) != nil {
+		tx.o.conditions.Delete(tx.c, condition.Key(kind, at))
 	}
 }
 

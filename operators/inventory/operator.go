@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/backorder"
+	"anabranch.dev/operators/inventory/condition"
 	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/operators/inventory/notfound"
 	"anabranch.dev/operators/placeset"
@@ -154,10 +155,10 @@ type Operator struct {
 	supplierOrders operators.Table[SupplierOrder] `name:"supplier_orders" rows:"MaxSupplierOrders"`  // by number and location
 	supplierTimer  operators.Timer                `name:"supplier_order" call:"reviewSupplierOrder"` // id: its row
 
-	conditions operators.Table[Condition] `name:"conditions" lifetime:"ConditionKept"`              // open alerts, by kind, location and pool
-	askers     operators.Table[Enquiry]   `name:"askers" lifetime:"DocumentsKept"`                  // by day and asker: a name that leads to nobody, from feature.HiddenAskers on
-	unmet      operators.Table[Unmet]     `name:"unmet_demand" lifetime:"UnmetKept"`                // by day and location
-	watchers   operators.Table[Watcher]   `name:"watchers" lifetime:"WatchersKept" erase:"remains"` // by customer
+	conditions operators.Table[condition.Open] `name:"conditions" lifetime:"ConditionKept"`              // open alerts, by kind, location and pool
+	askers     operators.Table[Enquiry]        `name:"askers" lifetime:"DocumentsKept"`                  // by day and asker: a name that leads to nobody, from feature.HiddenAskers on
+	unmet      operators.Table[Unmet]          `name:"unmet_demand" lifetime:"UnmetKept"`                // by day and location
+	watchers   operators.Table[Watcher]        `name:"watchers" lifetime:"WatchersKept" erase:"remains"` // by customer
 
 	listing      operators.Table[Listing]     `name:"listing" opts:"main"`            // one row
 	observations operators.Table[Observation] `name:"observations" rows:"MaxShelves"` // by location
@@ -332,13 +333,6 @@ func (t *Transfer) Coming() int64 {
 type Inbound struct {
 	Document string         `v:"document"` // of a transfer
 	Ordered  *event.Inbound `v:"ordered" since:"feature.SupplierOrders" rare:"true"`
-}
-
-// Condition is an alerted state that has not ended.
-type Condition struct {
-	Since state.Time `v:"since"` // log time
-
-	Staff string `v:"staff" since:"feature.ProductNames" rare:"true"` // who was last told where a variant is
 }
 
 // Enquiry is a customer's unmet enquiry of one day. Of several the earliest counts, then the first

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/condition"
 	"anabranch.dev/operators/inventory/stockpage"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
@@ -145,7 +146,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.backorders.Declare(d)
 	o.supplierOrders = operators.Keeps[SupplierOrder](d, "supplier_orders", operators.MaxRows(MaxSupplierOrders))
 	o.supplierTimer = operators.OnTimer(d, "supplier_order", operators.LogClock, o.reviewSupplierOrder)
-	o.conditions = operators.Keeps[Condition](d, "conditions", operators.Lifetime(ConditionKept))
+	o.conditions = operators.Keeps[condition.Open](d, "conditions", operators.Lifetime(ConditionKept))
 	o.askers = operators.Keeps[Enquiry](d, "askers", operators.Lifetime(DocumentsKept))
 	o.unmet = operators.Keeps[Unmet](d, "unmet_demand", operators.Lifetime(UnmetKept))
 	o.watchers = operators.Keeps[Watcher](d, "watchers", operators.Lifetime(WatchersKept), operators.Erase("remains"))
@@ -773,30 +774,6 @@ func (x *Inbound) Visit(v state.Visitor) {
 		v.String("document", &x.Document)
 		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, x.Ordered != nil) {
 			state.VisitOptional(v, "ordered", &x.Ordered)
-		}
-	}
-}
-
-func (x *Condition) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Int(int64(x.Since)))
-		if e.Level() >= feature.ProductNames && (x.Staff != "") {
-			e.End(e.Fields(1).String(x.Staff))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int((*int64)(&x.Since))
-		if d.Level() >= feature.ProductNames && d.VisitsRare(false) {
-			d.Fields(1).String(&x.Staff)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
-		if b.Level() >= feature.ProductNames && (x.Staff != "") {
-			b.Add(5 + len(x.Staff))
-		}
-	} else {
-		v.Time("since", &x.Since)
-		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Staff != "") {
-			v.String("staff", &x.Staff)
 		}
 	}
 }

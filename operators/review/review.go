@@ -31,7 +31,7 @@ const (
 	// Beyond: Reports leave out the day.
 	DaysKept = 400
 	// Limit (reports): The rating of a review.
-	// Beyond: The review counts without a rating, and the report warns of it.
+	// Beyond (refusal): The review counts without a rating, and the report warns of it.
 	MaxRating = 100
 )
 
