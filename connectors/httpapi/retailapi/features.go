@@ -16,6 +16,7 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 	return []httpapi.Feature{
 		{Domain: newDomain()},
 		{AddRoutes: addSwitches},
+		{AddRoutes: addProductNames},
 		{AddRoutes: addStockRoutes},
 		{AddRoutes: addStockHistoryRoutes},
 		{AddRoutes: addAvailabilityRoutes},

@@ -55,10 +55,18 @@ func Add[I, O any](r *Router, route Route, handle func(context.Context, *I) (*O,
 	if isSwitched {
 		op.Middlewares = append(op.Middlewares, r.Switches.noteOff)
 	}
+	namesProducts := false // known once the answer's schema is
+	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
+		if namesProducts {
+			r.ProductNames.addToAnswer(ctx)
+		}
+		next(ctx)
+	})
 	huma.Register(r.huma, op, handle)
 	registered := findOperation(r.Document(), op.Method, op.Path)
 	r.Schemas.documentOperation(registered, &route)
 	r.Schemas.AllowUnknownNames(registered)
+	namesProducts = r.ProductNames.admitRoute(r.Schemas, registered, &route)
 	if isSwitched {
 		r.Schemas.allowOff(registered)
 	}

@@ -33,6 +33,9 @@ type Cluster struct {
 
 // Ask implements [connectors.Cluster].
 func (f *Cluster) Ask(_ context.Context, stage, query, key string, q state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
+	if stage == "reference" && query == "names" { // asked after any answer with an SKU
+		return nil, 0, connectors.ErrNotFound
+	}
 	return f.OnAsk(stage, query, key, q, c)
 }
 
