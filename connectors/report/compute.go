@@ -53,6 +53,9 @@ func Compute(ctx context.Context, from Source, asked Question, progress func(don
 	if q.Compare != "" {
 		q.addComparison(answer, tables[1].buildAnswer())
 	}
+	if err := tables[0].rows.addProductNames(answer); err != nil {
+		return nil, err
+	}
 	return answer, nil
 }
 

@@ -58,12 +58,14 @@ const (
 	byBrand
 	byCategory
 	bySKU
+	byStyle
 	byStage
 	byFromStage
 	byToStage
 	bySegment
 	byKind
 	byReason
+	byRating
 	byTerm
 	byAccount
 	byRole
@@ -94,12 +96,14 @@ var Dimensions = [dimensionCount]Column{
 	byBrand:       {"brand", TypeText, "A brand; a customer counts for each that they have engaged with", nil},
 	byCategory:    {"category", TypeText, "A category of products", nil},
 	bySKU:         {"sku", TypeText, "A product", nil},
+	byStyle:       {"style", TypeText, "The article of which a product is a variant", nil},
 	byStage:       {"stage", TypeText, "A customer's highest stage, or that with the brand", stages},
 	byFromStage:   {"from_stage", TypeText, "The stage before a move", stages},
 	byToStage:     {"to_stage", TypeText, "The stage after a move", stages},
 	bySegment:     {"segment", TypeText, "A segment of the policy; a customer counts for each that they are in", nil},
 	byKind:        {"kind", TypeText, "The kind of feedback, or of an account", nil},
 	byReason:      {"reason", TypeText, "The code that feedback or a return gives as its reason", nil},
+	byRating:      {"rating", TypeText, "The rating that a review gives, on the shop's scale", nil},
 	byTerm:        {"term", TypeText, "What was searched for", nil},
 	byAccount:     {"account", TypeText, "An account of credit, such as staff:lin", nil},
 	byRole:        {"role", TypeText, "The role in which a sale is credited", event.CreditRoles[:]},

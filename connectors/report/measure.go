@@ -68,7 +68,7 @@ func newComputed(name, columnType, help string) figure {
 	return figure{Column: Column{Name: name, Type: columnType, Help: help}}
 }
 
-var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasures, []*measure{lift})
+var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasures, []*measure{lift, reviews})
 
 // Measure describes a kind of report.
 type Measure struct {

@@ -133,6 +133,9 @@ func (s *scan) listRows() [][]any {
 func (q *query) compareValues(x, y []string) int {
 	for i, d := range q.by {
 		natural, a, b := Dimensions[d].Values, x[i], y[i]
+		if d == byRating && len(a) != len(b) {
+			return cmp.Compare(len(a), len(b)) // 9 comes before 10
+		}
 		if a != b {
 			return cmp.Or(cmp.Compare(slices.Index(natural, a), slices.Index(natural, b)), strings.Compare(a, b))
 		}

@@ -1,0 +1,52 @@
+package report
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// productColumns say what the SKU of a row is called now.
+var productColumns = []struct {
+	Column
+	read func(*event.Product) string
+}{
+	{Column{Name: "name", Type: TypeText, Help: "The name that the product has now"}, func(p *event.Product) string { return p.Name }},
+	{Column{Name: "variant", Type: TypeText, Help: "Its options, such as its size and colour"}, func(p *event.Product) string { return event.FormatVariant(p.Variant) }},
+}
+
+// addProductNames ends the rows of a report by SKU with those columns that any of them has. They come last, and only
+// then, because released programs read the others by their position.
+func (s *scan) addProductNames(a *Answer) error {
+	at := slices.Index(s.by, bySKU)
+	if at < 0 {
+		return nil
+	}
+	return s.view.ReadKey(s.measure.stage, "", func(r operators.Reader) error {
+		products := findBroadcast[event.Product](s, "products")
+		for _, column := range productColumns {
+			texts := make([]string, len(a.Rows))
+			for i, cells := range a.Rows {
+				if p := products.Get(r, cells[at].(string)); p != nil && s.hasBrand(p.Brand) {
+					texts[i] = column.read(p)
+				}
+			}
+			if slices.ContainsFunc(texts, func(text string) bool { return text != "" }) {
+				a.appendColumn(column.Column, texts)
+			}
+		}
+		return nil
+	})
+}
+
+// appendColumn gives each row its text, and the totals none.
+func (a *Answer) appendColumn(c Column, texts []string) {
+	a.Columns = append(a.Columns, c)
+	for i, cells := range a.Rows {
+		a.Rows[i] = append(slices.Clip(cells), texts[i])
+	}
+	for i, cells := range a.Totals {
+		a.Totals[i] = append(slices.Clip(cells), nil)
+	}
+}
