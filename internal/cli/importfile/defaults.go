@@ -75,6 +75,9 @@ func (f field) addDefault(fields object, text string) error {
 	if f.isIdentifier {
 		return f.addDefaultIdentifier(fields, text)
 	}
+	if f.isOption {
+		return errors.New("would be that of every product; give each its options in a column")
+	}
 	value, err := f.parseConstant(text)
 	if err != nil {
 		return err

@@ -36,6 +36,8 @@ func (w *eventWriter) writeEvent(e, time wire.Value) error {
 			w.writeLines(v)
 		case w.cells != nil && isIdentifierList(name):
 			w.writeIdentifiers(name, v)
+		case name == variantField && v.Kind == wire.List: // so that a product without options is taken at any feature level
+			w.out = appendItems(w.out, name, v, func(option wire.Value) bool { return option.Member("value").Kind != wire.Absent })
 		default:
 			w.writeMember(e, name, v)
 		}

@@ -17,6 +17,7 @@ type field struct {
 	name         string
 	typ          reflect.Type
 	isIdentifier bool // name is its type, or empty for values of the form TYPE:VALUE
+	isOption     bool // name is that of an option of a product's variant
 	isOpen       bool // only the line of an open order has it
 }
 
@@ -64,6 +65,9 @@ func findField(shape *wire.Shape, header string) (_ field, found bool) {
 				return field{within: f.Name, name: typ, typ: stringType, isIdentifier: true}, true
 			}
 		}
+		if option, ok := findOption(header); ok && f.Name == variantField {
+			return field{within: f.Name, name: option, typ: stringType, isOption: true}, true
+		}
 		for _, m := range f.Members {
 			if (f.Name == "lines" || f.Type.Kind() == reflect.Pointer) && (isNamed(header, m.Name) || isNamed(header, f.Name+m.Name)) {
 				return field{within: f.Name, name: m.Name, typ: m.Type}, true
@@ -71,6 +75,20 @@ func findField(shape *wire.Shape, header string) (_ field, found bool) {
 		}
 	}
 	return findImportField(shape.Type, header)
+}
+
+const variantField = "variant"
+
+// usualOptions need no prefix in a header.
+var usualOptions = []string{"size", "colour", "color"}
+
+// findOption returns the option of a variant that a header such as size or variant.length names.
+func findOption(header string) (option string, found bool) {
+	if i := findName(usualOptions, header); i >= 0 {
+		return usualOptions[i], true
+	}
+	list, option, _ := strings.Cut(header, ".")
+	return option, isNamed(list, variantField) && option != ""
 }
 
 var unitHeaders = []string{mapping.FieldUnit, "uom", "unit of measure"}

@@ -66,7 +66,7 @@ func hasOwnNames(headers []string, isLocationSet bool) bool {
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return findName(headers, name) >= 0 })
 	}
-	isTypedProduct := has("type") && has("price", "brand", "category", "gtin") && !has("regular price", "published")
+	isTypedProduct := has("type") && has("price", "brand", "category", "gtin") && !has("regular price", "published", "url handle")
 	return isTypedProduct || has("sku") && has("quantity") && (isLocationSet || has("location", "pool", "time", "date"))
 }
 

@@ -182,6 +182,9 @@ func (s *shortForm) findColumns(eventType string) (*typeColumns, error) {
 			c.fields[f.within] = append(list, mapIdentifier(f.name, s.path("$", i)))
 		case seen[f]:
 			return nil, fmt.Errorf("has two columns for %q", f.name)
+		case f.isOption:
+			list, _ := c.fields[f.within].([]any)
+			c.fields[f.within] = append(list, object{"name": escapeConstant(f.name), "value": s.path("$", i)})
 		case f.within == "lines":
 			s.addLineColumn(c, f, i)
 		case f.within == "":

@@ -5,11 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
@@ -50,6 +52,7 @@ type rawListing struct {
 		Differences      []json.RawMessage `json:"differences"`
 		Next             string            `json:"next"`
 	} `json:"page"`
+	route.NamedProducts
 }
 
 func (r *rawListing) appendPages(ctx context.Context, l *api.Lookup) error {
@@ -62,6 +65,12 @@ func (r *rawListing) appendPages(ctx context.Context, l *api.Lookup) error {
 		}
 		more.Page.Items = append(r.Page.Items, more.Page.Items...)
 		more.Page.Differences = append(r.Page.Differences, more.Page.Differences...)
+		if more.Products == nil {
+			more.Products = r.Products
+		} else {
+			maps.Copy(more.Products, r.Products)
+		}
+		more.Error = cmp.Or(more.Error, r.Error)
 		*r = more
 		if r.Page.Next == "" {
 			return nil

@@ -22,9 +22,14 @@ func listShownColumns(a *report.Answer) (shown []shownColumn) {
 	find := func(name string) int {
 		return slices.IndexFunc(a.Columns, func(c report.Column) bool { return a.Compared != nil && c.Name == name })
 	}
+	described := slices.Index(a.Question.By, "sku") + 1
 	for i := 0; i < len(a.Columns); i++ {
 		c := shownColumn{a.Columns[i], i, find(a.Columns[i].Name + report.SuffixBefore), find(a.Columns[i].Name + report.SuffixChange)}
-		shown, i = append(shown, c), max(i, c.before, c.change)
+		at := len(shown)
+		if described > 0 && i >= len(a.Question.By) && !c.IsFigure() { // it describes the product, and belongs beside its SKU
+			at, described = described, described+1
+		}
+		shown, i = slices.Insert(shown, at, c), max(i, c.before, c.change)
 	}
 	return shown
 }
@@ -63,7 +68,7 @@ func renderReport(a *report.Answer, w *ui.Page) {
 		shown := make([]any, len(columns))
 		for i := range columns {
 			shown[i] = columns[i].formatCell(cells)
-			if i < len(a.Question.By) && cells[i] == nil {
+			if at := columns[i].at; at < len(a.Question.By) && cells[at] == nil {
 				shown[i] = "(all)"
 			}
 		}

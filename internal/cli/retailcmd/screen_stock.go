@@ -87,17 +87,18 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 	if step := event.DescribeOverdue(r.Kind); step != "" {
 		return "overdue", "order " + r.Document + " was not " + step + " in time"
 	}
+	product := event.FormatProduct(r.SKU, r.Name, r.Variant)
 	switch r.Kind {
 	case event.AlertDiscrepancy:
-		return "discrepancy", joinNonEmpty(fmt.Sprintf("%s: %d in the book, %d found", r.SKU, r.Expected, r.Found), "; look at ", r.Zone)
+		return "discrepancy", joinNonEmpty(fmt.Sprintf("%s: %d in the book, %d found", product, r.Expected, r.Found), "; look at ", r.Zone)
 	case event.AlertMisplaced:
-		return "misplaced", joinNonEmpty(fmt.Sprintf("%d × %s at %s", r.Found, r.SKU, r.Zone), ": take to ", r.Home)
+		return "misplaced", joinNonEmpty(fmt.Sprintf("%d × %s at %s", r.Found, product, r.Zone), ": take to ", r.Home)
 	case event.AlertOutOfStock:
-		return "sold out", fmt.Sprintf("%s: %d elsewhere", r.SKU, r.Elsewhere)
+		return "sold out", fmt.Sprintf("%s: %d elsewhere", product, r.Elsewhere)
 	case event.AlertBelowSafety:
-		return "low", fmt.Sprintf("%s: %d free, safety stock %d", r.SKU, r.Here, r.SafetyStock)
+		return "low", fmt.Sprintf("%s: %d free, safety stock %d", product, r.Here, r.SafetyStock)
 	case event.AlertSupplyReduced, event.AlertSupplyDelayed, event.AlertSupplyOverdue:
-		return strings.TrimPrefix(r.Kind, "supply_"), fmt.Sprintf("%d × %s of supplier order %s; %d backordered", r.Quantity, r.SKU, r.Document, r.Expected)
+		return strings.TrimPrefix(r.Kind, "supply_"), fmt.Sprintf("%d × %s of supplier order %s; %d backordered", r.Quantity, product, r.Document, r.Expected)
 	case event.AlertUnsoldExit:
 		return "unsold", formatTags(orEmpty(r.Gate).Tags) + " left by " + cmp.Or(r.Zone, "the exit")
 	case event.AlertDeliveryMismatch:
@@ -106,16 +107,16 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 		}
 		return "mismatch", cmp.Or(r.Document, "no document") + ": " + text
 	case event.AlertReplenish:
-		return "replenish", fmt.Sprintf("order %d × %s: %s", r.Quantity, r.SKU, formatOutlook(orEmpty(r.Outlook)))
+		return "replenish", fmt.Sprintf("order %d × %s: %s", r.Quantity, product, formatOutlook(orEmpty(r.Outlook)))
 	case event.AlertSlowSeller:
-		return "slow seller", r.SKU + ": " + formatOutlook(orEmpty(r.Outlook))
+		return "slow seller", product + ": " + formatOutlook(orEmpty(r.Outlook))
 	case event.AlertPriceDiverges:
 		for _, p := range r.Prices {
 			text = joinNonEmpty(text, ", ", joinNonEmpty(p.Price.String(), " in ", p.Channel))
 		}
-		return "price gap", r.SKU + ": " + text
+		return "price gap", product + ": " + text
 	}
-	return r.Kind, r.SKU
+	return r.Kind, product
 }
 
 func formatOutlook(o event.Outlook) string {

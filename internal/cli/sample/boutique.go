@@ -62,9 +62,10 @@ var antennas = [...]struct{ zone, role string }{
 var sunglasses = makeSunglasses()
 
 func makeSunglasses() (all [models]event.Product) {
+	names := [models]string{"Pilot", "Mirrored", "Polarised", "Oversized"}
 	for model := range all {
 		all[model] = event.Product{SKU: fmt.Sprintf("sunglasses-%d", model), GTIN: makeGTIN(len(products) + model), Brand: "Sample",
-			Category: "sunglasses", Price: fromCents(129900), Currency: currency, ReturnDays: 30}
+			Name: names[model] + " sunglasses", Category: "sunglasses", Price: fromCents(129900), Currency: currency, ReturnDays: 30}
 	}
 	return all
 }

@@ -54,10 +54,15 @@ func makeProducts() []event.Product {
 	for _, kind := range []struct {
 		name, category string
 		cents          int64
-	}{{"glasses", "eyewear", 89900}, {"lamp", "lighting", 45900}, {"mug", "kitchen", 12900}} {
-		for i := range int64(10) {
+		models         [10]string
+	}{
+		{"glasses", "eyewear", 89900, [...]string{"Round", "Square", "Oval", "Cat-eye", "Rimless", "Browline", "Aviator", "Titanium", "Folding", "Reading"}},
+		{"lamp", "lighting", 45900, [...]string{"Desk", "Floor", "Bedside", "Pendant", "Wall", "Clip-on", "Paper", "Brass", "Garden", "Moon"}},
+		{"mug", "kitchen", 12900, [...]string{"Enamel", "Stoneware", "Travel", "Espresso", "Glass", "Celadon", "Striped", "Bamboo", "Copper", "Porcelain"}},
+	} {
+		for i := range int64(len(kind.models)) {
 			all = append(all, event.Product{SKU: fmt.Sprintf("%s-%d", kind.name, i), GTIN: makeGTIN(len(all)), Brand: "Sample", Category: kind.category,
-				Price: fromCents(kind.cents + i*1000), Currency: currency, ReturnDays: 30, SafetyStock: 1})
+				Name: kind.models[i] + " " + kind.name, Price: fromCents(kind.cents + i*1000), Currency: currency, ReturnDays: 30, SafetyStock: 1})
 		}
 	}
 	return all

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/stored"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -86,6 +87,11 @@ func (s *Shop) Run(ctx context.Context) error {
 			return wrapUnlessStopped(ctx, err)
 		}
 	}
+	if !s.progress.Named {
+		if err := s.nameProducts(ctx); err != nil {
+			return wrapUnlessStopped(ctx, err)
+		}
+	}
 	if !s.progress.Specials {
 		if err := s.beginSpecials(ctx); err != nil {
 			return wrapUnlessStopped(ctx, err)
@@ -134,6 +140,23 @@ func (s *Shop) openStores(ctx context.Context) error {
 	return s.sendEvents(ctx, boutiqueSetupEvents())
 }
 
+// nameProducts describes the products again, now with their names. When the shop opens, a new cluster has not
+// reached its feature level yet.
+func (s *Shop) nameProducts(ctx context.Context) error {
+	level, err := s.cluster.ReadLevel(ctx)
+	if err != nil || level < feature.ProductNames {
+		return err
+	}
+	s.progress.Named = true
+	var batch []plannedEvent
+	for _, p := range slices.Concat(products, sunglasses[:]) {
+		e := describeProduct(&p)
+		e.id += "-named"
+		batch = append(batch, e)
+	}
+	return s.sendEvents(ctx, batch)
+}
+
 // wrapUnlessStopped drops errors once ctx has ended.
 func wrapUnlessStopped(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
@@ -155,6 +178,9 @@ func (s *Shop) runTick(ctx context.Context) error {
 	}
 	if s.progress.Specials {
 		batch = slices.Concat(batch, specialOrdersAt(n), vaseEventsAt(n), teaSetEventsAt(n), crowdPingsAt(n))
+	}
+	if s.progress.Named {
+		batch = append(batch, shirtEventsAt(n)...)
 	}
 	if s.progress.Club {
 		batch = append(batch, member(n/memberEvery).eventsAt(n%memberEvery)...)
@@ -191,6 +217,11 @@ type plannedEvent struct {
 
 func (s *Shop) sendEvents(ctx context.Context, batch []plannedEvent) error {
 	for _, e := range batch {
+		if p, isProduct := e.payload.(*event.Product); isProduct && !s.progress.Named {
+			unnamed := *p
+			unnamed.Name = ""
+			e.payload = &unnamed
+		}
 		sent := &operators.Event{Source: "sample", ID: e.id, Type: e.typ, Time: state.TimeOf(s.now()), Payload: state.Nested{Value: e.payload}}
 		if err := s.cluster.SendEvent(ctx, e.topic, e.key, sent); err != nil {
 			return err
@@ -251,6 +282,7 @@ type progress struct {
 	Boutique bool  `json:"boutique,omitempty"` // it was opened too
 	Specials bool  `json:"specials,omitempty"` // the products of special orders were described
 	Club     bool  `json:"club,omitempty"`     // it was opened too
+	Named    bool  `json:"named,omitempty"`    // the feature level has names of products, which were sent
 
 	MoreStores int64 `json:"more_stores,omitempty"` // that were opened besides the first
 

@@ -25,9 +25,9 @@ const (
 )
 
 var (
-	giftSet = event.Product{SKU: "gift-set", Brand: "Sample", Price: fromCents(65900), Currency: currency, ReturnDays: 30,
+	giftSet = event.Product{SKU: "gift-set", Name: "Lamp and mugs gift set", Brand: "Sample", Price: fromCents(65900), Currency: currency, ReturnDays: 30,
 		Parts: []event.BundlePart{{SKU: "lamp-0", Quantity: 1}, {SKU: "mug-0", Quantity: 2}}}
-	giftWrap = event.Product{SKU: "gift-wrap", Price: fromCents(1500), Currency: currency, WithoutStock: true}
+	giftWrap = event.Product{SKU: "gift-wrap", Name: "Gift wrapping", Price: fromCents(1500), Currency: currency, WithoutStock: true}
 )
 
 // beginSpecials describes the products of special orders, if the feature level in force has such orders.

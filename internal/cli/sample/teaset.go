@@ -11,9 +11,9 @@ const BusyStore = "sanlitun"
 
 // teaSet sells fast at the busy store. The warehouse can send two of its parts, which makes a bundle of transfers.
 var teaSet = []struct {
-	sku          string
+	sku, name    string
 	cents, spare int64
-}{{"jug-0", 12900, 500}, {"saucer-0", 2900, 500}, {"caddy-0", 8900, 0}}
+}{{"jug-0", "Milk jug", 12900, 500}, {"saucer-0", "Saucer", 2900, 500}, {"caddy-0", "Tea caddy", 8900, 0}}
 
 // teaSetEventsAt returns what happens to the tea set at a tick. It all happens once, in the first seconds.
 func teaSetEventsAt(tick int64) (batch []plannedEvent) {
@@ -21,7 +21,7 @@ func teaSetEventsAt(tick int64) (batch []plannedEvent) {
 	switch tick {
 	case 2:
 		for _, part := range teaSet {
-			batch = append(batch, describeProduct(&event.Product{SKU: part.sku, Brand: "Sample", Category: "tea", Price: fromCents(part.cents), Currency: currency}),
+			batch = append(batch, describeProduct(&event.Product{SKU: part.sku, Name: part.name, Brand: "Sample", Category: "tea", Price: fromCents(part.cents), Currency: currency}),
 				newOpeningCount(part.sku, BusyStore, buyers+3), newOpeningCount(part.sku, "tianjin-dc", part.spare))
 		}
 	case 8:

@@ -8,7 +8,7 @@ import (
 
 // The vase has all the bad luck. Its units are withheld, kept as safety stock or in transit, so its order fails.
 // Its prices diverge, and a second order names an unknown channel.
-var vase = event.Product{SKU: "vase-0", Brand: "Sample", Category: "decoration", Price: fromCents(39900), Currency: currency, ReturnDays: 30, SafetyStock: 1}
+var vase = event.Product{SKU: "vase-0", Name: "Blue and white vase 青花瓷花瓶", Brand: "Sample", Category: "decoration", Price: fromCents(39900), Currency: currency, ReturnDays: 30, SafetyStock: 1}
 
 // vaseEventsAt returns what happens to the vase at a tick. It all happens once, in the first seconds.
 func vaseEventsAt(tick int64) []plannedEvent {

@@ -27,6 +27,9 @@ func (p *Page) PrintObject(doc []byte) {
 		p.err = fmt.Errorf("answer is not JSON: %w", err)
 		return
 	}
+	if len(p.products.bySKU) > 0 {
+		fields = slices.DeleteFunc(fields, func(f field) bool { return strings.HasPrefix(f.name, "products.") })
+	}
 	width := 0
 	for _, f := range fields {
 		if f.rows == nil {

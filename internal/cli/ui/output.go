@@ -53,7 +53,9 @@ func (o *Output) PrintDocument(doc []byte, render func(w *Page)) error {
 	case "yaml":
 		page.PrintYAML(doc)
 	default:
+		page.products = readProductNames(doc)
 		render(&page)
+		page.printLegend()
 	}
 	return page.FlushTo(o.cmd.OutOrStdout())
 }
@@ -85,8 +87,9 @@ func (o *Output) PrintValue(v any, render func(w *Page)) error {
 
 // Page collects text in memory, so that errors are checked once, in FlushTo.
 type Page struct {
-	text bytes.Buffer
-	err  error
+	text     bytes.Buffer
+	err      error
+	products productNames // of the answer that is being printed
 }
 
 // Printf appends formatted text, with the control characters of args escaped. See [Lines] for line breaks.
@@ -101,9 +104,9 @@ func (p *Page) Println(args ...any) {
 	fmt.Fprintln(&p.text, args...)
 }
 
-// PrintTable appends a table, without trailing spaces.
+// PrintTable appends a table, without trailing spaces. If it has SKUs whose names the answer has, these are its last column.
 func (p *Page) PrintTable(t *Table) {
-	for line := range strings.Lines(t.writer.Render() + "\n") {
+	for line := range strings.Lines(p.products.addColumn(t).render() + "\n") {
 		p.Println(strings.TrimRight(line, " \n"))
 	}
 }
@@ -148,17 +151,22 @@ func (p *Page) FlushTo(w io.Writer) error {
 }
 
 // Table is a table without borders, easy to process with cut or awk.
-type Table struct{ writer table.Writer }
+type Table struct {
+	columns []string
+	rows    []table.Row
+}
 
 // NewTable starts a table. A column whose name starts with ">" is aligned right.
-func NewTable(columns ...string) *Table {
+func NewTable(columns ...string) *Table { return &Table{columns: columns} }
+
+func (t *Table) render() string {
 	style := table.StyleDefault
 	style.Options = table.OptionsNoBordersAndSeparators
 	style.Format.Header = text.FormatDefault
 	style.Box.PaddingLeft, style.Box.PaddingRight = "", "  "
 	var header table.Row
 	var configs []table.ColumnConfig
-	for i, column := range columns {
+	for i, column := range t.columns {
 		name, right := strings.CutPrefix(column, ">")
 		header = append(header, escapeText(name))
 		if right {
@@ -169,17 +177,18 @@ func NewTable(columns ...string) *Table {
 	w.SetStyle(style)
 	w.AppendHeader(header)
 	w.SetColumnConfigs(configs)
-	return &Table{w}
+	w.AppendRows(t.rows)
+	return w.Render()
 }
 
 // AddRow appends a row, with the control characters of its cells escaped in place.
 func (t *Table) AddRow(cells ...any) {
 	escapeValues(cells)
-	t.writer.AppendRow(cells)
+	t.rows = append(t.rows, cells)
 }
 
 // Len returns the number of rows.
-func (t *Table) Len() int { return t.writer.Length() }
+func (t *Table) Len() int { return len(t.rows) }
 
 // Plural returns "1 fault" or "2 faults".
 func Plural[N int | int64](n N, noun string) string {
