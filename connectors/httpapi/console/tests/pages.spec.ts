@@ -200,6 +200,42 @@ test("a report is a chart and a CSV", async ({ page }) => {
   await checkView(page);
 });
 
+test("a report has its total, the names of its products, and a comparison", async ({ page }) => {
+  await openSection(page, "Reports");
+  await clickLink(page, /^Reviews/);
+  await expect(findCard(page, "Total").getByRole("cell")).toHaveText(["8", "8", "4.125", "0", "1", "1", "2", "4"]);
+  const shirt = findRow(findCard(page, "All figures"), "shirt-white-s");
+  await expect(shirt).toContainText(/shirt-white-s\s*Oxford shirt 牛津衬衫\s*S, white/);
+  await page.getByLabel("Compare with").selectOption("previous");
+  await expect(page.getByText("To compare, choose the first and the last day.")).toBeVisible();
+  const formatDay = (days: number) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+  await page.getByLabel("First day").fill(formatDay(-1));
+  await page.getByLabel("Last day").fill(formatDay(1));
+  const asked = page.waitForRequest(/compare=previous.*local_days=true/);
+  await page.getByRole("combobox", { name: /^Days/ }).selectOption("local_days");
+  await asked;
+  await expect(page.getByText(`Compared with ${formatDay(-4)} to ${formatDay(-2)}.`)).toBeVisible();
+  await expect(findCard(page, "Total").getByRole("cell").first()).toHaveText(/8\s+was 0/);
+  await checkView(page);
+});
+
+test("a product is found by its name, and its alert says who has the size", async ({ page }) => {
+  await clickButton(page, "Search");
+  await page.getByRole("combobox", { name: "Search" }).fill("衬衫 WHITE m");
+  await page.getByRole("option", { name: /M, white \(shirt-white-m\)/ }).click();
+  await expectTitle(page, "Oxford shirt 牛津衬衫, M, white");
+  await expect(findCard(page, "All sizes and colours").locator("tbody tr")).toHaveCount(6);
+  await checkView(page);
+  await clickLink(page, "Show alerts");
+  await expect(findRow(page, "shirt-white-m")).toContainText(/Oxford shirt 牛津衬衫, M, white.*Nearest: 4 at jingan/s);
+  await openSection(page, "Stock");
+  await expect(findRow(page, "glasses-0")).toContainText("Round glasses");
+  await clickLink(page, "Products");
+  await enterText(page, "Name", "oxford blue");
+  await expect(page.locator("tbody tr")).toHaveCount(3);
+  await checkView(page);
+});
+
 test("the lift of a new hold-out is too early to tell", async ({ page, shop }) => {
   const { actions } = (await callApi(`${shop}/v1/policies/actions`)).current;
   const holdOuts = [{ hold_out: "control", share: "0.01", actions: ["win_back"] }];

@@ -1,5 +1,6 @@
 import { renewIfDue } from "./account";
 import type { components, paths } from "./openapi";
+import { noteProducts } from "./products";
 import { ApiError, askNode, hasStatus } from "./request";
 
 export { ApiError };
@@ -51,8 +52,14 @@ export async function sendRequest(address: string, init: RequestInit = {}): Prom
   });
 }
 
+async function readAnswer(response: Response) {
+  const answer = await response.json();
+  noteProducts(answer?.products);
+  return answer;
+}
+
 export async function get<P extends Path>(path: P, params?: Params<P, "get">): Promise<Answer<P>> {
-  return (await sendRequest(buildAddress(path, params))).json();
+  return readAnswer(await sendRequest(buildAddress(path, params)));
 }
 
 export async function post<P extends Path>(
@@ -60,7 +67,7 @@ export async function post<P extends Path>(
   { body, params }: { body?: Body<P>; params?: Params<P, "post"> },
 ): Promise<Answer<P, "post">> {
   const init = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-  return (await sendRequest(buildAddress(path, params), init)).json();
+  return readAnswer(await sendRequest(buildAddress(path, params), init));
 }
 
 /** For `catch`, where having nothing is an ordinary answer. */

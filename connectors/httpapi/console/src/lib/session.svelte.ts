@@ -2,11 +2,14 @@ import { finishSignIn, forgetAccount } from "./account";
 import { get, sendRequest, toError, type Path, type Schemas } from "./api";
 import { route } from "./route.svelte";
 
+type Scope = "any" | "own" | "none";
 interface Access {
   open?: boolean;
   roles?: string[];
   also?: string[];
-  locations?: "any" | "own" | "none";
+  locations?: Scope;
+  /** An operation without it refuses a token that is limited to brands. */
+  brands?: Scope;
 }
 type Operations = Partial<Record<Path, Record<string, { "x-access": Access }>>>;
 
@@ -54,6 +57,7 @@ class Session {
   allows(path: Path, method = "get"): boolean {
     const access = this.#operations[path]?.[method]?.["x-access"];
     if (!access || (access.locations === "none" && this.caller?.locations)) return false;
+    if (this.caller?.brands && !access.open && (access.brands ?? "none") === "none") return false;
     return (access.roles?.some(this.hasRole) ?? true) && (access.also ?? []).every(this.hasRole);
   }
 }

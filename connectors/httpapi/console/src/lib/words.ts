@@ -28,7 +28,7 @@ const names = new Map(
     remove: "Take out of the range",
     tell_guide: "Tell a guide",
     nothing: "Do nothing",
-    cool_down: "Bought recently",
+    cool_down: "Bought recently, or in another size",
     frequency_cap: "Contacted often enough",
     open_case: "Has an open case",
     robot: "With the robot",
@@ -46,6 +46,9 @@ const names = new Map(
     reservation_ttl: "Reservations last",
     fulfiller: "Served by",
     cohort: "Month won",
+    previous: "The period before",
+    year: "A year before",
+    local_days: "Local days",
   }),
 );
 

@@ -82,7 +82,7 @@
       aria-controls="matches"
       aria-activedescendant={matches[active] && `match-${active}`}
       autocomplete="off"
-      placeholder={session.isRetail ? "An order, item, place or page, or loyalty:1234" : "A page"}
+      placeholder={session.isRetail ? "An order, a product’s name or SKU, a place, a page, or loyalty:1234" : "A page"}
       bind:value={text}
       oninput={() => (active = 0)}
       {onkeydown}

@@ -23,6 +23,7 @@
   {#if session.hasToken}<div>
       <strong>{session.caller?.name}</strong>
       <p class="muted">{session.caller?.locations?.join(", ") ?? "All places"}</p>
+      {#if session.caller?.brands}<p class="muted">Brands: {session.caller.brands.join(", ")}</p>{/if}
     </div>
     <button onclick={() => session.changeToken()}><LogOutIcon size={14} />Sign out</button>{/if}
   <button onclick={theme.toggle}><SunMoonIcon size={16} />{theme.name === "dark" ? "Light" : "Dark"} theme</button>

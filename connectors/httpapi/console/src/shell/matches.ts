@@ -1,6 +1,7 @@
 import { linkTo } from "$lib/address";
-import { get } from "$lib/api";
+import { get, type Path } from "$lib/api";
 import { findCustomerId } from "$lib/lookups";
+import { nameProduct, noteProducts } from "$lib/products";
 import { findLink, type RefKind } from "$lib/references";
 import { session } from "$lib/session.svelte";
 import { identifierTypes } from "$lib/words";
@@ -11,26 +12,39 @@ export interface Match {
   link: string | (() => Promise<string>);
 }
 
-/** Finds the things whose id begins with the text. An e-mail address, +… or KIND:… is put into no address. */
+/** Finds the things whose id begins with the text, and items by their name. An e-mail address, +… or KIND:… is put into no address. */
 export async function findMatches(text: string): Promise<Match[]> {
   if (!text || !session.isRetail) return [];
   const customers = /^\+|[:@]/.test(text) && session.allows("/v1/actions", "post") ? [matchCustomer(text)] : [];
   if (/^\+|@/.test(text) || identifierTypes.some((type) => text.startsWith(`${type}:`))) return customers;
   const query = { prefix: text, limit: 5, consistency: "stale" } as const;
-  const sources: [RefKind, () => Promise<string[]>][] = [
-    ["order", async () => (await get("/v1/orders", query)).items.map((item) => item.order)],
-    ["item", async () => (await get("/v1/stock", query)).items.map((item) => item.sku)],
-    ["place", async () => (await get("/v1/locations", query)).items.map((item) => item.location)],
-    ["staff", async () => (await get("/v1/staff", query)).items.map((item) => item.staff)],
-    ["campaign", async () => (await get("/v1/campaigns", query)).items.map((item) => item.campaign)],
+  const sources: [RefKind, Path, () => Promise<string[]>][] = [
+    ["order", "/v1/orders", async () => (await get("/v1/orders", query)).items.map((item) => item.order)],
+    ["item", "/v1/stock", async () => (await get("/v1/stock", query)).items.map((item) => item.sku)],
+    ["item", "/v1/products", () => findByName(text)],
+    ["place", "/v1/locations", async () => (await get("/v1/locations", query)).items.map((item) => item.location)],
+    ["staff", "/v1/staff", async () => (await get("/v1/staff", query)).items.map((item) => item.staff)],
+    ["campaign", "/v1/campaigns", async () => (await get("/v1/campaigns", query)).items.map((item) => item.campaign)],
   ];
   if (text.startsWith("d-"))
-    sources.push(["decision", async () => (await get("/v1/decisions", query)).items.map((item) => item.id)]);
-  if (/^c-[0-9a-f]{24}$/.test(text)) sources.push(["customer", async () => [text]]);
+    sources.push([
+      "decision",
+      "/v1/decisions",
+      async () => (await get("/v1/decisions", query)).items.map((item) => item.id),
+    ]);
+  if (/^c-[0-9a-f]{24}$/.test(text)) sources.push(["customer", "/v1/customers/{type}/{value}", async () => [text]]);
   const searches = sources
-    .filter(([kind]) => findLink(kind, text))
-    .map(async ([kind, list]) => (await list()).map((id) => ({ kind, text: id, link: findLink(kind, id) ?? "" })));
-  const matches: Match[] = [...(await Promise.all(searches)).flat(), ...customers];
+    .filter(([kind, path]) => session.allows(path) && findLink(kind, text))
+    .map(async ([kind, , list]) => (await list()).map((id) => matchId(kind, id)));
+  const found = (await Promise.all(searches)).flat();
+  // An item may be found both by its SKU and by its name.
+  const matches: Match[] = [...new Map(found.map((match) => [match.link, match])).values(), ...customers];
+  if (found.some((match) => match.kind === "item") && session.allows("/v1/stock") && isSearchable(text))
+    matches.push({
+      kind: "search",
+      text: `All products with “${text}” in their name`,
+      link: linkTo("stock", "", { view: "products", words: text }),
+    });
   // The lists above may be some seconds behind, but the page of orders is not.
   if (session.allows("/v1/orders"))
     matches.push({
@@ -39,6 +53,21 @@ export async function findMatches(text: string): Promise<Match[]> {
       link: linkTo("orders", "", { prefix: text }),
     });
   return matches;
+}
+
+/** The node refuses a search without a word, or with too many. */
+const isSearchable = (text: string) => /[\p{L}\p{N}]/u.test(text) && text.length <= 100;
+
+async function findByName(text: string): Promise<string[]> {
+  if (!isSearchable(text)) return [];
+  const { items } = await get("/v1/products", { words: [text], limit: 8, consistency: "stale" });
+  noteProducts(Object.fromEntries(items.map((product) => [product.sku, { ...product, name: product.name ?? "" }])));
+  return items.map((product) => product.sku);
+}
+
+function matchId(kind: RefKind, id: string): Match {
+  const name = kind === "item" ? nameProduct(id) : "";
+  return { kind, text: name ? `${name} (${id})` : id, link: findLink(kind, id) ?? "" };
 }
 
 function matchCustomer(text: string): Match {

@@ -52,6 +52,8 @@ export interface Section {
   title: string;
   /** It is offered to tokens that may read this. */
   needs: Path;
+  /** The method of that, unless it is GET. */
+  method?: "post";
   /** Its heading in the menu. A section without one is reached from the section that it is `under`. */
   group?: string;
   under?: string;
@@ -177,7 +179,7 @@ const sections: Section[] = [
     Overview: PoliciesPage,
     Detail: PolicyPage,
   },
-  { name: "quote", title: "Try a quote", needs: "/v1/orders", under: "orders", Overview: QuotePage },
+  { name: "quote", title: "Try a quote", needs: "/v1/quotes", method: "post", under: "orders", Overview: QuotePage },
   {
     name: "receipts",
     title: "Till receipts",
@@ -195,6 +197,6 @@ const ofEveryTopology = ["cluster", "dead-letters"];
 
 export function listSections(): Section[] {
   return sections.filter(
-    ({ name, needs }) => session.allows(needs) && (session.isRetail || ofEveryTopology.includes(name)),
+    ({ name, needs, method }) => session.allows(needs, method) && (session.isRetail || ofEveryTopology.includes(name)),
   );
 }

@@ -1,5 +1,6 @@
-<!-- @component One or more ids, as links if the token may follow them. -->
+<!-- @component One or more ids, as links if the token may follow them. An item has its name beside it. -->
 <script lang="ts">
+  import { nameProduct } from "$lib/products";
   import { type RefKind, findLink, shortenId } from "$lib/references";
 
   let {
@@ -17,6 +18,7 @@
     <svelte:element this={href ? "a" : "span"} href={href && href + query} title={each}>
       {text ?? shortenId(each)}
     </svelte:element>
+    {#if kind === "item" && text === undefined && nameProduct(each)}<span class="name">{nameProduct(each)}</span>{/if}
   {:else}<span class="muted">–</span>{/each}
 </span>
 
@@ -32,5 +34,11 @@
     max-width: 32ch;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  .ids > .name {
+    max-width: 48ch;
+    font-weight: 400;
+    overflow-wrap: anywhere;
+    white-space: normal;
   }
 </style>

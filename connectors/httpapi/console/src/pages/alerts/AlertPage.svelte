@@ -47,6 +47,14 @@
           {#if alert.outcome}<Fact label="Outcome">{nameCode(alert.outcome)}</Fact>{/if}
         </Facts>
       </Card>
+      {#if alert.stock?.places.length}<Card title="Who had it then">
+          <ul class="divided">
+            {#each alert.stock.places as place, index (index)}<li class="inline spread">
+                <Ref kind="place" id={place.location} />
+                {#if place.closed}<Badge tone="warn" text="Closed" />{/if}
+              </li>{/each}
+          </ul>
+        </Card>{/if}
       {#if alert.stock?.gate?.tags.length}<Card title="Goods at the gate">
           <ul class="divided">
             {#each alert.stock.gate.tags as tag, index (index)}<li class="inline spread">

@@ -21,8 +21,9 @@
 
   const headOffice = "head-office";
   const place = $derived(route.filter<string>("location")[0] ?? session.caller?.locations?.[0] ?? headOffice);
-  const worklist = new Poll((consistency) =>
-    get("/v1/worklists/{location}", { location: place, consistency }).catch(allowMissing),
+  const seesWorklists = session.allows("/v1/worklists/{location}");
+  const worklist = new Poll(async (consistency) =>
+    seesWorklists ? get("/v1/worklists/{location}", { location: place, consistency }).catch(allowMissing) : null,
   );
 
   const proposals = new Poll((consistency) =>
@@ -40,18 +41,18 @@
 <Page title="Proposals" about="What to move, reorder or reprice. A proposal goes away when its cause does.">
   <SwitchedOff answer={proposals.value} />
   <div class="fields"><PlaceFilter /></div>
-  <Card
-    title="Worklist"
-    about={place === headOffice
-      ? "Today’s prices, for the head office. Choose a place to see its own list."
-      : `What ${place} should do today, the most money first.`}
-  >
-    <Loaded from={worklist}>
-      {#snippet children(list)}{#if list}<Worklist {list} onanswer={refreshBoth} />{:else}<Empty
-            text="No place has this name."
-          />{/if}{/snippet}
-    </Loaded>
-  </Card>
+  {#if seesWorklists}<Card
+      title="Worklist"
+      about={place === headOffice
+        ? "Today’s prices, for the head office. Choose a place to see its own list."
+        : `What ${place} should do today, the most money first.`}
+    >
+      <Loaded from={worklist}>
+        {#snippet children(list)}{#if list}<Worklist {list} onanswer={refreshBoth} />{:else}<Empty
+              text="No place has this name."
+            />{/if}{/snippet}
+      </Loaded>
+    </Card>{/if}
   <div class="fields">
     <Filter name="prefix" label="Item" /><Filter
       name="kind"

@@ -3,6 +3,7 @@
   import { formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { shortenId } from "$lib/references";
+  import { session } from "$lib/session.svelte";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -40,6 +41,9 @@
             <Ref kind="place" id={customer.presence?.location ?? ""} />
           </Fact><Fact label="Segments">{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
           {#if customer.held_out?.length}<Fact label="Held out by">{customer.held_out.join(", ")}</Fact>{/if}
+          {#if customer.interests.length}<Fact label="Interested in">
+              <Ref kind="item" id={customer.interests.slice(0, 3).map((item) => item.sku)} />
+            </Fact>{/if}
           <Fact label="Consent">
             {#each customer.consents as { purpose, medium, brand, granted }, index (index)}<Badge
                 tone={granted ? "good" : "bad"}
@@ -52,9 +56,11 @@
       </Card>
       <div class="halves">
         <div class="stack">
-          <NextActions ranked={customer.next.ranked} /><Recommendations {id} /><Worth value={customer.value} /><Identity
-            {customer}
-          />
+          <NextActions
+            ranked={customer.next.ranked}
+          />{#if session.allows("/v1/customers/{type}/{value}/recommendations")}<Recommendations {id} />{/if}<Worth
+            value={customer.value}
+          /><Identity {customer} />
         </div>
         <Timeline entries={customer.timeline} />
       </div>{/snippet}

@@ -19,7 +19,7 @@
   let paused = $state(false);
 
   $effect(() => {
-    if (seesOrders && !paused && visibility === "visible") return feed.follow();
+    if (seesOrders && session.allows("/v1/live") && !paused && visibility === "visible") return feed.follow();
   });
 </script>
 
@@ -41,7 +41,7 @@
         />{/if}{#if session.allows("/v1/dead-letters")}<WaitingLetters />{/if}
     </div>
   </div>
-  {#if seesOrders}<LatestDecisions {feed} />{/if}
+  {#if session.allows("/v1/decisions")}<LatestDecisions {feed} />{/if}
 </Page>
 
 <style>

@@ -2,6 +2,7 @@
   import { allowMissing, get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
@@ -23,7 +24,10 @@
   const decisions = $derived(answer.value?.decisions.toSorted((a, b) => a.attempt - b.attempt) ?? []);
   const shown = $derived(route.query.decision ?? decisions.at(-1)?.id);
   const explanation = new Poll(
-    async () => (shown ? get("/v1/decisions/{id}", { id: shown }).catch(allowMissing) : null),
+    async () =>
+      shown && session.allows("/v1/decisions/{id}")
+        ? get("/v1/decisions/{id}", { id: shown }).catch(allowMissing)
+        : null,
     { everyMs: 0 },
   );
 </script>

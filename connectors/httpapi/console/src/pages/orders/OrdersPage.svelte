@@ -3,6 +3,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
   import { salesChannels } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
@@ -28,8 +29,12 @@
 </script>
 
 <Page title="Orders" about="Every order, the newest first. Open one to see why it is served from where it is.">
-  {#snippet actions()}<a class="button" href={linkTo("receipts")}>Till receipts</a>
-    <a class="button primary" href={linkTo("quote")}>Try a quote</a>{/snippet}
+  {#snippet actions()}{#if session.allows("/v1/sales")}<a class="button" href={linkTo("receipts")}>
+        Till receipts
+      </a>{/if}
+    {#if session.allows("/v1/quotes", "post")}<a class="button primary" href={linkTo("quote")}>
+        Try a quote
+      </a>{/if}{/snippet}
   <Tabs
     name="state"
     codes={["", "failed", "backordered", "deciding", "reserved", "shipped", "returned", "cancelled", "expired"]}

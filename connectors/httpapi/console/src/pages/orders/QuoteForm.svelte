@@ -1,6 +1,7 @@
 <script lang="ts">
   import { linkTo } from "$lib/address";
   import { Poll } from "$lib/poll.svelte";
+  import { formatProduct } from "$lib/products";
   import { route } from "$lib/route.svelte";
   import { nameCode, salesChannels } from "$lib/words";
   import Loaded from "$ui/Loaded.svelte";
@@ -38,7 +39,7 @@
           </label>
         </div>{/each}
       <datalist id="products">
-        {#each products as { sku } (sku)}<option value={sku}></option>{/each}
+        {#each products as product (product.sku)}<option value={product.sku}>{formatProduct(product)}</option>{/each}
       </datalist>
       <div class="fields">
         <label>

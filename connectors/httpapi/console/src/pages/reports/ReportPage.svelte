@@ -14,8 +14,7 @@
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Time from "$ui/Time.svelte";
   import LiftReport from "./LiftReport.svelte";
-  import ReportChart from "./ReportChart.svelte";
-  import ReportTable from "./ReportTable.svelte";
+  import ReportFigures from "./ReportFigures.svelte";
   import { downloadReport, runReport } from "./report";
 
   let { id }: { id: string } = $props();
@@ -25,9 +24,18 @@
   const dimensions = $derived(measure?.dimensions ?? []);
 
   // Taken apart, so that choosing another figure for the chart does not run the report again.
-  const { by, also, from, to, place } = $derived(route.query);
+  const { by, also, from, to, place, brand, compare, days } = $derived(route.query);
   const run = $derived({
-    question: { measure: id, by: by && also && by !== also ? `${by},${also}` : by, from, to, place },
+    question: {
+      measure: id,
+      by: by && also && by !== also ? `${by},${also}` : by,
+      from,
+      to,
+      place,
+      brand,
+      compare: from && to ? compare : undefined,
+      local_days: days && "true",
+    },
     signal: getAbortSignal(),
   });
   const answer = new Poll(
@@ -52,20 +60,26 @@
         />{/if}
       {#if by}<Filter name="also" label="Then by" codes={dimensions} unset="Nothing" />{/if}
       {#if dimensions.includes("place")}<PlaceFilter name="place" />{/if}
+      {#if dimensions.includes("brand")}<Filter name="brand" label="Brand" />{/if}
       {#if dimensions.includes("day")}<Filter name="from" label="First day" type="date" /><Filter
           name="to"
           label="Last day"
           type="date"
+        /><Filter name="compare" label="Compare with" codes={["previous", "year"]} unset="Nothing" /><Filter
+          name="days"
+          label="Days"
+          codes={["local_days"]}
+          unset="Default"
         />{/if}
     </div>
   </Loaded>
+  {#if compare && !(from && to)}<Notice tone="info" title="To compare, choose the first and the last day." />{/if}
   {#if percent && !answer.value && !answer.error}<p class="muted">{percent}% of the data has been read…</p>{/if}
   <Loaded from={answer}>
     {#snippet children(report)}
       {#each report.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
-      {#if report.question.measure === "lift"}<LiftReport {report} />{:else}{#if report.rows?.length}<ReportChart
-            {report}
-          />{/if}<ReportTable {report} />{/if}
+      {#if report.compared}<p class="muted">Compared with {report.compared.from} to {report.compared.to}.</p>{/if}
+      {#if report.question.measure === "lift"}<LiftReport {report} />{:else}<ReportFigures {report} />{/if}
       <small>As of <Time at={report.positions?.[0]?.log_time} />. {report.limits?.join(" ")}</small>{/snippet}
   </Loaded>
 </Page>

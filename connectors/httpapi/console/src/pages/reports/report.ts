@@ -5,9 +5,8 @@ import { session } from "$lib/session.svelte";
 import { nameCode } from "$lib/words";
 
 export function isMeasureAllowed(measure: Schemas["Measure"]): boolean {
-  return (
-    session.hasRole(measure.role) && (!session.caller?.locations || Boolean(measure.dimensions?.includes("place")))
-  );
+  const fitsPlaces = !session.caller?.locations || Boolean(measure.dimensions?.includes("place"));
+  return session.hasRole(measure.role) && fitsPlaces && (!session.caller?.brands || measure.for_brands);
 }
 
 /** Asks until the report is complete. The node holds each request for a second, so this needs no pause. */
@@ -45,7 +44,41 @@ export function formatCell(cell: unknown, column: Schemas["Column"]): string {
   const text = String(cell ?? "");
   if (!text) return isFigure(column) ? "–" : "Not given";
   if (column.type === "money") return formatMoney(text);
-  if (column.type === "count") return formatNumber(text);
+  if (column.type === "count" || column.type === "score") return formatNumber(text);
   if (isFigure(column)) return formatShare(text);
   return column.values || ["channel", "kind", "reason"].includes(column.name) ? nameCode(text) : text;
+}
+
+/** A column as it is shown. A compared figure has its earlier value and its change in the same cell. */
+export interface ShownColumn {
+  column: Schemas["Column"];
+  /** Positions in a row; the last two are -1 if there is no such column. */
+  at: number;
+  before: number;
+  change: number;
+}
+
+/** The texts after the figures say what a product is called, and so move beside its SKU. */
+export function listShownColumns({ columns, compared, question }: Schemas["ReportBody"]): ShownColumn[] {
+  const find = (name: string) => (compared ? (columns ?? []).findIndex((column) => column.name === name) : -1);
+  const all = (columns ?? []).map((column, at) => ({
+    column,
+    at,
+    before: find(`${column.name}_before`),
+    change: find(`${column.name}_change`),
+  }));
+  const own = all.filter(({ at }) => !all.some(({ before, change }) => at === before || at === change));
+  const dimensions = own.slice(0, question.by?.length ?? 0);
+  const rest = own.slice(dimensions.length);
+  const names = rest.filter(({ column }) => !isFigure(column));
+  const afterSku = dimensions.findIndex(({ column }) => column.name === "sku") + 1;
+  return [...dimensions.toSpliced(afterSku, 0, ...names), ...rest.filter(({ column }) => isFigure(column))];
+}
+
+/** Such as “+12% from 40”, or nothing without a comparison. */
+export function formatComparison(cells: unknown[], { column, before, change }: ShownColumn): string {
+  if (before < 0) return "";
+  const earlier = formatCell(cells[before], column);
+  const share = Number(cells[change] ?? NaN);
+  return Number.isNaN(share) ? `was ${earlier}` : `${share > 0 ? "+" : ""}${formatShare(share)} from ${earlier}`;
 }

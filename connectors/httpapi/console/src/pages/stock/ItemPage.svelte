@@ -4,6 +4,7 @@
   import { listInbound } from "$lib/inbound";
   import { findProduct } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
+  import { formatProduct } from "$lib/products";
   import Bar from "$ui/Bar.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -17,6 +18,7 @@
   import RelatedLinks from "$ui/RelatedLinks.svelte";
   import Table from "$ui/Table.svelte";
   import Time from "$ui/Time.svelte";
+  import ProductList from "./ProductList.svelte";
 
   let { id }: { id: string } = $props();
   const product = new Poll(async () => (await findProduct(id)) ?? null, { everyMs: 0 });
@@ -24,9 +26,11 @@
   const decimals = $derived(product.value?.decimals);
   const places = $derived(stock.value?.places ?? []);
   const scale = $derived(Math.max(...places.map((place) => place.on_hand)));
+  const name = $derived(product.value?.name ? formatProduct(product.value) : "");
   const about = $derived(
     product.value
       ? [
+          name && id,
           product.value.brand,
           product.value.category,
           formatMoney(product.value.price, product.value.currency),
@@ -52,7 +56,7 @@
   }
 </script>
 
-<Page title={id} about={about.filter(Boolean).join(" · ")}>
+<Page title={name || id} about={about.filter(Boolean).join(" · ")}>
   {#snippet actions()}<RelatedLinks query={{ sku: id }} />{/snippet}
   <Loaded from={product}>
     <Loaded from={stock}>
@@ -110,6 +114,9 @@
           </Table>
         </Card>
       </div>
+      {#if product.value?.style}<Card title="All sizes and colours">
+          <ProductList style={[product.value.style]} brand={[product.value.brand]} />
+        </Card>{/if}
     </Loaded>
   </Loaded>
 </Page>

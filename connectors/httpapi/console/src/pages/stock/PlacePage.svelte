@@ -20,7 +20,9 @@
   let { id }: { id: string } = $props();
   const place = new Poll(async () => (await findPlace(id)) ?? null, { everyMs: 0 });
   const views = [
-    ...(session.allows("/v1/stock") ? ["stock", "shelves", "counts"] : []),
+    ...(session.allows("/v1/stock") ? ["stock"] : []),
+    ...(session.allows("/v1/shelves/{location}") ? ["shelves"] : []),
+    ...(session.allows("/v1/counts") ? ["counts"] : []),
     ...(session.allows("/v1/scores/{location}") ? ["scores"] : []),
   ];
   const view = $derived(route.query.view ?? views[0]);

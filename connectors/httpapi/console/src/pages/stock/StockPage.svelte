@@ -1,22 +1,38 @@
 <script lang="ts">
   import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
   import Page from "$ui/Page.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import CountList from "./CountList.svelte";
+  import ProductList from "./ProductList.svelte";
   import StockList from "./StockList.svelte";
+
+  const views = [
+    "items",
+    ...(session.allows("/v1/products") ? ["products"] : []),
+    ...(session.allows("/v1/counts") ? ["counts"] : []),
+  ];
+  const view = $derived(route.query.view);
 </script>
 
 <Page title="Stock" about="What the book says, what is promised to orders, and what is still free.">
-  <Tabs name="view" codes={["items", "counts"]} />
+  <Tabs name="view" codes={views} />
   <div class="fields">
-    <Filter name="prefix" label={route.query.view === "counts" ? "Count" : "Item"} /><PlaceFilter />
+    <Filter name="prefix" label={view === "counts" ? "Count" : "Item"} />
+    {#if view === "products"}<Filter name="words" label="Name" /><Filter name="style" label="Style" /><Filter
+        name="brand"
+        label="Brand"
+      />{:else}<PlaceFilter />{/if}
   </div>
   <Card>
-    {#if route.query.view === "counts"}<CountList places={route.filter("location")} />{:else}<StockList
-        places={route.filter("location")}
-      />{/if}
+    {#if view === "counts"}<CountList places={route.filter("location")} />{:else if view === "products"}<ProductList
+        words={route.filter("words")}
+        style={route.filter("style")}
+        brand={route.filter("brand")}
+        prefix={route.query.prefix}
+      />{:else}<StockList places={route.filter("location")} />{/if}
   </Card>
 </Page>
