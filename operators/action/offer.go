@@ -1,6 +1,8 @@
 package action
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -222,7 +224,7 @@ func (tx *txn) deliveryPromise(it *item) *event.Promise {
 func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 	var parts []string
 	if x.rule.Warranty {
-		parts = append(parts, tx.trigger.SKU)
+		parts = append(parts, tx.o.nameProduct(tx.r, tx.trigger.SKU))
 	}
 	if x.rule.Say != "" {
 		parts = append(parts, x.rule.Say)
@@ -231,23 +233,29 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 		parts = append(parts, tx.profile.Value.Entitlements...)
 	}
 	for _, sku := range f.Viewed[:min(len(f.Viewed), maxInterests)] {
-		parts = append(parts, "looked at "+sku+tx.timesViewed(sku))
+		parts = append(parts, "looked at "+tx.o.nameProduct(tx.r, sku)+tx.timesViewed(sku))
 	}
 	for _, sku := range f.Tried[:min(len(f.Tried), maxInterests)] {
-		parts = append(parts, "tried "+sku)
+		parts = append(parts, "tried "+tx.o.nameProduct(tx.r, sku))
 	}
 	switch {
 	case f.SKU == "":
 	case x.rule.About == event.AboutExchange:
 		return strings.Join(append(parts, tx.describeExchanges(x)...), "; ")
 	default:
-		parts = append(parts, tx.describeStock(f.SKU, x.item.New, f.StockHere, f.Nearest))
+		parts = append(parts, tx.describeStock(f.SKU, x.item.New, f.StockHere, f.Nearest)+tx.describeNearestStore(x, f))
 	}
 	for i := range f.Others {
 		o := &f.Others[i]
 		parts = append(parts, tx.describeStock(o.SKU, o.New, o.StockHere, o.Nearest))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// nameProduct returns how a message names an SKU.
+func (o *Operator) nameProduct(r operators.Reader, sku string) string {
+	p := cmp.Or(o.Products.Get(r, sku), noProduct)
+	return event.FormatProduct(sku, p.Name, p.Variant)
 }
 
 func (tx *txn) timesViewed(sku string) string {
@@ -268,13 +276,11 @@ func (tx *txn) noveltyLabel() string {
 
 // describeStock leaves out "here" for a customer who is not in a store.
 func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.StockNear) string {
-	var decimals int64
-	if p := tx.o.Products.Get(tx.r, sku); p != nil {
-		decimals = p.Decimals
-	}
-	text := sku + ": "
+	p := cmp.Or(tx.o.Products.Get(tx.r, sku), noProduct)
+	name, decimals := event.FormatProduct(sku, p.Name, p.Variant), p.Decimals
+	text := name + ": "
 	if isNew {
-		text = tx.noveltyLabel() + sku + tx.explainNewItem() + ": "
+		text = tx.noveltyLabel() + name + tx.explainNewItem() + ": "
 	}
 	at, _, _ := tx.customerPosition()
 	if at != "" {
@@ -290,6 +296,26 @@ func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.Sto
 		text += event.FormatUnits(near.ATP, decimals) + " at " + near.Location + tx.noteIfClosed(near.Location)
 	}
 	return text
+}
+
+// describeNearestStore tells a guide who lacks a variant where the customer can try it on, if the nearest place that has it is no store.
+func (tx *txn) describeNearestStore(x *candidate, f *event.ActionFacts) string {
+	if x.rule.To != event.ToGuide || f.StockHere > 0 || len(f.Elsewhere) < 2 {
+		return ""
+	}
+	p := cmp.Or(tx.o.Products.Get(tx.r, f.SKU), noProduct)
+	if p.Style == "" { // as it is below feature.ProductNames
+		return ""
+	}
+	at := slices.IndexFunc(f.Elsewhere, func(place event.StockNear) bool {
+		l := tx.o.Locations.Get(tx.r, place.Location)
+		return l != nil && !l.IsRemote(tx.r)
+	})
+	if at < 1 {
+		return ""
+	}
+	store := &f.Elsewhere[at]
+	return ", " + event.FormatUnits(store.ATP, p.Decimals) + " at " + store.Location + tx.noteIfClosed(store.Location)
 }
 
 // noteIfClosed warns of a location that is closed, if the policy minds opening hours.

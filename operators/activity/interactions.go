@@ -59,6 +59,8 @@ type Interactions struct {
 	Campaigns CampaignReporter                   `opts:"part"`
 	Rated     operators.Out[event.FeedbackGiven] `name:"contact.rated" since:"feature.ServiceReports"` // to the contact
 
+	CountReview operators.Out[event.ReviewCounted] `name:"review.counted" since:"feature.ProductReviews"` // to the [review.Key]
+
 	Off policy.OffReporter `opts:"part"`
 
 	Products operators.Broadcast[event.Product] `name:"products"`

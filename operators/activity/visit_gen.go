@@ -75,6 +75,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Statistics.Since = feature.Statistics
 	o.Rated = operators.Emits[event.FeedbackGiven](d, "contact.rated")
 	o.Rated.Since = feature.ServiceReports
+	o.CountReview = operators.Emits[event.ReviewCounted](d, "review.counted")
+	o.CountReview.Since = feature.ProductReviews
 	o.Redeem = operators.Emits[event.RedemptionRequested](d, "redemption.forwarded")
 	o.Redeem.Since = feature.Coupons
 	o.Assisted = operators.On(d, operators.InputType[event.StaffAssisted](), o.recordAssistance)

@@ -27,6 +27,7 @@ func (o *Budget) Declare(d *operators.Declaration) {
 	o.places = operators.Keeps[Counted](d, "places", operators.MaxRows(maxPlaces+1))
 	o.campaignQuery = operators.Answers(d, "campaign", o.queryCampaign)
 	o.campaignQuery.Lookup = &operators.Lookup{Route: "/v1/campaigns/{campaign}", Help: "A campaign's budget and its coupons, by brand and place"}
+	o.ownerQuery = operators.Answers(d, "owner", o.queryOwner)
 }
 
 // Declare implements [operators.Operator].

@@ -78,6 +78,7 @@ func (f *Feature) connectCounts(b *topology.Builder, orders *ordering.Feature) {
 	topology.Connect(b, f.Customer.StageMoved, f.stageCounts.Moved)
 	topology.Connect(b, f.Customer.Brands.Valued, f.stageCounts.Valued, aside)
 	topology.Connect(b, f.Interactions.Statistics, orders.Statistics.Added, aside)
+	topology.Connect(b, f.Interactions.CountReview, f.reviews.Counted, aside)
 }
 
 // connectActions connects next best actions, their stock lookups and their outcomes.

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/review"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/masterdata"
 	"anabranch.dev/topology/retail/ordering"
@@ -36,6 +37,7 @@ const (
 	StageWalker       = "walker"
 
 	StageBrandDirectory = "brand_directory"
+	StageReviews        = "reviews"
 )
 
 // Feature is activity, identities, customers and actions. Other features connect to the exported stages.
@@ -59,6 +61,7 @@ type Feature struct {
 	walker      *customer.Walker
 
 	brandDirectory *customer.BrandDirectory
+	reviews        *review.Operator
 }
 
 // Attach implements [topology.Feature].
@@ -83,6 +86,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	f.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
 	f.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
+	f.reviews = topology.Attach(b, StageReviews, &review.Operator{})
 
 	f.connectInteractions(b, orders)
 	f.connectIdentities(b, master, orders)
