@@ -115,6 +115,7 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 			value.Visit(in)
 		}
 		in.privacy = newest
+		in.leaveOutUnusable(value)
 		tx.event.Payload.Value = value
 		if in.code == "" && !tx.doc.IsAllRead(tx.root) && !tx.headers.translated {
 			tx.collectUnknown(tx.root, nil, envelopeNames)

@@ -39,6 +39,10 @@ var itemNumber = regexp.MustCompile(`\[\d+\]`)
 // field is known, but its value is not.
 func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
 	name, value, isWord := strings.Cut(told, "=")
+	root := Field{Members: FindShippedFields(eventType)}
+	if !isWord && root.Member(name) != nil { // see leaveOutUnusable
+		return fmt.Sprintf("the field %s of %s can't be used as it was sent, and is left out; its reference says what it needs", name, eventType), false
+	}
 	if !isWord {
 		return fmt.Sprintf("%s has no field %s, which is left out", eventType, told), false
 	}
@@ -46,7 +50,6 @@ func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
 		return fmt.Sprintf("the identifier %q is a placeholder; it counts only alone, and only for what an earlier release has stored under it", value), true
 	}
 	known := "the known words"
-	root := Field{Members: FindShippedFields(eventType)}
 	if f := root.Member(name); f != nil && f.Vocabulary != nil {
 		known = strings.Join(f.Vocabulary.Words, ", ")
 	}
