@@ -28,6 +28,7 @@ var campaigns = &measure{
 	limits: []string{
 		"Revenue counts on the day of its sale, and only for known buyers while the policy credit is on. Returns, and for 31 days late clicks and links, change that day.",
 		"Late clicks and links reach the last 32 sales of an identifier, and a customer's 32 identifiers that were used last count.",
+		"In a sale with more than 256 brands, the goods of further ones count as goods without a brand.",
 		"The brand is the one whose campaign it is. Days follow the time zone of an event's location, or else UTC."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "credit")
@@ -109,7 +110,7 @@ func (cr *campaignReader) noteBrand(r operators.Reader, brand string) {
 }
 
 func (cr *campaignReader) addWarnings() {
-	cr.warnIf(cr.isShortened, "Some buyers had met more campaigns than are kept, so the oldest impressions have no share of their sales.")
+	cr.warnIf(cr.isShortened, "Some buyers had met more campaigns than are kept, so some, impressions first, have no share of their sales.")
 	cr.warnIf(cr.hasOverflowed, "A campaign has more than %d combinations. The sources and media of the rest read %s, and filters miss them.",
 		campaign.MaxSums, campaign.Other)
 	const shown = 5

@@ -59,6 +59,8 @@ func TestErasureDeletesTheMostPaths(t *testing.T) {
 	for n := range 2_001 {
 		m.apply("ad.shown", `"campaign":"brand-%d:sale",%s`, n, mallBuyer)
 	}
+	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-1999"}}, "")
+	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-2000"}}, "more campaigns than are kept")
 	m.apply("subject.erased", `"identifiers":[{"type":"loyalty","value":"card-1"}]`)
 	for _, key := range m.copyStages("path") {
 		if len(key.tables) > 0 {
@@ -139,6 +141,24 @@ func TestEditedOrderEarnsForAFurtherBrand(t *testing.T) {
 	m.expectRows(byCampaignOnly, "[[Halda:new  0 1 0.00 0 0.00 <nil>]]")
 }
 
+func TestReturnKeepsTheRestOfGoodsThatGotABrandSince(t *testing.T) {
+	m := openCreditedMall(t)
+	m.apply("stock.counted", `"sku":"new","location":"east","quantity":9,"document":"1"`)
+	m.apply("promotion.clicked", `"campaign":"letter",%s`, mallBuyer)
+	const sale = `"location":"east","currency":"EUR",` + mallBuyer + `,"lines":[{"line":1,"sku":"new","quantity":2,"unit_price":50}]`
+	const back = `"location":"east","lines":[{"line":1,"sku":"new","quantity":1}]`
+	day := formatMallDay("east", m.Now())
+	m.apply("sale.completed", `"receipt":"1","channel":"own_store",%s`, sale)
+	m.apply("order.placed", `"order":"A","channel":"own_online",%s`, sale)
+	m.apply("order.shipped", `"order":"A","document":"1"`)
+	m.apply("product", `"sku":"new","brand":"Halda"`)
+	m.apply("return.received", `"document":"back-1","receipt":"1","receipt_location":"east","receipt_day":%q,%s`, day, back)
+	m.expectRows(byCampaignOnly, "[[letter EUR 0 1 0.00 2 150.00 <nil>]]")
+	m.pass(40 * state.Day)
+	m.apply("return.received", `"document":"back-2","order":"A",%s`, back)
+	m.expectRows(byCampaignOnly, "[[letter EUR 0 1 0.00 2 100.00 <nil>]]")
+}
+
 func TestSpendIsReplacedAndNeverConverted(t *testing.T) {
 	m := openMall(t, 1)
 	spend := func(at state.Time, fields string) {
@@ -159,9 +179,10 @@ func TestSpendIsReplacedAndNeverConverted(t *testing.T) {
 	m.Emitted = func(r *operators.Record) { codes = append(codes, operatortest.DeadLetterOf(r).Code) }
 	spend(m.Now(), `"day":"3.10.2024","cost":1,"currency":"EUR"`)
 	m.apply("ad.shown", `"campaign":"autumn","cost":1`)
-	if got, want := fmt.Sprint(codes), "[spend_invalid missing_field]"; got != want {
+	if got, want := fmt.Sprint(codes), "[spend_invalid]"; got != want {
 		t.Errorf("dead letters = %s; want %s", got, want)
 	}
+	m.expectRows(byCampaignOnly, "[[autumn EUR 2 0 45.00 0 0.00 0.00]]")
 }
 
 func TestClickWeightOfAPublishedPolicyStays(t *testing.T) {

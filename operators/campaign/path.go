@@ -42,7 +42,7 @@ const (
 	maxTouches   = 100
 	maxPathBytes = 16 << 10
 	// Limit (credit): Brands whose campaigns' touches one identifier keeps.
-	// Beyond (forgets campaign_touches): The campaigns of further ones earn nothing from it, and each landing is a click.
+	// Beyond (forgets campaign_touches): The campaigns of further ones earn nothing from it, each landing is a click, and the report warns.
 	maxPaths = 2_000 // an erasure deletes them in one call
 )
 
@@ -94,6 +94,7 @@ func (o *Paths) addTouch(c operators.Context, t *event.CampaignTouch) error {
 	if !hasPath && t.Placement.Brand != "" && o.paths.Count(c) >= maxPaths {
 		operators.CountForgotten(c, "campaign_touches", 1)
 		o.countLandings(c, nil, listLandings([]event.CampaignTouch{*t}, &t.Placement))
+		o.Count.Emit(c, event.CampaignKey(t.Placement.Campaign), &event.CampaignCounted{Placement: t.Placement, Day: t.Day, Shortened: 1})
 		return nil
 	}
 	at, isKnown := slices.BinarySearchFunc(p.Touches, *t, compareTouches)

@@ -70,6 +70,17 @@ func (s *Sale) hasBrandsBeyond(before *Sale) bool {
 	})
 }
 
+// keepOwnBrands leaves out the brands that products have got since the sale. It is for when no walk can follow: their
+// goods would leave the portion that they are counted in, and come into no other.
+func (s *Sale) keepOwnBrands(stated []event.BrandAmount) (own []event.BrandAmount) {
+	for _, b := range stated {
+		if _, isKnown := s.findBrand(b.Brand); isKnown {
+			own = append(own, b)
+		}
+	}
+	return own
+}
+
 // sumPortion returns what is left of a brand's goods, or without a brand of all else. The portions add up to the worth.
 func (s *Sale) sumPortion(brand string) state.Decimal {
 	if at, found := s.findBrand(brand); found {

@@ -97,6 +97,9 @@ func (o *Ledger) applyStatement(c operators.Context, e *event.SaleStated) error 
 	s := *before
 	s.Sold, s.Backordered, s.Returned = e.Sold, e.Backordered, e.Returned
 	s.Brands = e.Brands
+	if s.Time < c.LogTime()-openFor {
+		s.Brands = before.keepOwnBrands(e.Brands)
+	}
 	s.Parties = slices.Concat(s.Parties[:1], o.Reference.listFulfillers(c, e), slices.DeleteFunc(slices.Clone(s.Parties), Party.isStated))
 	reason := reasonChanged
 	switch {
@@ -141,7 +144,7 @@ func (o *Ledger) applyRefund(c operators.Context, e *event.SaleRefunded) error {
 	if before := o.loadBooked(c); before != nil {
 		s := *before
 		s.Returned += e.Amount
-		s.Brands = e.Brands
+		s.Brands = before.keepOwnBrands(e.Brands)
 		if c.Level() < feature.SpreadDiscounts { // the receipt passes on any prices and discounts that a return states
 			s.Returned = max(0, min(s.Returned, s.Sold))
 		}
