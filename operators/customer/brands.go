@@ -66,7 +66,7 @@ func (v *view) readBrandView(store *brandrecord.Store, id string, list []residen
 	answer := &View{}
 	if u := store.ReadCustomer(v.r, v.policies.value, listKeys(list), []string{brand}); u != nil {
 		answer.BrandCustomer, answer.Timeline = u.ID(), u.ReadTimeline()
-		answer.Profile, answer.PurchaseChance = u.BuildProfile(v.consents.mergeConsents(list))
+		answer.Profile, answer.PurchaseChance = u.BuildProfile(v.consents.listConsents(list))
 	}
 	answer.Profile.Customer = id
 	return answer

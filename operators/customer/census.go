@@ -119,9 +119,11 @@ func (x *Record) ReadGoods() (g profile.Goods, full bool) {
 
 // IsReachable reports whether the customer has an address, and allows marketing for a brand by its medium.
 func (x *Record) IsReachable(brand string) bool {
-	list := x.view.consents.mergeConsents(x.members)
-	if x.own != nil {
-		list = x.own.ListConsents(list)
+	var list []event.Consent
+	if x.own == nil {
+		list = x.view.consents.mergeConsents(x.members)
+	} else {
+		list = x.own.ListConsents(x.view.consents.listConsents(x.members))
 	}
 	consents := event.ConsentsAt(operators.LevelOf(x.view.r), list)
 	return len(list) > 0 && slices.ContainsFunc(contactMedia(x.members), func(medium string) bool { return consents.AllowsMarketing(medium, brand) })

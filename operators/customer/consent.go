@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -23,7 +24,7 @@ func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Conse
 	row := consentRow(key, consent)
 	before, known := cs.consents.Get(cs.c, row)
 	if !known {
-		if m.Consents >= maxConsents {
+		if m.Consents >= maxConsents && !cs.hasReservedRow(consent) {
 			operators.CountForgotten(cs.c, "consents", 1) // this one, or the one that makes room
 			spare := cs.findSpareConsent(key, consent)
 			if spare == "" {
@@ -42,6 +43,31 @@ func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Conse
 	return true
 }
 
+// hasReservedRow reports whether a consent is stored beyond the limit. Those are the few refusals of a whole purpose, or of
+// all. Otherwise other brands' refusals could leave no room for one.
+func (cs *consentStore) hasReservedRow(x *event.Consent) bool {
+	return cs.c.Level() >= feature.BrandCustomers && !x.Granted && x.Brand+x.Medium == "" &&
+		(x.Purpose == "" || slices.Contains(event.ConsentPurposes, x.Purpose))
+}
+
+// widenRefusal returns the refusal of a refusal's whole purpose, in the spelling that has a reserved row.
+func (cs *consentStore) widenRefusal(x *event.Consent) *event.Consent {
+	widened := &event.Consent{Purpose: x.Purpose, Time: x.Time}
+	switch {
+	case cs.c.Level() < feature.BrandCustomers:
+	case event.IsWildcard(x.Purpose):
+		widened.Purpose = ""
+	default:
+		widened.Purpose = event.RespellWord(cs.c.Level(), event.ConsentPurposes, x.Purpose)
+	}
+	return widened
+}
+
+// findConsent returns what an identifier has in the row of a consent, or nil.
+func (cs *consentStore) findConsent(key string, consent *event.Consent) *event.Consent {
+	return cs.consents.Stored(cs.c, consentRow(key, consent))
+}
+
 // findSpareConsent returns the row that may make room for a refusal, or "". That is a specific consent,
 // which at worst is asked for again, or a specific refusal that the new one covers.
 func (cs *consentStore) findSpareConsent(key string, consent *event.Consent) (spare string) {
@@ -50,7 +76,9 @@ func (cs *consentStore) findSpareConsent(key string, consent *event.Consent) (sp
 	}
 	all := consent.Brand+consent.Medium == ""
 	cs.consents.Scan(cs.c, operators.RowKey(key), func(row string, x *event.Consent) bool {
-		if x.Brand+x.Medium != "" && (x.Granted || all && event.IsSameWord(cs.c.Level(), x.Purpose, consent.Purpose)) {
+		isCovered := all && event.IsSameWord(cs.c.Level(), x.Purpose, consent.Purpose) &&
+			(consent.Overrides(x) || cs.c.Level() < feature.BrandCustomers) // a consent may lie between a late refusal and x
+		if x.Brand+x.Medium != "" && (x.Granted || isCovered) {
 			spare = row
 		}
 		return spare == ""
@@ -86,6 +114,14 @@ func (cs *consentStore) mergeConsents(list []resident) (all []event.Consent) {
 				all[n] = *consent
 			}
 		})
+	}
+	return all
+}
+
+// listConsents returns all rows of some members, also those that another member's override.
+func (cs *consentStore) listConsents(list []resident) (all []event.Consent) {
+	for i := range list {
+		cs.consents.Each(cs.r, operators.RowKey(list[i].key), func(_ string, consent *event.Consent) { all = append(all, *consent) })
 	}
 	return all
 }

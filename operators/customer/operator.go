@@ -124,7 +124,7 @@ const (
 	// Beyond (forgets timeline_facts): The oldest facts are dropped.
 	MaxTimeline = 100
 	// Limit (customers): Consents and refusals of one identifier, by purpose, medium and brand.
-	// Beyond (forgets consents): A further consent is dropped. A refusal takes the place of a consent, or else refuses its whole purpose.
+	// Beyond (forgets consents): A further consent is dropped. A refusal takes the place of a consent, or else refuses its whole purpose, for which a known purpose always has room.
 	maxConsents = 64
 )
 

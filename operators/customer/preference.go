@@ -27,10 +27,9 @@ func (pr *preferenceRecorder) recordConsent(key string, m Member, consent *event
 func (pr *preferenceRecorder) storeOrWiden(key string, m Member, consent *event.Consent) {
 	stored := pr.consents.storeConsent(key, &m, consent)
 	if !stored {
-		if !consent.Granted && consent.Brand+consent.Medium != "" { // refuse the whole purpose instead
-			widened := &event.Consent{Purpose: consent.Purpose, Time: consent.Time}
+		if widened := pr.consents.widenRefusal(consent); !consent.Granted && *widened != *consent {
 			if pr.policies.keepsBrands {
-				pr.brands.NoteWidened(key, m.OwnID, widened)
+				pr.brands.NoteWidened(key, m.OwnID, widened, pr.consents.findConsent(key, widened))
 			}
 			pr.storeOrWiden(key, m, widened)
 		}

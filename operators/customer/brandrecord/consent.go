@@ -32,9 +32,13 @@ func (k *Keeper) AddConsent(key, ownID string, consent *event.Consent) {
 }
 
 // NoteWidened marks a refusal of a whole purpose that the person has not given. An identifier stores one in
-// place of a narrower refusal for which it has no room, and that may be another brand's.
-func (k *Keeper) NoteWidened(key, ownID string, refusal *event.Consent) {
+// place of a narrower refusal for which it has no room, and that may be another brand's. replaced is what the identifier
+// has had in that row, or nil. It is kept, since it may be from while the switch was off.
+func (k *Keeper) NoteWidened(key, ownID string, refusal, replaced *event.Consent) {
 	x := k.openRecord(key, ownID, "", refusal.Time)
+	if replaced != nil && !slices.Contains(x.Widened, *replaced) {
+		x.Consents = k.trimConsents(mergeConsent(x.Consents, replaced), "")
+	}
 	x.Widened = k.trimConsents(mergeConsent(x.Widened, refusal), "")
 	k.records.Put(k.Home.Context(), recordRow("", key), x)
 }
@@ -86,7 +90,7 @@ func countConsentBytes(list []event.Consent) (n int) {
 }
 
 // ListConsents returns the consents and refusals that apply to the customer's brands, sorted by purpose, medium and
-// brand. shared are those that the identifiers have themselves.
+// brand. shared are all that the identifiers have themselves, also the overridden ones, since what overrides them may be hidden.
 func (u *Customer) ListConsents(shared []event.Consent) (list []event.Consent) {
 	shared = slices.Clone(shared)
 	for _, key := range u.keys {
@@ -94,9 +98,7 @@ func (u *Customer) ListConsents(shared []event.Consent) (list []event.Consent) {
 			list = append(list, shop.Consents...)
 			shared = slices.DeleteFunc(shared, func(x event.Consent) bool { return slices.Contains(shop.Widened, x) })
 		}
-	}
-	for _, x := range u.records {
-		list = append(list, x.Consents...)
+		list = u.appendOwnConsents(list, key)
 	}
 	for i := range shared {
 		if slices.ContainsFunc(u.records, func(x *Record) bool { return appliesTo(&shared[i], x.Brand) }) {
@@ -108,6 +110,16 @@ func (u *Customer) ListConsents(shared []event.Consent) (list []event.Consent) {
 	})
 	list = slices.CompactFunc(list, func(a, b event.Consent) bool { return compareScopes(a, b) == 0 })
 	return event.ConsentsAt(operators.LevelOf(u.reader), list).AlignSpellings()
+}
+
+// appendOwnConsents adds those of an identifier that name one of the customer's brands. Each spelling of a brand has its own record.
+func (u *Customer) appendOwnConsents(list []event.Consent, key string) []event.Consent {
+	u.store.timelines.Each(u.reader, operators.RowKey(key), func(_ string, t *Timeline) {
+		if slices.ContainsFunc(u.records, func(x *Record) bool { return vocabulary.Equal(x.Brand, t.Brand) }) {
+			list = append(list, u.store.records.Stored(u.reader, recordRow(t.Brand, key)).Consents...)
+		}
+	})
+	return list
 }
 
 // compareGrants puts a refusal first.
