@@ -14,19 +14,30 @@ import (
 // This file has the census for a token that is limited to brands. It counts only from those brands' own records,
 // because a customer's profile has limits that all brands share.
 
-const limitOfOwnRecords = "Only what happened while the feature brand-customers was on counts. A stage lapses up to a week late."
+const (
+	limitOfOwnRecords = "Only what was sent or first imported while the feature brand-customers was on counts. Repeating an earlier import adds nothing."
+	limitOfLapses     = "A stage lapses up to a week late."
+	limitOfDiscounts  = "A discount that is a line of its own counts for the empty brand, and not for the brands of the goods."
+)
+
+// warnIfNoRecords says how to switch on the brands' own records, and that they do not reach back.
+func (s *scan) warnIfNoRecords(r operators.Reader) {
+	feature := policy.FindSwitch(policy.SwitchBrandCustomers)
+	s.warnIf(feature.IsOff(r, s.findPolicies()),
+		"This report is made from records that are not being kept. They can't be made afterwards, so switch them on before you import history. %s", feature.Explain())
+}
 
 // limitToBrands prepares such a census.
 func (c *census) limitToBrands(r operators.Reader) error {
 	if c.uses(bySegment) {
 		return refusef("segments are made from all that a customer does, so a report that is limited to brands has none")
 	}
-	c.warnIfOff(r, policy.SwitchBrandCustomers)
+	c.warnIfNoRecords(r)
 	if c.severalGroups {
 		c.laterPasses = []pass{c.checkOwnRecords()}
 	}
 	if at := slices.Index(c.limits, limitOfBrands); at >= 0 {
-		c.limits[at] = limitOfOwnRecords
+		c.limits = slices.Replace(c.limits, at, at+1, limitOfOwnRecords, limitOfLapses)
 	}
 	return nil
 }

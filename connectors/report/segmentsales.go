@@ -7,7 +7,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/brandrecord"
-	"anabranch.dev/operators/policy"
 )
 
 // This file has the measure of what the members of segments buy.
@@ -40,7 +39,7 @@ var segmentSales = &measure{
 	limits: []string{
 		"Past sales count for the segments that their customer is in now. Those of anonymous and erased customers are left out.",
 		"An order counts when it is placed, and a refund when it is made, each on the local day of its place.",
-		limitOfOwnRecords,
+		limitOfOwnRecords, limitOfDiscounts,
 	},
 	begin: beginSegmentSales,
 }
@@ -50,10 +49,11 @@ type segmentTally struct {
 	members map[string]int64 // by segment
 	counted map[*row]bool    // the rows that have the current customer as a buyer
 	partial int              // customers who have lost sales of the period
+	missing int              // customers who have bought, but not while records were kept
 }
 
 func beginSegmentSales(s *scan, r operators.Reader) (readKey, error) {
-	s.warnIfOff(r, policy.SwitchBrandCustomers)
+	s.warnIfNoRecords(r)
 	t := &segmentTally{members: map[string]int64{}, counted: map[*row]bool{}}
 	c, err := beginCensus(s, r)
 	if err != nil {
@@ -63,6 +63,7 @@ func beginSegmentSales(s *scan, r operators.Reader) (readKey, error) {
 	s.finish = func() {
 		c.addWarnings()
 		t.addMembers(s)
+		s.warnIf(t.missing > 0, "Customers who have bought only while the feature brand-customers was off, and whose sales are missing: %d.", t.missing)
 		s.warnIf(t.partial > 0, "Customers whose oldest sales of this period are missing: %d. %s", t.partial, limitOfSalesDays)
 	}
 	return c.readHome, nil
@@ -74,6 +75,9 @@ func (t *segmentTally) countCustomer(c *census) {
 	if c.hasPlace(c.customer.Facts.First.Location) {
 		for _, segment := range c.segments {
 			t.members[segment]++
+		}
+		if c.lacksSales() {
+			t.missing++
 		}
 	}
 	var brands []string
@@ -93,6 +97,15 @@ func (t *segmentTally) countCustomer(c *census) {
 	if isPartial {
 		t.partial++
 	}
+}
+
+// lacksSales reports whether the current customer may have bought in the period, and has no recorded sales at all.
+func (c *census) lacksSales() bool {
+	days, last := c.customer.Facts.CountPurchaseDays()
+	if days == 0 || formatDayNumber(last+1) < c.From { // a local day may be one ahead
+		return false
+	}
+	return !slices.ContainsFunc(c.customer.Identifiers, func(key string) bool { return c.records.ListSales(c.reader, key, nil) != nil })
 }
 
 func (t *segmentTally) addDay(c *census, brand string, d *brandrecord.DaySales) {

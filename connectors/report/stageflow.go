@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -40,8 +39,8 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 	}
 	s.warnIf(s.LocalDays, limitOfNoPlace)
 	if s.Brands != nil {
-		s.warnIfOff(r, policy.SwitchBrandCustomers)
-		s.limits = []string{limitOfLeaving, limitOfOwnRecords, limitOfNoPlace}
+		s.warnIfNoRecords(r)
+		s.limits = []string{limitOfLeaving, limitOfOwnRecords, limitOfLapses, limitOfNoPlace}
 		return s.skipOtherBrands(readRows(s, "own_flows", addDaily)), nil
 	}
 	if s.usesDays() {

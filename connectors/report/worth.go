@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -24,14 +23,15 @@ var worth = &measure{
 	limits: []string{
 		"Figures are those at the end of a row's last day, or now. A customer is valued at each of their events, and then every week.",
 		"The currency is that of the value policy. If it names none, the index takes all amounts at face value.",
-		limitOfOwnRecords, limitOfNoPlace,
+		"Imported history counts from the week before its import on. The worth of earlier days is not worked out.",
+		limitOfOwnRecords, limitOfDiscounts, limitOfNoPlace,
 	},
 	forBrands: true,
 	begin:     beginWorth,
 }
 
 func beginWorth(s *scan, r operators.Reader) (readKey, error) {
-	s.warnIfOff(r, policy.SwitchBrandCustomers)
+	s.warnIfNoRecords(r)
 	s.warnIf(s.LocalDays, limitOfNoPlace)
 	last := int64(0)
 	for _, p := range s.view.Positions() {
