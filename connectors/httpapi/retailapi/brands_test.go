@@ -253,7 +253,7 @@ func (r *brandRules) wantAllUsed(t testing.TB, exchanges []exchange, records []s
 		for _, path := range r.listWith(method+" ", false) {
 			pattern := regexp.MustCompile("^" + pathParameter.ReplaceAllString(path, "[^/?]+") + `(\?|$)`)
 			isUsed := func(x exchange) bool {
-				return x.method == method && x.status == http.StatusOK && pattern.MatchString(x.path) && !strings.Contains(x.answer, `"items":[]`)
+				return x.method == method && x.status == http.StatusOK && pattern.MatchString(x.path) && !strings.HasPrefix(x.answer, `{"items":[]`)
 			}
 			if !slices.ContainsFunc(exchanges, isUsed) && path != "/v1/live" {
 				t.Errorf("%s %s admits a brand, and has given it nothing: use it in brands_day_test.go", method, path)
