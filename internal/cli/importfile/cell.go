@@ -58,17 +58,21 @@ func (r *record) parseCell(row int, use *mapping.Use) wire.Value {
 	case as == mapping.AsIdentifier, as == mapping.AsPhone:
 		return r.parseIdentifier(c, as == mapping.AsPhone)
 	case as == mapping.AsName:
-		return r.parseName(c)
+		return r.parseName(c, use)
 	}
 	return r.makeValue(wire.Text, textfile.RemoveGuard(c.text))
 }
 
-func (r *record) parseName(c cell) wire.Value {
+func (r *record) parseName(c cell, use *mapping.Use) wire.Value {
 	// Data frames write a column of whole numbers with .0 once it has an empty cell. They write no leading zeros.
 	if whole, fraction := splitFraction(c.text); fraction == "0" && !r.survey.columns[c.column].hasFractions && (whole[0] != '0' || whole == "0") {
 		return r.makeValue(wire.Text, whole)
 	}
 	name, err := textfile.ParseName(c.text)
+	if err != nil && namesProduct(use.Field) {
+		r.notes.add(r.locate(c.row), 1, r.headers[c.column]+" is left out, since a spreadsheet has taken it for a number")
+		return wire.Value{}
+	}
 	if err != nil {
 		return r.rejectCell(c, err)
 	}

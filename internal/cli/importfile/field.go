@@ -79,6 +79,10 @@ func findField(shape *wire.Shape, header string) (_ field, found bool) {
 
 const variantField = "variant"
 
+// namesProduct reports whether a field is a product's name or style. Releases ignored such columns, so no
+// fault in one may refuse a row or a file.
+func namesProduct(field string) bool { return field == "name" || field == "style" }
+
 // usualOptions need no prefix in a header.
 var usualOptions = []string{"size", "colour", "color"}
 

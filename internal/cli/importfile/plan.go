@@ -38,6 +38,7 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 	p := &tablePlan{source: s, mapping: chooseMapping(config.Mappings, f.Kind, s.names)}
 	switch known := chooseMapping(shipped, f.Kind, s.headers); {
 	case known == nil, p.mapping != nil, config.IgnoresShipped, hasOwnNames(s.headers, f.Kind == Stock && config.Defaults["location"] != ""):
+	case f.Kind == Products && findName(s.headers, "sku") >= 0 && findName(s.headers, "type") < 0: // shops' exports have a type
 	case slices.Equal(s.names, s.headers):
 		p.mapping = known
 		findings.addNote("%s: recognised as %s, and read by the mapping %s, unless you say --mapping none", f.Path, known.Title, known.Name)
