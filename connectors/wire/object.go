@@ -111,6 +111,8 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 		}
 		if k.verbatim {
 			value.Visit(verbatimReader{in})
+		} else if p, ok := value.(*event.Product); ok {
+			productReader{in}.readProduct(p)
 		} else {
 			value.Visit(in)
 		}

@@ -1,6 +1,7 @@
 package leader_test
 
 import (
+	"reflect"
 	"testing"
 
 	"anabranch.dev/engine/leader"
@@ -24,6 +25,28 @@ func TestDepartureIsAReadBeforeItsLevel(t *testing.T) {
 	leader.RejectAboveLevel(&e, 5, nil, new(state.LevelCheck))
 	if got, _ := e.Payload.Value.(*event.TagsRead); e.Reject != nil || len(got.Reads) != 2 || got.Reads[1].Gone || !sent.Reads[1].Gone {
 		t.Errorf("at level 5: %+v, reject %v; want a copy with two reads", got, e.Reject)
+	}
+}
+
+func TestProductIsAppliedWithoutItsNames(t *testing.T) {
+	named := event.Product{SKU: "a", WithoutStock: true, Name: "Shirt", Style: "s", Variant: []event.Attribute{{Name: "size", Value: "M"}}}
+	sized := named
+	sized.Sizes = []string{"a"}
+	for _, c := range []struct {
+		sent  event.Product
+		level uint64
+		want  *event.Product // nil if it is rejected
+	}{
+		{named, 7, &named},
+		{named, 6, &event.Product{SKU: "a", WithoutStock: true}},
+		{named, 5, nil},
+		{sized, 6, nil},
+	} {
+		e := operators.Event{Payload: state.Nested{Value: &c.sent}}
+		leader.RejectAboveLevel(&e, c.level, nil, new(state.LevelCheck))
+		if got, _ := e.Payload.Value.(*event.Product); !reflect.DeepEqual(got, c.want) || c.sent.Name == "" {
+			t.Errorf("%+v at level %d = %+v, reject %v; want %+v", c.sent, c.level, got, e.Reject, c.want)
+		}
 	}
 }
 

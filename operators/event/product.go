@@ -2,10 +2,54 @@ package event
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/state"
 )
+
+// Limits of what names a product. An alert names a dozen, and must fit into a row.
+const (
+	// Limit (reference, bytes): The name of a product, and all options of its variant together.
+	// Beyond (refusal): The product is applied without that field, which is listed among the unknown fields.
+	MaxProductNameBytes = 1 << 10
+	// Limit (reference): Options of a product's variant.
+	// Beyond (refusal): The product is applied without its variant, which is listed among the unknown fields.
+	maxOptions = 8
+)
+
+// TrimToLevel lets products be described during an upgrade, without the fields that earlier releases ignored.
+func (e *Product) TrimToLevel(level uint64) state.Visitable {
+	trimmed := *e
+	if level < feature.ProductNames {
+		trimmed.Name, trimmed.Style, trimmed.Variant = "", "", nil
+	}
+	return &trimmed
+}
+
+// CheckVariant returns why some options can't be a product's variant, or nil.
+func CheckVariant(variant []Attribute) error {
+	if len(variant) > maxOptions {
+		return fmt.Errorf("its variant has %d options, at most %d", len(variant), maxOptions)
+	}
+	bytes := 0
+	for i, option := range variant {
+		if vocabulary.Equal(option.Name, "") {
+			return fmt.Errorf("variant[%d] has no name, such as size", i)
+		}
+		if slices.ContainsFunc(variant[:i], func(earlier Attribute) bool { return vocabulary.Equal(earlier.Name, option.Name) }) {
+			return fmt.Errorf("variant[%d] repeats the name of an option", i)
+		}
+		bytes += len(option.Name) + len(option.Value)
+	}
+	if bytes > MaxProductNameBytes {
+		return fmt.Errorf("its variant has %d bytes, at most %d", bytes, MaxProductNameBytes)
+	}
+	return nil
+}
 
 // FormatVariant returns the values of a product's options, such as "M, white".
 func FormatVariant(variant []Attribute) string {

@@ -3,19 +3,8 @@ package reference
 import (
 	"slices"
 
-	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-)
-
-// Limits of what names a product. An alert names a dozen, and must fit into a row.
-const (
-	// Limit (reference, bytes): The name of a product, and all options of its variant together.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
-	maxNameBytes = 1 << 10
-	// Limit (reference): Options of a product's variant.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
-	maxOptions = 8
 )
 
 // dropEmptyOptions leaves out the options without a value. A mapping names every option that any product has.
@@ -29,28 +18,16 @@ func dropEmptyOptions(e *event.Product) *event.Product {
 	return e
 }
 
-// checkNaming checks a product's name, style and variant.
+// checkNaming checks a product's name, style and variant. A decoder of records has left out those that would fail.
 func checkNaming(e *event.Product) error {
 	switch {
-	case len(e.Name) > maxNameBytes:
-		return rejectInvalid("product %s: its name has %d bytes, at most %d", e.SKU, len(e.Name), maxNameBytes)
+	case len(e.Name) > event.MaxProductNameBytes:
+		return rejectInvalid("product %s: its name has %d bytes, at most %d", e.SKU, len(e.Name), event.MaxProductNameBytes)
 	case e.Style != "" && event.CheckName("style", e.Style) != nil:
 		return rejectInvalid("product %s: its style is too long for a key, or has a NUL", e.SKU)
-	case len(e.Variant) > maxOptions:
-		return rejectInvalid("product %s: its variant has %d options, at most %d", e.SKU, len(e.Variant), maxOptions)
 	}
-	bytes := 0
-	for i, option := range e.Variant {
-		if vocabulary.Equal(option.Name, "") {
-			return rejectInvalid("product %s: variant[%d] has no name, such as size", e.SKU, i)
-		}
-		if slices.ContainsFunc(e.Variant[:i], func(earlier event.Attribute) bool { return vocabulary.Equal(earlier.Name, option.Name) }) {
-			return rejectInvalid("product %s: variant[%d] repeats the name of an option", e.SKU, i)
-		}
-		bytes += len(option.Name) + len(option.Value)
-	}
-	if bytes > maxNameBytes {
-		return rejectInvalid("product %s: its variant has %d bytes, at most %d", e.SKU, bytes, maxNameBytes)
+	if err := event.CheckVariant(e.Variant); err != nil {
+		return rejectInvalid("product %s: %s", e.SKU, operators.Public(err.Error())) // it quotes no value
 	}
 	return nil
 }

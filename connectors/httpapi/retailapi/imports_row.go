@@ -79,7 +79,7 @@ func (a *importAPI) decodeRow(in *ImportRow) *pastRow {
 			return row.refuse(codeNotImportable, e.Type+" can't be imported; send it as a live event")
 		}
 		// Replies are found by the id, and timelines show it. It is made of pseudonyms, so it tells nothing.
-		content, err := wire.MarshalJSON(e.Payload.Value)
+		content, err := wire.MarshalJSON(a.trimProduct(e.Payload.Value))
 		if err != nil {
 			return row.refuse(problem.CodeInternal, err.Error())
 		}
@@ -184,4 +184,14 @@ func (a *importAPI) mayNeedRecount(eventType string) bool {
 	}
 	levels, ok := a.cluster.(connectors.LevelReader)
 	return ok && levels.ReadLevel() >= feature.HistoryCounts
+}
+
+// trimProduct returns what the cluster keeps of a product, and any other payload as it is. If dropped names counted
+// for a row's id, the import that brings them after the upgrade would be taken for a repeat.
+func (a *importAPI) trimProduct(payload state.Visitable) state.Visitable {
+	product, isProduct := payload.(*event.Product)
+	if levels, ok := a.cluster.(connectors.LevelReader); ok && isProduct {
+		return product.TrimToLevel(uint64(levels.ReadLevel()))
+	}
+	return payload
 }

@@ -1,16 +1,21 @@
 package retailapi_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/index/indextest"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 )
 
 // importCase is a row, and a part of its outcome, code or detail.
@@ -156,5 +161,34 @@ func TestRehearsalNeedsItsRouteAndLevel(t *testing.T) {
 		if w := call(t, s.api, "POST", path, `{"rehearse":true}`); w.Code != want {
 			t.Errorf("POST %s = %d; want %d", path, w.Code, want)
 		}
+	}
+}
+
+// idRecorder is a cluster that notes the ids of its events.
+type idRecorder struct {
+	fake
+	level int
+	ids   []string
+}
+
+func (r *idRecorder) ReadLevel() int { return r.level }
+
+func (r *idRecorder) Submit(_ context.Context, e operators.Event, _ bool) (connectors.Reply, error) {
+	r.ids = append(r.ids, e.ID)
+	return connectors.Reply{Outcome: core.OutcomeApplied}, nil
+}
+
+func TestNamesImportedAfterTheUpgradeAreNoRepeat(t *testing.T) {
+	cluster := &idRecorder{level: feature.ProductNames - 1}
+	api := newHandler(t, nil, func(c *httpapi.Config) { c.Cluster = cluster })
+	send := func(fields string) {
+		call(t, api, "POST", "/v1/imports", vary("{'rows':[{'event':{"+pastProduct+fields+"}}]}", "'", `"`))
+	}
+	send("'sku':'tea'")
+	send("'sku':'tea','name':'Tea'")
+	cluster.level = feature.ProductNames
+	send("'sku':'tea','name':'Tea'")
+	if ids := cluster.ids; len(ids) != 3 || ids[0] != ids[1] || ids[1] == ids[2] {
+		t.Errorf("ids = %q; want the name to count only after the upgrade", ids)
 	}
 }
