@@ -40,7 +40,7 @@ type eventLoad struct {
 // eventMaker returns the type and payload of the n-th event. It is called for each in turn.
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
-var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), streamLoads)
+var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), listTradeLoads(), streamLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),

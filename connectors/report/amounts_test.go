@@ -54,8 +54,8 @@ func TestSumsOfMoneyDoNotWrap(t *testing.T) {
 	s.expectAnswer("account", "account", credit.AccountSales, &credit.AccountQuestion{Daily: true}, `"amount":`+day, `"offline":`+day, `"originator":`+day)
 	rows := 0
 	check(t, s.Rows("statistics", "sales/20000/shop", func(*state.Table, string, state.Visitable) { rows++ }))
-	if rows != 3 {
-		t.Errorf("the day has %d rows; want the two of the earlier level and one more, since a sale would read them all", rows)
+	if rows != 2 {
+		t.Errorf("the day has %d rows; want only the two of the earlier level", rows)
 	}
 
 	_, err := s.Step(state.Day)

@@ -80,8 +80,12 @@ func runScans(ctx context.Context, view connectors.View, scans []*scan, progress
 		if err := view.ScanStage(ctx, p.stage, noteShard, p.read); err != nil {
 			return err
 		}
+		for _, s := range scans {
+			s.settleRows()
+		}
 	}
 	for _, s := range scans {
+		s.dropEmptyRows()
 		if s.finish != nil {
 			s.finish()
 		}

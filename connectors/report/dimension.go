@@ -58,6 +58,7 @@ const (
 	byBrand
 	byCategory
 	bySKU
+	byStyle
 	byStage
 	byFromStage
 	byToStage
@@ -94,6 +95,7 @@ var Dimensions = [dimensionCount]Column{
 	byBrand:       {"brand", TypeText, "A brand; a customer counts for each that they have engaged with", nil},
 	byCategory:    {"category", TypeText, "A category of products", nil},
 	bySKU:         {"sku", TypeText, "A product", nil},
+	byStyle:       {"style", TypeText, "The article of which a product is a variant", nil},
 	byStage:       {"stage", TypeText, "A customer's highest stage, or that with the brand", stages},
 	byFromStage:   {"from_stage", TypeText, "The stage before a move", stages},
 	byToStage:     {"to_stage", TypeText, "The stage after a move", stages},

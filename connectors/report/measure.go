@@ -37,6 +37,7 @@ type figure struct {
 	Column
 	sum, divisor int
 	isMean       bool // an amount that is divided by a count
+	isShared     bool // it depends on the lines of other brands, so a token that is limited to brands does not get it
 }
 
 // sumOfBase numbers the sum that [scan.addToBase] adds to.

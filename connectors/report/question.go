@@ -87,6 +87,9 @@ func (q *query) checkGrouping() error {
 			q.by = append(q.by, d)
 		}
 	}
+	if at := slices.Index(q.by, byStyle); at >= 0 && !slices.Contains(q.by, byBrand) { // two brands may name a style alike
+		q.by = slices.Insert(q.by, at, byBrand)
+	}
 	q.By = nameDimensions(q.by)
 	return nil
 }
@@ -129,6 +132,10 @@ func (q *query) checkDays() error {
 func (q *query) checkBrands() error {
 	if q.Brands != nil && !q.measure.forBrands {
 		return refusef("%s cannot be limited to brands", q.Measure)
+	}
+	if q.Brands != nil {
+		q.measure = new(*q.measure)
+		q.measure.figures = slices.DeleteFunc(slices.Clone(q.measure.figures), func(f figure) bool { return f.isShared })
 	}
 	return nil
 }

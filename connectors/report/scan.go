@@ -33,6 +33,7 @@ type scan struct {
 	reader    operators.Reader // of the key that is being read
 	locations operators.Broadcast[event.Location]
 	zones     reference.TimeZones
+	classes   map[string]placeClass // by place
 
 	rows      map[string]*row  // by [scan.joinKey]
 	bases     map[string]int64 // likewise, without the dimensions that the measure always has
@@ -48,16 +49,9 @@ type scan struct {
 	computeRows func() [][]any // if set, returns the rows of a measure whose figures are more than sums and their quotients
 }
 
-// row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.
-type row struct {
-	values []string // of the dimensions that were asked for
-	base   string   // its key in the bases
-	sums   []big.Int
-}
-
 // beginScan returns a scan that is ready for the keys of its measure's stage.
 func beginScan(q *query, plan *topology.Plan, view connectors.View) (*scan, error) {
-	s := &scan{query: q, plan: plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}}
+	s := &scan{query: q, plan: plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}, classes: map[string]placeClass{}}
 	return s, view.ReadKey(q.measure.stage, "", func(r operators.Reader) (err error) {
 		s.locations = findBroadcast[event.Location](s, "locations")
 		s.read, err = q.measure.begin(s, r)
@@ -101,8 +95,7 @@ func (s *scan) addAmounts(f *fact, counts []int64, amounts ...state.WideDecimal)
 	if x := s.ensureRow(f, len(counts)+len(amounts)); x != nil {
 		x.addNumbers(counts)
 		for i, amount := range amounts {
-			money := &x.sums[len(counts)+i]
-			money.Add(money, amount.Millionths())
+			x.addMoney(len(counts)+i, amount)
 		}
 	}
 }
@@ -119,7 +112,7 @@ func (s *scan) ensureRow(f *fact, sums int) *row {
 func (s *scan) openRow(f *fact, sums int) *row {
 	x := s.rows[string(s.joinKey(f, nil))]
 	if x == nil {
-		x = &row{sums: make([]big.Int, sums)}
+		x = &row{sums: make([]big.Int, sums), recent: make([]int64, sums)}
 		s.rows[string(s.key)], s.nameBytes = x, s.nameBytes+len(s.key)
 		x.base = string(s.joinKey(f, s.measure.always))
 		for _, d := range s.by {
@@ -127,12 +120,6 @@ func (s *scan) openRow(f *fact, sums int) *row {
 		}
 	}
 	return x
-}
-
-func (x *row) addNumbers(numbers []int64) {
-	for i, n := range numbers {
-		x.sums[i].Add(&x.sums[i], big.NewInt(n))
-	}
 }
 
 // addToBase counts a fact for all rows that differ only in the dimensions that the measure always has. So the buyers
@@ -159,11 +146,24 @@ func (s *scan) deriveDimensions(f *fact) {
 	if !s.uses(byCityTier) && !s.uses(byStoreFormat) {
 		return
 	}
-	if l := s.locations.Get(s.reader, f[byPlace]); l != nil {
-		if f[byStoreFormat] = l.Format; l.Tier != 0 {
-			f[byCityTier] = strconv.FormatInt(l.Tier, 10)
+	class, isKnown := s.classes[f[byPlace]]
+	if !isKnown {
+		class = s.classifyPlace(f[byPlace])
+		s.classes[strings.Clone(f[byPlace])] = class
+	}
+	f[byCityTier], f[byStoreFormat] = class.tier, class.format
+}
+
+// placeClass has the dimensions that follow from a place.
+type placeClass struct{ tier, format string }
+
+func (s *scan) classifyPlace(place string) (class placeClass) {
+	if l := s.locations.Get(s.reader, place); l != nil {
+		if class.format = l.Format; l.Tier != 0 {
+			class.tier = strconv.FormatInt(l.Tier, 10)
 		}
 	}
+	return class
 }
 
 // formatDay returns the day of a time by UTC, or at a place if the question asks for local days.

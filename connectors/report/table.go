@@ -152,7 +152,7 @@ func (s *scan) computeCell(x *row, f *figure) any {
 	case f.Type == TypeCount:
 		return readSum(f.sum).Int64()
 	case f.Type == TypeMoney && !f.isMean:
-		return formatQuotient(readSum(f.sum), one)
+		return formatAmount(readSum(f.sum))
 	case readSum(f.divisor).Sign() == 0:
 		return nil
 	case f.isMean:

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -11,12 +12,19 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/statistics"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
-// This file has the measures of orders, sales and demand. All are read from sums by day.
+// This file has the measures of orders, sales and demand. They are read from sums by day, and from the journal of trade.
 
-var tradeMeasures = []*measure{anonymousOrders, conversion, salesByOrigin, salesByFulfiller, returns, feedback, unmetDemand, emptySearches}
+var tradeMeasures = []*measure{netSales, fulfilmentByOrigin, fulfilmentByFulfiller,
+	anonymousOrders, conversion, salesByOrigin, salesByFulfiller, returns, feedback, unmetDemand, emptySearches}
+
+const (
+	stageOfSums   = "statistics"
+	switchOfTrade = "sales-reports"
+)
 
 const limitOfOrderDays = "Orders without a location are left out. Days are those of UTC, unless the policy allocation says local_days."
 
@@ -78,24 +86,41 @@ var conversion = &measure{
 }
 
 var unmetDemand = &measure{
-	name: "unmet-demand", help: "Goods that were asked for where too few could be promised", role: "stock", stage: "inventory",
+	name: "unmet-demand", help: "Goods that were asked for or ordered where too few could be promised", role: "stock", stage: "inventory",
 	dimensions: byPlaceAndDay(byBrand, byCategory, bySKU), usual: []dimension{bySKU},
 	figures: []figure{
 		newCount("enquiries", 0, "A known customer counts once per SKU and day"),
 		newCount("anonymous", 1, "Those that named no customer"),
-		newCount("units", 2, "Units asked for"),
+		newCount("units", 2, "Units of the enquiries, and failed units of orders"),
+		newCount("failed_lines", 3, "Lines of orders that have failed, wholly or in part"),
+		newCount("failed_units", 4, "Their failed units"),
 	},
-	daysKept: int(inventory.UnmetKept / state.Day),
-	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+	daysKept:  int(inventory.UnmetKept / state.Day),
+	limits:    []string{"Failed orders count from feature level 7 on, and only while the policy reports says count_sales."},
+	forBrands: true,
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnIfOff(r, switchOfTrade)
+		addJournalPass(s, addFailedLines, journal.Decided)
 		products := findBroadcast[event.Product](s, "products")
 		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {
 			f, units := fact{byPlace: u.Location, byDay: u.Day, bySKU: r.Key()}, u.Units
 			if p := products.Get(r, r.Key()); p != nil {
 				f[byBrand], f[byCategory], units = p.Brand, p.Category, event.WholeUnits(units, p.Decimals)
 			}
-			s.add(&f, u.Customers+u.Anonymous, u.Anonymous, units)
+			s.add(&f, u.Customers+u.Anonymous, u.Anonymous, units, 0, 0)
 		}), nil
 	},
+}
+
+// addFailedLines counts at the store of a pickup, or else where the order was taken.
+func addFailedLines(j *journalScan, r *journal.Reader) {
+	for r.NextLine() {
+		if l := &r.Line; l.Unmet > 0 {
+			f := j.describeLine(r, byFulfiller)
+			f[byPlace] = cmp.Or(l.Location, r.Entry.Origin)
+			j.add(f, 0, 0, l.Unmet, countIf(!l.HadFailed), l.Unmet)
+		}
+	}
 }
 
 var (
@@ -106,45 +131,67 @@ var (
 // newSalesMeasure returns the measure whose place is one side of a sale.
 func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 	return &measure{
-		name: name, help: help, role: "orders", stage: "statistics",
+		name: name, help: help, role: "orders", stage: stageOfSums,
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCategory, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
 		figures:  []figure{newCount("units", 0, "Units that have left"), newAmount("amount", 1, "Their price after discounts, before returns")},
 		daysKept: statistics.DaysKept,
 		limits: []string{
 			"Live sales count only while the policy reports says count_sales. An order counts when it ships. Its fees have no fulfiller."},
+		forBrands: true,
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
-			s.warnIfOff(r, "sales-reports")
+			s.warnIfOff(r, switchOfTrade)
 			if operators.LevelOf(r) < feature.SpreadDiscounts {
 				s.limits = []string{
 					"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."}
 			}
+			addJournalPass(s, func(j *journalScan, r *journal.Reader) { addGoods(j, r, place) }, journal.Sold)
 			return readSums(event.StatisticSales, "sums", place)(s, r)
 		},
+	}
+}
+
+// addGoods counts the lines of a sale or a return, on the days of the locations where they left or came back.
+func addGoods(j *journalScan, r *journal.Reader, place dimension) {
+	for r.NextLine() {
+		j.describeLine(r, place)
+		j.setDay(r.Line.Day)
+		if x := j.openSalesRow(&r.Entry, 2); x != nil {
+			x.addNumber(0, r.Line.Units)
+			x.addNumber(1, int64(r.Line.Amount))
+		}
 	}
 }
 
 const limitOfStatistics = "Counting begins with feature level 6."
 
 var returns = &measure{
-	name: "returns", help: "Goods that came back, and why", role: "orders", stage: "statistics",
+	name: "returns", help: "Goods that came back, and why", role: "orders", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byReason, byCurrency), usual: []dimension{bySKU, byReason}, always: []dimension{byCurrency},
-	figures:  []figure{newCount("units", 0, "Units that came back"), newAmount("amount", 1, "What was paid back for them")},
-	daysKept: statistics.DaysKept,
-	limits:   []string{limitOfStatistics},
-	begin:    readSums(event.StatisticReturns, "sums", byPlace),
+	figures:   []figure{newCount("units", 0, "Units that came back"), newAmount("amount", 1, "What was paid back for them")},
+	daysKept:  statistics.DaysKept,
+	limits:    []string{limitOfStatistics},
+	forBrands: true,
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		addJournalPass(s, func(j *journalScan, r *journal.Reader) {
+			j.fact[byChannel], j.fact[byReason] = r.Entry.ReturnChannel, r.Entry.Reason
+			addGoods(j, r, byFulfiller)
+		}, journal.Returned)
+		return readSums(event.StatisticReturns, "sums", byPlace)(s, r)
+	},
 }
 
 var feedback = &measure{
-	name: "feedback", help: "Praise, complaints and wishes, and their reasons", role: "act", stage: "statistics",
+	name: "feedback", help: "Praise, complaints and wishes, and their reasons", role: "act", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byKind, byReason), usual: []dimension{bySKU, byKind, byReason},
-	figures:  []figure{newCount("feedback", 0, "Events of the type feedback.given")},
-	daysKept: statistics.DaysKept,
-	limits:   []string{limitOfStatistics},
-	begin:    readSums(event.StatisticFeedback, "sums", byPlace),
+	figures:   []figure{newCount("feedback", 0, "Events of the type feedback.given")},
+	daysKept:  statistics.DaysKept,
+	limits:    []string{limitOfStatistics},
+	forBrands: true,
+	begin:     readSums(event.StatisticFeedback, "sums", byPlace),
 }
 
 var emptySearches = &measure{
-	name: "empty-searches", help: "Searches that found nothing", role: "act", stage: "statistics",
+	name: "empty-searches", help: "Searches that found nothing", role: "act", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byTerm), usual: []dimension{byTerm},
 	figures:  []figure{newCount("searches", 0, "Events of the type product.searched whose found is 0 or missing")},
 	daysKept: statistics.SearchDaysKept,
@@ -159,24 +206,23 @@ func readSums(subject, table string, place dimension) func(*scan, operators.Read
 		s.finish = func() {
 			s.warnIf(overflowed, "A place had more than %d combinations on one day. The details of the rest read %s, and filters miss them.", statistics.MaxSums, statistics.Other)
 		}
-		add := func(sum *statistics.Sum) {
-			x := &sum.Statistic
-			f := fact{byPlace: x.Location, byFulfiller: x.Location, byOrigin: x.Origin, byDay: sum.Day, byChannel: x.Channel, byCurrency: x.Currency,
-				byBrand: sum.Brand, byCategory: sum.Category, bySKU: sum.SKU, byKind: x.Kind, byReason: x.Reason, byTerm: x.Term}
-			f[byPlace], overflowed = f[place], overflowed || x.Reason == statistics.Other
+		read := readRows(s, table, func(_ operators.Reader, sum *statistics.Sum) {
+			f := describeSum(sum)
+			f[byPlace] = f[place]
+			overflowed = overflowed || sum.Statistic.Reason == statistics.Other && s.hasBrand(sum.Brand)
 			s.addAmount(&f, sum.Amount, sum.Count)
-		}
-		read := readRows(s, table, func(_ operators.Reader, sum *statistics.Sum) { add(sum) })
-		sales := findTable[statistics.Sales](s.plan, s.measure.stage, "sales")
+		})
 		return func(r operators.Reader) error {
 			if !strings.HasPrefix(r.Key(), subject+"/") {
 				return nil
 			}
-			sales.Scan(r, "", func(row string, value *statistics.Sales) bool {
-				add(statistics.ReadSum(r.Key(), row, value))
-				return true
-			})
 			return read(r)
 		}, nil
 	}
+}
+
+func describeSum(sum *statistics.Sum) fact {
+	x := &sum.Statistic
+	return fact{byPlace: x.Location, byFulfiller: x.Location, byOrigin: x.Origin, byDay: sum.Day, byChannel: x.Channel, byCurrency: x.Currency,
+		byBrand: sum.Brand, byCategory: sum.Category, bySKU: sum.SKU, byKind: x.Kind, byReason: x.Reason, byTerm: x.Term}
 }

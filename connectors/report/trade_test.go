@@ -11,7 +11,7 @@ import (
 
 func (s *shop) expectSums(q Question, want string) {
 	s.t.Helper()
-	if got := fmt.Sprint(s.compute(s.copyStages("statistics"), q).Rows); got != want {
+	if got := fmt.Sprint(s.compute(s.copyStages(stageOfSums, stageOfJournal), q).Rows); got != want {
 		s.t.Errorf("%+v = %s; want %s", q, got, want)
 	}
 }
@@ -60,7 +60,7 @@ func TestTooManyTerms(t *testing.T) {
 	}
 }
 
-func TestSalesWithAwkwardOrTooManyDetails(t *testing.T) {
+func TestSalesWithAwkwardDetails(t *testing.T) {
 	s := openShop(t)
 	s.send("policy.published", `"name":"reports","reports":{"count_sales":true}`)
 	sell := func(receipt int, brand, category string) {
@@ -72,8 +72,4 @@ func TestSalesWithAwkwardOrTooManyDetails(t *testing.T) {
 	sell(-2, long, long)
 	sell(-3, `a\u001fb`, "c")
 	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{"place", "category"}}, "[[a/b c EUR 1 1.00] [a/b "+long+" EUR 2 2.00]]")
-	for i := range statistics.MaxSums {
-		sell(i, "", fmt.Sprint(i))
-	}
-	s.expectSums(Question{Measure: "sales-by-fulfiller", Filters: map[string]string{"category": statistics.Other}}, "[[a/b EUR 2 2.00]]")
 }

@@ -217,7 +217,6 @@ const (
 	BundleStock       = 7 // stock events for a bundle are refused, and what it had before is not promised
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	CalibratedChance  = 7 // the chance of a purchase is calibrated by what the cluster has seen
-	CompactSales      = 7 // the daily sums of sales are stored in short rows
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent
 	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign
@@ -257,6 +256,7 @@ const (
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
 	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
 	TillRefunds       = 7 // goods that come back on a receipt take back credit, also beyond what it sells
+	TradeJournal      = 7 // sales, returns and fulfilment are counted by line in a journal, and brands have their own room in the daily sums
 	UnfitPlaces       = 7 // closed and deleted places serve no order, and those without coordinates rank last
 	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
 	UnplacedShipments = 7 // an imported shipment without a location counts once in the reports of sales

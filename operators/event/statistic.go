@@ -9,10 +9,10 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReportsPolicy says whether live sales are counted for reports. Imported history counts either way. See
+// ReportsPolicy says whether live sales and orders are counted for reports. Imported history counts either way. See
 // docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
-	CountSales bool `v:"count_sales"` // shipments and till sales are summed by origin and by fulfiller; a new cluster begins with true
+	CountSales bool `v:"count_sales"` // shipments, till sales and decisions are counted for the reports of trade, sales and fulfilment; a new cluster begins with true
 }
 
 // Subjects of a [Statistic].
@@ -50,6 +50,8 @@ type StatisticItem struct {
 	SKU    string        `v:"sku"`
 	Count  int64         `v:"count"` // [WholeUnits] of goods, or else events
 	Amount state.Decimal `v:"amount"`
+
+	Discount state.Decimal `v:"discount" since:"feature.TradeJournal" rare:"true"` // of a sale: by how much Amount is below its price
 }
 
 // EmitItems sends items to the stage of statistics, in messages of bounded size. Each key gets one day, so that
@@ -67,24 +69,6 @@ func (s *Statistic) appendKey(b []byte, at state.Time) []byte {
 	b = append(append(b, s.Subject...), '/')
 	b = strconv.AppendInt(b, int64(at/state.Day), 10)
 	return append(append(b, '/'), s.Location...)
-}
-
-// StatisticSlabs spares the allocations of a statistic that every sale sends. Keep it in [operators.Scratch].
-type StatisticSlabs struct {
-	Items    operators.Slab[StatisticItem]
-	messages operators.Slab[StatisticAdded]
-	keys     operators.TextSlab
-}
-
-// EmitItems is [Statistic.EmitItems].
-func (m *StatisticSlabs) EmitItems(c operators.Context, out operators.Out[StatisticAdded], s *Statistic, at state.Time, items []StatisticItem) {
-	if len(items) == 0 || len(items) > itemsPerMessage {
-		s.EmitItems(c, out, at, items...)
-		return
-	}
-	e := m.messages.New()
-	e.Statistic, e.Time, e.Items = *s, at, items
-	out.Emit(c, m.keys.New(s.appendKey(make([]byte, 0, 64), at)), e)
 }
 
 // NormaliseQuery folds blanks and ASCII case. Unicode's case tables may differ between builds.

@@ -6949,14 +6949,26 @@ func (x *StatisticAdded) Visit(v state.Visitor) {
 func (x *StatisticItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.SKU).Int(x.Count).Int(int64(x.Amount)))
+		if e.Level() >= feature.TradeJournal && (x.Discount != 0) {
+			e.End(e.Fields(1).Int(int64(x.Discount)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.SKU).Int(&x.Count).Int((*int64)(&x.Amount))
+		if d.Level() >= feature.TradeJournal && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Discount))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(23 + len(x.SKU))
+		if b.Level() >= feature.TradeJournal && (x.Discount != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.Int("count", &x.Count)
 		v.Decimal("amount", &x.Amount)
+		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.Discount != 0) {
+			v.Decimal("discount", &x.Discount)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
@@ -106,6 +107,7 @@ type Allocation struct {
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+	Journal    operators.Out[journal.Batch]        `name:"trade.counted" since:"feature.TradeJournal"`
 
 	// For deadlines, and for people who step in.
 	Intervened      operators.In[event.OrderIntervened]  `call:"intervene" topic:"sales" key:"e.Order" opts:"after_backlog" since:"feature.Interventions"`

@@ -3,9 +3,11 @@ package order
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/consignment"
+	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/statistics/journal"
 )
 
 // This file hands each part the ports and the other parts that it needs.
@@ -20,8 +22,9 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
+	reports := journal.Ports{Journal: o.Journal, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
-		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products, Policies: o.Policies}
+		TotalsAdded: o.TotalsAdded, Reports: reports, Locations: o.Locations, Products: o.Products, Policies: o.Policies}
 	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
 	tables := orderrow.Tables{Heads: o.heads, Lines: o.lineRows, Demands: o.demandRows, Resources: o.resourceRows,
 		Plans: o.plans, Searches: o.searches, Versions: o.versions, Progress: o.progress, History: o.history}
@@ -51,8 +54,8 @@ func (o *Order) bindParts(a *Allocation) {
 	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,
 		OrderChanged: a.OrderChanged, Products: a.Products, buyerKeys: a.buyerKeys, buyers: a.buyers}
 	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,
-		PlaceObserved: a.PlaceObserved, shippers: a.shippers, Statistics: a.Statistics, Sampled: a.Sampled,
-		buyerKeys: a.buyerKeys, deliveries: a.deliveries}
+		PlaceObserved: a.PlaceObserved, shippers: a.shippers, Sampled: a.Sampled, buyerKeys: a.buyerKeys, deliveries: a.deliveries,
+		counter: counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
 	o.releaser = releaser{call: c, rows: &o.rows, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
 		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
 		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,
@@ -103,7 +106,7 @@ func (o *Order) bindParts(a *Allocation) {
 		matcher: &o.matcher, returnBooker: &a.returnBooker, Products: a.Products, Policies: a.Policies}
 	o.reallocator = reallocator{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
 		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
-		rejections: a.rejections, expiryTimer: a.expiryTimer}
+		reporter: &o.reporter, rejections: a.rejections, expiryTimer: a.expiryTimer}
 	o.mover = mover{call: c, rows: &o.rows, saga: &o.saga}
 	o.intervener = intervener{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, releaser: &o.releaser, mover: &o.mover,
 		watcher: &o.watcher, picking: &o.picking, Locations: a.Locations}

@@ -64,6 +64,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		l.AddFormer(cn.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		units -= got
+		l.NoteFailed(cn.level)
 		gone := min(units, l.Failed)
 		l.Failed -= gone
 		l.Expired -= units - gone

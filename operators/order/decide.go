@@ -68,6 +68,7 @@ type outcome struct {
 	lost         []event.Line // units that were promised earlier and now fail
 	sums         [3]total     // allocated, backordered, failed
 
+	isCounted          bool // for reports
 	servesWithoutStock bool
 	dates              []event.Delivery
 }
@@ -103,8 +104,15 @@ func (d *decision) decideAttempt(a *attempt) {
 	if a.extras.Held {
 		d.releaseHeld()
 	}
+	if _, isQuote := d.c.(*quoteRun); !isQuote && d.reporter.countsFulfilment() {
+		d.isCounted = true
+		d.reporter.counter.BeginDecision()
+	}
 	for i := range a.skus {
 		d.writeSKU(&a.skus[i], expires)
+	}
+	if d.isCounted {
+		d.reporter.counter.CountDecision(d.c, &d.market, d.usedPlaces())
 	}
 	if a.extras.WithoutStock {
 		d.writeWithoutStock()
@@ -159,6 +167,9 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		line.Failed += open
 		if later > 0 && d.level >= feature.Deadlines {
 			line.SupplyDue = deadline.FindSupplyDue(s.Inbound, d.head.PromisedBy, d.c.LogTime())
+		}
+		if d.isCounted {
+			d.reporter.counter.NoteLine(d.c, line, out.Parts, later, open)
 		}
 		d.rows.SetLine(line)
 		if later > 0 {

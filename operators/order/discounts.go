@@ -21,7 +21,7 @@ func (o *Order) settleDiscounts() {
 	o.totals.correctTotal(trade.OutcomeAllocated, event.TotalsAdded{Amount: -by.Failed})
 	o.totals.correctTotal(trade.OutcomeShipped, event.TotalsAdded{Amount: by.Shipped})
 	if by.Sales != 0 && o.shared.load().countsSales {
-		o.reporter.countSales(o.c.EventTime(), "", event.StatisticItem{Amount: by.Sales})
+		o.reporter.counter.CorrectShares(o.c, by.Sales)
 	}
 	if by.Spent == 0 {
 		return

@@ -92,7 +92,7 @@ type importer struct {
 }
 
 func (im *importer) newSalesCounter() pastsales.Counter {
-	return pastsales.Counter{Call: im.c, Rows: im.rows, Marks: im.marks, Out: im.reporter.Statistics}
+	return pastsales.Counter{Call: im.c, Rows: im.rows, Marks: im.marks, Writer: &im.reporter.counter.Writer}
 }
 
 func (im *importer) importPlacement(imported *event.OrderImported, known bool) error {
@@ -166,7 +166,7 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 	case p.WithoutOrder:
 		goods := trade.ListPositiveGoods(trade.ReadLoneRefund(im.level, p.Lines))
 		trade.EmitGoodsTotal(c, im.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
-		im.returnBooker.countReturn(c, p, p.Currency, goods)
+		im.returnBooker.countReturn(c, p, p.Location, p.Channel, p.Currency, goods)
 		return nil
 	case !known:
 		return operators.Rejectf(CodeOrderUnknown, "order %s has not been imported", c.Key())
@@ -226,7 +226,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	case im.level >= feature.HistoryCounts:
 		sales.MoveShipped(p, moved)
 	case policy.CountsSales(im.c, im.Policies):
-		im.reporter.countShipment(p.Time, sent, changed, 1)
+		im.reporter.counter.CountShipment(im.c, p.Time, sent, changed, 1)
 	}
 	return im.notifier.notifyCustomer(p, fact, changed)
 }

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -16,7 +17,7 @@ import (
 // This file tells places what counts for their service score: deadlines, refunds and complaints.
 
 // reporter tells the stages that only watch orders: the scores of places (here), the ledger of credit (credit.go),
-// and reports and forecasts (statistics.go). Nothing that it sends is answered.
+// forecasts (statistics.go) and reports (package counting). Nothing that it sends is answered.
 type reporter struct {
 	*call
 	rows   *orderrow.Rows
@@ -26,13 +27,10 @@ type reporter struct {
 	Stated        operators.Out[event.SaleStated]
 	PlaceObserved operators.Out[event.PlaceObserved]
 	shippers      operators.Table[Shipper]
-	Statistics    operators.Out[event.StatisticAdded]
 	Sampled       operators.Out[event.OrderSampled]
 	buyerKeys     operators.Table[BuyerKey]
 	deliveries    operators.Table[Deliveries]
-
-	// Memory that calls reuse.
-	sales event.StatisticSlabs
+	counter       counting.Counter
 }
 
 // Shipper is a place that has shipped some of the order, or handed it over. Lines forget that once they have left.

@@ -97,6 +97,9 @@ func (pk *picking) applyProgress(p *Parked) error {
 		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
 			pk.reporter.observeDeadline(location, newest[location], p.Time)
 		}
+		if callsCustomer && pk.shared.load().countsSales {
+			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location)
+		}
 		if !callsCustomer || x.Hold != nil { // the end of a hold calls them
 			pk.changes.recordChange(change)
 			continue

@@ -19,6 +19,7 @@ type reallocator struct {
 	totals   *totalSender
 	changes  *changeLog
 	releaser *releaser
+	reporter *reporter
 	saga     *saga
 	matcher  *lineMatcher
 
@@ -57,6 +58,9 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
 	if ra.level >= feature.UnfoundUnits && intake.MeansNotFound(p.Reason) {
 		u.notFoundAt = p.Time
+	}
+	if ra.reporter.countsFulfilment() {
+		ra.reporter.counter.CountRejection(ra.c, ra.reporter.shared.load().policy.Allocation, p.Time, u.listChanged())
 	}
 	u.releaseParts(reasonRejected)
 	released.emit()

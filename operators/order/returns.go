@@ -10,7 +10,9 @@ import (
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
@@ -50,7 +52,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	case e.Order != "":
 		return o.applyOrPark(c, newReturn(c, e))
 	}
-	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), trade.ReadLoneRefund(c.Level(), e.Lines), 0)
+	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), e.Location, trade.ReadLoneRefund(c.Level(), e.Lines), 0)
 }
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
@@ -67,7 +69,7 @@ type returnBooker struct {
 	MoveGoods   operators.Out[event.GoodsMoved]
 	ClaimReturn operators.Out[ReturnClaimed]
 	TotalsAdded operators.Out[event.TotalsAdded]
-	Statistics  operators.Out[event.StatisticAdded]
+	Reports     journal.Ports
 	Locations   operators.Broadcast[event.Location]
 	Products    operators.Broadcast[event.Product]
 	Policies    operators.Broadcast[event.Policy]
@@ -119,19 +121,19 @@ func (rb *returnBooker) bookAnswer(c operators.Context, e *ReturnMatched) error 
 	case e.Code != "": // the claim was a repeat, or is a dead letter itself
 		return nil
 	}
-	p := newReturn(c, &e.Return)
+	p, origin := newReturn(c, &e.Return), e.Return.ReceiptLocation
 	switch {
 	case len(e.Goods) > 0:
 		p.Currency = e.Currency
-		return rb.bookReturn(c, p, e.Goods, e.Sold)
+		return rb.bookReturn(c, p, origin, e.Goods, e.Sold)
 	case e.Sold != 0: // only the time of the receipt is left, so it is not on its way
-		return rb.returnWithoutOrder(c, p, trade.ReadLoneRefund(c.Level(), p.Lines), e.Sold)
+		return rb.returnWithoutOrder(c, p, origin, trade.ReadLoneRefund(c.Level(), p.Lines), e.Sold)
 	}
-	return rb.returnWithoutOrder(c, p, trade.ReadEarlyRefund(c, rb.Products, p.Lines), e.FindDayEnd())
+	return rb.returnWithoutOrder(c, p, origin, trade.ReadEarlyRefund(c, rb.Products, p.Lines), e.FindDayEnd())
 }
 
 // returnWithoutOrder books a return whose key is its own document or an unknown order. In lines, only discounts are negative.
-func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, lines []event.Line, sold state.Time) error {
+func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, origin string, lines []event.Line, sold state.Time) error {
 	if p.Currency != "" {
 		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
@@ -145,11 +147,12 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, lines
 	for _, l := range trade.ListResolved(resolved, lines) {
 		goods = append(goods, trade.NewGoodsLine(l))
 	}
-	return rb.bookReturn(c, p, goods, sold)
+	return rb.bookReturn(c, p, origin, goods, sold)
 }
 
-// bookReturn moves the goods of a return that no order knows of, unless it is a repeat. sold is 0 if it names no sale.
-func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []GoodsLine, sold state.Time) error {
+// bookReturn moves the goods of a return that no order knows of, unless it is a repeat. If it names no sale,
+// sold is 0 and its origin is its own location.
+func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, origin string, goods []GoodsLine, sold state.Time) error {
 	row, used := rb.documentLog.FindReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
@@ -170,7 +173,7 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []Goods
 		rest = rest[n:]
 	}
 	trade.EmitGoodsTotal(c, rb.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
-	rb.countReturn(c, p, p.Currency, goods)
+	rb.countReturn(c, p, origin, p.Channel, p.Currency, goods)
 	return nil
 }
 
@@ -245,7 +248,7 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 	if isLive {
 		rt.reporter.observeRefund(listed)
 	}
-	rt.returnBooker.countReturn(rt.c, p, rt.head.Currency, goods)
+	rt.returnBooker.countReturn(rt.c, p, rt.head.Location, rt.head.Channel, rt.head.Currency, goods)
 	if !spreads {
 		return rt.notifier.notifyCustomer(p, "return.received", listed)
 	}
@@ -283,7 +286,11 @@ func (rt *orderReturns) isLate(l *Line, at state.Time) bool {
 	return trade.IsLate(rt.c, rt.Products, rt.Policies, l.SKU, l.ShippedAt, at)
 }
 
-func (rb *returnBooker) countReturn(c operators.Context, p *Parked, currency string, goods []GoodsLine) {
+// countReturn takes the origin, the channel and the currency of the sale.
+func (rb *returnBooker) countReturn(c operators.Context, p *Parked, origin, channel, currency string, goods []GoodsLine) {
 	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
-	trade.CountGoods(c, rb.Statistics, s, cmp.Or(p.Time, c.EventTime()), goods)
+	w := &operators.Scratch[Order](c).reporter.counter.Writer
+	w.Ports = rb.Reports // no order may have been opened yet
+	sale := journal.Sale{Origin: origin, Channel: channel, IsCounted: policy.CountsSales(c, rb.Policies)}
+	w.CountReturn(c, &s, sale, cmp.Or(p.Time, c.EventTime()), trade.ListItems(goods))
 }

@@ -96,8 +96,10 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s.sent.creditPlaces()
 	sh.watcher.noteShipment(&s.sent)
 	sh.reporter.observeShipment(&s)
-	if sh.shared.load().countsSales {
-		sh.reporter.countShipment(p.Time, s.sent.listChanged(), changed, 1)
+	if shared := sh.shared.load(); shared.countsSales {
+		goods := s.sent.listChanged()
+		sh.reporter.counter.CountShipment(sh.c, p.Time, goods, changed, 1)
+		sh.reporter.counter.CountPromise(sh.c, shared.policy.Allocation, p.Time, goods, 1)
 	}
 	s.sum.emit()
 	if x := sh.head.ReadExtras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {

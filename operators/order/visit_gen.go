@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -70,6 +71,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.Journal = operators.Emits[journal.Batch](d, "trade.counted")
+	o.Journal.Since = feature.TradeJournal
 	o.Alert = operators.Emits[event.StockAlert](d, "stock.alert")
 	o.Alert.Sink = &operators.Sink{Topic: "alerts"}
 	o.Alert.Since = feature.Deadlines

@@ -20,7 +20,7 @@ const (
 var Switches = []Switch{
 	{
 		Name: "sales-reports", Policy: NameReports, Field: "count_sales",
-		WhileOff: "live sales are not counted for reports",
+		WhileOff: "live sales and orders are not counted for reports",
 		IsOn:     func(p *event.Policy) bool { return p.Reports.CountSales },
 	},
 	{

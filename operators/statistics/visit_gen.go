@@ -6,19 +6,22 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
 
 // Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
+	o.Journal = operators.Emits[journal.Batch](d, "trade.counted")
+	o.Journal.Since = feature.TradeJournal
 	o.Added = operators.On(d, "statistic.added", o.addItems)
 	o.Added.Since = feature.Statistics
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.sums = operators.Keeps[Sum](d, "sums", operators.Lifetime(DaysKept*state.Day))
 	o.searches = operators.Keeps[Sum](d, "searches", operators.Lifetime(SearchDaysKept*state.Day))
-	o.sales = operators.Keeps[Sales](d, "sales", operators.Lifetime(DaysKept*state.Day))
+	o.brands = operators.Keeps[BrandSums](d, "brands", operators.Lifetime(DaysKept*state.Day))
 }
 
 // Declare implements [operators.Operator].
@@ -27,31 +30,6 @@ func (o *Totals) Declare(d *operators.Declaration) {
 	o.totals = operators.Keeps[Total](d, "totals", operators.MaxRows(maxOutcomes))
 	o.totalsQuery = operators.Answers(d, "totals", o.answerTotals)
 	o.totalsQuery.Lookup = &operators.Lookup{Route: "/v1/totals/{currency}", Help: "Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"}
-}
-
-func (x *Sales) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(x.Count).WideDecimal(x.Amount))
-		if x.Details != nil {
-			e.End(e.Fields(1).Optional(e, x.Details != nil, x.Details))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int(&x.Count).WideDecimal(&x.Amount)
-		if d.VisitsRare(false) {
-			state.VisitOptional(v, "details", &x.Details)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18).AddWideDecimal(x.Amount)
-		if x.Details != nil {
-			b.Add(5).AddStruct(x.Details != nil, x.Details)
-		}
-	} else {
-		v.Int("count", &x.Count)
-		state.VisitWideDecimal(v, "amount", &x.Amount)
-		if state.VisitsRare(v, x.Details != nil) {
-			state.VisitOptional(v, "details", &x.Details)
-		}
-	}
 }
 
 func (x *Sum) Visit(v state.Visitor) {
@@ -70,6 +48,18 @@ func (x *Sum) Visit(v state.Visitor) {
 		v.String("category", &x.Category)
 		v.Int("count", &x.Count)
 		state.VisitWideDecimal(v, "amount", &x.Amount)
+	}
+}
+
+func (x *BrandSums) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Rows))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Rows)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("rows", &x.Rows)
 	}
 }
 

@@ -30,6 +30,7 @@ const (
 	StageAcceptance   = ordering.StageAcceptance
 	StageRequest      = ordering.StageRequest
 	StageStatistics   = ordering.StageStatistics
+	StageTrade        = ordering.StageTrade
 	StageDestinations = ordering.StageDestinations
 
 	StageVisit        = customers.StageVisit

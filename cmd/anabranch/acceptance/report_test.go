@@ -31,11 +31,15 @@ func TestReportsEqualBatchCount(t *testing.T) {
 			}
 			k := newReconciler(t, l.dev, l.sent, groups)
 			delete(k.measures, "lift") // its figures are no sums; see TestLiftCountsEveryCustomer
+			for _, name := range []string{"trade", "fulfilment", "fulfilment-by-fulfiller"} {
+				delete(k.measures, name) // they need orders that fail and split; see TestTradeEqualsBatchCount in connectors/report
+			}
 			for name, m := range k.measures {
 				finest := k.compare(name, url.Values{"by": m.Dimensions})
 				for i, column := range finest.Columns {
 					row := slices.IndexFunc(finest.Rows, func(cells []any) bool { return !slices.Contains([]any{"", 0.0, "0.00", nil}, cells[i]) })
 					switch {
+					case strings.HasPrefix(column.Name, "failed_"): // no order of this load fails
 					case row < 0 && (name != "empty-searches" || i > 2): // the web shop has no tier and no format
 						t.Errorf("%s: the load leaves %s empty", name, column.Name)
 					case row >= 0 && i < len(m.Dimensions):

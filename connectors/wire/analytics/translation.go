@@ -89,11 +89,21 @@ func (c *analyticsCall) writeClick(t *translation, subject document.Loose) {
 	t.AddString("currency", strings.ToUpper(cmp.Or(subject.FindText("currency"), c.properties.FindText("currency"))))
 	t.copyNumber("price", subject.FindMember("price", "unitPrice"), 1)
 	t.copyNumber("score", subject.FindMember("rating"), state.One)
-	t.copyNumber("found", subject.FindMember("totalResults"), 1)
+	c.writeFound(t, subject)
 	// Outside the cart, trackers write 0 for "none chosen".
 	if quantity := subject.FindMember("quantity"); quantity.AsText() != "0" || strings.HasPrefix(c.eventType, "cart.") {
 		t.copyNumber("quantity", quantity, 1)
 	}
+}
+
+// writeFound says so if a search has no count of results. A missing count would mean that it has found nothing.
+func (c *analyticsCall) writeFound(t *translation, subject document.Loose) {
+	count := subject.FindMember("totalResults")
+	if c.eventType == "product.searched" && strings.TrimSpace(count.AsText()) == "" {
+		t.AddNumber("found", "-1")
+		return
+	}
+	t.copyNumber("found", count, 1)
 }
 
 // subjectField returns the field that a type of click is about: sku, campaign or "".

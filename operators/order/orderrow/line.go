@@ -38,6 +38,16 @@ type Line struct {
 	Replaces     string        `v:"replaces" since:"feature.Bundles" rare:"true"`    // of a substitute: the ordered SKU
 
 	SupplyDue state.Time `v:"supply_due" since:"feature.Deadlines" rare:"true"` // by when the goods of its backorder should have come
+
+	MostFailed int64 `v:"most_failed" since:"feature.TradeJournal" rare:"true"` // see [Line.NoteFailed]
+}
+
+// NoteFailed must precede an edit or a cancellation, after which the failed units may be tried and fail again.
+// They are unmet demand only once.
+func (l *Line) NoteFailed(level uint8) {
+	if level >= feature.TradeJournal {
+		l.MostFailed = max(l.MostFailed, l.Failed)
+	}
 }
 
 // NewLine returns an ordered line, whose units the caller must put somewhere. [ListOrdered] undoes it.

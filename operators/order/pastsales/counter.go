@@ -18,15 +18,16 @@ import (
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
 // Counter counts for one call at one order.
 type Counter struct {
-	Call  operators.Context
-	Rows  *orderrow.Rows
-	Marks *importmark.Book
-	Out   operators.Out[event.StatisticAdded]
+	Call   operators.Context
+	Rows   *orderrow.Rows
+	Marks  *importmark.Book
+	Writer *journal.Writer
 }
 
 // Units are those of a line after the first From, up to Until. Their position decides how they are rounded.
@@ -97,8 +98,8 @@ func (k Counter) loadSpread() *money.Spread { return money.Load(k.Call.Level(), 
 func (k Counter) emitItems(kind, fulfiller string, at state.Time, items []event.StatisticItem) {
 	h := k.Rows.Head
 	s := event.Statistic{Subject: event.StatisticSales, Kind: kind, Location: fulfiller, Origin: h.Location, Channel: h.Channel, Currency: h.Currency}
-	items = slices.DeleteFunc(items, func(item event.StatisticItem) bool { return item.Count == 0 && item.Amount == 0 })
-	s.EmitItems(k.Call, k.Out, at, items...)
+	items = slices.DeleteFunc(items, func(item event.StatisticItem) bool { return item.Count == 0 && item.Amount == 0 && item.Discount == 0 })
+	k.Writer.CountSales(k.Call, &s, at, items)
 }
 
 // priceUnits returns what the first units of a line count for. A discount that is spread counts with its goods.
@@ -108,11 +109,14 @@ func priceUnits(spread *money.Spread, l *orderrow.Line, units int64) event.Stati
 		return item
 	}
 	item.Amount = event.Amount(l.UnitPrice, units, l.Decimals)
-	if l.UnitPrice >= 0 {
-		item.Count = event.WholeUnits(units, l.Decimals)
+	if l.UnitPrice < 0 {
+		item.Discount = -item.Amount
+		return item
 	}
+	item.Count = event.WholeUnits(units, l.Decimals)
 	if spread != nil {
-		item.Amount -= spread.DiscountOf(l.Line, units)
+		item.Discount = spread.DiscountOf(l.Line, units)
+		item.Amount -= item.Discount
 	}
 	return item
 }
@@ -123,5 +127,5 @@ func priceBetween(spread *money.Spread, l *orderrow.Line, from, until int64) eve
 }
 
 func subtractItem(a, b event.StatisticItem) event.StatisticItem {
-	return event.StatisticItem{SKU: a.SKU, Count: a.Count - b.Count, Amount: a.Amount - b.Amount}
+	return event.StatisticItem{SKU: a.SKU, Count: a.Count - b.Count, Amount: a.Amount - b.Amount, Discount: a.Discount - b.Discount}
 }

@@ -127,6 +127,12 @@ func (m *Market) SumCost(used []int, opportunity state.Decimal) event.Cost {
 	return cost
 }
 
+// PriceParcel returns the shipping and handling of a place's [Place.Units]. The other terms of a cost only steer the choice.
+func (m *Market) PriceParcel(place int) state.Decimal {
+	p := &m.Places[place]
+	return p.Shipping + p.Distance + event.Amount(p.Handling, p.Units, m.Decimals)
+}
+
 // SumTerms returns the total of a cost's terms.
 func SumTerms(t *event.CostTerms) state.Decimal {
 	return t.Shipping + t.Handling + t.Split + t.Capacity + t.Acceptance + t.Rules + t.Opportunity - t.Markdown

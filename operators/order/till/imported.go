@@ -130,7 +130,7 @@ func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	o.reportPastDemand(c, e.Location, sold, 1)
-	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, returned)
+	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, e.Location, returned)
 	if c.Level() >= feature.HistoryCounts || policy.CountsSales(c, o.Policies) {
 		o.countSale(c, &booked, lines)
 	}
@@ -156,15 +156,14 @@ func (o *Sales) importReturn(c operators.Context, e *event.ReturnReceived) error
 	case len(answer.Goods) == 0:
 		return operators.Rejectf(CodeReceiptUnknown, "receipt %q of location %q and day %q has not been imported", e.Receipt, e.ReceiptLocation, e.ReceiptDay)
 	}
-	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: answer.Currency, Reason: e.Reason}, answer.Goods)
+	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: answer.Currency, Reason: e.Reason}, e.ReceiptLocation, answer.Goods)
 	return nil
 }
 
 // countPastReturn tells totals, reports and forecasts of goods that came back, where and as s says.
-func (o *Sales) countPastReturn(c operators.Context, s event.Statistic, goods []trade.GoodsLine) {
-	s.Subject = event.StatisticReturns
+func (o *Sales) countPastReturn(c operators.Context, s event.Statistic, origin string, goods []trade.GoodsLine) {
 	trade.EmitGoodsTotal(c, o.Totals, s.Currency, trade.OutcomeReturned, goods)
-	trade.CountGoods(c, o.Statistics, s, c.EventTime(), goods)
+	o.countReturn(c, s, origin, goods)
 	o.reportPastDemand(c, s.Location, goods, -1)
 }
 

@@ -9,10 +9,11 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
-// This file tells the ledger of credit and the daily sums what receipts are worth.
+// This file tells the ledger of credit and the reports what receipts are worth.
 
 // stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one, even below 0.
 func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
@@ -60,34 +61,56 @@ func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted, resolved 
 func (o *Sales) countSaleAs(c operators.Context, kind string, at state.Time, e *event.SaleCompleted, resolved []event.ResolvedLine) {
 	s := event.Statistic{Subject: event.StatisticSales, Kind: kind, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
 	if slices.ContainsFunc(e.Lines, trade.IsDiscount) {
-		trade.CountGoods(c, o.Statistics, s, at, listDiscountedGoods(c.Level(), e.Lines, resolved))
+		o.openWriter(c).CountSales(c, &s, at, listDiscountedItems(c.Level(), e.Lines, resolved))
 		return
 	}
-	slabs := &operators.Scratch[salesScratch](c).statistics
-	items := slabs.Items.Make(len(e.Lines))[:0]
+	memory := operators.Scratch[salesScratch](c)
+	memory.items = memory.items[:0]
 	for i := range e.Lines {
 		if l := &e.Lines[i]; l.Quantity > 0 {
-			items = append(items, event.StatisticItem{SKU: l.SKU, Count: event.WholeUnits(l.Quantity, l.Decimals), Amount: event.LineAmount(l)})
+			memory.items = append(memory.items, event.StatisticItem{SKU: l.SKU, Count: event.WholeUnits(l.Quantity, l.Decimals), Amount: event.LineAmount(l)})
 		}
 	}
-	slabs.EmitItems(c, o.Statistics, &s, at, items)
+	o.openWriter(c).CountSales(c, &s, at, memory.items)
 }
 
-func listDiscountedGoods(level uint8, lines []event.Line, resolved []event.ResolvedLine) (goods []trade.GoodsLine) {
+// countReturn counts goods that came back, where and as s says. They were sold at the origin.
+func (o *Sales) countReturn(c operators.Context, s event.Statistic, origin string, goods []trade.GoodsLine) {
+	if len(goods) == 0 {
+		return
+	}
+	s.Subject = event.StatisticReturns
+	sale := journal.Sale{Origin: origin, Channel: s.Channel, IsCounted: policy.CountsSales(c, o.Policies)}
+	o.openWriter(c).CountReturn(c, &s, sale, c.EventTime(), trade.ListItems(goods))
+}
+
+func (o *Sales) openWriter(c operators.Context) *journal.Writer {
+	w := &operators.Scratch[salesScratch](c).writer
+	w.Ports = journal.Ports{Journal: o.Journal, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
+	return w
+}
+
+func listDiscountedItems(level uint8, lines []event.Line, resolved []event.ResolvedLine) (items []event.StatisticItem) {
 	if level >= feature.SpreadDiscounts {
-		goods = listPaidGoods(newBasket(lines, noteBundles(resolved)))
+		items = listPaidItems(newBasket(lines, noteBundles(resolved)))
 	}
-	if goods == nil { // there is nothing to spread the discounts over
-		goods = trade.ListPositiveGoods(lines)
+	if items != nil {
+		return items
 	}
-	return goods
+	// There is nothing to spread the discounts over.
+	items = trade.ListItems(trade.ListPositiveGoods(lines))
+	for i := range items {
+		items[i].Discount = max(0, -items[i].Amount)
+	}
+	return items
 }
 
-func listPaidGoods(basket trade.Basket) (goods []trade.GoodsLine) {
+func listPaidItems(basket trade.Basket) (items []event.StatisticItem) {
 	for _, l := range basket {
 		if l.IsSold() {
-			goods = append(goods, trade.GoodsLine{SKU: l.SKU, Quantity: l.Quantity, Decimals: l.Decimals, Amount: l.Paid})
+			units, price := event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(&l.Line)
+			items = append(items, event.StatisticItem{SKU: l.SKU, Count: units, Amount: l.Paid, Discount: price - l.Paid})
 		}
 	}
-	return goods
+	return items
 }

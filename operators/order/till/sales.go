@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
@@ -37,6 +38,7 @@ type Sales struct {
 	Stated        operators.Out[event.SaleStated]       `name:"sale.stated" since:"feature.Credits"`           // this and the next: to the ledger
 	Reversed      operators.Out[event.SaleRefunded]     `name:"sale.refunded" since:"feature.Credits"`
 	Statistics    operators.Out[event.StatisticAdded]   `name:"statistic.added" since:"feature.Statistics"`
+	Journal       operators.Out[journal.Batch]          `name:"trade.counted" since:"feature.TradeJournal"`
 
 	// For imports.
 	Imported   operators.In[event.SaleImported]    `name:"sale.imported" call:"importSale" key:"findImportedKey(e)" since:"feature.Imports"`
@@ -79,9 +81,10 @@ type salesScratch struct {
 	policies              operators.BroadcastVersion // of what follows
 	creditOn, countsSales bool
 
-	statistics event.StatisticSlabs
-	movements  operators.Slab[event.GoodsMoved]
-	totals     operators.Slab[event.TotalsAdded]
+	writer    journal.Writer
+	items     []event.StatisticItem
+	movements operators.Slab[event.GoodsMoved]
+	totals    operators.Slab[event.TotalsAdded]
 }
 
 // ReceiptKey is the location and number of a sale's receipt: tills of two places may count alike.
@@ -195,6 +198,6 @@ func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, reso
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeReturned, returned)
-	trade.CountGoods(c, o.Statistics, event.Statistic{Subject: event.StatisticReturns, Location: e.Location, Channel: e.Channel, Currency: e.Currency}, c.EventTime(), returned)
+	o.countReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, e.Location, returned)
 	return &booked, sells
 }

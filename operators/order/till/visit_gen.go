@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -30,6 +31,8 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Reversed.Since = feature.Credits
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.Journal = operators.Emits[journal.Batch](d, "trade.counted")
+	o.Journal.Since = feature.TradeJournal
 	o.PastDemand = operators.Emits[event.DemandImported](d, "demand.imported")
 	o.PastDemand.Since = feature.Imports
 	o.Sold = operators.On(d, operators.InputType[event.SaleCompleted](), o.bookSale)

@@ -138,13 +138,13 @@ func ListPositiveGoods(lines []event.Line) (goods []GoodsLine) {
 	return goods
 }
 
-// CountGoods adds lines to the daily sums of a statistic.
-func CountGoods(c operators.Context, out operators.Out[event.StatisticAdded], s event.Statistic, at state.Time, goods []GoodsLine) {
+// ListItems returns lines as reports count them.
+func ListItems(goods []GoodsLine) []event.StatisticItem {
 	items := make([]event.StatisticItem, len(goods))
 	for i, l := range goods {
 		items[i] = event.StatisticItem{SKU: l.SKU, Count: event.WholeUnits(l.Quantity, l.Decimals), Amount: l.Amount}
 	}
-	s.EmitItems(c, out, at, items...)
+	return items
 }
 
 // maxReturnDays caps a period meant as "for ever", which would overflow a time.

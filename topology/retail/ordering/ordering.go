@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/statistics"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/masterdata"
 	"anabranch.dev/topology/retail/outline"
@@ -29,6 +30,7 @@ const (
 	StageStatistics   = "statistics"
 	StageDestinations = "destinations"
 	StagePlaceNumbers = "place_numbers"
+	StageTrade        = "trade"
 )
 
 // Feature is stock, orders and sales. Other features connect to the exported stages.
@@ -43,6 +45,7 @@ type Feature struct {
 	totals       *statistics.Totals
 	destinations *bidprice.Destinations
 	registry     *placeset.Registry
+	trade        *journal.Operator
 }
 
 // aside marks a connection for which the receiver's watermark does not wait.
@@ -62,11 +65,12 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.Statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
 	f.destinations = topology.Attach(b, StageDestinations, &bidprice.Destinations{})
 	f.registry = topology.Attach(b, StagePlaceNumbers, &placeset.Registry{})
+	f.trade = topology.Attach(b, StageTrade, &journal.Operator{})
 
 	// An order asks stock and capacity, and a return its receipt.
 	topology.Together(b, StageAllocation, StageInventory, StageCapacity, StageReceipt)
 	// These have few keys and hear of orders all the time, which would cost more across groups than it does here.
-	topology.Together(b, StageTotals, StageAcceptance, StageDestinations, StagePlaceNumbers)
+	topology.Together(b, StageTotals, StageAcceptance, StageDestinations, StagePlaceNumbers, StageTrade)
 	topology.TogetherTopics(b, outline.TopicSales, outline.TopicStock)
 
 	f.connectOrders(b, master)
@@ -94,6 +98,9 @@ func (f *Feature) connectOrders(b *topology.Builder, master *masterdata.Feature)
 	topology.Connect(b, f.Receipt.Matched, f.Allocation.ReturnMatched, aside)
 	topology.Connect(b, f.Allocation.Statistics, f.Statistics.Added, aside)
 	topology.Connect(b, f.Receipt.Statistics, f.Statistics.Added, aside)
+	topology.Connect(b, f.Allocation.Journal, f.trade.Counted, aside)
+	topology.Connect(b, f.Receipt.Journal, f.trade.Counted, aside)
+	topology.Connect(b, f.Statistics.Journal, f.trade.Counted, aside)
 }
 
 // connectHolds connects orders with what they claim: stock and capacity.

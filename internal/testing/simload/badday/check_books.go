@@ -60,7 +60,7 @@ func (s *shop) sumRows(f *sim.Final, books ledger) {
 		books.add("stock in transit", row.InTransit, 0)
 	}
 	for shard := range state.Shard(f.Config.Shards) {
-		err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, key string, v state.Visitable) bool {
+		err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {
 			switch row := v.(type) {
 			case *inventory.Shelf:
 				addShelf(id.Key, row)
@@ -68,9 +68,10 @@ func (s *shop) sumRows(f *sim.Final, books ledger) {
 				for _, one := range row.List {
 					addShelf(id.Key, one)
 				}
-			case *statistics.Sum, *statistics.Sales:
-				day := statistics.ReadSum(id.Key, key, v)
-				books.add(nameReportRow(day.Statistic.Subject, day.Brand, day.Statistic.Location, day.Statistic.Origin), day.Count, narrow(day.Amount))
+			default:
+				for _, day := range statistics.ListSums(v) {
+					books.add(nameReportRow(day.Statistic.Subject, day.Brand, day.Statistic.Location, day.Statistic.Origin), day.Count, narrow(day.Amount))
+				}
 			}
 			return true
 		})

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"strings"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/statistics"
+	"anabranch.dev/operators/statistics/journal"
+	"anabranch.dev/state"
+)
+
+// Sums of [netSales].
+const (
+	sumUnitsSold = iota
+	sumUnitsReturned
+	sumNetUnits
+	sumGross
+	sumDiscounts
+	sumReturns
+	sumNet
+	sumsOfTrade
+)
+
+var netSales = &measure{
+	name: "trade", help: "Net sales and units, with discounts and returns", role: "orders", stage: stageOfJournal,
+	dimensions: byPlaceAndDay(byChannel, byFulfiller, byBrand, byCategory, byStyle, bySKU, byCurrency),
+	usual:      []dimension{byPlace}, always: []dimension{byCurrency},
+	figures: []figure{
+		newCount("units_sold", sumUnitsSold, "Units that were shipped, collected or sold at a till"),
+		newCount("units_returned", sumUnitsReturned, "Units that came back"),
+		newCount("net_units", sumNetUnits, "units_sold − units_returned"),
+		newAmount("gross_sales", sumGross, "The sold units at their prices"),
+		newAmount("discounts", sumDiscounts, "Their shares of the discounts"),
+		newAmount("returns", sumReturns, "What was paid back"),
+		newAmount("net_sales", sumNet, "gross_sales − discounts − returns"),
+	},
+	daysKept: journal.DaysKept,
+	limits: []string{
+		"Live events count only while the policy reports says count_sales. An order counts when it ships, and a return on its own day.",
+		"The place and the channel are those of the sale, for its returns too."},
+	forBrands: true,
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnIfOff(r, switchOfTrade)
+		addEarlyTrade(s, operators.LevelOf(r) < feature.TradeJournal)
+		return readJournal(s, addTrade, journal.Sold, journal.Returned), nil
+	},
+}
+
+func addTrade(j *journalScan, r *journal.Reader) {
+	for r.Entry.Marks&journal.Unmatched == 0 && r.NextLine() {
+		j.describeLine(r, byOrigin)
+		x, l := j.openSalesRow(&r.Entry, sumsOfTrade), &r.Line
+		switch {
+		case x == nil:
+		case r.Entry.Kind == journal.Sold:
+			x.addNumber(sumUnitsSold, l.Units)
+			x.addNumber(sumNetUnits, l.Units)
+			x.addNumber(sumGross, int64(l.Amount+l.Discount))
+			x.addNumber(sumDiscounts, int64(l.Discount))
+			x.addNumber(sumNet, int64(l.Amount))
+		default:
+			x.addNumber(sumUnitsReturned, l.Units)
+			x.addNumber(sumNetUnits, -l.Units)
+			x.addNumber(sumReturns, int64(l.Amount))
+			x.addNumber(sumNet, -int64(l.Amount))
+		}
+	}
+}
+
+// addEarlyTrade adds the daily sums from before the journal, so that an upgrade loses no net sales.
+func addEarlyTrade(s *scan, isBelowLevel bool) {
+	hasEarly := false
+	s.finish = func() {
+		s.warnIf(hasEarly || isBelowLevel, "What is counted below feature level %d has less detail: its sales have no SKU, style or discounts, "+
+			"and its returns count where they came back, even while sales were not counted.", feature.TradeJournal)
+	}
+	read := readRowsOf(s.plan, stageOfSums, "sums", func(_ operators.Reader, sum *statistics.Sum) {
+		f, none := describeSum(sum), state.WideDecimal{}
+		isSale := sum.Statistic.Subject == event.StatisticSales
+		if isSale {
+			f[byPlace] = f[byOrigin]
+		}
+		s.deriveDimensions(&f)
+		hasEarly = hasEarly || s.admits(&f, []dimension{bySKU, byStyle}) // a filter on these misses it
+		if isSale {
+			s.addAmounts(&f, []int64{sum.Count, 0, sum.Count}, sum.Amount, none, none, sum.Amount)
+		} else if x := s.ensureRow(&f, sumsOfTrade); x != nil {
+			x.addNumber(sumUnitsReturned, sum.Count)
+			x.addNumber(sumNetUnits, -sum.Count)
+			x.sums[sumReturns].Add(&x.sums[sumReturns], sum.Amount.Millionths())
+			x.sums[sumNet].Sub(&x.sums[sumNet], sum.Amount.Millionths())
+		}
+	})
+	s.laterPasses = append(s.laterPasses, pass{stageOfSums, func(r operators.Reader) error {
+		if subject, _, _ := strings.Cut(r.Key(), "/"); subject != event.StatisticSales && subject != event.StatisticReturns {
+			return nil
+		}
+		return read(r)
+	}})
+}

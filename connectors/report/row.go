@@ -1,0 +1,76 @@
+package report
+
+import (
+	"maps"
+	"math/big"
+	"slices"
+
+	"anabranch.dev/state"
+)
+
+// row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.
+type row struct {
+	values []string // of the dimensions that were asked for
+	base   string   // its key in the bases
+	sums   []big.Int
+
+	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
+	// than reading them, so that waits until a number would wrap, or the pass ends.
+	recent []int64
+
+	// isProvisional says that only imported sales were added. If later rows have moved them all, nothing has happened here.
+	isProvisional bool
+	last          lastCounted // in a measure of fulfilment
+}
+
+func (x *row) addNumber(sum int, n int64) {
+	if !state.Decimal(x.recent[sum]).CanAdd(state.Decimal(n)) {
+		x.settleSum(sum)
+	}
+	x.recent[sum] += n
+}
+
+func (x *row) addNumbers(numbers []int64) {
+	for i, n := range numbers {
+		x.addNumber(i, n)
+	}
+}
+
+func (x *row) addMoney(sum int, amount state.WideDecimal) {
+	if narrow, fits := amount.Narrow(); fits {
+		x.addNumber(sum, int64(narrow))
+		return
+	}
+	x.sums[sum].Add(&x.sums[sum], amount.Millionths())
+}
+
+func (x *row) settleSum(sum int) {
+	x.sums[sum].Add(&x.sums[sum], big.NewInt(x.recent[sum]))
+	x.recent[sum] = 0
+}
+
+// settleRows completes the sums. It follows each pass.
+func (s *scan) settleRows() {
+	for _, x := range s.rows {
+		for sum, n := range x.recent {
+			if n != 0 {
+				x.settleSum(sum)
+			}
+		}
+	}
+}
+
+// dropEmptyRows drops the provisional rows that have come to nothing.
+func (s *scan) dropEmptyRows() {
+	maps.DeleteFunc(s.rows, func(_ string, x *row) bool {
+		return x.isProvisional && !slices.ContainsFunc(x.sums, func(sum big.Int) bool { return sum.Sign() != 0 })
+	})
+}
+
+// formatAmount writes millionths as a decimal.
+func formatAmount(millionths *big.Int) string {
+	if millionths.IsInt64() {
+		return state.Decimal(millionths.Int64()).String()
+	}
+	return formatQuotient(millionths, big.NewInt(int64(state.One)))
+}

@@ -1,0 +1,126 @@
+package counting
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/statistics/journal"
+	"anabranch.dev/state"
+)
+
+// BeginDecision precedes [Counter.NoteLine] for each line, and then [Counter.CountDecision].
+func (k *Counter) BeginDecision() { k.lines, k.lost = k.lines[:0], k.lost[:0] }
+
+// NoteLine notes what a decision has just reserved for a line, and how many of its units it has backordered and failed.
+func (k *Counter) NoteLine(r operators.Reader, l *orderrow.Line, parts []event.Part, backordered, failed int64) {
+	brand := k.Writer.FindBrand(r, l.SKU)
+	for i := range parts {
+		k.addUnits(parts[i].Location, brand, event.WholeUnits(parts[i].Quantity, l.Decimals))
+	}
+	if backordered+failed == 0 {
+		return
+	}
+	h := k.Rows.Head
+	unserved := journal.Line{Location: h.ReadExtras().Store, Brand: brand, IsUnserved: true}
+	if h.Attempt == 1 { // a later decision is about the same units
+		unserved.Units = event.WholeUnits(backordered+failed, l.Decimals)
+	}
+	if known := max(l.MostFailed, l.Failed-failed); l.Failed > known {
+		k.Writer.NameProduct(r, &unserved, l.SKU)
+		unserved.Unmet, unserved.HadFailed = event.WholeUnits(l.Failed-known, l.Decimals), known > 0
+		if h.Attempt > 1 && h.PromisedBy != 0 {
+			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: brand, Units: 1, IsUnserved: true})
+		}
+	}
+	if unserved.Units+unserved.Unmet > 0 {
+		k.lines = append(k.lines, unserved)
+	}
+}
+
+// CountDecision counts the lines that were noted. used are the places of the market that the decision has chosen.
+func (k *Counter) CountDecision(c operators.Context, market *sourcing.Market, used []int) {
+	h := k.Rows.Head
+	e, at := k.newEntry(journal.Decided, market.Policy), h.Placed
+	if h.Attempt > 1 {
+		e.Marks, at = journal.Later, c.EventTime()
+	}
+	if len(used) > 1 {
+		e.Marks |= journal.Split
+	}
+	k.joinLines()
+	for _, place := range used {
+		location, cost := market.Places[place].Location, market.PriceParcel(place)
+		from, _ := slices.BinarySearchFunc(k.lines, location, func(l journal.Line, location string) int { return strings.Compare(l.Location, location) })
+		for i := from; i < len(k.lines) && k.lines[i].Location == location && !k.lines[i].IsUnserved; i++ {
+			k.lines[i].Amount = cost
+		}
+	}
+	k.Writer.Write(c, &e, at, k.lines)
+	if len(k.lost) > 0 {
+		e = k.newEntry(journal.Promised, market.Policy)
+		k.Writer.Write(c, &e, at, k.lost)
+	}
+}
+
+// CountRejection counts the units that a location has given back.
+func (k *Counter) CountRejection(c operators.Context, policy *event.AllocationPolicy, at state.Time, rejected []event.ChangedLine) {
+	k.lines = k.lines[:0]
+	for i := range rejected {
+		l, _ := k.Rows.ReadLine(rejected[i].Line)
+		for _, p := range rejected[i].Parts {
+			k.addUnits(p.Location, k.Writer.FindBrand(c, l.SKU), event.WholeUnits(p.Quantity, l.Decimals))
+		}
+	}
+	k.joinLines()
+	e := k.newEntry(journal.Rejected, policy)
+	k.Writer.Write(c, &e, at, k.lines)
+}
+
+// newEntry returns an entry about fulfilment. All have the currency of the order's costs, so that they share a row of a report.
+func (k *Counter) newEntry(kind journal.Kind, policy *event.AllocationPolicy) journal.Entry {
+	h := k.Rows.Head
+	return journal.Entry{Kind: kind, Origin: h.Location, Channel: h.Channel, Currency: cmp.Or(policy.Currency, h.Currency)}
+}
+
+// addUnits adds to the last line if it can, which spares most orders the sorting.
+func (k *Counter) addUnits(location, brand string, units int64) {
+	if n := len(k.lines); n > 0 && isJoinable(&k.lines[n-1], location, brand) {
+		k.lines[n-1].Units += units
+		return
+	}
+	k.lines = append(k.lines, journal.Line{Location: location, Brand: brand, Units: units})
+}
+
+func isJoinable(l *journal.Line, location, brand string) bool {
+	return l.Location == location && l.Brand == brand && !l.IsUnserved
+}
+
+// joinLines sorts the lines by location, with the unserved ones of each last. It leaves one served line for each brand.
+func (k *Counter) joinLines() {
+	if len(k.lines) < 2 {
+		return
+	}
+	rank := func(l *journal.Line) int {
+		if l.IsUnserved {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(k.lines, func(a, b journal.Line) int {
+		return cmp.Or(strings.Compare(a.Location, b.Location), rank(&a)-rank(&b), strings.Compare(a.Brand, b.Brand))
+	})
+	sorted := k.lines
+	k.lines = k.lines[:0] // overwrites only lines that are done
+	for _, l := range sorted {
+		if l.IsUnserved {
+			k.lines = append(k.lines, l)
+		} else {
+			k.addUnits(l.Location, l.Brand, l.Units)
+		}
+	}
+}

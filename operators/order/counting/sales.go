@@ -1,0 +1,83 @@
+// Package counting tells the reports what becomes of a live order: what it sells, how it is decided, who rejects it and
+// whether its promise is kept. It changes nothing that an order decides by. Package pastsales counts imported orders.
+//
+// Start at [Counter]. Its callers check that counting is switched on.
+package counting
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/money"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/statistics/journal"
+	"anabranch.dev/state"
+)
+
+// Counter counts for the order of the call in progress.
+type Counter struct {
+	Rows       *orderrow.Rows
+	Deliveries operators.Table[orderrow.Deliveries]
+	Writer     journal.Writer
+
+	lines []journal.Line // of the next entry about fulfilment
+	lost  []journal.Line // of the promise that a decision breaks
+}
+
+// newItem counts units of a line, or with a sign of -1 takes them back. A discount has no units.
+func newItem(spread *money.Spread, l *orderrow.Line, units, sign int64) event.StatisticItem {
+	price := state.Decimal(sign) * event.Amount(l.UnitPrice, units, l.Decimals)
+	item := event.StatisticItem{SKU: l.SKU, Amount: price}
+	if spread != nil {
+		item.Amount += spread.CountParcel(l.Line, units, sign)
+	}
+	item.Discount = -item.Amount
+	if l.UnitPrice >= 0 {
+		item.Count, item.Discount = sign*event.WholeUnits(units, l.Decimals), price-item.Amount
+	}
+	return item
+}
+
+// CountShipment counts a parcel, or with a sign of -1 its void. Goods count where they have left. Of lines, it takes
+// only fees, which have no fulfiller, and the discounts that are not spread.
+func (k *Counter) CountShipment(c operators.Context, at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
+	if len(goods) == 1 && len(goods[0].Parts) == 1 && goods[0].Parts[0].Location != "" && !k.Rows.Head.ReadExtras().WithoutStock {
+		// The most common parcel has nothing to sort by location.
+		l, _ := k.Rows.ReadLine(goods[0].Line)
+		k.countSales(c, at, goods[0].Parts[0].Location, newItem(nil, &l, goods[0].Parts[0].Quantity, sign))
+		return
+	}
+	locations, items := []string{""}, map[string][]event.StatisticItem{}
+	spread := money.Load(c.Level(), k.Rows)
+	for _, sent := range lines {
+		if l, _ := k.Rows.ReadLine(sent.Line); l.WithoutStock {
+			item := newItem(spread, &l, sent.Quantity, sign)
+			if spread == nil || l.UnitPrice >= 0 {
+				items[""] = append(items[""], item)
+			}
+		}
+	}
+	for _, sent := range goods {
+		l, _ := k.Rows.ReadLine(sent.Line)
+		for _, p := range sent.Parts {
+			if items[p.Location] == nil && (p.Location != "" || c.Level() < feature.UnplacedShipments) {
+				locations = append(locations, p.Location)
+			}
+			items[p.Location] = append(items[p.Location], newItem(spread, &l, p.Quantity, sign))
+		}
+	}
+	for _, location := range locations {
+		k.countSales(c, at, location, items[location]...)
+	}
+}
+
+// CorrectShares adds an amount to what was paid for shipped goods, whose shares of the discounts have changed.
+func (k *Counter) CorrectShares(c operators.Context, amount state.Decimal) {
+	k.countSales(c, c.EventTime(), "", event.StatisticItem{Amount: amount, Discount: -amount})
+}
+
+func (k *Counter) countSales(c operators.Context, at state.Time, location string, items ...event.StatisticItem) {
+	h := k.Rows.Head
+	s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: h.Location, Channel: h.Channel, Currency: h.Currency}
+	k.Writer.CountSales(c, &s, at, items)
+}

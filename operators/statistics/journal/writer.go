@@ -1,0 +1,178 @@
+package journal
+
+import (
+	"cmp"
+	"encoding/binary"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// Ports are what a stage lends its [Writer].
+type Ports struct {
+	Journal   operators.Out[Batch]
+	Sums      operators.Out[event.StatisticAdded] // for what the journal can't take
+	Locations operators.Broadcast[event.Location]
+	Products  operators.Broadcast[event.Product]
+}
+
+// Writer packs entries and sends them. Keep it in [operators.Scratch].
+type Writer struct {
+	Ports
+
+	// Memory that calls reuse.
+	zones      reference.TimeZones
+	lines      []Line
+	head, body []byte
+	free       []byte // for the next batches
+	batches    operators.Slab[Batch]
+	hour       int64
+	key        string // of that hour
+}
+
+// CountSales counts what has left a location. Below feature.TradeJournal, it goes to the daily sums instead. So
+// does a recount, since only those know whether it is needed.
+func (w *Writer) CountSales(c operators.Context, s *event.Statistic, at state.Time, items []event.StatisticItem) {
+	if c.Level() < feature.TradeJournal || s.Kind == event.KindRecount {
+		w.addToSums(c, s, at, items)
+		return
+	}
+	e := Entry{Kind: Sold, Origin: s.Origin, Channel: s.Channel, Currency: s.Currency}
+	w.writeItems(c, &e, s.Location, at, items)
+}
+
+// Sale says what a return is subtracted from.
+type Sale struct {
+	Origin, Channel string
+	IsCounted       bool // live sales are
+}
+
+// CountReturn counts what has come back, where and as s says.
+func (w *Writer) CountReturn(c operators.Context, s *event.Statistic, of Sale, at state.Time, items []event.StatisticItem) {
+	if c.Level() < feature.TradeJournal {
+		w.addToSums(c, s, at, items)
+		return
+	}
+	e := Entry{Kind: Returned, Origin: of.Origin, Channel: of.Channel, Currency: s.Currency, Reason: s.Reason, ReturnChannel: s.Channel}
+	if e.Channel == "" {
+		if l := w.Locations.Get(c, of.Origin); l != nil {
+			e.Channel = l.Channel
+		}
+	}
+	if !of.IsCounted && !operators.IsImport(c) {
+		e.Marks = Unmatched
+	}
+	w.writeItems(c, &e, s.Location, at, items)
+}
+
+func (w *Writer) addToSums(c operators.Context, s *event.Statistic, at state.Time, items []event.StatisticItem) {
+	sent := make([]event.StatisticItem, len(items)) // the caller may reuse its own
+	copy(sent, items)
+	for i := 0; i < len(sent) && c.Level() < feature.TradeJournal; i++ {
+		sent[i].Discount = 0
+	}
+	s.EmitItems(c, w.Sums, at, sent...)
+}
+
+func (w *Writer) writeItems(c operators.Context, e *Entry, location string, at state.Time, items []event.StatisticItem) {
+	if operators.IsImport(c) {
+		e.Marks |= Imported
+	}
+	w.lines = w.lines[:0]
+	for i := range items {
+		item := &items[i]
+		w.lines = append(w.lines, Line{Location: location, Units: item.Count})
+		l := &w.lines[i]
+		w.NameProduct(c, l, item.SKU)
+		if e.Currency != "" {
+			l.Amount, l.Discount = item.Amount, item.Discount
+		}
+	}
+	w.Write(c, e, at, w.lines)
+}
+
+// NameProduct gives a line an SKU, and all that reports group it by.
+func (w *Writer) NameProduct(r operators.Reader, l *Line, sku string) {
+	l.SKU = sku
+	if p := w.Products.Get(r, sku); p != nil {
+		l.Brand, l.Category, l.Style = p.Brand, p.Category, p.Style
+	}
+}
+
+// FindBrand returns the brand of an SKU.
+func (w *Writer) FindBrand(r operators.Reader, sku string) string {
+	if p := w.Products.Get(r, sku); p != nil {
+		return p.Brand
+	}
+	return ""
+}
+
+// Write sends an entry that has happened at some time, unless it has no lines. It sets the days of both.
+func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Line) {
+	if len(lines) == 0 {
+		return
+	}
+	w.setDays(c, e, at, lines)
+	w.head = appendHead(w.head[:0], e)
+	for len(lines) > 0 {
+		packed := w.packBody(e, lines)
+		if packed < len(lines) && e.Serial == 0 {
+			e.Serial = max(1, event.HashContent([]int64{int64(c.LogTime()), int64(at)}, c.Key(), string(w.body)))
+			continue
+		}
+		w.emitEntry(c)
+		lines = lines[packed:]
+	}
+}
+
+func (w *Writer) setDays(r operators.Reader, e *Entry, at state.Time, lines []Line) {
+	zone := w.findZone(r, e.Origin)
+	e.Day, _ = w.zones.LocalTime(zone, at)
+	location, day := e.Origin, e.Day
+	for i := range lines {
+		if next := cmp.Or(lines[i].Location, e.Origin); next != location {
+			location, day = next, e.Day
+			if other := w.findZone(r, location); other != zone {
+				day, _ = w.zones.LocalTime(other, at)
+			}
+		}
+		lines[i].Day = day
+	}
+}
+
+func (w *Writer) findZone(r operators.Reader, location string) string {
+	if l := w.Locations.Get(r, location); l != nil {
+		return l.Timezone
+	}
+	return ""
+}
+
+// packBody returns how many of the lines it had room for.
+func (w *Writer) packBody(e *Entry, lines []Line) (packed int) {
+	b := beginBody(w.body[:0], e)
+	for ; packed < len(lines) && len(b) < entryBytes; packed++ {
+		b = appendLine(b, &lines[packed], e.Day)
+	}
+	w.body = b
+	return packed
+}
+
+// slabBytes are allocated at a time, for the batches of some dozens of orders.
+const slabBytes = 1 << 10
+
+func (w *Writer) emitEntry(c operators.Context) {
+	if most := len(w.head) + len(w.body) + 2*binary.MaxVarintLen32; most > len(w.free) {
+		w.free = make([]byte, max(most, slabBytes))
+	}
+	packed := appendText(appendText(w.free[:0], w.head), w.body)
+	w.free = w.free[len(packed):]
+	if hour := int64(c.LogTime() / state.Hour); hour != w.hour || w.key == "" {
+		w.hour, w.key = hour, nameKey(hour)
+	}
+	b := w.batches.New()
+	b.Packed = packed[:len(packed):len(packed)]
+	w.Journal.Emit(c, w.key, b)
+}
