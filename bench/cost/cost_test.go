@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -57,5 +58,24 @@ func TestBidPricesCostAtMostATenthMore(t *testing.T) {
 	}
 	if on, off := instructions["plain,bids"], instructions["plain,nobids"]; err != nil || on == 0 || 1.02*on > 1.1*off {
 		t.Errorf("an order is recorded with %.0f instructions with bid prices and %.0f without, %v", on, off, err)
+	}
+}
+
+func TestCountingCostsAtMostATwentiethMore(t *testing.T) {
+	recorded, err := readRecorded(filepath.Base(recordedPath))
+	if err != nil {
+		t.Fatal(err)
+	}
+	instructions := map[string]float64{}
+	for _, l := range recorded.Loads {
+		instructions[l.Load] = l.Instructions
+	}
+	var out strings.Builder
+	if err := compareTwins(&out, instructions); err != nil || strings.Count(out.String(), "\n") != len(twins) {
+		t.Errorf("compareTwins of the recorded loads = %v and\n%swant a line for each of %d twins", err, &out, len(twins))
+	}
+	instructions[twins[0].on] = 1.051 * instructions[twins[0].off]
+	if compareTwins(io.Discard, instructions) == nil {
+		t.Error("compareTwins takes 5.1 % more; want an error")
 	}
 }

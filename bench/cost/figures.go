@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -74,4 +75,30 @@ func compareFigures(w io.Writer, got, want figures) (risen bool) {
 		fmt.Fprintln(w, line)
 	}
 	return risen
+}
+
+// twins are loads that differ only in a feature, with the share of instructions that it may add. --record can't raise that.
+var twins = []struct {
+	on, off string
+	allowed float64
+}{
+	{"decided,counted", "decided,uncounted", 0.05},
+	{"served,counted", "served,uncounted", 0.05},
+}
+
+// compareTwins prints a line for each pair of twins that has instructions, and fails if a feature adds too many.
+func compareTwins(w io.Writer, instructions map[string]float64) error {
+	var faults []error
+	for _, t := range twins {
+		on, off := instructions[t.on], instructions[t.off]
+		if on == 0 || off == 0 {
+			continue
+		}
+		line := fmt.Sprintf("%s takes %.1f%% more instructions than %s, and may take %g%%", t.on, 100*(on/off-1), t.off, 100*t.allowed)
+		fmt.Fprintln(w, line)
+		if on > off*(1+t.allowed) {
+			faults = append(faults, errors.New(line))
+		}
+	}
+	return errors.Join(faults...)
 }

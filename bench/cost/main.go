@@ -5,7 +5,7 @@
 //
 // It counts machine instructions under valgrind, allocations and their bytes, and stored rows and bytes.
 // Unlike times, these don't depend on what else the machine does. docs/internals/testing.md has the method.
-// It needs linux/amd64. The exit code is 1 if a figure has risen.
+// It needs linux/amd64. The exit code is 1 if a figure has risen, or if a load exceeds its twin by more than is allowed.
 package main
 
 import (
@@ -57,7 +57,7 @@ func run(ctx context.Context, names []string, top int, record bool) error {
 	if err := buildTest(ctx, dir); err != nil {
 		return err
 	}
-	risen := false
+	risen, instructions := false, map[string]float64{}
 	for i, m := range measureLoads(ctx, dir, recorded.Loads, names) {
 		if m.err != nil {
 			return fmt.Errorf("%s: %w", recorded.Loads[i].Load, m.err)
@@ -69,6 +69,10 @@ func run(ctx context.Context, names []string, top int, record bool) error {
 			recorded.Loads[i] = m.figures
 		}
 		risen = compareFigures(os.Stdout, m.figures, recorded.Loads[i]) || risen
+		instructions[m.figures.Load] = m.figures.Instructions
+	}
+	if err := compareTwins(os.Stdout, instructions); err != nil {
+		return err
 	}
 	if record {
 		recorded.Go = runtime.Version()

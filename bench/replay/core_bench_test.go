@@ -280,7 +280,7 @@ func (m *machine) encodeRange(topic string, at state.Time, events []operators.Ev
 
 // cpuTime is the processor time that this process has used, on whatever
 // goroutine: of the writer behind the store and the garbage collector too.
-func cpuTime(b *testing.B) time.Duration {
+func cpuTime(b testing.TB) time.Duration {
 	b.Helper()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -26,6 +26,7 @@ import (
 type machine struct {
 	t       testing.TB
 	core    *core.Core
+	config  core.Config
 	store   *pebblestate.Store
 	open    func() // the store and its core
 	stop    func() // ends the store's writer, which first makes all rows durable
@@ -86,8 +87,9 @@ func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan,
 		if meter != nil {
 			meter.Store, rows = m.store, meter
 		}
-		m.core, err = core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Reserved: reserved, Groups: 1, Incarnation: 1, Clock: clock,
-			GroupOf: func(state.Shard) int { return 0 }, Fields: wire.ShownFields}, rows)
+		m.config = core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Reserved: reserved, Groups: 1, Incarnation: 1, Clock: clock,
+			GroupOf: func(state.Shard) int { return 0 }, Fields: wire.ShownFields}
+		m.core, err = core.New(m.config, rows)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -69,7 +69,7 @@ type Click struct {
 	Currency string        `v:"currency" privacy:"shown" rules:"currency"` // the currency of `price`
 	Quantity int64         `v:"quantity" privacy:"shown" rules:"quantity"` // above 0
 	Query    string        `v:"query" privacy:"query"`                     // the search text
-	Found    int64         `v:"found"`                                     // how many products the search found; -1 if that is not known
+	Found    int64         `v:"found" rules:"signed"`                      // how many products the search found; -1 if that is not known
 	Score    int64         `v:"score"`                                     // of a review, on the shop's scale
 	URL      string        `v:"url" privacy:"url"`                         // stored without its query and fragment
 }

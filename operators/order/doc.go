@@ -1,7 +1,8 @@
 // Package order decides where each order is served from and follows it afterwards ([Allocation]), and keeps the
 // idempotency keys of commands ([Requests]). It keeps no stock: packages inventory and hold do.
 //
-// Its child orderrow says how an order is stored, deadline by when its places must act, and counting what reports hear of it. The other children know nothing of that:
+// Its child orderrow says how an order is stored, deadline by when its places must act, and counting what reports hear of it.
+// The other children know nothing of that:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - pastsales counts an imported order in the reports of sales.

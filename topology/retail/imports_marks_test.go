@@ -3,12 +3,12 @@ package retail_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order/importmark"
-	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -152,12 +152,13 @@ func TestShipmentWithoutLocationCountsOnce(t *testing.T) {
 		s.importRow("applied", state.Day, "order.imported", orderPots("A", 3))
 		s.importRow("applied", 0, "order.imported", shipPots("D", 3))
 		var got int64
-		key := fmt.Sprintf("sales/%d/", importDay/state.Day)
-		err := s.rig.Rows("statistics", key, func(_ *state.Table, row string, v state.Visitable) {
-			got += statistics.ReadSum(key, row, v).Count
-		})
-		if err != nil || got != want {
-			t.Errorf("level %d: %d units sold, %v; want %d", level, got, err, want)
+		for _, sum := range listDailySums(t, s.rig) {
+			if sum.Day == importDay.Wall().Format(time.DateOnly) {
+				got += sum.Count
+			}
+		}
+		if got != want {
+			t.Errorf("level %d: %d units sold; want %d", level, got, want)
 		}
 	}
 }

@@ -4,30 +4,58 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
+	"anabranch.dev/topology/retail"
 )
+
+// listDailySums returns what a rig has counted for reports, in the daily sums and in the journal.
+func listDailySums(t testing.TB, rig *operatortest.Rig) (sums []statistics.Sum) {
+	t.Helper()
+	stages := map[state.StageID]string{}
+	for _, name := range []string{retail.StageStatistics, retail.StageTrade} {
+		stages[state.StageID(state.IDOf(name))] = name
+	}
+	cells := map[state.CellID]bool{}
+	err := rig.Stored(func(row state.StoredRow) { cells[row.Cell] = stages[row.Cell.Stage] != "" })
+	for cell, isCounted := range cells {
+		if isCounted && err == nil {
+			err = rig.Rows(stages[cell.Stage], cell.Key, func(_ *state.Table, _ string, row state.Visitable) {
+				sums = append(sums, statistics.ListSums(row)...)
+			})
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sums
+}
 
 // wantSales compares the sums of the last days, each written as "AGE/FULFILLER UNITS AMOUNT".
 func (s *importingShop) wantSales(want string) {
 	s.Helper()
-	var sums []string
+	var texts []string
+	sums := listDailySums(s.T, s.rig)
 	for age := range state.Time(4) {
 		for _, location := range []string{"", "quay"} {
-			key := fmt.Sprintf("sales/%d/%s", importDay/state.Day-age, location)
-			err := s.rig.Rows("statistics", key, func(_ *state.Table, row string, v state.Visitable) {
-				sum := statistics.ReadSum(key, row, v)
-				sums = append(sums, fmt.Sprintf("%d/%s %d %s", age, sum.Statistic.Location, sum.Count, sum.Amount))
-			})
-			if err != nil {
-				s.Fatal(err)
+			var total statistics.Sum
+			for _, sum := range sums {
+				isThen := sum.Day == (importDay - age*state.Day).Wall().Format(time.DateOnly)
+				if isThen && sum.Statistic.Subject == event.StatisticSales && sum.Statistic.Location == location {
+					total.Count, total.Amount = total.Count+sum.Count, total.Amount.Add(sum.Amount)
+				}
+			}
+			if total != (statistics.Sum{}) {
+				texts = append(texts, fmt.Sprintf("%d/%s %d %s", age, location, total.Count, total.Amount))
 			}
 		}
 	}
-	if got := strings.Join(sums, ", "); got != want {
+	if got := strings.Join(texts, ", "); got != want {
 		s.Errorf("sales = %q; want %q", got, want)
 	}
 }

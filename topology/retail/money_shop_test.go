@@ -119,16 +119,10 @@ func (s *moneyShop) readSums() moneySums {
 		sums[name] += amount
 	}
 	read := func(stage, key string) {
-		err := s.Rows(stage, key, func(_ *state.Table, name string, row state.Visitable) {
-			if sum := statistics.ReadSum(key, name, row); sum != nil {
-				row = sum
-			}
+		err := s.Rows(stage, key, func(_ *state.Table, _ string, row state.Visitable) {
 			switch row := row.(type) {
 			case *statistics.Total:
 				add(strings.Replace(row.Outcome, "shipped", "sold", 1), row.Amount)
-			case *statistics.Sum:
-				add(row.Statistic.Subject, row.Amount)
-				add(row.Statistic.Subject+" of "+row.Brand, row.Amount)
 			case *credit.DaySum:
 				if row.Currency == "CNY" {
 					add("credit of "+key, row.Balance.Amount)
@@ -142,10 +136,9 @@ func (s *moneyShop) readSums() moneySums {
 	read("totals", "CNY")
 	read("account", "sales")
 	read("account", "staff:G1")
-	for day := s.opened / state.Day; day <= s.Now()/state.Day; day++ {
-		read("statistics", fmt.Sprintf("%s/%d/", event.StatisticSales, day))
-		read("statistics", fmt.Sprintf("%s/%d/S1", event.StatisticSales, day))
-		read("statistics", fmt.Sprintf("%s/%d/S1", event.StatisticReturns, day))
+	for _, sum := range listDailySums(s.t, s.Rig) {
+		add(sum.Statistic.Subject, sum.Amount)
+		add(sum.Statistic.Subject+" of "+sum.Brand, sum.Amount)
 	}
 	value := s.readAnn().Value
 	sums["value"] = value.Index

@@ -140,6 +140,21 @@ func TestSegmentNumbers(t *testing.T) {
 	}
 }
 
+func TestSearchWithoutCountIsNotEmpty(t *testing.T) {
+	d := newDecoder(t)
+	for properties, want := range map[string]int64{
+		`{"query":"shoe"}`: -1, `{"query":"shoe","totalResults":null}`: -1, `{"query":"shoe","total_results":0}`: 0, `{"totalResults":"12"}`: 12,
+	} {
+		call := wiretest.SegmentCall(`"type":"track","event":"Products Searched","properties":` + properties)
+		e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(call)})
+		if e.Reject != nil {
+			t.Errorf("%s: rejected: %+v", properties, e.Reject)
+		} else if got := e.Payload.Value.(*event.Click).Found; got != want {
+			t.Errorf("%s: found = %d; want %d", properties, got, want)
+		}
+	}
+}
+
 func TestSegmentRefused(t *testing.T) {
 	d := newDecoder(t)
 	for what, c := range map[string]struct{ old, new, code, field string }{

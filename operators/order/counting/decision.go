@@ -32,7 +32,8 @@ func (k *Counter) NoteLine(r operators.Reader, l *orderrow.Line, parts []event.P
 	}
 	if known := max(l.MostFailed, l.Failed-failed); l.Failed > known {
 		k.Writer.NameProduct(r, &unserved, l.SKU)
-		unserved.Unmet, unserved.HadFailed = event.WholeUnits(l.Failed-known, l.Decimals), known > 0
+		unserved.Unmet = event.WholeUnits(l.Failed-known, l.Decimals)
+		unserved.HadFailed, unserved.IsAnonymous = known > 0, !h.Known
 		if h.Attempt > 1 && h.PromisedBy != 0 {
 			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: brand, Units: 1, IsUnserved: true})
 		}
@@ -53,17 +54,26 @@ func (k *Counter) CountDecision(c operators.Context, market *sourcing.Market, us
 		e.Marks |= journal.Split
 	}
 	k.joinLines()
-	for _, place := range used {
-		location, cost := market.Places[place].Location, market.PriceParcel(place)
-		from, _ := slices.BinarySearchFunc(k.lines, location, func(l journal.Line, location string) int { return strings.Compare(l.Location, location) })
-		for i := from; i < len(k.lines) && k.lines[i].Location == location && !k.lines[i].IsUnserved; i++ {
-			k.lines[i].Amount = cost
-		}
-	}
+	k.priceLines(market, used)
 	k.Writer.Write(c, &e, at, k.lines)
 	if len(k.lost) > 0 {
 		e = k.newEntry(journal.Promised, market.Policy)
 		k.Writer.Write(c, &e, at, k.lost)
+	}
+}
+
+// priceLines gives each served line the cost of its location.
+func (k *Counter) priceLines(market *sourcing.Market, used []int) {
+	for i := range k.lines {
+		l := &k.lines[i]
+		if l.IsUnserved {
+			continue
+		}
+		if len(used) == 1 && market.Places[used[0]].Location == l.Location { // which spares most orders the search
+			l.Amount = market.PriceParcel(used[0])
+		} else if place, isKnown := market.FindPlace(l.Location); isKnown {
+			l.Amount = market.PriceParcel(place)
+		}
 	}
 }
 
@@ -93,7 +103,9 @@ func (k *Counter) addUnits(location, brand string, units int64) {
 		k.lines[n-1].Units += units
 		return
 	}
-	k.lines = append(k.lines, journal.Line{Location: location, Brand: brand, Units: units})
+	k.lines = append(k.lines, journal.Line{})
+	l := &k.lines[len(k.lines)-1] // filled in place, since a line is large
+	l.Location, l.Brand, l.Units = location, brand, units
 }
 
 func isJoinable(l *journal.Line, location, brand string) bool {

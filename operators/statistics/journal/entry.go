@@ -54,7 +54,8 @@ type Line struct {
 	Amount   state.Decimal // paid, or paid back. In a decision: the cost of all that the location sends
 	Discount state.Decimal // by how much a sale's amount is below its price
 
-	IsUnserved bool  // the units were not reserved, or the promise was missed
-	Unmet      int64 // units that have failed for the first time
-	HadFailed  bool  // others of their order line have failed before
+	IsUnserved  bool  // the units were not reserved, or the promise was missed
+	Unmet       int64 // units that have failed for the first time
+	HadFailed   bool  // others of their order line have failed before
+	IsAnonymous bool  // their order has no identifier of its buyer
 }

@@ -23,6 +23,7 @@ const (
 	hasDiscount
 	hasUnmet
 	hadFailed
+	isAnonymous
 )
 
 // The first byte of a body.
@@ -36,8 +37,8 @@ func appendText[T string | []byte](b []byte, text T) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
 }
 
-func appendHead(b []byte, e *Entry) []byte {
-	b = binary.AppendVarint(b, e.Day)
+func appendHead(b []byte, e *Entry, day int64) []byte {
+	b = binary.AppendVarint(b, day)
 	b = appendText(b, e.Origin)
 	b = appendText(b, e.Channel)
 	return appendText(b, e.Currency)
@@ -70,7 +71,7 @@ func appendLine(b []byte, l *Line, day int64) []byte {
 	fields := bitIf(l.Location != "", hasLocation) | bitIf(l.SKU != "", hasSKU) | bitIf(l.Brand != "", hasBrand) |
 		bitIf(l.Category != "", hasCategory) | bitIf(l.Style != "", hasStyle) | bitIf(l.Amount != 0, hasAmount) |
 		bitIf(l.IsUnserved, isUnserved) | bitIf(l.Day != day, hasDay) | bitIf(l.Discount != 0, hasDiscount) |
-		bitIf(l.Unmet != 0, hasUnmet) | bitIf(l.HadFailed, hadFailed)
+		bitIf(l.Unmet != 0, hasUnmet) | bitIf(l.HadFailed, hadFailed) | bitIf(l.IsAnonymous, isAnonymous)
 	b = binary.AppendUvarint(b, fields)
 	b = binary.AppendVarint(b, l.Units)
 	if fields&hasLocation != 0 {

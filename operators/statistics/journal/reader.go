@@ -47,7 +47,7 @@ func (r *Reader) NextLine() bool {
 		return false
 	}
 	fields := c.takeUnsigned()
-	*l = Line{Day: r.Entry.Day, IsUnserved: fields&isUnserved != 0, HadFailed: fields&hadFailed != 0}
+	*l = Line{Day: r.Entry.Day, IsUnserved: fields&isUnserved != 0, HadFailed: fields&hadFailed != 0, IsAnonymous: fields&isAnonymous != 0}
 	l.Units = c.takeNumber()
 	if fields&hasLocation != 0 {
 		l.Location = c.takeText()

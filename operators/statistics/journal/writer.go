@@ -24,13 +24,26 @@ type Writer struct {
 	Ports
 
 	// Memory that calls reuse.
-	zones      reference.TimeZones
-	lines      []Line
-	head, body []byte
-	free       []byte // for the next batches
-	batches    operators.Slab[Batch]
-	hour       int64
-	key        string // of that hour
+	zones   reference.TimeZones
+	lines   []Line
+	last    lastHead
+	body    []byte
+	free    []byte // for the next batches
+	batches operators.Slab[Batch]
+	hour    int64
+	key     string // of that hour
+}
+
+// lastHead is the head of the last entry. Finding a day and packing a head is a third of the work for an order of one
+// line, and under load most entries have the origin and the second of the one before.
+type lastHead struct {
+	origin, channel, currency string
+	second                    state.Time
+	locations                 operators.BroadcastVersion
+
+	zone   string
+	day    int64
+	packed []byte // as a text
 }
 
 // CountSales counts what has left a location. Below feature.TradeJournal, it goes to the daily sums instead. So
@@ -115,8 +128,8 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 	if len(lines) == 0 {
 		return
 	}
+	w.packHead(c, e, at)
 	w.setDays(c, e, at, lines)
-	w.head = appendHead(w.head[:0], e)
 	for len(lines) > 0 {
 		packed := w.packBody(e, lines)
 		if packed < len(lines) && e.Serial == 0 {
@@ -128,15 +141,28 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 	}
 }
 
+// packHead makes the entry's head the last, and gives the entry its day.
+func (w *Writer) packHead(r operators.Reader, e *Entry, at state.Time) {
+	h, second := &w.last, at/state.Second
+	mayHaveMoved := h.locations.Update(r)
+	isSameSecond := second == h.second && at >= state.Second // the division joins the two seconds around 0
+	if mayHaveMoved || !isSameSecond || e.Origin != h.origin || e.Channel != h.channel || e.Currency != h.currency {
+		h.origin, h.channel, h.currency, h.second = e.Origin, e.Channel, e.Currency, second
+		h.zone = w.findZone(r, e.Origin)
+		h.day, _ = w.zones.LocalTime(h.zone, at)
+		w.body = appendHead(w.body[:0], e, h.day)
+		h.packed = appendText(h.packed[:0], w.body)
+	}
+	e.Day = h.day
+}
+
 func (w *Writer) setDays(r operators.Reader, e *Entry, at state.Time, lines []Line) {
-	zone := w.findZone(r, e.Origin)
-	e.Day, _ = w.zones.LocalTime(zone, at)
-	location, day := e.Origin, e.Day
+	day := e.Day
 	for i := range lines {
-		if next := cmp.Or(lines[i].Location, e.Origin); next != location {
-			location, day = next, e.Day
-			if other := w.findZone(r, location); other != zone {
-				day, _ = w.zones.LocalTime(other, at)
+		if l := &lines[i]; i == 0 || l.Location != lines[i-1].Location {
+			day = e.Day
+			if zone := w.findZone(r, cmp.Or(l.Location, e.Origin)); zone != w.last.zone {
+				day, _ = w.zones.LocalTime(zone, at)
 			}
 		}
 		lines[i].Day = day
@@ -164,10 +190,10 @@ func (w *Writer) packBody(e *Entry, lines []Line) (packed int) {
 const slabBytes = 1 << 10
 
 func (w *Writer) emitEntry(c operators.Context) {
-	if most := len(w.head) + len(w.body) + 2*binary.MaxVarintLen32; most > len(w.free) {
+	if most := len(w.last.packed) + binary.MaxVarintLen32 + len(w.body); most > len(w.free) {
 		w.free = make([]byte, max(most, slabBytes))
 	}
-	packed := appendText(appendText(w.free[:0], w.head), w.body)
+	packed := appendText(append(w.free[:0], w.last.packed...), w.body)
 	w.free = w.free[len(packed):]
 	if hour := int64(c.LogTime() / state.Hour); hour != w.hour || w.key == "" {
 		w.hour, w.key = hour, nameKey(hour)
