@@ -47,23 +47,23 @@ func TestFailedOrdersAreUnmetDemandOnce(t *testing.T) {
 	s := openCountingShop(t)
 	expect := func(want string) {
 		t.Helper()
-		s.expectFigures(Question{Measure: "unmet-demand", By: []string{"place"}}, "place units failed_lines enquiries", want)
+		s.expectFigures(Question{Measure: "unmet-demand", By: []string{"place", "kind"}}, "place kind units enquiries", want)
 	}
 	s.send("reservation.placed", `"reservation":"cart","owner":"web","channel":"own_online","location":"web","expires":%q,"lines":[{"line":1,"sku":"mug","quantity":7}]`, s.formatIn(state.Hour))
 	expect("[]")
 	for i := range 5 {
 		s.orderMugs(fmt.Sprint(i), 1, `,"location":"web"`)
 	}
-	expect("[[web 5 5 0]]")
+	expect("[[web order 5 5]]")
 	s.Skip(state.Minute)
 	s.orderMugs("0", 3, `,"location":"web"`)
-	expect("[[web 7 5 0]]")
+	expect("[[web order 7 5]]")
 	s.send("order.cancelled", `"order":"1"`)
 	s.Skip(state.Minute)
 	s.orderMugs("1", 1, `,"location":"web","reopen":true`)
 	s.orderMugs("nowhere", 2, "")
 	s.send("stock.asked", `"sku":"mug","location":"web"`)
-	expect("[[ 2 1 0] [web 8 5 1]]")
+	expect("[[ order 2 1] [web enquiry 1 1] [web order 7 5]]")
 }
 
 func TestBackorderIsUnmetOnlyWhenItFails(t *testing.T) {

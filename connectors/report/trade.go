@@ -87,27 +87,29 @@ var conversion = &measure{
 
 var unmetDemand = &measure{
 	name: "unmet-demand", help: "Goods that were asked for or ordered where too few could be promised", role: "stock", stage: "inventory",
-	dimensions: byPlaceAndDay(byBrand, byCategory, bySKU), usual: []dimension{bySKU},
+	dimensions: byPlaceAndDay(byBrand, byCategory, bySKU, byKind), usual: []dimension{bySKU},
 	figures: []figure{
 		newCount("enquiries", 0, "A known customer counts once per SKU and day"),
 		newCount("anonymous", 1, "Those that named no customer"),
-		newCount("units", 2, "Units of the enquiries, and failed units of orders"),
-		newCount("failed_lines", 3, "Lines of orders that have failed, wholly or in part"),
-		newCount("failed_units", 4, "Their failed units"),
+		newCount("units", 2, "Units asked for"),
 	},
 	daysKept:  int(inventory.UnmetKept / state.Day),
-	limits:    []string{"Failed orders count from feature level 7 on, and only while the policy reports says count_sales."},
+	limits:    []string{"A failed line of an order is one enquiry of the kind order. It counts only while the policy reports says count_sales."},
 	forBrands: true,
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
-		s.warnIfOff(r, switchOfTrade)
-		addJournalPass(s, addFailedLines, journal.Decided)
+		if operators.LevelOf(r) < feature.TradeJournal {
+			s.limits = []string{}
+		} else {
+			s.warnIfOff(r, switchOfTrade)
+			addJournalPass(s, addFailedLines, journal.Decided)
+		}
 		products := findBroadcast[event.Product](s, "products")
 		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {
-			f, units := fact{byPlace: u.Location, byDay: u.Day, bySKU: r.Key()}, u.Units
+			f, units := fact{byPlace: u.Location, byDay: u.Day, bySKU: r.Key(), byKind: "enquiry"}, u.Units
 			if p := products.Get(r, r.Key()); p != nil {
 				f[byBrand], f[byCategory], units = p.Brand, p.Category, event.WholeUnits(units, p.Decimals)
 			}
-			s.add(&f, u.Customers+u.Anonymous, u.Anonymous, units, 0, 0)
+			s.add(&f, u.Customers+u.Anonymous, u.Anonymous, units)
 		}), nil
 	},
 }
@@ -117,8 +119,8 @@ func addFailedLines(j *journalScan, r *journal.Reader) {
 	for r.NextLine() {
 		if l := &r.Line; l.Unmet > 0 {
 			f := j.describeLine(r, byFulfiller)
-			f[byPlace] = cmp.Or(l.Location, r.Entry.Origin)
-			j.add(f, 0, 0, l.Unmet, countIf(!l.HadFailed), l.Unmet)
+			f[byPlace], f[byKind] = cmp.Or(l.Location, r.Entry.Origin), "order"
+			j.add(f, countIf(!l.HadFailed), countIf(!l.HadFailed && l.IsAnonymous), l.Unmet)
 		}
 	}
 }

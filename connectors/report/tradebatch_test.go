@@ -122,7 +122,7 @@ func TestTradeEqualsBatchCount(t *testing.T) {
 			for _, name := range measuresOfTrade {
 				total := l.compareEachDimension(v, name)
 				for i, c := range total.Columns {
-					if cell := total.Rows[0][i]; (cell == int64(0) || cell == "0.00") && c.Name != "enquiries" && c.Name != "anonymous" {
+					if cell := total.Rows[0][i]; cell == int64(0) || cell == "0.00" {
 						t.Errorf("%s: the load leaves %s empty", name, c.Name)
 					}
 				}
@@ -234,6 +234,9 @@ func (l *tradeLoad) placeOrder() {
 	o := l.newOrder()
 	if l.random.IntN(3) > 0 {
 		o.PromisedBy = l.Now() + state.Time(1+l.random.IntN(4))*state.Hour
+	}
+	if l.random.IntN(4) == 0 {
+		o.Customer = []event.Identifier{{Type: "loyalty", Value: o.Order}}
 	}
 	switch l.random.IntN(12) {
 	case 0, 1:

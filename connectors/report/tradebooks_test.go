@@ -41,7 +41,7 @@ type bookedFact struct {
 type purchase struct {
 	origin, channel, currency, store string
 	placed, promised, left           state.Time
-	isReady                          bool
+	isReady, hasBuyer                bool
 	parcels                          int
 	lines                            []*bookedLine
 	lastParcel                       []bookedPart
@@ -221,6 +221,7 @@ func (b *books) bookOrder(e *event.OrderPlaced, at state.Time) {
 		return
 	}
 	p := b.openPurchase(e.Order, &purchase{origin: e.Location, channel: e.Channel, currency: e.Currency, placed: at, promised: e.PromisedBy}, e.Lines)
+	p.hasBuyer = len(e.Customer) > 0
 	if e.Pickup != nil {
 		p.store = e.Pickup.Location
 	}
@@ -353,7 +354,9 @@ func (b *books) bookFailure(p *purchase, part bookedPart, isLater bool, at state
 	l := part.line
 	l.failed += part.units
 	if more := l.failed - l.mostFailed; more > 0 {
-		b.add("unmet-demand", b.label(p, cmp.Or(p.store, p.origin), "", l.SKU, at), sums{"units": more, "failed_units": more, "failed_lines": countIf(l.mostFailed == 0)})
+		where, lines := b.label(p, cmp.Or(p.store, p.origin), "", l.SKU, at), countIf(l.mostFailed == 0)
+		where["kind"] = "order"
+		b.add("unmet-demand", where, sums{"units": more, "enquiries": lines, "anonymous": lines * countIf(!p.hasBuyer)})
 		l.mostFailed = l.failed
 		if isLater && p.promised != 0 {
 			b.addToBoth(p, part, at, false, sums{"promises": 1}, "broken")

@@ -39,7 +39,6 @@ func TestReportsEqualBatchCount(t *testing.T) {
 				for i, column := range finest.Columns {
 					row := slices.IndexFunc(finest.Rows, func(cells []any) bool { return !slices.Contains([]any{"", 0.0, "0.00", nil}, cells[i]) })
 					switch {
-					case strings.HasPrefix(column.Name, "failed_"): // no order of this load fails
 					case row < 0 && (name != "empty-searches" || i > 2): // the web shop has no tier and no format
 						t.Errorf("%s: the load leaves %s empty", name, column.Name)
 					case row >= 0 && i < len(m.Dimensions):

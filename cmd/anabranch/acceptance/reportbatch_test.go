@@ -144,6 +144,7 @@ func (b *batchCount) countEvent(e *batchEvent) {
 	case "stock.asked":
 		asker := fmt.Sprint(e.Customer, e.SKU, day)
 		if b.stockistOf(e.SKU) != e.Location && (e.Customer == nil || b.latest[asker] == nil) {
+			here["kind"] = "enquiry"
 			b.add("unmet-demand", here, batchFigures{"enquiries": 1, "anonymous": oneIf(e.Customer == nil), "units": e.Quantity})
 		}
 		b.latest[asker] = e

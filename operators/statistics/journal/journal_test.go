@@ -1,0 +1,61 @@
+package journal
+
+import (
+	"encoding/hex"
+	"math"
+	"reflect"
+	"testing"
+)
+
+type packedEntry struct {
+	Entry Entry
+	Lines []Line
+}
+
+func packBatch(p packedEntry) *Batch {
+	body := beginBody(nil, &p.Entry)
+	for i := range p.Lines {
+		body = appendLine(body, &p.Lines[i], p.Entry.Day)
+	}
+	return &Batch{Packed: appendText(appendText(nil, appendHead(nil, &p.Entry, p.Entry.Day)), body)}
+}
+
+func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
+	web := Entry{Kind: Decided, Marks: Later | Split, Origin: "web", Day: 20_000, Channel: "own_online", Currency: "EUR"}
+	want := []packedEntry{
+		{web, []Line{{Location: "depot", Day: 19_999, Brand: "b", Units: 2, Amount: 4_200_000}}},
+		{web, []Line{{Day: 20_000, SKU: "mug", Units: 1, IsUnserved: true, Unmet: 1, HadFailed: true, IsAnonymous: true}}},
+		{Entry{Kind: Returned, Marks: Imported | Unmatched, Day: -3, Serial: math.MaxUint64, Reason: "dent", ReturnChannel: "own_store"},
+			[]Line{{Day: -3}, {SKU: "a\x00b", Category: "c", Style: "s", Units: -1, Amount: math.MinInt64, Discount: math.MaxInt64}}},
+		{web, []Line{{Day: 20_000, Units: 1}}},
+	}
+	sum, apart := new(Batch), 0
+	for _, p := range want {
+		sum.Add(packBatch(p))
+		apart += len(packBatch(p).Packed)
+	}
+	var got []packedEntry
+	for r := NewReader(&Page{sum.Packed}); r.NextEntry(); {
+		p := packedEntry{Entry: r.Entry}
+		for r.NextLine() {
+			p.Lines = append(p.Lines, r.Line)
+		}
+		got = append(got, p)
+	}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("entries = %+v; want %+v", got, want)
+	}
+	if saved, head := apart-len(sum.Packed), len(appendHead(nil, &web, web.Day)); saved != head {
+		t.Errorf("the sum saves %d bytes; want the %d of the repeated head", saved, head)
+	}
+}
+
+// Pages are kept for years, so their format can only grow.
+func TestStoredFormat(t *testing.T) {
+	sale := packedEntry{Entry{Kind: Sold, Marks: Imported, Origin: "w", Day: 1, Channel: "c", Currency: "E"},
+		[]Line{{Location: "d", Day: 2, SKU: "k", Brand: "b", Category: "g", Style: "s", Units: 3, Amount: 4, Discount: 5}}}
+	const want = "07" + "02017701630145" + "11" + "09" + "bf03" + "06" + "0164016b016201670173" + "08020a"
+	if got := hex.EncodeToString(packBatch(sale).Packed); got != want {
+		t.Errorf("a sale is packed as %s; want %s", got, want)
+	}
+}
