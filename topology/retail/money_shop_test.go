@@ -137,8 +137,10 @@ func (s *moneyShop) readSums() moneySums {
 	read("account", "sales")
 	read("account", "staff:G1")
 	for _, sum := range listDailySums(s.t, s.Rig) {
-		add(sum.Statistic.Subject, sum.Amount)
-		add(sum.Statistic.Subject+" of "+sum.Brand, sum.Amount)
+		if sum.Statistic.Location != "kiosk" { // where Ann has bought before
+			add(sum.Statistic.Subject, sum.Amount)
+			add(sum.Statistic.Subject+" of "+sum.Brand, sum.Amount)
+		}
 	}
 	value := s.readAnn().Value
 	sums["value"] = value.Index
