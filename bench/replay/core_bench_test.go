@@ -40,7 +40,7 @@ type eventLoad struct {
 // eventMaker returns the type and payload of the n-th event. It is called for each in turn.
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
-var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), streamLoads)
+var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), listTradeLoads(), streamLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
@@ -280,7 +280,7 @@ func (m *machine) encodeRange(topic string, at state.Time, events []operators.Ev
 
 // cpuTime is the processor time that this process has used, on whatever
 // goroutine: of the writer behind the store and the garbage collector too.
-func cpuTime(b *testing.B) time.Duration {
+func cpuTime(b testing.TB) time.Duration {
 	b.Helper()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -34,6 +34,9 @@ func TestReportsEqualBatchCount(t *testing.T) {
 			for _, name := range []string{"campaigns", "service", "guided-sales", "worth", "segment-sales"} {
 				delete(k.measures, name) // they need loads of their own; see connectors/report
 			}
+			for _, name := range []string{"trade", "fulfilment", "fulfilment-by-fulfiller"} {
+				delete(k.measures, name) // they need orders that fail and split; see TestTradeEqualsBatchCount in connectors/report
+			}
 			for name, m := range k.measures {
 				finest := k.compare(name, url.Values{"by": m.Dimensions})
 				for i, column := range finest.Columns {
