@@ -10,17 +10,24 @@ import (
 
 // row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.
 type row struct {
-	values []string // of the dimensions that were asked for
-	base   string   // its key in the bases
-	sums   []big.Int
-
 	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
+	room   [9]int64 // for recent in most measures, which spares each line a miss of the processor's cache
 
 	// isProvisional says that only imported sales were added. If later rows have moved them all, nothing has happened here.
 	isProvisional bool
 	last          lastCounted // in a measure of fulfilment
+
+	values []string // of the dimensions that were asked for
+	base   string   // its key in the bases
+	sums   []big.Int
+}
+
+func newRow(sums int) *row {
+	x := &row{sums: make([]big.Int, sums)}
+	x.recent = append(x.room[:0], make([]int64, sums)...)
+	return x
 }
 
 func (x *row) addNumber(sum int, n int64) {

@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"math/big"
 	"slices"
 	"strconv"
 	"strings"
@@ -112,7 +111,7 @@ func (s *scan) ensureRow(f *fact, sums int) *row {
 func (s *scan) openRow(f *fact, sums int) *row {
 	x := s.rows[string(s.joinKey(f, nil))]
 	if x == nil {
-		x = &row{sums: make([]big.Int, sums), recent: make([]int64, sums)}
+		x = newRow(sums)
 		s.rows[string(s.key)], s.nameBytes = x, s.nameBytes+len(s.key)
 		x.base = string(s.joinKey(f, s.measure.always))
 		for _, d := range s.by {

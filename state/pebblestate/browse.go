@@ -33,7 +33,7 @@ type rowSource interface {
 const (
 	cellChunkRows = 32
 	scanChunkRows = 128
-	chunkBytes    = 32 << 10
+	chunkBytes    = 256 << 10 // a scan reads the cell at the end of a chunk twice, so it should hold several bulky ones
 )
 
 // Browse returns the state as of the last entry committed before the call or, unless fresh, as of the last
