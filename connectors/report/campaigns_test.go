@@ -108,7 +108,7 @@ func TestRevenueFollowsSplitsButNotErasure(t *testing.T) {
 	m.sellMug(1)
 	m.pass(state.Minute)
 	m.expectRows(total, "[[k-29 EUR 0 1 0.00 1 100.00 <nil>]]")
-	m.apply("identity.split", pair(29))
+	m.apply("identity.split", "%s", pair(29))
 	m.pass(state.Minute)
 	m.expectRows(total, "[[k-28 EUR 0 1 0.00 1 100.00 <nil>]]")
 	m.apply("subject.erased", `"identifiers":[{"type":"loyalty","value":"card-1"}]`)
