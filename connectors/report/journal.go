@@ -2,6 +2,7 @@ package report
 
 import (
 	"math"
+	"unsafe"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/reference"
@@ -38,7 +39,9 @@ func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...j
 		isWanted[kind] = true
 	}
 	read := readRowsOf(s.plan, stageOfJournal, "pages", func(_ operators.Reader, page *journal.Page) {
-		for r := journal.NewReader(page); r.NextEntry(); {
+		// A row never changes, so it can be read as a string. A copy would cost a year's report a tenth of its time.
+		packed := unsafe.String(unsafe.SliceData(page.Packed), len(page.Packed))
+		for r := journal.NewReader(packed); r.NextEntry(); {
 			if e := &r.Entry; isWanted[e.Kind] && j.firstDay <= e.Day && e.Day <= j.lastDay {
 				j.entries++
 				j.fact[byOrigin], j.fact[byChannel], j.fact[byCurrency] = e.Origin, e.Channel, e.Currency

@@ -48,6 +48,8 @@ type query struct {
 	measure *measure
 	by      []dimension
 	filters fact
+
+	filtered []dimension // those that have a filter
 }
 
 func checkQuestion(asked Question) (*query, error) {
@@ -106,6 +108,9 @@ func (q *query) checkFilters() error {
 		}
 		if err := checkValue(name, d, q.filters[d]); err != nil {
 			return err
+		}
+		if q.filters[d] != "" {
+			q.filtered = append(q.filtered, d)
 		}
 	}
 	return nil
@@ -166,8 +171,8 @@ func (q *query) hasBrand(brand string) bool {
 
 // admits reports whether a fact passes the filters, apart from those on some dimensions.
 func (q *query) admits(f *fact, ignored []dimension) bool {
-	for _, d := range q.measure.dimensions {
-		if q.filters[d] != "" && q.filters[d] != f[d] && !slices.Contains(ignored, d) {
+	for _, d := range q.filtered {
+		if q.filters[d] != f[d] && !slices.Contains(ignored, d) {
 			return false
 		}
 	}

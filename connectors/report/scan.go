@@ -41,6 +41,10 @@ type scan struct {
 	warnings  []string
 	limits    []string // if set, they replace the measure's
 
+	// The lines of an order mostly belong to one row, which is then looked up once.
+	lastRow  *row
+	lastFact fact
+
 	read        readKey // of the measure's stage
 	laterPasses []pass  // after that over the stage of the measure
 	finish      func()  // if set, adds the warnings that are known only at the end
@@ -111,6 +115,9 @@ func (s *scan) ensureRow(f *fact, sums int) *row {
 
 // openRow returns the row that has a fact's dimensions, which may be new.
 func (s *scan) openRow(f *fact, sums int) *row {
+	if s.lastRow != nil && s.isLastRow(f) {
+		return s.lastRow
+	}
 	x := s.rows[string(s.joinKey(f, nil))]
 	if x == nil {
 		x = newRow(sums)
@@ -120,7 +127,20 @@ func (s *scan) openRow(f *fact, sums int) *row {
 			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a large stored row
 		}
 	}
+	s.lastRow = x
+	for _, d := range s.by {
+		s.lastFact[d] = f[d]
+	}
 	return x
+}
+
+func (s *scan) isLastRow(f *fact) bool {
+	for _, d := range s.by {
+		if f[d] != s.lastFact[d] {
+			return false
+		}
+	}
+	return true
 }
 
 // addToBase counts a fact for all rows that differ only in the dimensions that the measure always has. So the buyers

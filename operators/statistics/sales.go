@@ -26,7 +26,7 @@ func ListSums(row state.Visitable) (sums []Sum) {
 	case *Sum:
 		return []Sum{*row}
 	case *journal.Page:
-		for r := journal.NewReader(row); r.NextEntry(); {
+		for r := journal.NewReader(string(row.Packed)); r.NextEntry(); {
 			for (r.Entry.Kind == journal.Sold || r.Entry.Kind == journal.Returned) && r.NextLine() {
 				sums = append(sums, convertLine(&r.Entry, &r.Line))
 			}

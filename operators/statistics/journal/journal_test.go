@@ -35,7 +35,7 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 		apart += len(packBatch(p).Packed)
 	}
 	var got []packedEntry
-	for r := NewReader(&Page{sum.Packed}); r.NextEntry(); {
+	for r := NewReader(string(sum.Packed)); r.NextEntry(); {
 		p := packedEntry{Entry: r.Entry}
 		for r.NextLine() {
 			p.Lines = append(p.Lines, r.Line)

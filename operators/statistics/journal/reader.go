@@ -2,7 +2,7 @@ package journal
 
 import "anabranch.dev/state"
 
-// Reader unpacks a page. Its texts are parts of one copy of the page, so clone those that you keep.
+// Reader unpacks a page. Its texts are parts of the page, so clone those that you keep.
 // It panics if the page is damaged.
 type Reader struct {
 	Entry Entry
@@ -11,8 +11,8 @@ type Reader struct {
 	page, lines cursor
 }
 
-// NewReader returns a reader that stands before the first entry.
-func NewReader(p *Page) *Reader { return &Reader{page: cursor{text: string(p.Packed)}} }
+// NewReader returns a reader that stands before the first entry of a [Page.Packed].
+func NewReader(packed string) *Reader { return &Reader{page: cursor{text: packed}} }
 
 // NextEntry moves to the next entry, whether or not the lines of this one were read. It returns false at the end.
 func (r *Reader) NextEntry() bool {
