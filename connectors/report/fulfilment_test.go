@@ -94,6 +94,51 @@ func TestPromiseAllowsForTheWay(t *testing.T) {
 	s.expectFigures(Question{Measure: "fulfilment"}, "place promises on_time cost", "[[loose 1 1.00 4.20] [tight 1 0.00 4.20]]")
 }
 
+func TestVoidTakesBackTheVerdictOfItsShipment(t *testing.T) {
+	s, all := openCountingShop(t), Question{Measure: "fulfilment"}
+	s.send("stock.counted", `"sku":"mug","location":"depot","quantity":9,"document":"1"`)
+	s.orderMugs("A", 2, fmt.Sprintf(`,"promised_by":%q`, s.formatIn(state.Hour)))
+	s.Skip(2 * state.Hour)
+	const parcel = `"order":"A","document":"1","lines":[{"line":1,"sku":"mug","quantity":1}]`
+	s.send("order.shipped", parcel)
+	s.expectFigures(all, "promises promises_kept", "[[1 0]]")
+	s.orderMugs("A", 2, fmt.Sprintf(`,"promised_by":%q`, s.formatIn(state.Day)))
+	s.Skip(state.Minute)
+	s.send("shipment.voided", `"order":"A","document":"1"`)
+	s.expectFigures(all, "promises promises_kept", "[[0 0]]")
+	s.Skip(state.Minute)
+	s.send("order.shipped", parcel)
+	s.expectFigures(all, "promises promises_kept", "[[1 1]]")
+	s.Skip(state.Minute)
+	s.send("shipment.voided", `"order":"A","document":"1"`)
+	s.expectFigures(all, "promises promises_kept", "[[0 0]]")
+}
+
+func TestPickupIsOnePromise(t *testing.T) {
+	s := openCountingShop(t)
+	s.send("location", `"location":"corner","kind":"store"`)
+	s.send("stock.counted", `"sku":"mug","location":"corner","quantity":9,"document":"1"`)
+	pickup := fmt.Sprintf(`,"pickup":{"location":"corner"},"promised_by":%q`, s.formatIn(state.Hour))
+	s.orderMugs("A", 1, pickup)
+	s.send("order.ready", `"order":"A","location":"corner"`)
+	s.Skip(state.Minute)
+	s.orderMugs("A", 2, pickup)
+	s.Skip(2 * state.Hour)
+	s.send("order.ready", `"order":"A","location":"corner"`)
+	s.send("order.shipped", `"order":"A"`)
+	s.expectFigures(Question{Measure: "fulfilment"}, "promises promises_kept", "[[1 1]]")
+}
+
+func TestOrderThatIsSourcedAgainIsUnmetOnce(t *testing.T) {
+	s := openCountingShop(t)
+	s.orderMugs("A", 1, "")
+	s.send("stock.counted", `"sku":"mug","location":"depot","quantity":1,"document":"1"`)
+	s.send("order.intervened", `"order":"A","action":"source","author":"desk","reason":"goods have come"`)
+	s.send("order.rejected", `"order":"A","location":"depot"`)
+	s.expectFigures(Question{Measure: "fulfilment", By: []string{Total}}, "rejections", "[[1]]")
+	s.expectFigures(Question{Measure: "unmet-demand"}, "enquiries units", "[[1 1]]")
+}
+
 func TestNothingIsCountedWhileOff(t *testing.T) {
 	s := openShop(t)
 	s.send("stock.counted", `"sku":"mug","location":"depot","quantity":1,"document":"1"`)

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"strings"
 
 	"anabranch.dev/internal/feature"
@@ -39,7 +40,8 @@ var netSales = &measure{
 	daysKept: journal.DaysKept,
 	limits: []string{
 		"Live events count only while the policy reports says count_sales. An order counts when it ships, and a return on its own day.",
-		"The place and the channel are those of the sale, for its returns too."},
+		"The place and the channel are those of the sale, for its returns too.",
+		fmt.Sprintf("What a cluster has counted before its upgrade to feature level %d is kept for only %d days.", feature.TradeJournal, statistics.DaysKept)},
 	forBrands: true,
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, switchOfTrade)

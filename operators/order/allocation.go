@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
@@ -108,6 +109,7 @@ type Allocation struct {
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
 	Journal    operators.Out[journal.Batch]        `name:"trade.counted" since:"feature.TradeJournal"`
+	verdicts   operators.Table[orderrow.Verdict]   `name:"verdicts" lifetime:"Lifetime"`
 
 	// For deadlines, and for people who step in.
 	Intervened      operators.In[event.OrderIntervened]  `call:"intervene" topic:"sales" key:"e.Order" opts:"after_backlog" since:"feature.Interventions"`

@@ -56,7 +56,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,
 		PlaceObserved: a.PlaceObserved, shippers: a.shippers, Sampled: a.Sampled, buyerKeys: a.buyerKeys, deliveries: a.deliveries,
 		products: a.Products,
-		counter:  counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
+		counter:  counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Verdicts: a.verdicts, Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
 	o.releaser = releaser{call: c, rows: &o.rows, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
 		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
 		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,

@@ -64,9 +64,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		l.AddFormer(cn.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		units -= got
-		l.NoteFailed(cn.level)
-		gone := min(units, l.Failed)
-		l.Failed -= gone
+		gone := l.TakeFailed(cn.level, units)
 		l.Expired -= units - gone
 		changed = l.AppendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
 		cn.rows.SetLine(l)

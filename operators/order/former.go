@@ -38,9 +38,8 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 		l.AddFormer(sh.c, elsewhere.taken, false)
 	}
 	rest -= sh.releaser.cancelBackorder(l, rest)
-	for _, bucket := range []*int64{&l.Failed, &l.Cancelled} {
-		rest -= orderrow.TakeUnits(bucket, rest)
-	}
+	rest -= l.TakeFailed(sh.level, rest)
+	rest -= orderrow.TakeUnits(&l.Cancelled, rest)
 	if rest > 0 {
 		sh.totals.restoreUnits(l, rest)
 	}

@@ -99,7 +99,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	if shared := sh.shared.load(); shared.countsSales {
 		goods := s.sent.listChanged()
 		sh.reporter.counter.CountShipment(sh.c, p.Time, goods, changed, 1)
-		sh.reporter.counter.CountPromise(sh.c, shared.policy.Allocation, p.Time, goods, 1)
+		sh.reporter.counter.CountPromise(sh.c, shared.policy.Allocation, p.Document, p.Time, goods)
 	}
 	s.sum.emit()
 	if x := sh.head.ReadExtras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {
@@ -213,9 +213,9 @@ func (sh *shipping) shipUnreserved(s *shipment, l *Line, units int64) int64 {
 		s.sent.addUnclaimed(l, from)
 		rest := from.Quantity - s.elsewhere.takeParts(l, from.Quantity, true, anyPart)
 		rest -= sh.releaser.cancelBackorder(l, rest)
-		for _, bucket := range []*int64{&l.Expired, &l.Failed, &l.Cancelled} {
-			rest -= orderrow.TakeUnits(bucket, rest)
-		}
+		rest -= orderrow.TakeUnits(&l.Expired, rest)
+		rest -= l.TakeFailed(sh.level, rest)
+		rest -= orderrow.TakeUnits(&l.Cancelled, rest)
 		sh.totals.restoreUnits(l, rest)
 	}
 	s.noteUnreserved(&before, l, from.Location)

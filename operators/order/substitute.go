@@ -84,6 +84,7 @@ func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []
 		released.addLine(g.Quantity-rest, l.UnitPrice, l.Decimals)
 		rest -= sh.releaser.cancelBackorder(&l, rest)
 		rest -= orderrow.TakeUnits(&l.Expired, rest)
+		l.NoteFailed(sh.level)
 		l.Failed, l.Cancelled, l.Substituted = l.Failed-rest, l.Cancelled+g.Quantity, l.Substituted+g.Quantity
 		sh.rows.SetLine(&l)
 		cancelled.addLine(g.Quantity, l.UnitPrice, l.Decimals)

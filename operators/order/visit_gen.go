@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/statistics/journal"
@@ -139,6 +140,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Complained.Since = feature.PlaceScores
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.shippers = operators.Keeps[Shipper](d, "shippers", operators.Lifetime(Lifetime))
+	o.verdicts = operators.Keeps[orderrow.Verdict](d, "verdicts", operators.Lifetime(Lifetime))
 	o.Intervened = operators.On(d, operators.InputType[event.OrderIntervened](), o.intervene)
 	o.Intervened.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderIntervened); return e.Order }, AfterBacklog: true}
 	o.Intervened.Since = feature.Interventions

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
@@ -119,10 +118,8 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 	vd.reporter.noteShippers(shipped, -1)
 	if shared := vd.shared.load(); shared.countsSales {
 		vd.reporter.counter.CountShipment(vd.c, p.Time, shipped, fees, -1)
-		if vd.level >= feature.TradeJournal {
-			left := cmp.Or(vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), p.Time)
-			vd.reporter.counter.CountPromise(vd.c, shared.policy.Allocation, left, shipped, -1)
-		}
+		left := cmp.Or(vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), p.Time)
+		vd.reporter.counter.VoidPromise(vd.c, shared.policy.Allocation, p.Document, left, shipped)
 	}
 	unshipped.Documents = -1
 	vd.totals.correctTotal(trade.OutcomeShipped, unshipped)

@@ -145,7 +145,7 @@ func (k *Packer) packUnreserved(l *orderrow.Line, units int64) (packed int64) {
 	}
 	wanted := replaced + k.CancelBackorder(l, units-replaced)
 	wanted += orderrow.TakeUnits(&l.Expired, units-wanted)
-	failed := orderrow.TakeUnits(&l.Failed, units-wanted)
+	failed := l.TakeFailed(k.c.Level(), units-wanted)
 	wanted += failed
 	k.Revived = l.AppendNotice(k.Revived, wanted-replaced, l.UnitPrice)
 	k.Unlost = l.AppendNotice(k.Unlost, failed, l.UnitPrice)

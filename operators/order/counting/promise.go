@@ -4,33 +4,48 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
-// CountPromise counts whether goods have left in time, or with a sign of -1 takes that back. When a pickup is
-// collected is up to its customer, so it counts here only if its store has never said that it is ready.
-func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPolicy, left state.Time, goods []event.ChangedLine, sign int64) {
-	h := k.Rows.Head
-	if h.PromisedBy == 0 || c.Level() < feature.TradeJournal {
+// CountPromise counts whether the goods of a shipment have left in time.
+func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPolicy, document string, left state.Time, goods []event.ChangedLine) {
+	if !k.hasPromise(c) {
 		return
 	}
-	k.lines = k.lines[:0]
-	for i := range goods {
-		for _, p := range goods[i].Parts {
-			if h.ReadExtras().Pickup == nil || !k.Rows.ReadProgress(p.Location).Ready {
-				k.addUnits(p.Location, k.Writer.FindBrand(c, goods[i].SKU), 0)
-			}
+	k.listParcels(c, goods)
+	k.writeVerdicts(c, policy, left, 1, func(location string) bool {
+		isMissed := left > k.findDue(c, location)
+		if isMissed {
+			k.Verdicts.Set(c, nameVerdict(location, document), orderrow.Verdict{IsMissed: true})
 		}
-	}
-	k.judgeLines(c, policy, left, sign)
+		return isMissed
+	})
 }
 
-// CountReadyPickup counts whether a store has had a pickup ready in time.
+// VoidPromise takes back what [Counter.CountPromise] has counted. It does not judge again, since the promise may have
+// been edited, and the dates of its decision may be gone.
+func (k *Counter) VoidPromise(c operators.Context, policy *event.AllocationPolicy, document string, left state.Time, goods []event.ChangedLine) {
+	if !k.hasPromise(c) {
+		return
+	}
+	k.listParcels(c, goods)
+	k.writeVerdicts(c, policy, left, -1, func(location string) bool {
+		row := nameVerdict(location, document)
+		verdict, isKnown := k.Verdicts.Get(c, row)
+		if isKnown {
+			k.Verdicts.Delete(c, row)
+		}
+		return verdict.IsMissed
+	})
+}
+
+// CountReadyPickup counts whether a store has had a pickup ready in time, unless it has been ready before.
 func (k *Counter) CountReadyPickup(c operators.Context, policy *event.AllocationPolicy, ready state.Time, store string) {
-	if k.Rows.Head.PromisedBy == 0 || c.Level() < feature.TradeJournal {
+	if !k.hasPromise(c) || k.wasReady(c, store) {
 		return
 	}
 	k.lines = k.lines[:0]
@@ -41,18 +56,46 @@ func (k *Counter) CountReadyPickup(c operators.Context, policy *event.Allocation
 			}
 		}
 	}
-	k.judgeLines(c, policy, ready, 1)
+	isMissed := ready > k.Rows.Head.PromisedBy
+	k.Verdicts.Set(c, operators.RowKey(store), orderrow.Verdict{IsMissed: isMissed})
+	k.writeVerdicts(c, policy, ready, 1, func(string) bool { return isMissed })
 }
 
-func (k *Counter) judgeLines(c operators.Context, policy *event.AllocationPolicy, done state.Time, sign int64) {
+func (k *Counter) hasPromise(c operators.Context) bool {
+	return k.Rows.Head.PromisedBy != 0 && c.Level() >= feature.TradeJournal
+}
+
+func (k *Counter) wasReady(r operators.Reader, store string) bool {
+	return k.Verdicts.Stored(r, operators.RowKey(store)) != nil
+}
+
+func nameVerdict(location, document string) string {
+	return operators.RowKey(location, intake.TrimDocument(document))
+}
+
+// listParcels makes the lines of a shipment's promise. When a pickup is collected is up to its customer, so it counts
+// here only if its store has never said that it is ready.
+func (k *Counter) listParcels(r operators.Reader, goods []event.ChangedLine) {
+	k.lines = k.lines[:0]
+	for i := range goods {
+		for _, p := range goods[i].Parts {
+			if k.Rows.Head.ReadExtras().Pickup == nil || !k.wasReady(r, p.Location) {
+				k.addUnits(p.Location, k.Writer.FindBrand(r, goods[i].SKU), 0)
+			}
+		}
+	}
+}
+
+// writeVerdicts counts the lines as promises, or with a sign of -1 takes them back. It asks once about each location.
+func (k *Counter) writeVerdicts(c operators.Context, policy *event.AllocationPolicy, done state.Time, sign int64, isMissedAt func(location string) bool) {
 	k.joinLines()
-	var due state.Time
+	isMissed := false
 	for i := range k.lines {
 		l := &k.lines[i]
 		if i == 0 || l.Location != k.lines[i-1].Location {
-			due = k.findDue(c, l.Location)
+			isMissed = isMissedAt(l.Location)
 		}
-		l.Units, l.IsUnserved = sign, done > due
+		l.Units, l.IsUnserved = sign, isMissed
 	}
 	e := k.newEntry(journal.Promised, policy)
 	k.Writer.Write(c, &e, done, k.lines)

@@ -18,6 +18,7 @@ import (
 type Counter struct {
 	Rows       *orderrow.Rows
 	Deliveries operators.Table[orderrow.Deliveries]
+	Verdicts   operators.Table[orderrow.Verdict]
 	Writer     journal.Writer
 
 	lines []journal.Line // of the next entry about fulfilment

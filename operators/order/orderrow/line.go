@@ -42,7 +42,13 @@ type Line struct {
 	MostFailed int64 `v:"most_failed" since:"feature.TradeJournal" rare:"true"` // see [Line.NoteFailed]
 }
 
-// NoteFailed must precede an edit or a cancellation, after which the failed units may be tried and fail again.
+// TakeFailed takes up to units from the failed ones, and returns how many.
+func (l *Line) TakeFailed(level uint8, units int64) int64 {
+	l.NoteFailed(level)
+	return TakeUnits(&l.Failed, units)
+}
+
+// NoteFailed must precede whatever lowers the failed units, since they may be tried and fail again.
 // They are unmet demand only once.
 func (l *Line) NoteFailed(level uint8) {
 	if level >= feature.TradeJournal {

@@ -33,6 +33,12 @@ type Progress struct {
 	Blamed  int64      `v:"blamed" since:"feature.Deadlines" rare:"true"`   // the last attempt for which a missed deadline has lowered its score
 }
 
+// Verdict says that a promise has been counted for reports. A pickup that was ready has one, under its store. A
+// shipment has one only if it was late, under its location and its document, so that most orders need no row.
+type Verdict struct {
+	IsMissed bool `v:"missed"`
+}
+
 // Version is the newest version of an order. Only an order that came in several has the row.
 type Version struct {
 	Time    state.Time `v:"time"`  // event time

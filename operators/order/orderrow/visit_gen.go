@@ -579,6 +579,18 @@ func (x *Progress) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Verdict) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.IsMissed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.IsMissed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("missed", &x.IsMissed)
+	}
+}
+
 func (x *Version) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Time)).Uint(x.Goods).Uint(x.Content).Int(x.Edits).Int(x.Applied))
