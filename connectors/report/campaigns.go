@@ -1,15 +1,9 @@
 package report
 
 import (
-	"maps"
-	"slices"
-	"strings"
-
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/campaign"
-	"anabranch.dev/operators/event"
-	"anabranch.dev/state"
 )
 
 var campaigns = &measure{
@@ -27,13 +21,13 @@ var campaigns = &measure{
 	daysKept: campaign.DaysKept, forBrands: true,
 	limits: []string{
 		"Revenue counts on the day of its sale, and only for known buyers while the policy credit is on. Returns, and for 31 days late clicks and links, change that day.",
-		"Late clicks and links reach the last 32 sales of an identifier, and a customer's 32 identifiers that were used last count.",
+		"Of a customer's identifiers, the 32 that were used last count.",
 		"In a sale with more than 256 brands, the goods of further ones count as goods without a brand.",
 		"The brand is the one whose campaign it is. Days follow the time zone of an event's location, or else UTC."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "credit")
 		s.warnIfNotUpgraded(r, feature.CampaignReports)
-		reader := &campaignReader{scan: s, days: findTable[campaign.DaySum](s.plan, s.measure.stage, "days"), strayBrands: map[string]bool{}}
+		reader := &campaignReader{scan: s, days: findTable[campaign.DaySum](s.plan, s.measure.stage, "days")}
 		s.finish = reader.addWarnings
 		return reader.readCampaign, nil
 	},
@@ -50,9 +44,6 @@ type campaignReader struct {
 	days operators.Table[campaign.DaySum]
 
 	isShortened, hasOverflowed bool
-
-	strayBrands map[string]bool // those of admitted rows that no product has
-	knownBrands map[string]bool // of all products; nil until a row has a brand
 }
 
 func (cr *campaignReader) readCampaign(r operators.Reader) error {
@@ -67,7 +58,6 @@ func (cr *campaignReader) readCampaign(r operators.Reader) error {
 		if cr.admits(&f, []dimension{bySource, byMedium}) {
 			cr.hasOverflowed = cr.hasOverflowed || x.Source == campaign.Other
 			cr.isShortened = cr.isShortened || d.Shortened > 0
-			cr.noteBrand(r, x.Brand)
 		}
 		return true
 	})
@@ -91,30 +81,8 @@ func (cr *campaignReader) findCurrencies(r operators.Reader) map[string]string {
 	return currencies
 }
 
-// noteBrand finds the names that have a colon by chance. A token of a brand knows its own.
-func (cr *campaignReader) noteBrand(r operators.Reader, brand string) {
-	if brand == "" || cr.Brands != nil {
-		return
-	}
-	if cr.knownBrands == nil {
-		cr.knownBrands = map[string]bool{}
-		products := findBroadcast[event.Product](cr.scan, "products")
-		r.ScanBroadcast(products.Table, "", "", func(_ string, p state.Visitable) bool {
-			cr.knownBrands[p.(*event.Product).Brand] = true
-			return true
-		})
-	}
-	if !cr.knownBrands[brand] {
-		cr.strayBrands[brand] = true
-	}
-}
-
 func (cr *campaignReader) addWarnings() {
 	cr.warnIf(cr.isShortened, "Some buyers had met more campaigns than are kept, so some, impressions first, have no share of their sales.")
 	cr.warnIf(cr.hasOverflowed, "A campaign has more than %d combinations. The sources and media of the rest read %s, and filters miss them.",
 		campaign.MaxSums, campaign.Other)
-	const shown = 5
-	unknown := slices.Sorted(maps.Keys(cr.strayBrands))
-	cr.warnIf(len(unknown) > 0, "Campaigns earn nothing if no product has their brand, such as %s. A name that begins with BRAND: is that brand's, "+
-		"unless a campaign record says otherwise.", strings.Join(unknown[:min(len(unknown), shown)], ", "))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"reflect"
 	"slices"
 	"strings"
@@ -22,8 +23,11 @@ type campaignLoad struct {
 // loadPlacement is a campaign, its source and its medium.
 type loadPlacement [3]string
 
-// loadOwners has the brand of each campaign. That of "fair" is in its record.
-var loadOwners = map[string]string{"autumn": "", "fair": "Halda", "Halda:new": "Halda", "Orrin:new": "Orrin", "2026:both": ""}
+// loadOwners has the brand of each campaign. Those of "fair" and "Halda:run" are in their records.
+var loadOwners = map[string]string{"Sale: Black Friday": "", "fair": "Halda", "Halda:run": "Halda", "Halda:new": "Halda", "Orrin:new": "Orrin", "2026:both": ""}
+
+// loadSenders has the source of each campaign's events, unless that is the retailer's.
+var loadSenders = map[string]string{"Halda:new": "Halda:shop", "Orrin:new": "Orrin:shop", "2026:both": "2026:shop"}
 
 type loadTouch struct {
 	loadPlacement
@@ -46,6 +50,7 @@ type loadSale struct {
 	at                  state.Time
 	isOrder, discounted bool
 	lines               []loadLine
+	phase               int
 }
 
 type loadLine struct {
@@ -55,6 +60,19 @@ type loadLine struct {
 
 const loadPersons = 12
 
+// A load is sent in phases. In the second, the first four persons buy from Orrin more often than a journey has room for.
+const (
+	phaseUsual = iota
+	phaseCrowded
+	phaseLate
+)
+
+// The phases of the touches and links of those persons.
+var (
+	touchPhases = map[int]int{0: phaseLate, 2: phaseCrowded}
+	linkPhases  = map[int]int{1: phaseLate, 3: phaseCrowded}
+)
+
 func newCampaignLoad(seed uint64, now state.Time) (l campaignLoad) {
 	r, serial := rand.New(rand.NewPCG(seed, 0)), state.Time(0)
 	pick := func(words ...string) string { return words[r.IntN(len(words))] }
@@ -63,7 +81,7 @@ func newCampaignLoad(seed uint64, now state.Time) (l campaignLoad) {
 		return now - state.Time(1+r.IntN(4*24*60))*state.Minute + serial
 	}
 	pickPlacement := func() loadPlacement {
-		return loadPlacement{pick("autumn", "fair", "Halda:new", "Orrin:new", "2026:both"), pick("google", "letter"), pick("cpc", "video")}
+		return loadPlacement{pick("Sale: Black Friday", "fair", "Halda:run", "Halda:new", "Orrin:new", "2026:both"), pick("google", "letter"), pick("cpc", "video")}
 	}
 	for range 160 {
 		t := loadTouch{pickPlacement(), r.IntN(loadPersons+1) - 1, pick("shown", "shown", "shown", "clicked", "landed", "landed"), pick("", "east"), pickTime(), 0}
@@ -92,6 +110,9 @@ func newCampaignLoad(seed uint64, now state.Time) (l campaignLoad) {
 		}
 		l.sales = append(l.sales, s)
 	}
+	for n := range 4 * 50 {
+		l.sales = append(l.sales, loadSale{person: n % 4, at: pickTime(), lines: []loadLine{{brand: "Orrin", price: 10, units: 1}}, phase: phaseCrowded})
+	}
 	return l
 }
 
@@ -107,25 +128,31 @@ func (l campaignLoad) withoutBrand(brand string) (rest campaignLoad) {
 	return rest
 }
 
-// sendTo sends the events in a random order, and some twice. People click with a cookie and buy with a card, and the
+// sendTo sends the events of each phase in a random order, and some twice. People click with a cookie and buy with a card, and the
 // link may come last.
 func (l campaignLoad) sendTo(m *marketingShop, model string) {
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true,"media_model":%q,"media_window_us":%d}`, model, 2*state.Day)
 	m.apply("campaign", `"campaign":"fair","brands":["Halda"]`)
+	m.apply("campaign", `"campaign":"Halda:run","brands":["Halda"]`)
 	m.apply("campaign", `"campaign":"2026:both","brands":["Halda","Orrin"]`)
 	for _, brand := range []string{"Halda", "Orrin", ""} {
 		m.apply("product", `"sku":"of-%s","brand":%[1]q`, brand)
 		m.apply("stock.counted", `"sku":"of-%s","location":"east","quantity":9000,"document":"1"`, brand)
 	}
-	var sends []func()
-	addEvent := func(at state.Time, kind, fields string, args ...any) {
-		id := fmt.Sprint(len(sends))
-		for range 1 + countIf(len(sends)%7 == 0) {
-			sends = append(sends, func() { m.post(id, at, kind, fmt.Sprintf(fields, args...)) })
+	var sends [phaseLate + 1][]func()
+	events := 0
+	addEvent := func(phase int, campaign string, at state.Time, kind, fields string, args ...any) {
+		events++
+		id := fmt.Sprint(events)
+		for range 1 + countIf(events%7 == 0) {
+			sends[phase] = append(sends[phase], func() {
+				m.source = cmp.Or(loadSenders[campaign], "test")
+				m.post(id, at, kind, fmt.Sprintf(fields, args...))
+			})
 		}
 	}
 	for person := range loadPersons {
-		addEvent(m.Now(), "identity.linked", `"rule":"login","authenticated":true,"identifiers":[{"type":"cookie","value":"k-%d"},{"type":"loyalty","value":"card-%[1]d"}]`, person)
+		addEvent(linkPhases[person], "", m.Now(), "identity.linked", `"rule":"login","authenticated":true,"identifiers":[{"type":"cookie","value":"k-%d"},{"type":"loyalty","value":"card-%[1]d"}]`, person)
 	}
 	for _, t := range l.touches {
 		x, who := t.loadPlacement, fmt.Sprintf(`"location":%q`, t.location)
@@ -133,25 +160,29 @@ func (l campaignLoad) sendTo(m *marketingShop, model string) {
 			who += fmt.Sprintf(`,"customer":[{"type":"cookie","value":"k-%d"}]`, t.person)
 		}
 		if t.kind == "landed" {
-			addEvent(t.at, "product.viewed", `%s,"sku":"of-","url":"https://shop.example/?utm_campaign=%s&utm_source=%s&utm_medium=%s"`, who, x[0], x[1], x[2])
+			addEvent(touchPhases[t.person], x[0], t.at, "product.viewed", `%s,"sku":"of-","url":"https://shop.example/?utm_campaign=%s&utm_source=%s&utm_medium=%s"`,
+				who, url.QueryEscape(x[0]), x[1], x[2])
 		} else {
-			addEvent(t.at, "ad.shown", `%s,"campaign":%q,"platform":%q,"medium":%q,"clicked":%t,"cost":%v,"currency":"EUR"`, who, x[0], x[1], x[2], t.kind == "clicked", t.cost)
+			addEvent(touchPhases[t.person], x[0], t.at, "ad.shown", `%s,"campaign":%q,"platform":%q,"medium":%q,"clicked":%t,"cost":%v,"currency":"EUR"`,
+				who, x[0], x[1], x[2], t.kind == "clicked", t.cost)
 		}
 	}
 	for _, s := range l.spends {
 		x := s.loadPlacement
-		addEvent(s.at, "campaign.spent", `"campaign":%q,"platform":%q,"medium":%q,"day":%q,"cost":%v,"currency":"EUR"`, x[0], x[1], x[2], s.day, s.cost)
+		addEvent(phaseUsual, x[0], s.at, "campaign.spent", `"campaign":%q,"platform":%q,"medium":%q,"day":%q,"cost":%v,"currency":"EUR"`, x[0], x[1], x[2], s.day, s.cost)
 	}
 	for n, s := range l.sales {
-		sends = append(sends, func() { s.sendTo(m, n) })
+		sends[s.phase] = append(sends[s.phase], func() { s.sendTo(m, n) })
 	}
 	r := rand.New(rand.NewPCG(3, 4))
-	for _, i := range r.Perm(len(sends)) {
-		if sends[i](); r.IntN(8) == 0 {
-			m.pass(state.Second)
+	for _, phase := range sends {
+		for _, i := range r.Perm(len(phase)) {
+			if phase[i](); r.IntN(8) == 0 {
+				m.pass(state.Second)
+			}
 		}
+		m.pass(state.Minute)
 	}
-	m.pass(state.Minute)
 }
 
 func (s loadSale) formatLines(count func(loadLine) int) string {
@@ -313,13 +344,18 @@ func TestCampaignsEqualBatchCount(t *testing.T) {
 }
 
 func TestCampaignsOfABrandDependOnNoOther(t *testing.T) {
-	with, without := openMarketingShop(t, 4), openMarketingShop(t, 4)
-	load := newCampaignLoad(7, with.Now())
-	load.sendTo(with, "position")
-	load.withoutBrand("Orrin").sendTo(without, "position")
-	q := Question{Measure: "campaigns", By: campaignDetails, Brands: []string{"Halda"}}
-	got, want := with.ask(q), without.ask(q)
-	if !reflect.DeepEqual(got, want) || len(got.Totals) != 1 || got.Totals[0][len(campaignDetails)+1+ofOrders] == int64(0) {
-		t.Errorf("with another brand:\n%v\nwithout:\n%v\nwant them equal, and some orders", got, want)
+	for _, groups := range []int{1, 4} {
+		with, without := openMarketingShop(t, groups), openMarketingShop(t, groups)
+		load := newCampaignLoad(7, with.Now())
+		load.sendTo(with, "position")
+		load.withoutBrand("Orrin").sendTo(without, "position")
+		q := Question{Measure: "campaigns", By: campaignDetails, Brands: []string{"Halda"}}
+		got, want := with.ask(q), without.ask(q)
+		if !reflect.DeepEqual(got, want) || len(got.Totals) != 1 || got.Totals[0][len(campaignDetails)+1+ofOrders] == int64(0) {
+			t.Errorf("in %d groups, with another brand:\n%v\nwithout:\n%v\nwant them equal, and some orders", groups, got, want)
+		}
+		if with.Forgotten["credit_open_sales"] == 0 || without.Forgotten["credit_open_sales"] != 0 {
+			t.Errorf("journeys must overflow with the other brand, and only with it")
+		}
 	}
 }

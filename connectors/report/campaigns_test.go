@@ -39,9 +39,12 @@ func TestOtherBrandsDisplaceNoTouch(t *testing.T) {
 	m, halda := openCreditedMall(t), Question{Measure: "campaigns", Brands: []string{"Halda"}}
 	flood := func() {
 		for n := range 500 {
+			m.sendAs(fmt.Sprint("brand-", min(n, 350)))
 			m.apply("ad.shown", `"campaign":"brand-%d:sale","clicked":true,%s`, min(n, 350), mallBuyer)
 		}
+		m.sendAs("Halda")
 	}
+	m.sendAs("Halda")
 	m.apply("ad.shown", `"campaign":"Halda:early",%s`, mallBuyer)
 	clicked := m.Now()
 	flood()
@@ -51,22 +54,40 @@ func TestOtherBrandsDisplaceNoTouch(t *testing.T) {
 	m.applyAt(clicked, "promotion.clicked", `"campaign":"Halda:late",%s`, mallBuyer)
 	m.expectRows(halda, "[[Halda:early  1 0 0.00 0 0.00 <nil>] [Halda:late EUR 0 1 0.00 1 100.00 <nil>]]")
 	m.expectWarning(halda, "")
-	m.expectWarning(byCampaignOnly, "no product has their brand, such as brand-0")
+}
+
+func TestOwnerOfACampaignWithAColon(t *testing.T) {
+	for _, test := range []struct{ name, record, source, want string }{
+		{"Sale: Black Friday", "", "web", ""},
+		{"Halda:new", "", "Halda:web", "Halda"},
+		{"Halda:new", "", "web", ""},
+		{"Halda:new", "", "Orrin:web", ""},
+		{"Halda:new", `"brands":["Halda"]`, "web", "Halda"},
+		{"Halda:new", `"brands":[]`, "Halda:web", ""},
+		{"Halda:new", `"brands":["Halda"],"deleted":true`, "web", ""},
+	} {
+		m := openCreditedMall(t)
+		if test.record != "" {
+			m.apply("campaign", `"campaign":%q,%s`, test.name, test.record)
+		}
+		m.source = test.source
+		m.apply("promotion.clicked", `"campaign":%q,%s`, test.name, mallBuyer)
+		m.apply("campaign.spent", `"campaign":%q,"day":"2024-10-04","cost":50,"currency":"EUR"`, test.name)
+		m.sellMug(1)
+		m.expectRows(Question{Measure: "campaigns", By: []string{"brand"}}, fmt.Sprintf("[[%s EUR 0 1 50.00 1 100.00 2.00]]", test.want))
+	}
 }
 
 func TestErasureDeletesTheMostPaths(t *testing.T) {
 	m := openCreditedMall(t)
 	for n := range 2_001 {
+		m.sendAs(fmt.Sprint("brand-", n))
 		m.apply("ad.shown", `"campaign":"brand-%d:sale",%s`, n, mallBuyer)
 	}
 	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-1999"}}, "")
 	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-2000"}}, "more campaigns than are kept")
 	m.apply("subject.erased", `"identifiers":[{"type":"loyalty","value":"card-1"}]`)
-	for _, key := range m.copyStages("path") {
-		if len(key.tables) > 0 {
-			t.Errorf("%s has paths after its erasure", key.key)
-		}
-	}
+	m.expectNoPaths()
 	if got := m.Forgotten["campaign_touches"]; got != 1 {
 		t.Errorf("%d touches were forgotten; want 1", got)
 	}
@@ -128,6 +149,7 @@ func TestEditedOrderEarnsForAFurtherBrand(t *testing.T) {
 	for _, sku := range []string{"mug", "plain"} {
 		m.apply("stock.counted", `"sku":%q,"location":"east","quantity":9,"document":"1"`, sku)
 	}
+	m.sendAs("Halda")
 	m.apply("promotion.clicked", `"campaign":"Halda:new",%s`, mallBuyer)
 	place := func(more, sku string) {
 		m.apply("order.placed", `"order":"A","channel":"own_online","currency":"EUR",%s%s,"lines":[{"line":1,"sku":"plain","quantity":1,"unit_price":5},`+

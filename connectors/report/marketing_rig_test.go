@@ -32,6 +32,7 @@ type marketingShop struct {
 	lanes   *rand.Rand
 	records []*operators.Record
 	ids     int
+	source  string // of the next events
 
 	broadcasts map[string]map[string]state.Visitable // by table and row
 }
@@ -47,7 +48,7 @@ func openMarketingShopAt(t *testing.T, level uint64, groups int) *marketingShop 
 	plan := storytest.BuildPlan(t, &creditfeature.Feature{}, &contacts.Feature{}, &proposals.Feature{})
 	rig, err := operatortest.NewRigAt(level, groups, plan, 20_000*state.Day)
 	check(t, err)
-	m := &marketingShop{shop: &shop{rig, t, plan}, decoder: wire.NewKeylessDecoder(), lanes: rand.New(rand.NewPCG(1, 2)),
+	m := &marketingShop{shop: &shop{rig, t, plan}, decoder: wire.NewKeylessDecoder(), lanes: rand.New(rand.NewPCG(1, 2)), source: "test",
 		broadcasts: map[string]map[string]state.Visitable{"policies": {}, "products": {}}}
 	m.Emitted = func(r *operators.Record) {
 		if d := operatortest.DeadLetterOf(r); d != nil {
@@ -63,7 +64,7 @@ func openMarketingShopAt(t *testing.T, level uint64, groups int) *marketingShop 
 // post applies an event, of which messages to other groups may stay on their way.
 func (m *marketingShop) post(id string, at state.Time, kind, fields string) {
 	m.t.Helper()
-	e := m.decoder.Unmarshal(kind, fmt.Appendf(nil, `{"id":%q,"source":"test","time":%q,%s}`, id, at.String(), fields))
+	e := m.decoder.Unmarshal(kind, fmt.Appendf(nil, `{"id":%q,"source":%q,"time":%q,%s}`, id, m.source, at.String(), fields))
 	if e.Reject != nil {
 		m.t.Fatalf("%s %s: %+v", kind, fields, e.Reject)
 	}
@@ -89,6 +90,9 @@ func (m *marketingShop) apply(kind, fields string, args ...any) {
 	m.t.Helper()
 	m.applyAt(m.Now(), kind, fields, args...)
 }
+
+// sendAs gives the next events the source that a brand's token would.
+func (m *marketingShop) sendAs(brand string) { m.source = brand + ":test" }
 
 // pass delivers what is on its way, and moves the clock.
 func (m *marketingShop) pass(d state.Time) {

@@ -10,10 +10,12 @@ import (
 	"anabranch.dev/state"
 )
 
-// Paths keeps the campaigns that one identifier has met. Its key is an [event.IdentifierKey].
+// Paths keeps the campaigns that one identifier has met, and its earlier sales. Its key is an [event.IdentifierKey].
 type Paths struct {
-	Touched operators.In[event.CampaignTouch] `name:"campaign.touched" call:"addTouch" since:"feature.CampaignReports"`
-	Walked  operators.In[Walk]                `name:"path.walked" call:"continueWalk" since:"feature.CampaignReports"`
+	Touched operators.In[event.CampaignTouch]       `name:"campaign.touched" call:"addTouch" since:"feature.CampaignReports"`
+	Walked  operators.In[Walk]                      `name:"path.walked" call:"continueWalk" since:"feature.CampaignReports"`
+	Changed operators.In[event.EarlierSalesChanged] `name:"earlier_sales.changed" call:"changeEarlierSales" since:"feature.CampaignReports"`
+	Erased  operators.In[event.IdentifierErased]    `name:"identifier.erased" call:"eraseIdentifier" erases:"identifier" since:"feature.CampaignReports"`
 
 	Count   operators.Out[event.CampaignCounted] `name:"campaign.counted"`   // to the campaign
 	Request operators.Out[event.CustomerRequest] `name:"customer.requested"` // to the identifier
@@ -26,6 +28,11 @@ type Paths struct {
 
 	paused      operators.Table[Walk] `name:"paused_walks" lifetime:"state.Day" erase:"identifier"` // for a moment; see [hopsInARow]
 	resumeTimer operators.Timer       `name:"resume" call:"resumeWalk"`                             // id: the row
+
+	sales      operators.Table[event.EarlierSale] `name:"earlier_sales" lifetime:"lateness" opts:"piecemeal" erase:"by_handler"` // row: see [saleRow]
+	renewals   operators.Table[Renewal]           `name:"renewals" lifetime:"lateness" erase:"identifier"`                       // one row
+	renewTimer operators.Timer                    `name:"renew" call:"continueRenewal"`
+	eraseTimer operators.Timer                    `name:"erase" call:"continueErasure"`
 }
 
 const (

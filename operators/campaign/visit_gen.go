@@ -20,10 +20,19 @@ func (o *Paths) Declare(d *operators.Declaration) {
 	o.Touched.Since = feature.CampaignReports
 	o.Walked = operators.On(d, "path.walked", o.continueWalk)
 	o.Walked.Since = feature.CampaignReports
+	o.Changed = operators.On(d, "earlier_sales.changed", o.changeEarlierSales)
+	o.Changed.Since = feature.CampaignReports
+	o.Erased = operators.On(d, "identifier.erased", o.eraseIdentifier)
+	o.Erased.Since = feature.CampaignReports
+	o.Erased.Erases = "identifier"
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.paths = operators.Keeps[Path](d, "paths", operators.Piecemeal(), operators.Lifetime(pathLifetime), operators.Erase("identifier"))
 	o.paused = operators.Keeps[Walk](d, "paused_walks", operators.Lifetime(state.Day), operators.Erase("identifier"))
 	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeWalk)
+	o.sales = operators.Keeps[event.EarlierSale](d, "earlier_sales", operators.Piecemeal(), operators.Lifetime(lateness), operators.Erase("by_handler"))
+	o.renewals = operators.Keeps[Renewal](d, "renewals", operators.Lifetime(lateness), operators.Erase("identifier"))
+	o.renewTimer = operators.OnTimer(d, "renew", operators.LogClock, o.continueRenewal)
+	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
 }
 
 // Declare implements [operators.Operator].
@@ -36,6 +45,35 @@ func (o *Sums) Declare(d *operators.Declaration) {
 	o.Owners = operators.Reads[event.CampaignOwner](d, "campaign_owners")
 	o.days = operators.Keeps[DaySum](d, "days", operators.Piecemeal(), operators.Lifetime(DaysKept*state.Day))
 	o.spends = operators.Keeps[Spend](d, "spends", operators.Piecemeal(), operators.Lifetime(DaysKept*state.Day))
+}
+
+func (x *Renewal) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Number).Struct(e, &x.Running).Struct(e, &x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+		state.VisitStruct(v, "running", &x.Running)
+		state.VisitStruct(v, "next", &x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStruct(true, &x.Running).AddStruct(true, &x.Next)
+	} else {
+		v.Int("number", &x.Number)
+		state.VisitStruct(v, "running", &x.Running)
+		state.VisitStruct(v, "next", &x.Next)
+	}
+}
+
+func (x *Pass) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.From).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.From).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.From) + len(x.Brand))
+	} else {
+		v.String("from", &x.From)
+		v.String("brand", &x.Brand)
+	}
 }
 
 func (x *Path) Visit(v state.Visitor) {

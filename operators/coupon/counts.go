@@ -112,7 +112,10 @@ func (o *Budget) findOwner(r operators.Reader) string {
 	if k := o.Campaigns.Get(r, r.Key()); k != nil {
 		return k.Owner() // a record from an earlier level has no row among the owners
 	}
-	return event.FindCampaignOwner(r, o.Owners, r.Key())
+	if owner := o.Owners.Get(r, event.CampaignKey(r.Key())); owner != nil {
+		return owner.Brand
+	}
+	return ""
 }
 
 func (o *Budget) queryOwner(r operators.Reader, _ *operators.NoQuestion) (*event.CampaignOwner, error) {

@@ -1,7 +1,10 @@
 package credit
 
 import (
+	"slices"
+
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // A journey does not have the touches of campaigns; see package campaign. This file tells the ledger which of a
@@ -9,6 +12,7 @@ import (
 
 // AddCampaignTouch handles a request with an [event.CampaignTouch].
 func (u *Customer) AddCampaignTouch(key string, t *event.CampaignTouch) {
+	u.followEarlierHolders() // a large home may not have regrouped yet
 	j := u.editJourney(key)
 	j.Campaigned = max(j.Campaigned, t.Time)
 	if x := &t.Placement; t.Kind == event.TouchLanded { // any other touch has come as a fact
@@ -16,12 +20,24 @@ func (u *Customer) AddCampaignTouch(key string, t *event.CampaignTouch) {
 			Kind: "promotion.clicked", Channel: x.Channel})
 	}
 	u.renewPaths(t.Placement.Brand, func(s *OpenSale) bool { return s.MediaFrom <= t.Time && t.Time <= s.Time })
+	u.renewEarlierSales(t.Placement.Brand, t.Time)
+}
+
+// renewGrownSale asks again for a sale that has got goods of a further brand.
+func (u *Customer) renewGrownSale(sale string, at state.Time) {
+	isGrown := func(s OpenSale) bool { return s.Sale == sale }
+	if slices.ContainsFunc(u.journeys, func(j *journey) bool { return slices.ContainsFunc(j.Sales, isGrown) }) {
+		u.renewPaths("", func(s *OpenSale) bool { return isGrown(*s) })
+		return
+	}
+	u.followEarlierHolders()
+	u.renewEarlierSales("", at)
 }
 
 // followHolders renews the paths of the sales whose buyer has gained or lost an identifier with touches.
 func (u *Customer) followHolders() {
 	u.renewPaths("", func(s *OpenSale) bool {
-		_, hash := u.listHolders(s)
+		_, hash := u.listHolders(s.MediaFrom)
 		return hash != s.Holders
 	})
 }
@@ -40,19 +56,22 @@ func (u *Customer) renewPaths(brand string, concerns func(*OpenSale) bool) {
 
 // requestPaths sends nothing for a buyer who has never met a campaign.
 func (u *Customer) requestPaths(s *OpenSale, brand string) {
-	keys, hash := u.listHolders(s)
+	keys, hash := u.listHolders(s.MediaFrom)
 	if hash == 0 && s.Paths == 0 {
 		return
 	}
 	s.Paths, s.Holders = s.Paths+1, hash
-	u.Ports.Attribute.Emit(u.Context, s.Sale, &event.CustomerRequest{Sale: &event.SaleInquiry{
-		Paths: &event.PathRequest{Number: s.Paths, From: s.MediaFrom, Until: s.Time, Identifiers: keys, Brand: brand}}})
+	u.sendPathRequest(s.Sale, &event.PathRequest{Number: s.Paths, From: s.MediaFrom, Until: s.Time, Identifiers: keys, Brand: brand})
 }
 
-// listHolders returns the identifiers that may have touches in a sale's window, and their hash, which is 0 for none.
-func (u *Customer) listHolders(s *OpenSale) (keys []string, hash uint64) {
+func (u *Customer) sendPathRequest(sale string, r *event.PathRequest) {
+	u.Ports.Attribute.Emit(u.Context, sale, &event.CustomerRequest{Sale: &event.SaleInquiry{Paths: r}})
+}
+
+// listHolders returns the identifiers that may have touches from a time on, and their hash, which is 0 for none.
+func (u *Customer) listHolders(from state.Time) (keys []string, hash uint64) {
 	for _, j := range u.journeys {
-		if j.Campaigned != 0 && j.Campaigned >= s.MediaFrom {
+		if j.Campaigned != 0 && j.Campaigned >= from {
 			keys = append(keys, j.key)
 		}
 	}

@@ -19,7 +19,8 @@ type Journey struct {
 	Referrer string             `v:"referrer"` // its name in chains of referrers
 	Used     state.Time         `v:"used"`     // log time
 
-	Campaigned state.Time `v:"campaigned" since:"feature.CampaignReports" rare:"true"` // the newest touch of a campaign, which its path has
+	Campaigned state.Time    `v:"campaigned" since:"feature.CampaignReports" rare:"true"` // the newest touch of a campaign, which its path has
+	Earlier    *EarlierSales `v:"earlier" since:"feature.CampaignReports" rare:"true"`    // nil until Sales has overflowed
 }
 
 // OpenSale is a sale whose touches are still looked for.
@@ -55,7 +56,7 @@ const (
 	// final.
 	maxTouches = 100
 	// Limit (credit): Sales of one identifier whose credit late events can still change.
-	// Beyond (forgets credit_open_sales): The credit of the oldest becomes final.
+	// Beyond (forgets credit_open_sales): The credit of the oldest becomes final. What campaigns earn from it can still change.
 	maxOpenSales = 32
 	// Limit (credit): Efforts of employees for one identifier whose points can still change.
 	// Beyond (forgets credit_efforts): The points of the oldest become final.
@@ -69,6 +70,8 @@ type Ports struct {
 	Refer     operators.Out[event.CustomerRequest] `name:"referral.passed" since:"feature.Credits"` // to an identifier
 	Award     operators.Out[event.PointsBooked]    `name:"points.awarded" since:"feature.Credits"`  // this and the next: to the account
 	Open      operators.Out[event.ReferrerNamed]   `name:"referrer.opened" since:"feature.Credits"`
+
+	Earlier operators.Out[event.CustomerRequest] `name:"earlier_sales.reported" since:"feature.CampaignReports"` // through an identifier to its paths
 }
 
 // Customer is one call's working copy of the journeys of one customer's identifiers. Fill its fields, call
@@ -130,6 +133,7 @@ func (u *Customer) editJourney(key string) *journey {
 func (u *Customer) Regroup() {
 	u.attributeSales(func(*OpenSale) bool { return true })
 	u.followHolders()
+	u.followEarlierHolders()
 	u.settlePoints()
 }
 
@@ -142,6 +146,7 @@ func (u *Customer) Save() {
 		}
 		j.Sales = slices.DeleteFunc(j.Sales, func(s OpenSale) bool { return s.Time < oldest })
 		surplus := countSurplus(j.Sales, maxOpenSales, func(s *OpenSale) int { return len(s.Sale) + len(s.Seller) })
+		u.handOverSales(j, j.Sales[:surplus])
 		j.Sales = j.Sales[surplus:]
 		operators.CountForgotten(u.Context, "credit_open_sales", surplus)
 		j.Efforts = slices.DeleteFunc(j.Efforts, u.isSettled)

@@ -82,7 +82,7 @@ func (u *Customer) AddSale(key string, r *event.CustomerRequest) {
 		j := u.editJourney(key)
 		j.Sales = append(j.Sales, s)
 	} else if q.HasGrown {
-		u.renewPaths("", func(s *OpenSale) bool { return s.Sale == q.Sale })
+		u.renewGrownSale(q.Sale, r.Time)
 	}
 	if q := r.Sale; q.Staff != "" {
 		u.recordEffort(key, Effort{Kind: q.Effort, Staff: q.Staff, Sale: q.Sale}, q.Location, r.Time)

@@ -56,6 +56,8 @@ func (o *Ports) Declare(d *operators.Declaration) {
 	o.Award.Since = feature.Credits
 	o.Open = operators.Emits[event.ReferrerNamed](d, "referrer.opened")
 	o.Open.Since = feature.Credits
+	o.Earlier = operators.Emits[event.CustomerRequest](d, "earlier_sales.reported")
+	o.Earlier.Since = feature.CampaignReports
 }
 
 // Declare implements [operators.Operator].
@@ -283,6 +285,20 @@ func (x *RoleSums) Visit(v state.Visitor) {
 	}
 }
 
+func (x *EarlierSales) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Newest)).Int(x.Number).Uint(x.Holders))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Newest)).Int(&x.Number).Uint(&x.Holders)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Time("newest", &x.Newest)
+		v.Int("number", &x.Number)
+		v.Uint("holders", &x.Holders)
+	}
+}
+
 func (x *GuidedSale) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Day).String(x.Location).String(x.Currency).Int(x.Sales).Int(int64(x.Amount)).Int(int64(x.Returned)))
@@ -322,8 +338,8 @@ func (x *Journey) Visit(v state.Visitor) {
 		e.End(e.Fields(5).Structs(e, len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] }).
 			Structs(e, len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }).Structs(e, len(x.Efforts), func(i int) state.Visitable { return &x.Efforts[i] }).
 			String(x.Referrer).Int(int64(x.Used)))
-		if e.Level() >= feature.CampaignReports && (x.Campaigned != 0) {
-			e.End(e.Fields(1).Int(int64(x.Campaigned)))
+		if e.Level() >= feature.CampaignReports && (x.Campaigned != 0 || x.Earlier != nil) {
+			e.End(e.Fields(2).Int(int64(x.Campaigned)).Optional(e, x.Earlier != nil, x.Earlier))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "touches", &x.Touches)
@@ -332,12 +348,13 @@ func (x *Journey) Visit(v state.Visitor) {
 		d.Fields(2).String(&x.Referrer).Int((*int64)(&x.Used))
 		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Campaigned))
+			state.VisitOptional(v, "earlier", &x.Earlier)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29+len(x.Referrer)).AddStructs(len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] }).
 			AddStructs(len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }).AddStructs(len(x.Efforts), func(i int) state.Visitable { return &x.Efforts[i] })
-		if b.Level() >= feature.CampaignReports && (x.Campaigned != 0) {
-			b.Add(9)
+		if b.Level() >= feature.CampaignReports && (x.Campaigned != 0 || x.Earlier != nil) {
+			b.Add(14).AddStruct(x.Earlier != nil, x.Earlier)
 		}
 	} else {
 		state.VisitStructs(v, "touches", &x.Touches)
@@ -345,8 +362,9 @@ func (x *Journey) Visit(v state.Visitor) {
 		state.VisitStructs(v, "efforts", &x.Efforts)
 		v.String("referrer", &x.Referrer)
 		v.Time("used", &x.Used)
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Campaigned != 0) {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Campaigned != 0 || x.Earlier != nil) {
 			v.Time("campaigned", &x.Campaigned)
+			state.VisitOptional(v, "earlier", &x.Earlier)
 		}
 	}
 }

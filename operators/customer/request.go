@@ -29,6 +29,8 @@ func (rr *requestRouter) deliverRequest(key string, m *Member, r *event.Customer
 		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.AddReferral(key, rr.roster.customerID(m.Customer), r) })
 	case r.Touch != nil:
 		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.AddCampaignTouch(key, r.Touch) })
+	case r.Due != nil:
+		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.RequestEarlierPaths(key, r.Due) })
 	case r.Inquiry != nil:
 		rr.requests.Deliver(rr.c, rr.agents.answerInquiry(m, r), rr.roster.customerID(m.Customer))
 	default:

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -103,7 +104,7 @@ type CampaignCounted struct {
 // CampaignKey is the key of a campaign's sums. A name may be too long for one.
 func CampaignKey(campaign string) string { return operators.RowNumber(HashContent(nil, campaign)) }
 
-// CampaignOwner is a row of the broadcast table of campaigns whose record says something else than their name.
+// CampaignOwner is a row of the broadcast table of campaigns whose record names one brand, or whose name could be taken for a brand's.
 type CampaignOwner struct {
 	Brand string `v:"brand"`
 }
@@ -116,17 +117,16 @@ func (e *Campaign) Owner() string {
 	return ""
 }
 
-// ReadCampaignPrefix returns what precedes the first colon of a campaign's name, or "".
-func ReadCampaignPrefix(campaign string) string {
-	return campaign[:max(0, strings.IndexByte(campaign, ':'))]
-}
-
-// FindCampaignOwner returns the brand whose campaign it is by its record, or else by its name.
-func FindCampaignOwner(r operators.Reader, owners operators.Broadcast[CampaignOwner], campaign string) string {
-	if owner := owners.Get(r, CampaignKey(campaign)); owner != nil {
+// FindCampaignOwner returns the brand whose campaign an event names. Without a record, that is the brand whose prefix
+// both the name and the event's source have: a name alone may have a colon by chance.
+func FindCampaignOwner(c operators.Context, owners operators.Broadcast[CampaignOwner], campaign string) string {
+	if owner := owners.Get(c, CampaignKey(campaign)); owner != nil {
 		return owner.Brand
 	}
-	return ReadCampaignPrefix(campaign)
+	if prefix := tenant.FindPrefix(campaign); prefix == tenant.FindPrefix(c.Cause().Source) {
+		return strings.TrimSuffix(prefix, tenant.Separator)
+	}
+	return ""
 }
 
 // BrandAmount is what the buyer keeps of one brand's goods in a sale, at what was paid for them.
@@ -142,4 +142,26 @@ type PathRequest struct {
 	Until       state.Time `v:"until"`       // the time of the sale
 	Identifiers []string   `v:"identifiers"` // the keys of the buyer's that have any; the ledger does not keep them
 	Brand       string     `v:"brand"`       // if it is set, nothing has changed for the other brands
+}
+
+// EarlierSale is a sale that its buyer's journey has no room for, and whose campaigns may still change.
+type EarlierSale struct {
+	Sale string     `v:"sale"`
+	From state.Time `v:"from"` // where its window begins
+	Time state.Time `v:"time"`
+}
+
+// EarlierSalesChanged is the part of a [CustomerRequest] by which a home gives an identifier's paths one more sale, or
+// else says that the touches of those that they have may have changed.
+type EarlierSalesChanged struct {
+	Number int64        `v:"number"` // it rises with each, since those of two homes may overtake each other
+	Added  *EarlierSale `v:"added"`
+	From   state.Time   `v:"from"`  // nothing has changed for the sales before
+	Brand  string       `v:"brand"` // see [PathRequest]
+}
+
+// EarlierSalesDue is the part of a [CustomerRequest] by which paths ask the home for a [PathRequest] for each of some sales.
+type EarlierSalesDue struct {
+	Sales []EarlierSale `v:"sales"`
+	Brand string        `v:"brand"` // see [PathRequest]
 }

@@ -21,7 +21,9 @@ type CustomerRequest struct {
 	Sale     *SaleInquiry    `v:"sale"`
 	Referral *Referral       `v:"referral"` // it ends at a home
 
-	Touch *CampaignTouch `v:"touch" since:"feature.CampaignReports" rare:"true"` // it ends at the home, once its path has it
+	Touch   *CampaignTouch       `v:"touch" since:"feature.CampaignReports" rare:"true"`   // it ends at the home, once its path has it
+	Earlier *EarlierSalesChanged `v:"earlier" since:"feature.CampaignReports" rare:"true"` // it comes from the home, and ends at the identifier's paths
+	Due     *EarlierSalesDue     `v:"due" since:"feature.CampaignReports" rare:"true"`     // it comes from those, and ends at the home
 }
 
 // Reasons why a request has no customer.

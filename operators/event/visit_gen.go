@@ -1136,6 +1136,51 @@ func (x *PathRequest) Visit(v state.Visitor) {
 	}
 }
 
+func (x *EarlierSale) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Sale).Int(int64(x.From)).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Sale).Int((*int64)(&x.From)).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Sale))
+	} else {
+		v.String("sale", &x.Sale)
+		v.Time("from", &x.From)
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *EarlierSalesChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Added != nil, x.Added).Int(int64(x.From)).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+		state.VisitOptional(v, "added", &x.Added)
+		d.Fields(2).Int((*int64)(&x.From)).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.Brand)).AddStruct(x.Added != nil, x.Added)
+	} else {
+		v.Int("number", &x.Number)
+		state.VisitOptional(v, "added", &x.Added)
+		v.Time("from", &x.From)
+		v.String("brand", &x.Brand)
+	}
+}
+
+func (x *EarlierSalesDue) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "sales", &x.Sales)
+		d.Fields(1).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Brand)).AddStructs(len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] })
+	} else {
+		state.VisitStructs(v, "sales", &x.Sales)
+		v.String("brand", &x.Brand)
+	}
+}
+
 func (x *Substitute) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.SKU).Int(x.Quantity).Int(x.Decimals).Int(int64(x.UnitPrice)).String(x.Replaces).Int(x.ReplacesQuantity))
@@ -6258,8 +6303,8 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		e.End(e.Fields(11).String(x.Customer).String(x.NoCustomer).String(x.Source).String(x.ID).Int(int64(x.Time)).Optional(e, x.Claim != nil, x.Claim).
 			Optional(e, x.Inquiry != nil, x.Inquiry).Optional(e, x.Routed != nil, x.Routed).Optional(e, x.Bundle != nil, x.Bundle).Optional(e, x.Sale != nil, x.Sale).
 			Optional(e, x.Referral != nil, x.Referral))
-		if e.Level() >= feature.CampaignReports && (x.Touch != nil) {
-			e.End(e.Fields(1).Optional(e, x.Touch != nil, x.Touch))
+		if e.Level() >= feature.CampaignReports && (x.Touch != nil || x.Earlier != nil || x.Due != nil) {
+			e.End(e.Fields(3).Optional(e, x.Touch != nil, x.Touch).Optional(e, x.Earlier != nil, x.Earlier).Optional(e, x.Due != nil, x.Due))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Customer).String(&x.NoCustomer).String(&x.Source).String(&x.ID).Int((*int64)(&x.Time))
@@ -6271,12 +6316,14 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		state.VisitOptional(v, "referral", &x.Referral)
 		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
 			state.VisitOptional(v, "touch", &x.Touch)
+			state.VisitOptional(v, "earlier", &x.Earlier)
+			state.VisitOptional(v, "due", &x.Due)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(59+len(x.Customer)+len(x.NoCustomer)+len(x.Source)+len(x.ID)).AddStruct(x.Claim != nil, x.Claim).AddStruct(x.Inquiry != nil, x.Inquiry).
 			AddStruct(x.Routed != nil, x.Routed).AddStruct(x.Bundle != nil, x.Bundle).AddStruct(x.Sale != nil, x.Sale).AddStruct(x.Referral != nil, x.Referral)
-		if b.Level() >= feature.CampaignReports && (x.Touch != nil) {
-			b.Add(5).AddStruct(x.Touch != nil, x.Touch)
+		if b.Level() >= feature.CampaignReports && (x.Touch != nil || x.Earlier != nil || x.Due != nil) {
+			b.Add(15).AddStruct(x.Touch != nil, x.Touch).AddStruct(x.Earlier != nil, x.Earlier).AddStruct(x.Due != nil, x.Due)
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -6290,8 +6337,10 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		state.VisitOptional(v, "bundle", &x.Bundle)
 		state.VisitOptional(v, "sale", &x.Sale)
 		state.VisitOptional(v, "referral", &x.Referral)
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Touch != nil) {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Touch != nil || x.Earlier != nil || x.Due != nil) {
 			state.VisitOptional(v, "touch", &x.Touch)
+			state.VisitOptional(v, "earlier", &x.Earlier)
+			state.VisitOptional(v, "due", &x.Due)
 		}
 	}
 }

@@ -50,6 +50,8 @@ type Operator struct {
 	Requested operators.In[event.CustomerRequest] `name:"customer.requested" call:"routeRequest" since:"feature.Coupons"`
 	Requests  Requests                            `opts:"part"`
 
+	PassEarlier operators.Out[event.EarlierSalesChanged] `name:"earlier_sales.changed" since:"feature.CampaignReports"` // to its own paths
+
 	Policies   operators.Broadcast[event.Policy]       `name:"policies"`
 	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"` // devices and cards of employees
 

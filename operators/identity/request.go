@@ -35,7 +35,7 @@ func (p *Requests) emitRequest(c operators.Context, key string, r *event.Custome
 		p.Inquiry.Emit(c, r.Inquiry.Contact, r)
 	case r.Sale != nil:
 		p.Sale.Emit(c, r.Sale.Sale, r)
-	case r.Routed != nil, r.Referral != nil, r.Touch != nil: // nobody waits for an answer
+	case r.Routed != nil, r.Referral != nil, r.Touch != nil, r.Due != nil: // nobody waits for an answer
 	default:
 		panic("identity: a request of no kind")
 	}
@@ -56,7 +56,12 @@ func CanStore(ids []event.Identifier) bool { return len(ids) > 0 && validateIden
 
 func (o *Operator) routeRequest(c operators.Context, r *event.CustomerRequest) error {
 	tx := o.beginTxn(c)
-	tx.sendRequest(&event.MemberUpdated{Request: r})
+	switch {
+	case r.Earlier == nil:
+		tx.sendRequest(&event.MemberUpdated{Request: r})
+	case tx.status.Excluded == "" && !tx.status.predatesReturn(r.Time): // it may have crossed an erasure, which the paths don't remember
+		o.PassEarlier.Emit(c, c.Key(), r.Earlier)
+	}
 	return tx.finishCall()
 }
 

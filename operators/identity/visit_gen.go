@@ -39,6 +39,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.LeaveOrderMark.Since = feature.ImportDetails
 	o.LeaveReceiptMark = operators.Emits[event.MarkLeft](d, "receipt_mark.left")
 	o.LeaveReceiptMark.Since = feature.ImportDetails
+	o.PassEarlier = operators.Emits[event.EarlierSalesChanged](d, "earlier_sales.changed")
+	o.PassEarlier.Since = feature.CampaignReports
 	o.Activity = operators.On(d, "person.told", o.recordActivity)
 	o.Linked = operators.On(d, operators.InputType[event.IdentityLinked](), o.linkIdentifiers)
 	o.Linked.Source = &operators.Source{Topic: "identities", Key: func(v state.Visitable) string { e := v.(*event.IdentityLinked); return AnchorKey(e.Identifiers) }}

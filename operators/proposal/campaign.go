@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -79,11 +80,11 @@ func (o *Campaigns) updateCampaign(c operators.Context, e *event.Campaign) error
 	return o.requestReviews(c, "")
 }
 
-// publishOwner says whose a campaign is, unless its name does. That lasts beyond its end, since clicks and costs come late.
+// publishOwner says whose a campaign is, unless it can only be the retailer's. That lasts beyond its end, since clicks and costs come late.
 func (o *Campaigns) publishOwner(c operators.Context, e *event.Campaign) {
 	row := event.CampaignKey(e.Campaign)
 	switch {
-	case !e.Deleted && e.Owner() != event.ReadCampaignPrefix(e.Campaign):
+	case !e.Deleted && (e.Owner() != "" || tenant.FindPrefix(e.Campaign) != ""):
 		o.Owners.Publish(c, row, event.CampaignOwner{Brand: e.Owner()})
 	case o.Owners.Get(c, row) != nil:
 		o.Owners.Withdraw(c, row)

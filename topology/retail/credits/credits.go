@@ -50,6 +50,7 @@ func (f *Feature) connectCampaigns(b *topology.Builder, people *customers.Featur
 	topology.Connect(b, people.Interactions.Campaigns.Touch, f.path.Touched, aside)
 	topology.Connect(b, people.Interactions.Campaigns.Count, f.sums.Counted, aside)
 	topology.Connect(b, f.path.Request, people.Identifier.Requested, aside)
+	topology.Connect(b, people.Identifier.PassEarlier, f.path.Changed, aside)
 	topology.Connect(b, f.path.Count, f.sums.Counted, aside)
 	topology.Connect(b, f.ledger.Campaigns.Walk, f.path.Walked, aside)
 	topology.Connect(b, f.path.Walk, f.path.Walked, aside)

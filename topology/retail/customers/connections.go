@@ -58,6 +58,7 @@ func (f *Feature) connectIdentities(b *topology.Builder, master *masterdata.Feat
 
 	topology.Connect(b, f.Interactions.Request, f.Identifier.Requested, aside)
 	topology.Connect(b, f.Customer.Credit.Refer, f.Identifier.Requested, aside)
+	topology.Connect(b, f.Customer.Credit.Earlier, f.Identifier.Requested, aside)
 }
 
 // connectSurveys connects the calibration of the chance of a purchase.
