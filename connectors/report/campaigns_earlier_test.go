@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"anabranch.dev/state"
@@ -12,11 +13,6 @@ import (
 const journeyRoom = 32
 
 var campaignsInEuros = Question{Measure: "campaigns", Filters: map[string]string{"currency": "EUR"}}
-
-func formatMugSale(card, receipt int) string {
-	return fmt.Sprintf(`"receipt":"%d-%d","channel":"own_store","location":"east","currency":"EUR","customer":[{"type":"loyalty","value":"card-%[1]d"}],`+
-		`"lines":[{"line":1,"sku":"mug","quantity":1,"unit_price":100}]`, card, receipt)
-}
 
 func (m *marketingShop) expectNoPaths() {
 	m.t.Helper()
@@ -82,31 +78,46 @@ func TestEditedEarlierOrderEarnsForAFurtherBrand(t *testing.T) {
 
 // The sales that overflow a journey are on their way between groups while its identifier moves, or is erased.
 func TestEarlierSalesCrossLinksAndErasures(t *testing.T) {
-	const persons, crossing = 24, 3
+	const (
+		persons, crossing = 40, 12
+
+		cookie = `{"type":"cookie","value":"k-#"}`
+		card   = `{"type":"loyalty","value":"card-#"}`
+		phone  = `{"type":"phone","value":"p-#"}`
+		email  = `{"type":"email","value":"e-#"}`
+		link   = `"rule":"login","authenticated":true,"identifiers":`
+	)
 	m := openMarketingShop(t, 4)
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true}`)
-	cross := func(card, first int, kind, fields string) {
-		for n := range crossing {
-			m.post(fmt.Sprint("sale-", card, "-", first+n), m.Now(), "sale.completed", formatMugSale(card, first+n))
+	post := func(person int, kind, fields string) {
+		m.ids++
+		m.post(fmt.Sprint(m.ids), m.Now(), kind, strings.ReplaceAll(fields, "#", fmt.Sprint(person)))
+	}
+	sell := func(person, sales int) {
+		for range sales {
+			post(person, "sale.completed", fmt.Sprintf(`"receipt":"%d","channel":"own_store","location":"east","currency":"EUR","customer":[%s],`+
+				`"lines":[{"line":1,"sku":"mug","quantity":1,"unit_price":100}]`, m.ids, cookie))
+			for range m.lanes.IntN(8) {
+				_, _, err := m.Deliver(m.lanes.IntN)
+				check(t, err)
+			}
 		}
-		for range card {
-			_, _, err := m.Deliver(m.lanes.IntN)
-			check(t, err)
-		}
-		m.post(fmt.Sprint(kind, card), m.Now(), kind, fmt.Sprintf(`%s"identifiers":[{"type":"loyalty","value":"card-%d"},{"type":"phone","value":"p-%[2]d"}]`, fields, card))
+	}
+	for person := range persons {
+		post(person, "promotion.clicked", `"campaign":"letter","customer":[`+phone+`]`)
+		post(person, "identity.linked", link+"["+phone+","+email+"]")
+		post(person, "identity.linked", link+"["+card+","+cookie+"]")
+		m.pass(state.Second)
+		sell(person, journeyRoom+crossing)
+		post(person, "identity.linked", link+"["+card+","+phone+"]")
 		m.pass(state.Second)
 	}
-	for card := range persons {
-		m.apply("promotion.clicked", `"campaign":"letter","customer":[{"type":"phone","value":"p-%d"}]`, card)
-		for n := range journeyRoom + 1 {
-			m.apply("sale.completed", "%s", formatMugSale(card, n))
-		}
-		cross(card, 100, "identity.linked", `"rule":"login","authenticated":true,`)
-	}
-	const sales = persons * (journeyRoom + 1 + crossing)
+	const sales = persons * (journeyRoom + crossing)
 	m.expectRows(campaignsInEuros, fmt.Sprintf("[[letter EUR 0 %d 0.00 %d %[2]d00.00 <nil>]]", persons, sales))
-	for card := range persons {
-		cross(card, 200, "subject.erased", "")
+	for person := range persons {
+		sell(person, crossing)
+		post(person, "subject.erased", `"identifiers":[`+cookie+`]`)
+		m.pass(state.Second)
 	}
 	m.expectNoPaths()
 }
