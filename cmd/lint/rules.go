@@ -92,7 +92,7 @@ var layers = []struct {
 	{"operators/trace", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rfid/epc"}},
 	{"operators/customer", []string{"state", "operators", "operators/event", "operators/credit", "operators/hold", "operators/reference", "operators/policy", "operators/identity"}},
 	{"operators/customer/profile", []string{"state", "operators/event", "operators/reference"}},
-	{"operators/customer/brandrecord", []string{"state", "operators", "operators/event", "operators/reference", "operators/customer/customerstats", "operators/customer/profile"}},
+	{"operators/customer/brandrecord", []string{"state", "operators", "operators/event", "operators/reference", "operators/order/trade", "operators/customer/customerstats", "operators/customer/profile"}},
 	{"operators/customer/calibration", []string{"state", "operators", "operators/event", "operators/policy", "operators/customer/livesegment"}},
 	{"operators/customer/...", []string{"state", "operators", "operators/event", "operators/reference", "operators/policy"}},
 	{"operators/action", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rates"}},

@@ -17,7 +17,7 @@ import (
 const (
 	limitOfOwnRecords = "Only what was sent or first imported while the feature brand-customers was on counts. Repeating an earlier import adds nothing."
 	limitOfLapses     = "A stage lapses up to a week late."
-	limitOfDiscounts  = "A discount that is a line of its own counts for the empty brand, and not for the brands of the goods."
+	limitOfDiscounts  = "In a purchase of several brands, a discount with the SKU of goods is spread over all lines, like any other."
 )
 
 // warnIfNoRecords says how to switch on the brands' own records, and that they do not reach back.

@@ -155,14 +155,19 @@ type mallAct struct {
 	place, currency string
 	lines           []mallLine
 	destination     int
-	order           *mallAct // that a cancellation is about
+	order           *mallAct // that a cancellation or a return is about
+	discounts       []mallLine
+	isPartial       bool // it names its lines
 	isSentTwice     bool
 }
 
 type mallLine struct {
 	brand, sku   string
 	units, price int
+	share        float64 // of the discounts, for each unit
 }
+
+func (l mallLine) sumPaid() float64 { return float64(l.units) * (float64(l.price) - l.share) }
 
 const mallPeople, mallDays = 24, 24
 
@@ -176,7 +181,7 @@ func planMallActs(seed uint64) (acts []*mallAct) {
 			arrives: mallOpens + state.Time(n/14)*state.Day + state.Time(8+n%14)*state.Hour, isSentTwice: random.IntN(8) == 0}
 		a.at = a.arrives - state.Time(random.IntN(2)*random.IntN(5))*state.Hour - state.Time(n)*state.Second
 		for _, i := range random.Perm(len(mallBrands))[:1+random.IntN(2)] {
-			a.lines = append(a.lines, mallLine{mallBrands[i], fmt.Sprint(mallBrands[i], "-", random.IntN(2)), 1 + random.IntN(3), 5 + random.IntN(90)})
+			a.lines = append(a.lines, mallLine{brand: mallBrands[i], sku: fmt.Sprint(mallBrands[i], "-", random.IntN(2)), units: 1 + random.IntN(3), price: 5 + random.IntN(90)})
 		}
 		switch roll := random.IntN(100); {
 		case isErased[a.person]:
@@ -219,6 +224,7 @@ func formatMallLines(lines []mallLine) string {
 func (m *mall) play(a *mallAct, lines []mallLine) {
 	m.t.Helper()
 	m.stepTo(a.arrives)
+	lines = slices.Concat(lines, a.discounts)
 	who := fmt.Sprintf(`"customer":[%s],"location":%q,`, nameInMall(a.person, a.side), a.place)
 	fields := fmt.Sprintf(`"identifiers":[%s,%s]`, nameInMall(a.person, 0), nameInMall(a.person, 1))
 	switch to := mallDestinations[a.destination]; a.kind {
@@ -231,6 +237,11 @@ func (m *mall) play(a *mallAct, lines []mallLine) {
 			a.id, a.currency, to.lat, to.lon, formatMallLines(lines))
 	case "order.cancelled":
 		fields = fmt.Sprintf(`"order":%q,"document":%q`, a.order.id, a.id)
+		if a.isPartial {
+			fields += "," + formatMallRefund(lines)
+		}
+	case "return.received":
+		fields = m.prepareReturn(a) + formatMallRefund(lines)
 	case "identity.linked":
 		fields += `,"rule":"login","authenticated":true`
 	}

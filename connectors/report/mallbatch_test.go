@@ -83,7 +83,7 @@ func (b *mallBatch) findDealings(acts []*mallAct, brand string) (d mallDealings)
 				d.byWeek[day/7] += float64(b.value.Worth.Wanted) / 1e6
 			default:
 				d.units[day] += units
-				d.byWeek[day/7] += float64(units*l.price) * float64(b.value.Worth.Spent) / 1e6
+				d.byWeek[day/7] += math.Copysign(l.sumPaid(), float64(units)) * float64(b.value.Worth.Spent) / 1e6
 			}
 		}
 	}
@@ -207,7 +207,7 @@ func (b *mallBatch) countSales(by []string) mallFigures {
 				if a.place == "bund" {
 					labels["day"] = formatUTC(a.at + 8*state.Hour)
 				}
-				if a.order != nil { // a cancellation names no location
+				if a.kind == "order.cancelled" { // it names no location
 					labels["place"] = ""
 				}
 				labels["month"], labels["city_tier"] = labels["day"][:7], findMallTier(a.place, acts)
@@ -217,13 +217,13 @@ func (b *mallBatch) countSales(by []string) mallFigures {
 					for _, name := range by {
 						values = append(values, labels[name])
 					}
-					key, amount := strings.Join(values, " "), float64(l.units*l.price)
+					key, amount := strings.Join(values, " "), l.sumPaid()
 					segmentOf[key] = segment
 					switch a.kind {
 					case "order.placed", "sale.completed":
 						sums.add(key, 0, float64(countIf(!bought[key])), float64(l.units), amount, 0, amount)
 						bought[key] = true
-					case "order.cancelled":
+					case "order.cancelled", "return.received":
 						sums.add(key, 0, 0, 0, 0, amount, -amount)
 					}
 				}
@@ -274,7 +274,7 @@ func (m *mall) expect(q Question, want mallFigures) {
 
 func TestCustomerMeasuresEqualBatchCount(t *testing.T) {
 	inOneGroupAndFour(t, func(t *testing.T, groups int) {
-		m, acts := openMall(t, groups), planMallActs(7)
+		m, acts := openMall(t, groups), addMallDiscounts(7, planMallActs(7))
 		b := &mallBatch{value: m.dropForecast(), stages: map[string]*[2]string{}, flows: mallFigures{}, levels: mallFigures{}, worth: mallFigures{}}
 		for day := range state.Time(mallDays + 9) { // the last ones are silent
 			end := mallOpens + (day+1)*state.Day - 1

@@ -7,7 +7,8 @@
 // The records live in their identifier's home, and move and are erased with it. The home says only which identifiers
 // are one customer. These invariants keep everything else about a brand independent of the others:
 //
-//   - No row, limit or timer is shared by two brands. Otherwise one could push the other out.
+//   - No row, limit or timer is shared by two brands. Otherwise one could push the other out. The exception is a
+//     [Purchase], which decides nothing but each brand's share of its discounts.
 //   - A review changes nothing unless the customer's records have changed, or a step of their decay is due. Otherwise
 //     the reviews that other brands cause would show.
 //   - One record of a customer has their [Standing], which is what the brand's counts hold for them. Whoever

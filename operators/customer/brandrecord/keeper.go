@@ -40,7 +40,12 @@ func (k *Keeper) AddFact(key, ownID string, f *event.Fact) {
 	if !profile.IsActivity(f) {
 		return
 	}
-	for lines := k.splitFact(f); len(lines) > 0; {
+	lines := k.splitFact(f)
+	if profile.IsPurchaseOrRefund(f) {
+		lines = k.shareDiscounts(key, ownID, lines)
+	}
+	slices.SortStableFunc(lines, func(a, b event.Fact) int { return cmp.Compare(a.Brand, b.Brand) })
+	for len(lines) > 0 {
 		brand, n := lines[0].Brand, 1
 		for n < len(lines) && lines[n].Brand == brand {
 			n++
@@ -56,7 +61,7 @@ func (k *Keeper) AddFact(key, ownID string, f *event.Fact) {
 	}
 }
 
-// splitFact returns a fact for each line, sorted by brand. They lack whatever depends on the other lines, as the ID of
+// splitFact returns a fact for each line. They lack whatever depends on the other lines, as the ID of
 // a long order's part does, and the case, which another brand's fact may resolve.
 func (k *Keeper) splitFact(f *event.Fact) (lines []event.Fact) {
 	for item := range f.Goods {
@@ -73,7 +78,6 @@ func (k *Keeper) splitFact(f *event.Fact) (lines []event.Fact) {
 		line.ID, line.Case = "", ""
 		lines = append(lines, line)
 	}
-	slices.SortStableFunc(lines, func(a, b event.Fact) int { return cmp.Compare(a.Brand, b.Brand) })
 	return lines
 }
 
@@ -91,6 +95,10 @@ func (k *Keeper) openRecord(key, ownID, brand string, at state.Time) *Record {
 }
 
 func (k *Keeper) addLine(x *Record, line *event.Fact) {
+	if isCorrection(line) && x.History.Partial != "" { // a charge may be the shop's first fact
+		k.addCorrection(x, line)
+		return
+	}
 	c, rules, row := k.Home.Context(), k.Home.ValueRules(), detailRow(x.Identifier, x.Brand)
 	counted := k.convertLine(x, line)
 	k.workspace.AddFact(x.ID, &x.History, line, counted, rules)

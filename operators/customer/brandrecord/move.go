@@ -5,12 +5,13 @@ import (
 	"anabranch.dev/operators/customer/profile"
 )
 
-// Handed is a record with all its rows.
+// Handed is a record with all its rows, or else only a purchase.
 type Handed struct {
 	Record   Record               `v:"record"`
 	Timeline Timeline             `v:"timeline"`
 	Goods    *profile.PackedGoods `v:"goods"`
 	Sales    *Sales               `v:"sales"`
+	Purchase *Purchase            `v:"purchase"`
 }
 
 // Bounds of the records that are taken at once. They fit into a message, and into a step of a large home.
@@ -19,11 +20,14 @@ const (
 	batchBytes   = 256 << 10
 )
 
-// TakeRecords deletes and returns some of an identifier's records, and nil once it has none.
+// TakeRecords deletes and returns some of an identifier's purchases or, after those, of its records. It returns nil once it has none.
 func (k *Keeper) TakeRecords(key string) (batch []Handed) {
 	c, size := k.Home.Context(), 0
 	if k.CountRecords(c) == 0 {
 		return nil
+	}
+	if batch = k.takePurchases(key); batch != nil {
+		return batch
 	}
 	for _, row := range k.timelines.FirstKeys(c, operators.RowKey(key), batchRecords) {
 		if size >= batchBytes {
@@ -31,6 +35,19 @@ func (k *Keeper) TakeRecords(key string) (batch []Handed) {
 		}
 		h := k.takeRecord(key, row)
 		batch, size = append(batch, h), size+h.countBytes()
+	}
+	return batch
+}
+
+func (k *Keeper) takePurchases(key string) (batch []Handed) {
+	c, size := k.Home.Context(), 0
+	for _, row := range k.purchases.FirstKeys(c, operators.RowKey(key), batchRecords) {
+		if size >= batchBytes {
+			break
+		}
+		p := k.purchases.Stored(c, row)
+		k.purchases.Delete(c, row)
+		batch, size = append(batch, Handed{Purchase: p}), size+p.countBytes()
 	}
 	return batch
 }
@@ -66,6 +83,10 @@ func (h *Handed) countBytes() int {
 func (k *Keeper) StoreRecords(batch []Handed) {
 	c := k.Home.Context()
 	for _, h := range batch {
+		if p := h.Purchase; p != nil {
+			k.purchases.Put(c, purchaseRow(p.Identifier, p.Name), p)
+			continue
+		}
 		row := detailRow(h.Record.Identifier, h.Record.Brand)
 		k.records.Set(c, recordRow(h.Record.Brand, h.Record.Identifier), h.Record)
 		k.timelines.Set(c, row, h.Timeline)
@@ -83,6 +104,9 @@ func (k *Keeper) StoreRecords(batch []Handed) {
 func (k *Keeper) DeleteRecords(key string) (deleted bool) {
 	batch := k.TakeRecords(key)
 	for i := range batch {
+		if batch[i].Purchase != nil {
+			continue
+		}
 		x := &batch[i].Record
 		if x.Standing != nil {
 			k.countLeaving(x.Standing)

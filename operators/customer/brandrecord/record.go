@@ -24,6 +24,10 @@ type Store struct {
 	timelines operators.Table[Timeline]            `name:"brand_timelines" rows:"maxRecords" erase:"by_handler"`
 	goods     operators.Table[profile.PackedGoods] `name:"brand_goods" rows:"maxRecords" erase:"by_handler"`
 	sales     operators.Table[Sales]               `name:"brand_sales" rows:"maxRecords" erase:"by_handler"`
+
+	// Row: identifier's key, the purchase's name. An identifier that has one also has a record.
+	// It has no lifetime, since the expiry would keep the home's key past an erasure.
+	purchases operators.Table[Purchase] `name:"brand_purchases" rows:"maxRecords" erase:"by_handler"`
 }
 
 // No limit: it is the room of the tables, for the largest home with thousands of brands for each identifier.
@@ -53,6 +57,8 @@ type Record struct {
 func recordRow(brand, key string) string { return operators.RowKey(brand, key) }
 
 func detailRow(key, brand string) string { return operators.RowKey(key, brand) }
+
+func purchaseRow(key, name string) string { return operators.RowKey(key) + name }
 
 // compareRecords puts the oldest first.
 func compareRecords(a, b *Record) int {

@@ -50,13 +50,17 @@ func (k *Keeper) addSales(key, brand string, lines []event.Fact) {
 	}
 	all, _ := k.sales.Get(c, detailRow(key, brand))
 	all.Brand, all.Days = brand, slices.Clone(all.Days)
-	day := all.ensureDay(DaySales{Day: k.zones.LocalDate(zone, f.Time), Location: f.Location, Channel: f.Channel, Currency: f.Currency})
+	empty := DaySales{Day: k.zones.LocalDate(zone, f.Time), Location: f.Location, Channel: f.Channel, Currency: f.Currency}
+	day := all.ensureDay(empty)
 	for i := range lines {
 		if profile.IsRefund(f) {
 			day.Refunded = day.Refunded.Add(lines[i].Amount.Widen())
 		} else {
 			day.Units, day.Sold = day.Units+lines[i].Quantity, day.Sold.Add(lines[i].Amount.Widen())
 		}
+	}
+	if *day == empty { // a share of a discount has come and gone
+		all.Days = slices.DeleteFunc(all.Days, func(d DaySales) bool { return d == empty })
 	}
 	for len(all.Days) > MaxSalesDays || all.countBytes() > fullRowBytes {
 		all.DroppedDay, all.Days = max(all.DroppedDay, all.Days[0].Day), all.Days[1:]

@@ -29,6 +29,7 @@ func (o *Store) Declare(d *operators.Declaration) {
 	o.timelines = operators.Keeps[Timeline](d, "brand_timelines", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 	o.goods = operators.Keeps[profile.PackedGoods](d, "brand_goods", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 	o.sales = operators.Keeps[Sales](d, "brand_sales", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
+	o.purchases = operators.Keeps[Purchase](d, "brand_purchases", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 }
 
 func (x *Entry) Visit(v state.Visitor) {
@@ -67,14 +68,53 @@ func (x *Listing) Visit(v state.Visitor) {
 
 func (x *Handed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Struct(e, &x.Record).Struct(e, &x.Timeline).Optional(e, x.Goods != nil, x.Goods).Optional(e, x.Sales != nil, x.Sales))
+		e.End(e.Fields(5).Struct(e, &x.Record).Struct(e, &x.Timeline).Optional(e, x.Goods != nil, x.Goods).Optional(e, x.Sales != nil, x.Sales).
+			Optional(e, x.Purchase != nil, x.Purchase))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(20).AddStruct(true, &x.Record).AddStruct(true, &x.Timeline).AddStruct(x.Goods != nil, x.Goods).AddStruct(x.Sales != nil, x.Sales)
+		b.Add(25).AddStruct(true, &x.Record).AddStruct(true, &x.Timeline).AddStruct(x.Goods != nil, x.Goods).AddStruct(x.Sales != nil, x.Sales).
+			AddStruct(x.Purchase != nil, x.Purchase)
 	} else {
 		state.VisitStruct(v, "record", &x.Record)
 		state.VisitStruct(v, "timeline", &x.Timeline)
 		state.VisitOptional(v, "goods", &x.Goods)
 		state.VisitOptional(v, "sales", &x.Sales)
+		state.VisitOptional(v, "purchase", &x.Purchase)
+	}
+}
+
+func (x *Purchase) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Identifier).String(x.Name).Int(int64(x.Changed)).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Int(int64(x.Discount)).Int(x.LastRefunded))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Identifier).String(&x.Name).Int((*int64)(&x.Changed))
+		state.VisitStructs(v, "lines", &x.Lines)
+		d.Fields(2).Int((*int64)(&x.Discount)).Int(&x.LastRefunded)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42+len(x.Identifier)+len(x.Name)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.String("name", &x.Name)
+		v.Time("changed", &x.Changed)
+		state.VisitStructs(v, "lines", &x.Lines)
+		v.Decimal("discount", &x.Discount)
+		v.Int("last_refunded", &x.LastRefunded)
+	}
+}
+
+func (x *PurchaseLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Brand).Int(x.Units).Int(int64(x.Price)).Int(int64(x.Withheld)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Brand).Int(&x.Units).Int((*int64)(&x.Price)).Int((*int64)(&x.Withheld))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37 + len(x.SKU) + len(x.Brand))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.Int("units", &x.Units)
+		v.Decimal("price", &x.Price)
+		v.Decimal("withheld", &x.Withheld)
 	}
 }
 

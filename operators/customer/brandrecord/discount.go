@@ -1,0 +1,147 @@
+package brandrecord
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// This file turns the lines of a purchase or a refund into what each brand is paid or pays back.
+
+// namePurchase tells an identifier's purchases apart, and sorts the oldest first.
+func namePurchase(f *event.Fact) string {
+	at := operators.RowNumber(uint64(cmp.Or(f.Ordered, f.Time)))
+	if isExchange(f) {
+		return operators.RowKey(at, "", f.Receipt, "returned")
+	}
+	return operators.RowKey(at, f.Order, f.Receipt)
+}
+
+// isExchange reports whether goods come back on a later receipt. They share the discounts that come back with them.
+func isExchange(f *event.Fact) bool { return profile.IsRefund(f) && f.Order == "" && f.Ordered == 0 }
+
+// isCorrection reports whether a line is a brand's part of a discount, without any goods.
+func isCorrection(line *event.Fact) bool {
+	return line.SKU == "" && line.Quantity == 0 && profile.IsPurchaseOrRefund(line)
+}
+
+// shareDiscounts returns the goods among a fact's lines at what was paid for them, and a correction for each brand
+// whose amount changes by more or less than those.
+func (k *Keeper) shareDiscounts(key, ownID string, lines []event.Fact) []event.Fact {
+	c, f := k.Home.Context(), lines[0]
+	name, isUndoing := namePurchase(&f), profile.IsRefund(&f) && !isExchange(&f)
+	p, known := k.purchases.Get(c, purchaseRow(key, name))
+	if !known || p.hasExpired(c.LogTime()) {
+		p, known = Purchase{Identifier: key, Name: name}, false
+		k.deleteExpired(key)
+	}
+	if !known && isUndoing && (f.Amount >= 0 || f.Kind == "return.received") {
+		return lines // only the share of failed goods overtakes its order; this purchase is older than what is kept
+	}
+	p.Changed, p.Lines = c.LogTime(), slices.Clone(p.Lines)
+
+	sign, apply := state.Decimal(1), p.applyPurchase
+	if isUndoing {
+		sign, apply = -1, p.applyRefund
+	}
+	changes := map[string]state.Decimal{}
+	p.addPaid(changes, -sign)
+	lines = apply(lines, changes)
+	p.addPaid(changes, sign)
+	k.purchases.Put(c, purchaseRow(key, name), &p)
+	if !isUndoing && p.countBytes() >= maxPurchaseBytes {
+		k.countOverflow(&p, lines)
+	}
+	if len(p.Lines) == 0 { // a move or an erasure looks for purchases only where there are records
+		k.records.Put(c, recordRow("", key), k.openRecord(key, ownID, "", f.Time))
+	}
+
+	for _, brand := range slices.Sorted(maps.Keys(changes)) {
+		if changes[brand] != 0 {
+			f.NarrowTo(event.FactItem{Brand: brand, Amount: changes[brand]})
+			lines = append(lines, f)
+		}
+	}
+	return lines
+}
+
+// deleteExpired deletes more of an identifier's old purchases than its caller adds.
+func (k *Keeper) deleteExpired(key string) {
+	c := k.Home.Context()
+	for _, row := range k.purchases.FirstKeys(c, operators.RowKey(key), 2) {
+		if k.purchases.Stored(c, row).hasExpired(c.LogTime()) {
+			k.purchases.Delete(c, row)
+		}
+	}
+}
+
+func (k *Keeper) countOverflow(p *Purchase, goods []event.Fact) {
+	for i := range goods {
+		if at, _ := p.findLine(&goods[i]); at < 0 {
+			operators.CountForgotten(k.Home.Context(), "brand_purchase_lines", 1)
+		}
+	}
+}
+
+// applyPurchase adds lines, and returns their goods less their shares. It takes those amounts off the brands' changes.
+func (p *Purchase) applyPurchase(lines []event.Fact, changes map[string]state.Decimal) (goods []event.Fact) {
+	var positions []int
+	for i := range lines {
+		if l := &lines[i]; l.Amount < 0 {
+			p.Discount -= l.Amount
+		} else {
+			goods, positions = append(goods, *l), append(positions, p.addGoods(l))
+		}
+	}
+	shares := p.listShares()
+	for i, at := range positions {
+		if at >= 0 {
+			g, price := &goods[i], p.Lines[at].Price
+			g.Amount -= event.ShareOf(min(shares[at], price), 0, g.Amount, price)
+			changes[g.Brand] -= g.Amount
+		}
+	}
+	return goods
+}
+
+// applyRefund is applyPurchase for lines that are cancelled or returned.
+func (p *Purchase) applyRefund(lines []event.Fact, changes map[string]state.Decimal) (goods []event.Fact) {
+	for _, l := range lines {
+		if l.Amount < 0 {
+			var charge state.Decimal // such as for restocking
+			if l.Kind == "return.received" {
+				charge = max(0, -l.Amount-max(0, p.Discount))
+			}
+			p.Discount += l.Amount + charge
+			changes[""] -= charge
+			continue
+		}
+		if amount, known := p.removeGoods(&l); known {
+			l.Amount = amount
+			changes[l.Brand] -= amount
+		}
+		goods = append(goods, l)
+	}
+	return goods
+}
+
+// addCorrection changes what was spent on the day of a purchase. It is no touch, and not in the timeline, since
+// another brand's line may have caused it.
+func (k *Keeper) addCorrection(x *Record, line *event.Fact) {
+	discount := event.Fact{Kind: "order.placed", Time: cmp.Or(line.Ordered, line.Time), Currency: line.Currency, Amount: min(line.Amount, -line.Amount)}
+	if isTakenBack := profile.IsRefund(line) == (line.Amount < 0); isTakenBack {
+		discount.Kind = "order.cancelled"
+		if !isExchange(line) {
+			discount.Ordered = discount.Time
+		}
+	}
+	var spent profile.PartialProfile
+	spent.AddFact(k.convertLine(x, &discount), k.Home.ValueRules())
+	spent.First, spent.Last = event.Touch{}, event.Touch{}
+	x.History.AddPartial(&spent, k.Home.ValueRules())
+}
