@@ -88,8 +88,12 @@ func (v *review) revalue(before *Standing, records []*Record) *Standing {
 	}
 	// A late fact changes a value from its last valuation on. A merge or a split changes it now.
 	s.Valued = min(max(s.Valued, old.Valued), now)
-	if !hasSameFacts && v.factTime == 0 {
+	switch {
+	case hasSameFacts:
+	case v.factTime == 0:
 		s.Valued = now
+	case s.Index != old.Index: // a share of a discount moves when its fact happens, which the records do not show
+		s.Valued = min(max(s.Valued, v.factTime), now)
 	}
 	s.Moved = min(cmp.Or(v.factTime, s.Valued), now)
 	v.countChange(old, s)
