@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
@@ -163,6 +164,24 @@ func TestBrandsGetWhatWasPaid(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestLaterPurchasesDeleteExpiredShares(t *testing.T) {
+	m := openMall(t, 1)
+	for i, wait := range []state.Time{0, state.Day, event.BuyerRetention - state.Hour, 2 * event.BuyerRetention} {
+		m.stepTo(m.Now() + wait)
+		m.send("sale.completed", `"customer":[%s],"currency":"CNY","receipt":"sale-of-step-%d","channel":"own_store","location":"jiaxing",%s`, nameInMall(0, 0), i,
+			formatMallLines([]mallLine{{sku: "Alder-0", units: 1, price: 100}}))
+		kept := 0
+		check(t, m.Stored(func(row state.StoredRow) {
+			if row.Cell.Stage == m.plan.Stage(stageOfHomes).ID && strings.Contains(row.Row, "sale-of-step-") {
+				kept++
+			}
+		}))
+		if want := []int{1, 2, 2, 1}[i]; kept != want {
+			t.Errorf("purchases kept after sale %d = %d; want %d", i+1, kept, want)
+		}
 	}
 }
 
