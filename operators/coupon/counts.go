@@ -109,9 +109,6 @@ type BrandRow struct {
 }
 
 func (o *Budget) findOwner(r operators.Reader) string {
-	if k := o.Campaigns.Get(r, r.Key()); k != nil {
-		return k.Owner() // a record from an earlier level has no row among the owners
-	}
 	if owner := o.Owners.Get(r, event.CampaignKey(r.Key())); owner != nil {
 		return owner.Brand
 	}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"anabranch.dev/connectors/wire"
 )
@@ -32,6 +33,8 @@ func TestNamesOfBrands(t *testing.T) {
 	rival.read("orders/7", "'sku':'rival0:cap'")
 	rival.read("campaigns/caps", "'budget':1")
 	both.read("stock?", "rival0:cap")
+	both.send("campaign.spent", "'campaign':'rival0:posters','day':'"+testBegan.Format(time.DateOnly)+"','cost':'7','currency':'EUR'")
+	rival.read("reports/campaigns?", "rival0:posters")
 	for _, list := range []string{"products?", "stock?", "orders?", "campaigns?"} {
 		ours.read(list, `'items':\[\]`)
 	}

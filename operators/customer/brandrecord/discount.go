@@ -43,6 +43,9 @@ func (k *Keeper) shareDiscounts(key, ownID string, lines []event.Fact) []event.F
 	if !known && isUndoing && (f.Amount >= 0 || f.Kind == "return.received") {
 		return lines // only the share of failed goods overtakes its order; this purchase is older than what is kept
 	}
+	if !known && isExchange(&f) && !slices.ContainsFunc(lines, func(l event.Fact) bool { return l.Amount >= 0 }) {
+		return lines // a discount that comes back without goods is the shop's
+	}
 	p.Changed, p.Lines = c.LogTime(), slices.Clone(p.Lines)
 
 	sign, apply := state.Decimal(1), p.applyPurchase

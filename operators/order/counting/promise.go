@@ -79,7 +79,7 @@ func (k *Counter) listParcels(r operators.Reader, goods []event.ChangedLine) {
 	k.lines = k.lines[:0]
 	for i := range goods {
 		for _, p := range goods[i].Parts {
-			if k.Rows.Head.ReadExtras().Pickup == nil || !k.wasReady(r, p.Location) {
+			if k.Rows.Head.ReadExtras().Pickup == nil || !k.Rows.ReadProgress(p.Location).Ready && !k.wasReady(r, p.Location) {
 				k.addUnits(p.Location, k.Writer.FindBrand(r, goods[i].SKU), 0)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"anabranch.dev/connectors/httpapi/access"
@@ -20,6 +21,7 @@ type Sender struct {
 	*Tenant
 	campaigns map[string]string // the stored name of each that the body has named
 	dropped   []string          // the fields that the event at hand has lost
+	prefixes  []string          // of the campaigns that it names
 }
 
 // NewSender returns the sender of one body.
@@ -39,9 +41,24 @@ func (s *Sender) AdoptEvent(ctx context.Context, e *operators.Event) (dropped []
 	if e.Change != nil { // its table and key would order it among the rows of others
 		return nil, s.caller.RequireAllBrands("a change record of a database")
 	}
-	s.dropped = nil
-	err = adopt(ctx, e.Type)
-	return s.dropped, err
+	s.dropped, s.prefixes = nil, nil
+	if err := adopt(ctx, e.Type); err != nil {
+		return nil, err
+	}
+	return s.dropped, s.adoptSource(e)
+}
+
+// adoptSource puts the brand of an event's campaign before its source, since only that makes a campaign without a
+// record the brand's. Any other event gets the token's first brand there.
+func (s *Sender) adoptSource(e *operators.Event) error {
+	prefixes := slices.Compact(s.prefixes)
+	if len(prefixes) > 1 {
+		return s.caller.RefuseBrand("an event cannot name the campaigns of two brands")
+	}
+	if len(prefixes) == 1 && prefixes[0] != tenant.FindPrefix(e.Source) {
+		e.Source = prefixes[0] + cmp.Or(e.Source, backend.APISource)
+	}
+	return nil
 }
 
 // rule adopts one event of a type.
@@ -237,16 +254,18 @@ func (s *Sender) adoptTouch(ctx context.Context, sku, brand, campaign *string) (
 }
 
 func (s *Sender) adoptCampaignName(ctx context.Context, owner *Tenant, name *string) (err error) {
-	if *name == "" || s.hasMade(*name) {
-		return nil
-	}
-	own := owner.Qualify(*name)
-	if s.campaigns[own] == "" {
-		if s.campaigns[own], err = owner.ResolveCampaign(ctx, *name); err != nil {
-			return err
+	if *name != "" && !s.hasMade(*name) {
+		own := owner.Qualify(*name)
+		if s.campaigns[own] == "" {
+			if s.campaigns[own], err = owner.ResolveCampaign(ctx, *name); err != nil {
+				return err
+			}
 		}
+		*name = s.campaigns[own]
 	}
-	*name = s.campaigns[own]
+	if s.hasMade(*name) {
+		s.prefixes = append(s.prefixes, tenant.FindPrefix(*name))
+	}
 	return nil
 }
 
