@@ -32,6 +32,7 @@ func TestReportOfAYearIsFast(t *testing.T) {
 	m := newMachine(t, core.ClockWall)
 	net := size.tradeOn(m)
 	m.reopenStore()
+	t.Logf("%d orders are stored", size.orders)
 	debug.FreeOSMemory()
 
 	from := report.Source{Plan: m.config.Plan, Viewer: m}

@@ -202,6 +202,9 @@ func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
 
 // computeChange returns (now − before) ÷ |before|, or nil if there was nothing before.
 func computeChange(now, before any) any {
+	if before == int64(0) || before == "0.00" { // which spares a first year all parsing
+		return nil
+	}
 	change, hasNow := new(big.Rat).SetString(fmt.Sprint(now))
 	base, hasBase := new(big.Rat).SetString(fmt.Sprint(before))
 	if !hasNow || !hasBase || base.Sign() == 0 {

@@ -31,7 +31,7 @@ var (
 
 func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit string) *measure {
 	return &measure{
-		name: name, help: help, role: "orders", stage: stageOfJournal,
+		name: name, help: help, role: "orders", stage: stageOfFulfilment,
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
 		figures: []figure{
 			newCount("orders", sumOrders, "Orders for goods that were decided"),

@@ -145,7 +145,7 @@ func TestNothingIsCountedWhileOff(t *testing.T) {
 	s.orderMugs("A", 1, fmt.Sprintf(`,"promised_by":%q`, s.formatIn(state.Day)))
 	s.orderMugs("B", 1, "")
 	s.send("order.shipped", `"order":"A"`)
-	if v := s.copyStages(stageOfJournal); len(v) > 0 {
+	if v := s.copyStages(stageOfTrade, stageOfFulfilment); len(v) > 0 {
 		t.Errorf("the journal has %d keys; want none", len(v))
 	}
 	s.send("return.received", `"order":"A","document":"1","location":"depot","lines":[{"line":1,"sku":"mug","quantity":1}]`)

@@ -10,7 +10,19 @@ import (
 	"anabranch.dev/state"
 )
 
-const stageOfJournal = "trade"
+// The stages of the two journals.
+const (
+	stageOfTrade      = "trade"
+	stageOfFulfilment = "fulfilment"
+)
+
+// findStage returns the stage whose journal has the entries of a kind.
+func findStage(kind journal.Kind) string {
+	if kind.IsAboutFulfilment() {
+		return stageOfFulfilment
+	}
+	return stageOfTrade
+}
 
 // journalScan reads the lines of the journal of trade. A year has millions, so it reuses one fact for all of them,
 // and skips whole entries where it can.
@@ -24,7 +36,7 @@ type journalScan struct {
 	day               int64 // of the fact
 }
 
-// readJournal returns the function that calls fn for the entries of some kinds. fn moves the reader through their lines.
+// readJournal returns the function that calls fn for some kinds of one journal. fn moves the reader through their lines.
 func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...journal.Kind) readKey {
 	const zonesApart = 2 // days
 	j := &journalScan{scan: s, firstDay: math.MinInt64, lastDay: math.MaxInt64, dates: map[int64]string{}}
@@ -38,10 +50,11 @@ func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...j
 	for _, kind := range kinds {
 		isWanted[kind] = true
 	}
-	read := readRowsOf(s.plan, stageOfJournal, "pages", func(_ operators.Reader, page *journal.Page) {
+	r := new(journal.Reader)
+	read := readRowsOf(s.plan, findStage(kinds[0]), "pages", func(_ operators.Reader, page *journal.Page) {
 		// A row never changes, so it can be read as a string. A copy would cost a year's report a tenth of its time.
 		packed := unsafe.String(unsafe.SliceData(page.Packed), len(page.Packed))
-		for r := journal.NewReader(packed); r.NextEntry(); {
+		for *r = *journal.NewReader(packed); r.NextEntry(); {
 			if e := &r.Entry; isWanted[e.Kind] && j.firstDay <= e.Day && e.Day <= j.lastDay {
 				j.entries++
 				j.fact[byOrigin], j.fact[byChannel], j.fact[byCurrency] = e.Origin, e.Channel, e.Currency
@@ -60,7 +73,7 @@ func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...j
 
 // addJournalPass is [readJournal] for a measure that reads another stage first.
 func addJournalPass(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...journal.Kind) {
-	s.laterPasses = append(s.laterPasses, pass{stageOfJournal, readJournal(s, fn, kinds...)})
+	s.laterPasses = append(s.laterPasses, pass{findStage(kinds[0]), readJournal(s, fn, kinds...)})
 }
 
 // describeLine completes the fact of the reader's line. place is [byOrigin] or [byFulfiller].

@@ -25,10 +25,14 @@ func (s *scan) addProductNames(a *Answer) error {
 	}
 	return s.view.ReadKey(s.measure.stage, "", func(r operators.Reader) error {
 		products := findBroadcast[event.Product](s, "products")
+		named := make([]*event.Product, len(a.Rows))
+		for i, cells := range a.Rows {
+			named[i] = products.Get(r, cells[at].(string))
+		}
 		for _, column := range productColumns {
 			texts := make([]string, len(a.Rows))
-			for i, cells := range a.Rows {
-				if p := products.Get(r, cells[at].(string)); p != nil && s.hasBrand(p.Brand) {
+			for i, p := range named {
+				if p != nil && s.hasBrand(p.Brand) {
 					texts[i] = column.read(p)
 				}
 			}

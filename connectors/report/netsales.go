@@ -25,7 +25,7 @@ const (
 )
 
 var netSales = &measure{
-	name: "trade", help: "Net sales and units, with discounts and returns", role: "orders", stage: stageOfJournal,
+	name: "trade", help: "Net sales and units, with discounts and returns", role: "orders", stage: stageOfTrade,
 	dimensions: byPlaceAndDay(byChannel, byFulfiller, byBrand, byCategory, byStyle, bySKU, byCurrency),
 	usual:      []dimension{byPlace}, always: []dimension{byCurrency},
 	figures: []figure{

@@ -4,12 +4,15 @@ import (
 	"maps"
 	"math/big"
 	"slices"
+	"unsafe"
 
 	"anabranch.dev/state"
 )
 
 // row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.
 type row struct {
+	keyRoom [40]byte // for its key in the scan's map, so that finding the row brings it into the processor's cache
+
 	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
@@ -28,6 +31,12 @@ func newRow(sums int) *row {
 	x := &row{sums: make([]big.Int, sums)}
 	x.recent = append(x.room[:0], make([]int64, sums)...)
 	return x
+}
+
+// storeKey returns a copy of the row's key. Call it once.
+func (x *row) storeKey(key []byte) string {
+	stored := append(x.keyRoom[:0], key...)
+	return unsafe.String(unsafe.SliceData(stored), len(stored))
 }
 
 func (x *row) addNumber(sum int, n int64) {

@@ -121,7 +121,7 @@ func (s *scan) openRow(f *fact, sums int) *row {
 	x := s.rows[string(s.joinKey(f, nil))]
 	if x == nil {
 		x = newRow(sums)
-		s.rows[string(s.key)], s.nameBytes = x, s.nameBytes+len(s.key)
+		s.rows[x.storeKey(s.key)], s.nameBytes = x, s.nameBytes+len(s.key)
 		x.base = string(s.joinKey(f, s.measure.always))
 		for _, d := range s.by {
 			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a large stored row

@@ -11,7 +11,7 @@ import (
 
 func (s *shop) expectSums(q Question, want string) {
 	s.t.Helper()
-	if got := fmt.Sprint(s.compute(s.copyStages(stageOfSums, stageOfJournal), q).Rows); got != want {
+	if got := fmt.Sprint(s.compute(s.copyStages(stageOfSums, stageOfTrade), q).Rows); got != want {
 		s.t.Errorf("%+v = %s; want %s", q, got, want)
 	}
 }

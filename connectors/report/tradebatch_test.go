@@ -111,7 +111,9 @@ func listCopiedDimensions(name string) []string {
 	return nameDimensions(slices.DeleteFunc(slices.Clone(m.dimensions), func(d dimension) bool { return d == byCityTier || d == byStoreFormat }))
 }
 
-func (s *shop) copyTrade() stageCopy { return s.copyStages(stageOfJournal, stageOfSums, "inventory") }
+func (s *shop) copyTrade() stageCopy {
+	return s.copyStages(stageOfTrade, stageOfFulfilment, stageOfSums, "inventory")
+}
 
 func TestTradeEqualsBatchCount(t *testing.T) {
 	for _, groups := range []int{1, 4} {

@@ -109,6 +109,7 @@ type Allocation struct {
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
 	Journal    operators.Out[journal.Batch]        `name:"trade.counted" since:"feature.TradeJournal"`
+	Fulfilment operators.Out[journal.Batch]        `name:"fulfilment.counted" since:"feature.TradeJournal"`
 	verdicts   operators.Table[orderrow.Verdict]   `name:"verdicts" lifetime:"Lifetime"`
 
 	// For deadlines, and for people who step in.

@@ -74,6 +74,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Statistics.Since = feature.Statistics
 	o.Journal = operators.Emits[journal.Batch](d, "trade.counted")
 	o.Journal.Since = feature.TradeJournal
+	o.Fulfilment = operators.Emits[journal.Batch](d, "fulfilment.counted")
+	o.Fulfilment.Since = feature.TradeJournal
 	o.Alert = operators.Emits[event.StockAlert](d, "stock.alert")
 	o.Alert.Sink = &operators.Sink{Topic: "alerts"}
 	o.Alert.Since = feature.Deadlines

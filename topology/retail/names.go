@@ -31,6 +31,7 @@ const (
 	StageRequest      = ordering.StageRequest
 	StageStatistics   = ordering.StageStatistics
 	StageTrade        = ordering.StageTrade
+	StageFulfilment   = ordering.StageFulfilment
 	StageDestinations = ordering.StageDestinations
 
 	StageVisit        = customers.StageVisit

@@ -81,7 +81,7 @@ func TestReportOfAnonymousSales(t *testing.T) {
 		l.link(10+person, "payment_token", "loyalty")
 	}
 	l.endRound()
-	expect(0, "north 100 90 30 90.0% 30.0% As of group 0 at index", "anonymous-orders")
+	expect(0, "north 100 90 30 90.0% 30.0% (all) 100 90 30 90.0% 30.0% As of group 0 at index", "anonymous-orders")
 	publishPolicy(t, l.dev, "reports", jsonObject{"count_sales": false})
 	expect(0, "Warning: The feature sales-reports is switched off", "sales-by-origin")
 	expect(2, `no dimension "brand"; it has place, city_tier,`, "anonymous-orders", "--by", "brand")

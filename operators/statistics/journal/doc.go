@@ -6,6 +6,8 @@
 // are packed into bytes and appended to pages, and reports do the summing. The engine joins what one entry of the log
 // has counted into one message, which writes one page.
 //
+// No report needs both sales and fulfilment. So each has a stage of its own, which halves what a report reads.
+//
 // Nothing is bounded but time, so no brand can crowd out another. Nothing is decided from the journal, and it names no
 // person and no order.
 //

@@ -14,6 +14,9 @@ const (
 	Promised Kind = 5 // an order's promise was kept or missed. Its lines have 1 unit, or -1 if that is taken back
 )
 
+// IsAboutFulfilment says which of the two journals has the entries of a kind.
+func (k Kind) IsAboutFulfilment() bool { return k >= Decided }
+
 // Marks say more about an [Entry]. The numbers are stored.
 type Marks uint8
 

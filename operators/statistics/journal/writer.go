@@ -13,10 +13,11 @@ import (
 
 // Ports are what a stage lends its [Writer].
 type Ports struct {
-	Journal   operators.Out[Batch]
-	Sums      operators.Out[event.StatisticAdded] // for what the journal can't take
-	Locations operators.Broadcast[event.Location]
-	Products  operators.Broadcast[event.Product]
+	Journal    operators.Out[Batch]
+	Fulfilment operators.Out[Batch]                // for the kinds that say [Kind.IsAboutFulfilment]
+	Sums       operators.Out[event.StatisticAdded] // for what the journal can't take
+	Locations  operators.Broadcast[event.Location]
+	Products   operators.Broadcast[event.Product]
 }
 
 // Writer packs entries and sends them. Keep it in [operators.Scratch].
@@ -136,7 +137,7 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 			e.Serial = max(1, event.HashContent([]int64{int64(c.LogTime()), int64(at)}, c.Key(), string(w.body)))
 			continue
 		}
-		w.emitEntry(c)
+		w.emitEntry(c, e.Kind)
 		lines = lines[packed:]
 	}
 }
@@ -189,7 +190,7 @@ func (w *Writer) packBody(e *Entry, lines []Line) (packed int) {
 // slabBytes are allocated at a time, for the batches of some dozens of orders.
 const slabBytes = 1 << 10
 
-func (w *Writer) emitEntry(c operators.Context) {
+func (w *Writer) emitEntry(c operators.Context, kind Kind) {
 	if most := len(w.last.packed) + binary.MaxVarintLen32 + len(w.body); most > len(w.free) {
 		w.free = make([]byte, max(most, slabBytes))
 	}
@@ -200,5 +201,9 @@ func (w *Writer) emitEntry(c operators.Context) {
 	}
 	b := w.batches.New()
 	b.Packed = packed[:len(packed):len(packed)]
-	w.Journal.Emit(c, w.key, b)
+	if kind.IsAboutFulfilment() {
+		w.Fulfilment.Emit(c, w.key, b)
+	} else {
+		w.Journal.Emit(c, w.key, b)
+	}
 }

@@ -31,6 +31,7 @@ const (
 	StageDestinations = "destinations"
 	StagePlaceNumbers = "place_numbers"
 	StageTrade        = "trade"
+	StageFulfilment   = "fulfilment"
 )
 
 // Feature is stock, orders and sales. Other features connect to the exported stages.
@@ -46,6 +47,7 @@ type Feature struct {
 	destinations *bidprice.Destinations
 	registry     *placeset.Registry
 	trade        *journal.Operator
+	fulfilment   *journal.Operator
 }
 
 // aside marks a connection for which the receiver's watermark does not wait.
@@ -66,11 +68,12 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.destinations = topology.Attach(b, StageDestinations, &bidprice.Destinations{})
 	f.registry = topology.Attach(b, StagePlaceNumbers, &placeset.Registry{})
 	f.trade = topology.Attach(b, StageTrade, &journal.Operator{})
+	f.fulfilment = topology.Attach(b, StageFulfilment, &journal.Operator{})
 
 	// An order asks stock and capacity, and a return its receipt.
 	topology.Together(b, StageAllocation, StageInventory, StageCapacity, StageReceipt)
 	// These have few keys and hear of orders all the time, which would cost more across groups than it does here.
-	topology.Together(b, StageTotals, StageAcceptance, StageDestinations, StagePlaceNumbers, StageTrade)
+	topology.Together(b, StageTotals, StageAcceptance, StageDestinations, StagePlaceNumbers, StageTrade, StageFulfilment)
 	topology.TogetherTopics(b, outline.TopicSales, outline.TopicStock)
 
 	f.connectOrders(b, master)
@@ -99,6 +102,7 @@ func (f *Feature) connectOrders(b *topology.Builder, master *masterdata.Feature)
 	topology.Connect(b, f.Allocation.Statistics, f.Statistics.Added, aside)
 	topology.Connect(b, f.Receipt.Statistics, f.Statistics.Added, aside)
 	topology.Connect(b, f.Allocation.Journal, f.trade.Counted, aside)
+	topology.Connect(b, f.Allocation.Fulfilment, f.fulfilment.Counted, aside)
 	topology.Connect(b, f.Receipt.Journal, f.trade.Counted, aside)
 	topology.Connect(b, f.Statistics.Journal, f.trade.Counted, aside)
 }
