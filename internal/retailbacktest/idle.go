@@ -13,12 +13,12 @@ import (
 
 // A trial saves the work that no compared decision depends on. History can't, since it must match the archived digests.
 var (
-	// countingStages only count or publish, and send nothing to any other than these.
-	countingStages = []string{retail.StageTotals, retail.StageStatistics, retail.StageTrade, retail.StageFulfilment,
-		retail.StageOrders, retail.StageStages, retail.StageDirectory}
-	// advisingStages ask other stages, but change no order and no action.
+	// countingStages only count or publish, and send nothing to any other.
+	countingStages = []string{retail.StageTotals, retail.StageTrade, retail.StageFulfilment, retail.StageOrders, retail.StageStages, retail.StageDirectory}
+	// advisingStages ask or tell other stages, but change no order and no action.
 	advisingStages = []string{
 		retail.StageCalibration, retail.StageProposal, retail.StageCategory, retail.StageTrend, retail.StageCatchment, retail.StageWorklist,
+		retail.StageStatistics,
 	}
 	// actionStages read stock, but change no order.
 	actionStages = []string{retail.StageAction, retail.StageAlert, retail.StagePropensity, retail.StageBestseller}

@@ -22,7 +22,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
-	reports := journal.Ports{Journal: o.Journal, Fulfilment: o.Fulfilment, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
+	reports := journal.Ports{Sender: "orders", Journal: o.Journal, Fulfilment: o.Fulfilment, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
 		TotalsAdded: o.TotalsAdded, Reports: reports, Locations: o.Locations, Products: o.Products, Policies: o.Policies}
 	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}

@@ -15,7 +15,7 @@ func (o *Operator) recountSales(c operators.Context, e *event.StatisticAdded) {
 		return
 	}
 	w, s := &operators.Scratch[scratch](c).writer, e.Statistic
-	w.Ports, s.Kind = journal.Ports{Journal: o.Journal, Locations: o.Locations, Products: o.Products}, ""
+	w.Ports, s.Kind = journal.Ports{Sender: "recounts", Journal: o.Journal, Locations: o.Locations, Products: o.Products}, ""
 	w.CountSales(c, &s, e.Time, e.Items)
 }
 

@@ -91,7 +91,7 @@ func (o *Sales) countReturn(c operators.Context, s event.Statistic, origin strin
 
 func (o *Sales) openWriter(c operators.Context) *journal.Writer {
 	w := &operators.Scratch[salesScratch](c).writer
-	w.Ports = journal.Ports{Journal: o.Journal, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
+	w.Ports = journal.Ports{Sender: "receipts", Journal: o.Journal, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
 	return w
 }
 

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"bytes"
 	"encoding/hex"
 	"math"
 	"reflect"
@@ -34,8 +35,9 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 		sum.Add(packBatch(p))
 		apart += len(packBatch(p).Packed)
 	}
+	page, _ := fillPage(nil, sum.Packed)
 	var got []packedEntry
-	for r := NewReader(string(sum.Packed)); r.NextEntry(); {
+	for r := NewReader(string(page)); r.NextEntry(); {
 		p := packedEntry{Entry: r.Entry}
 		for r.NextLine() {
 			p.Lines = append(p.Lines, r.Line)
@@ -45,8 +47,26 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("entries = %+v; want %+v", got, want)
 	}
-	if saved, head := apart-len(sum.Packed), len(appendHead(nil, &web, web.Day)); saved != head {
-		t.Errorf("the sum saves %d bytes; want the %d of the repeated head", saved, head)
+	if saved, head := apart-len(page), len(appendHead(nil, &web, web.Day)); saved != head {
+		t.Errorf("the page saves %d bytes; want the %d of the repeated head", saved, head)
+	}
+}
+
+func TestPageIsTheSameHoweverBatchesAreJoined(t *testing.T) {
+	var oneByOne, left []byte
+	sum := new(Batch)
+	for i := range int64(400) {
+		b := packBatch(packedEntry{Entry{Kind: Sold, Origin: "web", Day: i / 3}, []Line{{SKU: "mug", Day: i / 3, Units: i}}})
+		sum.Add(b)
+		if len(left) == 0 {
+			oneByOne, left = fillPage(oneByOne, b.Packed)
+		} else {
+			left = append(left, b.Packed...)
+		}
+	}
+	page, rest := fillPage(nil, sum.Packed)
+	if !bytes.Equal(page, oneByOne) || !bytes.Equal(rest, left) || len(rest) == 0 {
+		t.Errorf("the sum fills %d bytes and leaves %d; want %d and %d, as one by one", len(page), len(rest), len(oneByOne), len(left))
 	}
 }
 

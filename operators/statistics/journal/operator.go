@@ -3,15 +3,15 @@ package journal
 import (
 	"bytes"
 	"encoding/binary"
-	"slices"
 	"strconv"
+	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
-// Operator appends entries to pages. Its key is an hour of log time, whenever the entries have happened. So live
-// events, late ones and imports all fill the same page, and earlier hours can leave memory.
+// Operator appends entries to pages. Its key is the sender and an hour of log time, whenever the entries have happened.
+// So live events, late ones and imports all fill the same page, and earlier hours can leave memory.
 type Operator struct {
 	Counted operators.In[Batch] `name:"trade.counted" call:"appendBatch" since:"feature.TradeJournal"`
 
@@ -30,7 +30,7 @@ const (
 	// No limit: another page follows. A larger page is read faster, but each batch writes its page anew.
 	pageBytes = 2 << 10
 	// No limit: another batch follows.
-	batchBytes = 16 << 10
+	batchBytes = 128 << 10
 	// No limit: further lines go into another entry. With one more line and the head, it still fits into a row.
 	entryBytes = 32 << 10
 )
@@ -45,37 +45,87 @@ type Tail struct {
 	Page uint64 `v:"page"`
 }
 
-func nameKey(hour int64) string { return strconv.FormatInt(hour, 10) }
+func nameKey(hour int64, sender string) string { return strconv.FormatInt(hour, 10) + "/" + sender }
 
 // IsWrittenBefore reports whether all pages of a key were written before a log time.
 func IsWrittenBefore(key string, t state.Time) bool {
-	hour, err := strconv.ParseInt(key, 10, 64)
+	digits, _, _ := strings.Cut(key, "/")
+	hour, err := strconv.ParseInt(digits, 10, 64)
 	return err == nil && hour < int64(t/state.Hour)
 }
 
+// appendBatch goes entry by entry, so that the pages are the same however the engine has joined the batches.
 func (o *Operator) appendBatch(c operators.Context, b *Batch) error {
 	tail, _ := o.tails.Get(c, "")
-	row := operators.RowNumber(tail.Page)
-	page := o.pages.Stored(c, row)
-	switch {
-	case page == nil:
-		o.pages.Set(c, row, Page{b.Packed})
-	case len(page.Packed)+len(b.Packed) <= pageBytes:
-		o.pages.Set(c, row, Page{slices.Concat(page.Packed, b.Packed)})
-	default:
-		tail.Page++
+	first := tail.Page
+	page, _ := o.pages.Get(c, operators.RowNumber(tail.Page))
+	for rest := b.Packed; ; tail.Page++ {
+		page.Packed, rest = fillPage(page.Packed, rest)
+		o.pages.Set(c, operators.RowNumber(tail.Page), page)
+		if len(rest) == 0 {
+			break
+		}
+		page = Page{}
+	}
+	if tail.Page != first {
 		o.tails.Set(c, "", tail)
-		o.pages.Set(c, operators.RowNumber(tail.Page), Page{b.Packed})
 	}
 	return nil
 }
 
-// Batch ("trade.counted", → the hour) is a sequence of entries, of which the first has a head.
+// fillPage returns a copy of a page with as many of a batch's entries as fit, and the others. An empty page takes one
+// of any size. It leaves out a head that repeats the last, which halves most entries.
+func fillPage(stored, batch []byte) (page, rest []byte) {
+	page = append(make([]byte, 0, min(pageBytes, len(stored)+len(batch))), stored...)
+	last := findLastHead(stored)
+	for len(batch) > 0 {
+		head, body, others := cutEntry(batch)
+		if bytes.Equal(head, last) {
+			head = repeatedHead[:]
+		} else {
+			last = head
+		}
+		if len(page) > 0 && len(page)+len(head)+len(body) > pageBytes {
+			break
+		}
+		page, batch = append(append(page, head...), body...), others
+	}
+	return page, batch
+}
+
+// repeatedHead is an empty text.
+var repeatedHead = [1]byte{}
+
+func findLastHead(page []byte) (last []byte) {
+	for len(page) > 0 {
+		var head []byte
+		head, _, page = cutEntry(page)
+		if len(head) > len(repeatedHead) {
+			last = head
+		}
+	}
+	return last
+}
+
+// cutEntry returns the two texts of the first entry, with their lengths, and what follows.
+func cutEntry(packed []byte) (head, body, rest []byte) {
+	headEnd := measureText(packed)
+	end := headEnd + measureText(packed[headEnd:])
+	return packed[:headEnd], packed[headEnd:end], packed[end:]
+}
+
+// measureText returns the size of the text that some bytes begin with, including its length.
+func measureText(b []byte) int {
+	length, lengthBytes := binary.Uvarint(b)
+	return lengthBytes + int(length)
+}
+
+// Batch ("trade.counted", → the hour and the sender) is a sequence of entries, each with its head.
+//
+// The order of a sum's parts shows in the pages, though in no report. It does not depend on how the log is cut into
+// entries, since a key has one sender, and a batch that has once been full takes nothing more.
 type Batch struct {
 	Packed []byte
-
-	// Where the last head stands in Packed. Only a sum knows that, and only while the engine adds to it.
-	headFrom, headUntil int32
 }
 
 // Visit implements [state.Visitable].
@@ -85,27 +135,7 @@ func (b *Batch) Visit(v state.Visitor) { v.Bytes("packed", &b.Packed) }
 func (b *Batch) AddsUpWith(state.Visitable) bool { return true }
 
 // HasRoomFor implements [operators.BoundedSum].
-func (b *Batch) HasRoomFor(other state.Visitable) bool {
-	return len(b.Packed)+len(other.(*Batch).Packed) <= batchBytes
-}
+func (b *Batch) HasRoomFor(state.Visitable) bool { return len(b.Packed) < batchBytes }
 
-// Add implements [operators.Summable]. It leaves out a head that repeats the last, which halves most entries.
-func (b *Batch) Add(other state.Visitable) {
-	for rest := other.(*Batch).Packed; len(rest) > 0; {
-		headEnd := measureText(rest)
-		end := headEnd + measureText(rest[headEnd:])
-		if head := rest[:headEnd]; head[0] == 0 || bytes.Equal(head, b.Packed[b.headFrom:b.headUntil]) {
-			b.Packed = append(append(b.Packed, 0), rest[headEnd:end]...)
-		} else {
-			b.headFrom, b.headUntil = int32(len(b.Packed)), int32(len(b.Packed)+headEnd)
-			b.Packed = append(b.Packed, rest[:end]...)
-		}
-		rest = rest[end:]
-	}
-}
-
-// measureText returns the size of the text that some bytes begin with, including its length.
-func measureText(b []byte) int {
-	length, lengthBytes := binary.Uvarint(b)
-	return lengthBytes + int(length)
-}
+// Add implements [operators.Summable].
+func (b *Batch) Add(other state.Visitable) { b.Packed = append(b.Packed, other.(*Batch).Packed...) }

@@ -13,6 +13,8 @@ import (
 
 // Ports are what a stage lends its [Writer].
 type Ports struct {
+	Sender string // differs from that of every other stage
+
 	Journal    operators.Out[Batch]
 	Fulfilment operators.Out[Batch]                // for the kinds that say [Kind.IsAboutFulfilment]
 	Sums       operators.Out[event.StatisticAdded] // for what the journal can't take
@@ -197,7 +199,7 @@ func (w *Writer) emitEntry(c operators.Context, kind Kind) {
 	packed := appendText(append(w.free[:0], w.last.packed...), w.body)
 	w.free = w.free[len(packed):]
 	if hour := int64(c.LogTime() / state.Hour); hour != w.hour || w.key == "" {
-		w.hour, w.key = hour, nameKey(hour)
+		w.hour, w.key = hour, nameKey(hour, w.Sender)
 	}
 	b := w.batches.New()
 	b.Packed = packed[:len(packed):len(packed)]
