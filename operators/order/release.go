@@ -41,6 +41,7 @@ type releaser struct {
 	heldParts     operators.Slab[event.HoldPart]
 	keptParts     operators.Slab[ReservedPart]
 	places        operators.Slab[event.Part]
+	changed       operators.Slab[event.ChangedLine]
 	releasedLines operators.Slab[event.ReleasedLine]
 }
 
@@ -304,7 +305,7 @@ func (u *releaseBatch) listChanged() (lines []event.ChangedLine) {
 	case len(u.claims) == 1 && len(u.claims[0].parts) == 1: // most parcels, which have nothing to join or sort
 		p := &u.claims[0].parts[0]
 		parts := append(u.places.Make(1)[:0], event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
-		return []event.ChangedLine{{Line: p.Line, SKU: u.claims[0].sku, Quantity: p.Quantity, Parts: parts}}
+		return append(u.changed.Make(1)[:0], event.ChangedLine{Line: p.Line, SKU: u.claims[0].sku, Quantity: p.Quantity, Parts: parts})
 	}
 	positions := map[int64]int{}
 	for _, k := range u.claims {

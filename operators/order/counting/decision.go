@@ -18,28 +18,37 @@ func (k *Counter) BeginDecision() { k.lines, k.lost = k.lines[:0], k.lost[:0] }
 
 // NoteLine notes what a decision has just reserved for a line, and how many of its units it has backordered and failed.
 func (k *Counter) NoteLine(r operators.Reader, l *orderrow.Line, parts []event.Part, backordered, failed int64) {
-	brand := k.Writer.FindBrand(r, l.SKU)
-	for i := range parts {
-		k.addUnits(parts[i].Location, brand, event.WholeUnits(parts[i].Quantity, l.Decimals))
+	if len(parts) > 0 {
+		brand := k.Writer.FindBrand(r, l.SKU)
+		for i := range parts {
+			k.addUnits(parts[i].Location, brand, event.WholeUnits(parts[i].Quantity, l.Decimals))
+		}
 	}
-	if backordered+failed == 0 {
-		return
+	if backordered+failed > 0 {
+		k.noteUnserved(r, l, backordered, failed)
 	}
+}
+
+func (k *Counter) noteUnserved(r operators.Reader, l *orderrow.Line, backordered, failed int64) {
 	h := k.Rows.Head
-	unserved := journal.Line{Location: h.ReadExtras().Store, Brand: brand, IsUnserved: true}
+	k.lines = append(k.lines, journal.Line{})
+	unserved := &k.lines[len(k.lines)-1] // filled in place, since a line is large
+	unserved.Location, unserved.IsUnserved = h.ReadExtras().Store, true
 	if h.Attempt == 1 { // a later decision is about the same units
 		unserved.Units = event.WholeUnits(backordered+failed, l.Decimals)
 	}
 	if known := max(l.MostFailed, l.Failed-failed); l.Failed > known {
-		k.Writer.NameProduct(r, &unserved, l.SKU)
+		k.Writer.NameProduct(r, unserved, l.SKU)
 		unserved.Unmet = event.WholeUnits(l.Failed-known, l.Decimals)
 		unserved.HadFailed, unserved.IsAnonymous = known > 0, !h.Known
 		if h.Attempt > 1 && h.PromisedBy != 0 {
-			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: brand, Units: 1, IsUnserved: true})
+			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: unserved.Brand, Units: 1, IsUnserved: true})
 		}
+	} else {
+		unserved.Brand = k.Writer.FindBrand(r, l.SKU)
 	}
-	if unserved.Units+unserved.Unmet > 0 {
-		k.lines = append(k.lines, unserved)
+	if unserved.Units+unserved.Unmet == 0 {
+		k.lines = k.lines[:len(k.lines)-1]
 	}
 }
 

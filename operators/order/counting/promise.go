@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// CountPromise counts whether the goods of a shipment have left in time.
+// CountPromise counts whether the goods of a shipment have left in time. It follows [Counter.CountShipment].
 func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPolicy, document string, left state.Time, goods []event.ChangedLine) {
 	if !k.hasPromise(c) {
 		return
@@ -27,7 +27,7 @@ func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPoli
 }
 
 // VoidPromise takes back what [Counter.CountPromise] has counted. It does not judge again, since the promise may have
-// been edited, and the dates of its decision may be gone.
+// been edited, and the dates of its decision may be gone. It too follows [Counter.CountShipment].
 func (k *Counter) VoidPromise(c operators.Context, policy *event.AllocationPolicy, document string, left state.Time, goods []event.ChangedLine) {
 	if !k.hasPromise(c) {
 		return
@@ -80,7 +80,7 @@ func (k *Counter) listParcels(r operators.Reader, goods []event.ChangedLine) {
 	for i := range goods {
 		for _, p := range goods[i].Parts {
 			if k.Rows.Head.ReadExtras().Pickup == nil || !k.Rows.ReadProgress(p.Location).Ready && !k.wasReady(r, p.Location) {
-				k.addUnits(p.Location, k.Writer.FindBrand(r, goods[i].SKU), 0)
+				k.addUnits(p.Location, k.Writer.RecallBrand(r, goods[i].SKU), 0)
 			}
 		}
 	}

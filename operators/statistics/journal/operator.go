@@ -1,8 +1,6 @@
 package journal
 
 import (
-	"bytes"
-	"encoding/binary"
 	"strconv"
 	"strings"
 
@@ -28,7 +26,7 @@ const DaysKept = 1_100
 // Sizes in bytes.
 const (
 	// No limit: another page follows. A larger page is read faster, but each batch writes its page anew.
-	pageBytes = 2 << 10
+	pageBytes = 3 << 10
 	// No limit: another batch follows.
 	batchBytes = 128 << 10
 	// No limit: further lines go into another entry. With one more line and the head, it still fits into a row.
@@ -79,45 +77,48 @@ func fillPage(stored, batch []byte) (page, rest []byte) {
 	page = append(make([]byte, 0, min(pageBytes, len(stored)+len(batch))), stored...)
 	last := findLastHead(stored)
 	for len(batch) > 0 {
-		head, body, others := cutEntry(batch)
-		if bytes.Equal(head, last) {
-			head = repeatedHead[:]
-		} else {
-			last = head
+		headEnd := skipText(batch, 0)
+		end, from := skipText(batch, headEnd), 0
+		isRepeat := string(batch[:headEnd]) == string(last)
+		if isRepeat {
+			from = headEnd - 1 // this byte becomes the length of an empty head
 		}
-		if len(page) > 0 && len(page)+len(head)+len(body) > pageBytes {
+		at := len(page)
+		if at > 0 && at+end-from > pageBytes {
 			break
 		}
-		page, batch = append(append(page, head...), body...), others
+		page = append(page, batch[from:end]...)
+		if isRepeat {
+			page[at] = 0
+		}
+		last, batch = batch[:headEnd], batch[end:]
 	}
 	return page, batch
 }
 
-// repeatedHead is an empty text.
-var repeatedHead = [1]byte{}
-
+// findLastHead returns it with its length.
 func findLastHead(page []byte) (last []byte) {
-	for len(page) > 0 {
-		var head []byte
-		head, _, page = cutEntry(page)
-		if len(head) > len(repeatedHead) {
-			last = head
+	for at := 0; at < len(page); {
+		headEnd := skipText(page, at)
+		if page[at] != 0 {
+			last = page[at:headEnd]
 		}
+		at = skipText(page, headEnd)
 	}
 	return last
 }
 
-// cutEntry returns the two texts of the first entry, with their lengths, and what follows.
-func cutEntry(packed []byte) (head, body, rest []byte) {
-	headEnd := measureText(packed)
-	end := headEnd + measureText(packed[headEnd:])
-	return packed[:headEnd], packed[headEnd:end], packed[end:]
-}
-
-// measureText returns the size of the text that some bytes begin with, including its length.
-func measureText(b []byte) int {
-	length, lengthBytes := binary.Uvarint(b)
-	return lengthBytes + int(length)
+// skipText returns the end of the text that begins at a position.
+func skipText(b []byte, at int) int {
+	length := 0
+	for shift := 0; ; shift += 7 {
+		digit := b[at]
+		at++
+		length |= int(digit&0x7f) << shift
+		if digit < 0x80 {
+			return at + length
+		}
+	}
 }
 
 // Batch ("trade.counted", → the hour and the sender) is a sequence of entries, each with its head.
@@ -138,4 +139,10 @@ func (b *Batch) AddsUpWith(state.Visitable) bool { return true }
 func (b *Batch) HasRoomFor(state.Visitable) bool { return len(b.Packed) < batchBytes }
 
 // Add implements [operators.Summable].
-func (b *Batch) Add(other state.Visitable) { b.Packed = append(b.Packed, other.(*Batch).Packed...) }
+func (b *Batch) Add(other state.Visitable) {
+	more := other.(*Batch).Packed
+	if size := len(b.Packed) + len(more); size > cap(b.Packed) { // append would grow it in many small steps
+		b.Packed = append(make([]byte, 0, 2*size), b.Packed...)
+	}
+	b.Packed = append(b.Packed, more...)
+}

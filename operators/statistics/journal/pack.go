@@ -68,6 +68,9 @@ func bitIf(holds bool, bit uint64) uint64 {
 
 // appendLine takes the day of the line's entry.
 func appendLine(b []byte, l *Line, day int64) []byte {
+	if l.SKU == "" && l.Location != "" && l.Day == day && !l.IsUnserved && l.Discount == 0 {
+		return appendParcel(b, l)
+	}
 	fields := bitIf(l.Location != "", hasLocation) | bitIf(l.SKU != "", hasSKU) | bitIf(l.Brand != "", hasBrand) |
 		bitIf(l.Category != "", hasCategory) | bitIf(l.Style != "", hasStyle) | bitIf(l.Amount != 0, hasAmount) |
 		bitIf(l.IsUnserved, isUnserved) | bitIf(l.Day != day, hasDay) | bitIf(l.Discount != 0, hasDiscount) |
@@ -100,6 +103,19 @@ func appendLine(b []byte, l *Line, day int64) []byte {
 	}
 	if fields&hasUnmet != 0 {
 		b = binary.AppendVarint(b, l.Unmet)
+	}
+	return b
+}
+
+// appendParcel is [appendLine] for served goods without an SKU, as most lines about fulfilment are.
+func appendParcel(b []byte, l *Line) []byte {
+	b = append(b, byte(hasLocation|bitIf(l.Brand != "", hasBrand)|bitIf(l.Amount != 0, hasAmount)))
+	b = appendText(binary.AppendVarint(b, l.Units), l.Location)
+	if l.Brand != "" {
+		b = appendText(b, l.Brand)
+	}
+	if l.Amount != 0 {
+		b = binary.AppendVarint(b, int64(l.Amount))
 	}
 	return b
 }

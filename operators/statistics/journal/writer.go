@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"cmp"
 	"encoding/binary"
 
 	"anabranch.dev/internal/feature"
@@ -28,6 +27,7 @@ type Writer struct {
 
 	// Memory that calls reuse.
 	zones   reference.TimeZones
+	place   struct{ location, zone string } // that was looked up last
 	lines   []Line
 	last    lastHead
 	body    []byte
@@ -126,6 +126,14 @@ func (w *Writer) FindBrand(r operators.Reader, sku string) string {
 	return ""
 }
 
+// RecallBrand is [Writer.FindBrand] right after [Writer.CountSales], which has mostly just looked it up.
+func (w *Writer) RecallBrand(r operators.Reader, sku string) string {
+	if len(w.lines) > 0 && w.lines[0].SKU == sku {
+		return w.lines[0].Brand
+	}
+	return w.FindBrand(r, sku)
+}
+
 // Write sends an entry that has happened at some time, unless it has no lines. It sets the days of both.
 func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Line) {
 	if len(lines) == 0 {
@@ -148,6 +156,9 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 func (w *Writer) packHead(r operators.Reader, e *Entry, at state.Time) {
 	h, second := &w.last, at/state.Second
 	mayHaveMoved := h.locations.Update(r)
+	if mayHaveMoved {
+		w.place.location, w.place.zone = "", "" // no location has that name
+	}
 	isSameSecond := second == h.second && at >= state.Second // the division joins the two seconds around 0
 	if mayHaveMoved || !isSameSecond || e.Origin != h.origin || e.Channel != h.channel || e.Currency != h.currency {
 		h.origin, h.channel, h.currency, h.second = e.Origin, e.Channel, e.Currency, second
@@ -162,9 +173,11 @@ func (w *Writer) packHead(r operators.Reader, e *Entry, at state.Time) {
 func (w *Writer) setDays(r operators.Reader, e *Entry, at state.Time, lines []Line) {
 	day := e.Day
 	for i := range lines {
-		if l := &lines[i]; i == 0 || l.Location != lines[i-1].Location {
+		if l := &lines[i]; l.Location == "" {
 			day = e.Day
-			if zone := w.findZone(r, cmp.Or(l.Location, e.Origin)); zone != w.last.zone {
+		} else if i == 0 || l.Location != lines[i-1].Location {
+			day = e.Day
+			if zone := w.findZone(r, l.Location); zone != w.last.zone {
 				day, _ = w.zones.LocalTime(zone, at)
 			}
 		}
@@ -173,10 +186,13 @@ func (w *Writer) setDays(r operators.Reader, e *Entry, at state.Time, lines []Li
 }
 
 func (w *Writer) findZone(r operators.Reader, location string) string {
-	if l := w.Locations.Get(r, location); l != nil {
-		return l.Timezone
+	if location != w.place.location {
+		w.place.location, w.place.zone = location, ""
+		if l := w.Locations.Get(r, location); l != nil {
+			w.place.zone = l.Timezone
+		}
 	}
-	return ""
+	return w.place.zone
 }
 
 // packBody returns how many of the lines it had room for.
@@ -190,7 +206,7 @@ func (w *Writer) packBody(e *Entry, lines []Line) (packed int) {
 }
 
 // slabBytes are allocated at a time, for the batches of some dozens of orders.
-const slabBytes = 1 << 10
+const slabBytes = 4 << 10
 
 func (w *Writer) emitEntry(c operators.Context, kind Kind) {
 	if most := len(w.last.packed) + binary.MaxVarintLen32 + len(w.body); most > len(w.free) {
