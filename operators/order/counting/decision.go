@@ -17,19 +17,19 @@ import (
 func (k *Counter) BeginDecision() { k.lines, k.lost = k.lines[:0], k.lost[:0] }
 
 // NoteLine notes what a decision has just reserved for a line, and how many of its units it has backordered and failed.
-func (k *Counter) NoteLine(r operators.Reader, l *orderrow.Line, parts []event.Part, backordered, failed int64) {
+func (k *Counter) NoteLine(c operators.Context, l *orderrow.Line, parts []event.Part, backordered, failed int64) {
 	if len(parts) > 0 {
-		brand := k.Writer.FindBrand(r, l.SKU)
+		brand := k.Writer.FindBrand(c, l.SKU)
 		for i := range parts {
 			k.addUnits(parts[i].Location, brand, event.WholeUnits(parts[i].Quantity, l.Decimals))
 		}
 	}
 	if backordered+failed > 0 {
-		k.noteUnserved(r, l, backordered, failed)
+		k.noteUnserved(c, l, backordered, failed)
 	}
 }
 
-func (k *Counter) noteUnserved(r operators.Reader, l *orderrow.Line, backordered, failed int64) {
+func (k *Counter) noteUnserved(c operators.Context, l *orderrow.Line, backordered, failed int64) {
 	h := k.Rows.Head
 	k.lines = append(k.lines, journal.Line{})
 	unserved := &k.lines[len(k.lines)-1] // filled in place, since a line is large
@@ -38,14 +38,14 @@ func (k *Counter) noteUnserved(r operators.Reader, l *orderrow.Line, backordered
 		unserved.Units = event.WholeUnits(backordered+failed, l.Decimals)
 	}
 	if known := max(l.MostFailed, l.Failed-failed); l.Failed > known {
-		k.Writer.NameProduct(r, unserved, l.SKU)
+		k.Writer.NameProduct(c, unserved, l.SKU)
 		unserved.Unmet = event.WholeUnits(l.Failed-known, l.Decimals)
 		unserved.HadFailed, unserved.IsAnonymous = known > 0, !h.Known
 		if h.Attempt > 1 && h.PromisedBy != 0 {
 			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: unserved.Brand, Units: 1, IsUnserved: true})
 		}
 	} else {
-		unserved.Brand = k.Writer.FindBrand(r, l.SKU)
+		unserved.Brand = k.Writer.FindBrand(c, l.SKU)
 	}
 	if unserved.Units+unserved.Unmet == 0 {
 		k.lines = k.lines[:len(k.lines)-1]

@@ -65,8 +65,8 @@ func (k *Counter) hasPromise(c operators.Context) bool {
 	return k.Rows.Head.PromisedBy != 0 && c.Level() >= feature.TradeJournal
 }
 
-func (k *Counter) wasReady(r operators.Reader, store string) bool {
-	return k.Verdicts.Stored(r, operators.RowKey(store)) != nil
+func (k *Counter) wasReady(c operators.Context, store string) bool {
+	return k.Verdicts.Stored(c, operators.RowKey(store)) != nil
 }
 
 func nameVerdict(location, document string) string {
@@ -75,12 +75,12 @@ func nameVerdict(location, document string) string {
 
 // listParcels makes the lines of a shipment's promise. When a pickup is collected is up to its customer, so it counts
 // here only if its store has never said that it is ready.
-func (k *Counter) listParcels(r operators.Reader, goods []event.ChangedLine) {
+func (k *Counter) listParcels(c operators.Context, goods []event.ChangedLine) {
 	k.lines = k.lines[:0]
 	for i := range goods {
 		for _, p := range goods[i].Parts {
-			if k.Rows.Head.ReadExtras().Pickup == nil || !k.Rows.ReadProgress(p.Location).Ready && !k.wasReady(r, p.Location) {
-				k.addUnits(p.Location, k.Writer.RecallBrand(r, goods[i].SKU), 0)
+			if k.Rows.Head.ReadExtras().Pickup == nil || !k.Rows.ReadProgress(p.Location).Ready && !k.wasReady(c, p.Location) {
+				k.addUnits(p.Location, k.Writer.RecallBrand(c, goods[i].SKU), 0)
 			}
 		}
 	}
@@ -107,13 +107,13 @@ const maxDatedAttempts = 8
 
 // findDue returns by when goods must leave a location to keep the promise. With a delivery service, that is the
 // cut-off which the decision has named, and a day later for each whole day that the parcel would have come early.
-func (k *Counter) findDue(r operators.Reader, location string) state.Time {
+func (k *Counter) findDue(c operators.Context, location string) state.Time {
 	h := k.Rows.Head
-	if h.ReadExtras().Pickup != nil || !k.Deliveries.HasRows(r) {
+	if h.ReadExtras().Pickup != nil || !k.Deliveries.HasRows(c) {
 		return h.PromisedBy
 	}
 	for attempt := h.Attempt; attempt > max(0, h.Attempt-maxDatedAttempts); attempt-- {
-		if d := k.findDelivery(r, attempt, location); d != nil {
+		if d := k.findDelivery(c, attempt, location); d != nil {
 			spare := h.PromisedBy - d.ArrivesBy
 			if spare < 0 { // an edit has brought the promise forward
 				spare -= state.Day - 1
@@ -124,8 +124,8 @@ func (k *Counter) findDue(r operators.Reader, location string) state.Time {
 	return h.PromisedBy
 }
 
-func (k *Counter) findDelivery(r operators.Reader, attempt int64, location string) (found *event.Delivery) {
-	k.Deliveries.Each(r, trade.ZeroPad(attempt, 6), func(_ string, row *orderrow.Deliveries) {
+func (k *Counter) findDelivery(c operators.Context, attempt int64, location string) (found *event.Delivery) {
+	k.Deliveries.Each(c, trade.ZeroPad(attempt, 6), func(_ string, row *orderrow.Deliveries) {
 		for i := range row.List {
 			if d := &row.List[i]; d.Location == location && d.ShipsBy != 0 && !d.Backordered {
 				found = d

@@ -26,7 +26,7 @@ const DaysKept = 1_100
 // Sizes in bytes.
 const (
 	// No limit: another page follows. A larger page is read faster, but each batch writes its page anew.
-	pageBytes = 3 << 10
+	pageBytes = 4 << 10
 	// No limit: another batch follows.
 	batchBytes = 128 << 10
 	// No limit: further lines go into another entry. With one more line and the head, it still fits into a row.

@@ -111,27 +111,27 @@ func (w *Writer) writeItems(c operators.Context, e *Entry, location string, at s
 }
 
 // NameProduct gives a line an SKU, and all that reports group it by.
-func (w *Writer) NameProduct(r operators.Reader, l *Line, sku string) {
+func (w *Writer) NameProduct(c operators.Context, l *Line, sku string) {
 	l.SKU = sku
-	if p := w.Products.Get(r, sku); p != nil {
+	if p := w.Products.Get(c, sku); p != nil {
 		l.Brand, l.Category, l.Style = p.Brand, p.Category, p.Style
 	}
 }
 
 // FindBrand returns the brand of an SKU.
-func (w *Writer) FindBrand(r operators.Reader, sku string) string {
-	if p := w.Products.Get(r, sku); p != nil {
+func (w *Writer) FindBrand(c operators.Context, sku string) string {
+	if p := w.Products.Get(c, sku); p != nil {
 		return p.Brand
 	}
 	return ""
 }
 
 // RecallBrand is [Writer.FindBrand] right after [Writer.CountSales], which has mostly just looked it up.
-func (w *Writer) RecallBrand(r operators.Reader, sku string) string {
+func (w *Writer) RecallBrand(c operators.Context, sku string) string {
 	if len(w.lines) > 0 && w.lines[0].SKU == sku {
 		return w.lines[0].Brand
 	}
-	return w.FindBrand(r, sku)
+	return w.FindBrand(c, sku)
 }
 
 // Write sends an entry that has happened at some time, unless it has no lines. It sets the days of both.
@@ -153,16 +153,16 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 }
 
 // packHead makes the entry's head the last, and gives the entry its day.
-func (w *Writer) packHead(r operators.Reader, e *Entry, at state.Time) {
+func (w *Writer) packHead(c operators.Context, e *Entry, at state.Time) {
 	h, second := &w.last, at/state.Second
-	mayHaveMoved := h.locations.Update(r)
+	mayHaveMoved := h.locations.Update(c)
 	if mayHaveMoved {
 		w.place.location, w.place.zone = "", "" // no location has that name
 	}
 	isSameSecond := second == h.second && at >= state.Second // the division joins the two seconds around 0
 	if mayHaveMoved || !isSameSecond || e.Origin != h.origin || e.Channel != h.channel || e.Currency != h.currency {
 		h.origin, h.channel, h.currency, h.second = e.Origin, e.Channel, e.Currency, second
-		h.zone = w.findZone(r, e.Origin)
+		h.zone = w.findZone(c, e.Origin)
 		h.day, _ = w.zones.LocalTime(h.zone, at)
 		w.body = appendHead(w.body[:0], e, h.day)
 		h.packed = appendText(h.packed[:0], w.body)
@@ -170,14 +170,14 @@ func (w *Writer) packHead(r operators.Reader, e *Entry, at state.Time) {
 	e.Day = h.day
 }
 
-func (w *Writer) setDays(r operators.Reader, e *Entry, at state.Time, lines []Line) {
+func (w *Writer) setDays(c operators.Context, e *Entry, at state.Time, lines []Line) {
 	day := e.Day
 	for i := range lines {
 		if l := &lines[i]; l.Location == "" {
 			day = e.Day
 		} else if i == 0 || l.Location != lines[i-1].Location {
 			day = e.Day
-			if zone := w.findZone(r, l.Location); zone != w.last.zone {
+			if zone := w.findZone(c, l.Location); zone != w.last.zone {
 				day, _ = w.zones.LocalTime(zone, at)
 			}
 		}
@@ -185,10 +185,10 @@ func (w *Writer) setDays(r operators.Reader, e *Entry, at state.Time, lines []Li
 	}
 }
 
-func (w *Writer) findZone(r operators.Reader, location string) string {
+func (w *Writer) findZone(c operators.Context, location string) string {
 	if location != w.place.location {
 		w.place.location, w.place.zone = location, ""
-		if l := w.Locations.Get(r, location); l != nil {
+		if l := w.Locations.Get(c, location); l != nil {
 			w.place.zone = l.Timezone
 		}
 	}
