@@ -15,8 +15,7 @@ import (
 
 var performanceMeasures = []*measure{credits, points, scores, campaigns, serviceContacts, guidedSales}
 
-var limitsOfCredit = []string{"Only what happened while the policy credit was on counts. An employee's place is their present one.",
-	"Days follow the time zone of the location of the sale or the contact. Without one, they are those of UTC."}
+var limitsOfCredit = []string{"Only what happened while the policy credit was on counts. An employee's place is their present one."}
 
 var credits = &measure{
 	name: "credits", help: "The shares of sales that staff, places, media and referrers have earned", role: "act", stage: "account",
