@@ -197,7 +197,7 @@ func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
 	for _, figure := range s.measure.figures {
 		sums = max(sums, figure.sum+1, figure.divisor+1)
 	}
-	return s.computeFigures(&row{base: string(s.joinKey(&f, s.measure.always)), sums: make([]big.Int, sums)})
+	return s.computeFigures(&row{base: s.joinBaseKey(&f), sums: make([]big.Int, sums)})
 }
 
 // computeChange returns (now − before) ÷ |before|, or nil if there was nothing before.

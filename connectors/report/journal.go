@@ -34,6 +34,9 @@ type journalScan struct {
 	firstDay, lastDay int64 // that an entry's origin can have if a line is in the period
 	dates             map[int64]string
 	day               int64 // of the fact
+	isInPeriod        bool  // the fact's day is
+
+	queue salesQueue
 }
 
 // readJournal returns the function that calls fn for some kinds of one journal. fn moves the reader through their lines.
@@ -61,6 +64,7 @@ func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...j
 				fn(j, r)
 			}
 		}
+		j.queue.addToRows(s)
 	})
 	keptSince := s.view.Positions()[0].LogTime - state.Time(s.measure.daysKept)*state.Day
 	return func(r operators.Reader) error {
@@ -99,15 +103,5 @@ func (j *journalScan) setDay(day int64) {
 		j.dates[day] = date
 	}
 	j.day, j.fact[byDay] = day, date
-}
-
-// openSalesRow is [scan.ensureRow] for a line that is sold or returned.
-func (j *journalScan) openSalesRow(e *journal.Entry, sums int) *row {
-	rows := len(j.rows)
-	x := j.ensureRow(&j.fact, sums)
-	if x != nil {
-		isNew := len(j.rows) > rows
-		x.isProvisional = e.Marks&journal.Imported != 0 && e.Kind == journal.Sold && (isNew || x.isProvisional)
-	}
-	return x
+	j.isInPeriod = j.hasDay(date)
 }

@@ -53,21 +53,16 @@ var netSales = &measure{
 func addTrade(j *journalScan, r *journal.Reader) {
 	for r.Entry.Marks&journal.Unmatched == 0 && r.NextLine() {
 		j.describeLine(r, byOrigin)
-		x, l := j.openSalesRow(&r.Entry, sumsOfTrade), &r.Line
-		switch {
-		case x == nil:
-		case r.Entry.Kind == journal.Sold:
-			x.addNumber(sumUnitsSold, l.Units)
-			x.addNumber(sumNetUnits, l.Units)
-			x.addNumber(sumGross, int64(l.Amount+l.Discount))
-			x.addNumber(sumDiscounts, int64(l.Discount))
-			x.addNumber(sumNet, int64(l.Amount))
-		default:
-			x.addNumber(sumUnitsReturned, l.Units)
-			x.addNumber(sumNetUnits, -l.Units)
-			x.addNumber(sumReturns, int64(l.Amount))
-			x.addNumber(sumNet, -int64(l.Amount))
+		units, paid, discount := r.Line.Units, int64(r.Line.Amount), int64(r.Line.Discount)
+		var sums [sumsOfTrade]int64
+		if r.Entry.Kind == journal.Sold {
+			sums[sumUnitsSold], sums[sumNetUnits] = units, units
+			sums[sumGross], sums[sumDiscounts], sums[sumNet] = paid+discount, discount, paid
+		} else {
+			sums[sumUnitsReturned], sums[sumNetUnits] = units, -units
+			sums[sumReturns], sums[sumNet] = paid, -paid
 		}
+		j.queueLine(&r.Entry, sums[:]...)
 	}
 }
 

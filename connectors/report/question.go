@@ -171,12 +171,20 @@ func (q *query) hasBrand(brand string) bool {
 
 // admits reports whether a fact passes the filters, apart from those on some dimensions.
 func (q *query) admits(f *fact, ignored []dimension) bool {
+	return q.hasDay(f[byDay]) && q.passesFilters(f, ignored)
+}
+
+// hasDay reports whether a day is in the period.
+func (q *query) hasDay(day string) bool {
+	return q.From <= day && (q.To == "" || day != "" && day <= q.To)
+}
+
+// passesFilters is [query.admits] without the period.
+func (q *query) passesFilters(f *fact, ignored []dimension) bool {
 	for _, d := range q.filtered {
 		if q.filters[d] != f[d] && !slices.Contains(ignored, d) {
 			return false
 		}
 	}
-	day := f[byDay]
-	isInPeriod := q.From <= day && (q.To == "" || day != "" && day <= q.To)
-	return isInPeriod && (q.Places == nil || slices.Contains(q.Places, f[byPlace])) && q.hasBrand(f[byBrand])
+	return (q.Places == nil || slices.Contains(q.Places, f[byPlace])) && q.hasBrand(f[byBrand])
 }

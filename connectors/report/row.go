@@ -4,22 +4,18 @@ import (
 	"maps"
 	"math/big"
 	"slices"
-	"unsafe"
 
 	"anabranch.dev/state"
 )
 
 // row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.
 type row struct {
-	keyRoom [40]byte // for its key in the scan's map, so that finding the row brings it into the processor's cache
-
 	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
-	room   [9]int64 // for recent in most measures, which spares each line a miss of the processor's cache
-
 	// isProvisional says that only imported sales were added. If later rows have moved them all, nothing has happened here.
 	isProvisional bool
+	room          [9]int64    // for recent in most measures. Next to the fields above, it spares each line a miss of the processor's cache
 	last          lastCounted // in a measure of fulfilment
 
 	values []string // of the dimensions that were asked for
@@ -33,12 +29,6 @@ func newRow(sums int) *row {
 	return x
 }
 
-// storeKey returns a copy of the row's key. Call it once.
-func (x *row) storeKey(key []byte) string {
-	stored := append(x.keyRoom[:0], key...)
-	return unsafe.String(unsafe.SliceData(stored), len(stored))
-}
-
 func (x *row) addNumber(sum int, n int64) {
 	if !state.Decimal(x.recent[sum]).CanAdd(state.Decimal(n)) {
 		x.settleSum(sum)
@@ -47,8 +37,12 @@ func (x *row) addNumber(sum int, n int64) {
 }
 
 func (x *row) addNumbers(numbers []int64) {
-	for i, n := range numbers {
-		x.addNumber(i, n)
+	recent := x.recent[:len(numbers)]
+	for sum, n := range numbers {
+		if !state.Decimal(recent[sum]).CanAdd(state.Decimal(n)) {
+			x.settleSum(sum)
+		}
+		recent[sum] += n
 	}
 }
 

@@ -34,12 +34,12 @@ type scan struct {
 	zones     reference.TimeZones
 	classes   map[string]placeClass // by place
 
-	rows      map[string]*row  // by [scan.joinKey]
-	bases     map[string]int64 // likewise, without the dimensions that the measure always has
-	key       []byte
-	nameBytes int
-	warnings  []string
-	limits    []string // if set, they replace the measure's
+	rows     map[string]*row  // by [query.appendKey]
+	rowKeys  strings.Builder  // holds the keys of rows. Side by side, they fit into the processor's cache
+	bases    map[string]int64 // by [scan.joinBaseKey]
+	key      []byte
+	warnings []string
+	limits   []string // if set, they replace the measure's
 
 	// The lines of an order mostly belong to one row, which is then looked up once.
 	lastRow  *row
@@ -80,7 +80,7 @@ func (s *scan) readKey(r operators.Reader, read readKey) error {
 }
 
 func (s *scan) isTooLarge() bool {
-	return max(len(s.rows), len(s.bases)) > maxRows || s.nameBytes > maxNameBytes
+	return max(len(s.rows), len(s.bases)) > maxRows || s.rowKeys.Len() > maxNameBytes
 }
 
 // add adds a fact's numbers to the sums of its row, unless it is filtered out.
@@ -118,11 +118,14 @@ func (s *scan) openRow(f *fact, sums int) *row {
 	if s.lastRow != nil && s.isLastRow(f) {
 		return s.lastRow
 	}
-	x := s.rows[string(s.joinKey(f, nil))]
+	s.key = s.appendKey(s.key[:0], f)
+	x := s.rows[string(s.key)]
 	if x == nil {
 		x = newRow(sums)
-		s.rows[x.storeKey(s.key)], s.nameBytes = x, s.nameBytes+len(s.key)
-		x.base = string(s.joinKey(f, s.measure.always))
+		keyStart := s.rowKeys.Len()
+		s.rowKeys.Write(s.key)
+		s.rows[s.rowKeys.String()[keyStart:]] = x
+		x.base = s.joinBaseKey(f)
 		for _, d := range s.by {
 			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a large stored row
 		}
@@ -147,18 +150,36 @@ func (s *scan) isLastRow(f *fact) bool {
 // of each category can be compared with the buyers of anything.
 func (s *scan) addToBase(f *fact) {
 	if s.deriveDimensions(f); s.admits(f, s.measure.always) {
-		s.bases[string(s.joinKey(f, s.measure.always))]++
+		s.bases[s.joinBaseKey(f)]++
 	}
 }
 
-func (s *scan) joinKey(f *fact, ignored []dimension) []byte {
+// joinBaseKey is [query.appendKey] without the dimensions that the measure always has.
+func (s *scan) joinBaseKey(f *fact) string {
 	s.key = s.key[:0]
 	for _, d := range s.by {
-		if !slices.Contains(ignored, d) {
+		if !slices.Contains(s.measure.always, d) {
 			s.key = operators.AppendRowKey(s.key, f[d])
 		}
 	}
-	return s.key
+	return string(s.key)
+}
+
+// appendKey appends that of a fact's row.
+func (q *query) appendKey(key []byte, f *fact) []byte {
+	for _, d := range q.by {
+		key = operators.AppendRowKey(key, f[d])
+	}
+	return key
+}
+
+// describeRow returns the fact that has some values for the question's dimensions.
+func (q *query) describeRow(values []string) *fact {
+	var f fact
+	for i, d := range q.by {
+		f[d] = values[i]
+	}
+	return &f
 }
 
 func (s *scan) deriveDimensions(f *fact) {
@@ -183,7 +204,8 @@ type placeClass struct{ tier, format string }
 
 func (s *scan) classifyPlace(place string) (class placeClass) {
 	if l := s.locations.Get(s.reader, place); l != nil {
-		if class.format = l.Format; l.Tier != 0 {
+		class.format = l.Format
+		if l.Tier != 0 {
 			class.tier = strconv.FormatInt(l.Tier, 10)
 		}
 	}

@@ -97,11 +97,7 @@ func (t *table) listTotals(rows [][]any) [][]any {
 func (s *scan) sumRows() *scan {
 	total := &scan{query: s.askForTotal(), rows: map[string]*row{}, bases: map[string]int64{}}
 	for _, x := range s.rows {
-		var f fact
-		for i, d := range s.by {
-			f[d] = x.values[i]
-		}
-		sum := total.openRow(&f, len(x.sums))
+		sum := total.openRow(s.describeRow(x.values), len(x.sums))
 		for i := range x.sums {
 			sum.sums[i].Add(&sum.sums[i], &x.sums[i])
 		}

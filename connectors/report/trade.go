@@ -157,10 +157,7 @@ func addGoods(j *journalScan, r *journal.Reader, place dimension) {
 	for r.NextLine() {
 		j.describeLine(r, place)
 		j.setDay(r.Line.Day)
-		if x := j.openSalesRow(&r.Entry, 2); x != nil {
-			x.addNumber(0, r.Line.Units)
-			x.addNumber(1, int64(r.Line.Amount))
-		}
+		j.queueLine(&r.Entry, r.Line.Units, int64(r.Line.Amount))
 	}
 }
 

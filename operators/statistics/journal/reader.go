@@ -88,11 +88,12 @@ type cursor struct {
 func (c *cursor) isAtEnd() bool { return c.at == len(c.text) }
 
 func (c *cursor) takeUnsigned() (n uint64) {
-	for shift := uint(0); ; shift += 7 {
-		b := c.text[c.at]
-		c.at++
-		n |= uint64(b&0x7f) << shift
+	for at, shift := c.at, 0; ; shift += 7 {
+		b := c.text[at]
+		at++
+		n |= uint64(b&0x7f) << (shift & 63)
 		if b < 0x80 {
+			c.at = at
 			return n
 		}
 	}
