@@ -84,6 +84,7 @@ var twins = []struct {
 }{
 	{"decided,counted", "decided,uncounted", 0.05},
 	{"served,counted", "served,uncounted", 0.05},
+	{"stores=2000,failed,counted", "stores=2000,failed,uncounted", 0.05},
 }
 
 // compareTwins prints a line for each pair of twins that has instructions, and fails if a feature adds too many.

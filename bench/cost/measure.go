@@ -60,7 +60,8 @@ func measureLoad(ctx context.Context, dir string, l figures) (figures, profile, 
 		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$",
 		fmt.Sprint("-cost.events=", l.Events), fmt.Sprint("-cost.warmup=", l.Warmup), "-cost.flush=24h")
 	// With one processor no thread spins for work, and callgrind can't follow the signals of preemption.
-	test.Env = append(os.Environ(), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1", "GOGC=100", "GOMEMLIMIT=off", "TMPDIR="+dir)
+	// The memory profiler would walk the stack at random allocations.
+	test.Env = append(os.Environ(), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1,memprofilerate=0", "GOGC=100", "GOMEMLIMIT=off", "TMPDIR="+dir)
 	// The C library clears Pebble's larger blocks with an instruction that valgrind counts once for each byte. Whether
 	// a block needs clearing depends on the thread that asks for it, so that would vary a load by 3 %.
 	test.Env = append(test.Env, "GLIBC_TUNABLES=glibc.cpu.x86_rep_stosb_threshold=0x40000000")

@@ -52,6 +52,7 @@ type chainLoad struct {
 
 	isSoldOut     bool
 	isUnlocated   bool // the orders have no coordinates
+	hasProducts   bool // with a brand, a category and a style
 	hasOwnCosts   bool
 	hasCapacities bool // of which a fifth is used before the count
 
@@ -120,6 +121,9 @@ func (l chainLoad) stockChain(m *machine) {
 	}
 	sendFromStores(retail.TopicReference, "location", func(store int) state.Visitable { return l.describeStore(store, random) })
 	for sku := range skusOfChain {
+		if l.hasProducts {
+			m.applyBytes(m.encodeEvents(retail.TopicReference, "product", now, describeProduct(sku)))
+		}
 		sendFromStores(retail.TopicStock, "stock.counted", func(store int) state.Visitable {
 			count := &event.StockCounted{SKU: skuName(sku), Location: placeName(store), Pool: "store"}
 			if !l.isSoldOut && random.IntN(100) < cmp.Or(l.percent, 100) {

@@ -13,22 +13,27 @@ import (
 
 // listTradeLoads returns twins: orders of described products that the reports count, and that they don't.
 func listTradeLoads() (loads []eventLoad) {
-	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad()} {
-		loads = append(loads, withCounting(load, ",counted", true), withCounting(load, ",uncounted", false))
+	counted := event.ReportsPolicy{CountSales: true}
+	failed := chainLoad{stores: 2000, isSoldOut: true, hasProducts: true}.buildLoad(",failed") // the cheapest of all orders
+	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad(), failed} {
+		loads = append(loads, withReports(load, ",counted", counted), withReports(load, ",uncounted", event.ReportsPolicy{}))
 	}
-	return loads
+	known := orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.buildLoad("customers=5000")
+	return append(loads, withReports(known, ",brands", event.ReportsPolicy{CountSales: true, BrandCustomers: true}), withReports(known, ",nobrands", counted))
 }
 
-func withCounting(load eventLoad, suffix string, isOn bool) eventLoad {
+func withReports(load eventLoad, suffix string, reports event.ReportsPolicy) eventLoad {
 	prepare := load.prepare
 	load.name += suffix
 	load.prepare = func(m *machine) {
-		prepare(m)
+		if prepare != nil {
+			prepare(m)
+		}
 		for i := range load.skus {
 			m.applyBytes(m.encodeEvents(retail.TopicReference, "product", loadStart+state.Minute, describeProduct(i)))
 		}
 		e := operators.Event{Source: "bench", ID: "reports", Type: "policy.published", Time: loadStart,
-			Payload: state.Nested{Value: &event.PolicyPublished{Name: policy.NameReports, Reports: &event.ReportsPolicy{CountSales: isOn}}}}
+			Payload: state.Nested{Value: &event.PolicyPublished{Name: policy.NameReports, Reports: &reports}}}
 		m.applyAt(loadStart+state.Minute, []core.Item{{Command: &core.Command{Event: e}}})
 	}
 	return load

@@ -39,6 +39,7 @@ func (k *Counter) noteUnserved(c operators.Context, l *orderrow.Line, backordere
 	}
 	if known := max(l.MostFailed, l.Failed-failed); l.Failed > known {
 		k.Writer.NameProduct(c, unserved, l.SKU)
+		unserved.Style = "" // unmet demand has no such dimension
 		unserved.Unmet = event.WholeUnits(l.Failed-known, l.Decimals)
 		unserved.HadFailed, unserved.IsAnonymous = known > 0, !h.Known
 		if h.Attempt > 1 && h.PromisedBy != 0 {
@@ -63,11 +64,13 @@ func (k *Counter) CountDecision(c operators.Context, market *sourcing.Market, us
 		e.Marks |= journal.Split
 	}
 	k.joinLines()
-	k.priceLines(market, used)
-	k.Writer.Write(c, &e, at, k.lines)
+	if len(used) > 0 {
+		k.priceLines(market, used)
+	}
+	k.Writer.Write(c, e, at, k.lines)
 	if len(k.lost) > 0 {
 		e = k.newEntry(journal.Promised, market.Policy)
-		k.Writer.Write(c, &e, at, k.lost)
+		k.Writer.Write(c, e, at, k.lost)
 	}
 }
 
@@ -97,13 +100,19 @@ func (k *Counter) CountRejection(c operators.Context, policy *event.AllocationPo
 	}
 	k.joinLines()
 	e := k.newEntry(journal.Rejected, policy)
-	k.Writer.Write(c, &e, at, k.lines)
+	k.Writer.Write(c, e, at, k.lines)
 }
 
-// newEntry returns an entry about fulfilment. All have the currency of the order's costs, so that they share a row of a report.
-func (k *Counter) newEntry(kind journal.Kind, policy *event.AllocationPolicy) journal.Entry {
+// newEntry returns an entry about fulfilment, which is valid until the next. All have the currency of the order's costs, so that they share a row of a report.
+func (k *Counter) newEntry(kind journal.Kind, policy *event.AllocationPolicy) *journal.Entry {
 	h := k.Rows.Head
-	return journal.Entry{Kind: kind, Origin: h.Location, Channel: h.Channel, Currency: cmp.Or(policy.Currency, h.Currency)}
+	k.entry = journal.Entry{}
+	e := &k.entry // filled in place, since an entry is large
+	e.Kind, e.Origin, e.Channel, e.Currency = kind, h.Location, h.Channel, policy.Currency
+	if e.Currency == "" {
+		e.Currency = h.Currency
+	}
+	return e
 }
 
 // addUnits adds to the last line if it can, which spares most orders the sorting.

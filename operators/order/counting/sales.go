@@ -21,7 +21,8 @@ type Counter struct {
 	Verdicts   operators.Table[orderrow.Verdict]
 	Writer     journal.Writer
 
-	lines []journal.Line // of the next entry about fulfilment
+	entry journal.Entry  // the next about fulfilment
+	lines []journal.Line // of that entry
 	lost  []journal.Line // of the promise that a decision breaks
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"math"
 	"reflect"
+	"slices"
 	"testing"
 )
 
@@ -14,11 +15,9 @@ type packedEntry struct {
 }
 
 func packBatch(p packedEntry) *Batch {
-	body := beginBody(nil, &p.Entry)
-	for i := range p.Lines {
-		body = appendLine(body, &p.Lines[i], p.Entry.Day)
-	}
-	return &Batch{Packed: appendText(appendText(nil, appendHead(nil, &p.Entry, p.Entry.Day)), body)}
+	w := Writer{last: lastHead{packed: appendText(nil, appendHead(nil, &p.Entry, p.Entry.Day))}}
+	entry, _ := w.packEntry(&p.Entry, p.Lines)
+	return &Batch{Packed: entry}
 }
 
 func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
@@ -28,16 +27,16 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 		{web, []Line{{Day: 20_000, SKU: "mug", Units: 1, IsUnserved: true, Unmet: 1, HadFailed: true, IsAnonymous: true}}},
 		{Entry{Kind: Returned, Marks: Imported | Unmatched, Day: -3, Serial: math.MaxUint64, Reason: "dent", ReturnChannel: "own_store"},
 			[]Line{{Day: -3}, {SKU: "a\x00b", Category: "c", Style: "s", Units: -1, Amount: math.MinInt64, Discount: math.MaxInt64}}},
-		{web, []Line{{Day: 20_000, Units: 1}}},
+		{web, slices.Repeat([]Line{{Day: 20_000, Units: 1}}, 50)}, // the length of its body takes two bytes
 	}
 	sum, apart := new(Batch), 0
 	for _, p := range want {
 		sum.Add(packBatch(p))
 		apart += len(packBatch(p).Packed)
 	}
-	page, _ := fillPage(nil, sum.Packed)
+	page, _ := fillPage(Page{}, sum.Packed)
 	var got []packedEntry
-	for r := NewReader(string(page)); r.NextEntry(); {
+	for r := NewReader(string(page.Packed)); r.NextEntry(); {
 		p := packedEntry{Entry: r.Entry}
 		for r.NextLine() {
 			p.Lines = append(p.Lines, r.Line)
@@ -47,13 +46,14 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("entries = %+v; want %+v", got, want)
 	}
-	if saved, head := apart-len(page), len(appendHead(nil, &web, web.Day)); saved != head {
+	if saved, head := apart-len(page.Packed), len(appendHead(nil, &web, web.Day)); saved != head {
 		t.Errorf("the page saves %d bytes; want the %d of the repeated head", saved, head)
 	}
 }
 
 func TestPageIsTheSameHoweverBatchesAreJoined(t *testing.T) {
-	var oneByOne, left []byte
+	var oneByOne Page
+	var left []byte
 	sum := new(Batch)
 	for i := range int64(400) {
 		b := packBatch(packedEntry{Entry{Kind: Sold, Origin: "web", Day: i / 3}, []Line{{SKU: "mug", Day: i / 3, Units: i}}})
@@ -64,9 +64,9 @@ func TestPageIsTheSameHoweverBatchesAreJoined(t *testing.T) {
 			left = append(left, b.Packed...)
 		}
 	}
-	page, rest := fillPage(nil, sum.Packed)
-	if !bytes.Equal(page, oneByOne) || !bytes.Equal(rest, left) || len(rest) == 0 {
-		t.Errorf("the sum fills %d bytes and leaves %d; want %d and %d, as one by one", len(page), len(rest), len(oneByOne), len(left))
+	page, rest := fillPage(Page{}, sum.Packed)
+	if !reflect.DeepEqual(page, oneByOne) || !bytes.Equal(rest, left) || len(rest) == 0 {
+		t.Errorf("the sum fills %d bytes and leaves %d; want %d and %d, as one by one", len(page.Packed), len(rest), len(oneByOne.Packed), len(left))
 	}
 }
 
@@ -74,7 +74,7 @@ func TestPageIsTheSameHoweverBatchesAreJoined(t *testing.T) {
 func TestStoredFormat(t *testing.T) {
 	sale := packedEntry{Entry{Kind: Sold, Marks: Imported, Origin: "w", Day: 1, Channel: "c", Currency: "E"},
 		[]Line{{Location: "d", Day: 2, SKU: "k", Brand: "b", Category: "g", Style: "s", Units: 3, Amount: 4, Discount: 5}}}
-	const want = "07" + "02017701630145" + "11" + "09" + "bf03" + "06" + "0164016b016201670173" + "08020a"
+	const want = "07" + "02017701630145" + "11" + "09" + "01bf" + "06" + "0164016b016201670173" + "08020a"
 	if got := hex.EncodeToString(packBatch(sale).Packed); got != want {
 		t.Errorf("a sale is packed as %s; want %s", got, want)
 	}

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"bytes"
 	"strconv"
 	"strings"
 
@@ -35,7 +36,8 @@ const (
 
 // Page holds entries; pack.go has the format.
 type Page struct {
-	Packed []byte `v:"packed"`
+	Packed   []byte `v:"packed"`
+	LastHead uint64 `v:"last_head"` // where the last head that is not empty begins
 }
 
 // Tail names the page that is being filled. The first needs none.
@@ -58,7 +60,7 @@ func (o *Operator) appendBatch(c operators.Context, b *Batch) error {
 	first := tail.Page
 	page, _ := o.pages.Get(c, operators.RowNumber(tail.Page))
 	for rest := b.Packed; ; tail.Page++ {
-		page.Packed, rest = fillPage(page.Packed, rest)
+		page, rest = fillPage(page, rest)
 		o.pages.Set(c, operators.RowNumber(tail.Page), page)
 		if len(rest) == 0 {
 			break
@@ -73,39 +75,31 @@ func (o *Operator) appendBatch(c operators.Context, b *Batch) error {
 
 // fillPage returns a copy of a page with as many of a batch's entries as fit, and the others. An empty page takes one
 // of any size. It leaves out a head that repeats the last, which halves most entries.
-func fillPage(stored, batch []byte) (page, rest []byte) {
-	page = append(make([]byte, 0, min(pageBytes, len(stored)+len(batch))), stored...)
-	last := findLastHead(stored)
+func fillPage(stored Page, batch []byte) (filled Page, rest []byte) {
+	page, lastAt := append(make([]byte, 0, min(pageBytes, len(stored.Packed)+len(batch))), stored.Packed...), int(stored.LastHead)
+	var last []byte
+	if len(page) > 0 {
+		last = page[lastAt:skipText(page, lastAt)]
+	}
 	for len(batch) > 0 {
-		headEnd := skipText(batch, 0)
-		end, from := skipText(batch, headEnd), 0
-		isRepeat := string(batch[:headEnd]) == string(last)
-		if isRepeat {
-			from = headEnd - 1 // this byte becomes the length of an empty head
+		isRepeat := last != nil && bytes.HasPrefix(batch, last)
+		from, headEnd := len(last)-1, len(last) // the last byte of a repeated head becomes the length of an empty one
+		if !isRepeat {
+			from, headEnd = 0, skipText(batch, 0)
 		}
-		at := len(page)
+		at, end := len(page), skipText(batch, headEnd)
 		if at > 0 && at+end-from > pageBytes {
 			break
 		}
 		page = append(page, batch[from:end]...)
 		if isRepeat {
 			page[at] = 0
+		} else {
+			last, lastAt = batch[:headEnd], at
 		}
-		last, batch = batch[:headEnd], batch[end:]
+		batch = batch[end:]
 	}
-	return page, batch
-}
-
-// findLastHead returns it with its length.
-func findLastHead(page []byte) (last []byte) {
-	for at := 0; at < len(page); {
-		headEnd := skipText(page, at)
-		if page[at] != 0 {
-			last = page[at:headEnd]
-		}
-		at = skipText(page, headEnd)
-	}
-	return last
+	return Page{Packed: page, LastHead: uint64(lastAt)}, batch
 }
 
 // skipText returns the end of the text that begins at a position.
@@ -114,7 +108,7 @@ func skipText(b []byte, at int) int {
 	for shift := 0; ; shift += 7 {
 		digit := b[at]
 		at++
-		length |= int(digit&0x7f) << shift
+		length |= int(digit&0x7f) << (shift & 63)
 		if digit < 0x80 {
 			return at + length
 		}
@@ -142,7 +136,7 @@ func (b *Batch) HasRoomFor(state.Visitable) bool { return len(b.Packed) < batchB
 func (b *Batch) Add(other state.Visitable) {
 	more := other.(*Batch).Packed
 	if size := len(b.Packed) + len(more); size > cap(b.Packed) { // append would grow it in many small steps
-		b.Packed = append(make([]byte, 0, 2*size), b.Packed...)
+		b.Packed = append(make([]byte, 0, 4*size), b.Packed...)
 	}
 	b.Packed = append(b.Packed, more...)
 }

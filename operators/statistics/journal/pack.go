@@ -7,10 +7,10 @@ import "encoding/binary"
 //	entry   head, body; each as a text. An empty head stands for that of the entry before
 //	head    day, origin, channel, currency
 //	body    kind | marks<<3 | hasSerial, [serial], [reason, return channel: of a return], line…
-//	line    fields, units, and those of the following that fields has a bit for:
+//	line    fields in two bytes, units, and those of the following that fields has a bit for:
 //	        location, SKU, brand, category, style, amount, day less that of the head, discount, unmet
 
-// Bits of a line's fields. The common ones come first, so that most lines need one byte for them.
+// Bits of a line's fields.
 const (
 	hasLocation = 1 << iota
 	hasSKU
@@ -59,63 +59,45 @@ func beginBody(b []byte, e *Entry) []byte {
 	return b
 }
 
-func bitIf(holds bool, bit uint64) uint64 {
+// appendLine takes the day of the line's entry.
+func appendLine(b []byte, l *Line, day int64) []byte {
+	fieldsAt, fields := len(b), uint16(0)
+	b = binary.AppendVarint(append(b, 0, 0), l.Units)
+	if l.Location != "" {
+		b, fields = appendText(b, l.Location), fields|hasLocation
+	}
+	if l.SKU != "" {
+		b, fields = appendText(b, l.SKU), fields|hasSKU
+	}
+	if l.Brand != "" {
+		b, fields = appendText(b, l.Brand), fields|hasBrand
+	}
+	if l.Category != "" {
+		b, fields = appendText(b, l.Category), fields|hasCategory
+	}
+	if l.Style != "" {
+		b, fields = appendText(b, l.Style), fields|hasStyle
+	}
+	if l.Amount != 0 {
+		b, fields = binary.AppendVarint(b, int64(l.Amount)), fields|hasAmount
+	}
+	if l.Day != day {
+		b, fields = binary.AppendVarint(b, l.Day-day), fields|hasDay
+	}
+	if l.Discount != 0 {
+		b, fields = binary.AppendVarint(b, int64(l.Discount)), fields|hasDiscount
+	}
+	if l.Unmet != 0 {
+		b, fields = binary.AppendVarint(b, l.Unmet), fields|hasUnmet
+	}
+	fields |= bitIf(l.IsUnserved, isUnserved) | bitIf(l.HadFailed, hadFailed) | bitIf(l.IsAnonymous, isAnonymous)
+	binary.BigEndian.PutUint16(b[fieldsAt:], fields)
+	return b
+}
+
+func bitIf(holds bool, bit uint16) uint16 {
 	if holds {
 		return bit
 	}
 	return 0
-}
-
-// appendLine takes the day of the line's entry.
-func appendLine(b []byte, l *Line, day int64) []byte {
-	if l.SKU == "" && l.Location != "" && l.Day == day && !l.IsUnserved && l.Discount == 0 {
-		return appendParcel(b, l)
-	}
-	fields := bitIf(l.Location != "", hasLocation) | bitIf(l.SKU != "", hasSKU) | bitIf(l.Brand != "", hasBrand) |
-		bitIf(l.Category != "", hasCategory) | bitIf(l.Style != "", hasStyle) | bitIf(l.Amount != 0, hasAmount) |
-		bitIf(l.IsUnserved, isUnserved) | bitIf(l.Day != day, hasDay) | bitIf(l.Discount != 0, hasDiscount) |
-		bitIf(l.Unmet != 0, hasUnmet) | bitIf(l.HadFailed, hadFailed) | bitIf(l.IsAnonymous, isAnonymous)
-	b = binary.AppendUvarint(b, fields)
-	b = binary.AppendVarint(b, l.Units)
-	if fields&hasLocation != 0 {
-		b = appendText(b, l.Location)
-	}
-	if fields&hasSKU != 0 {
-		b = appendText(b, l.SKU)
-	}
-	if fields&hasBrand != 0 {
-		b = appendText(b, l.Brand)
-	}
-	if fields&hasCategory != 0 {
-		b = appendText(b, l.Category)
-	}
-	if fields&hasStyle != 0 {
-		b = appendText(b, l.Style)
-	}
-	if fields&hasAmount != 0 {
-		b = binary.AppendVarint(b, int64(l.Amount))
-	}
-	if fields&hasDay != 0 {
-		b = binary.AppendVarint(b, l.Day-day)
-	}
-	if fields&hasDiscount != 0 {
-		b = binary.AppendVarint(b, int64(l.Discount))
-	}
-	if fields&hasUnmet != 0 {
-		b = binary.AppendVarint(b, l.Unmet)
-	}
-	return b
-}
-
-// appendParcel is [appendLine] for served goods without an SKU, as most lines about fulfilment are.
-func appendParcel(b []byte, l *Line) []byte {
-	b = append(b, byte(hasLocation|bitIf(l.Brand != "", hasBrand)|bitIf(l.Amount != 0, hasAmount)))
-	b = appendText(binary.AppendVarint(b, l.Units), l.Location)
-	if l.Brand != "" {
-		b = appendText(b, l.Brand)
-	}
-	if l.Amount != 0 {
-		b = binary.AppendVarint(b, int64(l.Amount))
-	}
-	return b
 }

@@ -46,7 +46,7 @@ func (r *Reader) NextLine() bool {
 	if c.isAtEnd() {
 		return false
 	}
-	fields := c.takeUnsigned()
+	fields := c.takeFields()
 	*l = Line{Day: r.Entry.Day, IsUnserved: fields&isUnserved != 0, HadFailed: fields&hadFailed != 0, IsAnonymous: fields&isAnonymous != 0}
 	l.Units = c.takeNumber()
 	if fields&hasLocation != 0 {
@@ -97,6 +97,11 @@ func (c *cursor) takeUnsigned() (n uint64) {
 			return n
 		}
 	}
+}
+
+func (c *cursor) takeFields() uint16 {
+	c.at += 2
+	return uint16(c.text[c.at-2])<<8 | uint16(c.text[c.at-1])
 }
 
 func (c *cursor) takeNumber() int64 {

@@ -19,13 +19,14 @@ func (o *Operator) Declare(d *operators.Declaration) {
 
 func (x *Page) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Bytes(x.Packed))
+		e.End(e.Fields(2).Bytes(x.Packed).Uint(x.LastHead))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Bytes(&x.Packed)
+		d.Fields(2).Bytes(&x.Packed).Uint(&x.LastHead)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.Packed))
+		b.Add(14 + len(x.Packed))
 	} else {
 		v.Bytes("packed", &x.Packed)
+		v.Uint("last_head", &x.LastHead)
 	}
 }
 

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -30,8 +31,8 @@ type Writer struct {
 	place   struct{ location, zone string } // that was looked up last
 	lines   []Line
 	last    lastHead
-	body    []byte
-	free    []byte // for the next batches
+	head    []byte
+	free    []byte // empty, with room for the next batches
 	batches operators.Slab[Batch]
 	hour    int64
 	key     string // of that hour
@@ -126,14 +127,6 @@ func (w *Writer) FindBrand(c operators.Context, sku string) string {
 	return ""
 }
 
-// RecallBrand is [Writer.FindBrand] right after [Writer.CountSales], which has mostly just looked it up.
-func (w *Writer) RecallBrand(c operators.Context, sku string) string {
-	if len(w.lines) > 0 && w.lines[0].SKU == sku {
-		return w.lines[0].Brand
-	}
-	return w.FindBrand(c, sku)
-}
-
 // Write sends an entry that has happened at some time, unless it has no lines. It sets the days of both.
 func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Line) {
 	if len(lines) == 0 {
@@ -142,12 +135,12 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 	w.packHead(c, e, at)
 	w.setDays(c, e, at, lines)
 	for len(lines) > 0 {
-		packed := w.packBody(e, lines)
+		entry, packed := w.packEntry(e, lines)
 		if packed < len(lines) && e.Serial == 0 {
-			e.Serial = max(1, event.HashContent([]int64{int64(c.LogTime()), int64(at)}, c.Key(), string(w.body)))
+			e.Serial = max(1, event.HashContent([]int64{int64(c.LogTime()), int64(at)}, c.Key(), string(entry)))
 			continue
 		}
-		w.emitEntry(c, e.Kind)
+		w.emitEntry(c, e.Kind, entry)
 		lines = lines[packed:]
 	}
 }
@@ -164,8 +157,8 @@ func (w *Writer) packHead(c operators.Context, e *Entry, at state.Time) {
 		h.origin, h.channel, h.currency, h.second = e.Origin, e.Channel, e.Currency, second
 		h.zone = w.findZone(c, e.Origin)
 		h.day, _ = w.zones.LocalTime(h.zone, at)
-		w.body = appendHead(w.body[:0], e, h.day)
-		h.packed = appendText(h.packed[:0], w.body)
+		w.head = appendHead(w.head[:0], e, h.day)
+		h.packed = appendText(h.packed[:0], w.head)
 	}
 	e.Day = h.day
 }
@@ -195,30 +188,38 @@ func (w *Writer) findZone(c operators.Context, location string) string {
 	return w.place.zone
 }
 
-// packBody returns how many of the lines it had room for.
-func (w *Writer) packBody(e *Entry, lines []Line) (packed int) {
-	b := beginBody(w.body[:0], e)
-	for ; packed < len(lines) && len(b) < entryBytes; packed++ {
-		b = appendLine(b, &lines[packed], e.Day)
-	}
-	w.body = b
-	return packed
-}
-
 // slabBytes are allocated at a time, for the batches of some dozens of orders.
 const slabBytes = 4 << 10
 
-func (w *Writer) emitEntry(c operators.Context, kind Kind) {
-	if most := len(w.last.packed) + binary.MaxVarintLen32 + len(w.body); most > len(w.free) {
-		w.free = make([]byte, max(most, slabBytes))
+// packEntry packs the last head and a body, in the free memory if they fit. It returns how many of the lines it had room for.
+func (w *Writer) packEntry(e *Entry, lines []Line) (entry []byte, packed int) {
+	const usualBytes = 256 // of an entry. One that outgrows the slab gets memory of its own
+	if cap(w.free) < usualBytes {
+		w.free = make([]byte, 0, slabBytes)
 	}
-	packed := appendText(append(w.free[:0], w.last.packed...), w.body)
-	w.free = w.free[len(packed):]
+	b := append(append(w.free, w.last.packed...), 0) // most bodies have a length of one byte
+	bodyAt := len(b)
+	b = beginBody(b, e)
+	for ; packed < len(lines) && len(b)-bodyAt < entryBytes; packed++ {
+		b = appendLine(b, &lines[packed], e.Day)
+	}
+	if length := len(b) - bodyAt; length < 0x80 {
+		b[bodyAt-1] = byte(length)
+	} else {
+		b = slices.Replace(b, bodyAt-1, bodyAt, binary.AppendUvarint(make([]byte, 0, binary.MaxVarintLen32), uint64(length))...)
+	}
+	return b, packed
+}
+
+// emitEntry sends what [Writer.packEntry] has just returned.
+func (w *Writer) emitEntry(c operators.Context, kind Kind, entry []byte) {
+	taken := min(len(entry), cap(w.free))
+	w.free = w.free[taken:taken]
 	if hour := int64(c.LogTime() / state.Hour); hour != w.hour || w.key == "" {
 		w.hour, w.key = hour, nameKey(hour, w.Sender)
 	}
 	b := w.batches.New()
-	b.Packed = packed[:len(packed):len(packed)]
+	b.Packed = slices.Clip(entry)
 	if kind.IsAboutFulfilment() {
 		w.Fulfilment.Emit(c, w.key, b)
 	} else {
