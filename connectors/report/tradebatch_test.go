@@ -1,7 +1,6 @@
 package report
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -40,13 +39,13 @@ func openBookedShop(t *testing.T, groups int, start state.Time) *bookedShop {
 	allocation.ShippingPerParcel, allocation.ShippingPerKM, allocation.HandlingPerUnit, allocation.PartialOrders = 3*state.One, 0, 0, true
 	deadlines.Enabled = false
 	s := &bookedShop{&shop{rig, t, plan}, newBooks(3e6)}
-	s.tell("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: allocation}, operatortest.Envelope{})
-	s.tell("policy.published", &event.PolicyPublished{Name: policy.NameDeadlines, Deadlines: deadlines}, operatortest.Envelope{})
+	s.applyEvent("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: allocation}, operatortest.Envelope{})
+	s.applyEvent("policy.published", &event.PolicyPublished{Name: policy.NameDeadlines, Deadlines: deadlines}, operatortest.Envelope{})
 	return s
 }
 
-// tell books an event unless it is a duplicate or is refused.
-func (s *bookedShop) tell(kind string, e state.Visitable, envelope operatortest.Envelope) (isApplied bool) {
+// applyEvent books an event unless it is a duplicate or is refused.
+func (s *bookedShop) applyEvent(kind string, e state.Visitable, envelope operatortest.Envelope) (isApplied bool) {
 	s.t.Helper()
 	if envelope.Time == 0 {
 		envelope.Time = s.Now()
@@ -167,7 +166,7 @@ func (l *tradeLoad) nextNumber() string {
 // sendTwice sends an event, and sometimes again.
 func (l *tradeLoad) sendTwice(kind string, e state.Visitable) (isApplied bool) {
 	envelope := operatortest.Envelope{ID: l.nextNumber(), Time: l.Now()}
-	isApplied = l.tell(kind, e, envelope)
+	isApplied = l.applyEvent(kind, e, envelope)
 	if isApplied && l.random.IntN(5) == 0 {
 		_, err := l.Tell(kind, e, envelope)
 		check(l.t, err)
@@ -302,7 +301,7 @@ func (l *tradeLoad) sellAtTill() {
 		e.Lines = append(e.Lines, event.Line{Line: 9, SKU: "sku-1", Quantity: -1, UnitPrice: 7 * state.One})
 	}
 	sold := l.Now() - state.Time(l.random.IntN(30))*state.Hour
-	l.tell("sale.completed", e, operatortest.Envelope{Time: sold})
+	l.applyEvent("sale.completed", e, operatortest.Envelope{Time: sold})
 	day := sold.Wall().In(l.books.zones[e.Location]).Format(time.DateOnly)
 	l.returnGoods(l.books.purchases[e.Location+"/"+e.Receipt], event.ReturnReceived{Receipt: e.Receipt, ReceiptLocation: e.Location, ReceiptDay: day, Channel: e.Channel})
 	if l.random.IntN(4) == 0 {
@@ -315,7 +314,7 @@ func (l *tradeLoad) importHistory() {
 	importRow := func(kind string, e state.Visitable) {
 		at += 30 * state.Hour
 		for range 2 { // the file is imported again
-			l.tell(kind, e, operatortest.Envelope{Source: operators.ImportSource, ID: l.nextNumber(), Time: at})
+			l.applyEvent(kind, e, operatortest.Envelope{Source: operators.ImportSource, ID: l.nextNumber(), Time: at})
 		}
 	}
 	importRow("sale.imported", &event.SaleImported{Sold: &event.SaleCompleted{Receipt: l.nextNumber(), Channel: "own_store", Location: "denver", Currency: "USD", Lines: l.listLines("sku-")}})
@@ -341,9 +340,16 @@ func TestTradeOfInvoicesEqualsBatchCount(t *testing.T) {
 	for _, groups := range []int{1, 4} {
 		t.Run(fmt.Sprint("groups=", groups), func(t *testing.T) {
 			s := openBookedShop(t, groups, state.TimeOf(script.Events[0].Time))
+			decoder, refused := newDecoder(t), 0
 			for _, sent := range script.Events {
 				s.Skip(state.TimeOf(sent.Time) - s.Now())
-				s.tellDocument(sent.Value)
+				e := decoder.Unmarshal("", sent.Value)
+				if e.Reject != nil || !s.applyEvent(e.Type, e.Payload.Value, operatortest.Envelope{ID: e.ID}) {
+					refused++
+				}
+			}
+			if refused > len(script.Events)/20 { // such as returns of more than was bought
+				t.Errorf("%d of %d events were refused; want at most one in twenty", refused, len(script.Events))
 			}
 			v := s.copyTrade()
 			for _, name := range measuresOfTrade {
@@ -353,13 +359,10 @@ func TestTradeOfInvoicesEqualsBatchCount(t *testing.T) {
 	}
 }
 
-// tellDocument skips what a node would refuse to read.
-func (s *bookedShop) tellDocument(document []byte) {
-	var envelope struct{ ID, Type string }
-	check(s.t, json.Unmarshal(document, &envelope))
-	if input := s.plan.Input(envelope.Type); input != nil {
-		if e := input.Port.New(); wire.UnmarshalVerbatim(document, e) == nil {
-			s.tell(envelope.Type, e, operatortest.Envelope{ID: envelope.ID})
-		}
-	}
+func newDecoder(t *testing.T) *wire.Decoder {
+	key, err := wire.ParseKey(strings.Repeat("5a", wire.MinKeyBytes))
+	check(t, err)
+	pseudonymiser, err := wire.NewPseudonymiser(wire.Privacy{Key: key})
+	check(t, err)
+	return wire.NewDecoder(pseudonymiser)
 }
