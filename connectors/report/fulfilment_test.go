@@ -234,3 +234,20 @@ func TestBrandGetsTheSameWithoutTheOthers(t *testing.T) {
 		t.Errorf("the rest of a brand = %v with warnings %q; want a row and a warning", loud.Rows, loud.Warnings)
 	}
 }
+
+func TestVoidTakesBackThePromiseOfAnEarlyCollection(t *testing.T) {
+	s, all := openCountingShop(t), Question{Measure: "fulfilment"}
+	s.send("location", `"location":"corner","kind":"store"`)
+	s.send("stock.counted", `"sku":"mug","location":"corner","quantity":9,"document":"1"`)
+	s.orderMugs("A", 1, fmt.Sprintf(`,"pickup":{"location":"corner"},"promised_by":%q`, s.formatIn(state.Hour)))
+	s.Skip(state.Minute)
+	s.send("order.collected", `"order":"A","document":"1"`)
+	s.send("order.ready", `"order":"A","location":"corner"`)
+	s.expectFigures(all, "promises promises_kept", "[[1 1]]")
+	s.Skip(state.Minute)
+	s.send("shipment.voided", `"order":"A","document":"1"`)
+	s.expectFigures(all, "promises promises_kept", "[[0 0]]")
+	s.Skip(2 * state.Hour)
+	s.send("order.ready", `"order":"A","location":"corner"`)
+	s.expectFigures(all, "promises promises_kept", "[[1 0]]")
+}

@@ -16,11 +16,12 @@ func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPoli
 	if !k.hasPromise(c) {
 		return
 	}
-	k.listParcels(c, goods)
+	// When a pickup is collected is up to its customer, so that counts only if its store has never said that it is ready.
+	k.listParcels(c, goods, func(store string) bool { return !k.Rows.ReadProgress(store).Ready && !k.wasReady(c, store) })
 	k.writeVerdicts(c, policy, left, 1, func(location string) bool {
 		isMissed := left > k.findDue(c, location)
-		if isMissed {
-			k.Verdicts.Set(c, nameVerdict(location, document), orderrow.Verdict{IsMissed: true})
+		if isMissed || k.isPickup() {
+			k.Verdicts.Set(c, nameVerdict(location, document), orderrow.Verdict{IsMissed: isMissed})
 		}
 		return isMissed
 	})
@@ -32,7 +33,7 @@ func (k *Counter) VoidPromise(c operators.Context, policy *event.AllocationPolic
 	if !k.hasPromise(c) {
 		return
 	}
-	k.listParcels(c, goods)
+	k.listParcels(c, goods, func(store string) bool { return k.Verdicts.Stored(c, nameVerdict(store, document)) != nil })
 	k.writeVerdicts(c, policy, left, -1, func(location string) bool {
 		row := nameVerdict(location, document)
 		verdict, isKnown := k.Verdicts.Get(c, row)
@@ -56,6 +57,9 @@ func (k *Counter) CountReadyPickup(c operators.Context, policy *event.Allocation
 			}
 		}
 	}
+	if len(k.lines) == 0 { // all has been collected, and that has counted
+		return
+	}
 	isMissed := ready > k.Rows.Head.PromisedBy
 	k.Verdicts.Set(c, operators.RowKey(store), orderrow.Verdict{IsMissed: isMissed})
 	k.writeVerdicts(c, policy, ready, 1, func(string) bool { return isMissed })
@@ -73,14 +77,15 @@ func nameVerdict(location, document string) string {
 	return operators.RowKey(location, intake.TrimDocument(document))
 }
 
-// listParcels makes the lines of a shipment's promise. When a pickup is collected is up to its customer, so it counts
-// here only if its store has never said that it is ready.
-func (k *Counter) listParcels(c operators.Context, goods []event.ChangedLine) {
+func (k *Counter) isPickup() bool { return k.Rows.Head.ReadExtras().Pickup != nil }
+
+// listParcels makes the lines of a shipment's promise. Of a pickup, it takes the stores for which the collection counts.
+func (k *Counter) listParcels(c operators.Context, goods []event.ChangedLine, countsCollection func(store string) bool) {
 	k.lines = k.lines[:0]
 	for i := range goods {
 		for _, p := range goods[i].Parts {
-			if k.Rows.Head.ReadExtras().Pickup == nil || !k.Rows.ReadProgress(p.Location).Ready && !k.wasReady(c, p.Location) {
-				k.addUnits(p.Location, k.Writer.RecallBrand(c, goods[i].SKU), 0)
+			if !k.isPickup() || countsCollection(p.Location) {
+				k.addUnits(p.Location, k.Writer.FindBrand(c, goods[i].SKU), 0)
 			}
 		}
 	}
@@ -98,7 +103,7 @@ func (k *Counter) writeVerdicts(c operators.Context, policy *event.AllocationPol
 		l.Units, l.IsUnserved = sign, isMissed
 	}
 	e := k.newEntry(journal.Promised, policy)
-	k.Writer.Write(c, &e, done, k.lines)
+	k.Writer.Write(c, e, done, k.lines)
 }
 
 // maxDatedAttempts bounds the decisions in which a location's dates are looked for.
@@ -109,7 +114,7 @@ const maxDatedAttempts = 8
 // cut-off which the decision has named, and a day later for each whole day that the parcel would have come early.
 func (k *Counter) findDue(c operators.Context, location string) state.Time {
 	h := k.Rows.Head
-	if h.ReadExtras().Pickup != nil || !k.Deliveries.HasRows(c) {
+	if k.isPickup() || !k.Deliveries.HasRows(c) {
 		return h.PromisedBy
 	}
 	for attempt := h.Attempt; attempt > max(0, h.Attempt-maxDatedAttempts); attempt-- {

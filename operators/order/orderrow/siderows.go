@@ -34,7 +34,7 @@ type Progress struct {
 }
 
 // Verdict says that a promise has been counted for reports. A pickup that was ready has one, under its store. A
-// shipment has one only if it was late, under its location and its document, so that most orders need no row.
+// collection or a late shipment has one under its location and its document. So most orders need no row.
 type Verdict struct {
 	IsMissed bool `v:"missed"`
 }
