@@ -185,7 +185,7 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Loo
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
 	if stated.Complete != nil {
-		stated.Complete(question)
+		stated.Complete(ctx, question)
 	}
 	if err := backend.CheckKey(l.Name, l.Lookup.Prefix+name); err != nil && l.Key != "" {
 		return nil, err

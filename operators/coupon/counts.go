@@ -2,9 +2,12 @@ package coupon
 
 import (
 	"encoding/hex"
+	"slices"
+	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -86,6 +89,16 @@ type CampaignQuestion struct {
 	Place string `v:"place" maxLength:"512" doc:"only the rows of this location, district or channel"`
 	After string `v:"after" pattern:"^([0-9a-f]{2})*$" doc:"next of the page before"`
 	Limit int64  `v:"limit" minimum:"1" maximum:"1000" default:"100" doc:"rows of places"`
+
+	Brands []string `v:"brands" hidden:"true" since:"feature.CampaignReports" rare:"true"` // of a tenant: answer as if nothing else had been counted
+}
+
+func (q *CampaignQuestion) isOfTenant() bool { return len(q.Brands) > 0 }
+
+// selects reports whether the asker gets the rows of a brand. No tenant gets those without a brand: they may have
+// been counted while the campaign was another's, and they take the counts of all brands once the rows are used up.
+func (q *CampaignQuestion) selects(brand string) bool {
+	return !q.isOfTenant() || slices.Contains(q.Brands, brand)
 }
 
 // CampaignAnswer is the state of a campaign's budget, and its counters.
@@ -119,25 +132,68 @@ func (o *Budget) queryOwner(r operators.Reader, _ *operators.NoQuestion) (*event
 	return &event.CampaignOwner{Brand: o.findOwner(r)}, nil
 }
 
+// findMaker returns the brand whose token would have made a campaign of this name.
+func findMaker(campaign string) string {
+	return strings.TrimSuffix(tenant.FindPrefix(campaign), tenant.Separator)
+}
+
 func (o *Budget) queryCampaign(r operators.Reader, q *CampaignQuestion) (*CampaignAnswer, error) {
-	totals, counted := o.totals.Get(r, "")
-	a := &CampaignAnswer{Campaign: r.Key(), Held: totals.Marks.Reserved, Total: totals.Counts}
-	a.Owner = o.findOwner(r)
-	if k := o.Campaigns.Get(r, r.Key()); k != nil {
+	a := &CampaignAnswer{Campaign: r.Key(), Owner: o.findOwner(r)}
+	isCounted := o.readCounts(r, q, a)
+	k := o.Campaigns.Get(r, r.Key())
+	switch {
+	case k != nil:
 		a.Budget, a.Left = k.Budget, max(0, k.Budget-a.Total.Granted-a.Held)
-	} else if !counted {
+	case !isCounted:
 		return nil, nil
+	case q.isOfTenant() && o.Owners.Get(r, event.CampaignKey(r.Key())) == nil:
+		// A deletion has taken the owner with it, so the name tells. If that misleads, the tenant still gets only its own rows.
+		a.Owner = findMaker(r.Key())
 	}
-	o.brands.Each(r, "", func(_ string, n *Counted) { a.Brands = append(a.Brands, BrandRow{n.Brand, n.Counts}) })
 	from, err := hex.DecodeString(q.After)
 	if err != nil {
 		return nil, operators.Rejectf(operators.CodeKeyInvalid, "after is not the next of a page")
 	}
+	places, next := o.readPlaces(r, q, string(from))
+	a.Places, a.Next = places, hex.EncodeToString([]byte(next))
+	return a, nil
+}
+
+// readCounts gives an answer its total and its brands, and reports whether anything was counted for the asker.
+func (o *Budget) readCounts(r operators.Reader, q *CampaignQuestion, a *CampaignAnswer) (isCounted bool) {
+	o.brands.Each(r, "", func(_ string, n *Counted) {
+		if q.selects(n.Brand) {
+			a.Brands = append(a.Brands, BrandRow{n.Brand, n.Counts})
+		}
+	})
+	if q.isOfTenant() { // a hold does not say for which brand it is, so a tenant is told of none
+		for i := range a.Brands {
+			a.Total.Add(&a.Brands[i].Counts)
+		}
+		return len(a.Brands) > 0
+	}
+	totals, isCounted := o.totals.Get(r, "")
+	a.Total, a.Held = totals.Counts, totals.Marks.Reserved
+	return isCounted
+}
+
+// readPlaces returns a page of places, and the key of the next page's first row. It selects before it counts, since
+// otherwise the length of a page and that key would tell a tenant of the rows of others.
+func (o *Budget) readPlaces(r operators.Reader, q *CampaignQuestion, from string) (places []Counted, next string) {
 	prefix := ""
 	if q.Place != "" {
 		prefix = operators.RowKey(q.Place)
 	}
-	places, next := o.places.Page(r, prefix, string(from), int(max(1, q.Limit)))
-	a.Places, a.Next = places, hex.EncodeToString([]byte(next))
-	return a, nil
+	o.places.ScanFrom(r, prefix, max(prefix, from), func(row string, n *Counted) bool {
+		if !q.selects(n.Brand) {
+			return true
+		}
+		if len(places) == int(max(1, q.Limit)) {
+			next = row
+			return false
+		}
+		places = append(places, *n)
+		return true
+	})
+	return places, next
 }

@@ -255,14 +255,26 @@ func (x *Counted) Visit(v state.Visitor) {
 func (x *CampaignQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Place).String(x.After).Int(x.Limit))
+		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Brands))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Place).String(&x.After).Int(&x.Limit)
+		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
+			state.VisitStrings(v, "brands", &x.Brands)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(19 + len(x.Place) + len(x.After))
+		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+			b.Add(5).AddStrings(x.Brands)
+		}
 	} else {
 		v.String("place", &x.Place)
 		v.String("after", &x.After)
 		v.Int("limit", &x.Limit)
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0) {
+			state.VisitStrings(v, "brands", &x.Brands)
+		}
 	}
 }
 

@@ -21,7 +21,7 @@ func addShelfRules(r *route.Router, _ backend.Parts) {
 	r.AllowList("counts", rule)
 }
 
-func completeShelfQuestion(question state.Visitable) {
+func completeShelfQuestion(_ context.Context, question state.Visitable) {
 	if page, ok := question.(*shelf.Question); ok && page.Zone != "" {
 		page.Differences = true // only differences are listed by zone
 	}
@@ -45,7 +45,7 @@ func addServiceRules(r *route.Router, _ backend.Parts) {
 func addProposalRules(r *route.Router, parts backend.Parts) {
 	r.AllowList("proposals", access.Allow(access.ScopeOwn, access.RoleAct))
 	campaigns := access.Allow(access.ScopeNone, access.RoleAct).ForBrands(access.ScopeOwn)
-	r.AllowLookup(route.Lookup{Path: "/v1/campaigns/{campaign}", Rule: campaigns,
+	r.AllowLookup(route.Lookup{Path: "/v1/campaigns/{campaign}", Rule: campaigns, Complete: tenancy.NarrowCampaignQuestion,
 		ResolveKey: func(ctx context.Context, name string) (string, error) {
 			return tenancy.Of(ctx, parts.Stages).ResolveCampaign(ctx, name)
 		}})

@@ -20,7 +20,7 @@ type Lookup struct {
 	// ResolveKey, if set, returns the key that a name stands for to the request's caller.
 	ResolveKey func(ctx context.Context, name string) (string, error)
 	// Complete, if set, adjusts the question after the parameters were read into it.
-	Complete func(question state.Visitable)
+	Complete func(ctx context.Context, question state.Visitable)
 	// Ask, if set, takes the place of the one query, for an answer that is put together from several.
 	Ask func(ctx context.Context, key string, consistency connectors.Consistency) (answer state.Visitable, index uint64, err error)
 }

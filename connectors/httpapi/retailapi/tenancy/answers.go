@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
@@ -56,22 +57,16 @@ func (t *Tenant) NarrowAnswer(ctx context.Context, answer state.Visitable) (stat
 		part := *a
 		part.Decisions = hideCosts(part.Decisions)
 		return &part, nil
-	case *coupon.CampaignAnswer:
-		return t.narrowCampaign(*a), nil
 	}
 	return answer, nil
 }
 
-// narrowCampaign leaves out what a tenant's campaign has counted for other brands, as while it was theirs too.
-func (t *Tenant) narrowCampaign(a coupon.CampaignAnswer) *coupon.CampaignAnswer {
-	isOthers := func(brand string) bool { return brand != "" && !t.caller.HasBrand(brand) }
-	a.Brands = slices.DeleteFunc(slices.Clone(a.Brands), func(row coupon.BrandRow) bool { return isOthers(row.Brand) })
-	a.Places = slices.DeleteFunc(slices.Clone(a.Places), func(row coupon.Counted) bool { return isOthers(row.Brand) })
-	a.Total = coupon.Counts{}
-	for i := range a.Brands {
-		a.Total.Add(&a.Brands[i].Counts)
+// NarrowCampaignQuestion has a campaign answer with the tenant's coupons alone. It may have counted for other
+// brands while it was theirs, and filtering its pages afterwards would leave their traces in the cursor.
+func NarrowCampaignQuestion(ctx context.Context, question state.Visitable) {
+	if q, ok := question.(*coupon.CampaignQuestion); ok {
+		q.Brands = access.CallerOf(ctx).Brands
 	}
-	return &a
 }
 
 // NarrowQuote returns a quote without its cost.
