@@ -123,7 +123,11 @@ func FindCampaignOwner(c operators.Context, owners operators.Broadcast[CampaignO
 	if owner := owners.Get(c, CampaignKey(campaign)); owner != nil {
 		return owner.Brand
 	}
-	if prefix := tenant.FindPrefix(campaign); prefix == tenant.FindPrefix(c.Cause().Source) {
+	// The source of a click on the campaigns of two brands begins with both. A brand that writes another's prefix
+	// into its source gains nothing, since every campaign that it names gets its own.
+	prefix, source := tenant.FindPrefix(campaign), c.Cause().Source
+	first := tenant.FindPrefix(source)
+	if prefix == first || prefix == tenant.FindPrefix(source[len(first):]) {
 		return strings.TrimSuffix(prefix, tenant.Separator)
 	}
 	return ""

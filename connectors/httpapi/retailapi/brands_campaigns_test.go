@@ -97,3 +97,17 @@ func TestBrandReadsTheCouponsOfItsDeletedCampaign(t *testing.T) {
 	ours.read("campaigns/never", isNotFound)
 	m.newClient("rival0").read("campaigns/acme:spring", isNotFound)
 }
+
+// Neither campaign has a record, so only the event can say whose each is.
+func TestClickNamesCampaignsOfTwoBrands(t *testing.T) {
+	m := openMall(t, createKey(t), 1)
+	m.furnish()
+	ours, rival, both := m.newClient(ourBrand), m.newClient("rival0"), m.newClient(twoBrands)
+	both.send("promotion.clicked", "'campaign':'acme:banner','utm':{'campaign':'rival0:mail'}")
+	both.send("promotion.clicked", "'source':'acme:web','campaign':'rival0:banner','utm':{'campaign':'acme:mail'}")
+	// A source of that form gives a token of one brand nothing of the other's.
+	ours.send("promotion.clicked", "'source':'acme:rival0:web','campaign':'rival0:forged'")
+	ours.awaitAnswer("reports/campaigns?", "forged")
+	ours.read("reports/campaigns?", "'acme:banner'", "'acme:mail'", "'acme:rival0:forged'", "!'rival0:")
+	rival.read("reports/campaigns?", "'rival0:banner'", "'rival0:mail'", "!acme", "!forged")
+}

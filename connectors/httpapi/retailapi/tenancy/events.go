@@ -45,20 +45,17 @@ func (s *Sender) AdoptEvent(ctx context.Context, e *operators.Event) (dropped []
 	if err := adopt(ctx, e.Type); err != nil {
 		return nil, err
 	}
-	return s.dropped, s.adoptSource(e)
+	s.adoptSource(e)
+	return s.dropped, nil
 }
 
-// adoptSource puts the brand of an event's campaign before its source, since only that makes a campaign without a
-// record the brand's. Any other event gets the token's first brand there.
-func (s *Sender) adoptSource(e *operators.Event) error {
-	prefixes := slices.Compact(s.prefixes)
-	if len(prefixes) > 1 {
-		return s.caller.RefuseBrand("an event cannot name the campaigns of two brands")
+// adoptSource puts the brands of an event's campaigns before its source, since only that makes a campaign without a
+// record the brand's. A click may have two. Any other event gets the token's first brand there.
+func (s *Sender) adoptSource(e *operators.Event) {
+	prefixes := strings.Join(slices.Compact(s.prefixes), "")
+	if !strings.HasPrefix(e.Source, prefixes) {
+		e.Source = prefixes + cmp.Or(e.Source, backend.APISource)
 	}
-	if len(prefixes) == 1 && prefixes[0] != tenant.FindPrefix(e.Source) {
-		e.Source = prefixes[0] + cmp.Or(e.Source, backend.APISource)
-	}
-	return nil
 }
 
 // rule adopts one event of a type.
