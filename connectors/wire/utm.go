@@ -85,7 +85,8 @@ func cleanUTMValue(value string) string {
 // completeLanding gives a decoded click the campaign of its URL, unless it has named one itself.
 func (r *reader) completeLanding(click *event.Click) {
 	sent := cmp.Or(click.UTM, &event.UTM{})
-	if click.UTM = cmp.Or(NewUTM(sent.Campaign, sent.Source, sent.Medium), ReadUTM(string(r.taggedURL))); click.UTM == nil {
+	click.UTM = cmp.Or(NewUTM(sent.Campaign, sent.Source, sent.Medium), ReadUTM(string(r.taggedURL)))
+	if click.UTM == nil {
 		return
 	}
 	click.UTM.PageView = sent.PageView

@@ -182,7 +182,8 @@ func (a *Attribution) followSale(c operators.Context, s *Sale) {
 	for _, row := range a.portions.Keys(c, "") {
 		before, _ := a.portions.Get(c, row)
 		after := before
-		if after.Amount = s.sumPortion(after.Brand); after.Amount != before.Amount {
+		after.Amount = s.sumPortion(after.Brand)
+		if after.Amount != before.Amount {
 			a.countChange(c, s.Currency, &before, &after)
 		}
 		if _, isSold := s.findBrand(after.Brand); !isSold && after.Brand != "" {

@@ -107,7 +107,8 @@ func (o *Operator) addReceiptItems(r operators.Reader, to operators.Listing) {
 		names := operators.SplitRowKey(row[len(prefix):]) // document, location, pool
 		to.Add(row[len(prefix):], d.Time)
 		to.Tag(operators.FilterLocation, names[1])
-		if tenant.TagSKU(to, r.Key()); to.IsWanted() {
+		tenant.TagSKU(to, r.Key())
+		if to.IsWanted() {
 			to.Show(&ReceiptItem{Document: names[0], Time: d.Time, Location: names[1], Pool: names[2], SKU: r.Key(), Quantity: d.Quantity, Decimals: o.readDecimals(r)})
 		}
 	})
@@ -139,7 +140,8 @@ func (o *Operator) addTransferItems(r operators.Reader, to operators.Listing) {
 		to.Tag("state", status)
 		to.Tag(operators.FilterLocation, t.From)
 		to.Tag(operators.FilterLocation, t.Location)
-		if tenant.TagSKU(to, r.Key()); to.IsWanted() {
+		tenant.TagSKU(to, r.Key())
+		if to.IsWanted() {
 			to.Show(&TransferItem{Document: document, Time: t.Began, State: status, SKU: r.Key(), From: t.From, To: t.Location,
 				Sent: t.Sent, Received: t.Received, Decimals: o.readDecimals(r), Arrives: t.Arrives})
 		}

@@ -96,10 +96,12 @@ func (m *mapping) mapClaims(all claims) (*access.Caller, error) {
 		return nil, refuseAccount(problem.CodeRoleMissing, caller.Name+" has no role here: nothing in http.oidc.roles fits", all)
 	}
 	var hasAny bool
-	if caller.Locations, hasAny = m.locations.listNames(all); !hasAny {
+	caller.Locations, hasAny = m.locations.listNames(all)
+	if !hasAny {
 		return nil, refuseAccount(problem.CodeLocationForbidden, caller.Name+" has no location here: nothing in http.oidc.locations or all_locations fits", all)
 	}
-	if caller.Brands, hasAny = m.brands.listNames(all); !hasAny {
+	caller.Brands, hasAny = m.brands.listNames(all)
+	if !hasAny {
 		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" has no brand here: nothing in http.oidc.brands or all_brands fits", all)
 	}
 	if slices.ContainsFunc(caller.Brands, func(brand string) bool { return !access.IsTenantName(brand) }) {

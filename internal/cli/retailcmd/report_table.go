@@ -74,7 +74,8 @@ func renderReport(a *report.Answer, w *ui.Page) {
 		}
 		t.AddRow(shown...)
 	}
-	if w.PrintTable(t); len(a.Rows) == 0 {
+	w.PrintTable(t)
+	if len(a.Rows) == 0 {
 		w.Println("nothing has been counted for this question")
 	}
 	w.Println()

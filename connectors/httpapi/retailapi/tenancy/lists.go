@@ -81,9 +81,10 @@ func (t *Tenant) listGivenSKUs(ctx context.Context, consistency connectors.Consi
 		for _, item := range page.Items {
 			skus = append(skus, item.(*event.Product).SKU)
 		}
-		if q.After = page.Next; q.After == "" {
+		if page.Next == "" {
 			return skus, nil
 		}
+		q.After = page.Next
 	}
 }
 
