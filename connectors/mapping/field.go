@@ -280,16 +280,36 @@ func (tx *txn) copyMembers(v wire.Value, t *target, isWanted func(name string) b
 		if member.Kind == wire.Absent || !isWanted(string(name)) {
 			continue
 		}
+		m := t.findMember(string(name))
+		if m != nil && m.keepFlag != "" {
+			if tx.isUnavailable(member) { // without the field, the event would erase what is stored
+				tx.out = append(tx.out, m.keepFlag...)
+				continue
+			}
+			if m.kind == wire.List && tx.isBrokenJSON(member) { // such as the variant "[new] M"
+				m = nil
+			}
+		}
 		start := len(tx.out)
 		tx.out = append(wire.NewValue(wire.Text, name).AppendQuoted(tx.out), ':')
-		if m := t.findMember(string(name)); m != nil {
+		switch {
+		case m != nil:
 			tx.checkAvailable(m.name, member)
 			tx.writeValue(member, m)
-		} else if member.Kind == wire.Object || member.Kind == wire.List {
+		case member.Kind == wire.Object || member.Kind == wire.List:
 			tx.out = append(tx.out, "[],"...)
-		} else {
+		default:
 			tx.out = append(member.AppendQuoted(tx.out), ',')
 		}
 		tx.endMember(start)
 	}
+}
+
+// isBrokenJSON reports whether a text begins as JSON does, and is none.
+func (tx *txn) isBrokenJSON(v wire.Value) bool {
+	_, code := tx.parser.ParseEmbedded(v)
+	if code != "" {
+		tx.readText(v) // a failure is not cached, so it counts as work
+	}
+	return code != ""
 }

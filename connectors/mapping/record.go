@@ -254,7 +254,11 @@ func (tx *txn) parseEmbedded(v wire.Value) wire.Value {
 
 // checkAvailable refuses what Debezium writes for a large column that an update has left as it was.
 func (tx *txn) checkAvailable(at string, v wire.Value) {
-	if tx.change.Op != "" && v.IsText(debezium.Unavailable) {
+	if tx.isUnavailable(v) {
 		tx.failValue(at, "Debezium has left the value out; "+replicaIdentityHint)
 	}
+}
+
+func (tx *txn) isUnavailable(v wire.Value) bool {
+	return tx.change.Op != "" && v.IsText(debezium.Unavailable)
 }

@@ -17,6 +17,10 @@ type target struct {
 	isTime  bool
 	rules   *wire.Field
 	members []*target // of a list: its item
+
+	// keepFlag is the member that leaves this field as it is stored, such as `"keep_name":true,`. Only a product's
+	// name, style and variant have one. Releases ignored these columns, so a copy of them must never refuse a record.
+	keepFlag string
 }
 
 // The targets of values that are not fields of a payload.
@@ -40,6 +44,11 @@ func describeType(shape wire.Shape) *target {
 	root := newTarget(shape.Type, wire.Object)
 	root.rules = cmp.Or(shape.Root, root.rules)
 	shape.New().Visit(&describer{open: []*target{root}})
+	for _, m := range root.members {
+		if shape.Type == "product" && root.findMember("keep_"+m.name) != nil {
+			m.keepFlag = `"keep_` + m.name + `":true,`
+		}
+	}
 	return root
 }
 

@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"strings"
+
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators/event"
@@ -29,6 +31,20 @@ func (r productReader) String(name string, p *string) {
 	if len(r.outer) > 0 || name != "name" && name != "style" {
 		r.reader.String(name, p)
 	}
+}
+
+// Bool passes over a keep_name, keep_style or keep_variant that is neither true nor false.
+func (r productReader) Bool(name string, p *bool) {
+	if strings.HasPrefix(name, "keep_") {
+		node, twice := r.doc.FindMember(r.frame.node, name)
+		if node == document.None || twice {
+			return
+		}
+		if kind := r.doc.Nodes[node].Kind; kind != document.KindTrue && kind != document.KindFalse {
+			return
+		}
+	}
+	r.reader.Bool(name, p)
 }
 
 // BeginList passes over the variant.

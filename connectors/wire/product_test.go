@@ -18,6 +18,7 @@ func TestNamingNeverRefusesAProduct(t *testing.T) {
 		{`"style":"1E+05","variant":{"name":"size","value":"M"}`, "|1E+05|[{size M}]", ""},
 		{`"variant":[{"size":"M"}]`, "||[{size M}]", ""}, // as a mapping copies an object
 		{`"variant":[{"id":1,"name":"size","value":"M"}]`, "||[{size M}]", "variant[].id"},
+		{`"name":"Shirt","keep_name":"yes","keep_style":false,"keep_variant":{}`, "Shirt||[]", "keep_name keep_variant"},
 		{`"name":null,"style":"","variant":[]`, nothing, ""},
 		{`"name":{"en":"Shirt"},"style":["a"],"variant":"M / Blue"`, nothing, "name style variant"},
 		{`"name":"a\nb","style":true,"variant":7`, nothing, "name style variant"},

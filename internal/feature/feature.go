@@ -245,6 +245,7 @@ const (
 	OwnerQueries      = 7 // every node can say whose a transfer, a case or an employee is, and where an order was reserved before
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ProductNames      = 7 // a product may have a name, a style and a variant, by which alerts name it and offers know its sizes
+	KeptNames         = 7 // a product may be described anew without its name, style or variant, and keep them
 	ProductReviews    = 7 // reviews and their ratings are summed by product
 	RelayedDigests    = 7 // nodes pass their digests on, so that a cluster can be verified through one address
 	RepeatGoods       = 7 // goods that are bought again and again do not rest after a purchase

@@ -27,6 +27,9 @@ func (e *Product) TrimToLevel(level uint64) state.Visitable {
 	if level < feature.ProductNames {
 		trimmed.Name, trimmed.Style, trimmed.Variant = "", "", nil
 	}
+	if level < feature.KeptNames {
+		trimmed.KeepName, trimmed.KeepStyle, trimmed.KeepVariant = false, false, false
+	}
 	return &trimmed
 }
 

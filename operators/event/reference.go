@@ -71,6 +71,10 @@ type Product struct {
 	Name    string      `v:"name" privacy:"kept" since:"feature.ProductNames" rare:"true"`              // its name for people to read, of at most 1,024 bytes
 	Style   string      `v:"style" privacy:"kept" rules:"key" since:"feature.ProductNames" rare:"true"` // the article of which it is a variant. Each brand has its own styles
 	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"`                          // up to 8 options that tell it from the other SKUs of its style, such as `size` and `colour`; see docs/reference/features/products.md
+
+	KeepName    bool `v:"keep_name" since:"feature.KeptNames" rare:"true"`    // true leaves the product the `name` that it has, for a sender that does not know it
+	KeepStyle   bool `v:"keep_style" since:"feature.KeptNames" rare:"true"`   // likewise for `style`
+	KeepVariant bool `v:"keep_variant" since:"feature.KeptNames" rare:"true"` // likewise for `variant`
 }
 
 // BundlePart is a product in a bundle.

@@ -6003,14 +6003,17 @@ func (x *Product) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			e.End(e.Fields(2).Bool(x.WithoutStock).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
 		}
-		if e.Level() >= feature.Exchanges && (len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if e.Level() >= feature.Exchanges && (len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			e.End(e.Fields(1).Strings(e, x.Sizes))
 		}
-		if e.Level() >= feature.ProductNames && (x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if e.Level() >= feature.ProductNames && (x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			e.End(e.Fields(3).String(x.Name).String(x.Style).Structs(e, len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] }))
+		}
+		if e.Level() >= feature.KeptNames && (x.KeepName || x.KeepStyle || x.KeepVariant) {
+			e.End(e.Fields(3).Bool(x.KeepName).Bool(x.KeepStyle).Bool(x.KeepVariant))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).String(&x.GTIN).String(&x.Brand).String(&x.Category)
@@ -6030,20 +6033,26 @@ func (x *Product) Visit(v state.Visitor) {
 			d.Fields(2).String(&x.Name).String(&x.Style)
 			state.VisitStructs(v, "variant", &x.Variant)
 		}
+		if d.Level() >= feature.KeptNames && d.VisitsRare(false) {
+			d.Fields(3).Bool(&x.KeepName).Bool(&x.KeepStyle).Bool(&x.KeepVariant)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(67+len(x.SKU)+len(x.GTIN)+len(x.Brand)+len(x.Category)+len(x.Currency)).
 			AddStructs(len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			b.Add(6).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
 		}
-		if b.Level() >= feature.Exchanges && (len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if b.Level() >= feature.Exchanges && (len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			b.Add(5).AddStrings(x.Sizes)
 		}
-		if b.Level() >= feature.ProductNames && (x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if b.Level() >= feature.ProductNames && (x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			b.Add(15+len(x.Name)+len(x.Style)).AddStructs(len(x.Variant), func(i int) state.Visitable { return &x.Variant[i] })
+		}
+		if b.Level() >= feature.KeptNames && (x.KeepName || x.KeepStyle || x.KeepVariant) {
+			b.Add(3)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -6060,17 +6069,22 @@ func (x *Product) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || len(x.Parts) > 0 || len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			v.Bool("without_stock", &x.WithoutStock)
 			state.VisitStructs(v, "parts", &x.Parts)
 		}
-		if v.Level() >= feature.Exchanges && state.VisitsRare(v, len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if v.Level() >= feature.Exchanges && state.VisitsRare(v, len(x.Sizes) > 0 || x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			state.VisitStrings(v, "sizes", &x.Sizes)
 		}
-		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Name != "" || x.Style != "" || len(x.Variant) > 0) {
+		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Name != "" || x.Style != "" || len(x.Variant) > 0 || x.KeepName || x.KeepStyle || x.KeepVariant) {
 			v.String("name", &x.Name)
 			v.String("style", &x.Style)
 			state.VisitStructs(v, "variant", &x.Variant)
+		}
+		if v.Level() >= feature.KeptNames && state.VisitsRare(v, x.KeepName || x.KeepStyle || x.KeepVariant) {
+			v.Bool("keep_name", &x.KeepName)
+			v.Bool("keep_style", &x.KeepStyle)
+			v.Bool("keep_variant", &x.KeepVariant)
 		}
 	}
 }

@@ -1,11 +1,31 @@
 package reference
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
+
+// keepNaming returns the product with the stored name, style and variant where it asks to keep them. That request is not stored.
+func (o *Operator) keepNaming(r operators.Reader, e *event.Product) *event.Product {
+	if !e.KeepName && !e.KeepStyle && !e.KeepVariant {
+		return e
+	}
+	whole, stored := *e, cmp.Or(o.Products.Get(r, e.SKU), new(event.Product))
+	if e.KeepName {
+		whole.Name = stored.Name
+	}
+	if e.KeepStyle {
+		whole.Style = stored.Style
+	}
+	if e.KeepVariant {
+		whole.Variant = slices.Clone(stored.Variant)
+	}
+	whole.KeepName, whole.KeepStyle, whole.KeepVariant = false, false, false
+	return &whole
+}
 
 // dropEmptyOptions leaves out the options without a value. A mapping names every option that any product has.
 func dropEmptyOptions(e *event.Product) *event.Product {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/storytest"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/reference"
@@ -52,6 +53,29 @@ func TestNamingIsChecked(t *testing.T) {
 		}
 		if !strings.Contains(got, c.want) {
 			t.Errorf("product %d gives %s; want %q", i, got, c.want)
+		}
+	}
+}
+
+func TestNamingCanBeKept(t *testing.T) {
+	rig, err := operatortest.NewRig(storytest.BuildPlan(t, &masterdata.Feature{}), 20_000*state.Day)
+	if err != nil {
+		t.Fatal(err)
+	}
+	medium := []event.Attribute{{Name: "size", Value: "M"}}
+	for i, c := range []struct{ sent, want event.Product }{
+		{event.Product{KeepName: true, Style: "s"}, event.Product{Style: "s"}},
+		{event.Product{Name: "Shirt", Variant: medium, KeepStyle: true}, event.Product{Name: "Shirt", Style: "s", Variant: medium}},
+		{event.Product{Brand: "b", KeepName: true, KeepVariant: true}, event.Product{Brand: "b", Name: "Shirt", Variant: medium}},
+		{event.Product{Brand: "b"}, event.Product{Brand: "b"}},
+	} {
+		c.sent.SKU, c.want.SKU = "a", "a"
+		if _, err := rig.Tell("product", &c.sent, operatortest.Envelope{}); err != nil {
+			t.Fatal(err)
+		}
+		got, err := rig.Query("reference", "product", reference.ProductKey(&c.sent), &operators.NoQuestion{})
+		if err != nil || fmt.Sprint(got) != fmt.Sprint(&c.want) {
+			t.Errorf("product after version %d = %+v, %v; want %+v", i, got, err, c.want)
 		}
 	}
 }

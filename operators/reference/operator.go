@@ -137,7 +137,7 @@ func (o *Operator) updateLocation(c operators.Context, e *event.Location) error 
 }
 
 func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
-	e = dropEmptyOptions(e)
+	e = dropEmptyOptions(o.keepNaming(c, e))
 	before, known := o.latest.Get(c, rowLatest)
 	newest, err := publishLatest(o, c, o.Products, e.SKU, e, e.Deleted, checkProduct)
 	if !newest {
