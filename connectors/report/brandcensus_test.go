@@ -285,7 +285,7 @@ func TestWorthWaitsForARateAndLapses(t *testing.T) {
 	m := openMall(t, 1)
 	p := m.dropForecast()
 	p.Currency, p.Worth = "CNY", event.EngagementWorth{Spent: state.One}
-	m.tell("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: p}, operatortest.Envelope{})
+	m.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: p}, operatortest.Envelope{})
 	m.send("sale.completed", `"customer":[%s],"location":"bund","channel":"own_store","receipt":"1","currency":"USD",%s`,
 		nameInMall(0, 0), formatMallLines([]mallLine{{sku: "Alder-0", units: 1, price: 10}}))
 	q := Question{Measure: "worth", Brands: mallBrands}

@@ -186,7 +186,8 @@ func (c *census) countSegments(f *fact) {
 func (c *census) readGoods() *customer.Goods {
 	if c.goods == nil {
 		goods, full := c.customer.ReadGoods()
-		if c.goods = &goods; full && c.hasPlace(c.customer.Facts.First.Location) {
+		c.goods = &goods
+		if full && c.hasPlace(c.customer.Facts.First.Location) {
 			c.full++
 		}
 	}

@@ -67,11 +67,11 @@ func (m *mall) dropForecast() *event.ValuePolicy {
 			row.Since[i].Days = 0
 		}
 	}
-	m.tell("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: p}, operatortest.Envelope{})
+	m.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: p}, operatortest.Envelope{})
 	return p
 }
 
-func (m *mall) tell(kind string, e state.Visitable, env operatortest.Envelope) {
+func (m *mall) sendEvent(kind string, e state.Visitable, env operatortest.Envelope) {
 	m.t.Helper()
 	m.checkEffects(m.Tell(kind, e, env))
 }
@@ -95,7 +95,7 @@ func (m *mall) sendIn(env operatortest.Envelope, kind, fields string) {
 	m.t.Helper()
 	e := m.plan.Input(kind).Port.New()
 	check(m.t, wire.UnmarshalVerbatim([]byte("{"+fields+"}"), e))
-	m.tell(kind, e, env)
+	m.sendEvent(kind, e, env)
 }
 
 func (m *mall) stepTo(at state.Time) {
