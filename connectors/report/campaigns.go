@@ -23,7 +23,7 @@ var campaigns = &measure{
 		"Revenue counts on the day of its sale, and only for known buyers while the policy credit is on. Returns, and for 31 days late clicks and links, change that day.",
 		"Of a customer's identifiers, the 32 that were used last count.",
 		"In a sale with more than 256 brands, the goods of further ones count as goods without a brand.",
-		"The brand is the one whose campaign it is. Days follow the time zone of an event's location, or else UTC."},
+		"The brand is the one whose campaign it is. Days follow the time zone of an event's location, or without a location that of the policy actions."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "credit")
 		s.warnIfNotUpgraded(r, feature.CampaignReports)

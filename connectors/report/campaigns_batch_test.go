@@ -53,6 +53,14 @@ type loadSale struct {
 	phase               int
 }
 
+// findLocation leaves the orders of some people without one.
+func (s loadSale) findLocation() string {
+	if s.isOrder && s.person%2 == 0 {
+		return ""
+	}
+	return "east"
+}
+
 type loadLine struct {
 	brand                             string
 	price, units, cancelled, returned int
@@ -131,6 +139,7 @@ func (l campaignLoad) withoutBrand(brand string) (rest campaignLoad) {
 // sendTo sends the events of each phase in a random order, and some twice. People click with a cookie and buy with a card, and the
 // link may come last.
 func (l campaignLoad) sendTo(m *marketingShop, model string) {
+	m.setDefaultZone(defaultZone)
 	m.apply("policy.published", `"name":"credit","credit":{"enabled":true,"media_model":%q,"media_window_us":%d}`, model, 2*state.Day)
 	m.apply("campaign", `"campaign":"fair","brands":["Halda"]`)
 	m.apply("campaign", `"campaign":"Halda:run","brands":["Halda"]`)
@@ -205,7 +214,7 @@ func (s loadSale) sendTo(m *marketingShop, n int) {
 	if s.discounted {
 		lines = append(lines, fmt.Sprintf(`{"line":9,"sku":"voucher","quantity":1,"unit_price":%d}`, -sum/10))
 	}
-	sale := fmt.Sprintf(`"location":"east","currency":"EUR","customer":[{"type":"loyalty","value":"card-%d"}],"lines":[%s]`, s.person, strings.Join(lines, ","))
+	sale := fmt.Sprintf(`"location":%q,"currency":"EUR","customer":[{"type":"loyalty","value":"card-%d"}],"lines":[%s]`, s.findLocation(), s.person, strings.Join(lines, ","))
 	named := fmt.Sprintf(`"order":"%d"`, n)
 	if s.isOrder {
 		m.applyAt(s.at, "order.placed", `%s,"channel":"own_online",%s`, named, sale)
@@ -267,12 +276,12 @@ func (l campaignLoad) countCampaigns(model string) batchCount {
 			}
 			shares, lead := sharePath(path, model)
 			for x, share := range shares {
-				findRow(x, formatMallDay("east", s.at))[ofRevenue] += amount * share
+				findRow(x, formatMallDay(s.findLocation(), s.at))[ofRevenue] += amount * share
 			}
 			leads[lead] = true
 		}
 		for x := range leads {
-			findRow(x, formatMallDay("east", s.at))[ofOrders]++
+			findRow(x, formatMallDay(s.findLocation(), s.at))[ofOrders]++
 		}
 	}
 	for _, row := range count {

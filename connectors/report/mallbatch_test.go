@@ -43,6 +43,9 @@ func (f mallFigures) add(key string, figures ...float64) {
 
 func formatUTC(t state.Time) string { return t.Wall().UTC().Format(time.DateOnly) }
 
+// formatInMallZone returns the day of a time that has no place.
+func formatInMallZone(t state.Time) string { return formatUTC(t + defaultZoneOffset) }
+
 // listCustomers returns the acts of each customer that a person is taken for.
 func (b *mallBatch) listCustomers(person int) [][]*mallAct {
 	if b.isLinked[person] {
@@ -135,7 +138,7 @@ func (b *mallBatch) count(a *mallAct) {
 		}
 		for side := range now {
 			if before[side] != now[side] {
-				b.flows.add(strings.Join([]string{brand, formatUTC(a.at), before[side], now[side]}, " "), 1)
+				b.flows.add(strings.Join([]string{brand, formatInMallZone(a.at), before[side], now[side]}, " "), 1)
 			}
 		}
 		b.stages[key] = &now
@@ -147,8 +150,8 @@ func (b *mallBatch) endDay(now state.Time) {
 		for _, acts := range b.listCustomers(person) {
 			for _, brand := range mallBrands {
 				if d := b.findDealings(acts, brand); d.first != nil {
-					b.levels.add(brand+" "+formatUTC(now)+" "+d.findStage(), 1)
-					b.worth.add(brand+" "+formatUTC(now)+" ", 1, b.findValue(d, now))
+					b.levels.add(brand+" "+formatInMallZone(now)+" "+d.findStage(), 1)
+					b.worth.add(brand+" "+formatInMallZone(now)+" ", 1, b.findValue(d, now))
 				}
 			}
 		}
@@ -208,7 +211,7 @@ func (b *mallBatch) countSales(by []string) mallFigures {
 					labels["day"] = formatUTC(a.at + 8*state.Hour)
 				}
 				if a.kind == "order.cancelled" { // it names no location
-					labels["place"] = ""
+					labels["place"], labels["day"] = "", formatInMallZone(a.at)
 				}
 				labels["month"], labels["city_tier"] = labels["day"][:7], findMallTier(a.place, acts)
 				for _, l := range a.lines {
@@ -276,8 +279,13 @@ func TestCustomerMeasuresEqualBatchCount(t *testing.T) {
 	inOneGroupAndFour(t, func(t *testing.T, groups int) {
 		m, acts := openMall(t, groups), addMallDiscounts(7, planMallActs(7))
 		b := &mallBatch{value: m.dropForecast(), stages: map[string]*[2]string{}, flows: mallFigures{}, levels: mallFigures{}, worth: mallFigures{}}
+		m.setDefaultZone(defaultZone)
+		const untilMidnight = state.Day - defaultZoneOffset
+		for _, a := range acts { // they keep their hours, but by local clocks: each day's straddle midnight of UTC
+			a.arrives, a.at = a.arrives+untilMidnight, a.at+untilMidnight
+		}
 		for day := range state.Time(mallDays + 9) { // the last ones are silent
-			end := mallOpens + (day+1)*state.Day - 1
+			end := mallOpens + untilMidnight + (day+1)*state.Day - 1
 			for ; len(acts) > 0 && acts[0].arrives <= end; acts = acts[1:] {
 				m.play(acts[0], acts[0].lines)
 				b.count(acts[0])
@@ -302,7 +310,7 @@ func (m *mall) expectFlows(b *mallBatch) {
 	// In the retailer's flows, the moves up to each day leave the customers that each stage had then.
 	levels := mallFigures{}
 	for _, cells := range m.ask(Question{Measure: "stage-flow", By: by}).Rows {
-		for day := countDays(cells[1].(string)); cells[0] != "" && day <= int64(m.Now()/state.Day); day++ {
+		for day := countDays(cells[1].(string)); cells[0] != "" && day <= countDays(formatInMallZone(m.Now())); day++ {
 			levels.add(fmt.Sprint(cells[0], " ", formatDayNumber(day), " ", cells[2]), -float64(cells[4].(int64)))
 			levels.add(fmt.Sprint(cells[0], " ", formatDayNumber(day), " ", cells[3]), float64(cells[4].(int64)))
 		}
@@ -313,7 +321,7 @@ func (m *mall) expectFlows(b *mallBatch) {
 	}
 	today := mallFigures{}
 	for key, n := range b.levels {
-		if parts := strings.Fields(key); parts[1] == formatUTC(m.Now()) {
+		if parts := strings.Fields(key); parts[1] == formatInMallZone(m.Now()) {
 			today.add(parts[0]+" "+parts[2], n...)
 		}
 	}
@@ -324,7 +332,7 @@ func (m *mall) expectWorth(b *mallBatch) {
 	m.expect(Question{Measure: "worth", By: []string{"brand", "day"}, Brands: mallBrands}, b.worth)
 	m.expect(Question{Measure: "worth", By: []string{"month"}, Filters: map[string]string{"brand": "Birch"}, From: "2024-10-20", To: "2024-11-05"},
 		mallFigures{"2024-10 ": b.worth["Birch 2024-10-31 "], "2024-11 ": b.worth["Birch 2024-11-05 "]})
-	m.expect(Question{Measure: "worth", Brands: []string{"Cedar"}, To: "2030-01-01"}, mallFigures{"Cedar ": b.worth["Cedar "+formatUTC(m.Now())+" "]})
+	m.expect(Question{Measure: "worth", Brands: []string{"Cedar"}, To: "2030-01-01"}, mallFigures{"Cedar ": b.worth["Cedar "+formatInMallZone(m.Now())+" "]})
 }
 
 func (m *mall) expectFirstTouches(b *mallBatch) {

@@ -61,6 +61,13 @@ func openMarketingShopAt(t *testing.T, level uint64, groups int) *marketingShop 
 	return m
 }
 
+func (m *marketingShop) setDefaultZone(zone string) {
+	m.t.Helper()
+	_, err := m.Tell("policy.published", newZonePolicy(zone), operatortest.Envelope{})
+	check(m.t, err)
+	m.pass(0)
+}
+
 // post applies an event, of which messages to other groups may stay on their way.
 func (m *marketingShop) post(id string, at state.Time, kind, fields string) {
 	m.t.Helper()
@@ -167,8 +174,11 @@ func (m *marketingShop) expectCount(q Question, want batchCount) {
 }
 
 func formatMallDay(location string, at state.Time) string {
-	if location == "east" {
+	switch location {
+	case "east":
 		at += eastZone
+	case "":
+		at += defaultZoneOffset
 	}
 	return at.String()[:len("2026-11-20")]
 }

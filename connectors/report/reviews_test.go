@@ -27,7 +27,7 @@ type sentReview struct {
 
 const reviewsBegin = 20_000 * state.Day
 
-var reviewZones = map[string]string{"shanghai": "Asia/Shanghai", "seattle": "America/Los_Angeles"}
+var reviewZones = map[string]string{"shanghai": "Asia/Shanghai", "seattle": "America/Los_Angeles", "": defaultZone}
 
 // describeReviewed returns the product of an SKU. Both brands have the same styles, and the last SKU is no product.
 func describeReviewed(sku string) event.Product {
@@ -66,8 +66,12 @@ func openReviewedShop(t *testing.T, groups int, sent []sentReview) *shop {
 	check(t, err)
 	s := &shop{rig, t, plan}
 	for location, zone := range reviewZones {
-		s.send("location", `"location":%q,"timezone":%q`, location, zone)
+		if location != "" {
+			s.send("location", `"location":%q,"timezone":%q`, location, zone)
+		}
 	}
+	_, err = s.Tell("policy.published", newZonePolicy(defaultZone), operatortest.Envelope{})
+	check(t, err)
 	for n := range 9 {
 		_, err := s.Tell("product", new(describeReviewed(fmt.Sprint("p", n))), operatortest.Envelope{})
 		check(t, err)

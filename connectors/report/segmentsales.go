@@ -38,7 +38,7 @@ var segmentSales = &measure{
 	},
 	limits: []string{
 		"Past sales count for the segments that their customer is in now. Those of anonymous and erased customers are left out.",
-		"An order counts when it is placed, and a refund when it is made, each on the local day of its place.",
+		"An order counts when it is placed, and a refund when it is made, each on the local day of its place. Without a place, days follow the timezone of the policy actions.",
 		limitOfOwnRecords, limitOfDiscounts,
 	},
 	begin: beginSegmentSales,

@@ -19,6 +19,7 @@ func (m *marketingShop) openDesk() {
 // deskTurn is a contact's time with somebody, as the published records and the load tell it.
 type deskTurn struct {
 	agent, outcome       string
+	location             string
 	since, until, waited state.Time
 	reopened             bool
 	score                int
@@ -44,7 +45,16 @@ type deskSale struct {
 	returned float64 // of two units
 }
 
+// findCaseLocation leaves some cases without one.
+func findCaseLocation(name string) string {
+	if name < "case-3" {
+		return ""
+	}
+	return "east"
+}
+
 func (l *deskLoad) beginTurn(name string, t deskTurn) {
+	t.location = findCaseLocation(name)
 	l.turns, l.latest[name] = append(l.turns, &t), &t
 }
 
@@ -100,7 +110,8 @@ func (l *deskLoad) act() {
 			}
 		}
 		l.heard[name] = now
-		l.sendTwice("service.contacted", `"case":%q,"medium":"text","location":"east","kind":%q,"person":%t,%s`, name, []string{"tracking", "advice"}[r.IntN(2)], r.IntN(4) == 0, customer)
+		l.sendTwice("service.contacted", `"case":%q,"medium":"text","location":%q,"kind":%q,"person":%t,%s`,
+			name, findCaseLocation(name), []string{"tracking", "advice"}[r.IntN(2)], r.IntN(4) == 0, customer)
 	case n < 7:
 		l.sendTwice("service.resolved", `"case":%q`, name)
 		if t = l.latest[name]; t != nil && t.outcome == "unresolved" {
@@ -152,7 +163,7 @@ func (l *deskLoad) countGuidedSales(contacted map[string]state.Time) batchCount 
 func (l *deskLoad) countTurns() batchCount {
 	count := batchCount{}
 	for _, t := range l.turns {
-		row := count.addTo(10, t.agent, formatMallDay("east", t.since))
+		row := count.addTo(10, t.agent, formatMallDay(t.location, t.since))
 		handling := float64(countIf(t.isTimed)) * float64(t.until-t.since) / 1e6
 		for i, n := range []float64{1, 0, 0, 0, float64(countIf(t.reopened)), float64(t.waited) / 1e6, handling,
 			float64(countIf(t.score > 0)), float64(t.score), float64(countIf(t.isTimed))} {
@@ -176,6 +187,7 @@ func TestServiceEqualsBatchCount(t *testing.T) {
 		l := &deskLoad{marketingShop: openMarketingShop(t, groups), random: rand.New(rand.NewPCG(uint64(groups), 0)), latest: map[string]*deskTurn{},
 			began: map[string]state.Time{}, heard: map[string]state.Time{}}
 		l.openDesk()
+		l.setDefaultZone(defaultZone)
 		sent := map[string]state.Time{} // by id
 		for range 500 {
 			sent[fmt.Sprint(l.ids+1)] = l.Now()

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -16,7 +17,7 @@ import (
 const (
 	stageOfBrands  = "stages"
 	limitOfLeaving = "A customer who is merged into another, or erased, moves to none."
-	limitOfNoPlace = "Days are those of UTC, since these figures have no place."
+	limitOfNoPlace = "These figures have no place. Their days follow the timezone that the policy actions had when they were counted, or else UTC."
 )
 
 var stageFlow = &measure{
@@ -37,7 +38,7 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 	addDaily := func(r operators.Reader, f *customerstats.DailyFlow) {
 		addMoves(r, formatDayNumber(f.Day), f.From, f.To, f.Moves)
 	}
-	s.warnIf(s.LocalDays, limitOfNoPlace)
+	s.warnIfNoDefaultZone(r)
 	if s.Brands != nil {
 		s.warnIfNoRecords(r)
 		s.limits = []string{limitOfLeaving, limitOfOwnRecords, limitOfLapses, limitOfNoPlace}
@@ -56,6 +57,12 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 		addMoves(r, "", f.From, f.To, f.Customers)
 	})
 	return s.skipOtherBrands(func(r operators.Reader) error { return cmp.Or(readUndated(r), readDaily(r)) }), nil
+}
+
+// warnIfNoDefaultZone tells who asks for local days how figures without a place get them.
+func (s *scan) warnIfNoDefaultZone(r operators.Reader) {
+	s.warnIf(s.LocalDays && policy.FindDefaultZone(r, s.findPolicies()) == "",
+		"These days are those of UTC. Publish the policy actions with a timezone, and what follows counts by its days.")
 }
 
 func (q *query) usesDays() bool { return q.uses(byDay) || q.uses(byMonth) || q.From+q.To != "" }

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -32,11 +33,12 @@ var worth = &measure{
 
 func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	s.warnIfNoRecords(r)
-	s.warnIf(s.LocalDays, limitOfNoPlace)
-	last := int64(0)
+	s.warnIfNoDefaultZone(r)
+	zone, today := policy.FindDefaultZone(r, s.findPolicies()), int64(0)
 	for _, p := range s.view.Positions() {
-		last = max(last, int64(p.LogTime/state.Day))
+		today = max(today, customerstats.FindLocalDay(&s.zones, zone, p.LogTime))
 	}
+	last := today
 	if s.To != "" {
 		last = min(last, countDays(s.To))
 	}
@@ -44,7 +46,8 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	return s.skipOtherBrands(func(r operators.Reader) error {
 		var changes []customerstats.DailyWorth
 		table.Scan(r, "", func(_ string, d *customerstats.DailyWorth) bool {
-			changes = append(changes, *d)
+			// An earlier zone may have been a day ahead. What was counted by it is part of the worth now.
+			changes = append(changes, customerstats.DailyWorth{Day: min(d.Day, today), Change: d.Change})
 			return true
 		})
 		if changes != nil {

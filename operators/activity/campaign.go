@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 )
 
 // CampaignReporter is the part of [Interactions] that tells package campaign of impressions, clicks and their cost.
@@ -34,23 +35,23 @@ func nameLanding(f *event.Fact, kind string, utm *event.UTM) {
 	}
 }
 
-func (p *CampaignReporter) reportClick(c operators.Context, kind string, e *event.Click, isNamed bool) {
+func (p *CampaignReporter) reportClick(c operators.Context, policies operators.Broadcast[event.Policy], kind string, e *event.Click, isNamed bool) {
 	promotion := event.Placement{Campaign: e.Campaign, Channel: e.Channel}
 	if utm := e.UTM; utm != nil {
 		landing := event.Placement{Campaign: utm.Campaign, Source: utm.Source, Medium: utm.Medium, Channel: e.Channel}
-		p.reportMeeting(c, meeting{event.TouchLanded, e.Location, isNamed, event.CampaignCounted{Placement: landing}})
+		p.reportMeeting(c, policies, meeting{event.TouchLanded, e.Location, isNamed, event.CampaignCounted{Placement: landing}})
 	}
 	switch {
 	case kind == "promotion.viewed":
-		p.reportMeeting(c, meeting{event.TouchViewed, e.Location, isNamed, event.CampaignCounted{Placement: promotion, Impressions: 1}})
+		p.reportMeeting(c, policies, meeting{event.TouchViewed, e.Location, isNamed, event.CampaignCounted{Placement: promotion, Impressions: 1}})
 	case kind == "promotion.clicked" && (e.UTM == nil || e.UTM.Campaign != e.Campaign):
-		p.reportMeeting(c, meeting{event.TouchClicked, e.Location, isNamed, event.CampaignCounted{Placement: promotion, Clicks: 1}})
+		p.reportMeeting(c, policies, meeting{event.TouchClicked, e.Location, isNamed, event.CampaignCounted{Placement: promotion, Clicks: 1}})
 	}
 }
 
-func (p *CampaignReporter) reportScan(c operators.Context, e *event.CodeScanned, isNamed bool) {
+func (p *CampaignReporter) reportScan(c operators.Context, policies operators.Broadcast[event.Policy], e *event.CodeScanned, isNamed bool) {
 	code := event.Placement{Campaign: e.Campaign, Channel: e.Channel}
-	p.reportMeeting(c, meeting{event.TouchClicked, e.Location, isNamed, event.CampaignCounted{Placement: code, Clicks: 1}})
+	p.reportMeeting(c, policies, meeting{event.TouchClicked, e.Location, isNamed, event.CampaignCounted{Placement: code, Clicks: 1}})
 }
 
 // checkCost refuses a cost that no report could show.
@@ -64,7 +65,7 @@ func checkCost(e *event.AdShown) error {
 	return event.CheckCurrency(e.Currency)
 }
 
-func (p *CampaignReporter) reportAd(c operators.Context, e *event.AdShown, isNamed bool) {
+func (p *CampaignReporter) reportAd(c operators.Context, policies operators.Broadcast[event.Policy], e *event.AdShown, isNamed bool) {
 	ad := event.Placement{Campaign: e.Campaign, Source: e.Platform, Medium: e.Medium, Channel: e.Channel}
 	m := meeting{event.TouchShown, e.Location, isNamed, event.CampaignCounted{Placement: ad, Impressions: 1}}
 	if e.Clicked {
@@ -73,20 +74,17 @@ func (p *CampaignReporter) reportAd(c operators.Context, e *event.AdShown, isNam
 	if e.Cost != 0 {
 		m.counted.Cost, m.counted.Currency = e.Cost, e.Currency
 	}
-	p.reportMeeting(c, m)
+	p.reportMeeting(c, policies, m)
 }
 
 // reportMeeting counts a meeting and adds it to the person's path. Only the path can tell whether a landing is a
 // further click, so it counts those.
-func (p *CampaignReporter) reportMeeting(c operators.Context, m meeting) {
+func (p *CampaignReporter) reportMeeting(c operators.Context, policies operators.Broadcast[event.Policy], m meeting) {
 	n := &m.counted
 	if n.Placement.Campaign == "" || c.Level() < feature.CampaignReports {
 		return
 	}
-	zone := ""
-	if l := p.Locations.Get(c, m.location); l != nil {
-		zone = l.Timezone
-	}
+	zone := policy.FindZone(c, policies, p.Locations, m.location)
 	n.Day = operators.Scratch[slabs](c).zones.LocalDate(zone, c.EventTime())
 	n.Placement.Brand = event.FindCampaignOwner(c, p.Owners, n.Placement.Campaign)
 	if m.isNamed && m.kind != event.TouchViewed {

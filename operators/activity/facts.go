@@ -35,7 +35,7 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 			o.extendSession(c, e.Channel)
 		}
 		if f.Campaign != "" {
-			o.Campaigns.reportClick(c, kind, e, isNamed)
+			o.Campaigns.reportClick(c, o.Policies, kind, e, isNamed)
 		}
 		if kind == "product.reviewed" {
 			counted := &event.ReviewCounted{SKU: e.SKU, Location: e.Location, Channel: e.Channel, Rating: e.Score, Time: c.EventTime()}
@@ -106,7 +106,7 @@ func (o *Interactions) recordScan(c operators.Context, e *event.CodeScanned) err
 	msg := o.emitFact(c, "code.scanned", e.Customer, event.Fact{Staff: e.Staff, Channel: e.Channel, Location: e.Location,
 		Zone: e.Zone, SKU: e.SKU, Campaign: e.Campaign})
 	o.emitVisitEvidence(c, msg)
-	o.Campaigns.reportScan(c, e, msg != nil)
+	o.Campaigns.reportScan(c, o.Policies, e, msg != nil)
 	if len(e.Referrer) > 0 {
 		o.requestReferral(c, e)
 	}
@@ -122,7 +122,7 @@ func (o *Interactions) recordAd(c operators.Context, e *event.AdShown) error {
 		f.Quantity = 1
 	}
 	msg := o.emitFact(c, "ad.shown", e.Customer, f)
-	o.Campaigns.reportAd(c, e, msg != nil)
+	o.Campaigns.reportAd(c, o.Policies, e, msg != nil)
 	return nil
 }
 

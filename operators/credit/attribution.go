@@ -43,7 +43,8 @@ type Earner struct {
 
 // Lead counts the portions whose first earner a placement is. The sale is one order for it, however many they are.
 type Lead struct {
-	Portions int64 `v:"portions"`
+	Portions int64  `v:"portions"`
+	Day      string `v:"day"` // on which that order was counted
 }
 
 // maxEarners keeps what one return sends to campaigns within the limits of a call, even if all its brands have as many.
@@ -198,7 +199,13 @@ func (a *Attribution) countChange(c operators.Context, currency string, before, 
 	changes = after.addShares(changes, 1)
 	for _, change := range changes {
 		if change.Orders != 0 {
-			change.Orders = a.addLeads(c, &change.Placement, change.Orders)
+			var day string
+			change.Orders, day = a.addLeads(c, &change.Placement, change.Orders, after.Day)
+			if change.Orders != 0 && day != after.Day { // another portion has counted it, under an earlier time zone
+				order := &event.CampaignCounted{Placement: change.Placement, Day: day, Currency: currency, Orders: change.Orders}
+				a.Count.Emit(c, event.CampaignKey(change.Placement.Campaign), order)
+				change.Orders = 0
+			}
 		}
 		if change.Orders != 0 || change.Revenue != 0 || change.Shortened != 0 {
 			change.Day, change.Currency = after.Day, currency
@@ -230,15 +237,16 @@ func (p *Portion) addShares(changes []event.CampaignCounted, sign int64) []event
 	return changes
 }
 
-// addLeads changes the number of portions that a placement leads, and returns the change of its orders.
-func (a *Attribution) addLeads(c operators.Context, x *event.Placement, portions int64) (orders int64) {
+// addLeads changes the number of portions that a placement leads, and returns the change of its orders with the day on
+// which that counts. A new order counts on the portion's day.
+func (a *Attribution) addLeads(c operators.Context, x *event.Placement, portions int64, portionDay string) (orders int64, day string) {
 	row := leadRow(x)
 	before, _ := a.leads.Get(c, row)
-	after := Lead{Portions: before.Portions + portions}
+	after := Lead{Portions: before.Portions + portions, Day: cmp.Or(before.Day, portionDay)}
 	if after.Portions > 0 {
 		a.leads.Set(c, row, after)
 	} else {
 		a.leads.Delete(c, row)
 	}
-	return countIf(after.Portions > 0) - countIf(before.Portions > 0)
+	return countIf(after.Portions > 0) - countIf(before.Portions > 0), after.Day
 }

@@ -76,7 +76,7 @@ func (o *Ledger) bookChange(c operators.Context, before, s *Sale, reason string)
 	o.sales.Put(c, "", s)
 	b, shares := operators.Scratch[booking](c), s.listShares()
 	o.Campaigns.followSale(c, s)
-	o.reportGuided(c, &b.zones, before, s)
+	o.reportGuided(c, before, s)
 	b.entries = append(b.entries[:0], event.CreditEntry{Account: AccountSales, Amount: before.worth() - s.worth()})
 	b.accounts, b.balances = append(b.accounts[:0], AccountSales), append(b.balances[:0], Balance{})
 	if reason != reasonReattributed || !planted.Is("credit: a late link credits a sale twice") {

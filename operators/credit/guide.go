@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -59,13 +58,13 @@ type GuidedSum struct {
 }
 
 // reportGuided tells the agents of two states of a sale what has changed.
-func (o *Ledger) reportGuided(c operators.Context, zones *reference.TimeZones, before, after *Sale) {
+func (o *Ledger) reportGuided(c operators.Context, before, after *Sale) {
 	if before.Guide == after.Guide && before.worth() == after.worth() && before.sumReturned() == after.sumReturned() {
 		return
 	}
 	addSale := func(s *Sale, sign state.Decimal) {
 		if s.Guide != "" {
-			o.Guide.Emit(c, staffPrefix+s.Guide, &GuidedSale{Day: o.Reference.findDay(c, zones, s.Location, s.Time), Location: s.Location,
+			o.Guide.Emit(c, staffPrefix+s.Guide, &GuidedSale{Day: s.GuidedDay, Location: s.Location,
 				Currency: s.Currency, Sales: int64(sign) * countIf(s.worth() > 0), Amount: sign * s.worth(), Returned: sign * s.sumReturned()})
 		}
 	}

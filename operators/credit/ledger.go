@@ -66,6 +66,8 @@ type Sale struct {
 
 	Brands []event.BrandAmount `v:"brands" since:"feature.CampaignReports" rare:"true"` // likewise
 	Guide  string              `v:"guide" since:"feature.ServiceReports" rare:"true"`   // see [event.SaleInquiry]
+
+	GuidedDay string `v:"guided_day" since:"feature.ServiceReports" rare:"true"` // on which it counts for any guide; empty until it has one
 }
 
 // worth is negative only by what a receipt pays back for other sales, though a discount may exceed its goods.
@@ -165,6 +167,9 @@ func (o *Ledger) applyTouches(c operators.Context, r *event.CustomerRequest) err
 	}
 	s := *before
 	s.Guide = r.Sale.Guide
+	if s.Guide != "" && s.GuidedDay == "" {
+		s.GuidedDay = o.findSaleDay(c, &s)
+	}
 	stated := slices.DeleteFunc(slices.Clone(s.Parties), func(p Party) bool { return !p.isStated() })
 	s.Parties = append(stated, o.Reference.listHelpers(c, r.Sale.Touches, before.Parties, policy.Credit(c, o.Policies).Credit)...)
 	if s.Version = r.Sale.Version; s.Waiting {
@@ -178,10 +183,15 @@ func (o *Ledger) applyTouches(c operators.Context, r *event.CustomerRequest) err
 // applyPath takes the campaign touches that count for one brand's goods.
 func (o *Ledger) applyPath(c operators.Context, w *campaign.Walk) error {
 	if s := o.sales.Stored(c, ""); s != nil && s.Time == w.Until {
-		day := o.Reference.findDay(c, &operators.Scratch[booking](c).zones, s.Location, s.Time)
-		o.Campaigns.applyPath(c, s, day, w, policy.Credit(c, o.Policies).Credit)
+		o.Campaigns.applyPath(c, s, o.findSaleDay(c, s), w, policy.Credit(c, o.Policies).Credit)
 	}
 	return nil
+}
+
+// findSaleDay returns the day on which a sale counts for campaigns and guides. Accounts have their own: see [Reference.findDay].
+func (o *Ledger) findSaleDay(c operators.Context, s *Sale) string {
+	zone := policy.FindZone(c, o.Policies, o.Reference.Locations, s.Location)
+	return operators.Scratch[booking](c).zones.LocalDate(zone, s.Time)
 }
 
 func (o *Ledger) endWait(c operators.Context, _ string) error {

@@ -222,13 +222,14 @@ func (x *Earner) Visit(v state.Visitor) {
 
 func (x *Lead) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Int(x.Portions))
+		e.End(e.Fields(2).Int(x.Portions).String(x.Day))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int(&x.Portions)
+		d.Fields(2).Int(&x.Portions).String(&x.Day)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
+		b.Add(14 + len(x.Day))
 	} else {
 		v.Int("portions", &x.Portions)
+		v.String("day", &x.Day)
 	}
 }
 
@@ -406,14 +407,14 @@ func (x *Sale) Visit(v state.Visitor) {
 		e.End(e.Fields(12).Int(int64(x.Time)).String(x.Location).String(x.Currency).Int(int64(x.Sold)).Int(int64(x.Backordered)).Int(int64(x.Returned)).
 			Structs(e, len(x.Parties), func(i int) state.Visitable { return &x.Parties[i] }).Int(x.Policy).Struct(e, &x.Split).Bool(x.BothTargets).Bool(x.Waiting).
 			Int(x.Version))
-		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "") {
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "" || x.GuidedDay != "") {
 			e.End(e.Fields(1).Int(int64(x.Exchanged)))
 		}
-		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Guide != "") {
+		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Guide != "" || x.GuidedDay != "") {
 			e.End(e.Fields(1).Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }))
 		}
-		if e.Level() >= feature.ServiceReports && (x.Guide != "") {
-			e.End(e.Fields(1).String(x.Guide))
+		if e.Level() >= feature.ServiceReports && (x.Guide != "" || x.GuidedDay != "") {
+			e.End(e.Fields(2).String(x.Guide).String(x.GuidedDay))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Int((*int64)(&x.Time)).String(&x.Location).String(&x.Currency).Int((*int64)(&x.Sold)).Int((*int64)(&x.Backordered)).Int((*int64)(&x.Returned))
@@ -428,18 +429,18 @@ func (x *Sale) Visit(v state.Visitor) {
 			state.VisitStructs(v, "brands", &x.Brands)
 		}
 		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
-			d.Fields(1).String(&x.Guide)
+			d.Fields(2).String(&x.Guide).String(&x.GuidedDay)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(76+len(x.Location)+len(x.Currency)).AddStructs(len(x.Parties), func(i int) state.Visitable { return &x.Parties[i] }).AddStruct(true, &x.Split)
-		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "") {
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "" || x.GuidedDay != "") {
 			b.Add(9)
 		}
-		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Guide != "") {
+		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Guide != "" || x.GuidedDay != "") {
 			b.Add(5).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] })
 		}
-		if b.Level() >= feature.ServiceReports && (x.Guide != "") {
-			b.Add(5 + len(x.Guide))
+		if b.Level() >= feature.ServiceReports && (x.Guide != "" || x.GuidedDay != "") {
+			b.Add(10 + len(x.Guide) + len(x.GuidedDay))
 		}
 	} else {
 		v.Time("time", &x.Time)
@@ -454,14 +455,15 @@ func (x *Sale) Visit(v state.Visitor) {
 		v.Bool("both_targets", &x.BothTargets)
 		v.Bool("waiting", &x.Waiting)
 		v.Int("version", &x.Version)
-		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "") {
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0 || len(x.Brands) > 0 || x.Guide != "" || x.GuidedDay != "") {
 			v.Decimal("exchanged", &x.Exchanged)
 		}
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0 || x.Guide != "") {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0 || x.Guide != "" || x.GuidedDay != "") {
 			state.VisitStructs(v, "brands", &x.Brands)
 		}
-		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Guide != "") {
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Guide != "" || x.GuidedDay != "") {
 			v.String("guide", &x.Guide)
+			v.String("guided_day", &x.GuidedDay)
 		}
 	}
 }

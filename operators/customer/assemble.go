@@ -41,7 +41,8 @@ func (tx *txn) assemble(o *Operator) {
 		locations: o.Locations, staff: o.Staff, journeys: o.journeys,
 	}
 	tx.brands = brandKeeper{call: c, policies: &tx.policies, roster: &tx.roster, Keeper: brandrecord.Keeper{
-		Store: &o.Brands, Home: &tx.brands, ReviewTimer: o.brandTimer, Locations: o.Locations, Products: o.Products, ExchangeRates: o.ExchangeRates,
+		Store: &o.Brands, Home: &tx.brands, ReviewTimer: o.brandTimer,
+		Policies: o.Policies, Locations: o.Locations, Products: o.Products, ExchangeRates: o.ExchangeRates,
 	}}
 	tx.data = memberData{
 		call: c, roster: &tx.roster, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories,

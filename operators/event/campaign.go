@@ -85,7 +85,7 @@ type CampaignTouch struct {
 	Placement Placement  `v:"placement"`
 	Kind      int64      `v:"kind"`
 	Time      state.Time `v:"time"`
-	Day       string     `v:"day"` // at its location
+	Day       string     `v:"day"` // at its location, or without one in the default zone
 }
 
 // CampaignCounted ("campaign.counted", → campaign) adds to the sums of a placement and day. A correction is negative.

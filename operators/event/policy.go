@@ -287,7 +287,7 @@ type ActionPolicy struct {
 	Caps       []ContactCap  `v:"caps"`                       // up to 16 limits on how often a customer is contacted, over all channels, brands and store associates
 	QuietFrom  string        `v:"quiet_from" privacy:"kept"`  // when quiet hours begin, as HH:MM in the customer's time zone
 	QuietUntil string        `v:"quiet_until" privacy:"kept"` // when they end; there are none if both times are equal or empty
-	Timezone   string        `v:"timezone" privacy:"kept"`    // the time zone of customers whose own is unknown, as an IANA or Windows name
+	Timezone   string        `v:"timezone" privacy:"kept"`    // the time zone of customers whose own is unknown, and of figures without a place, as an IANA or Windows name. See docs/reference/features/reports.md#days
 	CoolDown   state.Time    `v:"cool_down_us"`               // for how long what was bought or offered is not recommended; 0 to 400 days. See docs/reference/features/recommendations.md#resting
 	NewShare   state.Decimal `v:"new_share"`                  // the share of offered items that the customer has neither bought nor looked at; 0 to 1
 	Nothing    state.Decimal `v:"nothing"`                    // the priority of doing nothing, below which no marketing is offered; 0 to 1

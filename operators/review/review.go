@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -21,6 +22,7 @@ type Operator struct {
 
 	Locations operators.Broadcast[event.Location] `name:"locations"`
 	Products  operators.Broadcast[event.Product]  `name:"products"`
+	Policies  operators.Broadcast[event.Policy]   `name:"policies"`
 
 	sums operators.Table[Sum] `name:"sums" lifetime:"DaysKept*state.Day"` // row: a hash of the details
 }
@@ -42,7 +44,7 @@ const OffScale = -1
 type Sum struct {
 	SKU      string `v:"sku"`
 	Location string `v:"location"`
-	Day      string `v:"day"` // in the location's time zone
+	Day      string `v:"day"` // see [policy.FindZone]
 	Channel  string `v:"channel"`
 	Rating   int64  `v:"rating"` // 0 if they have none, or [OffScale]
 
@@ -60,10 +62,7 @@ func Key(e *event.ReviewCounted) string {
 }
 
 func (o *Operator) addReview(c operators.Context, e *event.ReviewCounted) error {
-	zone := ""
-	if l := o.Locations.Get(c, e.Location); l != nil {
-		zone = l.Timezone
-	}
+	zone := policy.FindZone(c, o.Policies, o.Locations, e.Location)
 	day := operators.Scratch[reference.TimeZones](c).LocalDate(zone, e.Time)
 	s := Sum{SKU: e.SKU, Location: e.Location, Day: day, Channel: e.Channel, Rating: e.Rating}
 	if e.Rating < 0 || e.Rating > MaxRating {

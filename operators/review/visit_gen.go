@@ -16,6 +16,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Counted.Since = feature.ProductReviews
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
+	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.sums = operators.Keeps[Sum](d, "sums", operators.Lifetime(DaysKept*state.Day))
 }
 

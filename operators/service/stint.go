@@ -32,7 +32,7 @@ type Stint struct {
 // Details are what stints are summed by.
 type Details struct {
 	Agent    string `v:"agent"` // or [Robot], or empty for nobody
-	Day      string `v:"day"`   // on which the stint began, at Location
+	Day      string `v:"day"`   // on which the stint began; see [policy.FindZone]
 	Location string `v:"location"`
 	Channel  string `v:"channel"`
 	Medium   string `v:"medium"`
@@ -155,10 +155,7 @@ func (tx *contactTxn) describeContact(agent, skill string, at state.Time) Detail
 }
 
 func (tx *contactTxn) findDay(location string, at state.Time) string {
-	zone := ""
-	if l := tx.o.Locations.Get(tx.c, location); l != nil {
-		zone = l.Timezone
-	}
+	zone := policy.FindZone(tx.c, tx.o.Policies, tx.o.Locations, location)
 	return operators.Scratch[reference.TimeZones](tx.c).LocalDate(zone, at)
 }
 

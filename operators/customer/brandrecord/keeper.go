@@ -25,6 +25,7 @@ type Keeper struct {
 	Home Home
 
 	ReviewTimer   operators.Timer // id: brand. It must lead to [Keeper.ReviewDue]
+	Policies      operators.Broadcast[event.Policy]
 	Locations     operators.Broadcast[event.Location]
 	Products      operators.Broadcast[event.Product]
 	ExchangeRates operators.Broadcast[event.ExchangeRate]

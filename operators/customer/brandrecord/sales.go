@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -19,7 +20,7 @@ type Sales struct {
 
 // DaySales is the sums of one day, location, channel and currency.
 type DaySales struct {
-	Day      string            `v:"day"` // in the location's time zone
+	Day      string            `v:"day"` // see [policy.FindZone]
 	Location string            `v:"location"`
 	Channel  string            `v:"channel"`
 	Currency string            `v:"currency"`
@@ -44,10 +45,7 @@ func (k *Keeper) addSales(key, brand string, lines []event.Fact) {
 	if !profile.IsPurchaseOrRefund(f) {
 		return
 	}
-	zone := ""
-	if l := k.Locations.Get(c, f.Location); l != nil {
-		zone = l.Timezone
-	}
+	zone := policy.FindZone(c, k.Policies, k.Locations, f.Location)
 	all, _ := k.sales.Get(c, detailRow(key, brand))
 	all.Brand, all.Days = brand, slices.Clone(all.Days)
 	empty := DaySales{Day: k.zones.LocalDate(zone, f.Time), Location: f.Location, Channel: f.Channel, Currency: f.Currency}

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -25,6 +26,10 @@ type Standing struct {
 	Moved  state.Time `v:"moved"`  // when the move to the stage counts
 	Next   state.Time `v:"next"`   // the next step of its decay, or 0
 	Basis  uint64     `v:"basis"`  // see [hashRecords]
+
+	// The days, since 1970, on which its last change was counted. The time zone may be another by now.
+	ValuedDay int64 `v:"valued_day"`
+	MovedDay  int64 `v:"moved_day"`
 
 	// Of a customer's first standing: a hash of the event that has caused it, and the log time. See [review.isProvisional].
 	Cause   uint64     `v:"cause"`
@@ -125,13 +130,22 @@ func (s *Standing) listWorth(sign int64) []customerstats.Worth {
 	return []customerstats.Worth{{Currency: s.Currency, Customers: sign, Amount: s.Index.Times(sign)}}
 }
 
+// countChange counts the difference between two standings, and notes in the new one on which days.
 func (k *Keeper) countChange(before, now *Standing) {
+	now.ValuedDay, now.MovedDay = before.ValuedDay, before.MovedDay
 	if before.Engaged == now.Engaged && before.Index == now.Index && before.Currency == now.Currency && before.Stage == now.Stage {
 		return
 	}
-	k.Valued.Emit(k.Home.Context(), customerstats.BrandKey(now.Brand), &customerstats.BrandValued{
-		From: before.Stage, To: now.Stage, Moves: 1, Moved: now.Moved,
-		Changes: append(before.listWorth(-1), now.listWorth(1)...), Valued: now.Valued,
+	c := k.Home.Context()
+	zone := policy.FindDefaultZone(c, k.Policies)
+	if before.Stage != now.Stage {
+		now.MovedDay = customerstats.FindLocalDay(&k.zones, zone, now.Moved)
+	}
+	// In a zone further west it may still be the day before. The old value must not leave the sum before it has entered it.
+	now.ValuedDay = max(before.ValuedDay, customerstats.FindLocalDay(&k.zones, zone, now.Valued))
+	k.Valued.Emit(c, customerstats.BrandKey(now.Brand), &customerstats.BrandValued{
+		From: before.Stage, To: now.Stage, Moves: 1, MovedDay: now.MovedDay,
+		Changes: append(before.listWorth(-1), now.listWorth(1)...), ValuedDay: now.ValuedDay,
 	})
 }
 
@@ -141,11 +155,11 @@ func (k *Keeper) countLeaving(s *Standing) {
 	k.countChange(s, &Standing{Brand: s.Brand, Valued: now, Moved: now})
 }
 
-// takeBack undoes the counting of a customer's first standing.
+// takeBack undoes the counting of a customer's first standing, on the days on which it was counted.
 func (k *Keeper) takeBack(s *Standing) {
 	if s.Engaged {
 		k.Valued.Emit(k.Home.Context(), customerstats.BrandKey(s.Brand), &customerstats.BrandValued{
-			To: s.Stage, Moves: -1, Moved: s.Moved, Changes: s.listWorth(-1), Valued: s.Valued,
+			To: s.Stage, Moves: -1, MovedDay: s.MovedDay, Changes: s.listWorth(-1), ValuedDay: s.ValuedDay,
 		})
 	}
 }

@@ -189,13 +189,14 @@ func (x *DaySales) Visit(v state.Visitor) {
 
 func (x *Standing) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.Brand).Bool(x.Engaged).Int(int64(x.Index)).String(x.Currency).String(x.Tier).String(x.Stage).String(x.Strategy).
-			Int(int64(x.Valued)).Int(int64(x.Moved)).Int(int64(x.Next)).Uint(x.Basis).Uint(x.Cause).Int(int64(x.Created)))
+		e.End(e.Fields(15).String(x.Brand).Bool(x.Engaged).Int(int64(x.Index)).String(x.Currency).String(x.Tier).String(x.Stage).String(x.Strategy).
+			Int(int64(x.Valued)).Int(int64(x.Moved)).Int(int64(x.Next)).Uint(x.Basis).Int(x.ValuedDay).Int(x.MovedDay).Uint(x.Cause).Int(int64(x.Created)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(13).String(&x.Brand).Bool(&x.Engaged).Int((*int64)(&x.Index)).String(&x.Currency).String(&x.Tier).String(&x.Stage).String(&x.Strategy).
-			Int((*int64)(&x.Valued)).Int((*int64)(&x.Moved)).Int((*int64)(&x.Next)).Uint(&x.Basis).Uint(&x.Cause).Int((*int64)(&x.Created))
+		d.Fields(15).String(&x.Brand).Bool(&x.Engaged).Int((*int64)(&x.Index)).String(&x.Currency).String(&x.Tier).String(&x.Stage).String(&x.Strategy).
+			Int((*int64)(&x.Valued)).Int((*int64)(&x.Moved)).Int((*int64)(&x.Next)).Uint(&x.Basis).Int(&x.ValuedDay).Int(&x.MovedDay).Uint(&x.Cause).
+			Int((*int64)(&x.Created))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(89 + len(x.Brand) + len(x.Currency) + len(x.Tier) + len(x.Stage) + len(x.Strategy))
+		b.Add(107 + len(x.Brand) + len(x.Currency) + len(x.Tier) + len(x.Stage) + len(x.Strategy))
 	} else {
 		v.String("brand", &x.Brand)
 		v.Bool("engaged", &x.Engaged)
@@ -208,6 +209,8 @@ func (x *Standing) Visit(v state.Visitor) {
 		v.Time("moved", &x.Moved)
 		v.Time("next", &x.Next)
 		v.Uint("basis", &x.Basis)
+		v.Int("valued_day", &x.ValuedDay)
+		v.Int("moved_day", &x.MovedDay)
 		v.Uint("cause", &x.Cause)
 		v.Time("created", &x.Created)
 	}

@@ -7,6 +7,8 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -17,6 +19,8 @@ import (
 type StageCounts struct {
 	Moved  operators.In[event.StageMoved] `name:"stage.moved" call:"countMove"`
 	Valued operators.In[BrandValued]      `name:"brand.valued" call:"countValuation" since:"feature.BrandCustomers"`
+
+	Policies operators.Broadcast[event.Policy] `name:"policies"`
 
 	// A move is in one of these two: the first has those from before feature.DailyFlows.
 	flows      operators.Table[Flow]      `name:"flows" rows:"(len(event.Stages)+1)*len(event.Stages)"` // row: from>to
@@ -49,7 +53,7 @@ type Flow struct {
 
 // DailyFlow is how often customers have gone from one stage to another on one day.
 type DailyFlow struct {
-	Day   int64  `v:"day"` // since 1970, by UTC
+	Day   int64  `v:"day"` // see [FindLocalDay]
 	From  string `v:"from"`
 	To    string `v:"to"`
 	Moves int64  `v:"moves"`
@@ -82,9 +86,11 @@ func checkStages(from, to string) error {
 	return nil
 }
 
-// findDay returns the day on which a time counts. That is never in the future, whatever a sender's clock says.
-func findDay(c operators.Context, t state.Time) int64 {
-	return int64(max(0, min(t, c.LogTime())) / state.Day)
+// FindLocalDay returns the days since 1970 of a time in a zone, which is that of [policy.FindDefaultZone].
+// An earlier time counts on day 0, since the keys of rows have no sign.
+func FindLocalDay(zones *reference.TimeZones, zone string, t state.Time) int64 {
+	day, _ := zones.LocalTime(zone, t)
+	return max(0, day)
 }
 
 func addFlow(c operators.Context, table operators.Table[DailyFlow], f DailyFlow) {
@@ -101,7 +107,9 @@ func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error 
 		return err
 	}
 	if c.Level() >= feature.DailyFlows {
-		addFlow(c, o.dailyFlows, DailyFlow{Day: findDay(c, c.EventTime()), From: e.From, To: e.To, Moves: 1})
+		at := min(c.EventTime(), c.LogTime()) // never in the future, whatever a sender's clock says
+		day := FindLocalDay(operators.Scratch[reference.TimeZones](c), policy.FindDefaultZone(c, o.Policies), at)
+		addFlow(c, o.dailyFlows, DailyFlow{Day: day, From: e.From, To: e.To, Moves: 1})
 		return nil
 	}
 	row := e.From + ">" + e.To

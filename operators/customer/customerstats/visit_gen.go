@@ -24,6 +24,7 @@ func (o *StageCounts) Declare(d *operators.Declaration) {
 	o.Moved = operators.On(d, "stage.moved", o.countMove)
 	o.Valued = operators.On(d, "brand.valued", o.countValuation)
 	o.Valued.Since = feature.BrandCustomers
+	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.flows = operators.Keeps[Flow](d, "flows", operators.MaxRows((len(event.Stages)+1)*len(event.Stages)))
 	o.dailyFlows = operators.Keeps[DailyFlow](d, "daily_flows", operators.Piecemeal(), operators.MaxRows(maxDailyRows))
 	o.ownFlows = operators.Keeps[DailyFlow](d, "own_flows", operators.Piecemeal(), operators.MaxRows(maxDailyRows))
@@ -134,21 +135,21 @@ func (x *StageCount) Visit(v state.Visitor) {
 
 func (x *BrandValued) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).String(x.From).String(x.To).Int(x.Moves).Int(int64(x.Moved)).Structs(e, len(x.Changes), func(i int) state.Visitable { return &x.Changes[i] }).
-			Int(int64(x.Valued)))
+		e.End(e.Fields(6).String(x.From).String(x.To).Int(x.Moves).Int(x.MovedDay).Structs(e, len(x.Changes), func(i int) state.Visitable { return &x.Changes[i] }).
+			Int(x.ValuedDay))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.From).String(&x.To).Int(&x.Moves).Int((*int64)(&x.Moved))
+		d.Fields(4).String(&x.From).String(&x.To).Int(&x.Moves).Int(&x.MovedDay)
 		state.VisitStructs(v, "changes", &x.Changes)
-		d.Fields(1).Int((*int64)(&x.Valued))
+		d.Fields(1).Int(&x.ValuedDay)
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(42+len(x.From)+len(x.To)).AddStructs(len(x.Changes), func(i int) state.Visitable { return &x.Changes[i] })
 	} else {
 		v.String("from", &x.From)
 		v.String("to", &x.To)
 		v.Int("moves", &x.Moves)
-		v.Time("moved", &x.Moved)
+		v.Int("moved_day", &x.MovedDay)
 		state.VisitStructs(v, "changes", &x.Changes)
-		v.Time("valued", &x.Valued)
+		v.Int("valued_day", &x.ValuedDay)
 	}
 }
 

@@ -7,13 +7,13 @@ import (
 
 // BrandValued ("brand.valued") is a change of one customer, as their brand's own record of them shows it.
 type BrandValued struct {
-	From  string     `v:"from"` // a stage, or "" for none. It equals To unless the customer has moved
-	To    string     `v:"to"`
-	Moves int64      `v:"moves"` // 1, or -1 to take a move back
-	Moved state.Time `v:"moved"`
+	From     string `v:"from"` // a stage, or "" for none. It equals To unless the customer has moved
+	To       string `v:"to"`
+	Moves    int64  `v:"moves"`     // 1, or -1 to take a move back
+	MovedDay int64  `v:"moved_day"` // see [FindLocalDay]
 
-	Changes []Worth    `v:"changes"`
-	Valued  state.Time `v:"valued"`
+	Changes   []Worth `v:"changes"`
+	ValuedDay int64   `v:"valued_day"` // likewise
 }
 
 // Worth is some customers and the sum of their values, or a change of both.
@@ -30,7 +30,7 @@ func (w Worth) Add(other Worth) Worth {
 
 // DailyWorth is how a brand's worth has changed on one day. The worth at the end of a day is the sum of all up to it.
 type DailyWorth struct {
-	Day    int64 `v:"day"` // since 1970, by UTC
+	Day    int64 `v:"day"` // see [FindLocalDay]
 	Change Worth `v:"change"`
 }
 
@@ -39,13 +39,12 @@ func (o *StageCounts) countValuation(c operators.Context, e *BrandValued) error 
 		return err
 	}
 	if e.From != e.To {
-		addFlow(c, o.ownFlows, DailyFlow{Day: findDay(c, e.Moved), From: e.From, To: e.To, Moves: e.Moves})
+		addFlow(c, o.ownFlows, DailyFlow{Day: e.MovedDay, From: e.From, To: e.To, Moves: e.Moves})
 	}
-	day := findDay(c, e.Valued)
 	for _, change := range e.Changes {
-		row := operators.RowNumber(uint64(day)) + change.Currency
+		row := operators.RowNumber(uint64(e.ValuedDay)) + change.Currency
 		sum, _ := o.worth.Get(c, row)
-		o.worth.Set(c, row, DailyWorth{Day: day, Change: sum.Change.Add(change)})
+		o.worth.Set(c, row, DailyWorth{Day: e.ValuedDay, Change: sum.Change.Add(change)})
 	}
 	return nil
 }
