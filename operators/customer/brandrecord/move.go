@@ -26,8 +26,8 @@ func (k *Keeper) TakeRecords(key string) (batch []Handed) {
 	if k.CountRecords(c) == 0 {
 		return nil
 	}
-	if batch = k.takePurchases(key); batch != nil {
-		return batch
+	if purchases := k.takePurchases(key); purchases != nil {
+		return purchases
 	}
 	for _, row := range k.timelines.FirstKeys(c, operators.RowKey(key), batchRecords) {
 		if size >= batchBytes {
