@@ -59,6 +59,7 @@ func TestOtherBrandsDisplaceNoTouch(t *testing.T) {
 func TestOwnerOfACampaignWithAColon(t *testing.T) {
 	for _, test := range []struct{ name, record, source, want string }{
 		{"Sale: Black Friday", "", "web", ""},
+		{"mall:summer", "", "urn:mall:web", ""},
 		{"Halda:new", "", "Halda:web", "Halda"},
 		{"Halda:new", "", "web", ""},
 		{"Halda:new", "", "Orrin:web", ""},

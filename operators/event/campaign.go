@@ -117,17 +117,21 @@ func (e *Campaign) Owner() string {
 	return ""
 }
 
+// SecondBrandMark joins two prefixes in the source of a click on the campaigns of two brands, as in "a:+b:web".
+// Without it, the retailer's "urn:mall:web" would name the brand mall.
+const SecondBrandMark = "+"
+
 // FindCampaignOwner returns the brand whose campaign an event names. Without a record, that is the brand whose prefix
 // both the name and the event's source have: a name alone may have a colon by chance.
 func FindCampaignOwner(c operators.Context, owners operators.Broadcast[CampaignOwner], campaign string) string {
 	if owner := owners.Get(c, CampaignKey(campaign)); owner != nil {
 		return owner.Brand
 	}
-	// The source of a click on the campaigns of two brands begins with both. A brand that writes another's prefix
-	// into its source gains nothing, since every campaign that it names gets its own.
+	// A brand that writes another's prefix into its source gains nothing, since every campaign that it names gets its own.
 	prefix, source := tenant.FindPrefix(campaign), c.Cause().Source
 	first := tenant.FindPrefix(source)
-	if prefix == first || prefix == tenant.FindPrefix(source[len(first):]) {
+	rest, hasSecond := strings.CutPrefix(source[len(first):], SecondBrandMark)
+	if prefix == first || hasSecond && prefix == tenant.FindPrefix(rest) {
 		return strings.TrimSuffix(prefix, tenant.Separator)
 	}
 	return ""

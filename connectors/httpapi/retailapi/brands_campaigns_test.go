@@ -106,7 +106,7 @@ func TestClickNamesCampaignsOfTwoBrands(t *testing.T) {
 	both.send("promotion.clicked", "'campaign':'acme:banner','utm':{'campaign':'rival0:mail'}")
 	both.send("promotion.clicked", "'source':'acme:web','campaign':'rival0:banner','utm':{'campaign':'acme:mail'}")
 	// A source of that form gives a token of one brand nothing of the other's.
-	ours.send("promotion.clicked", "'source':'acme:rival0:web','campaign':'rival0:forged'")
+	ours.send("promotion.clicked", "'source':'acme:+rival0:web','campaign':'rival0:forged'")
 	ours.awaitAnswer("reports/campaigns?", "forged")
 	ours.read("reports/campaigns?", "'acme:banner'", "'acme:mail'", "'acme:rival0:forged'", "!'rival0:")
 	rival.read("reports/campaigns?", "'rival0:banner'", "'rival0:mail'", "!acme", "!forged")

@@ -52,7 +52,7 @@ func (s *Sender) AdoptEvent(ctx context.Context, e *operators.Event) (dropped []
 // adoptSource puts the brands of an event's campaigns before its source, since only that makes a campaign without a
 // record the brand's. A click may have two. Any other event gets the token's first brand there.
 func (s *Sender) adoptSource(e *operators.Event) {
-	prefixes := strings.Join(slices.Compact(s.prefixes), "")
+	prefixes := strings.Join(slices.Compact(s.prefixes), event.SecondBrandMark)
 	if !strings.HasPrefix(e.Source, prefixes) {
 		e.Source = prefixes + cmp.Or(e.Source, backend.APISource)
 	}
