@@ -283,7 +283,9 @@ func (tx *txn) copyMembers(v wire.Value, t *target, isWanted func(name string) b
 		m := t.findMember(string(name))
 		if m != nil && m.keepFlag != "" {
 			if tx.isUnavailable(member) { // without the field, the event would erase what is stored
-				tx.out = append(tx.out, m.keepFlag...)
+				if isWanted("keep_" + m.name) { // or else the mapping writes it
+					tx.out = append(tx.out, m.keepFlag...)
+				}
 				continue
 			}
 			if m.kind == wire.List && tx.isBrokenJSON(member) { // such as the variant "[new] M"
@@ -305,8 +307,17 @@ func (tx *txn) copyMembers(v wire.Value, t *target, isWanted func(name string) b
 	}
 }
 
-// isBrokenJSON reports whether a text begins as JSON does, and is none.
+// isBrokenJSON reports whether a text, or one in a list, begins as JSON does and is none.
 func (tx *txn) isBrokenJSON(v wire.Value) bool {
+	if v.Kind == wire.List {
+		for _, item := range v.All {
+			tx.work += itemWork
+			if item.Kind == wire.Text && tx.isBrokenJSON(item) {
+				return true
+			}
+		}
+		return false
+	}
 	_, code := tx.parser.ParseEmbedded(v)
 	if code != "" {
 		tx.readText(v) // a failure is not cached, so it counts as work
