@@ -11,13 +11,13 @@ import (
 	"anabranch.dev/state"
 )
 
-// CountPromise counts whether the goods of a shipment have left in time. It follows [Counter.CountShipment].
+// CountPromise counts whether the goods of a shipment have left in time.
 func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPolicy, document string, left state.Time, goods []event.ChangedLine) {
 	if !k.hasPromise(c) {
 		return
 	}
 	// When a pickup is collected is up to its customer, so that counts only if its store has never said that it is ready.
-	k.listParcels(c, goods, func(store string) bool { return !k.Rows.ReadProgress(store).Ready && !k.wasReady(c, store) })
+	k.listParcels(c, goods, func(location string) bool { return !k.isPickup() || !k.wasEverReady(c, location) })
 	k.writeVerdicts(c, policy, left, 1, func(location string) bool {
 		isMissed := left > k.findDue(c, location)
 		if isMissed || k.isPickup() {
@@ -28,12 +28,15 @@ func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPoli
 }
 
 // VoidPromise takes back what [Counter.CountPromise] has counted. It does not judge again, since the promise may have
-// been edited, and the dates of its decision may be gone. It too follows [Counter.CountShipment].
+// been edited, and the dates of its decision may be gone.
 func (k *Counter) VoidPromise(c operators.Context, policy *event.AllocationPolicy, document string, left state.Time, goods []event.ChangedLine) {
 	if !k.hasPromise(c) {
 		return
 	}
-	k.listParcels(c, goods, func(store string) bool { return k.Verdicts.Stored(c, nameVerdict(store, document)) != nil })
+	// An edit may have made a pickup of a delivery since, or the reverse.
+	k.listParcels(c, goods, func(location string) bool {
+		return k.Verdicts.Stored(c, nameVerdict(location, document)) != nil || !k.wasEverReady(c, location)
+	})
 	k.writeVerdicts(c, policy, left, -1, func(location string) bool {
 		row := nameVerdict(location, document)
 		verdict, isKnown := k.Verdicts.Get(c, row)
@@ -57,9 +60,6 @@ func (k *Counter) CountReadyPickup(c operators.Context, policy *event.Allocation
 			}
 		}
 	}
-	if len(k.lines) == 0 { // all has been collected, and that has counted
-		return
-	}
 	isMissed := ready > k.Rows.Head.PromisedBy
 	k.Verdicts.Set(c, operators.RowKey(store), orderrow.Verdict{IsMissed: isMissed})
 	k.writeVerdicts(c, policy, ready, 1, func(string) bool { return isMissed })
@@ -73,18 +73,23 @@ func (k *Counter) wasReady(c operators.Context, store string) bool {
 	return k.Verdicts.Stored(c, operators.RowKey(store)) != nil
 }
 
+// wasEverReady is [Counter.wasReady], also if the pickup became ready while nothing was counted.
+func (k *Counter) wasEverReady(c operators.Context, store string) bool {
+	return k.wasReady(c, store) || k.isPickup() && k.Rows.ReadProgress(store).Ready
+}
+
 func nameVerdict(location, document string) string {
 	return operators.RowKey(location, intake.TrimDocument(document))
 }
 
 func (k *Counter) isPickup() bool { return k.Rows.Head.ReadExtras().Pickup != nil }
 
-// listParcels makes the lines of a shipment's promise. Of a pickup, it takes the stores for which the collection counts.
-func (k *Counter) listParcels(c operators.Context, goods []event.ChangedLine, countsCollection func(store string) bool) {
+// listParcels makes the lines of a shipment's promise. It takes the locations that count.
+func (k *Counter) listParcels(c operators.Context, goods []event.ChangedLine, counts func(location string) bool) {
 	k.lines = k.lines[:0]
 	for i := range goods {
 		for _, p := range goods[i].Parts {
-			if !k.isPickup() || countsCollection(p.Location) {
+			if counts(p.Location) {
 				k.addUnits(p.Location, k.Writer.FindBrand(c, goods[i].SKU), 0)
 			}
 		}
