@@ -34,7 +34,7 @@ type journalScan struct {
 	firstDay, lastDay int64 // that an entry's origin can have if a line is in the period
 	dates             map[int64]string
 	day               int64 // of the fact
-	isInPeriod        bool  // the fact's day is
+	isInPeriod        bool  // whether that day is in the question's period
 
 	queue salesQueue
 }

@@ -34,9 +34,10 @@ type scan struct {
 	zones     reference.TimeZones
 	classes   map[string]placeClass // by place
 
-	rows     map[string]*row  // by [query.appendKey]
-	rowKeys  strings.Builder  // holds the keys of rows. Side by side, they fit into the processor's cache
-	bases    map[string]int64 // by [scan.joinBaseKey]
+	rows     map[string]*row    // by [query.appendKey]
+	rowKeys  operators.TextSlab // side by side, they fit into the processor's cache
+	keyBytes int                // of all rows
+	bases    map[string]int64   // by [scan.joinBaseKey]
 	key      []byte
 	warnings []string
 	limits   []string // if set, they replace the measure's
@@ -80,7 +81,7 @@ func (s *scan) readKey(r operators.Reader, read readKey) error {
 }
 
 func (s *scan) isTooLarge() bool {
-	return max(len(s.rows), len(s.bases)) > maxRows || s.rowKeys.Len() > maxNameBytes
+	return max(len(s.rows), len(s.bases)) > maxRows || s.keyBytes > maxNameBytes
 }
 
 // add adds a fact's numbers to the sums of its row, unless it is filtered out.
@@ -122,9 +123,8 @@ func (s *scan) openRow(f *fact, sums int) *row {
 	x := s.rows[string(s.key)]
 	if x == nil {
 		x = newRow(sums)
-		keyStart := s.rowKeys.Len()
-		s.rowKeys.Write(s.key)
-		s.rows[s.rowKeys.String()[keyStart:]] = x
+		s.rows[s.rowKeys.New(s.key)] = x
+		s.keyBytes += len(s.key)
 		x.base = s.joinBaseKey(f)
 		for _, d := range s.by {
 			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a large stored row
@@ -165,7 +165,7 @@ func (s *scan) joinBaseKey(f *fact) string {
 	return string(s.key)
 }
 
-// appendKey appends that of a fact's row.
+// appendKey appends the key of a fact's row.
 func (q *query) appendKey(key []byte, f *fact) []byte {
 	for _, d := range q.by {
 		key = operators.AppendRowKey(key, f[d])

@@ -62,7 +62,7 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 // warnIfNoDefaultZone tells who asks for local days how figures without a place get them.
 func (s *scan) warnIfNoDefaultZone(r operators.Reader) {
 	s.warnIf(s.LocalDays && policy.FindDefaultZone(r, s.findPolicies()) == "",
-		"These days are those of UTC. Publish the policy actions with a timezone, and what follows counts by its days.")
+		"These days are those of UTC. Set timezone in the current policy actions. Later figures then use that zone.")
 }
 
 func (q *query) usesDays() bool { return q.uses(byDay) || q.uses(byMonth) || q.From+q.To != "" }

@@ -73,3 +73,26 @@ func TestSalesWithAwkwardDetails(t *testing.T) {
 	sell(-3, `a\u001fb`, "c")
 	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{"place", "category"}}, "[[a/b c EUR 1 1.00] [a/b "+long+" EUR 2 2.00]]")
 }
+
+func TestTradeOfTooManyRowsIsRefused(t *testing.T) {
+	const linesPerReceipt = 500
+	s := openCountingShop(t)
+	sell := func(first, count int) {
+		lines := make([]string, count)
+		for i := range lines {
+			lines[i] = fmt.Sprintf(`{"line":%d,"sku":"%d","quantity":1,"unit_price":"1"}`, i+1, first+i)
+		}
+		s.send("sale.completed", `"receipt":"%d","channel":"own_store","location":"shop","currency":"EUR","lines":[%s]`, first, strings.Join(lines, ","))
+	}
+	for first := 0; first < maxRows; first += linesPerReceipt {
+		sell(first, linesPerReceipt)
+	}
+	q := Question{Measure: "trade", By: []string{"sku"}}
+	if got := len(s.compute(s.copyStages(stageOfTrade), q).Rows); got != maxRows {
+		t.Errorf("%d SKUs have %d rows; want one each", maxRows, got)
+	}
+	sell(maxRows, 2)
+	if _, err := Compute(t.Context(), Source{s.plan, s.copyStages(stageOfTrade)}, q, nil); err == nil || !strings.Contains(err.Error(), "fewer dimensions") {
+		t.Errorf("with two more SKUs, the error is %v; want the advice to narrow the report", err)
+	}
+}

@@ -346,6 +346,9 @@ func TestTradeOfInvoicesEqualsBatchCount(t *testing.T) {
 				e := decoder.Unmarshal("", sent.Value)
 				if e.Reject != nil || !s.applyEvent(e.Type, e.Payload.Value, operatortest.Envelope{ID: e.ID}) {
 					refused++
+					if e.Type == "order.placed" {
+						t.Errorf("the order %s was refused", e.ID)
+					}
 				}
 			}
 			if refused > len(script.Events)/20 { // such as returns of more than was bought

@@ -76,16 +76,20 @@ func (o *Operator) appendBatch(c operators.Context, b *Batch) error {
 // fillPage returns a copy of a page with as many of a batch's entries as fit, and the others. An empty page takes one
 // of any size. It leaves out a head that repeats the last, which halves most entries.
 func fillPage(stored Page, batch []byte) (filled Page, rest []byte) {
-	page, lastAt := append(make([]byte, 0, min(pageBytes, len(stored.Packed)+len(batch))), stored.Packed...), int(stored.LastHead)
-	var last []byte
+	page := append(make([]byte, 0, min(pageBytes, len(stored.Packed)+len(batch))), stored.Packed...)
+	var last []byte // the last head, with its length
+	lastAt := int(stored.LastHead)
 	if len(page) > 0 {
 		last = page[lastAt:skipText(page, lastAt)]
 	}
 	for len(batch) > 0 {
 		isRepeat := last != nil && bytes.HasPrefix(batch, last)
-		from, headEnd := len(last)-1, len(last) // the last byte of a repeated head becomes the length of an empty one
-		if !isRepeat {
-			from, headEnd = 0, skipText(batch, 0)
+		var from, headEnd int
+		if isRepeat {
+			headEnd = len(last)
+			from = headEnd - 1 // this byte becomes the length of an empty head
+		} else {
+			headEnd = skipText(batch, 0)
 		}
 		at, end := len(page), skipText(batch, headEnd)
 		if at > 0 && at+end-from > pageBytes {
@@ -118,7 +122,8 @@ func skipText(b []byte, at int) int {
 // Batch ("trade.counted", → the hour and the sender) is a sequence of entries, each with its head.
 //
 // The order of a sum's parts shows in the pages, though in no report. It does not depend on how the log is cut into
-// entries, since a key has one sender, and a batch that has once been full takes nothing more.
+// entries, since a key has one sender, and a batch that has once been full takes nothing more. The exception is an entry
+// with more sums than the engine keeps pending. Replicas agree then too, because they apply the same entries.
 type Batch struct {
 	Packed []byte
 }
