@@ -1,6 +1,8 @@
 package report
 
 import (
+	"strings"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/statistics/journal"
@@ -92,8 +94,8 @@ type countedPart struct {
 // lastCounted is what a row has counted last, of all other orders. Their lines are read one after the other, by location.
 type lastCounted struct {
 	entry    int64
-	location string
-	sums     uint // a bit for each that has counted the entry, or for the sums of parcels this location
+	location string // valid while that entry is read
+	sums     uint   // a bit for each that has counted the entry, or for the sums of parcels this location
 }
 
 // sumsOfParcels count once for each location of an entry.
@@ -105,7 +107,7 @@ func (k *fulfilmentCounter) claimCount(j *journalScan, r *journal.Reader, x *row
 	if r.Entry.Serial != 0 {
 		part := countedPart{serial: r.Entry.Serial, row: x, sum: sum}
 		if bit&sumsOfParcels != 0 {
-			part.location = r.Line.Location
+			part.location = strings.Clone(r.Line.Location)
 		}
 		isFirst, k.counted[part] = !k.counted[part], true
 		return isFirst

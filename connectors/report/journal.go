@@ -55,7 +55,8 @@ func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...j
 	}
 	r := new(journal.Reader)
 	read := readRowsOf(s.plan, findStage(kinds[0]), "pages", func(_ operators.Reader, page *journal.Page) {
-		// A row never changes, so it can be read as a string. A copy would cost a year's report a tenth of its time.
+		// A copy would cost a year's report a tenth of its time. The page's memory is reused afterwards, so whoever
+		// keeps one of its texts must clone it.
 		packed := unsafe.String(unsafe.SliceData(page.Packed), len(page.Packed))
 		for *r = *journal.NewReader(packed); r.NextEntry(); {
 			if e := &r.Entry; isWanted[e.Kind] && j.firstDay <= e.Day && e.Day <= j.lastDay {

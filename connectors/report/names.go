@@ -24,15 +24,15 @@ func (s *scan) addProductNames(a *Answer) error {
 		return nil
 	}
 	return s.view.ReadKey(s.measure.stage, "", func(r operators.Reader) error {
-		products := findBroadcast[event.Product](s, "products")
-		named := make([]*event.Product, len(a.Rows))
-		for i, cells := range a.Rows {
-			named[i] = products.Get(r, cells[at].(string))
+		products := map[string]*event.Product{}
+		for _, cells := range a.Rows {
+			products[cells[at].(string)] = nil
 		}
+		readProducts(r, findBroadcast[event.Product](s, "products"), products)
 		for _, column := range productColumns {
 			texts := make([]string, len(a.Rows))
-			for i, p := range named {
-				if p != nil && s.hasBrand(p.Brand) {
+			for i, cells := range a.Rows {
+				if p := products[cells[at].(string)]; p != nil && s.hasBrand(p.Brand) {
 					texts[i] = column.read(p)
 				}
 			}
@@ -42,6 +42,25 @@ func (s *scan) addProductNames(a *Answer) error {
 		}
 		return nil
 	})
+}
+
+// readProducts fills in the products of some SKUs. Reading the next product takes a tenth of the time of seeking one.
+// So it reads the catalogue from its start while that pays, and seeks only the SKUs that it has not reached by then.
+func readProducts(r operators.Reader, catalogue operators.Broadcast[event.Product], bySKU map[string]*event.Product) {
+	const stepsPerSKU = 4
+	steps, reached := stepsPerSKU*len(bySKU), ""
+	catalogue.Scan(r, "", func(sku string, p *event.Product) bool {
+		if _, isWanted := bySKU[sku]; isWanted {
+			bySKU[sku] = p
+		}
+		steps, reached = steps-1, sku
+		return steps > 0
+	})
+	for sku := range bySKU {
+		if steps <= 0 && sku > reached {
+			bySKU[sku] = catalogue.Get(r, sku)
+		}
+	}
 }
 
 // appendColumn gives each row its text, and the totals none.

@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	creditfeature "anabranch.dev/topology/retail/credits"
@@ -111,6 +112,8 @@ func (k *keyCopy) Key() string                                       { return k.
 func (k *keyCopy) CountRows(t *state.Table) int                      { return len(k.tables[t]) }
 func (k *keyCopy) BroadcastRow(*state.Table, string) state.Visitable { return nil }
 
+func (k *keyCopy) ScanBroadcast(*state.Table, string, string, func(string, state.Visitable) bool) {}
+
 func (k *keyCopy) Row(t *state.Table, key string) state.Visitable {
 	if at := slices.IndexFunc(k.tables[t], func(row operators.ListedRow) bool { return row.Key == key }); at >= 0 {
 		return k.tables[t][at].Value
@@ -120,8 +123,19 @@ func (k *keyCopy) Row(t *state.Table, key string) state.Visitable {
 
 func (k *keyCopy) ScanRows(t *state.Table, prefix, _ string, fn func(string, state.Visitable) bool) {
 	for _, row := range k.tables[t] {
-		if strings.HasPrefix(row.Key, prefix) && !fn(row.Key, row.Value) {
+		if strings.HasPrefix(row.Key, prefix) && !lendRow(row, fn) {
 			return
 		}
 	}
+}
+
+// lendRow overwrites a page of the journal once it has been read, as a store does.
+func lendRow(row operators.ListedRow, fn func(string, state.Visitable) bool) bool {
+	page, isPage := row.Value.(*journal.Page)
+	if !isPage {
+		return fn(row.Key, row.Value)
+	}
+	lent := &journal.Page{Packed: slices.Clone(page.Packed)}
+	defer clear(lent.Packed)
+	return fn(row.Key, lent)
 }

@@ -43,8 +43,7 @@ type scan struct {
 	limits   []string // if set, they replace the measure's
 
 	// The lines of an order mostly belong to one row, which is then looked up once.
-	lastRow  *row
-	lastFact fact
+	lastRow *row
 
 	read        readKey // of the measure's stage
 	laterPasses []pass  // after that over the stage of the measure
@@ -127,19 +126,16 @@ func (s *scan) openRow(f *fact, sums int) *row {
 		s.keyBytes += len(s.key)
 		x.base = s.joinBaseKey(f)
 		for _, d := range s.by {
-			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a large stored row
+			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a page of the journal
 		}
 	}
 	s.lastRow = x
-	for _, d := range s.by {
-		s.lastFact[d] = f[d]
-	}
 	return x
 }
 
 func (s *scan) isLastRow(f *fact) bool {
-	for _, d := range s.by {
-		if f[d] != s.lastFact[d] {
+	for i, d := range s.by {
+		if f[d] != s.lastRow.values[i] {
 			return false
 		}
 	}
@@ -190,8 +186,9 @@ func (s *scan) deriveDimensions(f *fact) {
 	}
 	class, isKnown := s.classes[f[byPlace]]
 	if !isKnown {
-		class = s.classifyPlace(f[byPlace])
-		s.classes[strings.Clone(f[byPlace])] = class
+		place := strings.Clone(f[byPlace]) // it may be a part of a page of the journal, and the lookup keeps it too
+		class = s.classifyPlace(place)
+		s.classes[place] = class
 	}
 	f[byCityTier], f[byStoreFormat] = class.tier, class.format
 	if f[byCityTier] == "" && s.findMissingTier != nil {

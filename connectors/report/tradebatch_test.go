@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -337,6 +338,7 @@ func TestTradeOfInvoicesEqualsBatchCount(t *testing.T) {
 	}
 	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), options)
 	check(t, err)
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(6 << 30)) // the year's rows and books are all in memory
 	for _, groups := range []int{1, 4} {
 		t.Run(fmt.Sprint("groups=", groups), func(t *testing.T) {
 			s := openBookedShop(t, groups, state.TimeOf(script.Events[0].Time))
@@ -346,7 +348,7 @@ func TestTradeOfInvoicesEqualsBatchCount(t *testing.T) {
 				e := decoder.Unmarshal("", sent.Value)
 				if e.Reject != nil || !s.applyEvent(e.Type, e.Payload.Value, operatortest.Envelope{ID: e.ID}) {
 					refused++
-					if e.Type == "order.placed" {
+					if e.Type == "order.placed" && !strings.Contains(e.ID, "/") { // a faulty row is an order of its own, named invoice/line
 						t.Errorf("the order %s was refused", e.ID)
 					}
 				}

@@ -125,6 +125,9 @@ func (b *books) label(p *purchase, place, fulfiller, sku string, at state.Time) 
 }
 
 func (b *books) add(measure string, l labels, s sums, identity ...any) {
+	if facts := b.facts[measure]; len(facts) > 0 && maps.Equal(l, facts[len(facts)-1].labels) {
+		l = facts[len(facts)-1].labels // which saves a year of invoices gigabytes
+	}
 	f := bookedFact{labels: l, sums: s}
 	if identity != nil {
 		f.identity = fmt.Sprint(b.events, identity)

@@ -21,6 +21,8 @@ type FieldReader struct {
 	text               string
 	nested             []byte
 	textEnd, nestedEnd int
+
+	lends bool // byte strings are parts of the input itself
 }
 
 // What a short string, and a short nested value, keep alive at most.
@@ -137,9 +139,12 @@ func (r *FieldReader) readString(code byte, p *string) {
 
 // Bytes reads a byte string.
 func (r *FieldReader) Bytes(p *[]byte) *FieldReader {
-	if b := r.readBytes(); len(b) > 0 {
+	switch b := r.readBytes(); {
+	case len(b) > 0 && r.lends:
+		*p = b[:len(b):len(b)]
+	case len(b) > 0:
 		*p = append(make([]byte, 0, len(b)), b...)
-	} else if r.err == nil {
+	case r.err == nil:
 		*p = nil
 	}
 	return r

@@ -44,7 +44,7 @@ func (s *Store) Browse(ctx context.Context, fresh bool) (state.Browser, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &browser{rowSource: v.(*view), codec: codec.Unshared(s.opts.Codec)}, nil
+		return &browser{rowSource: v.(*view), codec: codec.Lending(s.opts.Codec)}, nil
 	}
 	v := &view{s: s}
 	if err := s.openSnapshot(v); err != nil {
@@ -56,7 +56,7 @@ func (s *Store) Browse(ctx context.Context, fresh bool) (state.Browser, error) {
 	}); err != nil {
 		return nil, cmp.Or(err, v.Close())
 	}
-	return &browser{rowSource: v, codec: codec.Unshared(s.opts.Codec)}, nil
+	return &browser{rowSource: v, codec: codec.Lending(s.opts.Codec)}, nil
 }
 
 // copiedRow is a row with its key in Pebble.

@@ -50,7 +50,7 @@ type Remote interface {
 
 // BrowseRemote returns a browser that fetches its rows, and raises a [state.Fault] if it can't.
 func BrowseRemote(r Remote, c state.Codec, cache *RangeCache) state.Browser {
-	return &browser{rowSource: &remoteRows{r, cache}, codec: codec.Unshared(c)}
+	return &browser{rowSource: &remoteRows{r, cache}, codec: codec.Lending(c)}
 }
 
 // Bounds of what is fetched and kept.

@@ -40,6 +40,9 @@ type Page struct {
 	LastHead uint64 `v:"last_head"` // where the last head that is not empty begins
 }
 
+// BorrowsBytes implements codec.Borrower: a report may keep no part of a page.
+func (*Page) BorrowsBytes() {}
+
 // Tail names the page that is being filled. The first needs none.
 type Tail struct {
 	Page uint64 `v:"page"`
