@@ -249,3 +249,32 @@ func TestVoidTakesBackThePromiseOfAnEarlyCollection(t *testing.T) {
 	s.send("shipment.voided", `"order":"A","document":"1"`)
 	s.expectFigures(all, "promises promises_kept", "[[1 0]]")
 }
+
+func TestVoidFollowsAnEditBetweenPickupAndDelivery(t *testing.T) {
+	s, all := openCountingShop(t), Question{Measure: "fulfilment"}
+	s.send("location", `"location":"corner","kind":"store"`)
+	s.send("stock.counted", `"sku":"mug","location":"corner","quantity":9,"document":"1"`)
+	delivery := fmt.Sprintf(`,"promised_by":%q`, s.formatIn(state.Day))
+	pickup := `,"pickup":{"location":"corner"}` + delivery
+	sendLater := func(eventType, fields string) {
+		s.Skip(state.Minute)
+		s.send(eventType, fields)
+		s.Skip(state.Minute)
+	}
+
+	s.orderMugs("A", 2, delivery)
+	sendLater("order.shipped", `"order":"A","document":"1","lines":[{"line":1,"sku":"mug","quantity":1}]`)
+	s.orderMugs("A", 2, pickup)
+	s.expectFigures(all, "promises promises_kept", "[[1 1]]")
+	sendLater("shipment.voided", `"order":"A","document":"1"`)
+	s.expectFigures(all, "promises promises_kept", "[[0 0]]")
+
+	s.orderMugs("B", 1, pickup)
+	sendLater("order.ready", `"order":"B","location":"corner"`)
+	sendLater("order.cancelled", `"order":"B"`)
+	s.orderMugs("B", 1, delivery+`,"reopen":true`)
+	sendLater("order.shipped", `"order":"B","document":"1"`)
+	s.expectFigures(all, "promises promises_kept", "[[2 2]]")
+	sendLater("shipment.voided", `"order":"B","document":"1"`)
+	s.expectFigures(all, "promises promises_kept", "[[1 1]]")
+}

@@ -20,7 +20,8 @@ func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPoli
 	k.listParcels(c, goods, func(location string) bool { return !k.isPickup() || !k.wasEverReady(c, location) })
 	k.writeVerdicts(c, policy, left, 1, func(location string) bool {
 		isMissed := left > k.findDue(c, location)
-		if isMissed || k.isPickup() {
+		mayHaveBeenPickup := k.isPickup() || k.Verdicts.HasRows(c) // its void must not take this for a collection that did not count
+		if isMissed || mayHaveBeenPickup {
 			k.Verdicts.Set(c, nameVerdict(location, document), orderrow.Verdict{IsMissed: isMissed})
 		}
 		return isMissed

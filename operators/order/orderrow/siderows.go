@@ -34,7 +34,8 @@ type Progress struct {
 }
 
 // Verdict says that a promise has been counted for reports. A pickup that was ready has one, under its store. A
-// collection or a late shipment has one under its location and its document. So most orders need no row.
+// shipment has one under its location and its document, if it is late, is collected, or follows another verdict.
+// So most orders need no row.
 type Verdict struct {
 	IsMissed bool `v:"missed"`
 }
