@@ -3,6 +3,7 @@ package state
 // Browser reads a store's cells as of one entry, from disk and beside the goroutine that applies entries.
 // It is for one goroutine. Unlike a [Reader] it may be called from its own callbacks, so an operator's
 // queries can run on it. Its cells are read-only, and raise a [Fault] once the store is closed.
+// The bytes of a row that is a codec.Borrower are valid only during the callback that gets it.
 type Browser interface {
 	Index() uint64
 	Cell(id CellID) Cell

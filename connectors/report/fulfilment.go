@@ -81,6 +81,9 @@ func hideFromBrands(f figure) figure {
 type fulfilmentCounter struct {
 	place   dimension
 	counted map[countedPart]bool // only of the few orders whose lines fill several entries
+
+	parcels  int64  // grows with each further location of an entry
+	location string // of the current parcel. It is a part of the page, and valid while its entry is read
 }
 
 // countedPart is what a row has counted of such an order.
@@ -93,9 +96,8 @@ type countedPart struct {
 
 // lastCounted is what a row has counted last, of all other orders. Their lines are read one after the other, by location.
 type lastCounted struct {
-	entry    int64
-	location string // valid while that entry is read
-	sums     uint   // a bit for each that has counted the entry, or for the sums of parcels this location
+	entry, parcel int64
+	sums          uint // a bit for each that has counted the entry, or for the sums of parcels this parcel
 }
 
 // sumsOfParcels count once for each location of an entry.
@@ -114,9 +116,9 @@ func (k *fulfilmentCounter) claimCount(j *journalScan, r *journal.Reader, x *row
 	}
 	last := &x.last
 	if last.entry != j.entries {
-		*last = lastCounted{entry: j.entries, location: r.Line.Location}
-	} else if last.location != r.Line.Location {
-		last.location, last.sums = r.Line.Location, last.sums&^sumsOfParcels
+		*last = lastCounted{entry: j.entries, parcel: k.parcels}
+	} else if last.parcel != k.parcels {
+		last.parcel, last.sums = k.parcels, last.sums&^sumsOfParcels
 	}
 	isFirst = last.sums&bit == 0
 	last.sums |= bit
@@ -127,7 +129,11 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, r *journal.Reader) {
 	if r.Entry.Marks&journal.Later != 0 && k.place == byOrigin {
 		return
 	}
+	k.location = ""
 	for r.NextLine() {
+		if r.Line.Location != k.location {
+			k.parcels, k.location = k.parcels+1, r.Line.Location
+		}
 		if r.Line.Units == 0 { // it is only unmet demand
 			continue
 		}

@@ -7,7 +7,11 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"anabranch.dev/state/codec"
 )
+
+var _ codec.Borrower = (*Page)(nil)
 
 type packedEntry struct {
 	Entry Entry
