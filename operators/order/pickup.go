@@ -85,6 +85,7 @@ func (pk *picking) applyProgress(p *Parked) error {
 			continue
 		}
 		isAccepted = isAccepted || progress.Attempt < newest[location]
+		isFirstCall := callsCustomer && progress.ReadyAt == 0
 		progress.Attempt, progress.Ready = pk.head.Attempt, ready
 		if callsCustomer && pk.level >= feature.Deadlines {
 			progress.ReadyAt = operators.Present(pk.c)
@@ -97,7 +98,7 @@ func (pk *picking) applyProgress(p *Parked) error {
 		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
 			pk.reporter.observeDeadline(location, newest[location], p.Time)
 		}
-		if callsCustomer && pk.shared.load().countsSales {
+		if isFirstCall && pk.shared.load().countsSales {
 			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location)
 		}
 		if !callsCustomer || x.Hold != nil { // the end of a hold calls them

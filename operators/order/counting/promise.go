@@ -17,11 +17,12 @@ func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPoli
 		return
 	}
 	// When a pickup is collected is up to its customer, so that counts only if its store has never said that it is ready.
-	k.listParcels(c, goods, func(location string) bool { return !k.isPickup() || !k.wasEverReady(c, location) })
+	k.listParcels(c, goods, func(location string) bool { return !k.isPickup() || !k.wasReady(location) })
 	k.writeVerdicts(c, policy, left, 1, func(location string) bool {
 		isMissed := left > k.findDue(c, location)
-		mayHaveBeenPickup := k.isPickup() || k.Verdicts.HasRows(c) // its void must not take this for a collection that did not count
-		if isMissed || mayHaveBeenPickup {
+		// A void must not take this for a collection that did not count. A pickup becomes a delivery only in a later attempt.
+		isAmbiguous := k.isPickup() || k.Rows.Head.Attempt > 1 && k.wasReady(location)
+		if isMissed || isAmbiguous {
 			k.Verdicts.Set(c, nameVerdict(location, document), orderrow.Verdict{IsMissed: isMissed})
 		}
 		return isMissed
@@ -36,7 +37,7 @@ func (k *Counter) VoidPromise(c operators.Context, policy *event.AllocationPolic
 	}
 	// An edit may have made a pickup of a delivery since, or the reverse.
 	k.listParcels(c, goods, func(location string) bool {
-		return k.Verdicts.Stored(c, nameVerdict(location, document)) != nil || !k.wasEverReady(c, location)
+		return k.Verdicts.Stored(c, nameVerdict(location, document)) != nil || !k.wasReady(location)
 	})
 	k.writeVerdicts(c, policy, left, -1, func(location string) bool {
 		row := nameVerdict(location, document)
@@ -48,9 +49,9 @@ func (k *Counter) VoidPromise(c operators.Context, policy *event.AllocationPolic
 	})
 }
 
-// CountReadyPickup counts whether a store has had a pickup ready in time, unless it has been ready before.
+// CountReadyPickup counts whether a store has had a pickup ready in time. Call it only the first time.
 func (k *Counter) CountReadyPickup(c operators.Context, policy *event.AllocationPolicy, ready state.Time, store string) {
-	if !k.hasPromise(c) || k.wasReady(c, store) {
+	if !k.hasPromise(c) {
 		return
 	}
 	k.lines = k.lines[:0]
@@ -61,22 +62,17 @@ func (k *Counter) CountReadyPickup(c operators.Context, policy *event.Allocation
 			}
 		}
 	}
-	isMissed := ready > k.Rows.Head.PromisedBy
-	k.Verdicts.Set(c, operators.RowKey(store), orderrow.Verdict{IsMissed: isMissed})
-	k.writeVerdicts(c, policy, ready, 1, func(string) bool { return isMissed })
+	k.writeVerdicts(c, policy, ready, 1, func(string) bool { return ready > k.Rows.Head.PromisedBy })
 }
 
 func (k *Counter) hasPromise(c operators.Context) bool {
 	return k.Rows.Head.PromisedBy != 0 && c.Level() >= feature.TradeJournal
 }
 
-func (k *Counter) wasReady(c operators.Context, store string) bool {
-	return k.Verdicts.Stored(c, operators.RowKey(store)) != nil
-}
-
-// wasEverReady is [Counter.wasReady], also if the pickup became ready while nothing was counted.
-func (k *Counter) wasEverReady(c operators.Context, store string) bool {
-	return k.wasReady(c, store) || k.isPickup() && k.Rows.ReadProgress(store).Ready
+// wasReady reports whether a store has had the order ready as a pickup. Before feature.Deadlines it noted no time.
+func (k *Counter) wasReady(store string) bool {
+	progress := k.Rows.ReadProgress(store)
+	return progress.ReadyAt != 0 || progress.Ready && k.isPickup()
 }
 
 func nameVerdict(location, document string) string {

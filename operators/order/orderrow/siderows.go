@@ -33,9 +33,8 @@ type Progress struct {
 	Blamed  int64      `v:"blamed" since:"feature.Deadlines" rare:"true"`   // the last attempt for which a missed deadline has lowered its score
 }
 
-// Verdict says that a promise has been counted for reports. A pickup that was ready has one, under its store. A
-// shipment has one under its location and its document, if it is late, is collected, or follows another verdict.
-// So most orders need no row.
+// Verdict says how a shipment's promise has been counted for reports, under its location and its document. Only a late
+// one has it, and one that counted although the order is or was a pickup. So most orders need no row.
 type Verdict struct {
 	IsMissed bool `v:"missed"`
 }
