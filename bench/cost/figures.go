@@ -84,6 +84,7 @@ var twins = []struct {
 }{
 	{"decided,counted", "decided,uncounted", 0.05},
 	{"served,counted", "served,uncounted", 0.05},
+	{"collected,counted", "collected,uncounted", 0.05},
 	{"stores=2000,failed,counted", "stores=2000,failed,uncounted", 0.05},
 }
 

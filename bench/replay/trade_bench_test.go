@@ -15,11 +15,32 @@ import (
 func listTradeLoads() (loads []eventLoad) {
 	counted := event.ReportsPolicy{CountSales: true}
 	failed := chainLoad{stores: 2000, isSoldOut: true, hasProducts: true}.buildLoad(",failed") // the cheapest of all orders
-	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad(), failed} {
+	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad(), buildCollectedLoad(), failed} {
 		loads = append(loads, withReports(load, ",counted", counted), withReports(load, ",uncounted", event.ReportsPolicy{}))
 	}
 	known := orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.buildLoad("customers=5000")
 	return append(loads, withReports(known, ",brands", event.ReportsPolicy{CountSales: true, BrandCustomers: true}), withReports(known, ",nobrands", counted))
+}
+
+// buildCollectedLoad is [buildServedLoad] for orders that their customers collect in a store.
+func buildCollectedLoad() eventLoad {
+	load := buildServedLoad()
+	newEvents := load.newEvents
+	load.name = "collected"
+	load.newEvents = func() eventMaker {
+		newEvent := newEvents()
+		return func(n int) (string, state.Visitable) {
+			eventType, e := newEvent(n)
+			switch e := e.(type) {
+			case *event.OrderPlaced:
+				e.Destination, e.Pickup = nil, &event.Pickup{Location: placeName(n / 4 % load.places)}
+			case *event.OrderShipped:
+				return "order.collected", &event.OrderCollected{Order: e.Order}
+			}
+			return eventType, e
+		}
+	}
+	return load
 }
 
 func withReports(load eventLoad, suffix string, reports event.ReportsPolicy) eventLoad {
