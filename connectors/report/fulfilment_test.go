@@ -278,3 +278,23 @@ func TestVoidFollowsAnEditBetweenPickupAndDelivery(t *testing.T) {
 	sendLater("shipment.voided", `"order":"B","document":"1"`)
 	s.expectFigures(all, "promises promises_kept", "[[1 1]]")
 }
+
+func TestPickupIsOnePromiseThoughAParcelFollows(t *testing.T) {
+	s := openCountingShop(t)
+	s.send("location", `"location":"corner","kind":"store"`)
+	s.send("location", `"location":"depot","kind":"warehouse"`)
+	s.send("stock.counted", `"sku":"mug","location":"corner","quantity":1,"document":"1"`)
+	s.send("stock.counted", `"sku":"mug","location":"depot","quantity":9,"document":"1"`)
+	pickup := fmt.Sprintf(`,"pickup":{"location":"corner","ship_to_store":true},"promised_by":%q`, s.formatIn(9*state.Day))
+	s.orderMugs("A", 1, pickup)
+	s.send("order.ready", `"order":"A","location":"corner"`)
+	s.Skip(state.Minute)
+	s.orderMugs("A", 2, pickup)
+	s.Skip(state.Minute)
+	s.send("order.shipped", `"order":"A","location":"depot","document":"1"`)
+	s.Skip(state.Minute)
+	s.send("order.ready", `"order":"A","location":"corner"`)
+	s.send("order.collected", `"order":"A","document":"2"`)
+	s.expectFigures(Question{Measure: "trade"}, "units_sold", "[[2]]")
+	s.expectFigures(Question{Measure: "fulfilment"}, "promises promises_kept", "[[1 1]]")
+}

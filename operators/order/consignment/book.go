@@ -41,7 +41,8 @@ func (b *Book) Send(c operators.Context, k *Packer, document string, at state.Ti
 	}
 	b.Rows.Head.EditExtras().Consigned++
 	if k.IsAwaited { // the goods count as picked, so that no edit moves them, and the store has yet to get them ready
-		b.Progress.Set(c, k.AtStore.Location, orderrow.Progress{Attempt: b.Rows.Head.Attempt})
+		calledAt := b.Rows.ReadProgress(k.AtStore.Location).ReadyAt // by which its promise counts only once
+		b.Progress.Set(c, k.AtStore.Location, orderrow.Progress{Attempt: b.Rows.Head.Attempt, ReadyAt: calledAt})
 	}
 }
 

@@ -20,7 +20,8 @@ func (k *Counter) CountPromise(c operators.Context, policy *event.AllocationPoli
 	k.listParcels(c, goods, func(location string) bool { return !k.isPickup() || !k.wasReady(location) })
 	k.writeVerdicts(c, policy, left, 1, func(location string) bool {
 		isMissed := left > k.findDue(c, location)
-		// A void must not take this for a collection that did not count. A pickup becomes a delivery only in a later attempt.
+		// A void must not take this for a collection that did not count. Only a later attempt is worth the lookup:
+		// without one, a pickup has become a delivery only if nothing was left to reserve.
 		isAmbiguous := k.isPickup() || k.Rows.Head.Attempt > 1 && k.wasReady(location)
 		if isMissed || isAmbiguous {
 			k.Verdicts.Set(c, nameVerdict(location, document), orderrow.Verdict{IsMissed: isMissed})
