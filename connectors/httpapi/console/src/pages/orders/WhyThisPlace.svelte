@@ -12,8 +12,11 @@
   const plans = $derived(decision.plans.filter((plan) => plan.locations.length));
   const scale = $derived(Math.ceil(Math.max(...plans.map((plan) => Number(plan.total))) / 4) * 4 || 4);
 
-  // A store's token sees no plan that includes another place.
-  const hasPlace = $derived(plans.length > 0 || decision.places.some((place) => place.chosen));
+  // A store's token sees no plan that includes another place, and a brand's sees only its own lines.
+  const hasPlace = $derived(
+    plans.length > 0 || decision.places.some((place) => place.chosen) || lines.some((line) => line.parts.length),
+  );
+  const search = $derived(decision.compared ? `compared ${formatCount(decision.compared, "plan")}` : "was decided");
 
   // A place without free stock is only among the candidates of a line.
   const excluded = $derived(
@@ -45,7 +48,8 @@
       </div>{/if}
     <p>
       <small>
-        Attempt {decision.attempt} compared {formatCount(decision.compared, "plan")} under <Ref
+        Attempt {decision.attempt}
+        {search} under <Ref
           kind="policy"
           id={decision.policy.name}
           text="version {decision.policy.version} of the policy"
