@@ -85,7 +85,9 @@ func (pk *picking) applyProgress(p *Parked) error {
 			continue
 		}
 		isAccepted = isAccepted || progress.Attempt < newest[location]
-		isFirstCall := callsCustomer && progress.ReadyAt == 0
+		if callsCustomer && progress.ReadyAt == 0 && pk.shared.load().countsSales { // only the first call is a promise
+			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location)
+		}
 		progress.Attempt, progress.Ready = pk.head.Attempt, ready
 		if callsCustomer && pk.level >= feature.Deadlines {
 			progress.ReadyAt = operators.Present(pk.c)
@@ -97,9 +99,6 @@ func (pk *picking) applyProgress(p *Parked) error {
 		}
 		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
 			pk.reporter.observeDeadline(location, newest[location], p.Time)
-		}
-		if isFirstCall && pk.shared.load().countsSales {
-			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location)
 		}
 		if !callsCustomer || x.Hold != nil { // the end of a hold calls them
 			pk.changes.recordChange(change)
