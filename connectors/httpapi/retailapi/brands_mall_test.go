@@ -200,6 +200,7 @@ var (
 	// testBegan tells log times from event times, which are all earlier.
 	testBegan    = time.Now().Add(-time.Minute).UTC()
 	timeText     = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
+	localTime    = regexp.MustCompile(`"local_time":"[^"]*"`) // when the question was asked
 	recordNumber = regexp.MustCompile(`"number":\d+,`)
 	// positionText matches the ids of decisions and dead letters, indexes, cursors and runs.
 	positionText = regexp.MustCompile(`\bd-[0-9a-f]{30}\b|\bdl-[0-9a-f-]+|"index":\d+|"(next|run)":"[\w-]+"|after=[\w-]+|at index \d+ \(\S+\)|"source":"anabranch/[^"]*"`)
@@ -207,6 +208,7 @@ var (
 
 // maskPositions hides what says where in the log something has happened. That is shared, and so is the log's time.
 func maskPositions(text string) string {
+	text = localTime.ReplaceAllString(text, "LOCAL TIME")
 	return timeText.ReplaceAllStringFunc(positionText.ReplaceAllString(text, "POSITION"), func(text string) string {
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && at.After(testBegan) && at.Nanosecond() != 0 {
 			return "LOG TIME"

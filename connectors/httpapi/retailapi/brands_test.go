@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/internal/testing/tier"
@@ -21,7 +22,11 @@ import (
 // reach is read and written, and the two transcripts must be equal but for positions in the log.
 func TestBrandCannotTellWhetherOthersExist(t *testing.T) {
 	key := createKey(t)
-	alone, amongOthers := liveDay(openMall(t, key, 0)), liveDay(openMall(t, key, tier.Pick(t, 70, 999, 999)))
+	var alone, amongOthers []string
+	for day := ""; day != time.Now().UTC().Format(time.DateOnly); { // reports end today, so midnight must not pass between the two
+		day = time.Now().UTC().Format(time.DateOnly)
+		alone, amongOthers = liveDay(openMall(t, key, 0)), liveDay(openMall(t, key, tier.Pick(t, 70, 999, 999)))
+	}
 	if len(alone) != len(amongOthers) {
 		t.Errorf("%d answers and records alone, %d among others", len(alone), len(amongOthers))
 	}
