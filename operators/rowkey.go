@@ -1,6 +1,9 @@
 package operators
 
-import "strings"
+import (
+	"encoding/binary"
+	"strings"
+)
 
 // RowKey joins parts into a row key. Different parts give different keys, and keys sort as their
 // parts do. The key of the first parts is the prefix of exactly the rows that begin with them,
@@ -51,9 +54,15 @@ func RowNumber(n uint64) string { return string(AppendRowNumber(make([]byte, 0, 
 
 // AppendRowNumber appends a [RowNumber].
 func AppendRowNumber(b []byte, n uint64) []byte {
-	const hex = "0123456789abcdef"
-	for i := range 16 {
-		b = append(b, hex[n>>(60-4*i)&15])
-	}
-	return b
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, spellHex(n>>32)), spellHex(n&(1<<32-1)))
+}
+
+// spellHex returns the eight hex digits of 32 bits, one in each byte. It makes all at once, which saves most rows a loop.
+func spellHex(n uint64) uint64 {
+	const ones = 0x0101010101010101
+	n = (n | n<<16) & 0x0000ffff0000ffff
+	n = (n | n<<8) & 0x00ff00ff00ff00ff
+	n = (n | n<<4) & (0x0f * ones)
+	letters := (n + 6*ones) >> 4 & ones // 1 in each byte that is above 9
+	return n + '0'*ones + letters*('a'-'0'-10)
 }

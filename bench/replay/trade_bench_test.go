@@ -15,11 +15,12 @@ import (
 func listTradeLoads() (loads []eventLoad) {
 	counted := event.ReportsPolicy{CountSales: true}
 	failed := chainLoad{stores: 2000, isSoldOut: true, hasProducts: true}.buildLoad(",failed") // the cheapest of all orders
-	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad(), buildCollectedLoad(), failed} {
+	known := orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.buildLoad("customers=5000")
+	regular := orderLoad{skus: 50, places: 8, lines: 1, customers: 10}.buildLoad("customers=10") // of one brand; their purchases leave their timelines
+	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad(), buildCollectedLoad(), failed, known, regular} {
 		loads = append(loads, withReports(load, ",counted", counted), withReports(load, ",uncounted", event.ReportsPolicy{}))
 	}
-	known := orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.buildLoad("customers=5000")
-	return append(loads, withReports(known, ",brands", event.ReportsPolicy{CountSales: true, BrandCustomers: true}), withReports(known, ",nobrands", counted))
+	return append(loads, withReports(known, ",brands", event.ReportsPolicy{CountSales: true, BrandCustomers: true}))
 }
 
 // buildCollectedLoad is [buildServedLoad] for orders that their customers collect in a store.

@@ -298,19 +298,6 @@ func TestWorthWaitsForARateAndLapses(t *testing.T) {
 	m.expect(Question{Measure: "stage-flow", By: []string{"day", "to_stage"}, Brands: mallBrands}, mallFigures{"2024-10-16 purchased": {1}, "2025-10-22 none": {1}})
 }
 
-func TestSegmentSalesWarnOfDroppedDays(t *testing.T) {
-	m := openMall(t, 1)
-	for i := range brandrecord.MaxSalesDays + 1 {
-		m.send("sale.completed", `"customer":[%s],"location":"stall-%d","channel":"marketplace","receipt":"1","currency":"CNY",%s`,
-			nameInMall(0, 0), i, formatMallLines([]mallLine{{sku: "Alder-0", units: 1, price: 1}}))
-	}
-	for from, want := range map[string]int{"2024-10-16": 1, "2024-10-17": 0} {
-		if a := m.ask(Question{Measure: "segment-sales", From: from}); len(a.Warnings) != want {
-			t.Errorf("warnings from %s = %q; want %d", from, a.Warnings, want)
-		}
-	}
-}
-
 func TestBrandHasNoSegments(t *testing.T) {
 	m := openMall(t, 1)
 	_, err := Compute(t.Context(), Source{m.plan, m}, Question{Measure: "stages", By: []string{"segment"}, Brands: mallBrands}, nil)

@@ -26,6 +26,8 @@ type mall struct {
 	t      *testing.T
 	plan   *topology.Plan
 	groups int
+
+	receipts int // that [mall.sell] has sent
 }
 
 const mallOpens = 20_012 * state.Day // 2024-10-16
@@ -58,10 +60,11 @@ func openMall(t *testing.T, groups int) *mall {
 	return m
 }
 
-// dropForecast leaves only behaviour in the value index, which a batch can compute in a few lines.
+// dropForecast leaves only clicks and purchases in the value index, which a batch can compute in a few lines.
 func (m *mall) dropForecast() *event.ValuePolicy {
 	p := policy.Default(policy.NameValue).Value
 	p.ChannelFactors = []event.ChannelFactor{{Channels: 1, Factor: state.One}}
+	p.Worth.Visited = 0 // a till's sale implies a visit
 	for _, row := range p.Purchases.Expected {
 		for i := range row.Since {
 			row.Since[i].Days = 0

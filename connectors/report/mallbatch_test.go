@@ -65,11 +65,13 @@ type mallDealings struct {
 	byWeek        map[state.Time]float64
 }
 
+const anyBrand = "*"
+
 func (b *mallBatch) findDealings(acts []*mallAct, brand string) (d mallDealings) {
 	d.units, d.byWeek = map[state.Time]int{}, map[state.Time]float64{}
 	for _, a := range acts {
 		for _, l := range a.lines {
-			if l.brand != brand {
+			if l.brand != brand && brand != anyBrand {
 				continue
 			}
 			if d.first == nil || a.at < d.first.at {
@@ -103,7 +105,7 @@ func (d mallDealings) findStage() string {
 }
 
 func (b *mallBatch) findValue(d mallDealings, now state.Time) (index float64) {
-	today := (now - (now-d.newest.at)%(7*state.Day)) / state.Day
+	today := now / state.Day
 	decay := func(days state.Time) float64 {
 		return math.Exp2(-float64(max(0, days)) / float64(b.value.HalfLifeDays))
 	}
@@ -151,7 +153,7 @@ func (b *mallBatch) endDay(now state.Time) {
 			for _, brand := range mallBrands {
 				if d := b.findDealings(acts, brand); d.first != nil {
 					b.levels.add(brand+" "+formatInMallZone(now)+" "+d.findStage(), 1)
-					b.worth.add(brand+" "+formatInMallZone(now)+" ", 1, b.findValue(d, now))
+					b.worth.add(brand+" "+formatInMallZone(now)+" ", 1, b.findValue(d, now-(now-d.newest.at)%(7*state.Day)))
 				}
 			}
 		}
@@ -294,7 +296,8 @@ func TestCustomerMeasuresEqualBatchCount(t *testing.T) {
 			b.endDay(end)
 		}
 		m.expectFlows(b)
-		m.expectWorth(b)
+		m.expectOwnWorth(b)
+		m.expectWholeWorth(b)
 		m.expectFirstTouches(b)
 		for _, by := range [][]string{{"segment"}, {"segment", "day", "place"}, {"brand", "month"}, {"city_tier"}, {}} {
 			by = append(by, "currency")
@@ -328,9 +331,9 @@ func (m *mall) expectFlows(b *mallBatch) {
 	m.expect(Question{Measure: "stages", By: []string{"brand"}, Brands: mallBrands}, today)
 }
 
-func (m *mall) expectWorth(b *mallBatch) {
+func (m *mall) expectOwnWorth(b *mallBatch) {
 	m.expect(Question{Measure: "worth", By: []string{"brand", "day"}, Brands: mallBrands}, b.worth)
-	m.expect(Question{Measure: "worth", By: []string{"month"}, Filters: map[string]string{"brand": "Birch"}, From: "2024-10-20", To: "2024-11-05"},
+	m.expect(Question{Measure: "worth", By: []string{"month"}, Brands: []string{"Birch"}, From: "2024-10-20", To: "2024-11-05"},
 		mallFigures{"2024-10 ": b.worth["Birch 2024-10-31 "], "2024-11 ": b.worth["Birch 2024-11-05 "]})
 	m.expect(Question{Measure: "worth", Brands: []string{"Cedar"}, To: "2030-01-01"}, mallFigures{"Cedar ": b.worth["Cedar "+formatInMallZone(m.Now())+" "]})
 }
@@ -370,7 +373,7 @@ func TestMovesFromBeforeTheUpgradeHaveNoDay(t *testing.T) {
 	if got := fmt.Sprint(a.Rows, a.Warnings); !strings.HasPrefix(got, "[[Alder none interested 2]] [Moves from before feature level 7 have no day") {
 		t.Errorf("rows and warnings of a period = %s", got)
 	}
-	for _, q := range []Question{{Measure: "worth"}, {Measure: "segment-sales"}, {Measure: "stages", Brands: mallBrands}, {Measure: "stage-flow", Brands: mallBrands}} {
+	for _, q := range []Question{{Measure: "worth", Brands: mallBrands}, {Measure: "stages", Brands: mallBrands}, {Measure: "stage-flow", Brands: mallBrands}} {
 		if a := m.ask(q); len(a.Rows) > 0 || !strings.Contains(fmt.Sprint(a.Warnings), "policy enable brand-customers") {
 			t.Errorf("%s while the switch is off = %v, %q; want no rows, and how to switch it on", q.Measure, a.Rows, a.Warnings)
 		}

@@ -153,7 +153,7 @@ func TestBrandsGetWhatWasPaid(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inOneGroupAndFour(t, func(t *testing.T, groups int) {
-				m := openMall(t, groups)
+				m := openCountingMall(t, groups)
 				for i, s := range steps {
 					m.stepTo(m.Now() + state.Minute)
 					m.sendIn(operatortest.Envelope{ID: fmt.Sprint("step", i), Time: m.Now()}, s.kind, s.fields)

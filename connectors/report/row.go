@@ -13,7 +13,7 @@ type row struct {
 	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
-	// isProvisional says that only imported sales were added. If later rows have moved them all, nothing has happened here.
+	// isProvisional says that what was added may move to other rows, as imported sales do. If all has, nothing has happened here.
 	isProvisional bool
 	room          [9]int64    // for recent in most measures. Next to the fields above, it spares each line a miss of the processor's cache
 	last          lastCounted // in a measure of fulfilment

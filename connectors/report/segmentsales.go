@@ -2,11 +2,15 @@ package report
 
 import (
 	"fmt"
-	"math/big"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/brandrecord"
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/customer/purchaselog"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
 )
 
 // This file has the measure of what the members of segments buy.
@@ -39,7 +43,7 @@ var segmentSales = &measure{
 	limits: []string{
 		"Past sales count for the segments that their customer is in now. Those of anonymous and erased customers are left out.",
 		"An order counts when it is placed, and a refund when it is made, each on the local day of its place. Without a place, days follow the timezone of the policy actions.",
-		limitOfOwnRecords, limitOfDiscounts,
+		limitOfDiscounts,
 	},
 	begin: beginSegmentSales,
 }
@@ -49,79 +53,64 @@ type segmentTally struct {
 	members map[string]int64 // by segment
 	counted map[*row]bool    // the rows that have the current customer as a buyer
 	partial int              // customers who have lost sales of the period
-	missing int              // customers who have bought, but not while records were kept
+
+	policies operators.Broadcast[event.Policy]
 }
 
 func beginSegmentSales(s *scan, r operators.Reader) (readKey, error) {
-	s.warnIfNoRecords(r)
-	t := &segmentTally{members: map[string]int64{}, counted: map[*row]bool{}}
+	t := &segmentTally{members: map[string]int64{}, counted: map[*row]bool{}, policies: s.findPolicies()}
 	c, err := beginCensus(s, r)
 	if err != nil {
 		return nil, err
 	}
 	c.visit = t.countCustomer
+	advice := fmt.Sprintf("An identifier keeps %d KiB of purchases beyond its timeline, from those on that were in it when counting began.", purchaselog.MaxBytes>>10)
+	if feature := policy.FindSwitch("sales-reports"); feature.IsOff(r, t.policies) {
+		advice = "Purchases that leave a timeline are not being kept. " + feature.Explain()
+	}
 	s.finish = func() {
 		c.addWarnings()
 		t.addMembers(s)
-		s.warnIf(t.missing > 0, "Customers who have bought only while the feature brand-customers was off, and whose sales are missing: %d.", t.missing)
-		s.warnIf(t.partial > 0, "Customers whose oldest sales of this period are missing: %d. %s", t.partial, limitOfSalesDays)
+		s.warnIf(t.partial > 0, "Customers whose older sales of this period may be missing: %d. %s", t.partial, advice)
 	}
 	return c.readHome, nil
 }
 
-var limitOfSalesDays = fmt.Sprintf("An identifier keeps %d combinations of day, place and channel for each brand.", brandrecord.MaxSalesDays)
-
 func (t *segmentTally) countCustomer(c *census) {
-	if c.hasPlace(c.customer.Facts.First.Location) {
+	isOurs := c.hasPlace(c.customer.Facts.First.Location)
+	if isOurs {
 		for _, segment := range c.segments {
 			t.members[segment]++
 		}
-		if c.lacksSales() {
-			t.missing++
-		}
 	}
-	var brands []string
-	if c.filters[byBrand] != "" {
-		brands = []string{c.filters[byBrand]}
+	if x := c.customer.Facts; len(x.Purchases) == 0 && x.Spent|x.Returned == 0 {
+		return
 	}
 	clear(t.counted)
-	isPartial := false
-	for _, key := range c.customer.Identifiers {
-		for _, sales := range c.records.ListSales(c.reader, key, brands) {
-			isPartial = isPartial || sales.DroppedDay != "" && sales.DroppedDay >= c.From
-			for i := range sales.Days {
-				t.addDay(c, sales.Brand, &sales.Days[i])
-			}
-		}
-	}
-	if isPartial {
+	facts, past := c.customer.ReadPast()
+	brandrecord.VisitPaidLines(facts, func(line *event.Fact) { t.addLine(c, line) })
+	if gap := past.LastPurchaseGap; isOurs && gap != 0 && formatDayNumber(int64(gap/state.Day)+1) >= c.From { // a local day may be one ahead
 		t.partial++
 	}
 }
 
-// lacksSales reports whether the current customer may have bought in the period, and has no recorded sales at all.
-func (c *census) lacksSales() bool {
-	days, last := c.customer.Facts.CountPurchaseDays()
-	if days == 0 || formatDayNumber(last+1) < c.From { // a local day may be one ahead
-		return false
-	}
-	return !slices.ContainsFunc(c.customer.Identifiers, func(key string) bool { return c.records.ListSales(c.reader, key, nil) != nil })
-}
-
-func (t *segmentTally) addDay(c *census, brand string, d *brandrecord.DaySales) {
+func (t *segmentTally) addLine(c *census, line *event.Fact) {
+	day := c.zones.LocalDate(policy.FindZone(c.reader, t.policies, c.locations, line.Location), line.Time)
+	amount := int64(line.Amount)
 	for _, segment := range c.segments {
-		f := fact{byPlace: d.Location, byDay: d.Day, byChannel: d.Channel, byBrand: brand, bySegment: segment, byCurrency: d.Currency}
+		f := fact{byPlace: line.Location, byDay: day, byChannel: line.Channel, byBrand: line.Brand, bySegment: segment, byCurrency: line.Currency}
 		x := c.ensureRow(&f, sumOfNetSales+1)
 		if x == nil {
 			continue
 		}
-		sold, refunded := d.Sold.Millionths(), d.Refunded.Millionths()
-		hasBought := d.Units > 0 || sold.Sign() > 0
-		x.addNumbers([]int64{sumOfBuyers: countIf(hasBought && !t.counted[x]), sumOfUnits: d.Units})
-		t.counted[x] = t.counted[x] || hasBought
-		x.sums[sumOfSales].Add(&x.sums[sumOfSales], sold)
-		x.sums[sumOfRefunds].Add(&x.sums[sumOfRefunds], refunded)
-		x.sums[sumOfNetSales].Add(&x.sums[sumOfNetSales], new(big.Int).Sub(sold, refunded))
+		x.isProvisional = true // a share of a discount may come and go
+		if profile.IsRefund(line) {
+			x.addNumbers([]int64{sumOfRefunds: amount, sumOfNetSales: -amount})
+			continue
+		}
+		isNewBuyer := (line.Quantity > 0 || amount > 0) && !t.counted[x]
+		x.addNumbers([]int64{sumOfBuyers: countIf(isNewBuyer), sumOfUnits: line.Quantity, sumOfSales: amount, sumOfNetSales: amount})
+		t.counted[x] = t.counted[x] || isNewBuyer
 	}
 }
 

@@ -6,35 +6,101 @@ import (
 	"testing"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
-func TestHistoryCountsIfImportedAfterTheSwitch(t *testing.T) {
-	m := openMall(t, 4)
-	importSale := func(person int) {
-		m.sendIn(operatortest.Envelope{Source: operators.ImportSource, Time: mallOpens - 30*state.Day}, "sale.imported",
-			fmt.Sprintf(`"sold":{"customer":[%s],"location":"jiaxing","channel":"own_store","receipt":"%d","currency":"CNY",%s}`,
-				nameInMall(person, 0), person, formatMallLines([]mallLine{{sku: "Alder-0", units: 2, price: 10}})))
-	}
-	expectWarning := func(q Question, want string) {
-		t.Helper()
-		if got := fmt.Sprint(m.ask(q).Warnings); !strings.Contains(got, want) {
-			t.Errorf("warnings of %s = %s; want %q", q.Measure, got, want)
-		}
-	}
-	m.keepBrands(false)
-	importSale(0)
-	expectWarning(Question{Measure: "worth"}, "before you import history")
-	expectWarning(Question{Measure: "segment-sales"}, "before you import history")
+var (
+	salesByBrand = Question{Measure: "segment-sales", By: []string{"brand"}}
+	oneAlder     = mallLine{sku: "Alder-0", units: 1, price: 10}
+)
 
-	m.keepBrands(true)
-	importSale(0)
-	importSale(1)
-	m.expect(Question{Measure: "segment-sales", By: []string{"day"}}, mallFigures{"2024-09-16 CNY": {2, 1, 2, 20}})
-	expectWarning(Question{Measure: "segment-sales"}, "whose sales are missing: 1.")
-	if a := m.ask(Question{Measure: "segment-sales", From: "2024-10-01"}); len(a.Warnings) > 0 {
-		t.Errorf("warnings of a period after the missing sale = %q", a.Warnings)
+func TestImportedHistoryCountsWhileLiveSalesDoNot(t *testing.T) {
+	m := openMall(t, 4)
+	m.countSales(false)
+	const days = 200
+	for day := range state.Time(days) {
+		m.sendIn(operatortest.Envelope{Source: operators.ImportSource, Time: mallOpens - (days-day)*state.Day}, "sale.imported",
+			fmt.Sprintf(`"sold":{"customer":[%s],"location":"jiaxing","channel":"own_store","receipt":"%d","currency":"CNY",%s}`,
+				nameInMall(0, 0), day, formatMallLines([]mallLine{oneAlder})))
 	}
-	m.expect(Question{Measure: "worth", By: []string{"day"}, Brands: mallBrands}, mallFigures{"2024-10-14 ": {1}, "2024-10-15 ": {1}, "2024-10-16 ": {1}})
+	m.expect(salesByBrand, mallFigures{"Alder CNY": {1, 1, days, 10 * days}})
+	m.expectWarning(salesByBrand, "")
+	m.expect(Question{Measure: "worth", By: []string{"month"}, To: "2024-04-30"}, mallFigures{"2024-03 ": {1}, "2024-04 ": {1}})
+}
+
+func TestPurchasesOutlastBrowsingAndFollowTheirIdentifier(t *testing.T) {
+	inOneGroupAndFour(t, func(t *testing.T, groups int) {
+		m := openCountingMall(t, groups)
+		for round := range 2 {
+			for range 120 {
+				m.sell(0, "CNY", oneAlder)
+			}
+			for range 400 { // none is newer than another, so the timeline is rewritten
+				m.sellNow(0, "CNY", mallLine{sku: "Cedar-0", units: 1, price: 3})
+			}
+			m.browse(0, 0, 200*round)
+		}
+		want := mallFigures{"Alder CNY": {1, 1, 240, 2400}, "Cedar CNY": {1, 1, 800, 2400}}
+		m.expect(salesByBrand, want)
+
+		// The cookie's key is the smaller, so the loyalty number moves to it, and away again.
+		both := fmt.Sprintf(`"identifiers":[%s,%s]`, nameInMall(0, 0), nameInMall(0, 1))
+		for _, change := range [][2]string{{"identity.linked", both + `,"rule":"login","authenticated":true`}, {"identity.split", both}} {
+			m.stepTo(m.Now() + state.Minute)
+			m.send(change[0], "%s", change[1])
+			m.stepTo(m.Now() + state.Minute)
+			m.expect(salesByBrand, want)
+			m.expectWarning(salesByBrand, "")
+		}
+
+		if m.countLogPages() == 0 {
+			t.Error("no purchase has reached the log")
+		}
+		m.send("subject.erased", "%s", both)
+		m.stepTo(m.Now() + state.Minute)
+		if pages := m.countLogPages(); pages > 0 {
+			t.Errorf("%d pages of purchases have outlived the erasure", pages)
+		}
+	})
+}
+
+func (m *mall) countLogPages() (pages int) {
+	table := findTable[purchaselog.Page](m.plan, stageOfHomes, "purchase_log")
+	for _, key := range m.listKeys(stageOfHomes) {
+		m.Rig.ReadKey(stageOfHomes, key, func(r operators.Reader) { pages += table.Count(r) })
+	}
+	return pages
+}
+
+func TestSegmentSalesWarnOfLostPurchases(t *testing.T) {
+	long := mallLine{sku: strings.Repeat("s", 100), units: 1, price: 1}
+	for name, c := range map[string]struct {
+		isCounting bool
+		receipts   int
+		advice     string
+	}{
+		"while counting is off": {false, 200, "policy enable sales-reports"},
+		"beyond a full log":     {true, purchaselog.MaxBytes/len(long.sku) + 150, "keeps 128 KiB"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := openMall(t, 1)
+			m.countSales(c.isCounting)
+			for range c.receipts {
+				m.sell(0, "CNY", long)
+			}
+			m.stepTo(m.Now() + 9*state.Day)
+			m.sell(0, "CNY", oneAlder)
+			m.expectWarning(salesByBrand, "may be missing: 1.")
+			m.expectWarning(salesByBrand, c.advice)
+			if pages := m.countLogPages(); pages > 2*purchaselog.MaxBytes/2048 || pages > 0 != c.isCounting {
+				t.Errorf("the log has %d pages", pages)
+			}
+
+			today := Question{Measure: "segment-sales", By: []string{"brand"}, From: formatUTC(m.Now())}
+			m.expect(today, mallFigures{"Alder CNY": {1, 1, 1, 10}})
+			m.expectWarning(today, "")
+		})
+	}
 }

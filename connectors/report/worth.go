@@ -1,81 +1,146 @@
 package report
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
 // This file has the measure of a brand's worth. It is a level, so a row shows the last of its days, and not their sum.
+//
+// A value changes with every click, and decays without any. Counting each change would cost an event a row for each of its
+// customer's brands. So nothing is counted: the report values each customer at the end of each period that it is asked for.
 
 var worth = &measure{
-	name: "worth", help: "What each brand's customers are worth to it, at the end of each day or month", role: "customers", stage: stageOfBrands,
+	name: "worth", help: "What each brand's customers are worth, at the end of each day or month", role: "customers", stage: stageOfHomes,
 	dimensions: []dimension{byBrand, byDay, byMonth, byCurrency}, usual: []dimension{byBrand}, always: []dimension{byCurrency},
-	overlapping: []dimension{byDay, byMonth},
+	overlapping: []dimension{byBrand, byDay, byMonth},
 	figures: []figure{
-		newCount("customers", 0, "Those who have engaged with the brand; a person counts once for each brand"),
-		newAmount("worth", 1, "The sum of their value indexes, each from what they did with that brand"),
+		newCount("customers", 0, "Those who have engaged with the brand"),
+		newAmount("worth", 1, "The sum of their value indexes"),
 		newMeanAmount("per_customer", 1, 0, "worth ÷ customers"),
 	},
 	limits: []string{
-		"Figures are those at the end of a row's last day, or now. A customer is valued at each of their events, and then every week.",
-		"The currency is that of the value policy. If it names none, the index takes all amounts at face value.",
-		"Imported history counts from the week before its import on. The worth of earlier days is not worked out.",
-		limitOfOwnRecords, limitOfDiscounts, limitOfNoPlace,
+		"Figures are those at the end of a row's last day, or now. Days follow the timezone of the policy actions.",
+		"A customer counts with their whole value for each of their brands, and once in the total.",
+		"Earlier days are worked out for today's customers, by today's value policy. Erased customers are left out.",
+		limitOfIndexCurrency, limitOfBrands,
 	},
 	forBrands: true,
 	begin:     beginWorth,
 }
 
+const limitOfIndexCurrency = "The currency is that of the value policy. If it names none, the index takes all amounts at face value."
+
 func beginWorth(s *scan, r operators.Reader) (readKey, error) {
-	s.warnIfNoRecords(r)
 	s.warnIfNoDefaultZone(r)
-	zone, today := policy.FindDefaultZone(r, s.findPolicies()), int64(0)
+	zone, now := policy.FindDefaultZone(r, s.findPolicies()), state.Time(0)
 	for _, p := range s.view.Positions() {
-		today = max(today, customerstats.FindLocalDay(&s.zones, zone, p.LogTime))
+		now = max(now, p.LogTime)
 	}
+	today := customerstats.FindLocalDay(&s.zones, zone, now)
 	last := today
 	if s.To != "" {
 		last = min(last, countDays(s.To))
 	}
-	table := findTable[customerstats.DailyWorth](s.plan, stageOfBrands, "worth")
-	return s.skipOtherBrands(func(r operators.Reader) error {
-		var changes []customerstats.DailyWorth
-		table.Scan(r, "", func(_ string, d *customerstats.DailyWorth) bool {
-			// An earlier zone may have been a day ahead. What was counted by it is part of the worth now.
-			changes = append(changes, customerstats.DailyWorth{Day: min(d.Day, today), Change: d.Change})
-			return true
-		})
-		if changes != nil {
-			s.addLevels(findBrand(r), changes, last)
+	if s.Brands != nil {
+		return beginOwnWorth(s, r, today, last), nil
+	}
+
+	t := &worthTally{currency: policy.Value(r, s.findPolicies()).Value.Currency, rows: map[string][]*row{}}
+	for day := last; day >= 0 && formatDayNumber(day) >= s.From; day-- {
+		if s.endsPeriod(day, last) {
+			t.periods = append(t.periods, worthPeriod{formatDayNumber(day), min(now, s.zones.TimeAt(zone, day+1, 0)-1), day == today})
 		}
-		return nil
-	}), nil
+	}
+	c, err := beginCensus(s, r)
+	c.visit = t.countCustomer
+	s.finish = func() {
+		c.addWarnings()
+		s.warnIf(t.rough > 0, "Customers of whom some events are known only by their week, since they have left the timeline: %d. "+
+			"Before today, those count from the end of that week, and may lack their brand and channel.", t.rough)
+	}
+	return c.readHome, err
 }
 
 // countDays returns the days since 1970 of a day that has been checked.
 func countDays(day string) int64 { return parseDay(day).Unix() / int64(state.Day/state.Second) }
 
-// addLevels adds a brand's worth at the end of each period up to a last day. The changes are sorted by day.
-func (s *scan) addLevels(brand string, changes []customerstats.DailyWorth, last int64) {
-	levels := map[string]customerstats.Worth{} // by currency
-	for day := changes[0].Day; day <= last && !s.isTooLarge(); day++ {
-		for ; len(changes) > 0 && changes[0].Day == day; changes = changes[1:] {
-			change := changes[0].Change
-			levels[change.Currency] = levels[change.Currency].Add(change)
-		}
-		endsMonth := (state.Time(day+1) * state.Day).Wall().Day() == 1
-		if endsPeriod := day == last || s.uses(byDay) || s.uses(byMonth) && endsMonth; !endsPeriod {
-			continue
-		}
-		for _, currency := range slices.Sorted(maps.Keys(levels)) {
-			if level := levels[currency]; level != (customerstats.Worth{Currency: currency}) {
-				s.addAmount(&fact{byBrand: brand, byDay: formatDayNumber(day), byCurrency: currency}, level.Amount, level.Customers)
-			}
+// endsPeriod reports whether a level has a row for a day, up to a last one. Both are days since 1970.
+func (q *query) endsPeriod(day, last int64) bool {
+	return day == last || q.uses(byDay) || q.uses(byMonth) && (state.Time(day+1)*state.Day).Wall().Day() == 1
+}
+
+// worthTally sums the values of a census.
+type worthTally struct {
+	currency string
+	periods  []worthPeriod     // the latest first
+	rows     map[string][]*row // by brand and period, as far as they have been looked up
+	rough    int               // customers whose past has gaps
+}
+
+type worthPeriod struct {
+	lastDay string
+	end     state.Time
+	isToday bool
+}
+
+func (t *worthTally) countCustomer(c *census) {
+	earlier := 0
+	if len(t.periods) > 0 && t.periods[0].isToday { // the profile has all facts, also those that are dated ahead
+		t.addValue(c, 0, c.customer.Facts)
+		earlier = 1
+	}
+	if earlier == len(t.periods) || !c.customer.Facts.HasEngaged() {
+		return
+	}
+	_, past := c.customer.ReadPast()
+	came, _ := past.FindNextChange()
+	since, _ := slices.BinarySearchFunc(t.periods, came, func(p worthPeriod, at state.Time) int { return cmp.Compare(at-1, p.end) })
+	for period := since - 1; period >= earlier; period-- {
+		t.addValue(c, period, past.AdvanceTo(t.periods[period].end))
+	}
+	if past.LastGap != 0 && since > earlier {
+		t.rough++
+	}
+}
+
+// addValue adds a customer as they were at the end of a period.
+func (t *worthTally) addValue(c *census, period int, fold *profile.PartialProfile) {
+	if !fold.HasEngaged() {
+		return
+	}
+	index := c.homes.ComputeIndex(fold, t.periods[period].end)
+	addTo := func(brand string) {
+		if x := t.ensureRow(c.scan, brand, period); x != nil {
+			x.addNumbers([]int64{1, int64(index)})
 		}
 	}
+	if !c.uses(byBrand) {
+		addTo("")
+		return
+	}
+	for i := range fold.Brands {
+		if brand := fold.Brands[i].Brand; cmp.Or(c.filters[byBrand], brand) == brand {
+			addTo(brand)
+		}
+	}
+}
+
+// ensureRow is [scan.ensureRow], which takes longer than a valuation.
+func (t *worthTally) ensureRow(s *scan, brand string, period int) *row {
+	rows := t.rows[brand]
+	if period >= len(rows) {
+		rows = append(rows, make([]*row, period+1-len(rows))...)
+		t.rows[brand] = rows
+	}
+	if rows[period] == nil {
+		rows[period] = s.ensureRow(&fact{byBrand: brand, byDay: t.periods[period].lastDay, byCurrency: t.currency}, 2)
+	}
+	return rows[period]
 }

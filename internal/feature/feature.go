@@ -219,6 +219,7 @@ const (
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	CalibratedChance  = 7 // the chance of a purchase is calibrated by what the cluster has seen
 	CampaignReports   = 7 // campaigns have cost and revenue, clicks have `utm` parameters, and a click may outweigh an impression
+	PurchaseLog       = 7 // purchases and refunds can be kept after they have left the timeline
 	DailyFlows        = 7 // moves between lifecycle stages are counted by day
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent

@@ -9,7 +9,7 @@ func (v *view) assemble(o *Operator) {
 	v.stays = stayIndex{call: c, stays: o.stays}
 	v.roster = roster{call: c, stays: &v.stays, members: o.members, links: o.links, summaries: o.summaries}
 	v.legacy = legacyRows{call: c, policies: &v.policies, partials: o.partials, goods: o.goods, timeline: o.timeline}
-	v.blocks = blockStore{call: c, blocks: o.blocks}
+	v.blocks = blockStore{call: c, policies: &v.policies, log: &o.Purchases, blocks: o.blocks}
 	v.histories = historyStore{
 		call: c, policies: &v.policies, legacy: &v.legacy, blocks: &v.blocks, histories: o.histories, packedGoods: o.packedGoods,
 	}
@@ -42,7 +42,7 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.brands = brandKeeper{call: c, policies: &tx.policies, roster: &tx.roster, Keeper: brandrecord.Keeper{
 		Store: &o.Brands, Home: &tx.brands, ReviewTimer: o.brandTimer,
-		Policies: o.Policies, Locations: o.Locations, Products: o.Products, ExchangeRates: o.ExchangeRates,
+		Policies: o.Policies, Products: o.Products, ExchangeRates: o.ExchangeRates,
 	}}
 	tx.data = memberData{
 		call: c, roster: &tx.roster, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories,

@@ -18,12 +18,14 @@ type Census struct {
 	fold      profile.Fold
 	record    Record
 	residents []resident // reused
+	past      pastReader
 }
 
 // NewCensus prepares a census under the policies that r sees.
 func (o *Operator) NewCensus(r operators.Reader) *Census {
 	c := &Census{large: o.large}
 	c.view.assemble(o)
+	c.past.converter = currencyConverter{call: &c.view.call, policies: &c.view.policies, exchangeRates: o.ExchangeRates, conversions: o.conversions}
 	c.view.policies.loadForProfiles(r)
 	return c
 }
@@ -36,6 +38,8 @@ type Record struct {
 	PurchaseDays int64
 
 	view    *view
+	past    *pastReader
+	whole   *profile.PartialProfile // what Facts is reconciled from
 	members []resident
 	founder *resident
 
@@ -73,7 +77,7 @@ func (c *Census) ReadHome(r operators.Reader, fn func(*Record)) (leftOut int) {
 
 func (c *Census) readRecord(members []resident, founder *resident) *Record {
 	x := &c.record
-	*x = Record{Identifiers: x.Identifiers[:0], Stages: founder.Stages, view: &c.view, members: members, founder: founder}
+	*x = Record{Identifiers: x.Identifiers[:0], Stages: founder.Stages, view: &c.view, past: &c.past, members: members, founder: founder}
 	c.fold.Reset()
 	for i := range members {
 		x.Identifiers = append(x.Identifiers, members[i].key)
@@ -81,7 +85,8 @@ func (c *Census) readRecord(members []resident, founder *resident) *Record {
 			c.fold.AddPartial(part)
 		}
 	}
-	x.Facts = c.fold.Finish(c.view.policies.value).Reconcile()
+	x.whole = c.fold.Finish(c.view.policies.value)
+	x.Facts = x.whole.Reconcile()
 	x.PurchaseDays, _ = x.Facts.CountPurchaseDays()
 	return x
 }

@@ -20,7 +20,8 @@
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. Package customerstats counts across customers, and package livesegment
 // publishes the live segments that homes find. Package holdout counts purchases for the report of lift, and
-// package calibration corrects the chance of a purchase. Package brandrecord keeps each brand's own record of a person.
+// package calibration corrects the chance of a purchase. Package brandrecord keeps each brand's own record of a person,
+// and package purchaselog the purchases that have left a timeline.
 //
 // # The parts of a home
 //
@@ -60,7 +61,7 @@
 //
 //	factPublisher       record.go       has a customer published after a fact, at once or in a later step
 //	publisher           publish.go      runs the others, and triggers actions and bundles
-//	profileReader       profile.go      builds the profile, also for queries (query.go) and reports (census.go)
+//	profileReader       profile.go      builds the profile, also for queries (query.go) and reports (census.go, past.go)
 //	valuer              inactivity.go   the value as of now, and the timer for its decay
 //	reporter            report.go       tells the directory, and the counts (counts.go)
 //	segmentFollower     segment.go      live segments

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -28,7 +29,7 @@ type historyStore struct {
 
 // findHistory returns nil for an identifier without facts, or with the rows of an earlier level.
 func (hs *historyStore) findHistory(key string) *profile.History {
-	if hs.histories.Count(hs.r) == 0 { // unlike a read, this is not work in a large home
+	if hs.meter != nil && hs.histories.Count(hs.r) == 0 { // unlike a read, this is not work in a large home
 		return nil
 	}
 	return hs.histories.Stored(hs.r, key)
@@ -98,7 +99,7 @@ func (hs *historyStore) convertLegacyRows(key string) profile.History {
 	hs.legacy.deleteLegacyPartial(key)
 	hs.packedGoods.Put(hs.c, key, hs.workspace.PackGoods(new(part.InlineGoods())))
 	h := profile.NewHistory(part)
-	hs.blocks.storeLines(key, &h, newestLines(hs.legacy.takeLegacyTimeline(key)))
+	hs.blocks.storeLines(key, &h, newestLines(hs.legacy.takeLegacyTimeline(key)), false)
 	return h
 }
 
@@ -146,6 +147,18 @@ func (hs *historyStore) readTimeline(key string) []event.Fact {
 	return newestLines(profile.AppendFacts(hs.blocks.readBlocks(key), h.Journal))
 }
 
+// appendKeptFacts appends all that is known of an identifier's facts: its timeline, and the purchases before that.
+func (hs *historyStore) appendKeptFacts(facts []event.Fact, key string) []event.Fact {
+	h := hs.findHistory(key)
+	if h == nil {
+		return append(facts, hs.legacy.readLegacyTimeline(key)...)
+	}
+	if h.SealedLines > 0 {
+		facts = hs.blocks.appendKeptFacts(facts, key)
+	}
+	return profile.AppendFacts(facts, h.Journal)
+}
+
 // maxTimelines is how many identifiers' timelines a query reads.
 //
 // No limit: the MaxTimeline most recently active ones would be enough, and twice as many leave room for hidden facts.
@@ -179,13 +192,14 @@ type HandedHistory struct {
 	Blocks  []profile.FactBlock `v:"blocks"`
 
 	Conversions *profile.Conversions `v:"conversions" since:"feature.HomeCurrency" rare:"true"`
+	Purchases   []purchaselog.Page   `v:"purchases" since:"feature.PurchaseLog" rare:"true"`
 }
 
-// takeHistory deletes an identifier's history, which the caller has put into handed, and adds its goods and blocks.
+// takeHistory deletes an identifier's history, which the caller has put into handed, and adds its goods, blocks and log.
 func (hs *historyStore) takeHistory(key string, handed *HandedHistory) {
 	handed.Goods, _ = hs.packedGoods.Get(hs.c, key)
 	if handed.History.SealedLines > 0 {
-		handed.Blocks = hs.blocks.takeBlocks(key)
+		handed.Blocks, handed.Purchases = hs.blocks.takeBlocks(key), hs.blocks.log.TakePages(hs.c, key)
 	}
 	hs.packedGoods.Delete(hs.c, key)
 	hs.histories.Delete(hs.c, key)

@@ -99,4 +99,5 @@ func (md *memberData) storeHandedHistory(key string, handed *HandedHistory) {
 		md.converter.storeConversions(key, handed.Conversions)
 	}
 	md.blocks.storeBlocks(key, handed.Blocks)
+	md.blocks.log.StorePages(md.c, key, handed.Purchases)
 }

@@ -74,7 +74,7 @@ func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact 
 
 // findRate returns the rate of a day. Without a home currency all amounts count at face value.
 func (cv *currencyConverter) findRate(currency string, day int64) reference.Conversion {
-	return reference.FindConversion(cv.c, cv.exchangeRates, currency, cmp.Or(cv.policies.value.Currency, currency), state.Time(day)*state.Day)
+	return reference.FindConversion(cv.r, cv.exchangeRates, currency, cmp.Or(cv.policies.value.Currency, currency), state.Time(day)*state.Day)
 }
 
 // maxLineUnits is where a conversion and a profile stop counting.

@@ -103,7 +103,7 @@ func (mv *mover) handMembers(keys []string, to string, last bool) {
 		for ; len(rest) > 0 && !full; rest = rest[1:] {
 			m := mv.data.takeMember(rest[0])
 			handed.Members = append(handed.Members, m)
-			full = len(handed.Members) == membersPerMessage || m.History != nil && m.History.History.SealedLines > MaxTimeline
+			full = len(handed.Members) == membersPerMessage || m.History != nil && (m.History.History.SealedLines > MaxTimeline || m.History.Purchases != nil)
 		}
 		handed.Last = last && len(rest) == 0
 		mv.handovers.Emit(mv.c, to, handed)

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 )
@@ -45,6 +46,7 @@ type Operator struct {
 	Successions Successions       `opts:"part"`
 	Credit      credit.Ports      `opts:"part"`
 	Brands      brandrecord.Store `opts:"part"`
+	Purchases   purchaselog.Store `opts:"part"`
 
 	Surveyed      operators.In[calibration.Question]      `name:"survey.asked" call:"answerSurvey" since:"feature.CalibratedChance"`
 	AnswerSurvey  operators.Out[calibration.Tally]        `name:"survey.answered" since:"feature.CalibratedChance"`

@@ -21,6 +21,7 @@ type homePolicies struct {
 	segments segmentRules
 	holdOuts []event.HoldOutPeriod
 
+	countsSales                bool
 	keepsBrands, mayHaveBrands bool // see [policy.KeepsBrandCustomers]
 
 	// These are loaded by the calls that need them.
@@ -37,6 +38,7 @@ func (p *homePolicies) reload(c operators.Context) {
 	p.routing = policy.Service(c, p.table).Service.Enabled
 	p.credit = policy.Credit(c, p.table).Credit
 	p.holdOuts = policy.Actions(c, p.table).HoldOutPeriods
+	p.countsSales = policy.CountsSales(c, p.table)
 	p.keepsBrands, p.mayHaveBrands = policy.KeepsBrandCustomers(c, p.table)
 	p.segments.setPolicy(policy.Segments(c, p.table))
 }

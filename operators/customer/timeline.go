@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -14,8 +16,11 @@ import (
 // stored as they came, in blocks and then in the journal of its [profile.History], and are sorted when they are read.
 
 // blockStore keeps the facts that have left an identifier's journal, for as long as its timeline needs them.
+// Their purchases then go on to its log.
 type blockStore struct {
 	*call
+	policies *homePolicies
+	log      *purchaselog.Store
 
 	blocks operators.Table[profile.FactBlock]
 }
@@ -23,6 +28,7 @@ type blockStore struct {
 const (
 	trimmedLines   = 3 * MaxTimeline / 2 // in blocks, above which old blocks are deleted
 	maxSealedLines = 3 * MaxTimeline     // above which the blocks are rewritten, if that has not helped
+	usualBlocks    = 32                  // of a full timeline
 	// No limit: a block has at least one line, and the blocks are rewritten at half as many.
 	maxFactBlocks = 2 * maxSealedLines
 )
@@ -37,8 +43,9 @@ func blockRow(key string, number int64) string {
 }
 
 // storeLines appends facts in new blocks.
-func (bs *blockStore) storeLines(key string, h *profile.History, lines []event.Fact) {
+func (bs *blockStore) storeLines(key string, h *profile.History, lines []event.Fact, areLogged bool) {
 	for _, block := range profile.PackBlocks(lines) {
+		block.IsLogged = areLogged
 		bs.appendBlock(key, h, block)
 	}
 }
@@ -49,7 +56,7 @@ func (bs *blockStore) trimTimeline(key string, h *profile.History) {
 	if h.SealedLines <= trimmedLines {
 		return
 	}
-	rows, blocks := []string(nil), []*profile.FactBlock(nil)
+	rows, blocks := make([]string, 0, usualBlocks), make([]*profile.FactBlock, 0, usualBlocks)
 	bs.blocks.Each(bs.c, operators.RowKey(key), func(row string, b *profile.FactBlock) {
 		rows, blocks = append(rows, row), append(blocks, b)
 	})
@@ -61,18 +68,40 @@ func (bs *blockStore) trimTimeline(key string, h *profile.History) {
 			}
 		}
 		if newer >= MaxTimeline {
+			bs.logPurchases(key, b)
 			bs.blocks.Delete(bs.c, rows[i])
 			h.SealedLines -= b.Lines
 		}
 	}
 	if h.SealedLines > maxSealedLines {
-		var facts []event.Fact
+		facts, anyLogged := []event.Fact(nil), false
 		for _, b := range bs.blocks.TakePrefix(bs.c, operators.RowKey(key)) {
 			facts = profile.AppendFacts(facts, b.Facts)
+			anyLogged = bs.logPurchases(key, &b) || anyLogged
 		}
 		h.SealedLines = 0
-		bs.storeLines(key, h, newestLines(facts))
+		bs.storeLines(key, h, newestLines(facts), anyLogged)
 	}
+}
+
+// logPurchases precedes the deletion of a block. It reports whether the log has its purchases, by now or before.
+// An import counts for the reports whether or not live sales do.
+func (bs *blockStore) logPurchases(key string, b *profile.FactBlock) (isLogged bool) {
+	if b.IsLogged || bs.c.Level() < feature.PurchaseLog || !bs.policies.countsSales && !operators.IsImport(bs.c) {
+		return b.IsLogged
+	}
+	bs.log.KeepPurchases(bs.c, key, b.Facts)
+	return true
+}
+
+// appendKeptFacts appends an identifier's facts that have left its journal and are still known, each once.
+func (bs *blockStore) appendKeptFacts(facts []event.Fact, key string) []event.Fact {
+	facts = bs.log.AppendFacts(bs.r, facts, key)
+	bs.blocks.Each(bs.r, operators.RowKey(key), func(_ string, b *profile.FactBlock) {
+		more := profile.AppendFacts(nil, b.Facts)
+		facts = append(facts, slices.DeleteFunc(more, func(f event.Fact) bool { return b.IsLogged && profile.IsPurchaseOrRefund(&f) })...)
+	})
+	return facts
 }
 
 // readBlocks returns the facts in an identifier's blocks, in the order in which they were stored.

@@ -74,6 +74,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Successions.Declare(d)
 	o.Credit.Declare(d)
 	o.Brands.Declare(d)
+	o.Purchases.Declare(d)
 	o.Surveyed = operators.On(d, "survey.asked", o.answerSurvey)
 	o.Surveyed.Since = feature.CalibratedChance
 	o.Calibration = operators.Reads[calibration.Status](d, "chance_calibration")
@@ -180,20 +181,29 @@ func (x *Forwarding) Visit(v state.Visitor) {
 func (x *HandedHistory) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.History).Struct(e, &x.Goods).Structs(e, len(x.Blocks), func(i int) state.Visitable { return &x.Blocks[i] }))
-		if e.Level() >= feature.HomeCurrency && (x.Conversions != nil) {
+		if e.Level() >= feature.HomeCurrency && (x.Conversions != nil || len(x.Purchases) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Conversions != nil, x.Conversions))
+		}
+		if e.Level() >= feature.PurchaseLog && (len(x.Purchases) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15).AddStruct(true, &x.History).AddStruct(true, &x.Goods).AddStructs(len(x.Blocks), func(i int) state.Visitable { return &x.Blocks[i] })
-		if b.Level() >= feature.HomeCurrency && (x.Conversions != nil) {
+		if b.Level() >= feature.HomeCurrency && (x.Conversions != nil || len(x.Purchases) > 0) {
 			b.Add(5).AddStruct(x.Conversions != nil, x.Conversions)
+		}
+		if b.Level() >= feature.PurchaseLog && (len(x.Purchases) > 0) {
+			b.Add(5).AddStructs(len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] })
 		}
 	} else {
 		state.VisitStruct(v, "history", &x.History)
 		state.VisitStruct(v, "goods", &x.Goods)
 		state.VisitStructs(v, "blocks", &x.Blocks)
-		if v.Level() >= feature.HomeCurrency && state.VisitsRare(v, x.Conversions != nil) {
+		if v.Level() >= feature.HomeCurrency && state.VisitsRare(v, x.Conversions != nil || len(x.Purchases) > 0) {
 			state.VisitOptional(v, "conversions", &x.Conversions)
+		}
+		if v.Level() >= feature.PurchaseLog && state.VisitsRare(v, len(x.Purchases) > 0) {
+			state.VisitStructs(v, "purchases", &x.Purchases)
 		}
 	}
 }

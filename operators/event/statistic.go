@@ -12,7 +12,7 @@ import (
 // ReportsPolicy says whether live sales and orders are counted for reports. Imported history counts either way. See
 // docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
-	CountSales bool `v:"count_sales"` // shipments, till sales and decisions are counted for the reports of trade, sales and fulfilment; a new cluster begins with true
+	CountSales bool `v:"count_sales"` // shipments, till sales and decisions are counted for the reports of trade, sales and fulfilment, and customers keep their older purchases; a new cluster begins with true
 
 	BrandCustomers bool `v:"brand_customers" since:"feature.BrandCustomers" rare:"true"` // what each customer does with each brand is kept apart; see docs/reference/features/brand-customers.md
 }

@@ -30,47 +30,62 @@ func isCorrection(line *event.Fact) bool {
 	return line.SKU == "" && line.Quantity == 0 && profile.IsPurchaseOrRefund(line)
 }
 
-// shareDiscounts returns the goods among a fact's lines at what was paid for them, and a correction for each brand
-// whose amount changes by more or less than those.
+// isUndoing reports whether a fact takes goods out of an earlier purchase.
+func isUndoing(f *event.Fact) bool { return profile.IsRefund(f) && !isExchange(f) }
+
+// canBeginPurchase reports whether the lines of a fact whose purchase is unknown have anything to share.
+func canBeginPurchase(lines []event.Fact) bool {
+	switch f := &lines[0]; {
+	case isUndoing(f): // only the share of failed goods overtakes its order; otherwise the purchase is older than what is kept
+		return f.Amount < 0 && f.Kind != "return.received"
+	case isExchange(f): // a discount that comes back without goods is the shop's
+		return slices.ContainsFunc(lines, func(l event.Fact) bool { return l.Amount >= 0 })
+	}
+	return true
+}
+
+// shareDiscounts adds a fact's lines to their stored purchase, and returns both results of [Purchase.shareFact].
 func (k *Keeper) shareDiscounts(key, ownID string, lines []event.Fact) []event.Fact {
-	c, f := k.Home.Context(), lines[0]
-	name, isUndoing := namePurchase(&f), profile.IsRefund(&f) && !isExchange(&f)
+	c, f := k.Home.Context(), &lines[0]
+	name := namePurchase(f)
 	p, known := k.purchases.Get(c, purchaseRow(key, name))
 	if !known || p.hasExpired(c.LogTime()) {
-		p, known = Purchase{Identifier: key, Name: name}, false
+		p = Purchase{Identifier: key, Name: name}
 		k.deleteExpired(key)
-	}
-	if !known && isUndoing && (f.Amount >= 0 || f.Kind == "return.received") {
-		return lines // only the share of failed goods overtakes its order; this purchase is older than what is kept
-	}
-	if !known && isExchange(&f) && !slices.ContainsFunc(lines, func(l event.Fact) bool { return l.Amount >= 0 }) {
-		return lines // a discount that comes back without goods is the shop's
+		if !canBeginPurchase(lines) {
+			return lines
+		}
 	}
 	p.Changed, p.Lines = c.LogTime(), slices.Clone(p.Lines)
-
-	sign, apply := state.Decimal(1), p.applyPurchase
-	if isUndoing {
-		sign, apply = -1, p.applyRefund
-	}
-	changes := map[string]state.Decimal{}
-	p.addPaid(changes, -sign)
-	lines = apply(lines, changes)
-	p.addPaid(changes, sign)
+	goods, corrections := p.shareFact(lines)
 	k.purchases.Put(c, purchaseRow(key, name), &p)
-	if !isUndoing && p.countBytes() >= maxPurchaseBytes {
-		k.countOverflow(&p, lines)
+	if !isUndoing(f) && p.countBytes() >= maxPurchaseBytes {
+		k.countOverflow(&p, goods)
 	}
 	if len(p.Lines) == 0 { // a move or an erasure looks for purchases only where there are records
 		k.records.Put(c, recordRow("", key), k.openRecord(key, ownID, "", f.Time))
 	}
+	return append(goods, corrections...)
+}
 
+// shareFact adds a fact's lines. It returns the goods among them at what was paid for them, and a correction for
+// each brand whose amount changes by more or less than those.
+func (p *Purchase) shareFact(lines []event.Fact) (goods, corrections []event.Fact) {
+	f, sign, apply := lines[0], state.Decimal(1), p.applyPurchase
+	if isUndoing(&f) {
+		sign, apply = -1, p.applyRefund
+	}
+	changes := map[string]state.Decimal{}
+	p.addPaid(changes, -sign)
+	goods = apply(lines, changes)
+	p.addPaid(changes, sign)
 	for _, brand := range slices.Sorted(maps.Keys(changes)) {
 		if changes[brand] != 0 {
 			f.NarrowTo(event.FactItem{Brand: brand, Amount: changes[brand]})
-			lines = append(lines, f)
+			corrections = append(corrections, f)
 		}
 	}
-	return lines
+	return goods, corrections
 }
 
 // deleteExpired deletes more of an identifier's old purchases than its caller adds.

@@ -15,6 +15,7 @@
 //     deletes a standing takes it out of the counts.
 //
 // Start at [Keeper.AddFact] and review.go. customer.go reads a brand's customer, and [Directory] finds them by their id.
+// [VisitPaidLines] shares discounts in the same way for a report, which has only facts.
 package brandrecord
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -26,7 +26,6 @@ type Keeper struct {
 
 	ReviewTimer   operators.Timer // id: brand. It must lead to [Keeper.ReviewDue]
 	Policies      operators.Broadcast[event.Policy]
-	Locations     operators.Broadcast[event.Location]
 	Products      operators.Broadcast[event.Product]
 	ExchangeRates operators.Broadcast[event.ExchangeRate]
 
@@ -55,7 +54,6 @@ func (k *Keeper) AddFact(key, ownID string, f *event.Fact) {
 		for i := range lines[:n] {
 			k.addLine(x, &lines[i])
 		}
-		k.addSales(key, brand, lines[:n])
 		k.records.Put(k.Home.Context(), recordRow(brand, key), x)
 		k.reviewUnlessCrowded(brand, f.Time)
 		lines = lines[n:]

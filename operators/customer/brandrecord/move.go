@@ -10,7 +10,6 @@ type Handed struct {
 	Record   Record               `v:"record"`
 	Timeline Timeline             `v:"timeline"`
 	Goods    *profile.PackedGoods `v:"goods"`
-	Sales    *Sales               `v:"sales"`
 	Purchase *Purchase            `v:"purchase"`
 }
 
@@ -54,13 +53,12 @@ func (k *Keeper) takePurchases(key string) (batch []Handed) {
 
 func (k *Keeper) takeRecord(key, row string) Handed {
 	c := k.Home.Context()
-	h := Handed{Timeline: *k.timelines.Stored(c, row), Goods: k.goods.Stored(c, row), Sales: k.sales.Stored(c, row)}
+	h := Handed{Timeline: *k.timelines.Stored(c, row), Goods: k.goods.Stored(c, row)}
 	brand := h.Timeline.Brand
 	h.Record = *k.records.Stored(c, recordRow(brand, key))
 	k.records.Delete(c, recordRow(brand, key))
 	k.timelines.Delete(c, row)
 	k.goods.Delete(c, row)
-	k.sales.Delete(c, row)
 	if k.records.FirstKeys(c, operators.RowKey(brand), 1) == nil { // it would keep the home's key past an erasure
 		k.ReviewTimer.Clear(c, brand)
 	}
@@ -72,9 +70,6 @@ func (h *Handed) countBytes() int {
 	n := h.Record.History.MostBytes() + len(h.Timeline.Facts) + countConsentBytes(h.Record.Consents)
 	if h.Goods != nil {
 		n += len(h.Goods.Goods)
-	}
-	if h.Sales != nil {
-		n += h.Sales.countBytes()
 	}
 	return n
 }
@@ -92,9 +87,6 @@ func (k *Keeper) StoreRecords(batch []Handed) {
 		k.timelines.Set(c, row, h.Timeline)
 		if h.Goods != nil {
 			k.goods.Put(c, row, h.Goods)
-		}
-		if h.Sales != nil {
-			k.sales.Put(c, row, h.Sales)
 		}
 	}
 }

@@ -23,7 +23,6 @@ type Store struct {
 	// Rows: identifier's key, brand. Every record has a timeline, so these also list an identifier's brands.
 	timelines operators.Table[Timeline]            `name:"brand_timelines" rows:"maxRecords" erase:"by_handler"`
 	goods     operators.Table[profile.PackedGoods] `name:"brand_goods" rows:"maxRecords" erase:"by_handler"`
-	sales     operators.Table[Sales]               `name:"brand_sales" rows:"maxRecords" erase:"by_handler"`
 
 	// Row: identifier's key, the purchase's name. An identifier that has one also has a record.
 	// It has no lifetime, since the expiry would keep the home's key past an erasure.

@@ -17,7 +17,7 @@ type Timeline struct {
 const (
 	// No limit: it is that of any timeline, which an identifier has once more for each brand.
 	maxTimeline = 100
-	// fullRowBytes leaves room in a row for one more block of facts, or entry.
+	// fullRowBytes leaves room in a row for one more block of facts.
 	fullRowBytes = 40 << 10
 )
 

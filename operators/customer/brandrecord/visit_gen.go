@@ -28,7 +28,6 @@ func (o *Store) Declare(d *operators.Declaration) {
 	o.records = operators.Keeps[Record](d, "brand_records", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 	o.timelines = operators.Keeps[Timeline](d, "brand_timelines", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 	o.goods = operators.Keeps[profile.PackedGoods](d, "brand_goods", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
-	o.sales = operators.Keeps[Sales](d, "brand_sales", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 	o.purchases = operators.Keeps[Purchase](d, "brand_purchases", operators.MaxRows(maxRecords), operators.Erase("by_handler"))
 }
 
@@ -68,16 +67,13 @@ func (x *Listing) Visit(v state.Visitor) {
 
 func (x *Handed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Struct(e, &x.Record).Struct(e, &x.Timeline).Optional(e, x.Goods != nil, x.Goods).Optional(e, x.Sales != nil, x.Sales).
-			Optional(e, x.Purchase != nil, x.Purchase))
+		e.End(e.Fields(4).Struct(e, &x.Record).Struct(e, &x.Timeline).Optional(e, x.Goods != nil, x.Goods).Optional(e, x.Purchase != nil, x.Purchase))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(25).AddStruct(true, &x.Record).AddStruct(true, &x.Timeline).AddStruct(x.Goods != nil, x.Goods).AddStruct(x.Sales != nil, x.Sales).
-			AddStruct(x.Purchase != nil, x.Purchase)
+		b.Add(20).AddStruct(true, &x.Record).AddStruct(true, &x.Timeline).AddStruct(x.Goods != nil, x.Goods).AddStruct(x.Purchase != nil, x.Purchase)
 	} else {
 		state.VisitStruct(v, "record", &x.Record)
 		state.VisitStruct(v, "timeline", &x.Timeline)
 		state.VisitOptional(v, "goods", &x.Goods)
-		state.VisitOptional(v, "sales", &x.Sales)
 		state.VisitOptional(v, "purchase", &x.Purchase)
 	}
 }
@@ -150,40 +146,6 @@ func (x *Record) Visit(v state.Visitor) {
 		state.VisitOptional(v, "standing", &x.Standing)
 		state.VisitStruct(v, "listing", &x.Listing)
 		v.Int("version", &x.Version)
-	}
-}
-
-func (x *Sales) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Brand).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).String(x.DroppedDay))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Brand)
-		state.VisitStructs(v, "days", &x.Days)
-		d.Fields(1).String(&x.DroppedDay)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(15+len(x.Brand)+len(x.DroppedDay)).AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] })
-	} else {
-		v.String("brand", &x.Brand)
-		state.VisitStructs(v, "days", &x.Days)
-		v.String("dropped_day", &x.DroppedDay)
-	}
-}
-
-func (x *DaySales) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Day).String(x.Location).String(x.Channel).String(x.Currency).Int(x.Units).WideDecimal(x.Sold).WideDecimal(x.Refunded))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.Day).String(&x.Location).String(&x.Channel).String(&x.Currency).Int(&x.Units).WideDecimal(&x.Sold).WideDecimal(&x.Refunded)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(47 + len(x.Day) + len(x.Location) + len(x.Channel) + len(x.Currency)).AddWideDecimal(x.Sold).AddWideDecimal(x.Refunded)
-	} else {
-		v.String("day", &x.Day)
-		v.String("location", &x.Location)
-		v.String("channel", &x.Channel)
-		v.String("currency", &x.Currency)
-		v.Int("units", &x.Units)
-		state.VisitWideDecimal(v, "sold", &x.Sold)
-		state.VisitWideDecimal(v, "refunded", &x.Refunded)
 	}
 }
 

@@ -93,6 +93,21 @@ func FindLocalDay(zones *reference.TimeZones, zone string, t state.Time) int64 {
 	return max(0, day)
 }
 
+// defaultZone keeps that zone from call to call.
+type defaultZone struct {
+	policies operators.BroadcastVersion // of name
+	name     string
+	zones    reference.TimeZones
+}
+
+func (z *defaultZone) findDay(c operators.Context, policies operators.Broadcast[event.Policy], t state.Time) int64 {
+	changed := z.policies.Update(c)
+	if changed {
+		z.name = policy.FindDefaultZone(c, policies)
+	}
+	return FindLocalDay(&z.zones, z.name, t)
+}
+
 func addFlow(c operators.Context, table operators.Table[DailyFlow], f DailyFlow) {
 	b := operators.AppendRowNumber(make([]byte, 0, operators.RowKeyBytes), uint64(f.Day))
 	row := string(append(append(append(b, f.From...), '>'), f.To...))
@@ -108,7 +123,7 @@ func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error 
 	}
 	if c.Level() >= feature.DailyFlows {
 		at := min(c.EventTime(), c.LogTime()) // never in the future, whatever a sender's clock says
-		day := FindLocalDay(operators.Scratch[reference.TimeZones](c), policy.FindDefaultZone(c, o.Policies), at)
+		day := operators.Scratch[defaultZone](c).findDay(c, o.Policies, at)
 		addFlow(c, o.dailyFlows, DailyFlow{Day: day, From: e.From, To: e.To, Moves: 1})
 		return nil
 	}

@@ -109,6 +109,22 @@ func (c *Conversions) ConvertFact(f *event.Fact, r *ValueRules, findRate func(cu
 	return result
 }
 
+// RepeatFact returns a purchase or refund with the amounts that it has counted with. If its rate is no longer remembered,
+// it takes the one that is known now. c may be nil.
+func (c *Conversions) RepeatFact(f *event.Fact, findRate func(currency string, day int64) reference.Conversion) *event.Fact {
+	if c == nil {
+		return f
+	}
+	one := NewDayConversion(f)
+	if known := c.FindDay(&one); known != nil {
+		return scaleFact(f, known.Rate)
+	}
+	if c.Home == "" || f.Currency == c.Home || one.Day <= c.LastEarlierDay {
+		return f
+	}
+	return scaleFact(f, findRate(one.Currency, one.Day))
+}
+
 // scaleFact returns a copy of a fact with its amounts converted.
 func scaleFact(f *event.Fact, rate reference.Conversion) *event.Fact {
 	scaled := *f

@@ -30,6 +30,8 @@ type FactBlock struct {
 	Lines  int64      `v:"lines"`
 	Oldest state.Time `v:"oldest"`
 	Newest state.Time `v:"newest"`
+
+	IsLogged bool `v:"logged" since:"feature.PurchaseLog" rare:"true"` // its purchases and refunds are in package purchaselog already
 }
 
 func newFactBlock() *FactBlock { return &FactBlock{Oldest: math.MaxInt64, Newest: math.MinInt64} }
@@ -109,6 +111,45 @@ func (b packer) addGoodsOf(facts string) packer {
 		goods = append(append(goods, facts[start:u.at-len(rest)-2]...), 2, 0)
 	}
 	return append(b.addLength(len(goods)), goods...)
+}
+
+// PackPurchases returns the purchases and refunds among packed facts, with only the details that their amounts, and
+// the reports of those, depend on.
+func PackPurchases(packed string) []byte {
+	var kept packer
+	var f event.Fact
+	for u := (unpacker{packed: packed}); u.hasMore(); {
+		start := u.at
+		_, _, details := u.readFactGoods(&f)
+		if !IsPurchaseOrRefund(&f) {
+			continue
+		}
+		if kept == nil {
+			kept = make(packer, 0, len(packed)-start)
+		}
+		kept = append(kept, packed[start:u.at-len(details)-2]...).addPurchaseDetails(details, IsRefund(&f))
+	}
+	return kept
+}
+
+// addPurchaseDetails appends some of a fact's packed details, and leaves the others empty. Only a refund
+// keeps its source, on which [countUnits] depends.
+func (b packer) addPurchaseDetails(details string, isRefund bool) packer {
+	u, start := unpacker{packed: details}, len(b)
+	var n [7]int64
+	u.readNumbers(n[:])
+	amount, ordered := n[1], n[3]
+	source, _, channel, location, _, _ := u.readText(), u.readText(), u.readText(), u.readText(), u.readText(), u.readText()
+	currency, _, order, receipt := u.readText(), u.readText(), u.readText(), u.readText()
+	if !isRefund {
+		source = ""
+	}
+	b = append(b, 0, 0).addNumbers(0, amount, 0, ordered, 0, 0, 0).
+		addText(source).addText("").addText(channel).addText(location).addText("").addText("").addText(currency).addText("").
+		addText(order).addText(receipt)
+	b = append(b, 0, 0, 0, 0, 0, 0) // from Case to Region
+	binary.LittleEndian.PutUint16(b[start:], uint16(len(b)-start))
+	return b
 }
 
 // readFact reads both halves of a fact.

@@ -116,15 +116,17 @@ const maxWeeklyEngagements = 100_000
 // weekWorth returns a week's worth before decay, without its purchase days.
 func (r *ValueRules) weekWorth(w *Week) state.Decimal {
 	all := mulDecimal(r.Worth.Spent, max(0, w.Spent-w.Refunded))
-	for _, d := range [...]struct {
-		n     int64
-		worth state.Decimal
-	}{
-		{w.Seen, r.Worth.Seen}, {w.Looked, r.Worth.Looked}, {w.Wanted, r.Worth.Wanted},
-		{w.Visited, r.Worth.Visited}, {w.Tried, r.Worth.Tried}, {w.Recommended, r.Worth.Recommended},
-	} {
-		all = saturatingAdd(all, state.Decimal(min(d.n, maxWeeklyEngagements))*d.worth)
+	add := func(n int64, worth state.Decimal) {
+		if n != 0 {
+			all = saturatingAdd(all, state.Decimal(min(n, maxWeeklyEngagements))*worth)
+		}
 	}
+	add(w.Seen, r.Worth.Seen)
+	add(w.Looked, r.Worth.Looked)
+	add(w.Wanted, r.Worth.Wanted)
+	add(w.Visited, r.Worth.Visited)
+	add(w.Tried, r.Worth.Tried)
+	add(w.Recommended, r.Worth.Recommended)
 	return all
 }
 
@@ -141,7 +143,10 @@ func (r *ValueRules) applyDecay(worth state.Decimal, days int64) state.Decimal {
 
 // priceQuintiles returns a byte with the priceQuintile of each of a purchase's goods. It may be empty if all are 0.
 func (r *ValueRules) priceQuintiles(f *event.Fact) string {
-	if d, _, _ := engagementOf(f.Kind); len(r.priced) == 0 || d != bought {
+	if len(r.priced) == 0 {
+		return ""
+	}
+	if d, _, _ := engagementOf(f.Kind); d != bought {
 		return ""
 	}
 	var list []byte
@@ -175,19 +180,25 @@ func (r *ValueRules) priceQuintile(category string, price state.Decimal) int64 {
 // stageNames lists the lifecycle stages from none to the highest.
 var stageNames = [...]string{"", event.StageAware, event.StageInterested, event.StagePurchased, event.StageLoyal}
 
+// stageLapses has, for each stage, the time up to which its evidence has lapsed.
+type stageLapses struct{ aware, interested, purchased, loyal state.Time }
+
+func (r *ValueRules) findLapses(now state.Time) stageLapses {
+	ago := func(days int64) state.Time { return now - state.Time(days)*state.Day }
+	return stageLapses{ago(r.StageDays.Aware), ago(r.StageDays.Interested), ago(r.StageDays.Purchased), ago(r.StageDays.Loyal)}
+}
+
 // stageOf is the index of the highest stage for which there is evidence that has not lapsed.
-func (r *ValueRules) stageOf(b *Brand, now state.Time) int {
-	isFresh := func(newest state.Time, days int64) bool {
-		return newest != 0 && newest > now-state.Time(days)*state.Day
-	}
-	switch days := &r.StageDays; {
-	case isFresh(max(b.BoughtBefore, b.Recommended), days.Loyal):
+func (l *stageLapses) stageOf(b *Brand) int {
+	isFresh := func(newest, lapsed state.Time) bool { return newest > lapsed && newest != 0 }
+	switch {
+	case isFresh(max(b.BoughtBefore, b.Recommended), l.loyal):
 		return 4
-	case isFresh(b.Bought, days.Purchased):
+	case isFresh(b.Bought, l.purchased):
 		return 3
-	case isFresh(max(b.Looked, b.Bought), days.Interested):
+	case isFresh(max(b.Looked, b.Bought), l.interested):
 		return 2
-	case isFresh(max(b.Seen, b.Looked, b.Bought), days.Aware):
+	case isFresh(max(b.Seen, b.Looked, b.Bought), l.aware):
 		return 1
 	}
 	return 0
@@ -195,15 +206,16 @@ func (r *ValueRules) stageOf(b *Brand, now state.Time) int {
 
 // stagesOf returns the stage with each brand, sorted by brand, and the highest.
 func (r *ValueRules) stagesOf(p *PartialProfile, now state.Time) (list []event.BrandStage, highest string) {
-	top, list := 0, r.stageBuf[:0]
-	for i := range p.Brands {
-		if stage := r.stageOf(&p.Brands[i], now); stage > 0 {
-			list = append(list, event.BrandStage{Brand: p.Brands[i].Brand, Stage: stageNames[stage]})
-			top = max(top, stage)
+	brands, lapses, top, n := p.Brands, r.findLapses(now), 0, 0
+	list = slices.Grow(r.stageBuf[:0], len(brands))[:len(brands)]
+	for i := range brands {
+		if stage := lapses.stageOf(&brands[i]); stage > 0 {
+			list[n].Brand, list[n].Stage = brands[i].Brand, stageNames[stage]
+			top, n = max(top, stage), n+1
 		}
 	}
 	r.stageBuf = list
-	return shareList(&r.stages, list), stageNames[top]
+	return shareList(&r.stages, list[:n]), stageNames[top]
 }
 
 // trendOf compares recent engagement in all channels with that of the period before.

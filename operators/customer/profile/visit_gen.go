@@ -294,15 +294,27 @@ func (x *PackedGoods) Visit(v state.Visitor) {
 func (x *FactBlock) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Facts).Int(x.Lines).Int(int64(x.Oldest)).Int(int64(x.Newest)))
+		if e.Level() >= feature.PurchaseLog && (x.IsLogged) {
+			e.End(e.Fields(1).Bool(x.IsLogged))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Facts).Int(&x.Lines).Int((*int64)(&x.Oldest)).Int((*int64)(&x.Newest))
+		if d.Level() >= feature.PurchaseLog && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsLogged)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(32 + len(x.Facts))
+		if b.Level() >= feature.PurchaseLog && (x.IsLogged) {
+			b.Add(1)
+		}
 	} else {
 		v.String("facts", &x.Facts)
 		v.Int("lines", &x.Lines)
 		v.Time("oldest", &x.Oldest)
 		v.Time("newest", &x.Newest)
+		if v.Level() >= feature.PurchaseLog && state.VisitsRare(v, x.IsLogged) {
+			v.Bool("logged", &x.IsLogged)
+		}
 	}
 }
 

@@ -1,0 +1,55 @@
+package report
+
+import (
+	"maps"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/customerstats"
+)
+
+// This file has the worth that a token which is limited to brands gets. It follows from the changes that their own records have counted.
+
+var limitsOfOwnWorth = []string{
+	"Figures are those at the end of a row's last day, or now. A customer is valued by what they did with that brand, at each of their events and then every week.",
+	limitOfIndexCurrency,
+	"Imported history counts from the week before its import on. The worth of earlier days is not worked out.",
+	limitOfOwnRecords, limitOfDiscounts, limitOfNoPlace,
+}
+
+func beginOwnWorth(s *scan, r operators.Reader, today, last int64) readKey {
+	s.warnIfNoRecords(r)
+	s.stage, s.limits = stageOfBrands, limitsOfOwnWorth
+	table := findTable[customerstats.DailyWorth](s.plan, stageOfBrands, "worth")
+	return s.skipOtherBrands(func(r operators.Reader) error {
+		var changes []customerstats.DailyWorth
+		table.Scan(r, "", func(_ string, d *customerstats.DailyWorth) bool {
+			// An earlier zone may have been a day ahead. What was counted by it is part of the worth now.
+			changes = append(changes, customerstats.DailyWorth{Day: min(d.Day, today), Change: d.Change})
+			return true
+		})
+		if changes != nil {
+			s.addLevels(findBrand(r), changes, last)
+		}
+		return nil
+	})
+}
+
+// addLevels adds a brand's worth at the end of each period up to a last day. The changes are sorted by day.
+func (s *scan) addLevels(brand string, changes []customerstats.DailyWorth, last int64) {
+	levels := map[string]customerstats.Worth{} // by currency
+	for day := changes[0].Day; day <= last && !s.isTooLarge(); day++ {
+		for ; len(changes) > 0 && changes[0].Day == day; changes = changes[1:] {
+			change := changes[0].Change
+			levels[change.Currency] = levels[change.Currency].Add(change)
+		}
+		if !s.endsPeriod(day, last) {
+			continue
+		}
+		for _, currency := range slices.Sorted(maps.Keys(levels)) {
+			if level := levels[currency]; level != (customerstats.Worth{Currency: currency}) {
+				s.addAmount(&fact{byBrand: brand, byDay: formatDayNumber(day), byCurrency: currency}, level.Amount, level.Customers)
+			}
+		}
+	}
+}
