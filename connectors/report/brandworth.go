@@ -19,7 +19,7 @@ var limitsOfOwnWorth = []string{
 
 func beginOwnWorth(s *scan, r operators.Reader, today, last int64) readKey {
 	s.warnIfNoRecords(r)
-	s.stage, s.limits = stageOfBrands, limitsOfOwnWorth
+	s.limits = limitsOfOwnWorth
 	table := findTable[customerstats.DailyWorth](s.plan, stageOfBrands, "worth")
 	return s.skipOtherBrands(func(r operators.Reader) error {
 		var changes []customerstats.DailyWorth

@@ -61,7 +61,7 @@ func Compute(ctx context.Context, from Source, asked Question, progress func(don
 
 // runScans reads the stage of the scans' measure once for all of them, and then makes their later passes.
 func runScans(ctx context.Context, view connectors.View, scans []*scan, progress func(done, total int)) error {
-	passes := []pass{{scans[0].stage, func(r operators.Reader) error {
+	passes := []pass{{scans[0].findStage(), func(r operators.Reader) error {
 		for _, s := range scans {
 			if err := s.readKey(r, s.read); err != nil {
 				return err

@@ -25,9 +25,19 @@ type measure struct {
 	// forBrands says that a token which is limited to brands may ask. The measure's rows of one brand, and its
 	// warnings and limits, must then be the same whatever the other brands have done.
 	forBrands bool
+	// ownStage is scanned for such a token in place of stage, if it is set.
+	ownStage string
 
 	// begin returns the function that reads one key. r serves only for reading policies.
 	begin func(s *scan, r operators.Reader) (readKey, error)
+}
+
+// findStage returns the stage that is scanned for a question.
+func (q *query) findStage() string {
+	if q.Brands != nil && q.measure.ownStage != "" {
+		return q.measure.ownStage
+	}
+	return q.measure.stage
 }
 
 type readKey func(r operators.Reader) error

@@ -46,8 +46,8 @@ type turns struct{ customers, other chan struct{} }
 
 func newTurns() turns { return turns{make(chan struct{}, 1), make(chan struct{}, 1)} }
 
-func (t turns) choose(m *measure) chan struct{} {
-	if m.stage == stageOfHomes {
+func (t turns) choose(q *query) chan struct{} {
+	if q.findStage() == stageOfHomes {
 		return t.customers
 	}
 	return t.other
@@ -88,9 +88,9 @@ func (rs *Runs) Start(from Source, asked Question) (*Run, error) {
 		return nil, errStopped
 	}
 	r := &Run{ID: rand.Text(), question: asked, ended: make(chan struct{})}
-	turn := rs.retailer.choose(q.measure)
+	turn := rs.retailer.choose(q)
 	if len(asked.Brands) > 0 {
-		r.tenant, turn = asked.Brands[0], rs.tenants.choose(q.measure)
+		r.tenant, turn = asked.Brands[0], rs.tenants.choose(q)
 	}
 	if err := rs.makeRoomLocked(r.tenant); err != nil {
 		return nil, err

@@ -45,8 +45,7 @@ type scan struct {
 	// The lines of an order mostly belong to one row, which is then looked up once.
 	lastRow *row
 
-	stage       string  // the measure's, unless it begins with another
-	read        readKey // of that stage
+	read        readKey // of the measure's stage
 	laterPasses []pass  // after that over the stage of the measure
 	finish      func()  // if set, adds the warnings that are known only at the end
 
@@ -57,8 +56,8 @@ type scan struct {
 
 // beginScan returns a scan that is ready for the keys of its measure's stage.
 func beginScan(q *query, plan *topology.Plan, view connectors.View) (*scan, error) {
-	s := &scan{query: q, stage: q.measure.stage, plan: plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}, classes: map[string]placeClass{}}
-	return s, view.ReadKey(q.measure.stage, "", func(r operators.Reader) (err error) {
+	s := &scan{query: q, plan: plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}, classes: map[string]placeClass{}}
+	return s, view.ReadKey(q.findStage(), "", func(r operators.Reader) (err error) {
 		s.locations = findBroadcast[event.Location](s, "locations")
 		s.read, err = q.measure.begin(s, r)
 		return err
@@ -228,7 +227,7 @@ func (s *scan) warnIf(holds bool, format string, args ...any) {
 
 // readRows returns the function that calls fn for each row of a table of the measure's stage.
 func readRows[R any](s *scan, name string, fn func(r operators.Reader, stored *R)) readKey {
-	return readRowsOf(s.plan, s.stage, name, fn)
+	return readRowsOf(s.plan, s.findStage(), name, fn)
 }
 
 func readRowsOf[R any](plan *topology.Plan, stage, name string, fn func(r operators.Reader, stored *R)) readKey {

@@ -64,16 +64,21 @@ func beginSegmentSales(s *scan, r operators.Reader) (readKey, error) {
 		return nil, err
 	}
 	c.visit = t.countCustomer
-	advice := fmt.Sprintf("An identifier keeps %d KiB of purchases beyond its timeline, from those on that were in it when counting began.", purchaselog.MaxBytes>>10)
-	if feature := policy.FindSwitch("sales-reports"); feature.IsOff(r, t.policies) {
-		advice = "Purchases that leave a timeline are not being kept. " + feature.Explain()
-	}
+	advice := s.explainLostPurchases(r)
 	s.finish = func() {
 		c.addWarnings()
 		t.addMembers(s)
 		s.warnIf(t.partial > 0, "Customers whose older sales of this period may be missing: %d. %s", t.partial, advice)
 	}
 	return c.readHome, nil
+}
+
+// explainLostPurchases says why a customer's purchases may be gone.
+func (s *scan) explainLostPurchases(r operators.Reader) string {
+	if feature := policy.FindSwitch("sales-reports"); feature.IsOff(r, s.findPolicies()) {
+		return "Purchases that leave a timeline are not being kept. " + feature.Explain()
+	}
+	return fmt.Sprintf("An identifier keeps %d KiB of the purchases that leave its timeline while sales are counted.", purchaselog.MaxBytes>>10)
 }
 
 func (t *segmentTally) countCustomer(c *census) {
@@ -87,8 +92,9 @@ func (t *segmentTally) countCustomer(c *census) {
 		return
 	}
 	clear(t.counted)
-	facts, past := c.customer.ReadPast()
+	facts, past := c.customer.ReadPast(maxPastFacts)
 	brandrecord.VisitPaidLines(facts, func(line *event.Fact) { t.addLine(c, line) })
+	isOurs = isOurs || len(t.counted) > 0                                                                     // they have bought at one of the token's places
 	if gap := past.LastPurchaseGap; isOurs && gap != 0 && formatDayNumber(int64(gap/state.Day)+1) >= c.From { // a local day may be one ahead
 		t.partial++
 	}

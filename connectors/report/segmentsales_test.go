@@ -16,7 +16,7 @@ var (
 	oneAlder     = mallLine{sku: "Alder-0", units: 1, price: 10}
 )
 
-func TestImportedHistoryCountsWhileLiveSalesDoNot(t *testing.T) {
+func TestImportKeepsItsPurchasesWhileLiveSalesAreNotCounted(t *testing.T) {
 	m := openMall(t, 4)
 	m.countSales(false)
 	const days = 200
@@ -64,6 +64,44 @@ func TestPurchasesOutlastBrowsingAndFollowTheirIdentifier(t *testing.T) {
 			t.Errorf("%d pages of purchases have outlived the erasure", pages)
 		}
 	})
+}
+
+// The order shares its block with a view from the future, so that block stays, while that of the cancellation leaves.
+func TestRefundDoesNotOvertakeItsPurchase(t *testing.T) {
+	m := openCountingMall(t, 1)
+	m.sendIn(operatortest.Envelope{Time: m.Now() + 4*state.Minute}, "product.viewed", `"customer":[`+nameInMall(0, 0)+`],"channel":"own_online","sku":"Birch-0"`)
+	m.orderCoat()
+	m.browse(0, 0, 30)
+	m.send("order.cancelled", `"order":"coat"`)
+	m.browse(0, 0, 180)
+	m.expect(salesByBrand, mallFigures{"Alder CNY": {1, 1, 1, 70, 70, 0}})
+	m.expectWarning(salesByBrand, "")
+}
+
+func (m *mall) orderCoat() {
+	m.send("order.placed", `"customer":[%s],"order":"coat","location":"web","channel":"own_online","currency":"CNY",%s`, nameInMall(0, 0),
+		formatMallLines([]mallLine{{sku: "Alder-0", units: 1, price: 100}, {sku: "voucher", units: 1, price: -30}}))
+}
+
+func TestLostRefundIsWarnedOfLongAfterItsPurchase(t *testing.T) {
+	m, seen := openMall(t, 1), mallFigures{}
+	m.dropForecast()
+	m.orderCoat()
+	m.stepTo(m.Now() + 40*state.Day)
+	m.send("order.cancelled", `"order":"coat"`)
+	m.browse(0, 0, 200)
+	m.expectWarning(Question{Measure: "segment-sales", From: formatUTC(m.Now())}, "may be missing: 1.")
+	m.expectWarning(Question{Measure: "worth", By: []string{"day"}}, "lost purchases of this period")
+
+	// Once its week is over, all that is lost counts as it did then. So the order is undone.
+	m.stepTo(m.Now() + 30*state.Day)
+	m.endDay()
+	m.noteWorth(seen)
+	day := formatUTC(m.Now())
+	m.stepTo(m.Now() + state.Day)
+	q := Question{Measure: "worth", By: []string{"day"}, Filters: map[string]string{"day": day}}
+	m.expect(q, seen)
+	m.expectWarning(q, "")
 }
 
 func (m *mall) countLogPages() (pages int) {

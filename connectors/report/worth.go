@@ -2,9 +2,11 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/policy"
@@ -29,10 +31,12 @@ var worth = &measure{
 		"Figures are those at the end of a row's last day, or now. Days follow the timezone of the policy actions.",
 		"A customer counts with their whole value for each of their brands, and once in the total.",
 		"Earlier days are worked out for today's customers, by today's value policy. Erased customers are left out.",
-		limitOfIndexCurrency, limitOfBrands,
+		"On earlier days, a click or a visit that has left the timeline counts from the end of its week, and may lack its brand and channel.",
+		limitOfIndexCurrency,
+		fmt.Sprintf("A customer counts for the brands in their profile, which keeps the last %d.", customer.CensusLimits.Brands),
 	},
-	forBrands: true,
-	begin:     beginWorth,
+	forBrands: true, ownStage: stageOfBrands,
+	begin: beginWorth,
 }
 
 const limitOfIndexCurrency = "The currency is that of the value policy. If it names none, the index takes all amounts at face value."
@@ -54,16 +58,17 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 
 	t := &worthTally{currency: policy.Value(r, s.findPolicies()).Value.Currency, rows: map[string][]*row{}}
 	for day := last; day >= 0 && formatDayNumber(day) >= s.From; day-- {
-		if s.endsPeriod(day, last) {
-			t.periods = append(t.periods, worthPeriod{formatDayNumber(day), min(now, s.zones.TimeAt(zone, day+1, 0)-1), day == today})
+		f := fact{byDay: formatDayNumber(day)}
+		if s.deriveDimensions(&f); s.endsPeriod(day, last) && s.passesFilters(&f, []dimension{byBrand, byCurrency}) {
+			t.periods = append(t.periods, worthPeriod{f[byDay], min(now, s.zones.TimeAt(zone, day+1, 0)-1), day == today})
 		}
 	}
 	c, err := beginCensus(s, r)
 	c.visit = t.countCustomer
+	advice := s.explainLostPurchases(r)
 	s.finish = func() {
 		c.addWarnings()
-		s.warnIf(t.rough > 0, "Customers of whom some events are known only by their week, since they have left the timeline: %d. "+
-			"Before today, those count from the end of that week, and may lack their brand and channel.", t.rough)
+		s.warnIf(t.rough > 0, "Customers who have lost purchases of this period, whose amounts count from the end of their week: %d. %s", t.rough, advice)
 	}
 	return c.readHome, err
 }
@@ -81,7 +86,7 @@ type worthTally struct {
 	currency string
 	periods  []worthPeriod     // the latest first
 	rows     map[string][]*row // by brand and period, as far as they have been looked up
-	rough    int               // customers whose past has gaps
+	rough    int               // customers who have lost purchases of the period
 }
 
 type worthPeriod struct {
@@ -99,13 +104,13 @@ func (t *worthTally) countCustomer(c *census) {
 	if earlier == len(t.periods) || !c.customer.Facts.HasEngaged() {
 		return
 	}
-	_, past := c.customer.ReadPast()
+	_, past := c.customer.ReadPast(maxPastFacts)
 	came, _ := past.FindNextChange()
 	since, _ := slices.BinarySearchFunc(t.periods, came, func(p worthPeriod, at state.Time) int { return cmp.Compare(at-1, p.end) })
 	for period := since - 1; period >= earlier; period-- {
 		t.addValue(c, period, past.AdvanceTo(t.periods[period].end))
 	}
-	if past.LastGap != 0 && since > earlier {
+	if since > earlier && t.periods[since-1].end < past.LastPurchaseGap {
 		t.rough++
 	}
 }

@@ -133,7 +133,5 @@ func TestViewsThatHaveLeftTheTimelineCountFromTheEndOfTheirWeek(t *testing.T) {
 	for day, figures := range seen {
 		q := Question{Measure: "worth", By: []string{"day"}, From: day[:10], To: day[:10]}
 		m.expect(q, mallFigures{day: figures})
-		m.expectWarning(q, "known only by their week, since they have left the timeline: 1.")
 	}
-	m.expectWarning(Question{Measure: "worth"}, "")
 }

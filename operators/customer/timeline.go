@@ -60,6 +60,7 @@ func (bs *blockStore) trimTimeline(key string, h *profile.History) {
 	bs.blocks.Each(bs.c, operators.RowKey(key), func(row string, b *profile.FactBlock) {
 		rows, blocks = append(rows, row), append(blocks, b)
 	})
+	logged := 0 // blocks
 	for i, b := range blocks {
 		newer := int64(0)
 		for _, other := range blocks {
@@ -67,31 +68,58 @@ func (bs *blockStore) trimTimeline(key string, h *profile.History) {
 				newer += other.Lines
 			}
 		}
-		if newer >= MaxTimeline {
-			bs.logPurchases(key, b)
-			bs.blocks.Delete(bs.c, rows[i])
-			h.SealedLines -= b.Lines
+		if newer < MaxTimeline {
+			continue
 		}
+		if bs.keepsPurchases() {
+			for ; logged < i; logged++ { // those that stay go first, so that no refund overtakes its purchase
+				bs.logStayingBlock(key, rows[logged], blocks[logged])
+			}
+			bs.logPurchases(key, b)
+			logged++
+		}
+		bs.blocks.Delete(bs.c, rows[i])
+		h.SealedLines -= b.Lines
 	}
 	if h.SealedLines > maxSealedLines {
-		facts, anyLogged := []event.Fact(nil), false
-		for _, b := range bs.blocks.TakePrefix(bs.c, operators.RowKey(key)) {
-			facts = profile.AppendFacts(facts, b.Facts)
-			anyLogged = bs.logPurchases(key, &b) || anyLogged
-		}
-		h.SealedLines = 0
-		bs.storeLines(key, h, newestLines(facts), anyLogged)
+		bs.rewriteBlocks(key, h)
 	}
 }
 
-// logPurchases precedes the deletion of a block. It reports whether the log has its purchases, by now or before.
-// An import counts for the reports whether or not live sales do.
-func (bs *blockStore) logPurchases(key string, b *profile.FactBlock) (isLogged bool) {
-	if b.IsLogged || bs.c.Level() < feature.PurchaseLog || !bs.policies.countsSales && !operators.IsImport(bs.c) {
-		return b.IsLogged
+// rewriteBlocks keeps only the newest facts. It mixes those of all blocks, so the log gets the purchases of all or of none.
+func (bs *blockStore) rewriteBlocks(key string, h *profile.History) {
+	blocks := bs.takeBlocks(key)
+	areLogged := bs.keepsPurchases() || slices.ContainsFunc(blocks, func(b profile.FactBlock) bool { return b.IsLogged })
+	var facts []event.Fact
+	for i := range blocks {
+		facts = profile.AppendFacts(facts, blocks[i].Facts)
+		if areLogged {
+			bs.logPurchases(key, &blocks[i])
+		}
 	}
-	bs.log.KeepPurchases(bs.c, key, b.Facts)
-	return true
+	h.SealedLines = 0
+	bs.storeLines(key, h, newestLines(facts), areLogged)
+}
+
+// keepsPurchases reports whether those that leave a timeline in this call go to its log. An import would otherwise push
+// out most of what it brings.
+func (bs *blockStore) keepsPurchases() bool {
+	return bs.c.Level() >= feature.PurchaseLog && (bs.policies.countsSales || operators.IsImport(bs.c))
+}
+
+func (bs *blockStore) logPurchases(key string, b *profile.FactBlock) {
+	if !b.IsLogged {
+		bs.log.KeepPurchases(bs.c, key, b.Facts)
+	}
+}
+
+func (bs *blockStore) logStayingBlock(key, row string, b *profile.FactBlock) {
+	if !b.IsLogged {
+		bs.log.KeepPurchases(bs.c, key, b.Facts)
+		marked := *b
+		marked.IsLogged = true
+		bs.blocks.Put(bs.c, row, &marked)
+	}
 }
 
 // appendKeptFacts appends an identifier's facts that have left its journal and are still known, each once.

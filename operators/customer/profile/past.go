@@ -16,9 +16,9 @@ import (
 //
 // The zero value is ready, and reuses its memory from customer to customer.
 type Past struct {
-	// LastGap is about the time of the newest engagement whose fact is gone, and LastPurchaseGap of the newest such purchase
-	// or refund. They are never too early, and 0 if nothing is gone.
-	LastGap, LastPurchaseGap state.Time
+	// LastPurchaseGap is the latest time that a purchase or a refund which is gone can have had, or 0 if none is gone.
+	// A refund is taken to come within [event.BuyerRetention] of its purchase.
+	LastPurchaseGap state.Time
 
 	rules   *ValueRules
 	facts   []datedFact // that have yet to be added, oldest first
@@ -66,6 +66,7 @@ func (p *Past) Begin(whole *PartialProfile, facts []event.Fact, r *ValueRules) {
 	p.findDayGaps(whole)
 	p.findWeekGaps(whole)
 	if len(p.gaps) > 0 {
+		p.recallPurchases(whole)
 		p.recallTouches(whole)
 		slices.SortStableFunc(p.gaps, func(a, b gap) int { return cmp.Compare(a.at, b.at) })
 	}
@@ -85,8 +86,11 @@ func (p *Past) addPartial(more *PartialProfile) {
 // noteGap adds a gap that counts from the end of a day on, unless the customer's newest fact is earlier.
 func (p *Past) noteGap(whole *PartialProfile, day int64, added PartialProfile) {
 	at := min(state.Time(day+1)*state.Day-1, whole.Newest)
-	p.gaps, p.LastGap = append(p.gaps, gap{at, added}), max(p.LastGap, at)
-	if added.Days != nil || added.Spent|added.Returned != 0 {
+	p.gaps = append(p.gaps, gap{at, added})
+	switch {
+	case added.Returned != 0: // it is booked on the day of its purchase
+		p.LastPurchaseGap = max(p.LastPurchaseGap, min(at+event.BuyerRetention, whole.Newest))
+	case added.Days != nil || added.Spent != 0:
 		p.LastPurchaseGap = max(p.LastPurchaseGap, at)
 	}
 }
@@ -104,12 +108,35 @@ func (p *Past) findDayGaps(whole *PartialProfile) {
 			if day == first {
 				added.FirstSpent = whole.FirstSpent
 			}
+			if len(whole.Purchases) == 0 || day < whole.Purchases[0].Day { // it can't be undone any more, also not by a kept refund
+				added.Purchases = []Purchase{{Day: day, Units: maxUnits}}
+			}
 			p.noteGap(whole, day, added)
 		}
 	}
 }
 
-// findWeekGaps does the same for the counts and amounts of weeks, and for the amounts from before those.
+// recallPurchases adds what tells whether a purchase day was undone, as far as the kept facts lack it.
+func (p *Past) recallPurchases(whole *PartialProfile) {
+	for _, x := range whole.Purchases {
+		if i, known := findEntry(p.sum.Purchases, &x); known {
+			kept := &p.sum.Purchases[i]
+			x.Units, x.Spent, x.Refunded = x.Units-kept.Units, findMissing(x.Spent, kept.Spent), findMissing(x.Refunded, kept.Refunded)
+		}
+		if x.packed = ""; x.Units != 0 || x.Spent|x.Refunded != 0 {
+			p.gaps = append(p.gaps, gap{state.Time(x.Day) * state.Day, PartialProfile{Purchases: []Purchase{x}}})
+		}
+	}
+	first := PartialProfile{FirstRefundDay: whole.FirstRefundDay, FirstRefund: whole.FirstRefund}
+	if p.sum.FirstRefundDay == whole.FirstRefundDay {
+		first.FirstRefund = findMissing(whole.FirstRefund, p.sum.FirstRefund)
+	}
+	if first.FirstRefund != 0 {
+		p.gaps = append(p.gaps, gap{first.FirstRefundDay, first})
+	}
+}
+
+// findWeekGaps is findDayGaps for the counts and amounts of weeks, and for the amounts from before those.
 func (p *Past) findWeekGaps(whole *PartialProfile) {
 	spent, returned := findMissing(whole.Spent, p.sum.Spent), findMissing(whole.Returned, p.sum.Returned)
 	for _, w := range whole.Weeks {
@@ -124,6 +151,9 @@ func (p *Past) findWeekGaps(whole *PartialProfile) {
 	}
 	if spent|returned != 0 {
 		p.noteGap(whole, dayOf(whole.First.Time), PartialProfile{Spent: spent, Returned: returned})
+	}
+	if spent == 0 && returned != 0 { // a return that names no purchase is in no week
+		p.LastPurchaseGap = whole.Newest
 	}
 }
 
