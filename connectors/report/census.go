@@ -49,8 +49,8 @@ type census struct {
 // maxSeen bounds the memory for finding identifiers in two homes or in none, to 64 MiB.
 const maxSeen = 8 << 20
 
-// maxPastFacts bounds the memory for looking back on one customer, to some 200 MB. The reports warn of the purchases beyond it.
-const maxPastFacts = 200_000
+// maxPastFacts bounds the memory for looking back on one customer, to some 50 MB a scan. The reports warn of the purchases beyond it.
+const maxPastFacts = 50_000
 
 // readCustomers has count called for each customer. If the question is about brands or segments, it is called for each of theirs.
 func readCustomers(count func(*census, *fact)) func(*scan, operators.Reader) (readKey, error) {

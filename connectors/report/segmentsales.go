@@ -78,7 +78,8 @@ func (s *scan) explainLostPurchases(r operators.Reader) string {
 	if feature := policy.FindSwitch("sales-reports"); feature.IsOff(r, s.findPolicies()) {
 		return "Purchases that leave a timeline are not being kept. " + feature.Explain()
 	}
-	return fmt.Sprintf("An identifier keeps %d KiB of the purchases that leave its timeline while sales are counted.", purchaselog.MaxBytes>>10)
+	return fmt.Sprintf("An identifier keeps %d KiB of the purchases that leave its timeline while sales are counted or imported. A report reads %d facts of a customer.",
+		purchaselog.MaxBytes>>10, maxPastFacts)
 }
 
 func (t *segmentTally) countCustomer(c *census) {
@@ -94,8 +95,8 @@ func (t *segmentTally) countCustomer(c *census) {
 	clear(t.counted)
 	facts, past := c.customer.ReadPast(maxPastFacts)
 	brandrecord.VisitPaidLines(facts, func(line *event.Fact) { t.addLine(c, line) })
-	isOurs = isOurs || len(t.counted) > 0                                                                     // they have bought at one of the token's places
-	if gap := past.LastPurchaseGap; isOurs && gap != 0 && formatDayNumber(int64(gap/state.Day)+1) >= c.From { // a local day may be one ahead
+	hasBoughtHere := len(t.counted) > 0
+	if gap := past.LastPurchaseGap; (isOurs || hasBoughtHere) && gap != 0 && formatDayNumber(int64(gap/state.Day)+1) >= c.From { // a local day may be one ahead
 		t.partial++
 	}
 }

@@ -31,7 +31,7 @@ var worth = &measure{
 		"Figures are those at the end of a row's last day, or now. Days follow the timezone of the policy actions.",
 		"A customer counts with their whole value for each of their brands, and once in the total.",
 		"Earlier days are worked out for today's customers, by today's value policy. Erased customers are left out.",
-		"On earlier days, a click or a visit that has left the timeline counts from the end of its week, and may lack its brand and channel.",
+		"On earlier days, an event that is no longer kept, such as an old click, counts from the end of its week, and may lack its brand and channel.",
 		limitOfIndexCurrency,
 		fmt.Sprintf("A customer counts for the brands in their profile, which keeps the last %d.", customer.CensusLimits.Brands),
 	},
@@ -68,7 +68,7 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	advice := s.explainLostPurchases(r)
 	s.finish = func() {
 		c.addWarnings()
-		s.warnIf(t.rough > 0, "Customers who have lost purchases of this period, whose amounts count from the end of their week: %d. %s", t.rough, advice)
+		s.warnIf(t.rough > 0, "Customers who may have lost purchases of this period, whose amounts count from the end of their week: %d. %s", t.rough, advice)
 	}
 	return c.readHome, err
 }
@@ -86,7 +86,7 @@ type worthTally struct {
 	currency string
 	periods  []worthPeriod     // the latest first
 	rows     map[string][]*row // by brand and period, as far as they have been looked up
-	rough    int               // customers who have lost purchases of the period
+	rough    int               // customers who may have lost purchases of the period
 }
 
 type worthPeriod struct {

@@ -119,6 +119,30 @@ func TestWorthOfEarlierDaysIsWhatItWasThen(t *testing.T) {
 	})
 }
 
+// The large first receipt is lost, and the small one of the same day is kept. The forecast must not take the first for a repeat.
+func TestLostPurchaseKeepsItsBrandAndItsDay(t *testing.T) {
+	m, seen := openMall(t, 1), mallFigures{}
+	m.countSales(false)
+	m.sell(0, "CNY", mallLine{sku: "Cedar-0", units: 1, price: 1000})
+	m.browse(0, 0, 200)
+	m.sell(0, "CNY", oneAlder)
+	for range 2 {
+		m.stepTo(m.Now() + 10*state.Day)
+		m.sell(0, "CNY", mallLine{sku: "Cedar-0", units: 1, price: 10})
+		m.stepTo(m.Now() + 5*state.Day)
+	}
+	m.endDay()
+	m.noteWorth(seen)
+	day := formatUTC(m.Now())
+	m.stepTo(m.Now() + state.Day)
+	m.expect(Question{Measure: "worth", By: []string{"day"}, From: day, To: day}, seen)
+
+	day = formatUTC(mallOpens + 3*state.Day)
+	if rows := m.ask(Question{Measure: "worth", By: []string{"day"}, Filters: map[string]string{"brand": "Cedar"}, From: day, To: day}).Rows; len(rows) != 1 {
+		t.Errorf("rows of Cedar before its second sale = %v; want one", rows)
+	}
+}
+
 func TestViewsThatHaveLeftTheTimelineCountFromTheEndOfTheirWeek(t *testing.T) {
 	m, seen := openCountingMall(t, 1), mallFigures{}
 	m.dropForecast() // and the factor for channels, which such views lose

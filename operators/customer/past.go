@@ -14,13 +14,13 @@ type pastReader struct {
 }
 
 // ReadPast returns the facts that are kept of a customer, as they came to each identifier and with their amounts as they were
-// paid, and the customer before the first of them. Once it has enough facts, those of further identifiers count as lost.
+// paid, and the customer before the first of them. Once it has maxFacts, those of further identifiers count as lost.
 // The record must not be narrowed.
-func (x *Record) ReadPast(enough int) ([]event.Fact, *profile.Past) {
+func (x *Record) ReadPast(maxFacts int) ([]event.Fact, *profile.Past) {
 	pr := x.past
 	pr.paid, pr.counted = pr.paid[:0], pr.counted[:0]
 	for _, key := range x.Identifiers {
-		if len(pr.paid) >= enough {
+		if len(pr.paid) >= maxFacts {
 			break
 		}
 		first, conversions := len(pr.paid), pr.converter.findConversions(key)

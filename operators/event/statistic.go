@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReportsPolicy says whether live sales and orders are counted for reports. Imported history counts either way. See
-// docs/guides/reports.md#count-sales.
+// ReportsPolicy says whether live sales and orders are counted for reports. The reports of trade count imported history
+// either way. See docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
 	CountSales bool `v:"count_sales"` // shipments, till sales and decisions are counted for the reports of trade, sales and fulfilment, and customers keep their older purchases; a new cluster begins with true
 

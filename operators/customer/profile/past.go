@@ -88,7 +88,7 @@ func (p *Past) noteGap(whole *PartialProfile, day int64, added PartialProfile) {
 	at := min(state.Time(day+1)*state.Day-1, whole.Newest)
 	p.gaps = append(p.gaps, gap{at, added})
 	switch {
-	case added.Returned != 0: // it is booked on the day of its purchase
+	case added.Returned != 0: // a refund is booked on the day of its purchase, and can't be told from a voucher
 		p.LastPurchaseGap = max(p.LastPurchaseGap, min(at+event.BuyerRetention, whole.Newest))
 	case added.Days != nil || added.Spent != 0:
 		p.LastPurchaseGap = max(p.LastPurchaseGap, at)
@@ -98,6 +98,11 @@ func (p *Past) noteGap(whole *PartialProfile, day int64, added PartialProfile) {
 // findDayGaps notes the purchase days that whole has, and the sum of the kept facts lacks.
 func (p *Past) findDayGaps(whole *PartialProfile) {
 	_, first, _ := countDays(whole.Days)
+	if _, keptFirst, _ := countDays(p.sum.Days); len(p.sum.Days) > 0 && keptFirst == first {
+		if missing := findMissing(whole.FirstSpent, p.sum.FirstSpent); missing != 0 { // only a part of the first day is kept
+			p.noteGap(whole, first, PartialProfile{Days: []Days{daysWith(first)}, FirstSpent: missing})
+		}
+	}
 	for _, d := range whole.Days {
 		if i, known := findEntry(p.sum.Days, &d); known {
 			d.Set &^= p.sum.Days[i].Set
@@ -116,7 +121,7 @@ func (p *Past) findDayGaps(whole *PartialProfile) {
 	}
 }
 
-// recallPurchases adds what tells whether a purchase day was undone, as far as the kept facts lack it.
+// recallPurchases adds the brands of recent purchase days, and what tells whether they were undone, as far as the kept facts lack that.
 func (p *Past) recallPurchases(whole *PartialProfile) {
 	for _, x := range whole.Purchases {
 		if i, known := findEntry(p.sum.Purchases, &x); known {
@@ -125,6 +130,9 @@ func (p *Past) recallPurchases(whole *PartialProfile) {
 		}
 		if x.packed = ""; x.Units != 0 || x.Spent|x.Refunded != 0 {
 			p.gaps = append(p.gaps, gap{state.Time(x.Day) * state.Day, PartialProfile{Purchases: []Purchase{x}}})
+		}
+		if x.Last != 0 && x.Spent != 0 {
+			p.recallBrand(x.Brand, x.Last)
 		}
 	}
 	first := PartialProfile{FirstRefundDay: whole.FirstRefundDay, FirstRefund: whole.FirstRefund}
@@ -181,11 +189,15 @@ func (p *Past) recallTouches(whole *PartialProfile) {
 		for _, t := range [...]state.Time{b.Seen, b.Looked, b.Bought, b.BoughtBefore, b.Recommended} {
 			first = min(first, cmp.Or(t, first))
 		}
-		p.gaps = append(p.gaps, gap{first, PartialProfile{Brands: []Brand{{Brand: b.Brand, Seen: first}}}})
+		p.recallBrand(b.Brand, first)
 	}
 	for _, use := range whole.Channels {
 		p.gaps = append(p.gaps, gap{use.Last, PartialProfile{Channels: []ChannelUse{use}}})
 	}
+}
+
+func (p *Past) recallBrand(brand string, at state.Time) {
+	p.gaps = append(p.gaps, gap{at, PartialProfile{Brands: []Brand{{Brand: brand, Seen: at}}}})
 }
 
 // FindNextChange returns the time of the next fact or gap. At first that is when the customer came.
