@@ -89,9 +89,10 @@ const (
 	RoleCustomers = access.RoleCustomers
 	RoleAct       = access.RoleAct
 	RoleOperate   = access.RoleOperate
+	RoleGuide     = access.RoleGuide
 )
 
-// ListRoles returns all roles.
+// ListRoles returns the roles of a token with all rights.
 func ListRoles() []Role { return access.ListRoles() }
 
 // APISource is the source of events that name none.

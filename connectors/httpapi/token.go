@@ -44,11 +44,13 @@ func (c *Config) checkTokens() (faults []error) {
 
 // TokenBody tells a caller its rights.
 type TokenBody struct {
-	Name      string   `json:"name" doc:"anonymous on a node without tokens"`
-	Roles     []Role   `json:"roles" doc:"as in the x-access of each operation"`
-	Locations []string `json:"locations,omitempty" doc:"to which the token is limited; absent: all"`
-	Brands    []string `json:"brands,omitempty" doc:"to which the token is limited; absent: all"`
-	Audited   bool     `json:"audited" doc:"whether this node records who reads about a person"`
+	Name         string   `json:"name" doc:"anonymous on a node without tokens"`
+	Roles        []Role   `json:"roles" doc:"as in the x-access of each operation"`
+	ImpliedRoles []Role   `json:"implied_roles,omitempty" doc:"the job roles that follow from roles"`
+	Staff        string   `json:"staff,omitempty" doc:"the id of the employee who holds the token"`
+	Locations    []string `json:"locations,omitempty" doc:"to which the token is limited; absent: all"`
+	Brands       []string `json:"brands,omitempty" doc:"to which the token is limited; absent: all"`
+	Audited      bool     `json:"audited" doc:"whether this node records who reads about a person"`
 }
 
 // addTokenRoute adds the route by which a client learns what it may offer to its user.
@@ -57,6 +59,9 @@ func addTokenRoute(r *route.Router, cluster connectors.Cluster, audited bool) {
 		ID: "describe-token", Summary: "The name, roles, locations and brands of the caller's token"},
 		func(ctx context.Context, _ *struct{}) (*route.Response[TokenBody], error) {
 			c := access.CallerOf(ctx)
-			return backend.RespondWithIndex(ctx, cluster, "status", TokenBody{c.Name, c.Roles, c.Locations, c.Brands, audited})
+			return backend.RespondWithIndex(ctx, cluster, "status", TokenBody{
+				Name: c.Name, Roles: c.Roles, ImpliedRoles: c.ListImpliedRoles(), Staff: c.Staff,
+				Locations: c.Locations, Brands: c.Brands, Audited: audited,
+			})
 		})
 }

@@ -187,6 +187,8 @@ func bindOIDCKeys(o *OIDC) []key {
 		// The claim that names a person in the audit. Without it, or if a token lacks it, that is the first of
 		// `preferred_username`, `upn`, `email`, `name` and `sub`.
 		{"http.oidc.name_claim", textVar(&o.NameClaim, "", nil), false},
+		// The claim whose one value is a person's id as an employee, as `staff` is for a static token.
+		{"http.oidc.staff_claim", textVar(&o.StaffClaim, "", nil), false},
 		// Who has the role `stock`, each as `CLAIM=VALUE`. See docs/operate/sign-in.md#map-claims-to-rights.
 		{"http.oidc.roles.stock", listVar(&o.Roles.Stock, leaveUnchecked), false},
 		// Who has the role `orders`.
@@ -197,6 +199,8 @@ func bindOIDCKeys(o *OIDC) []key {
 		{"http.oidc.roles.act", listVar(&o.Roles.Act, leaveUnchecked), false},
 		// Who has the role `operate`.
 		{"http.oidc.roles.operate", listVar(&o.Roles.Operate, leaveUnchecked), false},
+		// Who has the role `guide`.
+		{"http.oidc.roles.guide", listVar(&o.Roles.Guide, leaveUnchecked), false},
 		// Who has which location, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> LOCATION`.
 		{"http.oidc.locations", listVar(&o.Locations, leaveUnchecked), false},
 		// Who has all locations, each as `CLAIM=VALUE`.

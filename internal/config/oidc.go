@@ -5,8 +5,8 @@ type OIDC struct {
 	Issuer, CAFile             string
 	ClientID, ClientSecretFile string
 	Audiences, Scopes          []string
-	NameClaim                  string
-	Roles                      struct{ Stock, Orders, Customers, Act, Operate []string }
+	NameClaim, StaffClaim      string
+	Roles                      struct{ Stock, Orders, Customers, Act, Operate, Guide []string }
 	Locations, AllLocations    []string
 	Brands, AllBrands          []string
 }

@@ -11,26 +11,13 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 )
 
-// Role is a set of rights that a token may have. No role includes another.
-type Role string
-
-// The roles.
-const (
-	RoleStock     Role = "stock"     // reads stock
-	RoleOrders    Role = "orders"    // places, fulfils and reads orders and sales
-	RoleCustomers Role = "customers" // reads customers
-	RoleAct       Role = "act"       // handles alerts, and reports what happens to goods and customers
-	RoleOperate   Role = "operate"   // runs the cluster, and sets policies and reference data
-)
-
-var allRoles = []Role{RoleStock, RoleOrders, RoleCustomers, RoleAct, RoleOperate}
-
 // Caller is who has sent a request. It holds nothing secret. All requests of a token share it, so it must not be changed.
 type Caller struct {
 	Name      string
 	Roles     []Role
 	Locations []string // nil: all
 	Brands    []string // nil: all
+	Staff     string   // the id of the employee who holds the token; may be empty
 
 	Subject   string          // the identity provider's id of the account; empty for a static token
 	Expires   time.Time       // zero: never
@@ -48,7 +35,7 @@ func (c *Caller) HasLapsed() bool {
 }
 
 // Anonymous is the caller on a node without tokens.
-var Anonymous = &Caller{Name: "anonymous", Roles: allRoles}
+var Anonymous = &Caller{Name: "anonymous", Roles: basicRoles}
 
 type callerKey struct{}
 
@@ -65,15 +52,12 @@ func CallerOf(ctx context.Context) *Caller {
 	return &Caller{Locations: []string{}}
 }
 
-// HasRole reports whether the caller has a role.
-func (c *Caller) HasRole(r Role) bool { return slices.Contains(c.Roles, r) }
-
 // IsLimited reports whether the caller is limited to locations.
 func (c *Caller) IsLimited() bool { return c.Locations != nil }
 
 // HasAllRights reports whether the caller has every role, location and brand.
 func (c *Caller) HasAllRights() bool {
-	return len(c.Roles) == len(allRoles) && !c.IsLimited() && !c.IsTenant()
+	return c.hasBasicRoles() && !c.IsLimited() && !c.IsTenant()
 }
 
 // HasLocation reports whether the caller may see what belongs to any of these locations. What
@@ -121,12 +105,4 @@ func (c *Caller) RequireAllLocations(what string) error {
 // RefuseLocation returns the refusal of a limited caller, with the reason and the locations that it has.
 func (c *Caller) RefuseLocation(why string) error {
 	return problem.New(http.StatusForbidden, problem.CodeLocationForbidden, why+"; token "+c.Name+" is limited to "+strings.Join(c.Locations, ", "))
-}
-
-func joinRoles(roles []Role, separator string) string {
-	names := make([]string, len(roles))
-	for i, r := range roles {
-		names[i] = string(r)
-	}
-	return strings.Join(names, separator)
 }

@@ -52,7 +52,7 @@ var (
 	// Public is the rule of what needs no token.
 	Public = Rule{Open: true}
 	// AnyToken is the rule of what every token may see.
-	AnyToken = Allow(ScopeAny, allRoles...)
+	AnyToken = Allow(ScopeAny, knownRoles...)
 	// OperatorsOnly is the rule of what concerns the whole cluster.
 	OperatorsOnly = Allow(ScopeNone, RoleOperate)
 	// AllRightsOnly is the rule of what may hold anything: snapshots, topics, and a user's own queries and event types.
@@ -114,7 +114,7 @@ func (r Rule) Describe() string {
 		return "Needs no token."
 	}
 	text := "Needs the role " + joinRoles(r.Roles, " or ")
-	if len(r.Roles) == len(allRoles) {
+	if len(r.Roles) == len(knownRoles) {
 		text = "Needs any role"
 	}
 	if r.Also != nil {

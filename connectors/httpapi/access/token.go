@@ -20,16 +20,15 @@ type Token struct {
 	Locations []string
 	// Brands limits the token; nil: all brands. The names that it makes begin with the first.
 	Brands []string
+	// Staff is the id of the employee who holds the token, if one does.
+	Staff string
 }
-
-// ListRoles returns all roles.
-func ListRoles() []Role { return slices.Clone(allRoles) }
 
 var tokenName = regexp.MustCompile(`^[\pL\pN_.@/-]{0,64}$`)
 
 // Validate reports the token's first fault. It quotes nothing, because a secret may have slipped into any field.
 func (t *Token) Validate() error {
-	unknown := slices.IndexFunc(t.Roles, func(r Role) bool { return !slices.Contains(allRoles, r) })
+	unknown := slices.IndexFunc(t.Roles, func(r Role) bool { return !slices.Contains(knownRoles, r) })
 	switch {
 	case t.Secret == "":
 		return errors.New("the token is empty")
@@ -37,10 +36,12 @@ func (t *Token) Validate() error {
 		return errors.New("a name has at most 64 letters, digits and characters of _.@/-")
 	case strings.Contains(t.Name, t.Secret):
 		return errors.New("the name contains the token, and names are not kept secret")
+	case strings.Contains(t.Staff, t.Secret):
+		return errors.New("staff contains the token, and is not kept secret")
 	case len(t.Roles) == 0:
-		return errors.New("roles are missing: name one or more of " + joinRoles(allRoles, ", "))
+		return errors.New("roles are missing: name one or more of " + joinRoles(knownRoles, ", "))
 	case unknown >= 0:
-		return fmt.Errorf("role %d in the list is none of %s", unknown+1, joinRoles(allRoles, ", "))
+		return fmt.Errorf("role %d in the list is none of %s", unknown+1, joinRoles(knownRoles, ", "))
 	case t.Locations != nil && (len(t.Locations) == 0 || slices.Contains(t.Locations, "")):
 		return errors.New("a location is empty: name one or more, or leave locations out to allow all")
 	case t.Brands != nil && (len(t.Brands) == 0 || slices.Contains(t.Brands, "")):

@@ -27,7 +27,7 @@ type holder struct {
 func NewTokenSet(withAllRights []string, named []Token) *TokenSet {
 	tokens := slices.Clone(named)
 	for _, secret := range withAllRights {
-		tokens = append(tokens, Token{Secret: secret, Roles: allRoles})
+		tokens = append(tokens, Token{Secret: secret, Roles: basicRoles})
 	}
 	if len(tokens) == 0 {
 		return nil
@@ -77,9 +77,10 @@ func newHolder(t Token, sum [sha256.Size]byte) holder {
 	withdrawn := make(chan struct{})
 	return holder{withdrawn: withdrawn, caller: &Caller{
 		Name:      cmp.Or(t.Name, fmt.Sprintf("sha256:%x", sum[:6])),
-		Roles:     slices.DeleteFunc(ListRoles(), func(r Role) bool { return !slices.Contains(t.Roles, r) }),
+		Roles:     slices.DeleteFunc(ListKnownRoles(), func(r Role) bool { return !slices.Contains(t.Roles, r) }),
 		Locations: slices.Clone(t.Locations),
 		Brands:    slices.Clone(t.Brands),
+		Staff:     t.Staff,
 		Withdrawn: withdrawn,
 	}}
 }
@@ -87,5 +88,5 @@ func newHolder(t Token, sum [sha256.Size]byte) holder {
 func hasSameSettings(a, b *Caller) bool {
 	sameLocations := a.IsLimited() == b.IsLimited() && slices.Equal(a.Locations, b.Locations)
 	sameBrands := a.IsTenant() == b.IsTenant() && slices.Equal(a.Brands, b.Brands)
-	return a.Name == b.Name && slices.Equal(a.Roles, b.Roles) && sameLocations && sameBrands
+	return a.Name == b.Name && a.Staff == b.Staff && slices.Equal(a.Roles, b.Roles) && sameLocations && sameBrands
 }

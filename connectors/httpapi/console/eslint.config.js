@@ -2,6 +2,7 @@ import js from "@eslint/js";
 import svelte from "eslint-plugin-svelte";
 import { defineConfig } from "eslint/config";
 import ts from "typescript-eslint";
+import translated from "./eslint.texts.js";
 
 export default defineConfig(
   { ignores: ["dist", "test-results", "src/lib/openapi.d.ts"] },
@@ -14,6 +15,7 @@ export default defineConfig(
     rules: { "no-undef": "off" }, // svelte-check knows the browser's names
   },
   { rules: { eqeqeq: "error", "max-lines": ["error", 400] } },
+  { files: ["src/**"], plugins: { texts: { rules: { translated } } }, rules: { "texts/translated": "error" } },
   {
     files: ["tests/**"],
     languageOptions: { parserOptions: { projectService: true } },

@@ -18,6 +18,7 @@ type Config struct {
 	Audiences        []string // accepted besides ClientID
 	Scopes           []string // asked for besides openid; default: profile and email
 	NameClaim        string   // tried before the usual claims
+	StaffClaim       string   // has the id of the employee; default: none
 
 	// Roles and AllLocations list conditions of the form CLAIM=VALUE, of which one must hold. A * in VALUE stands for any text.
 	Roles        map[access.Role][]string

@@ -16,6 +16,7 @@ import (
 // mapping turns claims into a caller. Conditions only ever add rights, so a missing claim can't widen them.
 type mapping struct {
 	nameClaims        []string
+	staffClaim        string
 	roles             map[access.Role][]condition
 	locations, brands scope
 }
@@ -54,11 +55,12 @@ func parseMapping(cfg Config) (*mapping, error) {
 	}
 	m := &mapping{
 		nameClaims: []string{cfg.NameClaim, "preferred_username", "upn", "email", "name", "sub"},
+		staffClaim: cfg.StaffClaim,
 		roles:      map[access.Role][]condition{},
 		locations:  scope{parseList("locations", cfg.Locations), parseList("all_locations", cfg.AllLocations)},
 		brands:     scope{parseList("brands", cfg.Brands), parseList("all_brands", cfg.AllBrands)},
 	}
-	for _, role := range access.ListRoles() {
+	for _, role := range access.ListKnownRoles() {
 		if texts := cfg.Roles[role]; len(texts) > 0 {
 			m.roles[role] = parseList("roles."+string(role), texts)
 		}
@@ -87,7 +89,10 @@ func checkName(c condition, key string) error {
 // mapClaims refuses an account that gets no role, no location or no brand.
 func (m *mapping) mapClaims(all claims) (*access.Caller, error) {
 	caller := &access.Caller{Name: m.chooseName(all)}
-	for _, role := range access.ListRoles() {
+	if ids := all.listValues(m.staffClaim); m.staffClaim != "" && len(ids) == 1 {
+		caller.Staff = ids[0]
+	}
+	for _, role := range access.ListKnownRoles() {
 		if slices.ContainsFunc(m.roles[role], all.satisfies) {
 			caller.Roles = append(caller.Roles, role)
 		}

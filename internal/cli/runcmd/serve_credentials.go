@@ -58,11 +58,11 @@ func checkOIDC(o *config.OIDC) error {
 func convertOIDC(o *config.OIDC) signin.Config {
 	return signin.Config{
 		Issuer: o.Issuer, CAFile: o.CAFile, ClientID: o.ClientID, ClientSecretFile: o.ClientSecretFile,
-		Audiences: o.Audiences, Scopes: o.Scopes, NameClaim: o.NameClaim,
+		Audiences: o.Audiences, Scopes: o.Scopes, NameClaim: o.NameClaim, StaffClaim: o.StaffClaim,
 		Locations: o.Locations, AllLocations: o.AllLocations, Brands: o.Brands, AllBrands: o.AllBrands,
 		Roles: map[access.Role][]string{
 			access.RoleStock: o.Roles.Stock, access.RoleOrders: o.Roles.Orders, access.RoleCustomers: o.Roles.Customers,
-			access.RoleAct: o.Roles.Act, access.RoleOperate: o.Roles.Operate,
+			access.RoleAct: o.Roles.Act, access.RoleOperate: o.Roles.Operate, access.RoleGuide: o.Roles.Guide,
 		},
 	}
 }

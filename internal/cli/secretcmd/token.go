@@ -53,6 +53,7 @@ Without --roles the token has all roles, without --locations all locations, and 
 	cmd.Flags().StringSlice("roles", nil, "what it may do: "+cmp.Or(help.Roles, "operate"))
 	cmd.Flags().StringSlice("locations", nil, "the locations that it is limited to")
 	cmd.Flags().StringSlice("brands", nil, "the brands that it is limited to")
+	cmd.Flags().String("staff", "", "id of the employee who holds it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if strings.ContainsFunc(*holder, func(r rune) bool { return r < ' ' }) {
 			return ui.Usagef("--for %q is more than a line", *holder)
@@ -79,6 +80,9 @@ func formatToken(token string, cmd *cobra.Command) (string, error) {
 			return "", errors.New("--name has a space")
 		}
 		line += " name=" + name.Value.String()
+	}
+	if staff := cmd.Flag("staff"); staff.Changed {
+		line += " staff=" + url.PathEscape(staff.Value.String())
 	}
 	for _, setting := range []string{"roles", "locations", "brands"} {
 		values, err := cmd.Flags().GetStringSlice(setting)

@@ -80,7 +80,7 @@ func Parse(path, text string) (tokens []httpapi.Token, err error) {
 }
 
 // tokenSetting matches a line that begins with a setting. Taken for a token, it would be easy to guess and have all rights.
-var tokenSetting = regexp.MustCompile(`^(name|roles?|locations?|brands?)=`)
+var tokenSetting = regexp.MustCompile(`^(name|roles?|locations?|brands?|staff)=`)
 
 // ParseLine reads a line such as "TOKEN name=till-7 roles=stock,orders locations=riverside". Its errors quote
 // nothing, since any word may be a secret.
@@ -97,8 +97,8 @@ func ParseLine(line string) (_ httpapi.Token, err error) {
 	for i, word := range words[1:] {
 		setting, value, _ := strings.Cut(word, "=")
 		switch {
-		case !slices.Contains([]string{"name", "roles", "locations", "brands"}, setting):
-			return t, fmt.Errorf("word %d is none of name=NAME, roles=A,B, locations=A,B and brands=A,B", i+2)
+		case !slices.Contains([]string{"name", "roles", "locations", "brands", "staff"}, setting):
+			return t, fmt.Errorf("word %d is none of name=NAME, roles=A,B, locations=A,B, brands=A,B and staff=ID", i+2)
 		case seen[setting]:
 			return t, fmt.Errorf("%s is given twice", setting)
 		case value == "":
@@ -112,6 +112,8 @@ func ParseLine(line string) (_ httpapi.Token, err error) {
 			}
 		case setting == "locations":
 			t.Locations, err = unescapeNames("location", value)
+		case setting == "staff":
+			t.Staff, err = unescapeName("staff id", value)
 		default:
 			t.Brands, err = unescapeNames("brand", value)
 		}
@@ -125,11 +127,19 @@ func ParseLine(line string) (_ httpapi.Token, err error) {
 
 func unescapeNames(what, list string) (names []string, err error) {
 	for escaped := range strings.SplitSeq(list, ",") {
-		name, err := url.PathUnescape(escaped)
+		name, err := unescapeName(what, escaped)
 		if err != nil {
-			return nil, errors.New("in a " + what + ", write a percent sign as %25, a space as %20 and a comma as %2C")
+			return nil, err
 		}
 		names = append(names, name)
 	}
 	return names, nil
+}
+
+func unescapeName(what, escaped string) (string, error) {
+	name, err := url.PathUnescape(escaped)
+	if err != nil {
+		return "", errors.New("in a " + what + ", write a percent sign as %25, a space as %20 and a comma as %2C")
+	}
+	return name, nil
 }

@@ -11,7 +11,7 @@ import {
   openSection,
   test,
 } from "./fixtures";
-import { sendEvent, tokens } from "./rig";
+import { sendEvent, nameToken } from "./rig";
 
 test("a limited token survives a reload, and is offered nothing that it may not do", async ({ page, rig }) => {
   const { url } = await rig.startCluster(1);
@@ -25,7 +25,7 @@ test("a limited token survives a reload, and is offered nothing that it may not 
   await enterText(page, "Token", "a-token-that-is-wrong");
   await expect(page.getByRole("alert")).toContainText("does not know that token");
   await checkView(page);
-  await enterText(page, "Token", tokens.guide);
+  await enterText(page, "Token", nameToken("store"));
   await expectTitle(page, "Stock");
   await page.reload();
   await expect(findRow(page, "harbour-pot")).toBeVisible();

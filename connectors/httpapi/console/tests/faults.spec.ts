@@ -1,6 +1,6 @@
 import { expect, type Page } from "@playwright/test";
 import { checkView, enterText, findCard, test } from "./fixtures";
-import { callApi, tokens } from "./rig";
+import { callApi, nameToken } from "./rig";
 
 const expectHealth = (page: Page) => expect(page.getByText("Cluster healthy")).toBeVisible({ timeout: 90_000 });
 
@@ -13,7 +13,7 @@ async function expectWithinFiveSeconds(page: Page, text: string) {
 test("a stopped node shows on the first page, also if it served the page", async ({ page, rig }) => {
   const { url, killNode } = await rig.startCluster(3);
   await page.goto(url);
-  await enterText(page, "Token", tokens.admin);
+  await enterText(page, "Token", nameToken("admin"));
   await expectHealth(page);
   await killNode("n3");
   await expectWithinFiveSeconds(page, "Node n3 does not answer");
@@ -42,7 +42,7 @@ test("a refused topic and a backlog show on the first page", async ({ page, rig 
 test("Cluster shows zones, where the groups live, and a move", async ({ page, rig }) => {
   const { url, killNode } = await rig.startCluster(4, { groups: 3, replication_factor: 3 });
   await page.goto(url);
-  await enterText(page, "Token", tokens.admin);
+  await enterText(page, "Token", nameToken("admin"));
   await page.getByText("Cluster healthy").click();
   const placement = findCard(page, "Placement");
   await expect(findCard(page, "Nodes")).toContainText("zone-3");

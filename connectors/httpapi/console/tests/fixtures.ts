@@ -1,6 +1,6 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { test as base, expect, type Locator, type Page } from "@playwright/test";
-import { callApi, Rig, tokens } from "./rig";
+import { callApi, nameToken, Rig, type Holder } from "./rig";
 
 export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: string }>({
   rig: async ({}, use) => {
@@ -38,7 +38,7 @@ export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: st
     page.on("request", (request) => addresses.push(request.url()));
     page.on("framenavigated", (frame) => addresses.push(frame.url()));
     await use(page);
-    const secrets = [...Object.values(tokens), "shopper-"];
+    const secrets = ["secret-token", "shopper-"];
     const origins = [new URL(page.url()).origin, ...otherOrigins];
     expect(faults).toEqual([]);
     expect(addresses.filter((address) => !origins.includes(new URL(address).origin))).toEqual([]);
@@ -66,8 +66,28 @@ export async function enterText(page: Page, label: string, text: string) {
   await field.press("Enter");
 }
 
+export async function signIn(page: Page, url: string, holder: Holder) {
+  await page.goto(url);
+  await enterText(page, "Token", nameToken(holder));
+  await expect(page.getByRole("main")).toBeVisible();
+  await expect(page.getByLabel("Token", { exact: true })).toBeHidden();
+}
+
+/** Would run, and fail its test, if a page took it for markup. */
+export const markup = `<img src=x onerror="throw 1"><b>bold</b>`;
+
+let screenshots = 0;
+
+/** Saves the view for a person to look at, if $SCREENSHOTS names a folder. */
+async function saveScreenshot(page: Page, suffix: string) {
+  if (!process.env.SCREENSHOTS) return;
+  const name = `${base.info().title.slice(0, 24)}-${++screenshots}-${suffix}`.replace(/\W+/g, "-");
+  await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png`, fullPage: true });
+}
+
 /** Checks that a view has loaded and that axe finds nothing serious: in light on a desk, and in dark on a phone. */
 export async function checkView(page: Page) {
+  const viewport = page.viewportSize();
   await expect(page.getByRole("progressbar")).toHaveCount(0);
   await expect(page.getByRole("button", { name: "Try again" })).toHaveCount(0);
   for (const [colorScheme, width] of [
@@ -77,6 +97,7 @@ export async function checkView(page: Page) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 900 });
     await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    await saveScreenshot(page, colorScheme);
     // Loading axe takes longer than its checks, so a page that has it gets an empty script.
     const axeSource = (await page.evaluate(() => "axe" in window)) ? ";" : undefined;
     // The legacy mode opens no second page, which only frames would need.
@@ -88,4 +109,5 @@ export async function checkView(page: Page) {
     expect.soft(serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`)).toEqual([]);
     expect.soft(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
   }
+  if (viewport) await page.setViewportSize(viewport);
 }

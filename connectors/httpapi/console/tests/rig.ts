@@ -8,7 +8,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { programs } from "./build";
 
-export const tokens = { admin: "a-token-with-all-rights", guide: "a-token-of-one-store" };
+/** The tokens that every cluster knows, each with its settings. */
+const rights = {
+  admin: "",
+  store: "roles=stock,act locations=harbour",
+  guide: "roles=guide locations=harbour staff=g-1",
+  desk: "roles=orders",
+  planner: "roles=act",
+  operator: "roles=operate",
+};
+export type Holder = keyof typeof rights;
+export const nameToken = (holder: Holder) => `the-secret-token-of-${holder}`;
 const patiently = { timeout: 90_000, intervals: [100] };
 
 class Program {
@@ -51,7 +61,7 @@ async function findAddresses(count: number) {
 export async function callApi(url: string, body?: object) {
   const headers = {
     "Content-Type": "application/json",
-    Authorization: `Bearer ${tokens.admin}`,
+    Authorization: `Bearer ${nameToken("admin")}`,
     "Idempotency-Key": randomUUID(),
   };
   const response = await fetch(url, { method: body ? "POST" : "GET", headers, body: JSON.stringify(body) });
@@ -122,10 +132,8 @@ export class Rig {
     const { kafka } = await this.startBroker();
     const key = join(this.#folder, "people.key");
     execFileSync(join(programs, "anabranch"), ["key", "create", key]);
-    const tokensFile = this.writeFile(
-      "tokens",
-      `${tokens.admin} name=admin\n${tokens.guide} name=guide roles=stock,act locations=harbour\n`,
-    );
+    const lines = Object.entries(rights).map(([name, more]) => `${nameToken(name as Holder)} name=${name} ${more}\n`);
+    const tokensFile = this.writeFile("tokens", lines.join(""));
     const addresses = await findAddresses(2 * size);
     const peers = addresses.splice(size);
     const nodes = addresses.map((http, index) => {

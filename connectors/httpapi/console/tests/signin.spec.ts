@@ -1,7 +1,7 @@
 import { expect, type Page } from "@playwright/test";
 import { test as base, checkView, clickButton, enterText, expectTitle, findRow } from "./fixtures";
 import { Balancer, Company, createKey, encodePart } from "./provider";
-import { sendEvent, tokens } from "./rig";
+import { sendEvent, nameToken } from "./rig";
 
 const test = base.extend<{ company: Company; balancer: Balancer }>({
   company: async ({ otherOrigins }, use) => {
@@ -85,7 +85,7 @@ test("a company account signs in through any node, with the rights of its groups
   await test.step("the provider's outage locks out no token", async () => {
     await company.close();
     expect(await findStatus(company.signAgain(token, { jti: "not seen before" }))).toBe(200);
-    await enterText(page, "Token", tokens.guide);
+    await enterText(page, "Token", nameToken("store"));
     await expectTitle(page, "Stock");
   });
 });
@@ -96,13 +96,13 @@ test("a node starts while the provider hangs, and takes a company account once i
   company,
 }) => {
   const { url } = await rig.startCluster(1, {}, { oidc: company.settings });
-  expect((await askAs(tokens.guide, `${url}/v1/token`)).status).toBe(200);
+  expect((await askAs(nameToken("store"), `${url}/v1/token`)).status).toBe(200);
 
   await company.close();
   await page.goto(`${url}/#/stock`);
   await clickButton(page, companyButton);
   await expect(page.getByRole("alert")).toContainText("identity provider can't be used");
-  expect((await askAs(tokens.guide, `${url}/v1/token`)).status).toBe(200);
+  expect((await askAs(nameToken("store"), `${url}/v1/token`)).status).toBe(200);
 
   company.serve(url);
   await company.listen();

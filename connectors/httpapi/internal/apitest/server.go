@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/topology"
@@ -66,7 +67,7 @@ func AddTokens(c *httpapi.Config) {
 		c.NamedTokens = append(c.NamedTokens, httpapi.Token{Secret: "secret-" + name, Name: name, Roles: roles},
 			httpapi.Token{Secret: "secret-" + name + "@here", Name: name + "@here", Roles: roles, Locations: []string{"here"}})
 	}
-	for _, role := range httpapi.ListRoles() {
+	for _, role := range access.ListKnownRoles() {
 		add(string(role), role)
 	}
 	add("all", httpapi.ListRoles()...)

@@ -19,7 +19,7 @@ export type ItemOf<P extends Path> = Answer<P> extends { items: (infer T)[] } ? 
 type Params<P extends Path, M extends Method> = paths[P][M] extends { parameters: { path?: infer A; query?: infer B } }
   ? Present<A> & Present<B>
   : never;
-type Body<P extends Path> = paths[P]["post"] extends { requestBody?: Json<infer T> } ? T : never;
+export type Body<P extends Path> = paths[P]["post"] extends { requestBody?: Json<infer T> } ? T : never;
 
 export function buildAddress(path: Path, params: unknown): string {
   const query = new URLSearchParams();
@@ -64,9 +64,10 @@ export async function get<P extends Path>(path: P, params?: Params<P, "get">): P
 
 export async function post<P extends Path>(
   path: P,
-  { body, params }: { body?: Body<P>; params?: Params<P, "post"> },
+  { body, params, key }: { body?: Body<P>; params?: Params<P, "post">; key?: string },
 ): Promise<Answer<P, "post">> {
-  const init = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+  const headers = { "Content-Type": "application/json", ...(key && { "Idempotency-Key": key }) };
+  const init = { method: "POST", headers, body: JSON.stringify(body) };
   return readAnswer(await sendRequest(buildAddress(path, params), init));
 }
 

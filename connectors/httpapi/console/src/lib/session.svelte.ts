@@ -11,7 +11,9 @@ interface Access {
   /** An operation without it refuses a token that is limited to brands. */
   brands?: Scope;
 }
-type Operations = Partial<Record<Path, Record<string, { "x-access": Access }>>>;
+type Operations = Partial<
+  Record<Path, Record<string, { "x-access": Access; "x-access-by-type"?: Record<string, Access> }>>
+>;
 
 /** What this node offers, and what the token may do of that. */
 class Session {
@@ -50,12 +52,19 @@ class Session {
     return "/v1/quotes" in this.#operations;
   }
 
-  hasRole = (role: string) => this.caller?.roles?.some((own) => own === role) ?? false;
+  hasRole = (role: string) => [this.caller?.roles, this.caller?.implied_roles].flat().some((own) => own === role);
 
   hasPlace = (place: string) => this.caller?.locations?.includes(place) ?? true;
 
   allows(path: Path, method = "get"): boolean {
-    const access = this.#operations[path]?.[method]?.["x-access"];
+    return this.#passes(this.#operations[path]?.[method]?.["x-access"]);
+  }
+
+  allowsEvent(type: string): boolean {
+    return this.#passes(this.#operations["/v1/events"]?.post?.["x-access-by-type"]?.[type]);
+  }
+
+  #passes(access?: Access): boolean {
     if (!access || (access.locations === "none" && this.caller?.locations)) return false;
     if (this.caller?.brands && !access.open && (access.brands ?? "none") === "none") return false;
     return (access.roles?.some(this.hasRole) ?? true) && (access.also ?? []).every(this.hasRole);

@@ -1,0 +1,28 @@
+import { readdirSync, readFileSync } from "node:fs";
+
+const folder = new URL("src/locales/", import.meta.url);
+const translated = new Set(
+  readdirSync(folder).flatMap((name) => Object.keys(JSON.parse(readFileSync(new URL(name, folder), "utf8")))),
+);
+const shownAttributes = /^(about|alt|aria-label|empty|label|placeholder|submit|text|title|unset)$/;
+const hasWords = (text) => /\p{L}{2}/u.test(text);
+const isCode = (element) => ["code", "kbd"].includes(element.name?.name);
+
+/** An ESLint rule: every text in markup goes through `t`, and every text that does has a translation. */
+export default {
+  create: (context) => ({
+    SvelteText(node) {
+      if (hasWords(node.value) && node.parent.type !== "SvelteStyleElement" && !isCode(node.parent))
+        context.report({ node, message: "Pass this text through t()." });
+    },
+    "SvelteAttribute > SvelteLiteral"(node) {
+      if (hasWords(node.value) && shownAttributes.test(node.parent.key.name))
+        context.report({ node, message: "Pass this text through t()." });
+    },
+    "CallExpression[callee.name='t']"({ arguments: [node] }) {
+      if (typeof node.value !== "string") context.report({ node, message: "t() takes a string literal." });
+      else if (!translated.has(node.value))
+        context.report({ node, message: "src/locales has no translation of this." });
+    },
+  }),
+};

@@ -1,0 +1,43 @@
+import { IntlMessageFormat } from "intl-messageformat";
+
+/** The languages that have a catalogue in src/locales, and English, each in its own words. */
+export const languages = new Map([
+  ["en", "English"],
+  ["zh-CN", "简体中文"],
+]);
+
+const hasBase = (tag: string, other: string) => tag.split("-")[0] === other.split("-")[0];
+
+function chooseLanguage(): string {
+  const wishes = [localStorage.getItem("language") ?? "", ...navigator.languages];
+  return wishes.map((wish) => [...languages.keys()].find((tag) => hasBase(tag, wish))).find(Boolean) ?? "en";
+}
+
+export const language = chooseLanguage();
+
+/** The locale of numbers and dates. It is the browser's own if that is of the same language. */
+export const locale = navigator.languages.find((tag) => hasBase(tag, language)) ?? language;
+
+/** Reloads the page, since texts are translated once. */
+export function changeLanguage(tag: string) {
+  localStorage.setItem("language", tag);
+  location.reload();
+}
+
+const catalogues = import.meta.glob<Record<string, string>>("../locales/*.json", { eager: true, import: "default" });
+const translations = new Map(
+  Object.entries(catalogues).flatMap(([path, texts]) => (path.includes(`/${language}.`) ? Object.entries(texts) : [])),
+);
+const formats = new Map<string, IntlMessageFormat>();
+
+/**
+ * Translates an English text, which must be a literal so that ESLint can look for it in the catalogues.
+ * With values it is an ICU message, such as "{count, plural, one {# order} other {# orders}} at {place}".
+ */
+export function t(english: string, values?: Record<string, string | number>): string {
+  const text = translations.get(english) ?? english;
+  if (!values) return text;
+  const format = formats.get(text) ?? new IntlMessageFormat(text, locale, undefined, { ignoreTag: true });
+  formats.set(text, format);
+  return String(format.format(values));
+}

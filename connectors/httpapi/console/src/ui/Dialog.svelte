@@ -1,0 +1,47 @@
+<!-- @component A modal window, which is open for as long as it is rendered. -->
+<script lang="ts">
+  import XIcon from "@lucide/svelte/icons/x";
+  import type { Snippet } from "svelte";
+  import { t } from "$lib/translate";
+
+  let { title, onclose, children }: { title: string; onclose: () => void; children: Snippet } = $props();
+  let dialog = $state<HTMLDialogElement>();
+
+  $effect(() => dialog?.showModal());
+</script>
+
+<dialog aria-label={title} bind:this={dialog} {onclose}>
+  <div class="stack padded">
+    <h2>{title}</h2>
+    {@render children()}
+  </div>
+  <!-- It comes last, so that the first field gets the focus. -->
+  <button type="button" aria-label={t("Close")} onclick={() => dialog?.close()}><XIcon size={16} /></button>
+</dialog>
+
+<style>
+  dialog {
+    container-type: inline-size;
+    width: min(600px, 100vw - 24px);
+    max-width: none;
+    margin: auto;
+    padding: 0;
+    border: 1px solid var(--line);
+    border-radius: var(--radius);
+    background: var(--surface);
+    color: var(--text);
+    box-shadow: var(--shadow-raised);
+  }
+  dialog::backdrop {
+    background: rgb(0 0 0 / 45%);
+  }
+  h2 {
+    padding-right: 40px;
+  }
+  button {
+    position: absolute;
+    top: 10px;
+    right: 10px;
+    border: none;
+  }
+</style>

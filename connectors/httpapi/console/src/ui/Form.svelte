@@ -1,0 +1,44 @@
+<!-- @component Fields and the button that sends them. If that fails, it says why and keeps what was typed. -->
+<script lang="ts">
+  import type { Snippet } from "svelte";
+  import { toError } from "$lib/api";
+  import { formatSentence } from "$lib/format";
+  import { toast } from "$lib/toast.svelte";
+  import Notice from "./Notice.svelte";
+
+  interface Props {
+    /** The text of the button. */
+    submit: string;
+    /** Writes, and returns the sentence that says what came of it, if the page does not show that. */
+    run: () => Promise<string | undefined>;
+    disabled?: boolean;
+    /** Further buttons. */
+    actions?: Snippet;
+    children?: Snippet;
+  }
+  let { submit, run, disabled = false, actions, children }: Props = $props();
+  let busy = $state(false);
+  let fault = $state("");
+
+  async function onsubmit(event: SubmitEvent) {
+    event.preventDefault();
+    busy = true;
+    fault = "";
+    try {
+      const text = await run();
+      if (text) Object.assign(toast, { text, failed: false });
+    } catch (error) {
+      fault = formatSentence(toError(error).message);
+    }
+    busy = false;
+  }
+</script>
+
+<form class="stack" {onsubmit}>
+  {@render children?.()}
+  {#if fault}<Notice tone="bad" title={fault} />{/if}
+  <div class="inline">
+    <button class="primary" disabled={busy || disabled}>{submit}</button>
+    {@render actions?.()}
+  </div>
+</form>
