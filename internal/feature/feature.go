@@ -228,6 +228,7 @@ const (
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	EarlyIDs          = 7 // the id of a customer without activity is published once an action rule is on their consent or traits
 	Exchanges         = 7 // an exchange is found from a contact's order, and products may list their sizes
+	ExpectedVersions  = 7 // a policy may name the version that it is to become, and is refused if another has come first
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
 	FoundingLevel     = 7 // a cluster knows that it was founded at this level or later, and then has other built-in policies
@@ -244,6 +245,7 @@ const (
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	OffAnswers        = 7 // a claim is refused while coupons are off, instead of getting no answer
 	OwnerQueries      = 7 // every node can say whose a transfer, a case or an employee is, and where an order was reserved before
+	PlannedQuantities = 7 // a proposal may be accepted with another quantity
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ProductNames      = 7 // a product may have a name, a style and a variant, by which alerts name it and offers know its sizes
 	KeptNames         = 7 // a product may be described anew without its name, style or variant, and keep them

@@ -32,6 +32,8 @@ type PolicyPublished struct {
 	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"` // see docs/reference/policies.md#worklists
 
 	Deadlines *DeadlinesPolicy `v:"deadlines" since:"feature.Deadlines" rare:"true"` // see docs/reference/policies.md#deadlines
+
+	ExpectedVersion int64 `v:"expected_version" since:"feature.ExpectedVersions" rare:"true"` // one more than the newest version that its author has seen; if the policy would get another number, it is refused with `policy_changed`
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.

@@ -4272,32 +4272,35 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
-		if e.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0) {
 			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
+		}
+		if e.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0) {
+			e.End(e.Fields(1).Int(x.ExpectedVersion))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -4336,38 +4339,44 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
+		if d.Level() >= feature.ExpectedVersions && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.ExpectedVersion)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
-		if b.Level() >= feature.Deadlines && (x.Deadlines != nil) {
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0) {
 			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
+		}
+		if b.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -4381,32 +4390,35 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || x.ExpectedVersion != 0) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
+		}
+		if v.Level() >= feature.ExpectedVersions && state.VisitsRare(v, x.ExpectedVersion != 0) {
+			v.Int("expected_version", &x.ExpectedVersion)
 		}
 	}
 }
@@ -7857,12 +7869,21 @@ func (x *ProposalAnswered) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Location).String(x.Kind).String(x.From).String(x.SKU).Strings(e, x.SKUs).String(x.Query).String(x.Outcome).String(x.Staff).
 			String(x.Reason))
+		if e.Level() >= feature.PlannedQuantities && (x.Quantity != 0) {
+			e.End(e.Fields(1).Int(x.Quantity))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Location).String(&x.Kind).String(&x.From).String(&x.SKU)
 		state.VisitStrings(v, "skus", &x.SKUs)
 		d.Fields(4).String(&x.Query).String(&x.Outcome).String(&x.Staff).String(&x.Reason)
+		if d.Level() >= feature.PlannedQuantities && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Quantity)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(45 + len(x.Location) + len(x.Kind) + len(x.From) + len(x.SKU) + len(x.Query) + len(x.Outcome) + len(x.Staff) + len(x.Reason)).AddStrings(x.SKUs)
+		if b.Level() >= feature.PlannedQuantities && (x.Quantity != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("kind", &x.Kind)
@@ -7873,6 +7894,9 @@ func (x *ProposalAnswered) Visit(v state.Visitor) {
 		v.String("outcome", &x.Outcome)
 		v.String("staff", &x.Staff)
 		v.String("reason", &x.Reason)
+		if v.Level() >= feature.PlannedQuantities && state.VisitsRare(v, x.Quantity != 0) {
+			v.Int("quantity", &x.Quantity)
+		}
 	}
 }
 

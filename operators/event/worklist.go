@@ -38,6 +38,8 @@ type ProposalAnswered struct {
 	Outcome  string   `v:"outcome" privacy:"shown" rules:"required,words=proposal_outcome"` // the answer
 	Staff    string   `v:"staff" privacy:"kept" rules:"key"`                                // the employee
 	Reason   string   `v:"reason" privacy:"reason"`                                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+
+	Quantity int64 `v:"quantity" since:"feature.PlannedQuantities" rare:"true"` // accepted in place of the proposed quantity, and in its unit; only with one `sku`
 }
 
 // WorklistsPolicy says how much each location is asked to do in a day. See docs/reference/features/worklists.md.

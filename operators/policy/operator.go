@@ -41,6 +41,12 @@ type Operator struct {
 // Remedy: `anabranch policy check` names each fault.
 const CodeInvalid = "policy_invalid"
 
+// CodeChanged is the code of a policy that would overwrite a version which its author has not seen.
+//
+// Dead letter: A policy's `expected_version` is not the next version, since another was published meanwhile.
+// Remedy: Make the change again on the newest version.
+const CodeChanged = "policy_changed"
+
 // KeptVersions is how many published versions the history keeps, besides the one
 // in force if it is older.
 //
@@ -66,6 +72,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 	}
 	n, _ := o.newest.Get(c, rowNewest)
 	n.Version++
+	if e.ExpectedVersion != 0 && e.ExpectedVersion != n.Version {
+		return operators.Rejectf(CodeChanged, "this would be version %d, not %d: the newest is %d", n.Version, e.ExpectedVersion, n.Version-1)
+	}
 	p := event.Policy{
 		Name: e.Name, Version: n.Version, Published: c.LogTime(),
 		Author: e.Author, Comment: e.Comment, Allocation: e.Allocation, Shadow: e.Shadow, Actions: e.Actions, Value: e.Value,
