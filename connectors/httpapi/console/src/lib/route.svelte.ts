@@ -1,5 +1,12 @@
 import { linkTo, parseAddress, type Query } from "./address";
 
+/** The node refuses a day that is none, and says so. */
+function findMidnight(day: string | undefined, daysLater: number): string | undefined {
+  const midnight = new Date(`${day}T00:00`);
+  midnight.setDate(midnight.getDate() + daysLater);
+  return Number.isNaN(midnight.getTime()) ? day : midnight.toISOString();
+}
+
 /** The address of the present view. */
 class Route {
   hash = $state(location.hash);
@@ -21,6 +28,11 @@ class Route {
   /** Reads a parameter as a filter of a list. The node refuses values that it does not know. */
   filter<T extends string = never>(name: string): T[] {
     return this.query[name] ? [this.query[name] as T] : [];
+  }
+
+  /** The parameters `from` and `to`, which are days in the browser's zone, as the bounds of a list. */
+  get period() {
+    return { from: findMidnight(this.query.from, 0), until: findMidnight(this.query.to, 1) };
   }
 
   get paging() {

@@ -10,6 +10,8 @@
     numeric?: boolean;
     /** On a phone, the cell has a line of its own and no label. */
     wide?: boolean;
+    /** The cell has only buttons or a checkbox, so its column is neither sorted nor exported. */
+    controls?: boolean;
     children?: Snippet;
   }
   let { label, value, decimals, numeric, wide, children }: Props = $props();
