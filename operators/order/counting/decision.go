@@ -37,16 +37,20 @@ func (k *Counter) noteUnserved(c operators.Context, l *orderrow.Line, backordere
 	if h.Attempt == 1 { // a later decision is about the same units
 		unserved.Units = event.WholeUnits(backordered+failed, l.Decimals)
 	}
+	product := k.Writer.Products.Get(c, l.SKU)
+	if product != nil {
+		unserved.Brand = product.Brand
+	}
 	if known := max(l.MostFailed, l.Failed-failed); l.Failed > known {
-		k.Writer.NameProduct(c, unserved, l.SKU)
-		unserved.Style = "" // unmet demand has no such dimension
+		unserved.SKU = l.SKU
+		if product != nil {
+			unserved.Category = product.Category
+		}
 		unserved.Unmet = event.WholeUnits(l.Failed-known, l.Decimals)
 		unserved.HadFailed, unserved.IsAnonymous = known > 0, !h.Known
 		if h.Attempt > 1 && h.PromisedBy != 0 {
 			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: unserved.Brand, Units: 1, IsUnserved: true})
 		}
-	} else {
-		unserved.Brand = k.Writer.FindBrand(c, l.SKU)
 	}
 	if unserved.Units+unserved.Unmet == 0 {
 		k.lines = k.lines[:len(k.lines)-1]
@@ -132,9 +136,13 @@ func isJoinable(l *journal.Line, location, brand string) bool {
 
 // joinLines sorts the lines by location, with the unserved ones of each last. It leaves one served line for each brand.
 func (k *Counter) joinLines() {
-	if len(k.lines) < 2 {
-		return
+	if len(k.lines) > 1 {
+		k.sortAndJoinLines()
 	}
+}
+
+// sortAndJoinLines is apart, so that an order of one line pays for no call.
+func (k *Counter) sortAndJoinLines() {
 	rank := func(l *journal.Line) int {
 		if l.IsUnserved {
 			return 1

@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"bytes"
 	"strconv"
 	"strings"
 
@@ -86,27 +85,38 @@ func fillPage(stored Page, batch []byte) (filled Page, rest []byte) {
 		last = page[lastAt:skipText(page, lastAt)]
 	}
 	for len(batch) > 0 {
-		isRepeat := last != nil && bytes.HasPrefix(batch, last)
-		var from, headEnd int
-		if isRepeat {
-			headEnd = len(last)
-			from = headEnd - 1 // this byte becomes the length of an empty head
-		} else {
-			headEnd = skipText(batch, 0)
+		if last != nil {
+			page, batch = appendRepeats(page, batch, last)
 		}
-		at, end := len(page), skipText(batch, headEnd)
-		if at > 0 && at+end-from > pageBytes {
+		if len(batch) == 0 {
 			break
 		}
-		page = append(page, batch[from:end]...)
-		if isRepeat {
-			page[at] = 0
-		} else {
-			last, lastAt = batch[:headEnd], at
+		headEnd := skipText(batch, 0)
+		at, end := len(page), skipText(batch, headEnd)
+		if at > 0 && at+end > pageBytes { // so also if it is a repeat that did not fit
+			break
 		}
-		batch = batch[end:]
+		page = append(page, batch[:end]...)
+		last, lastAt, batch = batch[:headEnd], at, batch[end:]
 	}
 	return Page{Packed: page, LastHead: uint64(lastAt)}, batch
+}
+
+// appendRepeats moves entries from a batch to a page for as long as they have the page's last head, and fit.
+func appendRepeats(page, batch, head []byte) (filled, rest []byte) {
+	at, next := len(page), 0
+	page = page[:min(cap(page), max(at, pageBytes))]
+	for next+len(head) < len(batch) && string(batch[next:next+len(head)]) == string(head) {
+		bodyAt := next + len(head)
+		end := skipText(batch, bodyAt)
+		if at+1+end-bodyAt > len(page) {
+			break
+		}
+		page[at] = 0 // the length of an empty head
+		copy(page[at+1:], batch[bodyAt:end])
+		at, next = at+1+end-bodyAt, end
+	}
+	return page[:at], batch[next:]
 }
 
 // skipText returns the end of the text that begins at a position.

@@ -42,7 +42,7 @@ type Writer struct {
 // line, and under load most entries have the origin and the second of the one before.
 type lastHead struct {
 	origin, channel, currency string
-	second                    state.Time
+	from                      state.Time // the start of its second
 	locations                 operators.BroadcastVersion
 
 	zone   string
@@ -103,20 +103,15 @@ func (w *Writer) writeItems(c operators.Context, e *Entry, location string, at s
 		item := &items[i]
 		w.lines = append(w.lines, Line{Location: location, Units: item.Count})
 		l := &w.lines[i]
-		w.NameProduct(c, l, item.SKU)
+		l.SKU = item.SKU
+		if p := w.Products.Get(c, item.SKU); p != nil {
+			l.Brand, l.Category, l.Style = p.Brand, p.Category, p.Style
+		}
 		if e.Currency != "" {
 			l.Amount, l.Discount = item.Amount, item.Discount
 		}
 	}
 	w.Write(c, e, at, w.lines)
-}
-
-// NameProduct gives a line an SKU, and all that reports group it by.
-func (w *Writer) NameProduct(c operators.Context, l *Line, sku string) {
-	l.SKU = sku
-	if p := w.Products.Get(c, sku); p != nil {
-		l.Brand, l.Category, l.Style = p.Brand, p.Category, p.Style
-	}
 }
 
 // FindBrand returns the brand of an SKU.
@@ -132,7 +127,10 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 	if len(lines) == 0 {
 		return
 	}
-	w.packHead(c, e, at)
+	if mayHaveMoved := w.last.locations.Update(c); mayHaveMoved || !w.last.fits(e, at) {
+		w.packHead(c, e, at, mayHaveMoved)
+	}
+	e.Day = w.last.day
 	w.setDays(c, e, at, lines)
 	for len(lines) > 0 {
 		entry, packed := w.packEntry(e, lines)
@@ -145,22 +143,23 @@ func (w *Writer) Write(c operators.Context, e *Entry, at state.Time, lines []Lin
 	}
 }
 
-// packHead makes the entry's head the last, and gives the entry its day.
-func (w *Writer) packHead(c operators.Context, e *Entry, at state.Time) {
-	h, second := &w.last, at/state.Second
-	mayHaveMoved := h.locations.Update(c)
+// fits reports whether an entry has this head, as long as no location has changed.
+func (h *lastHead) fits(e *Entry, at state.Time) bool {
+	return at >= h.from && at < h.from+state.Second && e.Origin == h.origin && e.Channel == h.channel && e.Currency == h.currency
+}
+
+// packHead makes the entry's head the last.
+func (w *Writer) packHead(c operators.Context, e *Entry, at state.Time, mayHaveMoved bool) {
 	if mayHaveMoved {
 		w.place.location, w.place.zone = "", "" // no location has that name
 	}
-	isSameSecond := second == h.second && at >= state.Second // the division joins the two seconds around 0
-	if mayHaveMoved || !isSameSecond || e.Origin != h.origin || e.Channel != h.channel || e.Currency != h.currency {
-		h.origin, h.channel, h.currency, h.second = e.Origin, e.Channel, e.Currency, second
-		h.zone = w.findZone(c, e.Origin)
-		h.day, _ = w.zones.LocalTime(h.zone, at)
-		w.head = appendHead(w.head[:0], e, h.day)
-		h.packed = appendText(h.packed[:0], w.head)
-	}
-	e.Day = h.day
+	h := &w.last
+	h.origin, h.channel, h.currency = e.Origin, e.Channel, e.Currency
+	h.from = at - (at%state.Second+state.Second)%state.Second
+	h.zone = w.findZone(c, e.Origin)
+	h.day, _ = w.zones.LocalTime(h.zone, at)
+	w.head = appendHead(w.head[:0], e, h.day)
+	h.packed = appendText(h.packed[:0], w.head)
 }
 
 func (w *Writer) setDays(c operators.Context, e *Entry, at state.Time, lines []Line) {
