@@ -64,3 +64,19 @@ func TestProviderAloneClosesTheAPI(t *testing.T) {
 		}
 	}
 }
+
+func TestTokenTellsItsStaffAndImpliedRoles(t *testing.T) {
+	h := newHandler(t, running(), func(c *httpapi.Config) {
+		apitest.AddTokens(c)
+		c.NamedTokens = append(c.NamedTokens, httpapi.Token{Secret: "secret-mei", Name: "mei", Roles: []httpapi.Role{httpapi.RoleGuide}, Staff: "g-1"})
+	})
+	for token, want := range map[string]string{
+		"mei": `"roles":["guide"],"staff":"g-1",`,
+		"all": `"operate"],"implied_roles":["guide"],"audited"`,
+		"act": `"roles":["act"],"audited"`,
+	} {
+		if got := apitest.CallAs(t, h, token, "GET /v1/token", "").Body.String(); !strings.Contains(got, want) {
+			t.Errorf("GET /v1/token as %s = %s; want %s", token, got, want)
+		}
+	}
+}

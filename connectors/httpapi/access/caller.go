@@ -71,6 +71,10 @@ func (c *Caller) RequireRole(what string, roles ...Role) error {
 	if slices.ContainsFunc(roles, c.HasRole) {
 		return nil
 	}
+	if at := slices.IndexFunc(roles, c.lacksStoreFor); at >= 0 {
+		return problem.New(http.StatusForbidden, problem.CodeLocationForbidden,
+			what+" is refused, because the role "+string(roles[at])+" counts only for a token that is limited to locations; give token "+c.Name+" its stores")
+	}
 	return problem.New(http.StatusForbidden, problem.CodeRoleMissing,
 		what+" needs the role "+joinRoles(roles, " or ")+"; token "+c.Name+" has "+joinRoles(c.Roles, ", "))
 }

@@ -19,6 +19,9 @@ const (
 
 // The job roles. Each gives the few rights that one job needs of several basic roles.
 // A token with all basic roles has them without naming them.
+//
+// A rule admits a job role with [Rule.OrJob]. Where the job gets less than the rule's basic role,
+// the handler or the policy asks [Caller.ActsOnlyAs].
 const (
 	RoleGuide Role = "guide" // serves the orders and the visitors of a store
 )
@@ -27,6 +30,9 @@ var (
 	basicRoles = []Role{RoleStock, RoleOrders, RoleCustomers, RoleAct, RoleOperate}
 	jobRoles   = []Role{RoleGuide}
 	knownRoles = slices.Concat(basicRoles, jobRoles)
+	// storeRoles are the job roles that count only for a token with locations. Their rights are harmless in one
+	// store, but a forgotten setting must not give them over a whole chain.
+	storeRoles = []Role{RoleGuide}
 )
 
 // ListRoles returns the basic roles, which are those of a token with all rights.
@@ -37,7 +43,20 @@ func ListKnownRoles() []Role { return slices.Clone(knownRoles) }
 
 // HasRole reports whether the caller has a role, named or implied.
 func (c *Caller) HasRole(r Role) bool {
-	return slices.Contains(c.Roles, r) || slices.Contains(jobRoles, r) && c.hasBasicRoles()
+	if slices.Contains(jobRoles, r) && c.hasBasicRoles() {
+		return true
+	}
+	return slices.Contains(c.Roles, r) && !c.lacksStoreFor(r)
+}
+
+// ActsOnlyAs reports whether the caller has a job role, but not all the basic roles that would allow the same.
+func (c *Caller) ActsOnlyAs(job Role, basic ...Role) bool {
+	return c.HasRole(job) && slices.ContainsFunc(basic, func(r Role) bool { return !c.HasRole(r) })
+}
+
+// lacksStoreFor reports whether the caller names a role that does not count without locations.
+func (c *Caller) lacksStoreFor(r Role) bool {
+	return slices.Contains(storeRoles, r) && slices.Contains(c.Roles, r) && !c.IsLimited()
 }
 
 // ListImpliedRoles returns the job roles that the caller has without naming them.

@@ -44,6 +44,14 @@ func (r Rule) ForBrands(s Scope) Rule {
 	return r
 }
 
+// OrJob returns the rule that admits a job role too.
+func (r Rule) OrJob(job Role) Rule {
+	r.Roles = slices.Concat(r.Roles, []Role{job})
+	return r
+}
+
+func (r Rule) admitsAnyRole() bool { return len(r.Roles) == len(knownRoles) }
+
 // AdmitsTenants reports whether the rule gives anything to a token that is limited to brands.
 func (r Rule) AdmitsTenants() bool { return r.Open || r.Brands == ScopeAny || r.Brands == ScopeOwn }
 
@@ -88,7 +96,8 @@ func (c *Caller) CheckRule(what string, r Rule) error {
 	if c.IsTenant() && !r.AdmitsTenants() {
 		return c.RequireAllBrands(what)
 	}
-	if err := c.RequireRole(what, r.Roles...); err != nil {
+	// A token whose only role does not count may still learn what it is.
+	if err := c.RequireRole(what, r.Roles...); err != nil && (!r.admitsAnyRole() || len(c.Roles) == 0) {
 		return err
 	}
 	for _, role := range r.Also {
@@ -114,7 +123,7 @@ func (r Rule) Describe() string {
 		return "Needs no token."
 	}
 	text := "Needs the role " + joinRoles(r.Roles, " or ")
-	if len(r.Roles) == len(knownRoles) {
+	if r.admitsAnyRole() {
 		text = "Needs any role"
 	}
 	if r.Also != nil {

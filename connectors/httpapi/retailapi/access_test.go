@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 )
 
 type documentedRule struct {
@@ -17,7 +18,14 @@ type documentedRule struct {
 }
 
 func (r *documentedRule) admits(token httpapi.Token) bool {
-	has := func(role httpapi.Role) bool { return slices.Contains(token.Roles, role) }
+	has := func(role httpapi.Role) bool {
+		if role != httpapi.RoleGuide {
+			return slices.Contains(token.Roles, role)
+		}
+		isImplied := len(token.Roles) == len(httpapi.ListRoles())
+		counts := token.Locations != nil || len(r.Roles) == len(access.ListKnownRoles())
+		return isImplied || counts && slices.Contains(token.Roles, role)
+	}
 	lacks := func(role httpapi.Role) bool { return !has(role) }
 	return r.Open || slices.ContainsFunc(r.Roles, has) && !slices.ContainsFunc(r.Also, lacks) && (token.Locations == nil || r.Locations != "none")
 }
@@ -73,10 +81,11 @@ func TestWhoIsAdmitted(t *testing.T) {
 	const count = `{"id":"1","type":"stock.counted","sku":"a","quantity":1,"location":`
 	const erasure = `"type":"subject.erased","identifiers":[{"type":"loyalty","value":"L-1"}]}`
 	for _, c := range []struct{ route, body, want string }{
-		{"GET /v1/stock/a", "", "stock stock@here all all@here"},
+		{"GET /v1/stock/a", "", "stock stock@here guide@here all all@here"},
 		{"GET /v1/shelves/there", "", "stock all"},
 		{"POST /v1/orders", "", "orders orders@here all all@here"},
 		{"GET /v1/customers/loyalty/1", "", "customers all"},
+		{"POST /v1/guide/cards", "", "guide@here all all@here"},
 		{"GET /v1/credits", "", "orders all"},
 		{"GET /v1/customers", "", "customers all"},
 		{"GET /v1/policies", "", "operate all"},

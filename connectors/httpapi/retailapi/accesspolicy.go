@@ -114,6 +114,7 @@ func (p *accessPolicy) NarrowList(ctx context.Context, list *operators.List, q *
 func narrowAlerts(c *access.Caller, filters map[string][]string) error {
 	switch {
 	case c.HasRole(access.RoleCustomers):
+	case c.HasRole(access.RoleGuide): // see hideCustomerMessages
 	case slices.Contains(filters["about"], action.AboutCustomer):
 		return c.RequireRole("a list of alerts about customers", access.RoleCustomers)
 	case filters["about"] == nil:

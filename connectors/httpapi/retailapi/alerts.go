@@ -24,6 +24,7 @@ func addAlertRoutes(r *route.Router, parts backend.Parts) {
 	rule := access.Allow(access.ScopeOwn, access.RoleAct) // an alert about a customer needs that role too
 	r.AllowLookup(route.Lookup{Path: "/v1/scores/{location}", Rule: rule})
 	r.AllowLookup(route.Lookup{Path: "/v1/worklists/{location}", Rule: rule})
+	rule = rule.OrJob(access.RoleGuide)
 	r.AllowList("alerts", rule)
 	if !hasActions(parts.Plan) {
 		return
@@ -41,11 +42,13 @@ type alertInput struct {
 
 func (a *alertAPI) getAlert(ctx context.Context, in *alertInput) (*route.RawResponse, error) {
 	answer, index, err := findAlert(ctx, a.stages, in.ID, in.Consistency)
-	if alert, ok := answer.(*action.Alert); err == nil && ok && alert.Stock == nil && alert.Execution == nil {
-		err = access.CallerOf(ctx).RequireRole("an alert about a customer", access.RoleCustomers)
+	if alert, ok := answer.(*action.Alert); err == nil && ok && isAboutCustomer(alert) {
+		err = access.CallerOf(ctx).RequireRole("an alert about a customer", access.RoleCustomers, access.RoleGuide)
 	}
 	return a.answers.Reveal(ctx, "alert "+in.ID, answer, index, err)
 }
+
+func isAboutCustomer(a *action.Alert) bool { return a.Stock == nil && a.Execution == nil }
 
 // findAlert finds the customer that an alert was about, and queries the alert there. A stock alert is
 // kept under its own id.

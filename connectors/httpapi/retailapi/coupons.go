@@ -32,10 +32,10 @@ func addCouponRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	a := &couponAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
-	route.Add(r, route.Route{Pattern: "POST /v1/redemptions", Rule: access.Allow(access.ScopeOwn, access.RoleOrders),
+	route.Add(r, route.Route{Pattern: "POST /v1/redemptions", Rule: access.Allow(access.ScopeOwn, access.RoleOrders).OrJob(access.RoleGuide),
 		ID: "redeem-coupon", Summary: "Redeem a coupon's code and learn whether it is accepted",
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.DescribeAnswer(q, "Redemption")}, a.redeemCoupon)
-	route.Add(r, route.Route{Pattern: "POST /v1/coupon-checks", Rule: access.Allow(access.ScopeAny, access.RoleOrders), ReadsOnly: true,
+	route.Add(r, route.Route{Pattern: "POST /v1/coupon-checks", Rule: access.Allow(access.ScopeAny, access.RoleOrders).OrJob(access.RoleGuide), ReadsOnly: true,
 		ID: "check-coupon", Summary: "Learn whether a coupon's code would be accepted, without spending it",
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.RegisterSchema("CouponCheck", contract.OutputSchema(new(coupon.Check)))}, a.checkCoupon)
 }

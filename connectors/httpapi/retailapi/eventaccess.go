@@ -44,10 +44,15 @@ func (k *eventCheck) checkEvent(ctx context.Context, e *operators.Event) (droppe
 	if err := k.admitEvent(ctx, e); err != nil {
 		return nil, err
 	}
-	dropped, err = k.links.dropOtherCustomers(ctx, e.Payload.Value)
+	dropped, err = k.limitGuide(e)
 	if err != nil {
 		return nil, err
 	}
+	others, err := k.links.dropOtherCustomers(ctx, e.Payload.Value)
+	if err != nil {
+		return nil, err
+	}
+	dropped = append(dropped, others...)
 	var more []string
 	switch v := e.Payload.Value.(type) {
 	case *event.SaleCompleted:

@@ -33,6 +33,7 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 		{AddRoutes: addAlertRoutes},
 		{AddRoutes: addActionRoutes},
 		{AddRoutes: addRecommendationRoutes},
+		{AddRoutes: addGuideRoutes},
 		{AddRoutes: addPolicyRoutes},
 		{AddRoutes: backtests.addRoutes},
 		{AddRoutes: addReportRoutes},

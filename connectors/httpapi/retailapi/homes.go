@@ -69,7 +69,7 @@ func (h *homeFinder) queryHome(ctx context.Context, home, key string, d detail, 
 		case err != nil:
 			return nil, err
 		case view.Moved == "":
-			return &person{view, home, index}, nil
+			return &person{view, home, key, index}, nil
 		}
 		home = view.Moved
 	}

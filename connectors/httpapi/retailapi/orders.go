@@ -33,12 +33,12 @@ type orderAPI struct {
 }
 
 func addOrderRoutes(r *route.Router, parts backend.Parts) {
-	r.AllowLookup(route.Lookup{Path: "/v1/orders/{order}", Rule: allowOwn(access.RoleOrders),
+	r.AllowLookup(route.Lookup{Path: "/v1/orders/{order}", Rule: allowOwn(access.RoleOrders).OrJob(access.RoleGuide),
 		ResolveKey: func(ctx context.Context, number string) (string, error) {
 			return tenancy.Of(ctx, parts.Stages).ResolveOrder(ctx, number)
 		}})
 	r.AllowLookup(route.Lookup{Path: "/v1/totals/{currency}", RespellKey: strings.ToUpper, Rule: access.Allow(access.ScopeNone, access.RoleOrders)})
-	r.AllowList("orders", allowOwn(access.RoleOrders))
+	r.AllowList("orders", allowOwn(access.RoleOrders).OrJob(access.RoleGuide))
 	r.AllowList("sales", allowOwn(access.RoleOrders))
 	q := findShipped(parts.Plan, "allocation", "decision")
 	if q == nil {

@@ -22,6 +22,7 @@ import (
 type person struct {
 	*customer.View
 	home  string
+	key   string // of the identifier that was asked for
 	index uint64 // log index of the home's group
 }
 

@@ -36,14 +36,14 @@ func addStockRoutes(r *route.Router, parts backend.Parts) {
 	r.AllowLookup(bids)
 	r.AllowList("locations", access.AnyToken.ForBrands(access.ScopeAny))
 	r.AllowList("products", access.AnyToken.ForBrands(access.ScopeOwn))
-	r.AllowList("stock", allowOwn(access.RoleStock))
+	r.AllowList("stock", allowOwn(access.RoleStock).OrJob(access.RoleGuide))
 	r.AllowList("receipts", allowOwn(access.RoleStock))
 	r.AllowList("transfers", allowOwn(access.RoleStock))
 	q := findShipped(parts.Plan, "inventory", "stock")
 	if q == nil {
 		return
 	}
-	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
+	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: access.Allow(access.ScopeAny, access.RoleStock).OrJob(access.RoleGuide).ForBrands(access.ScopeOwn),
 		ID: "get-stock", Summary: "Stock of an SKU per location and pool", Response: r.Schemas.DescribeAnswer(q, "Stock")}, a.getStock)
 }
 

@@ -2,6 +2,7 @@ package retailapi
 
 import (
 	"reflect"
+	"slices"
 
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
@@ -35,6 +36,15 @@ var eventRules = map[string]access.Rule{
 	event.TypeEPCIS:    access.Allow(access.ScopeNone, access.RoleAct),
 }
 
+// jobEvents lists the event types that a job role may send too. [eventCheck.limitGuide] narrows those of a guide.
+var jobEvents = []struct {
+	job   access.Role
+	types []string
+}{
+	{access.RoleGuide, []string{"order.picking", "order.ready", "order.collected", "order.shipped", "order.rejected",
+		"return.received", "coupon.redeemed", "alert.acknowledged", "alert.outcome"}},
+}
+
 // FindEventRule implements [access.Policy].
 func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
 	payload := input.Port.New()
@@ -42,10 +52,15 @@ func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
 	if !known {
 		r, known = inputRules[input.Topic]
 	}
-	switch {
-	case !known || !isShipped(payload):
+	if !known || !isShipped(payload) {
 		return access.AllRightsOnly
-	case tenancy.MaySend(payload):
+	}
+	for _, granted := range jobEvents {
+		if slices.Contains(granted.types, input.Type) {
+			r = r.OrJob(granted.job)
+		}
+	}
+	if tenancy.MaySend(payload) {
 		return r.ForBrands(access.ScopeOwn)
 	}
 	return r

@@ -114,6 +114,9 @@ func (v view) narrowStock(whole *inventory.StockAnswer) *inventory.StockAnswer {
 
 // narrowAlert hides the details of what a customer has done at another location. The offer says what the staff need of it.
 func (v view) narrowAlert(a action.Alert) *action.Alert {
+	if v.isGuideOnly() && isAboutCustomer(&a) {
+		return hideCustomerFacts(&a)
+	}
 	if t := a.Trigger; !v.HasLocation(t.Location) {
 		a.Trigger = event.Fact{Kind: t.Kind, Time: t.Time, Channel: t.Channel, SKU: t.SKU}
 	}

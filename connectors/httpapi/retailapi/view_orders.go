@@ -133,6 +133,9 @@ func (p *accessPolicy) NarrowPage(ctx context.Context, q *connectors.PageQuestio
 		return items, nil
 	}
 	narrowed := slices.Clone(items)
+	if v.isGuideOnly() {
+		hideCustomerMessages(narrowed)
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(questionsAtOnce)
 	for i := range items {

@@ -93,3 +93,25 @@ func TestFaultyConfig(t *testing.T) {
 		}
 	}
 }
+
+func TestMapClaimsToStaff(t *testing.T) {
+	for _, tt := range []struct{ claim, value, want string }{
+		{"employee", `"g-1"`, "g-1"},
+		{"employee", `20417`, "20417"},
+		{"employee", `["g-1","g-2"]`, ""},
+		{"employee", `null`, ""},
+		{"", `"g-1"`, ""},
+	} {
+		cfg := newConfig()
+		cfg.StaffClaim, cfg.Roles[access.RoleGuide] = tt.claim, []string{"groups=Guides"}
+		m, err := parseMapping(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all, _ := decodeAs[claims]([]byte(`{"groups":"Guides","store":"a","employee":` + tt.value + `}`))
+		caller, err := m.mapClaims(all)
+		if err != nil || caller.Staff != tt.want || !caller.HasRole(access.RoleGuide) {
+			t.Errorf("mapClaims(%s) by the claim %q = %+v, %v; want the guide %q", tt.value, tt.claim, caller, err, tt.want)
+		}
+	}
+}

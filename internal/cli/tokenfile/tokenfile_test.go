@@ -16,6 +16,10 @@ func TestFaultyTokenLines(t *testing.T) {
 		" brands=a,":              "a brand is empty",
 		" brands=a:b":             "no colon",
 		"\n brands=north":         ":2: settings follow their token",
+		" staff=":                 "staff is empty",
+		" staff=5%":               "%25",
+		" staff=" + secret:        "staff contains the token",
+		"\n staff=g-1":            ":2: settings follow their token",
 		" location=a":             "word 2 is none of",
 		" roles=stock orders":     "word 3 is none of",
 		" roles=stock roles=act":  "given twice",
@@ -32,5 +36,15 @@ func TestFaultyTokenLines(t *testing.T) {
 	}
 	if got, err := Parse("tokens", secret+"\r\n"+secret); err != nil || len(got) != 1 {
 		t.Errorf("Parse of a repeated line = %v, %v; want one token", got, err)
+	}
+}
+
+func TestTokenOfAnEmployee(t *testing.T) {
+	const line = "a-token-of-the-shop roles=guide locations=harbour staff=g%201"
+	if got, err := ParseLine(line); err != nil || got.Staff != "g 1" {
+		t.Errorf("ParseLine(%s) = %+v, %v; want the staff %q", line, got, err, "g 1")
+	}
+	if _, err := Parse("tokens", line+"\n"+line+"2"); err == nil {
+		t.Error("Parse takes one token for two employees")
 	}
 }

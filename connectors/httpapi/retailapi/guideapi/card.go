@@ -1,0 +1,214 @@
+package guideapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"reflect"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/event"
+)
+
+// customerAPI answers what may be about a person.
+type customerAPI struct {
+	finders Finders
+	cluster connectors.Cluster
+	stages  *backend.Stages
+	audit   access.AuditFunc
+}
+
+// AddCustomerRoutes adds the routes of alerts, cards and consents.
+func AddCustomerRoutes(r *route.Router, parts backend.Parts, finders Finders) {
+	const onlyGuests = "The customer must be in one of the token's stores now, or be its employee's own. Everybody else gets the same 404."
+	a := &customerAPI{finders: finders, cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit}
+	route.Add(r, route.Route{Pattern: "GET /v1/guide/alerts", Rule: guidesOnly,
+		ID: "list-guide-alerts", Summary: "The alerts that wait for a store's guides, the most urgent first"}, a.listAlerts)
+	route.Add(r, route.Route{Pattern: "POST /v1/guide/cards", Rule: guidesOnly, ReadsOnly: true,
+		ID: "open-customer-card", Summary: "What a customer has looked at, what is in stock for them, and their consent", Description: onlyGuests,
+		Request: r.Schemas.DescribeType(reflect.TypeFor[guideCardRequest]())}, a.openCard)
+	route.Add(r, route.Route{Pattern: "POST /v1/guide/consents", Rule: guidesOnly,
+		ID: "record-consent", Summary: "Record what a customer has told a guide that they allow or refuse", Description: onlyGuests}, a.recordConsent)
+}
+
+// guideCardRequest is a body so that the identifier stays out of URLs, which proxies log.
+type guideCardRequest struct {
+	Type     string `json:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
+	Value    string `json:"value" doc:"as the person types it; the node keeps its pseudonym only"`
+	Location string `json:"location,omitempty" doc:"the store whose stock is meant; default: the token's, if it has only one"`
+}
+
+// GuideCard is what a guide may know of a customer.
+type GuideCard struct {
+	Customer string    `json:"customer" doc:"the customer's id"`
+	InStore  string    `json:"in_store,omitempty" doc:"the store of the token's in which they are now"`
+	Zone     string    `json:"zone,omitempty"`
+	Since    time.Time `json:"since,omitzero" doc:"when they came in"`
+	IsOwn    bool      `json:"own" doc:"the token's employee is dedicated to them, or has served them last"`
+
+	AllowsAdvice bool           `json:"allows_advice" doc:"they allow some marketing, and have not refused profiling or automated decisions; otherwise no items are shown"`
+	Consents     []GuideConsent `json:"consents" nullable:"false"`
+
+	Interests   []GuideInterest   `json:"interests" nullable:"false" doc:"what they have looked at and not bought, the strongest interest first"`
+	Suggestions []GuideSuggestion `json:"suggestions" nullable:"false" doc:"other items that suit them and are in stock at the location, the best first"`
+}
+
+// GuideConsent is a consent or a refusal.
+type GuideConsent struct {
+	Purpose string    `json:"purpose"`
+	Medium  string    `json:"medium,omitempty" doc:"absent: all"`
+	Brand   string    `json:"brand,omitempty" doc:"absent: all"`
+	Granted bool      `json:"granted"`
+	Time    time.Time `json:"time"`
+}
+
+// GuideInterest is an item that a customer has looked at, in their size and colour.
+type GuideInterest struct {
+	SKU       string       `json:"sku"`
+	Reason    string       `json:"reason" enum:"in_cart,tried,favourite,viewed"`
+	IsHere    bool         `json:"in_stock" doc:"the location can promise it"`
+	Elsewhere []GuidePlace `json:"elsewhere" nullable:"false" doc:"otherwise some places that can, the nearest first"`
+}
+
+// GuidePlace is another place that has an item.
+type GuidePlace struct {
+	Location string `json:"location"`
+	Metres   int64  `json:"distance_m,omitempty" doc:"absent if a position is not known"`
+}
+
+// GuideSuggestion is an item to offer.
+type GuideSuggestion struct {
+	SKU    string `json:"sku"`
+	Reason string `json:"reason" doc:"as in a recommendation"`
+}
+
+// What fits a phone, and a talk on the shop floor.
+const (
+	shownInterests   = 8
+	shownSuggestions = 4
+	shownPlaces      = 3
+)
+
+func (a *customerAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.Response[GuideCard], error) {
+	var q guideCardRequest
+	if json.Unmarshal(in.RawBody, &q) != nil { // its error may quote the identifier
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, `the body can't be read: want {"type":…,"value":…,"location":…}`)
+	}
+	store, err := chooseStore(access.CallerOf(ctx), q.Location)
+	if err != nil {
+		return nil, err
+	}
+	g, err := a.finders.requireGuest(ctx, q.Type, q.Value)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.audit.RecordCustomers(ctx, g.Profile.Customer); err != nil {
+		return nil, err
+	}
+	card := describeGuest(g)
+	if card.AllowsAdvice {
+		if card.Interests, err = a.listInterests(ctx, g, store); err != nil {
+			return nil, problem.Of("stock", err)
+		}
+		if card.Suggestions, err = a.listSuggestions(ctx, g, store, card.Interests); err != nil {
+			return nil, problem.Of("stock", err)
+		}
+	}
+	return &route.Response[GuideCard]{Index: g.Index, Body: card}, nil
+}
+
+func describeGuest(g *guest) GuideCard {
+	card := GuideCard{Customer: g.Profile.Customer, IsOwn: g.isOwn, Interests: []GuideInterest{}, Suggestions: []GuideSuggestion{}}
+	if at := g.presence; at != nil {
+		card.InStore, card.Zone, card.Since = at.Location, at.Zone, route.WallTime(at.Since)
+	}
+	card.AllowsAdvice = g.allowsSomeAdvice()
+	card.Consents = route.MapBodies(g.Profile.Consents, func(x event.Consent) GuideConsent {
+		return GuideConsent{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: route.WallTime(x.Time)}
+	})
+	return card
+}
+
+// allowsAdvice asks for the consent that an alert to a guide needs. The newest level honours a refusal in any spelling.
+func (g *guest) allowsAdvice(brand string) bool {
+	consents := event.ConsentsAt(feature.Newest, g.Profile.Consents)
+	return !consents.OptedOut() && consents.AllowsContact(&event.Addressee{Role: event.ToGuide}, brand)
+}
+
+func (g *guest) allowsSomeAdvice() bool {
+	return slices.ContainsFunc(g.Profile.Consents, func(x event.Consent) bool { return g.allowsAdvice(x.Brand) })
+}
+
+// nameInterest returns the strongest sign of an interest, or "" if there is none or the item is bought.
+func nameInterest(x *event.Interest) string {
+	switch {
+	case x.InCart > 0:
+		return "in_cart"
+	case x.Bought > 0:
+		return ""
+	case x.Tried > 0:
+		return "tried"
+	case x.Favourite:
+		return "favourite"
+	case x.Viewed > 0:
+		return "viewed"
+	}
+	return ""
+}
+
+func (a *customerAPI) listInterests(ctx context.Context, g *guest, store string) ([]GuideInterest, error) {
+	shown := slices.DeleteFunc(slices.Clone(g.Profile.Interests), func(x event.Interest) bool {
+		return x.SKU == "" || nameInterest(&x) == "" || !g.allowsAdvice(x.Brand)
+	})
+	return readEach(ctx, keepFirst(shown, shownInterests), func(ctx context.Context, x event.Interest) (*GuideInterest, error) {
+		found, err := a.findStock(ctx, &event.StockRequested{SKU: x.SKU, Location: store})
+		if err != nil {
+			return nil, err
+		}
+		item := &GuideInterest{SKU: x.SKU, Reason: nameInterest(&x), IsHere: found.Here > 0, Elsewhere: []GuidePlace{}}
+		if !item.IsHere {
+			item.Elsewhere = listPlaces(found.Places)
+		}
+		return item, nil
+	})
+}
+
+// listPlaces names a location once, however many of its pools have the item.
+func listPlaces(pools []event.StockNear) []GuidePlace {
+	places := []GuidePlace{}
+	for _, pool := range pools {
+		if !slices.ContainsFunc(places, func(p GuidePlace) bool { return p.Location == pool.Location }) {
+			places = append(places, GuidePlace{Location: pool.Location, Metres: pool.Metres})
+		}
+	}
+	return keepFirst(places, shownPlaces)
+}
+
+func (a *customerAPI) listSuggestions(ctx context.Context, g *guest, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
+	list, err := a.finders.FindShortlist(ctx, &action.ShortlistQuestion{Profile: g.Profile, Location: store}, connectors.Stale)
+	if err != nil {
+		return nil, err
+	}
+	rest := action.Shortlist{Location: store}
+	rest.Items = slices.DeleteFunc(slices.Clone(list.Items), func(x action.Recommendation) bool {
+		return !x.Consent || slices.ContainsFunc(shown, func(i GuideInterest) bool { return i.SKU == x.SKU })
+	})
+	picked, _, err := rest.PickInStock(shownSuggestions, func(want *event.StockRequested) (*event.StockFound, error) {
+		return a.findStock(ctx, want)
+	})
+	return route.MapBodies(picked, func(x action.Recommendation) GuideSuggestion { return GuideSuggestion{SKU: x.SKU, Reason: x.Reason} }), err
+}
+
+// findStock reads stale, since a card promises nothing and may ask for dozens of items.
+func (a *customerAPI) findStock(ctx context.Context, want *event.StockRequested) (*event.StockFound, error) {
+	found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, connectors.Stale)
+	return found, err
+}

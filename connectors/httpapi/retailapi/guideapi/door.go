@@ -1,0 +1,108 @@
+package guideapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Customer is all that a customer's home knows of them.
+type Customer struct {
+	*customer.View
+	Home  string
+	Key   string // of one of their identifiers
+	Index uint64
+}
+
+// Finders are the lookups that the other retail routes use too. They check no rights.
+type Finders struct {
+	// FindCustomer must read linearizably. Its errors are problems.
+	FindCustomer  func(ctx context.Context, identifierType, value string) (*Customer, error)
+	FindShortlist func(context.Context, *action.ShortlistQuestion, connectors.Consistency) (*action.Shortlist, error)
+	FindAlert     func(ctx context.Context, id string, consistency connectors.Consistency) (state.Visitable, uint64, error)
+}
+
+// typeCustomer is the identifier type of a customer's id.
+const typeCustomer = "customer"
+
+// guest is a customer whom the caller may serve now.
+type guest struct {
+	*Customer
+	presence *event.Presence // nil unless they are in one of the caller's stores
+	isOwn    bool
+}
+
+// admitGuest returns a customer who is in one of the caller's stores or is the caller's own, and otherwise nil.
+// It does not tell a stranger from an employee, an erased person or a customer who is elsewhere.
+func (f Finders) admitGuest(ctx context.Context, identifierType, value string) (*guest, error) {
+	found, err := f.FindCustomer(ctx, identifierType, value)
+	if err != nil {
+		p, isProblem := errors.AsType[*problem.Problem](err)
+		switch {
+		case isProblem && p.Status == http.StatusNotFound:
+			return nil, nil
+		case isProblem && p.Status == http.StatusBadRequest: // it follows from the request alone
+			return nil, err
+		}
+		// The cause may show a part of a pseudonym, or that a customer is being moved.
+		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "customers can't be read now; ask again")
+	}
+	c := access.CallerOf(ctx)
+	g := &guest{Customer: found, isOwn: isOwnCustomer(c, found.Timeline, state.TimeOf(time.Now()))}
+	if at := found.Profile.Presence; at != nil && at.Location != "" && c.HasLocation(at.Location) {
+		g.presence = at
+	}
+	if g.presence == nil && !g.isOwn {
+		return nil, nil
+	}
+	return g, nil
+}
+
+// requireGuest is admitGuest for a request that is about this customer.
+func (f Finders) requireGuest(ctx context.Context, identifierType, value string) (*guest, error) {
+	g, err := f.admitGuest(ctx, identifierType, value)
+	if g != nil || err != nil {
+		return g, err
+	}
+	c := access.CallerOf(ctx)
+	if c.Staff == "" {
+		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound,
+			"no such customer is in the token's stores now, and token "+c.Name+" has no customers of its own, because it has no staff id")
+	}
+	return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "no such customer is in the token's stores now, or is this guide's own")
+}
+
+// ownedFor is how long a customer stays the own of the guide who has served them last.
+const ownedFor = 30 * state.Day
+
+// servingKinds are the facts whose employee has served the customer. The role guide can send none of them,
+// so no guide can make a stranger their own.
+var servingKinds = []string{"staff.assisted", "code.scanned", "sale.completed"}
+
+// isOwnCustomer reports whether the caller's employee is dedicated to a customer, or was the last to serve
+// them, lately and in one of the caller's stores. A timeline has only the newest facts, and those first.
+func isOwnCustomer(c *access.Caller, timeline []event.Fact, now state.Time) bool {
+	if c.Staff == "" {
+		return false
+	}
+	dedicated := slices.IndexFunc(timeline, func(f event.Fact) bool { return f.Kind == event.FactAgentDedicated })
+	if dedicated >= 0 && timeline[dedicated].Staff == c.Staff {
+		return true
+	}
+	served := slices.IndexFunc(timeline, func(f event.Fact) bool { return f.Staff != "" && slices.Contains(servingKinds, f.Kind) })
+	if served < 0 {
+		return false
+	}
+	last := &timeline[served]
+	return last.Staff == c.Staff && c.HasLocation(last.Location) && now-last.Time < ownedFor
+}
