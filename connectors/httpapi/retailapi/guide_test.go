@@ -140,7 +140,10 @@ func TestGuideServesOnlyWhoIsInTheStore(t *testing.T) {
 	s.await(ann, openCard, mei, "'allows_advice':false")
 
 	s.enterStore("mei", "A")
-	s.await(ann, openCard, mei, closed)
+	s.await(ann, openCard, mei, "'status':404")
+	if got := s.ask(ann, openCard, mei).answer; got != closed {
+		t.Errorf("the card of who has left = %s; want that of a stranger, %s", got, closed)
+	}
 	s.ask(ann, "POST guide/consents", consent(true), "'status':404")
 	s.ask(ann, "GET guide/alerts", "", alert, "!"+id, "!'about':'customer'[^}]*lamp")
 	s.send(ann, "alert.outcome", "'alert':'"+alert+"','outcome':'not_met'", isApplied)

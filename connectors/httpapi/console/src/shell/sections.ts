@@ -1,6 +1,7 @@
 import ActivityIcon from "@lucide/svelte/icons/activity";
 import BellIcon from "@lucide/svelte/icons/bell";
 import ChartBarIcon from "@lucide/svelte/icons/chart-bar";
+import ClipboardCheckIcon from "@lucide/svelte/icons/clipboard-check";
 import HeadsetIcon from "@lucide/svelte/icons/headset";
 import IdCardIcon from "@lucide/svelte/icons/id-card";
 import LightbulbIcon from "@lucide/svelte/icons/lightbulb";
@@ -46,6 +47,8 @@ import ItemPage from "../pages/stock/ItemPage.svelte";
 import PlacePage from "../pages/stock/PlacePage.svelte";
 import PlacesPage from "../pages/stock/PlacesPage.svelte";
 import StockPage from "../pages/stock/StockPage.svelte";
+import CardPage from "../pages/store/CardPage.svelte";
+import StorePage from "../pages/store/StorePage.svelte";
 
 export interface Section {
   /** The first part of its address. */
@@ -71,6 +74,15 @@ const sections: Section[] = [
     group: t("Shop"),
     Symbol: ActivityIcon,
     Overview: LivePage,
+  },
+  {
+    name: "store",
+    title: t("Store"),
+    needs: "/v1/guide/orders",
+    group: t("Shop"),
+    Symbol: ClipboardCheckIcon,
+    Overview: StorePage,
+    Detail: CardPage,
   },
   {
     name: "orders",
@@ -203,8 +215,25 @@ const sections: Section[] = [
 
 const ofEveryTopology = ["cluster", "dead-letters"];
 
+/** The menu of each job role, which begins with the page on which its token lands. */
+const jobMenus: Record<string, string[]> = {
+  guide: ["store", "orders", "stock"],
+};
+
+/** Leaves a token that has only job roles the menu of its jobs. Links still lead to the other pages that it may read. */
+function fitToJobs(allowed: Section[]): Section[] {
+  const roles = session.caller?.roles ?? [];
+  const menu = roles.flatMap((role) => jobMenus[role] ?? []);
+  const hasOnlyJobs = roles.every((role) => role in jobMenus);
+  const fitted = allowed.map((each) =>
+    hasOnlyJobs && !menu.includes(each.name) ? { ...each, group: undefined } : each,
+  );
+  return fitted.toSorted((a, b) => Number(b.name === menu[0]) - Number(a.name === menu[0]));
+}
+
 export function listSections(): Section[] {
-  return sections.filter(
+  const allowed = sections.filter(
     ({ name, needs, method }) => session.allows(needs, method) && (session.isRetail || ofEveryTopology.includes(name)),
   );
+  return fitToJobs(allowed);
 }

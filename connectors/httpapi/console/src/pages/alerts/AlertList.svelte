@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Answer } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -15,21 +16,21 @@
 <List
   {from}
   key={(alert) => alert.id}
-  empty="No alert matches, so there is nothing to do here. Alerts are kept for 7 days."
+  empty={t("No alert matches, so there is nothing to do here. Alerts are kept for 7 days.")}
 >
   {#snippet row(alert)}
-    <Cell label="Alert" wide>
+    <Cell label={t("Alert")} wide>
       <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
       <p class="muted">{alert.message}</p>
     </Cell>
-    <Cell label="About"><Ref kind={alert.customer ? "customer" : "item"} id={alert.customer || alert.sku} /></Cell><Cell
-      label="Place"
-    >
+    <Cell label={t("About")}>
+      <Ref kind={alert.customer ? "customer" : "item"} id={alert.customer || alert.sku} />
+    </Cell><Cell label={t("Place")}>
       <Ref kind="place" id={alert.location} />
-    </Cell><Cell label="Person"><Ref kind="staff" id={alert.staff} /></Cell><Cell label="Raised" wide>
+    </Cell><Cell label={t("Person")}><Ref kind="staff" id={alert.staff} /></Cell><Cell label={t("Raised")} wide>
       <Time at={alert.time} />
     </Cell>
-    <Cell label="State" wide numeric>
+    <Cell label={t("State")} wide numeric>
       {#if alert.state === "open"}<Acknowledge alert={alert.id} ondone={from.refresh} />{:else}<Badge
           code={alert.state}
         />{/if}

@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { formatRounded } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import BarChart from "$ui/BarChart.svelte";
@@ -36,26 +37,26 @@
     {#snippet children(alert)}
       <Card>
         <Facts>
-          <Fact label="State"><Badge code={summary?.state ?? alert.state} /></Fact><Fact label="Raised">
+          <Fact label={t("State")}><Badge code={summary?.state ?? alert.state} /></Fact><Fact label={t("Raised")}>
             <Time at={alert.time} />
           </Fact>
-          {#if summary?.location}<Fact label="Place"><Ref kind="place" id={summary.location} /></Fact>{/if}
-          {#if alert.stock?.zone}<Fact label="Zone">{alert.stock.zone}</Fact>{/if}
-          {#if summary?.sku}<Fact label="Item"><Ref kind="item" id={summary.sku} /></Fact>{/if}
-          {#if summary?.customer}<Fact label="Customer"><Ref kind="customer" id={summary.customer} /></Fact>{/if}
-          {#if summary?.staff}<Fact label="Person"><Ref kind="staff" id={summary.staff} /></Fact>{/if}
-          {#if alert.outcome}<Fact label="Outcome">{nameCode(alert.outcome)}</Fact>{/if}
+          {#if summary?.location}<Fact label={t("Place")}><Ref kind="place" id={summary.location} /></Fact>{/if}
+          {#if alert.stock?.zone}<Fact label={t("Zone")}>{alert.stock.zone}</Fact>{/if}
+          {#if summary?.sku}<Fact label={t("Item")}><Ref kind="item" id={summary.sku} /></Fact>{/if}
+          {#if summary?.customer}<Fact label={t("Customer")}><Ref kind="customer" id={summary.customer} /></Fact>{/if}
+          {#if summary?.staff}<Fact label={t("Person")}><Ref kind="staff" id={summary.staff} /></Fact>{/if}
+          {#if alert.outcome}<Fact label={t("Outcome")}>{nameCode(alert.outcome)}</Fact>{/if}
         </Facts>
       </Card>
-      {#if alert.stock?.places.length}<Card title="Who had it then">
+      {#if alert.stock?.places.length}<Card title={t("Who had it then")}>
           <ul class="divided">
             {#each alert.stock.places as place, index (index)}<li class="inline spread">
                 <Ref kind="place" id={place.location} />
-                {#if place.closed}<Badge tone="warn" text="Closed" />{/if}
+                {#if place.closed}<Badge tone="warn" text={t("Closed")} />{/if}
               </li>{/each}
           </ul>
         </Card>{/if}
-      {#if alert.stock?.gate?.tags.length}<Card title="Goods at the gate">
+      {#if alert.stock?.gate?.tags.length}<Card title={t("Goods at the gate")}>
           <ul class="divided">
             {#each alert.stock.gate.tags as tag, index (index)}<li class="inline spread">
                 <Ref kind="item" id={tag.sku} />
@@ -63,7 +64,7 @@
               </li>{/each}
           </ul>
         </Card>{/if}
-      {#if alert.offer && summary?.customer}<Card title="Who was told">
+      {#if alert.offer && summary?.customer}<Card title={t("Who was told")}>
           <ol class="padded">
             {#each [{ time: alert.time, to: alert.offer.to }, ...alert.levels] as { time, to }, index (index)}<Moment
                 title={nameCode(to.role || to.medium)}
@@ -74,8 +75,8 @@
           </ol>
         </Card>{/if}
       {#if alert.candidates.length}<Card
-          title="Why this action"
-          about="The priority of each action that was considered."
+          title={t("Why this action")}
+          about={t("The priority of each action that was considered.")}
         >
           <BarChart
             bars={alert.candidates.map(({ action, fate, score }) => ({

@@ -3,9 +3,11 @@
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
   import Page from "$ui/Page.svelte";
+  import PeriodFilter from "$ui/PeriodFilter.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import AlertList from "./AlertList.svelte";
@@ -14,6 +16,7 @@
     (consistency) =>
       get("/v1/alerts", {
         ...route.paging,
+        ...route.period,
         consistency,
         state: route.query.state ? route.filter("state") : ["open"],
         about: route.filter("about"),
@@ -26,15 +29,18 @@
   );
 </script>
 
-<Page title="Alerts" about="Acknowledge an alert to tell the others that you are taking care of it.">
+<Page title={t("Alerts")} about={t("Acknowledge an alert to tell the others that you are taking care of it.")}>
   <Tabs name="state" codes={["open", "acknowledged", "answered", "withdrawn", "expired"]} />
   <div class="fields">
-    <PlaceFilter /><Filter name="staff" label="Person" /><Filter name="sku" label="Item" /><Filter
+    <PlaceFilter /><Filter name="staff" label={t("Person")} /><Filter name="sku" label={t("Item")} /><Filter
       name="about"
-      label="About"
+      label={t("About")}
       codes={["stock", "store", ...(session.hasRole("customers") ? ["customer"] : [])]}
     />
-    {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>Show all customers</a>{/if}
+    <PeriodFilter />
+    {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>
+        {t("Show all customers")}
+      </a>{/if}
   </div>
   <Card><AlertList from={alerts} /></Card>
 </Page>

@@ -1,7 +1,8 @@
 <script lang="ts">
   import { allowMissing, get } from "$lib/api";
-  import { formatCount, formatMoney } from "$lib/format";
+  import { formatMoney } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import BarChart from "$ui/BarChart.svelte";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
@@ -9,36 +10,59 @@
   import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
 
-  let { id }: { id: string } = $props();
-  const answer = new Poll((consistency) => get("/v1/staff/{id}", { id, consistency }).catch(allowMissing));
+  /** Without an id, it is this month's credit of whoever holds the token. */
+  let { id }: { id?: string } = $props();
+
+  function findMonthStart() {
+    const now = new Date();
+    return `${now.getFullYear()}-${String(now.getMonth() + 1).padStart(2, "0")}-01`;
+  }
+
+  const answer = new Poll(
+    (consistency) =>
+      (id
+        ? get("/v1/staff/{id}", { id, consistency })
+        : get("/v1/guide/credit", { from: findMonthStart(), consistency })
+      ).catch(allowMissing),
+    { everyMs: 30_000 },
+  );
   const roles = [
-    ["originator", "Made the sale"],
-    ["assister", "Helped"],
-    ["fulfiller", "Sent the goods"],
-    ["service", "Gave service"],
+    ["originator", t("Made the sale")],
+    ["assister", t("Helped")],
+    ["fulfiller", t("Sent the goods")],
+    ["service", t("Gave service")],
   ] as const;
 </script>
 
 <Card
-  title="Credit for sales"
-  about={answer.value ? `Also ${formatCount(answer.value.points, "point")} for new contacts and saved sales.` : ""}
+  title={id ? t("Credit for sales") : t("Your credit this month")}
+  about={answer.value
+    ? t("Also {count, plural, one {# point} other {# points}} for new contacts and saved sales.", {
+        count: answer.value.points,
+      })
+    : ""}
 >
   <Loaded from={answer}>
     {#each answer.value?.credit ?? [] as credit, index (index)}<Facts>
-        <Fact label="Since {credit.from}" figure={formatMoney(credit.amount, credit.currency)} /><Fact
-          label="Towards the store target"
-          figure={formatMoney(credit.offline)}
-        /><Fact label="Towards the online target" figure={formatMoney(credit.online)} />
+        <Fact
+          label={t("Since {day}", { day: credit.from })}
+          figure={formatMoney(credit.amount, credit.currency)}
+        /><Fact label={t("Towards the store target")} figure={formatMoney(credit.offline, credit.currency)} /><Fact
+          label={t("Towards the online target")}
+          figure={formatMoney(credit.online, credit.currency)}
+        />
       </Facts>
       <BarChart
         bars={roles.map(([role, name]) => ({
           name,
           size: Number(credit.roles[role]),
-          text: formatMoney(credit.roles[role]),
+          text: formatMoney(credit.roles[role], credit.currency),
         }))}
       />
     {:else}<Empty
-        text="No sale has been credited. Credit is booked only after “anabranch policy enable credit”."
+        text={id
+          ? t("No sale has been credited. Credit is booked only after “anabranch policy enable credit”.")
+          : t("No sale has been credited to you this month.")}
       />{/each}
   </Loaded>
 </Card>

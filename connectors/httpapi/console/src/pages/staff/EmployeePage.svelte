@@ -4,6 +4,7 @@
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
@@ -26,15 +27,17 @@
   <Card>
     <Loaded from={employee}>
       {#snippet children(person)}{#if person}<Facts>
-            <Fact label="Role">{nameCode(person.role)}</Fact><Fact label="Place">
+            <Fact label={t("Role")}>{nameCode(person.role)}</Fact><Fact label={t("Place")}>
               <Ref kind="place" id={person.location} />
-            </Fact><Fact label="Manager"><Ref kind="staff" id={person.manager} /></Fact><Fact label="Department">
+            </Fact><Fact label={t("Manager")}><Ref kind="staff" id={person.manager} /></Fact><Fact
+              label={t("Department")}
+            >
               {person.department || "–"}
             </Fact>
           </Facts>{:else}<Empty
-            text="None of your places has a record of this person. Check the spelling."
+            text={t("None of your places has a record of this person. Check the spelling.")}
           />{/if}{/snippet}
     </Loaded>
   </Card>
-  {#if session.allows("/v1/staff/{id}")}<Credit {id} />{/if}<Card title="Alerts"><AlertList from={alerts} /></Card>
+  {#if session.allows("/v1/staff/{id}")}<Credit {id} />{/if}<Card title={t("Alerts")}><AlertList from={alerts} /></Card>
 </Page>

@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -16,18 +17,18 @@
   );
 </script>
 
-<Page title="Staff" about="Open a person to see their alerts, and their credit for sales.">
-  <div class="fields"><Filter name="prefix" label="Name" /><PlaceFilter /></div>
+<Page title={t("Staff")} about={t("Open a person to see their alerts, and their credit for sales.")}>
+  <div class="fields"><Filter name="prefix" label={t("Name")} /><PlaceFilter /></div>
   <Card>
     <List
       from={staff}
       key={(person) => person.staff}
-      empty="Nobody matches. Clear a filter, or describe your employees with staff records."
+      empty={t("Nobody matches. Clear a filter, or describe your employees with staff records.")}
     >
-      {#snippet row(person)}<Cell label="Person" wide><Ref kind="staff" id={person.staff} /></Cell><Cell
-          label="Role"
+      {#snippet row(person)}<Cell label={t("Person")} wide><Ref kind="staff" id={person.staff} /></Cell><Cell
+          label={t("Role")}
           value={nameCode(person.role)}
-        /><Cell label="Place"><Ref kind="place" id={person.location} /></Cell><Cell label="Manager">
+        /><Cell label={t("Place")}><Ref kind="place" id={person.location} /></Cell><Cell label={t("Manager")}>
           <Ref kind="staff" id={person.manager} />
         </Cell>{/snippet}
     </List>

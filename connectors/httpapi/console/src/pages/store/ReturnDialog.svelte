@@ -1,0 +1,102 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { hasStatus } from "$lib/request";
+  import { t } from "$lib/translate";
+  import { sendEvent } from "$lib/write";
+  import Dialog from "$ui/Dialog.svelte";
+  import Form from "$ui/Form.svelte";
+  import ChooseItem, { type Item } from "./ChooseItem.svelte";
+  import { makeNumber, nameItem } from "./work";
+
+  let { store, onclose }: { store: string; onclose: () => void } = $props();
+  const document = makeNumber();
+  const reasons = [
+    ["", t("Not given")],
+    ["too_small", t("Too small")],
+    ["too_large", t("Too large")],
+    ["damaged", t("Damaged")],
+    ["changed_mind", t("Changed their mind")],
+  ];
+  const entered = $state({ proof: "order", number: "", soldAt: "", day: "", units: 1, reason: "" });
+  let item = $state.raw<Item>();
+  const decimals = $derived(item?.decimals ?? 0);
+
+  /** A return waits for an order that is not known yet, so a slip in the number would go unnoticed. */
+  async function requireOrder(order: string) {
+    await get("/v1/orders/{order}", { order, explained: false }).catch((error) => {
+      if (hasStatus(error, 404)) throw new Error(t("No order has this number."));
+      if (!hasStatus(error, 403)) throw error; // another store's order may come back here
+    });
+  }
+
+  function namePurchase() {
+    const number = entered.number.trim();
+    if (entered.proof === "order") return { order: number };
+    if (entered.proof === "none") return {};
+    return { receipt: number, receipt_location: entered.soldAt.trim() || store, receipt_day: entered.day };
+  }
+
+  async function takeReturn() {
+    if (!item) return;
+    const { sku } = item;
+    const purchase = namePurchase();
+    if (purchase.order) await requireOrder(purchase.order);
+    const lines = [{ line: 1, sku, quantity: Math.round(entered.units * 10 ** decimals), decimals }];
+    const reason = entered.reason || undefined;
+    await sendEvent({ type: "return.received", document, location: store, ...purchase, lines, reason });
+    onclose();
+    return t("The return of {item} is booked.", { item: nameItem(sku) });
+  }
+</script>
+
+<Dialog title={t("Take a return")} {onclose}>
+  <Form submit={t("Book the return")} run={takeReturn} disabled={!item}>
+    <div class="pair">
+      <label>
+        {t("Bought with")}
+        <select bind:value={entered.proof}>
+          <option value="order">{t("An order")}</option>
+          <option value="receipt">{t("A till receipt")}</option>
+          <option value="none">{t("No proof")}</option>
+        </select>
+      </label>
+      {#if entered.proof !== "none"}
+        <label>
+          {entered.proof === "order" ? t("Order number") : t("Receipt number")}
+          <input required pattern=".*\S.*" bind:value={entered.number} />
+        </label>
+      {/if}
+      {#if entered.proof === "receipt"}
+        <label>
+          {t("Sold at")}
+          <input placeholder={store} bind:value={entered.soldAt} />
+        </label>
+        <label>
+          {t("Day of the sale")}
+          <input type="date" required bind:value={entered.day} />
+        </label>
+      {/if}
+    </div>
+    <ChooseItem onchoose={(chosen) => (item = chosen)} />
+    <div class="pair">
+      <label>
+        {t("Quantity")}
+        <input type="number" required min={10 ** -decimals} step={10 ** -decimals} bind:value={entered.units} />
+      </label>
+      <label>
+        {t("Reason")}
+        <select bind:value={entered.reason}>
+          {#each reasons as [value, text] (value)}<option {value}>{text}</option>{/each}
+        </select>
+      </label>
+    </div>
+  </Form>
+</Dialog>
+
+<style>
+  .pair {
+    display: grid;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    gap: 12px;
+  }
+</style>
