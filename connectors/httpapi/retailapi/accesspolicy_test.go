@@ -102,7 +102,9 @@ func TestWithoutFeaturesRecordsNeedAllRights(t *testing.T) {
 	address, _ := serve(t, newHandler(t, f, dropFeatures))
 	feeds := map[string]*bufio.Reader{}
 	for _, token := range append(listRestrictedTokens(), "all") {
-		feeds[token] = openFeedAs(t, address, token, "")
+		if !strings.HasPrefix(token, string(httpapi.RoleGuide)) { // it gets no feed at all
+			feeds[token] = openFeedAs(t, address, token, "")
+		}
 	}
 	f.EmitRecord("a", "stock.level", &event.StockLevel{Location: "here"})
 	f.EmitRecord("b", "allocation.decided", &event.AllocationDecided{Origin: event.Origin{Location: "here"}})

@@ -197,6 +197,8 @@ func TestGuideWorksOffOrders(t *testing.T) {
 	s.ask(ann, "GET guide/orders?prefix=SP", "", "'pickup':false,'state':'picking'", "'total':1")
 	s.ask(ann, "GET guide/orders?prefix=pi", "", "'pickup':true,'state':'ready','step':'collect'")
 	s.send(ann, "order.shipped", "'order':'split','location':'B'", isApplied)
+	s.send(bob, "order.shipped", "'order':'split','location':'B','document':'again'") // from a list that was out of date
+	wantPatterns(s, "the split order", s.Call(http.MethodGet, "orders/split", "").Body.String(), "'sku':'lamp'[^}]*'shipped':0", "'sku':'mug'[^}]*'shipped':1")
 	s.send(ann, "order.collected", "'order':'pickup','location':'B'", isApplied)
 	s.ask(ann, "GET guide/orders", "", `'items':\[\]`)
 
