@@ -61,7 +61,7 @@ const findItem = (list: Locator, text: string) => list.getByRole("listitem").fil
 const expectToast = (page: Page, text: string) => expect(page.getByRole("status").last()).toContainText(text);
 
 async function serveCustomer(page: Page, url: string) {
-  const alert = findItem(findCard(page, "Alerts"), "A customer who has looked at Wool coat, M has come in.");
+  const alert = findItem(findCard(page, "Alerts"), "A customer has come in who has looked at Wool coat, M.");
   await expect(alert).toContainText("In stock here");
   await expect(page.getByRole("main")).not.toContainText(/c-[0-9a-f]{4}/);
   await checkView(page);
@@ -222,4 +222,8 @@ test("a guide does the day's work on a phone", async ({ page, rig }) => {
   await checkView(page);
   await clickButton(findCard(page, "Choose your store"), "harbour");
   await expect(findCard(page, "Alerts")).toContainText("Chelsea boot, 38 is sold out here.");
+  await page.evaluate(() => localStorage.setItem("language", "zh-CN"));
+  await page.reload();
+  await expect(findCard(page, "提醒")).toContainText("Chelsea boot, 38 在本店已售罄。");
+  await checkView(page);
 });

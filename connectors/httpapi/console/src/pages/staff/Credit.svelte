@@ -36,7 +36,7 @@
 
 <Card
   title={id ? t("Credit for sales") : t("Your credit this month")}
-  about={answer.value
+  about={answer.value?.points
     ? t("Also {count, plural, one {# point} other {# points}} for new contacts and saved sales.", {
         count: answer.value.points,
       })

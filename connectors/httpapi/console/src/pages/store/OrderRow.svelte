@@ -61,7 +61,8 @@
   </div>
   <div class="inline">
     <small>{order.pickup ? t("Pickup") : t("Parcel")}</small>
-    {#if order.due}<small class={{ isLate }}>{describeDeadline(order.due)}</small>{/if}
+    {#if order.due}<small aria-hidden="true">·</small>
+      <small class={{ isLate }}>{describeDeadline(order.due)}</small>{/if}
     {#if isLate}<Badge tone="bad" text={t("Late")} />{/if}
   </div>
 </div>

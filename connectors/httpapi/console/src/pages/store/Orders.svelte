@@ -61,6 +61,5 @@
 <style>
   input {
     width: 160px;
-    margin-block: -4px;
   }
 </style>

@@ -57,6 +57,7 @@
     gap: 8px;
   }
   .tasks button {
+    padding-inline: 14px;
     border-color: var(--line);
     border-radius: var(--radius);
     box-shadow: var(--shadow);
@@ -68,8 +69,9 @@
     .tasks button {
       flex: 1;
       flex-direction: column;
-      padding: 12px 4px;
-      font-size: 0.85rem;
+      justify-content: start;
+      padding: 12px 2px;
+      font-size: var(--text-small);
       white-space: normal;
     }
   }

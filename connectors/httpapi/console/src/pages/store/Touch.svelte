@@ -17,7 +17,16 @@
   div :global(:is(button, .button, select, input:not([type="checkbox"], [type="radio"]))) {
     min-width: 44px;
     min-height: 44px;
-    padding-inline: 14px;
+  }
+  /* Cards side by side have headings of one height, with or without a control. */
+  div :global(section > header) {
+    min-height: 61px;
+    padding-block: 8px;
+  }
+  @media (width < 600px) {
+    div :global(form .primary) {
+      flex: 1;
+    }
   }
   div :global(dialog h2) {
     padding-block: 4px;

@@ -56,10 +56,13 @@
     gap: 8px;
     margin-top: 2px;
   }
+  li :global(.buttons > *) {
+    padding-inline: 14px;
+  }
   @container (width < 440px) {
     li :global(.buttons > *) {
       flex: auto;
-      padding-inline: 8px;
+      padding-inline: 6px;
     }
   }
 </style>

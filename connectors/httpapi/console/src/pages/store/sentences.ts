@@ -8,7 +8,7 @@ function describeCustomer({ customer, kind, sku }: Alert): string {
   const item = nameItem(sku);
   switch (kind) {
     case "tell_guide":
-      return t("A customer who has looked at {item} has come in.", { item });
+      return t("A customer has come in who has looked at {item}.", { item });
     case "ship_or_hold":
       return t("A customer has asked for {item}. Offer to ship it, or to hold it elsewhere.", { item });
     case "show_new":

@@ -1,5 +1,5 @@
 import type { Schemas } from "$lib/api";
-import { formatRounded } from "$lib/format";
+import { formatNumber } from "$lib/format";
 import { nameProduct } from "$lib/products";
 import { locale, t } from "$lib/translate";
 
@@ -29,7 +29,7 @@ export function formatPlaces(places: Schemas["GuidePlace"][]): string {
   return list.format(
     places.map(({ location, distance_m }) =>
       distance_m
-        ? t("{place} ({distance} km)", { place: location, distance: formatRounded(distance_m / 1000) })
+        ? t("{place} ({distance} km)", { place: location, distance: formatNumber(Math.ceil(distance_m / 100) / 10) })
         : location,
     ),
   );
