@@ -1,6 +1,7 @@
 package worklist
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/feature"
@@ -16,7 +17,7 @@ const (
 	// Remedy: Read the worklist again, and answer what is on it. See docs/reference/features/worklists.md.
 	CodeUnknown = "proposal_unknown"
 	// Dead letter: Its `outcome` or `kind` is unknown, `from` does not fit the kind, or it names no SKU or more than
-	// 100.
+	// 100. Or it has a `quantity` that is negative, or that does not accept goods of one SKU.
 	// Remedy: Fix the sender.
 	CodeInvalid = "proposal_answer_invalid"
 )
@@ -27,6 +28,8 @@ type Answer struct {
 	Staff   string     `v:"staff"`
 	Reason  string     `v:"reason"`
 	Until   state.Time `v:"until"` // when the proposal is open again, if its condition lasts
+
+	Quantity int64 `v:"quantity" since:"feature.PlannedQuantities" rare:"true"` // accepted in place of what is proposed, for all pools together
 }
 
 // Usage is what the acceptances of one local day have taken of its budget.
@@ -45,6 +48,9 @@ type Spent struct {
 // Charge says on which local day an item was last counted in a [Usage].
 type Charge struct {
 	Day int64 `v:"day"`
+
+	Quantity int64   `v:"quantity" since:"feature.PlannedQuantities" rare:"true"` // of the [Answer] that was charged
+	Spent    []Spent `v:"spent" since:"feature.PlannedQuantities" rare:"true"`    // what it has added, and another quantity takes back
 }
 
 func checkAnswer(e *event.ProposalAnswered) error {
@@ -61,6 +67,26 @@ func checkAnswer(e *event.ProposalAnswered) error {
 		return operators.Rejectf(CodeInvalid, "query stands in place of sku and skus; answer them apart")
 	case len(e.SKUs) > maxBundleLines:
 		return operators.Rejectf(CodeInvalid, "%d skus, at most %d", len(e.SKUs), maxBundleLines)
+	case e.Quantity != 0:
+		return checkQuantity(e)
+	}
+	return nil
+}
+
+func checkQuantity(e *event.ProposalAnswered) error {
+	skus := len(e.SKUs)
+	if e.SKU != "" {
+		skus++
+	}
+	switch {
+	case e.Quantity < 0:
+		return operators.Rejectf(CodeInvalid, "quantity %d is not positive; to take nothing, decline", e.Quantity)
+	case e.Outcome != event.ProposalAccepted:
+		return operators.Rejectf(CodeInvalid, "only an acceptance has a quantity")
+	case e.Kind != event.ProposalTransfer && !buysGoods(e.Kind):
+		return operators.Rejectf(CodeInvalid, "a proposal of kind %s moves and buys no goods, so it has no quantity to change", e.Kind)
+	case skus != 1:
+		return operators.Rejectf(CodeInvalid, "a quantity is of exactly one sku, and the answer names %d", skus)
 	}
 	return nil
 }
@@ -119,17 +145,18 @@ func (o *Operator) followAlertAnswer(c operators.Context, e *event.ProposalAnswe
 	return nil
 }
 
-// answerSubjects replaces earlier answers. One with the same outcome stays.
+// answerSubjects replaces earlier answers. One with the same outcome stays, unless the new one names another quantity.
 func (tx *txn) answerSubjects(c operators.Context, e *event.ProposalAnswered, subjects ...string) {
 	accepted, rest := e.Outcome == event.ProposalAccepted, tx.policy.DeclinedRest
 	if accepted {
 		rest = tx.policy.AcceptedRest
 	}
 	for _, subject := range subjects {
-		if old := tx.o.answers.Stored(c, subject); old != nil && old.Outcome == e.Outcome {
+		old := tx.o.answers.Stored(c, subject)
+		if old != nil && old.Outcome == e.Outcome && (e.Quantity == 0 || e.Quantity == old.Quantity) {
 			continue
 		}
-		tx.setAnswer(c, subject, &Answer{Outcome: e.Outcome, Staff: e.Staff, Reason: e.Reason, Until: c.LogTime() + rest})
+		tx.setAnswer(c, subject, &Answer{Outcome: e.Outcome, Staff: e.Staff, Reason: e.Reason, Until: c.LogTime() + rest, Quantity: e.Quantity})
 		if accepted {
 			tx.chargeItem(c, e, subject)
 		}
@@ -138,36 +165,58 @@ func (tx *txn) answerSubjects(c operators.Context, e *event.ProposalAnswered, su
 }
 
 // chargeItem takes an item off the day's budget. It does so once, even if a bundle is accepted
-// line by line, or a person changes their mind twice.
+// line by line, or a person changes their mind twice. Only another quantity changes what its goods cost.
 func (tx *txn) chargeItem(c operators.Context, e *event.ProposalAnswered, subject string) {
 	item := subject
 	if e.Kind == event.ProposalTransfer {
 		item = formatSubject(e.Kind, e.From, "", "")
 	}
-	if last := tx.o.charges.Stored(c, item); last != nil && last.Day == tx.today {
+	switch last := tx.o.charges.Stored(c, item); {
+	case last == nil || last.Day != tx.today:
+		tx.head.Used.Items++
+	case buysGoods(e.Kind) && e.Quantity != last.Quantity:
+		for _, s := range last.Spent {
+			tx.addSpent(s.Currency, -s.Amount)
+		}
+	default:
 		return
 	}
-	tx.o.charges.Set(c, item, Charge{Day: tx.today})
-	tx.head.Used.Items++
-	tx.o.proposals.Each(c, subject, func(_ string, p *Proposal) { tx.chargeGoods(p) })
+	charge, spent := Charge{Day: tx.today}, tx.chargeGoods(c, subject, e.Quantity)
+	if c.Level() >= feature.PlannedQuantities && buysGoods(e.Kind) {
+		charge.Quantity, charge.Spent = e.Quantity, spent
+	}
+	tx.o.charges.Set(c, item, charge)
 }
 
-// estimateCost returns what following a proposal costs, in its own currency.
-func (tx *txn) estimateCost(p *Proposal) state.Decimal {
+// chargeGoods charges a quantity of a subject's goods, or with 0 what is proposed. It returns what it has added.
+func (tx *txn) chargeGoods(c operators.Context, subject string, quantity int64) (added []Spent) {
+	tx.o.proposals.Scan(c, subject, func(_ string, p *Proposal) bool {
+		cost := tx.estimateCost(p, cmp.Or(quantity, p.Line.Quantity))
+		added = append(added, Spent{Currency: p.Line.Currency, Amount: tx.addSpent(p.Line.Currency, cost)})
+		return quantity == 0 // a person's quantity is for all pools, which have one price
+	})
+	return added
+}
+
+// estimateCost returns what following a proposal with some quantity costs, in its own currency.
+func (tx *txn) estimateCost(p *Proposal, quantity int64) state.Decimal {
 	if !buysGoods(p.Kind) {
 		return 0
 	}
-	return tx.PriceQuantity(&p.Line, p.Line.Quantity, tx.policy.CostShare)
+	return tx.PriceQuantity(&p.Line, quantity, tx.policy.CostShare)
 }
 
-func (tx *txn) chargeGoods(p *Proposal) {
+// addSpent changes what the day has spent, and returns by how much. That is less than the amount where the sum meets its ceiling.
+func (tx *txn) addSpent(currency string, amount state.Decimal) state.Decimal {
 	spent := slices.Clone(tx.head.Used.Spent)
-	i := slices.IndexFunc(spent, func(s Spent) bool { return s.Currency == p.Line.Currency })
+	i := slices.IndexFunc(spent, func(s Spent) bool { return s.Currency == currency })
 	if i < 0 {
-		i, spent = len(spent), append(spent, Spent{Currency: p.Line.Currency})
+		i, spent = len(spent), append(spent, Spent{Currency: currency})
 	}
-	spent[i].Amount = tx.addAmounts(spent[i].Amount, tx.estimateCost(p))
+	before := spent[i].Amount
+	spent[i].Amount = tx.addAmounts(before, amount)
 	tx.head.Used.Spent = spent
+	return spent[i].Amount - before
 }
 
 // setAnswer gives a subject another answer, or with nil opens it again.

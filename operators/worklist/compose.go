@@ -223,7 +223,7 @@ func (d *draft) rankItems() (items []Item) {
 			continue
 		}
 		item.Lines = append(item.Lines, p.Line)
-		item.Stake, item.Spend = d.addAmounts(item.Stake, d.convertStake(p)), d.addAmounts(item.Spend, d.convertAmount(conversion, d.estimateCost(p)))
+		item.Stake, item.Spend = d.addAmounts(item.Stake, d.convertStake(p)), d.addAmounts(item.Spend, d.convertAmount(conversion, d.estimateCost(p, p.Line.Quantity)))
 		item.Unpriced = item.Unpriced || p.Line.Price == 0 || !conversion.IsKnown()
 	}
 	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(b.Stake, a.Stake) })
