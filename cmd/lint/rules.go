@@ -83,6 +83,7 @@ var layers = []struct {
 	{"operators/order/money", []string{"state", "operators/event", "operators/order/orderrow", "operators/order/trade"}},
 	{"operators/order/counting", []string{"state", "operators", "operators/event", "operators/order/intake", "operators/order/money", "operators/order/orderrow", "operators/order/sourcing", "operators/order/trade", "operators/statistics/journal"}},
 	{"operators/order/pastsales", []string{"state", "operators", "operators/event", "operators/order/importmark", "operators/order/intake", "operators/order/money", "operators/order/orderrow", "operators/order/trade", "operators/statistics/journal"}},
+	{"operators/order/preview", []string{"state", "operators", "operators/event", "operators/order"}},
 	{"operators/order/till", []string{"state", "operators", "operators/event", "operators/identity", "operators/policy", "operators/reference", "operators/order/terms", "operators/order/trade", "operators/rehearsal", "operators/order/importmark", "operators/statistics/journal"}},
 	{"operators/order", []string{"state", "operators", "operators/event", "operators/placeset", "operators/bidprice", "operators/hold", "operators/reference", "operators/policy", "operators/identity", "operators/rehearsal", "operators/statistics/journal"}},
 	{"operators/activity", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/identity", "operators/review"}},

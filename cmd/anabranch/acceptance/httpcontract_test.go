@@ -195,7 +195,7 @@ func (c *apis) stockAt(lead int) known {
 	return known{"/v1/cluster/snapshots/{id}": snapshot.ID, "/v1/cluster/snapshots/{id}/file": snapshot.ID, "/v1/cluster/snapshots/{id}/drop": "another",
 		"/v1/stock/{sku}": "glasses-7", "/v1/orders/{order}": "A-1", "/v1/reservations/{reservation}": "C-0", "/v1/decisions/{id}": decided.Decision.ID, "/v1/policies/{name}": "allocation",
 		"/v1/customers/{type}/{value}": knownPhone, "/v1/alerts/{id}": c.meet(lead),
-		"/v1/orders/{order}/interventions": "A-1", "/v1/stock/{sku}/history": "glasses-7",
+		"/v1/orders/{order}/interventions": "A-1", "/v1/orders/{order}/previews": "A-1", "/v1/stock/{sku}/history": "glasses-7",
 		"/v1/worklists/{location}": "riverside", "/v1/bids/{sku}": "glasses-7", "/v1/topics/{topic}": "outlet.sales",
 		"/v1/customers/{type}/{value}/recommendations": knownPhone,
 		"/v1/epcis/capture/{id}":                       job.CaptureID, "/v1/epcis/events/{id}": "urn:f:0",
@@ -345,8 +345,8 @@ func TestLeaderAndFollowerAgree(t *testing.T) {
 			if strings.HasSuffix(path, "/redrive") || strings.HasSuffix(path, "/drop") || strings.HasSuffix(path, "/file") || strings.HasPrefix(path, "/v1/groups") || strings.HasPrefix(path, "/v1/topics") {
 				continue // commands, what needs more to be named, and a node's own view
 			}
-			if strings.HasSuffix(path, "/interventions") {
-				continue // a command
+			if strings.HasSuffix(path, "/interventions") || strings.HasSuffix(path, "/previews") {
+				continue // they take a body
 			}
 			if path == "/v1/epcis/events/{id}" {
 				continue // the answer is a document with its own creation time

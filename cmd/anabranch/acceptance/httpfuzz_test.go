@@ -64,6 +64,7 @@ var eventBodies = map[string][]string{
 		`{"action":"release","author":"s-%d","reason":"cleared"}`,
 		`{"action":"move","to":"harbour","lines":[{"line":1,"quantity":1}],"author":"s-%d","reason":"nearer"}`,
 	},
+	"preview-intervention": {`{"action":"hold"}`, `{"action":"source"}`, `{"action":"move","to":"harbour","lines":[{"line":1,"quantity":1}]}`},
 	"quote-order": {
 		`{"channel":"own_online","currency":"CNY","destination":{"lat":52.5,"lon":13.4,"region":"de"},"promised_by":"%tomorrow","backorder":true,"lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}`,
 		`{"channel":"own_online","currency":"CNY","pickup":{"location":"riverside"},"reservation":"C-0","lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}`,

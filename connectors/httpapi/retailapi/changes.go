@@ -46,6 +46,7 @@ func addChangeRoutes(r *route.Router, parts backend.Parts) {
 		route.Add(r, route.Route{Pattern: "POST /v1/orders/{order}/interventions", Rule: rule,
 			ID: "intervene-in-order", Summary: "Move, hold or release an order, or source it again, and get it as it is then",
 			Request: describeBody(r.Schemas, parts.Plan, "order.intervened", "InterventionBody", "order", "author"), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.intervene)
+		addPreviewRoute(r, parts, a, r.Schemas.DescribeAnswer(q, "Order"))
 	}
 	if q := findShipped(parts.Plan, "allocation", "reservation"); q != nil {
 		route.Add(r, route.Route{Pattern: "POST /v1/reservations", Rule: rule,

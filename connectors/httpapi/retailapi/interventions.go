@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 )
@@ -18,15 +19,9 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	if author := findDefaultAuthor(ctx); author != "" {
 		body = addMember(body, "author", author)
 	}
-	e, wish, err := decodeCommand[event.OrderIntervened](a.intake, body, in.Headers, "order.intervened")
+	e, wish, err := a.decodeIntervention(in, body)
 	if err != nil {
 		return nil, err
-	}
-	if wish.Order != in.Order {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+wish.Order+", the path of order "+in.Order)
-	}
-	if fault := wish.FindFault(); fault != "" {
-		return nil, problem.New(http.StatusUnprocessableEntity, order.CodeInterventionRefused, fault)
 	}
 	in.Order = tenancy.Of(ctx, a.stages).Qualify(in.Order) // a brand changes only the orders that it has placed
 	var history []event.OrderChanged
@@ -50,6 +45,21 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 		return nil, problem.New(http.StatusConflict, order.CodeInterventionRefused, "the order stays as it was: "+obstacle)
 	}
 	return answer, nil
+}
+
+// decodeIntervention refuses a body that could apply to no order, or is about another than the path.
+func (a *changeAPI) decodeIntervention(in *editInput, body []byte) (operators.Event, *event.OrderIntervened, error) {
+	e, wish, err := decodeCommand[event.OrderIntervened](a.intake, body, in.Headers, "order.intervened")
+	if err != nil {
+		return e, nil, err
+	}
+	if wish.Order != in.Order {
+		return e, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+wish.Order+", the path of order "+in.Order)
+	}
+	if fault := wish.FindFault(); fault != "" {
+		return e, nil, problem.New(http.StatusUnprocessableEntity, order.CodeInterventionRefused, fault)
+	}
+	return e, wish, nil
 }
 
 // findObstacle returns why the intervention with an id has had no effect, or "".

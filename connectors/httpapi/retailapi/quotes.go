@@ -81,8 +81,8 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 		if answer.State != nil {
 			q.State, q.Stock, q.Capacities = answer.State, nil, nil
 		}
-		if q.Stock, err = a.askAvailability(ctx, "inventory", q.Stock, answer.Stock, in.Consistency); err == nil {
-			q.Capacities, err = a.askAvailability(ctx, "capacity", q.Capacities, answer.Capacities, in.Consistency)
+		if q.Stock, err = askAvailability(ctx, a.stages, "inventory", q.Stock, answer.Stock, in.Consistency); err == nil {
+			q.Capacities, err = askAvailability(ctx, a.stages, "capacity", q.Capacities, answer.Capacities, in.Consistency)
 		}
 		if err != nil {
 			return nil, problem.Of("quote", err)
@@ -91,14 +91,14 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 }
 
 // askAvailability appends the answers of a stage's keys.
-func (a *quoteAPI) askAvailability(ctx context.Context, stage string, known []event.AvailabilityAnswered, questions []event.AvailabilityRequested,
+func askAvailability(ctx context.Context, stages *backend.Stages, stage string, known []event.AvailabilityAnswered, questions []event.AvailabilityRequested,
 	consistency connectors.Consistency) ([]event.AvailabilityAnswered, error) {
 	answers := make([]event.AvailabilityAnswered, len(questions))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(questionsAtOnce)
 	for i := range questions {
 		group.Go(func() error {
-			answer, _, err := backend.Query[event.AvailabilityAnswered](ctx, a.stages, stage, "availability", questions[i].Resource, &questions[i], consistency)
+			answer, _, err := backend.Query[event.AvailabilityAnswered](ctx, stages, stage, "availability", questions[i].Resource, &questions[i], consistency)
 			if err == nil {
 				answers[i] = *answer
 			}

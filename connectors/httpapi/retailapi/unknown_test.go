@@ -69,7 +69,7 @@ func TestNoRouteWritesInADryRun(t *testing.T) {
 	}
 	const code = "dry_run_unsupported"
 	for path, item := range doc.Paths {
-		if item.Post == nil || path == "/v1/actions" || path == "/v1/quotes" || path == "/v1/coupon-checks" { // these only read
+		if item.Post == nil || path == "/v1/actions" || path == "/v1/quotes" || path == "/v1/coupon-checks" || path == "/v1/orders/{order}/previews" { // these only read
 			continue
 		}
 		path = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "x")

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/preview"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/ordering"
@@ -29,7 +30,7 @@ type run struct {
 func newRun(plan *topology.Plan) run {
 	orders, stock := plan.Stage(ordering.StageAllocation), plan.Stage(ordering.StageInventory)
 	return run{
-		orders: orders.Operator.(*order.Allocation), orderStage: orders.Decl,
+		orders: orders.Operator.(*preview.Operator).Allocation, orderStage: orders.Decl,
 		stock: stock.Operator.(*inventory.Operator), stockStage: stock.Decl,
 		heads:       findTable[order.Head](orders.Decl, "heads"),
 		lines:       findTable[order.Line](orders.Decl, "lines"),

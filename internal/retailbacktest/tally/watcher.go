@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/preview"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/customers"
@@ -56,7 +57,7 @@ type watcher struct {
 func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	orders, actions := plan.Stage(ordering.StageAllocation), plan.Stage(customers.StageAction)
 	w := &watcher{tally: t, run: int64(len(t.watchers)), name: name,
-		orderStage: orders, actionStage: actions, allocation: orders.Operator.(*order.Allocation)}
+		orderStage: orders, actionStage: actions, allocation: orders.Operator.(*preview.Operator).Allocation}
 	w.heads.table.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
 	w.decisions.Spec, w.explanations.Spec = findTable(orders, "packed_decisions"), findTable(orders, "explanations")
 	w.buyerKeys.Spec = findTable(orders, "buyer_key")

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/preview"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/statistics"
@@ -59,7 +60,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 
 	f.Inventory = topology.Attach(b, StageInventory, &inventory.Operator{})
 	f.capacity = topology.Attach(b, StageCapacity, &hold.Capacity{})
-	f.Allocation = topology.Attach(b, StageAllocation, &order.Allocation{})
+	f.Allocation = topology.Attach(b, StageAllocation, preview.Extend(&order.Allocation{})).Allocation
 	f.Receipt = topology.Attach(b, StageReceipt, &order.Sales{})
 	f.totals = topology.Attach(b, StageTotals, &statistics.Totals{})
 	f.Acceptance = topology.Attach(b, StageAcceptance, &rates.Acceptance{})
