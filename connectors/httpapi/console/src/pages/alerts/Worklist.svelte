@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
-  import { formatCount, formatMoney, formatQuantity } from "$lib/format";
+  import { formatMoney, formatQuantity } from "$lib/format";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Cell from "$ui/Cell.svelte";
   import Fact from "$ui/Fact.svelte";
@@ -8,61 +9,93 @@
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
   import AnswerProposal from "./AnswerProposal.svelte";
+  import QuantityButton from "./QuantityButton.svelte";
+  import type { Changeable } from "./proposals";
 
-  let { list, onanswer }: { list: Schemas["Worklist"]; onanswer: () => Promise<unknown> } = $props();
+  type Worklist = Schemas["Worklist"];
+  interface Props {
+    list: Worklist;
+    onanswer: () => Promise<unknown>;
+    onchoose: (proposal: Changeable) => void;
+  }
+  let { list, onanswer, onchoose }: Props = $props();
+  const formatAmount = (amount: string) => formatMoney(amount, list.currency);
 
-  const reasons: Record<string, string> = {
-    max_items: "beyond a day’s work",
-    max_spend: "beyond the day’s money",
-    cost_unknown: "of unknown cost",
-    too_long: "for which the list is too long",
-    not_compared: "with too little at stake",
+  function describeOmission({ reason, proposals: count }: Worklist["left_out"][number]): string {
+    const texts: Record<string, string> = {
+      max_items: t("{count, plural, one {# proposal} other {# proposals}} beyond a day’s work", { count }),
+      max_spend: t("{count, plural, one {# proposal} other {# proposals}} beyond the day’s money", { count }),
+      cost_unknown: t("{count, plural, one {# proposal} other {# proposals}} of unknown cost", { count }),
+      too_long: t("{count, plural, one {# proposal} other {# proposals}} for which the list is too long", { count }),
+      not_compared: t("{count, plural, one {# proposal} other {# proposals}} with too little at stake", { count }),
+      accepted: t("{count, plural, one {# proposal} other {# proposals}} accepted", { count }),
+      declined: t("{count, plural, one {# proposal} other {# proposals}} declined", { count }),
+    };
+    return texts[reason] ?? `${nameCode(reason)}: ${count}`;
+  }
+
+  function describeStake({ stake, unpriced }: Worklist["items"][number]): string {
+    if (!unpriced) return formatAmount(stake);
+    return Number(stake) ? t("At least {amount}", { amount: formatAmount(stake) }) : t("Unknown");
+  }
+
+  const confidences: Record<string, string> = {
+    low: t("low confidence"),
+    medium: t("medium confidence"),
+    high: t("high confidence"),
   };
-  const inCurrency = $derived(list.currency && `, in ${list.currency}`);
-  const leftOut = $derived(
-    list.left_out.map(({ reason, proposals }) => `${formatCount(proposals, "proposal")} ${reasons[reason] ?? reason}`),
-  );
 </script>
 
 <Facts>
-  <Fact label="At stake{inCurrency}" figure={formatMoney(list.stake)} />
-  <Fact label="Goods to buy{inCurrency}" figure={formatMoney(list.spend)}>
-    {#if Number(list.max_spend)}{formatMoney(list.accepted_spend)} of {formatMoney(list.max_spend)} spent today{/if}
+  <Fact label={t("At stake")} figure={formatAmount(list.stake)} />
+  <Fact label={t("Goods to buy")} figure={formatAmount(list.spend)}>
+    {#if Number(list.max_spend)}
+      {t("{spent} of {budget} spent today", {
+        spent: formatAmount(list.accepted_spend),
+        budget: formatAmount(list.max_spend),
+      })}
+    {:else if Number(list.accepted_spend)}
+      {t("{spent} spent today", { spent: formatAmount(list.accepted_spend) })}
+    {/if}
   </Fact>
-  <Fact label="Accepted today" figure="{list.accepted_items} of {list.max_items}" />
-  <Fact label="Left out">{leftOut.join(", ") || "Nothing"}</Fact>
+  <Fact
+    label={t("Accepted today")}
+    figure={t("{count, number} of {most, number}", { count: list.accepted_items, most: list.max_items })}
+  />
+  <Fact label={t("Left out")}>
+    {#each list.left_out as omission (omission.reason)}<p>{describeOmission(omission)}</p>{:else}{t("Nothing")}{/each}
+  </Fact>
 </Facts>
 <Table
   rows={list.items}
   key={({ kind, from, sku, query }) => JSON.stringify([kind, from, sku, query])}
-  empty="Nothing more to do today."
+  empty={t("Nothing more to do today.")}
 >
   {#snippet row(item)}
-    <Cell label="To do" wide>
+    {const subject = $derived({ ...item, location: list.location })}
+    <Cell label={t("To do")} wide>
       <strong>{nameCode(item.kind)}</strong>
-      {#if item.from}from <Ref kind="place" id={item.from} />{/if}
+      {#if item.from}<span class="muted">{t("from {place}", { place: item.from })}</span>{/if}
     </Cell>
-    <Cell label="Goods" wide>
+    <Cell label={t("Goods")} wide>
       {#each item.lines as line, index (index)}<p>
           {formatQuantity(line.quantity, line.decimals)} ×
           {#if line.sku}<Ref kind="item" id={line.sku} />{:else}“{line.query}”{/if}
-          {#if Number(line.suggested)}from {formatMoney(line.price)} to {formatMoney(
-              line.suggested,
-              line.currency,
-            )}{/if}
-          {#if line.confidence}<small>{line.confidence} confidence</small>{/if}
+          {#if Number(line.suggested)}
+            {t("from {price} to {suggested}", {
+              price: formatMoney(line.price, line.currency),
+              suggested: formatMoney(line.suggested, line.currency),
+            })}
+          {/if}
+          {#if line.confidence}<small>{confidences[line.confidence]}</small>{/if}
+          <QuantityButton proposal={{ ...subject, ...line }} {onchoose} />
         </p>{/each}
     </Cell>
-    <Cell label="At stake" numeric>
-      {#if !item.unpriced}{formatMoney(item.stake)}{:else if Number(item.stake)}At least {formatMoney(
-          item.stake,
-        )}{:else}Unknown{/if}
-    </Cell>
-    <Cell label="Cost" numeric value={Number(item.spend) ? formatMoney(item.spend) : ""} />
-    <Cell label="Answer" wide>
+    <Cell label={t("At stake")} numeric value={describeStake(item)} />
+    <Cell label={t("Cost")} numeric value={Number(item.spend) ? formatAmount(item.spend) : ""} />
+    <Cell label={t("Answer")} controls wide>
       <AnswerProposal
-        location={list.location}
-        proposal={item}
+        proposal={subject}
         skus={item.from ? item.lines.map((line) => line.sku) : undefined}
         ondone={onanswer}
       />

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatQuantity } from "$lib/format";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -17,17 +18,21 @@
   );
 </script>
 
-<Card title="Stock when it was decided">
-  <Table {rows} empty="No place had these items. Book a delivery or a count for them.">
+<Card title={t("Stock when it was decided")}>
+  <Table {rows} empty={t("No place had these items. Book a delivery or a count for them.")}>
     {#snippet row({ decimals, ...stock })}
-      <Cell label="Item"><Ref kind="item" id={stock.sku} /></Cell><Cell label="Place">
+      <Cell label={t("Item")}><Ref kind="item" id={stock.sku} /></Cell><Cell label={t("Place")}>
         <Ref kind="place" id={stock.location} />
-      </Cell><Cell label="Free" value={stock.atp} {decimals} />
-      <Cell label="Result" wide>
-        {#if stock.taken}<Badge tone="good" text="{formatQuantity(stock.taken, decimals)} taken" />{:else}<span
-            class="muted"
-          >
-            {explainReason(stock.why === "short" ? describeHolding(stock, decimals) : stock.why)}
+      </Cell><Cell label={t("Free")} value={stock.atp} {decimals} />
+      <Cell label={t("Result")} wide>
+        {#if stock.taken}<Badge
+            tone="good"
+            text={t("{quantity} taken", { quantity: formatQuantity(stock.taken, decimals) })}
+          />{:else}<span class="muted">
+            {explainReason(
+              stock.why === "short" ? describeHolding(stock, decimals) : stock.why,
+              explanation.decision.cost.currency,
+            )}
           </span>{/if}
       </Cell>{/snippet}
   </Table>

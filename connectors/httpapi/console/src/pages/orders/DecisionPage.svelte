@@ -3,6 +3,7 @@
   import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import Loaded from "$ui/Loaded.svelte";
   import Page from "$ui/Page.svelte";
 
@@ -13,4 +14,4 @@
   });
 </script>
 
-<Page title="Decision"><Loaded from={answer}>Opening its order…</Loaded></Page>
+<Page title={t("Decision")}><Loaded from={answer}>{t("Opening its order…")}</Loaded></Page>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
   import Facts from "$ui/Facts.svelte";
@@ -9,11 +10,17 @@
   let { deliveries }: { deliveries: Decision["deliveries"] } = $props();
 </script>
 
-{#if deliveries?.length}<Card title="Promise">
+{#if deliveries?.length}<Card title={t("Promise")}>
     {#each deliveries as delivery, index (index)}<Facts>
-        <Fact label={delivery.service ? `By ${delivery.service} from` : delivery.ships_by ? "Sent from" : "Pickup at"}>
+        <Fact
+          label={delivery.service
+            ? t("By {service} from", { service: delivery.service })
+            : delivery.ships_by
+              ? t("Sent from")
+              : t("Pickup at")}
+        >
           <Ref kind="place" id={delivery.location} />
-        </Fact><Fact label={delivery.ready_at ? "Ready at" : "Arrives by"}>
+        </Fact><Fact label={delivery.ready_at ? t("Ready at") : t("Arrives by")}>
           <Time at={delivery.ready_at ?? delivery.arrives_by} />
         </Fact>
       </Facts>{/each}

@@ -2,6 +2,7 @@
   import type { Schemas } from "$lib/api";
   import { formatMoney, formatQuantity } from "$lib/format";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -11,34 +12,43 @@
 
   let { order }: { order: Schemas["Order"] } = $props();
   const states = ["waiting", "backordered", "failed", "cancelled", "expired", "shipped", "returned"] as const;
+  const describeUnits: Record<(typeof states)[number], (quantity: string) => string> = {
+    waiting: (quantity) => t("{quantity} waiting", { quantity }),
+    backordered: (quantity) => t("{quantity} backordered", { quantity }),
+    failed: (quantity) => t("{quantity} failed", { quantity }),
+    cancelled: (quantity) => t("{quantity} cancelled", { quantity }),
+    expired: (quantity) => t("{quantity} expired", { quantity }),
+    shipped: (quantity) => t("{quantity} shipped", { quantity }),
+    returned: (quantity) => t("{quantity} returned", { quantity }),
+  };
   // Each of these asks for its stock, and an order can have thousands of lines.
   const lacking = $derived(
     session.allows("/v1/stock/{sku}") ? order.lines.filter((line) => line.failed || line.backordered).slice(0, 10) : [],
   );
 </script>
 
-<Card title="Where the goods are">
-  <Table rows={order.lines} empty="The order has no lines yet.">
+<Card title={t("Where the goods are")}>
+  <Table rows={order.lines} empty={t("The order has no lines yet.")}>
     {#snippet row(line)}
-      <Cell label="Item">
+      <Cell label={t("Item")}>
         <Ref kind="item" id={line.sku} />{#if line.bundle}<p>
-            <small>Part of <Ref kind="item" id={line.bundle.sku} /></small>
+            <small>{t("Part of the bundle:")} <Ref kind="item" id={line.bundle.sku} /></small>
           </p>{/if}
       </Cell>
-      <Cell label="Ordered" value={line.quantity} decimals={line.decimals} /><Cell
-        label="Unit price"
+      <Cell label={t("Quantity ordered")} value={line.quantity} decimals={line.decimals} /><Cell
+        label={t("Unit price")}
         numeric
         value={formatMoney(line.unit_price, order.currency)}
       />
-      <Cell label="Now" wide>
+      <Cell label={t("Now")} wide>
         <div class="inline">
           {#each line.parts as part, index (index)}<Badge
               tone="info"
-              text="{formatQuantity(part.quantity, line.decimals)} reserved"
+              text={t("{quantity} reserved", { quantity: formatQuantity(part.quantity, line.decimals) })}
             /><Ref kind="place" id={part.location} />{/each}
           {#each states.filter((state) => line[state]) as code (code)}<Badge
               {code}
-              text="{formatQuantity(line[code] ?? 0, line.decimals)} {code}"
+              text={describeUnits[code](formatQuantity(line[code], line.decimals))}
             />{/each}
         </div>
         {#if lacking.includes(line)}<StockNow sku={line.sku} decimals={line.decimals} />{/if}

@@ -2,6 +2,7 @@
   import type { Schemas } from "$lib/api";
   import { formatSentence } from "$lib/format";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { chooseTone, nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Moment from "$ui/Moment.svelte";
@@ -27,7 +28,10 @@
       decision: decision.id,
     }));
     for (const { at, change, because, location, author, reason } of order.history ?? []) {
-      const sentences = [author ? `by ${author}: ${reason}` : (reason ?? ""), because].filter(Boolean);
+      const sentences = [
+        author ? t("by {author}: {reason}", { author, reason: reason ?? "" }) : (reason ?? ""),
+        because,
+      ].filter(Boolean);
       const text = sentences.map((sentence) => formatSentence(sentence)).join(" ");
       all.push({ at, code: change, text, places: location ? [location] : [] });
     }
@@ -39,14 +43,14 @@
   });
 </script>
 
-<Card title="Life of the order">
+<Card title={t("Life of the order")}>
   <ol class="padded">
-    <Moment title="Placed" at={order.placed} />
+    <Moment title={t("Placed")} at={order.placed} />
     {#each steps as step, index (index)}<Moment title={nameCode(step.code)} at={step.at} tone={chooseTone(step.code)}>
         {#if step.places?.length}<Ref kind="place" id={step.places} />{/if}
         <span>{step.text}</span>
         {#if step.decision && step.decision !== shown}<a href={route.linkWith({ decision: step.decision })}>
-            Explain this decision
+            {t("Explain this decision")}
           </a>{/if}
       </Moment>{/each}
   </ol>

@@ -1,7 +1,8 @@
 <script lang="ts">
-  import type { Answer } from "$lib/api";
+  import type { ItemOf } from "$lib/api";
   import { formatMoney } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -9,20 +10,23 @@
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
 
-  let { from }: { from: Poll<Answer<"/v1/orders">> } = $props();
+  let { from }: { from: Poll<{ items: ItemOf<"/v1/orders">[]; next?: string }> } = $props();
 </script>
 
-<List {from} key={(order) => order.order} empty="No order matches. Clear a filter, or choose another outcome.">
+<List {from} key={(order) => order.order} empty={t("No order matches. Clear a filter, or choose another outcome.")}>
   {#snippet row(order)}
-    <Cell label="Order" wide><Ref kind="order" id={order.order} /></Cell>
-    <Cell label="Outcome">
+    <Cell label={t("Order")} wide><Ref kind="order" id={order.order} /></Cell>
+    <Cell label={t("Outcome")}>
       <div class="inline">
         {#each new Set([...order.states, ...(order.risks ?? [])]) as code (code)}<Badge {code} />{/each}
       </div>
     </Cell>
-    <Cell label="Placed"><Time at={order.placed} /></Cell><Cell label="Channel" value={nameCode(order.channel)} />
-    <Cell label="Ordered at"><Ref kind="place" id={order.location} /></Cell><Cell label="Served by">
+    <Cell label={t("Placed")}><Time at={order.placed} /></Cell><Cell
+      label={t("Channel")}
+      value={nameCode(order.channel)}
+    />
+    <Cell label={t("Ordered at")}><Ref kind="place" id={order.location} /></Cell><Cell label={t("Served by")}>
       <Ref kind="place" id={order.served_by} />
     </Cell>
-    <Cell label="Amount" numeric value={formatMoney(order.amount, order.currency)} />{/snippet}
+    <Cell label={t("Amount")} numeric value={formatMoney(order.amount, order.currency)} />{/snippet}
 </List>

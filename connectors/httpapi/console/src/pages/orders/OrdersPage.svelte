@@ -4,51 +4,80 @@
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import { salesChannels } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
   import Page from "$ui/Page.svelte";
+  import PeriodFilter from "$ui/PeriodFilter.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import OrderList from "./OrderList.svelte";
+  import RiskQueue from "./RiskQueue.svelte";
+  import { readQueue, riskCodes } from "./risks";
 
+  // The queue is a tab beside the states, though it is none.
+  const queueTab = "at_risk";
+  const isQueue = $derived(route.query.state === queueTab);
   const orders = new Poll(
-    (consistency) =>
-      get("/v1/orders", {
+    (consistency) => {
+      const filters = {
         ...route.paging,
+        ...route.period,
         consistency,
-        state: route.filter("state"),
-        at_risk: route.filter("at_risk"),
         location: route.filter("location"),
         sku: route.filter("sku"),
         channel: route.filter("channel"),
         customer: route.filter("customer"),
-      }),
+      };
+      return isQueue
+        ? readQueue({ ...filters, risk: route.filter("risk") })
+        : get("/v1/orders", { ...filters, state: route.filter("state") });
+    },
     { personal: () => Boolean(route.query.customer) },
   );
 </script>
 
-<Page title="Orders" about="Every order, the newest first. Open one to see why it is served from where it is.">
+<Page
+  title={t("Orders")}
+  about={isQueue
+    ? t("The orders that need a person, the most urgent first. Open one to move, hold or cancel it.")
+    : t("Every order, the newest first. Open one to see why it is served from where it is.")}
+>
   {#snippet actions()}{#if session.allows("/v1/sales")}<a class="button" href={linkTo("receipts")}>
-        Till receipts
+        {t("Till receipts")}
       </a>{/if}
     {#if session.allows("/v1/quotes", "post")}<a class="button primary" href={linkTo("quote")}>
-        Try a quote
+        {t("Try a quote")}
       </a>{/if}{/snippet}
   <Tabs
     name="state"
-    codes={["", "failed", "backordered", "deciding", "reserved", "shipped", "returned", "cancelled", "expired"]}
+    codes={[
+      "",
+      queueTab,
+      "failed",
+      "backordered",
+      "deciding",
+      "reserved",
+      "shipped",
+      "returned",
+      "cancelled",
+      "expired",
+    ]}
   />
   <div class="fields">
-    <Filter name="prefix" label="Order number" /><PlaceFilter /><Filter name="sku" label="Item" /><Filter
+    <Filter name="prefix" label={t("Order number")} /><PlaceFilter /><Filter name="sku" label={t("Item")} /><Filter
       name="channel"
-      label="Channel"
+      label={t("Channel")}
       codes={salesChannels}
     />
-    <a class="button" href={route.linkWith({ at_risk: route.query.at_risk ? "" : "true", after: "" })}>
-      {route.query.at_risk ? "Show all orders" : "Only at risk"}
-    </a>
-    {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>Show all customers</a>{/if}
+    {#if isQueue}<Filter name="risk" label={t("Why it is at risk")} codes={riskCodes} />{/if}
+    <PeriodFilter />
+    {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>
+        {t("Show all customers")}
+      </a>{/if}
   </div>
-  <Card><OrderList from={orders} /></Card>
+  <Card>
+    {#if isQueue}<RiskQueue from={orders} />{:else}<OrderList from={orders} />{/if}
+  </Card>
 </Page>

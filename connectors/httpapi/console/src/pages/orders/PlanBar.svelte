@@ -1,5 +1,6 @@
 <script lang="ts">
   import { formatMoney, formatQuantity, formatRounded } from "$lib/format";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Bar from "$ui/Bar.svelte";
   import Legend from "$ui/Legend.svelte";
@@ -13,13 +14,14 @@
     scale: number;
   }
   let { plan, rank, decision, scale }: Props = $props();
+  const currency = $derived(decision.cost.currency);
   const chosen = $derived(rank === 0 && !decision.failed);
   const extra = $derived(Number(plan.total) - Number(decision.plans[0]?.total));
   const metres = $derived(decision.places.find((place) => place.location === plan.locations[0])?.metres ?? 0);
   const parts = $derived(
     plan.terms
-      ? listTerms(plan.terms)
-      : [{ name: "All costs", size: Number(plan.total), text: formatMoney(plan.total) }],
+      ? listTerms(plan.terms, currency)
+      : [{ name: t("All costs"), size: Number(plan.total), text: formatMoney(plan.total, currency) }],
   );
 </script>
 
@@ -27,15 +29,20 @@
   <div class="inline spread">
     <div class="inline">
       <Ref kind="place" id={plan.locations} />
-      {#if plan.locations.length > 1}<small>{plan.locations.length} parcels</small>{:else if metres > 0}<small>
-          {formatRounded(metres / 1000)} km away
+      {#if plan.locations.length > 1}<small>
+          {t("{count, number} parcels", { count: plan.locations.length })}
+        </small>{:else if metres > 0}<small>
+          {t("{distance} km away", { distance: formatRounded(metres / 1000) })}
         </small>{/if}
-      {#if chosen}<Badge tone="good" text="Chosen" />{/if}
-      {#if plan.unfilled}<Badge tone="warn" text="{formatQuantity(plan.unfilled, decision.decimals)} short" />{/if}
+      {#if chosen}<Badge tone="good" text={t("Chosen")} />{/if}
+      {#if plan.unfilled}<Badge
+          tone="warn"
+          text={t("{quantity} short", { quantity: formatQuantity(plan.unfilled, decision.decimals) })}
+        />{/if}
     </div>
     <div class="inline figures">
-      {#if extra > 0}<small>+{extra < 0.01 ? formatRounded(extra) : formatMoney(extra)}</small>{/if}
-      <strong>{formatMoney(plan.total, decision.cost.currency)}</strong>
+      {#if extra > 0}<small>+{extra < 0.01 ? formatRounded(extra) : formatMoney(extra, currency)}</small>{/if}
+      <strong>{formatMoney(plan.total, currency)}</strong>
     </div>
   </div>
   <Bar {parts} {scale} thick /><Legend

@@ -1,14 +1,17 @@
 <script lang="ts">
   import { linkTo } from "$lib/address";
   import { Poll } from "$lib/poll.svelte";
-  import { formatProduct } from "$lib/products";
+
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode, salesChannels } from "$lib/words";
   import Loaded from "$ui/Loaded.svelte";
-  import { listLineNumbers, loadQuoteChoices } from "./quote";
+  import SuggestedInput from "./SuggestedInput.svelte";
+  import { findUsualCurrency, listLineNumbers } from "./quote";
+  import { suggestPlaces, suggestProducts } from "./suggestions";
 
   let { onrepeat }: { onrepeat: () => void } = $props();
-  const choices = new Poll(loadQuoteChoices, { everyMs: 0 });
+  const usualCurrency = new Poll(findUsualCurrency, { everyMs: 0 });
   let lines = $derived(route.query.item1 ? listLineNumbers(route.query) : [1]);
 
   function onsubmit(event: SubmitEvent & { currentTarget: HTMLFormElement }) {
@@ -20,15 +23,18 @@
   }
 </script>
 
-<Loaded from={choices}>
-  {#snippet children({ products, places })}<form class="stack padded" {onsubmit}>
+<Loaded from={usualCurrency}>
+  {#snippet children(currency)}<form class="stack padded" {onsubmit}>
       {#each lines as line (line)}<div class="fields">
+          <SuggestedInput
+            label={t("Item {line}", { line })}
+            name="item{line}"
+            required={line === 1}
+            suggest={suggestProducts}
+            value={route.query[`item${line}`] ?? ""}
+          />
           <label>
-            Item {line}
-            <input name="item{line}" list="products" required={line === 1} value={route.query[`item${line}`]} />
-          </label>
-          <label>
-            Quantity {line}
+            {t("Quantity {line}", { line })}
             <input
               name="quantity{line}"
               type="number"
@@ -38,38 +44,28 @@
             />
           </label>
         </div>{/each}
-      <datalist id="products">
-        {#each products as product (product.sku)}<option value={product.sku}>{formatProduct(product)}</option>{/each}
-      </datalist>
       <div class="fields">
+        <SuggestedInput
+          label={t("Deliver near")}
+          name="near"
+          placeholder={t("Anywhere")}
+          suggest={suggestPlaces}
+          value={route.query.near ?? ""}
+        />
         <label>
-          Deliver near
-          <select name="near" value={route.query.near ?? ""}>
-            <option value="">Anywhere</option>
-            {#each places as place (place.location)}<option value={place.location}>
-                {place.city} ({place.location})
-              </option>{/each}
-          </select>
-        </label>
-        <label>
-          Channel
+          {t("Channel")}
           <select name="channel" value={route.query.channel ?? "own_online"}>
             {#each salesChannels as code (code)}<option value={code}>{nameCode(code)}</option>{/each}
           </select>
         </label>
         <label>
-          Currency
-          <input
-            name="currency"
-            required
-            maxlength="3"
-            value={route.query.currency ?? products.find((product) => product.currency)?.currency}
-          />
+          {t("Currency")}
+          <input name="currency" required maxlength="3" value={route.query.currency ?? currency} />
         </label>
       </div>
       <div class="inline">
-        <button class="primary">Get the quote</button>
-        <button type="button" onclick={() => (lines = [...lines, Math.max(...lines) + 1])}>Add an item</button>
+        <button class="primary">{t("Get the quote")}</button>
+        <button type="button" onclick={() => (lines = [...lines, Math.max(...lines) + 1])}>{t("Add an item")}</button>
       </div>
     </form>{/snippet}
 </Loaded>

@@ -2,6 +2,7 @@
   import { formatMoney, formatQuantity } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Bar from "$ui/Bar.svelte";
   import Card from "$ui/Card.svelte";
@@ -22,15 +23,15 @@
   const answer = new Poll(() => requestQuote(route.query), { everyMs: 0 });
 </script>
 
-<Page title="Try a quote" about="See how an order would be served right now. Nothing is reserved.">
+<Page title={t("Try a quote")} about={t("See how an order would be served right now. Nothing is reserved.")}>
   <div class="halves">
-    <Card title="Basket"><QuoteForm onrepeat={answer.refresh} /></Card>
-    <Card title="Quote" about={explainReason(answer.value?.because ?? "")}>
+    <Card title={t("Basket")}><QuoteForm onrepeat={answer.refresh} /></Card>
+    <Card title={t("Quote")} about={explainReason(answer.value?.because ?? "")}>
       <Loaded from={answer}>
         {#snippet children(quote)}{#if quote}
-            {const parts = $derived(listTerms(quote.cost.terms))}
+            {const parts = $derived(listTerms(quote.cost.terms, quote.cost.currency))}
             <Facts>
-              <Fact label="Cost to serve" figure={formatMoney(quote.cost.total, quote.cost.currency)}>
+              <Fact label={t("Cost to serve")} figure={formatMoney(quote.cost.total, quote.cost.currency)}>
                 <div class="stack">
                   <Bar {parts} scale={Number(quote.cost.total)} thick /><Legend
                     names={parts.map((part) => (part.size ? `${part.name} ${part.text}` : ""))}
@@ -38,19 +39,22 @@
                 </div>
               </Fact>
             </Facts>
-            <Table rows={quote.lines} empty="The basket is empty.">
-              {#snippet row(line)}<Cell label="Item"><Ref kind="item" id={line.sku} /></Cell><Cell
-                  label="Quantity"
+            <Table rows={quote.lines} empty={t("The basket is empty.")}>
+              {#snippet row(line)}<Cell label={t("Item")}><Ref kind="item" id={line.sku} /></Cell><Cell
+                  label={t("Quantity")}
                   value={line.quantity}
                   decimals={line.decimals}
-                /><Cell label="Would be"><Badge code={line.outcome} /></Cell>
-                <Cell label="From" wide>
+                /><Cell label={t("Would be")}><Badge code={line.outcome} /></Cell>
+                <Cell label={t("From place")} wide>
                   {#each line.parts as part, index (index)}<p>
-                      {formatQuantity(part.quantity, line.decimals)} from <Ref kind="place" id={part.location} />
+                      {t("{quantity} from {place}", {
+                        quantity: formatQuantity(part.quantity, line.decimals),
+                        place: part.location,
+                      })}
                     </p>{/each}{explainReason(line.reason)}
                 </Cell>{/snippet}
             </Table>
-          {:else}<Empty text="Choose an item and get the quote." />{/if}{/snippet}
+          {:else}<Empty text={t("Choose an item and get the quote.")} />{/if}{/snippet}
       </Loaded>
     </Card>
   </div>

@@ -4,11 +4,13 @@
   import { findExact } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
   import Filter from "$ui/Filter.svelte";
   import List from "$ui/List.svelte";
   import Page from "$ui/Page.svelte";
+  import PeriodFilter from "$ui/PeriodFilter.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
@@ -20,18 +22,22 @@
           (after) => get("/v1/sales", { prefix: id, after, limit: 1000, consistency }),
           (sale) => sale.receipt === id,
         )
-      : get("/v1/sales", { ...route.paging, location: route.filter("location"), consistency }),
+      : get("/v1/sales", { ...route.paging, ...route.period, location: route.filter("location"), consistency }),
   );
 </script>
 
-<Page title={id ? `Receipt ${id}` : "Till receipts"} about="Sales at a till are kept for 31 days.">
-  {#if !id}<div class="fields"><Filter name="prefix" label="Receipt number" /><PlaceFilter /></div>{/if}
+<Page title={id ? t("Receipt {id}", { id }) : t("Till receipts")} about={t("Sales at a till are kept for 31 days.")}>
+  {#if !id}<div class="fields">
+      <Filter name="prefix" label={t("Receipt number")} /><PlaceFilter /><PeriodFilter />
+    </div>{/if}
   <Card>
-    <List from={sales} empty="No receipt matches. Check its number and its place.">
-      {#snippet row(sale)}<Cell label="Receipt" wide><Ref kind="receipt" id={sale.receipt} /></Cell><Cell label="Place">
+    <List from={sales} empty={t("No receipt matches. Check its number and its place.")}>
+      {#snippet row(sale)}<Cell label={t("Receipt")} wide><Ref kind="receipt" id={sale.receipt} /></Cell><Cell
+          label={t("Place")}
+        >
           <Ref kind="place" id={sale.location} />
-        </Cell><Cell label="Time"><Time at={sale.time} /></Cell><Cell
-          label="Amount"
+        </Cell><Cell label={t("Time")}><Time at={sale.time} /></Cell><Cell
+          label={t("Amount")}
           numeric
           value={formatMoney(sale.amount, sale.currency)}
         />{/snippet}

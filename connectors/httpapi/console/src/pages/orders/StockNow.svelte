@@ -4,6 +4,7 @@
   import { formatQuantity } from "$lib/format";
   import { listInbound } from "$lib/inbound";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import Loaded from "$ui/Loaded.svelte";
   import Ref from "$ui/Ref.svelte";
   import { describeHolding } from "./reasons";
@@ -16,11 +17,17 @@
 
 <Loaded from={stock}>
   {#each places.slice(0, 6) as place, index (index)}<p>
-      <Ref kind="place" id={place.location} /> has {describeHolding(place, decimals)}
-    </p>{:else}<p>No place has any now.</p>{/each}
-  {#if places.length > 6}<p><Ref kind="item" id={sku} text="All {places.length} places" /></p>{/if}
+      <Ref kind="place" id={place.location} />
+      {t("has {holding}", { holding: describeHolding(place, decimals) })}
+    </p>{:else}<p>{t("No place has any now.")}</p>{/each}
+  {#if places.length > 6}<p>
+      <Ref kind="item" id={sku} text={t("All {count, number} places", { count: places.length })} />
+    </p>{/if}
   {#each listInbound(stock.value) as delivery, index (index)}<p>
-      {formatQuantity(delivery.quantity, decimals)} on the way to <Ref kind="place" id={delivery.location} />
+      {t("{quantity} on the way to {place}", {
+        quantity: formatQuantity(delivery.quantity, decimals),
+        place: delivery.location,
+      })}
     </p>{/each}
 </Loaded>
 

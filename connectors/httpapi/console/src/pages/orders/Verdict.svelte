@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
+  import { t } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
   import Ref from "$ui/Ref.svelte";
   import { explainReason } from "./reasons";
@@ -7,7 +8,9 @@
   let { explanation }: { explanation: Schemas["Decision"] } = $props();
   const { decision, lines } = $derived(explanation);
   const unserved = $derived(lines.filter((line) => line.reason));
-  const title = $derived(decision.failed ? "This order could not be served" : "Not everything could be served at once");
+  const title = $derived(
+    decision.failed ? t("This order could not be served") : t("Not everything could be served at once"),
+  );
 </script>
 
 {#if decision.failed || unserved.length}<Notice tone={decision.failed ? "bad" : "warn"} {title}>

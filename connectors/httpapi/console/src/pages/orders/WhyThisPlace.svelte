@@ -1,7 +1,8 @@
 <script lang="ts">
   import BanIcon from "@lucide/svelte/icons/ban";
   import type { Schemas } from "$lib/api";
-  import { formatCount, formatNumber, formatSentence } from "$lib/format";
+  import { formatNumber, formatSentence } from "$lib/format";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Ref from "$ui/Ref.svelte";
   import PlanBar from "./PlanBar.svelte";
@@ -16,7 +17,14 @@
   const hasPlace = $derived(
     plans.length > 0 || decision.places.some((place) => place.chosen) || lines.some((line) => line.parts.length),
   );
-  const search = $derived(decision.compared ? `compared ${formatCount(decision.compared, "plan")}` : "was decided");
+  const search = $derived(
+    decision.compared
+      ? t("Attempt {attempt} compared {count, plural, one {# plan} other {# plans}}.", {
+          attempt: decision.attempt,
+          count: decision.compared,
+        })
+      : t("This was attempt {attempt}.", { attempt: decision.attempt }),
+  );
 
   // A place without free stock is only among the candidates of a line.
   const excluded = $derived(
@@ -27,10 +35,10 @@
 </script>
 
 <Card
-  title={hasPlace && !decision.failed ? "Why this place" : "Why no place"}
+  title={hasPlace && !decision.failed ? t("Why this place") : t("Why no place")}
   about={decision.failed ? "" : explainReason(decision.because)}
 >
-  {#if plans.length}<ol aria-label="Plans">
+  {#if plans.length}<ol aria-label={t("Plans")}>
       {#each plans as plan, rank (rank)}<PlanBar {plan} {rank} {decision} {scale} />{/each}
     </ol>
     <div class="axis figures" aria-hidden="true">
@@ -38,25 +46,28 @@
     </div>{/if}
   <div class="divided">
     {#if excluded.length}<div>
-        <h3>Places left out</h3>
+        <h3>{t("Places left out")}</h3>
         <ul>
           {#each excluded as place (place.location)}<li class="inline muted">
               <BanIcon size={14} /><Ref kind="place" id={place.location} />
-              <span>{explainReason(place.why)}</span>
+              <span>{explainReason(place.why, decision.cost.currency)}</span>
             </li>{/each}
         </ul>
       </div>{/if}
     <p>
       <small>
-        Attempt {decision.attempt}
-        {search} under <Ref
+        {search}
+        {t("The plan that serves the most wins, and among those the cheapest.")}
+        {formatSentence(decision.bound)}
+        {#if plans.some((plan) => Number(plan.terms?.opportunity))}
+          {t("Opportunity is what later orders lose when these units are taken.")}
+        {/if}
+        <Ref
           kind="policy"
           id={decision.policy.name}
-          text="version {decision.policy.version} of the policy"
+          text={t("Version {version} of the policy", { version: decision.policy.version })}
           query="?version={decision.policy.version}"
-        />. The plan that serves the most wins, and among those the cheapest. {formatSentence(decision.bound)}
-        {#if plans.some((plan) => Number(plan.terms?.opportunity))}Opportunity is what later orders lose when these
-          units are taken.{/if}
+        />
       </small>
     </p>
   </div>

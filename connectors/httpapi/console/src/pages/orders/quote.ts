@@ -1,6 +1,7 @@
 import type { Query } from "$lib/address";
 import { ApiError, get, post } from "$lib/api";
 import { findPlace, findProduct } from "$lib/lookups";
+import { t } from "$lib/translate";
 import { salesChannels } from "$lib/words";
 
 /** The form's fields are item1, quantity1, item2 and so on. */
@@ -15,9 +16,12 @@ async function buildLine(line: number, query: Query) {
   const product = await findProduct(sku);
   const decimals = product?.decimals ?? 0;
   const quantity = Number((Number(query[`quantity${line}`] ?? 1) * 10 ** decimals).toFixed(3));
-  if (!Number.isInteger(quantity)) throw new ApiError(422, `The item ${sku} is not sold in such fractions.`);
+  if (!Number.isInteger(quantity)) throw new ApiError(422, t("The item {sku} is not sold in such fractions.", { sku }));
   if (product?.currency && product.currency !== query.currency?.toUpperCase())
-    throw new ApiError(422, `The item ${sku} is priced in ${product.currency}. Choose that currency.`);
+    throw new ApiError(
+      422,
+      t("The item {sku} is priced in {currency}. Choose that currency.", { sku, currency: product.currency }),
+    );
   return { line, sku, quantity, decimals, unit_price: product?.price ?? "1" };
 }
 
@@ -25,6 +29,8 @@ export async function requestQuote(query: Query) {
   const lines = await Promise.all(listLineNumbers(query).map((line) => buildLine(line, query)));
   if (!lines.length) return null;
   const near = query.near ? await findPlace(query.near) : undefined;
+  if (query.near && !near?.lat && !near?.lon)
+    throw new ApiError(422, t("No place with coordinates is called {place}.", { place: query.near }));
   const quote = await post("/v1/quotes", {
     body: {
       lines,
@@ -39,10 +45,7 @@ export async function requestQuote(query: Query) {
   };
 }
 
-export async function loadQuoteChoices() {
-  const [products, places] = await Promise.all([
-    get("/v1/products", { limit: 200 }),
-    get("/v1/locations", { limit: 1000 }),
-  ]);
-  return { products: products.items, places: places.items.filter((place) => place.lat || place.lon) };
+export async function findUsualCurrency(): Promise<string> {
+  const { items } = await get("/v1/products", { limit: 10 });
+  return items.find((product) => product.currency)?.currency ?? "";
 }

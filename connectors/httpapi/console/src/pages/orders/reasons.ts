@@ -1,70 +1,76 @@
 import type { Schemas } from "$lib/api";
 import { formatMoney, formatQuantity, formatSentence } from "$lib/format";
+import { t } from "$lib/translate";
 
 export type Decision = Schemas["Decision"]["decision"];
 type Terms = Decision["cost"]["terms"];
 
 const reasons = new Map(
   Object.entries({
-    "no stock known": "No place has ever had this item.",
-    "nothing to promise": "No place had any free to promise.",
-    short: "Too few were free to promise.",
-    "taken by others": "Other orders got the stock first.",
-    "no answer in time": "The stock could not be reserved in time.",
-    rejected: "The place has rejected this order, or has lost it.",
-    moved_away: "The order was to leave this place.",
-    not_named: "A person has chosen another place.",
-    capacity: "The place can send no more parcels in time.",
-    acceptance: "The place rejects orders too often.",
-    confidence: "The stock figure is too doubtful. A count would help.",
-    late: "The goods would come later than promised.",
-    closed: "The place does not open in time.",
-    deleted: "The place has been deleted.",
-    store_closed: "The store of the pickup is closed or deleted.",
-    closed_for_days: "It is closed for days, and other places have enough.",
-    no_distance: "It has no coordinates, and other places have enough.",
-    no_service: "No delivery service goes from there to the customer.",
-    no_rate: "The exchange rate for the place’s costs is missing.",
-    other_store: "The customer collects at another store.",
-    incomplete: "A pickup needs one store that has everything.",
-    packed_elsewhere: "The goods are already packed at another place.",
-    low_service_score: "Its service score is low, and other places have enough.",
-    "bundle incomplete": "Another part of the bundle is lacking.",
-    "equal cost, later name": "It costs the same, and comes later in the alphabet.",
+    "no stock known": t("No place has ever had this item."),
+    "nothing to promise": t("No place had any free to promise."),
+    short: t("Too few were free to promise."),
+    "taken by others": t("Other orders got the stock first."),
+    "no answer in time": t("The stock could not be reserved in time."),
+    rejected: t("The place has rejected this order, or has lost it."),
+    moved_away: t("The order was to leave this place."),
+    not_named: t("A person has chosen another place."),
+    capacity: t("The place can send no more parcels in time."),
+    acceptance: t("The place rejects orders too often."),
+    confidence: t("The stock figure is too doubtful. A count would help."),
+    late: t("The goods would come later than promised."),
+    closed: t("The place does not open in time."),
+    deleted: t("The place has been deleted."),
+    store_closed: t("The store of the pickup is closed or deleted."),
+    closed_for_days: t("It is closed for days, and other places have enough."),
+    no_distance: t("It has no coordinates, and other places have enough."),
+    no_service: t("No delivery service goes from there to the customer."),
+    no_rate: t("The exchange rate for the place’s costs is missing."),
+    other_store: t("The customer collects at another store."),
+    incomplete: t("A pickup needs one store that has everything."),
+    packed_elsewhere: t("The goods are already packed at another place."),
+    low_service_score: t("Its service score is low, and other places have enough."),
+    "bundle incomplete": t("Another part of the bundle is lacking."),
+    "equal cost, later name": t("It costs the same, and comes later in the alphabet."),
   }),
 );
 
 /** Says why a line was not served, or a place not chosen. */
-export function explainReason(reason: string): string {
-  if (/^\S+: -?[\d.]+ to promise/.test(reason)) return `At ${reason}.`; // begins with an id, whose case must stay
+export function explainReason(reason: string, currency = ""): string {
+  // It begins with an id, whose case must stay.
+  if (/^\S+: -?[\d.]+ to promise/.test(reason)) return t("At {reason}.", { reason });
 
-  return (
-    reasons.get(reason) ??
-    formatSentence(
-      reason
-        .replace(/^(?:rule|pool|franchise):(.+)/, "the policy’s rule “$1” forbids it")
-        .replace(
-          /^dearer by ([\d.]+)/,
-          (_, amount: string) => `it costs ${Number(amount) < 0.005 ? "slightly" : formatMoney(amount)} more`,
-        )
-        .replace(/^fills (\d+) of (\d+) alone/, "alone it could serve only $1 of the order’s $2 units"),
-    )
-  );
+  const [, rule] = /^(?:rule|pool|franchise):(.+)/.exec(reason) ?? [];
+  if (rule) return t("The policy’s rule “{rule}” forbids it.", { rule });
+
+  const [, extra] = /^dearer by ([\d.]+)$/.exec(reason) ?? [];
+  if (extra && Number(extra) < 0.005) return t("It costs slightly more.");
+  if (extra) return t("It costs {amount} more.", { amount: formatMoney(extra, currency) });
+
+  const [, filled, wanted] = /^fills ([\d.]+) of ([\d.]+) alone$/.exec(reason) ?? [];
+  if (filled && wanted)
+    return t("Alone it could serve only {filled} of the order’s {wanted} units.", { filled, wanted });
+
+  return reasons.get(reason) ?? formatSentence(reason);
 }
 
-const termNames: [keyof Terms, string][] = [
-  ["shipping", "Shipping"],
-  ["handling", "Handling"],
-  ["split", "Extra parcels"],
-  ["capacity", "Workload"],
-  ["acceptance", "Risk of rejection"],
-  ["rules", "Policy rules"],
-  ["opportunity", "Opportunity"],
+export const termNames: [keyof Terms, string][] = [
+  ["shipping", t("Shipping")],
+  ["handling", t("Handling")],
+  ["split", t("Extra parcels")],
+  ["capacity", t("Workload")],
+  ["acceptance", t("Risk of rejection")],
+  ["rules", t("Policy rules")],
+  ["opportunity", t("Opportunity")],
 ];
 
 /** The parts of a cost, always in the same order, so that each has the same colour in every bar. */
-export function listTerms(terms: Terms) {
-  return termNames.map(([term, name]) => ({ name, size: Number(terms[term]), text: formatMoney(terms[term]) }));
+export function listTerms(terms: Terms, currency: string) {
+  return termNames.map(([term, name]) => ({
+    name,
+    size: Number(terms[term]),
+    text: formatMoney(terms[term], currency),
+  }));
 }
 
 type Place = Schemas["Stock"]["places"][number];
@@ -72,16 +78,19 @@ type Holding = Pick<Place, "on_hand" | "atp" | "reserved" | "withheld" | "safety
 
 /** Says what a place has, and what keeps that from being promised. */
 export function describeHolding(stock: Holding, decimals = 0): string {
-  if (stock.on_hand <= 0) return "none in stock";
+  if (stock.on_hand <= 0) return t("none in stock");
   const safety = Math.min(stock.safety_stock, stock.on_hand - stock.reserved - stock.withheld);
-  const shares = Object.entries({
-    free: stock.atp,
-    promised: stock.reserved,
-    "held back": stock.withheld,
-    "not found": stock.not_found ?? 0,
-    "kept as safety stock": safety,
-  })
-    .filter(([, quantity]) => quantity > 0)
-    .map(([name, quantity]) => `${formatQuantity(quantity, decimals)} ${name}`);
-  return `${formatQuantity(stock.on_hand, decimals)} in stock: ${shares.join(", ") || "none free"}`;
+  const describeShare = (units: number, describe: (quantity: string) => string) =>
+    units > 0 ? [describe(formatQuantity(units, decimals))] : [];
+  const shares = [
+    ...describeShare(stock.atp, (quantity) => t("{quantity} free", { quantity })),
+    ...describeShare(stock.reserved, (quantity) => t("{quantity} promised", { quantity })),
+    ...describeShare(stock.withheld, (quantity) => t("{quantity} held back", { quantity })),
+    ...describeShare(stock.not_found ?? 0, (quantity) => t("{quantity} not found", { quantity })),
+    ...describeShare(safety, (quantity) => t("{quantity} kept as safety stock", { quantity })),
+  ];
+  return t("{quantity} in stock: {shares}", {
+    quantity: formatQuantity(stock.on_hand, decimals),
+    shares: shares.join(", ") || t("none free"),
+  });
 }

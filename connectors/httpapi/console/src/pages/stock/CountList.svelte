@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
   import List from "$ui/List.svelte";
@@ -9,18 +10,20 @@
   import Time from "$ui/Time.svelte";
 
   let { places }: { places: string[] } = $props();
-  const counts = new Poll((consistency) => get("/v1/counts", { ...route.paging, location: places, consistency }));
+  const counts = new Poll((consistency) =>
+    get("/v1/counts", { ...route.paging, ...route.period, location: places, consistency }),
+  );
 </script>
 
 <List
   from={counts}
   key={(count) => count.session}
-  empty="No count matches. A count appears here when a store starts one with its RFID reader."
+  empty={t("No count matches. A count appears here when a store starts one with its RFID reader.")}
 >
   {#snippet row(count)}
-    <Cell label="Count" wide><Ref kind="count" id={count.session} /></Cell><Cell label="Place">
+    <Cell label={t("Count")} wide><Ref kind="count" id={count.session} /></Cell><Cell label={t("Place")}>
       <Ref kind="place" id={count.location} />
-    </Cell><Cell label="State"><Badge code={count.status} /></Cell><Cell label="Started">
+    </Cell><Cell label={t("State")}><Badge code={count.status} /></Cell><Cell label={t("Started")}>
       <Time at={count.started} />
-    </Cell><Cell label="Tags read" value={count.tags} />{/snippet}
+    </Cell><Cell label={t("Tags read")} value={count.tags} />{/snippet}
 </List>

@@ -3,6 +3,7 @@
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
 
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
@@ -19,21 +20,21 @@
   );
 </script>
 
-<Page title="Count {id}">
+<Page title={t("Count {id}", { id })}>
   <Loaded from={answer}>
     {#snippet children({ count, page })}
       <Card>
         <Facts>
-          <Fact label="State"><Badge code={count.status} /></Fact><Fact label="Place">
+          <Fact label={t("State")}><Badge code={count.status} /></Fact><Fact label={t("Place")}>
             <Ref kind="place" id={count.location} />
-          </Fact><Fact label="Started"><Time at={count.started} /></Fact><Fact label="Ended">
+          </Fact><Fact label={t("Started")}><Time at={count.started} /></Fact><Fact label={t("Ended")}>
             <Time at={count.ended} />
-          </Fact><Fact label="Tags read" figure={count.tags} /><Fact
-            label="Differences"
+          </Fact><Fact label={t("Tags read")} figure={count.tags} /><Fact
+            label={t("Differences")}
             figure={page.total_differences}
           />
         </Facts>
       </Card>
-      <Card title="What was counted"><ShelfTable {page} /></Card>{/snippet}
+      <Card title={t("What was counted")}><ShelfTable {page} /></Card>{/snippet}
   </Loaded>
 </Page>

@@ -5,6 +5,9 @@
   import { findProduct } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { formatProduct } from "$lib/products";
+  import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import Bar from "$ui/Bar.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -19,10 +22,17 @@
   import Table from "$ui/Table.svelte";
   import Time from "$ui/Time.svelte";
   import ProductList from "./ProductList.svelte";
+  import ShelfHistory from "./ShelfHistory.svelte";
 
   let { id }: { id: string } = $props();
   const product = new Poll(async () => (await findProduct(id)) ?? null, { everyMs: 0 });
-  const stock = new Poll((consistency) => get("/v1/stock/{sku}", { sku: id, consistency }).catch(allowMissing));
+  // With a location and a pool, the page shows that shelf’s history in place of all shelves.
+  const { location, pool } = $derived(route.query);
+  const showsHistory = $derived(Boolean(location && pool));
+  const seesHistory = session.allows("/v1/stock/{sku}/history");
+  const stock = new Poll(async (consistency) =>
+    showsHistory ? null : get("/v1/stock/{sku}", { sku: id, consistency }).catch(allowMissing),
+  );
   const decimals = $derived(product.value?.decimals);
   const places = $derived(stock.value?.places ?? []);
   const scale = $derived(Math.max(...places.map((place) => place.on_hand)));
@@ -34,18 +44,18 @@
           product.value.brand,
           product.value.category,
           formatMoney(product.value.price, product.value.currency),
-          decimals && "sold by weight",
+          decimals && t("sold by weight"),
         ]
       : [],
   );
 
   const totals = [
-    ["on_hand", "In the book"],
-    ["reserved", "Promised"],
-    ["atp", "Free to promise"],
-    ["in_transit", "On the way"],
+    ["on_hand", t("In the book")],
+    ["reserved", t("Promised")],
+    ["atp", t("Free to promise")],
+    ["in_transit", t("On the way")],
   ] as const;
-  const names = ["Promised", "Free", "Safety stock or held back"];
+  const names = [t("Promised"), t("Free"), t("Safety stock or held back")];
 
   function divideStock({ reserved, atp, on_hand }: (typeof places)[number]) {
     return [reserved, atp, on_hand - reserved - atp].map((size, index) => ({
@@ -59,64 +69,72 @@
 <Page title={name || id} about={about.filter(Boolean).join(" · ")}>
   {#snippet actions()}<RelatedLinks query={{ sku: id }} />{/snippet}
   <Loaded from={product}>
-    <Loaded from={stock}>
-      {#if product.value?.parts?.length}<Notice tone="info" title="This bundle’s stock is that of its parts">
-          <Ref kind="item" id={product.value.parts.map((part) => part.sku)} />
-        </Notice>{/if}
-      <Card>
-        <Facts>
-          {#each totals as [field, label] (field)}<Fact
-              {label}
-              figure={formatQuantity(
-                sumBy(places, (place) => place[field]),
-                decimals,
-              )}
-            />{/each}
-        </Facts>
-      </Card>
-      <Card title="By place">
-        {#snippet actions()}<Legend {names} />{/snippet}
-        <Table rows={places} empty="No place has had this item. Check its spelling, or book a delivery.">
-          {#snippet row(place)}
-            <Cell label="Place" wide>
-              <Ref kind="place" id={place.location} />
-              {#if place.pool !== "store"}<small>{place.pool}</small>{/if}
-            </Cell><Cell label="Share of the stock" wide><Bar parts={divideStock(place)} {scale} /></Cell>
-            <Cell label="In the book" value={place.on_hand} {decimals} /><Cell
-              label="Promised"
-              value={place.reserved}
-              {decimals}
-            /><Cell label="Free" value={place.atp} {decimals} /><Cell
-              label="Not seen"
-              value={place.missing}
-              {decimals}
-            /><Cell label="Confidence" numeric value={formatShare(place.confidence)} /><Cell label="Counted" numeric>
-              <Time at={place.counted} />
-            </Cell>{/snippet}
-        </Table>
-      </Card>
-      <div class="halves">
-        <Card title="On the way">
-          <Table rows={listInbound(stock.value)} empty="No delivery is expected.">
-            {#snippet row(delivery)}<Cell label="To"><Ref kind="place" id={delivery.location} /></Cell><Cell
-                label="Arrives"
+    {#if location && pool}<ShelfHistory sku={id} {location} {pool} {decimals} />{:else}<Loaded from={stock}>
+        {#if product.value?.parts?.length}<Notice tone="info" title={t("This bundle’s stock is that of its parts")}>
+            <Ref kind="item" id={product.value.parts.map((part) => part.sku)} />
+          </Notice>{/if}
+        <Card>
+          <Facts>
+            {#each totals as [field, label] (field)}<Fact
+                {label}
+                figure={formatQuantity(
+                  sumBy(places, (place) => place[field]),
+                  decimals,
+                )}
+              />{/each}
+          </Facts>
+        </Card>
+        <Card title={t("By place")}>
+          {#snippet actions()}<Legend {names} />{/snippet}
+          <Table rows={places} empty={t("No place has had this item. Check its spelling, or book a delivery.")}>
+            {#snippet row(place)}
+              <Cell label={t("Place")} wide>
+                <Ref kind="place" id={place.location} />
+                {#if place.pool !== "store"}<small>{place.pool}</small>{/if}
+              </Cell><Cell label={t("Share of the stock")} wide><Bar parts={divideStock(place)} {scale} /></Cell>
+              <Cell label={t("In the book")} value={place.on_hand} {decimals} /><Cell
+                label={t("Promised")}
+                value={place.reserved}
+                {decimals}
+              /><Cell label={t("Free")} value={place.atp} {decimals} /><Cell
+                label={t("Not seen")}
+                value={place.missing}
+                {decimals}
+              /><Cell label={t("Confidence")} numeric value={formatShare(place.confidence)} /><Cell
+                label={t("Last counted")}
+                numeric
               >
-                <Time at={delivery.arrives} />
-              </Cell><Cell label="Quantity" value={delivery.quantity} {decimals} />{/snippet}
+                <Time at={place.counted} />
+              </Cell>
+              <Cell label={t("Movements")} controls>
+                {#if seesHistory && session.hasPlace(place.location)}
+                  <a href={route.linkWith({ location: place.location, pool: place.pool })}>{t("History")}</a>
+                {/if}
+              </Cell>{/snippet}
           </Table>
         </Card>
-        <Card title="Asked for in vain">
-          <Table rows={stock.value?.unmet ?? []} empty="Nobody has asked for it where it was sold out.">
-            {#snippet row(demand)}<Cell label="Place"><Ref kind="place" id={demand.location} /></Cell><Cell
-                label="Day"
-                value={demand.day}
-              /><Cell label="Enquiries" value={demand.customers + demand.anonymous} />{/snippet}
-          </Table>
-        </Card>
-      </div>
-      {#if product.value?.style}<Card title="All sizes and colours">
-          <ProductList style={[product.value.style]} brand={[product.value.brand]} />
-        </Card>{/if}
-    </Loaded>
+        <div class="halves">
+          <Card title={t("On the way")}>
+            <Table rows={listInbound(stock.value)} empty={t("No delivery is expected.")}>
+              {#snippet row(delivery)}<Cell label={t("For place")}>
+                  <Ref kind="place" id={delivery.location} />
+                </Cell><Cell label={t("Arrives")}>
+                  <Time at={delivery.arrives} />
+                </Cell><Cell label={t("Quantity")} value={delivery.quantity} {decimals} />{/snippet}
+            </Table>
+          </Card>
+          <Card title={t("Asked for in vain")}>
+            <Table rows={stock.value?.unmet ?? []} empty={t("Nobody has asked for it where it was sold out.")}>
+              {#snippet row(demand)}<Cell label={t("Place")}><Ref kind="place" id={demand.location} /></Cell><Cell
+                  label={t("Day")}
+                  value={demand.day}
+                /><Cell label={t("Enquiries")} value={demand.customers + demand.anonymous} />{/snippet}
+            </Table>
+          </Card>
+        </div>
+        {#if product.value?.style}<Card title={t("All sizes and colours")}>
+            <ProductList style={[product.value.style]} brand={[product.value.brand]} />
+          </Card>{/if}
+      </Loaded>{/if}
   </Loaded>
 </Page>

@@ -3,6 +3,7 @@
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
@@ -33,13 +34,13 @@
   <Card>
     <Loaded from={place}>
       {#snippet children(found)}{#if found}<Facts>
-            <Fact label="Kind">{nameCode(found.kind)}</Fact><Fact label="City">{found.city || "–"}</Fact><Fact
-              label="Opening hours"
+            <Fact label={t("Kind")}>{nameCode(found.kind)}</Fact><Fact label={t("City")}>{found.city || "–"}</Fact><Fact
+              label={t("Opening hours")}
             >
-              {found.opens ? `${found.opens}–${found.closes} ${found.timezone}` : "Always open"}
-            </Fact><Fact label="Takes returns">{found.takes_returns ? "Yes" : "No"}</Fact>
+              {found.opens ? `${found.opens}–${found.closes} ${found.timezone}` : t("Always open")}
+            </Fact><Fact label={t("Takes returns")}>{found.takes_returns ? t("Yes") : t("No")}</Fact>
           </Facts>{:else}<Empty
-            text="Nobody has described this place. Check its spelling, or send a location record for it."
+            text={t("Nobody has described this place. Check its spelling, or send a location record for it.")}
           />{/if}{/snippet}
     </Loaded>
   </Card>

@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -15,22 +16,26 @@
   );
 </script>
 
-<Page title="Places" about="Stores, warehouses and online shops, each with its stock, shelves and counts.">
-  <div class="fields"><Filter name="prefix" label="Name" /><Filter name="city" label="City" /></div>
+<Page title={t("Places")} about={t("Stores, warehouses and online shops, each with its stock, shelves and counts.")}>
+  <div class="fields"><Filter name="prefix" label={t("Name")} /><Filter name="city" label={t("City")} /></div>
   <Card>
     <List
       from={places}
       key={(place) => place.location}
-      empty="No place matches. Clear a filter, or describe your places with location records."
+      empty={t("No place matches. Clear a filter, or describe your places with location records.")}
     >
       {#snippet row(place)}
-        <Cell label="Place" wide><Ref kind="place" id={place.location} /></Cell><Cell
-          label="Kind"
+        <Cell label={t("Place")} wide><Ref kind="place" id={place.location} /></Cell><Cell
+          label={t("Kind")}
           value={nameCode(place.kind)}
-        /><Cell label="City" value={place.city} /><Cell label="Channel" value={nameCode(place.channel)} /><Cell
-          label="Owner"
-          value={place.owner}
-        /><Cell label="Parcels a day" numeric value={place.daily_capacity || "No limit"} />{/snippet}
+        /><Cell label={t("City")} value={place.city} /><Cell
+          label={t("Channel")}
+          value={nameCode(place.channel)}
+        /><Cell label={t("Owner")} value={place.owner} /><Cell
+          label={t("Parcels a day")}
+          numeric
+          value={place.daily_capacity || t("No limit")}
+        />{/snippet}
     </List>
   </Card>
 </Page>

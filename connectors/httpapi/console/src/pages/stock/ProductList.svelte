@@ -4,6 +4,7 @@
   import { Poll } from "$lib/poll.svelte";
   import { formatProduct } from "$lib/products";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Cell from "$ui/Cell.svelte";
   import List from "$ui/List.svelte";
   import Ref from "$ui/Ref.svelte";
@@ -12,12 +13,20 @@
   const products = new Poll((consistency) => get("/v1/products", { ...route.paging, ...filters, consistency }));
 </script>
 
-<List from={products} key={(product) => product.sku} empty="No product matches. Try fewer words, or clear a filter.">
+<List
+  from={products}
+  key={(product) => product.sku}
+  empty={t("No product matches. Try fewer words, or clear a filter.")}
+>
   {#snippet row(product)}
-    <Cell label="Item" wide><Ref kind="item" id={product.sku} text={product.sku} /></Cell>
-    <Cell label="Name" wide value={formatProduct(product)} />
-    <Cell label="Style" value={product.style} />
-    <Cell label="Brand" value={product.brand} />
-    <Cell label="Price" numeric value={Number(product.price) ? formatMoney(product.price, product.currency) : ""} />
+    <Cell label={t("Item")} wide><Ref kind="item" id={product.sku} text={product.sku} /></Cell>
+    <Cell label={t("Name")} wide value={formatProduct(product)} />
+    <Cell label={t("Style")} value={product.style} />
+    <Cell label={t("Brand")} value={product.brand} />
+    <Cell
+      label={t("Price")}
+      numeric
+      value={Number(product.price) ? formatMoney(product.price, product.currency) : ""}
+    />
   {/snippet}
 </List>

@@ -1,7 +1,8 @@
 <script lang="ts">
   import { allowMissing, get } from "$lib/api";
-  import { capitalise, formatShare } from "$lib/format";
+  import { formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -20,16 +21,22 @@
 <Loaded from={answer}>
   {#snippet children(scores)}{#if scores?.enabled}{#each ["service", "execution"] as const as kind (kind)}
         <Facts>
-          <Fact label="{capitalise(kind)} score" figure={formatShare(scores[kind])}>
-            It should be at least {formatShare(scores[`${kind}_bar`])}.
+          <Fact
+            label={kind === "service" ? t("Service score") : t("Execution score")}
+            figure={formatShare(scores[kind])}
+          >
+            {t("It should be at least {share}.", { share: formatShare(scores[`${kind}_bar`]) })}
           </Fact>
         </Facts>
-        <Table rows={scores[`${kind}_terms`]} empty="Nothing has been measured yet.">
-          {#snippet row(term)}<Cell label="Measure" value={nameCode(term.term)} /><Cell label="Reached" numeric>
+        <Table rows={scores[`${kind}_terms`]} empty={t("Nothing has been measured yet.")}>
+          {#snippet row(term)}<Cell label={t("Measure")} value={nameCode(term.term)} /><Cell
+              label={t("Reached")}
+              numeric
+            >
               <Badge tone={Number(term.share) < Number(term.target) ? "warn" : "good"} text={formatShare(term.share)} />
-            </Cell><Cell label="Target" numeric value={formatShare(term.target)} />{/snippet}
+            </Cell><Cell label={t("Target")} numeric value={formatShare(term.target)} />{/snippet}
         </Table>{/each}
     {:else}<Empty
-        text="This place has no scores. They are kept only after “anabranch policy enable scores”."
+        text={t("This place has no scores. They are kept only after “anabranch policy enable scores”.")}
       />{/if}{/snippet}
 </Loaded>

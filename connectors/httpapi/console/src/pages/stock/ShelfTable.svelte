@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
+  import { t } from "$lib/translate";
+  import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
   import Pager from "$ui/Pager.svelte";
@@ -7,26 +9,39 @@
   import Table from "$ui/Table.svelte";
 
   let { page }: { page?: Schemas["Shelf"]["page"] } = $props();
+
+  function describeDifference(kind: string, count: number, home: string): string {
+    const texts: Record<string, string> = {
+      missing: t("{count, number} missing", { count }),
+      surplus: t("{count, number} surplus", { count }),
+      misplaced: t("{count, number} misplaced", { count }),
+    };
+    const finding = texts[kind] ?? `${count} ${nameCode(kind)}`;
+    return home ? t("{finding}: take to {home}", { finding, home }) : finding;
+  }
 </script>
 
-<Table rows={page?.items ?? []} empty="No tags have been read here. Set up a reader, or start a count.">
+<Table rows={page?.items ?? []} empty={t("No tags have been read here. Set up a reader, or start a count.")}>
   {#snippet row(item)}
-    <Cell label="Item" wide>
-      {#if item.sku}<Ref kind="item" id={item.sku} />{:else}Unknown barcode {item.gtin}{/if}
+    <Cell label={t("Item")} wide>
+      {#if item.sku}<Ref kind="item" id={item.sku} />{:else}{t("Unknown barcode {gtin}", { gtin: item.gtin })}{/if}
     </Cell>
-    <Cell label="In the book" numeric value={item.observed ? item.book : ""} /><Cell
-      label="Seen"
+    <Cell label={t("In the book")} numeric value={item.observed ? item.book : ""} /><Cell
+      label={t("Seen")}
       numeric
       value={item.observed ? item.seen : ""}
-    /><Cell label="Where" value={item.zones.map((zone) => `${zone.tags} at ${zone.zone}`).join(", ")} />
-    <Cell label="Finding" wide>
+    /><Cell
+      label={t("Where")}
+      value={item.zones.map((zone) => t("{count, number} at {zone}", { count: zone.tags, zone: zone.zone })).join(", ")}
+    />
+    <Cell label={t("Finding")} wide>
       <div class="inline">
         {#each item.differences as { kind, units, home }, index (index)}<Badge
             code={kind}
-            text="{units} {kind}{home && `: take to ${home}`}"
+            text={describeDifference(kind, units, home)}
           />{:else}<Badge
             tone={item.observed ? "good" : "neutral"}
-            text={item.observed ? "No difference" : "Not read yet"}
+            text={item.observed ? t("No difference") : t("Not read yet")}
           />{/each}
       </div>
     </Cell>{/snippet}

@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
   import List from "$ui/List.svelte";
@@ -12,21 +13,25 @@
   const stock = new Poll((consistency) => get("/v1/stock", { ...route.paging, location: places, consistency }));
 </script>
 
-<List from={stock} key={(item) => item.sku} empty="No stock matches. Clear a filter, or book a delivery or a count.">
+<List
+  from={stock}
+  key={(item) => item.sku}
+  empty={t("No stock matches. Clear a filter, or book a delivery or a count.")}
+>
   {#snippet row({ decimals, ...item })}
-    <Cell label="Item" wide>
+    <Cell label={t("Item")} wide>
       <Ref kind="item" id={item.sku} />
-      {#if item.atp <= 0}<Badge tone="bad" text="None free" />{/if}
+      {#if item.atp <= 0}<Badge tone="bad" text={t("None free")} />{/if}
     </Cell>
-    <Cell label="In the book" value={item.on_hand} {decimals} /><Cell
-      label="Promised"
+    <Cell label={t("In the book")} value={item.on_hand} {decimals} /><Cell
+      label={t("Promised")}
       value={item.reserved}
       {decimals}
-    /><Cell label="Free to promise" value={item.atp} {decimals} /><Cell
-      label="Held back"
+    /><Cell label={t("Free to promise")} value={item.atp} {decimals} /><Cell
+      label={t("Held back")}
       value={item.withheld}
       {decimals}
-    /><Cell label="On the way" value={item.in_transit} {decimals} /><Cell label="Changed" numeric>
+    /><Cell label={t("On the way")} value={item.in_transit} {decimals} /><Cell label={t("Changed")} numeric>
       <Time at={item.changed} />
     </Cell>{/snippet}
 </List>

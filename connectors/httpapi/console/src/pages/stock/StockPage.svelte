@@ -1,9 +1,11 @@
 <script lang="ts">
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
   import Page from "$ui/Page.svelte";
+  import PeriodFilter from "$ui/PeriodFilter.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import CountList from "./CountList.svelte";
@@ -18,14 +20,15 @@
   const view = $derived(route.query.view);
 </script>
 
-<Page title="Stock" about="What the book says, what is promised to orders, and what is still free.">
+<Page title={t("Stock")} about={t("What the book says, what is promised to orders, and what is still free.")}>
   <Tabs name="view" codes={views} />
   <div class="fields">
-    <Filter name="prefix" label={view === "counts" ? "Count" : "Item"} />
-    {#if view === "products"}<Filter name="words" label="Name" /><Filter name="style" label="Style" /><Filter
+    <Filter name="prefix" label={view === "counts" ? t("Count") : t("Item")} />
+    {#if view === "products"}<Filter name="words" label={t("Name")} /><Filter name="style" label={t("Style")} /><Filter
         name="brand"
-        label="Brand"
+        label={t("Brand")}
       />{:else}<PlaceFilter />{/if}
+    {#if view === "counts"}<PeriodFilter />{/if}
   </div>
   <Card>
     {#if view === "counts"}<CountList places={route.filter("location")} />{:else if view === "products"}<ProductList

@@ -1,0 +1,29 @@
+<script lang="ts">
+  import { t } from "$lib/translate";
+  import { sendEvent } from "$lib/write";
+  import Dialog from "$ui/Dialog.svelte";
+  import Form from "$ui/Form.svelte";
+  import CostComparison from "./CostComparison.svelte";
+  import { cancelled, type Order } from "./serving";
+
+  let { order, ondone, onclose }: { order: Order; ondone: () => Promise<unknown>; onclose: () => void } = $props();
+
+  async function run() {
+    await sendEvent({ type: "order.cancelled", order: order.order });
+    await ondone();
+    onclose();
+    return t("The order is cancelled.");
+  }
+</script>
+
+<Dialog title={t("Cancel the order")} {onclose}>
+  <Form submit={t("Cancel the order")} {run}>
+    <p class="muted">
+      {t(
+        "All units that have not left are cancelled, and other orders can take their stock. This can’t be undone here.",
+      )}
+    </p>
+    <CostComparison {order} after={cancelled} />
+    {#snippet actions()}<button type="button" onclick={onclose}>{t("Keep the order")}</button>{/snippet}
+  </Form>
+</Dialog>

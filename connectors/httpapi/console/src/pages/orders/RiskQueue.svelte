@@ -1,0 +1,28 @@
+<script lang="ts">
+  import type { ItemOf } from "$lib/api";
+  import { formatMoney } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
+  import Badge from "$ui/Badge.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+  import { rankRisks } from "./risks";
+
+  let { from }: { from: Poll<{ items: ItemOf<"/v1/orders">[]; next?: string }> } = $props();
+</script>
+
+<List {from} key={(order) => order.order} empty={t("No order here needs a person.")}>
+  {#snippet row(order)}
+    <Cell label={t("Order")} wide><Ref kind="order" id={order.order} /></Cell>
+    <Cell label={t("Why it is at risk")} wide>
+      <div class="inline">
+        {#each rankRisks(order.risks) as { code, tone, text } (code)}<Badge {tone} {text} />{/each}
+      </div>
+    </Cell>
+    <Cell label={t("Placed")}><Time at={order.placed} /></Cell>
+    <Cell label={t("Served by")}><Ref kind="place" id={order.served_by} /></Cell>
+    <Cell label={t("Amount")} numeric value={formatMoney(order.amount, order.currency)} />
+  {/snippet}
+</List>

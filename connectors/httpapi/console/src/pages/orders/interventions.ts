@@ -1,0 +1,52 @@
+import { post, type Body } from "$lib/api";
+import { formatMoney } from "$lib/format";
+import { session } from "$lib/session.svelte";
+import { t } from "$lib/translate";
+import { writeOnce } from "$lib/write";
+import { describeServing, findCostCurrency, type Order, sumCost } from "./serving";
+
+export type Action = "move" | "source" | "hold" | "release";
+export type Wish = Pick<Body<"/v1/orders/{order}/interventions">, "to" | "from"> & { action: Action };
+
+export const actionTexts: Record<Action, { button: string; submit: string; about: string }> = {
+  move: {
+    button: t("Move"),
+    submit: t("Move the order"),
+    about: t("The place that you name gets the units that have not left, if it can serve them all."),
+  },
+  source: {
+    button: t("Source again"),
+    submit: t("Source the order again"),
+    about: t("A place is sought for the units that have none. If all have one, the best other place is sought."),
+  },
+  hold: {
+    button: t("Hold"),
+    submit: t("Hold the order"),
+    about: t("Its places are told to stop. It keeps its goods, and has no deadlines until it is released."),
+  },
+  release: {
+    button: t("Release"),
+    submit: t("Release the order"),
+    about: t("Its places go on with their work, and their deadlines count anew."),
+  },
+};
+
+function describeResult(action: Action, order: Order): string {
+  if (action === "hold") return t("The order is on hold.");
+  if (action === "release") return t("The order is released.");
+  const { places, decisions } = describeServing(order);
+  if (!decisions) return t("The order is now served from {places}.", { places: places.join(", ") });
+  return t("The order is now served from {places}, for {cost}.", {
+    places: places.join(", "),
+    cost: formatMoney(sumCost(decisions), findCostCurrency(order)),
+  });
+}
+
+/** Makes an intervention, and says what has come of it. */
+export async function intervene(order: string, wish: Wish, reason: string): Promise<string> {
+  const body = { ...wish, reason, author: session.caller?.name || "console" };
+  const after = await writeOnce({ order, ...body }, (id) =>
+    post("/v1/orders/{order}/interventions", { params: { order }, body: { ...body, source: "console", id } }),
+  );
+  return describeResult(wish.action, after);
+}

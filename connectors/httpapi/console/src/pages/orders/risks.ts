@@ -1,0 +1,54 @@
+import { get, type ItemOf } from "$lib/api";
+import { t } from "$lib/translate";
+import type { Tone } from "$lib/words";
+
+/** Why an order needs a person, the most urgent first. */
+const ranking = [
+  { code: "promise_passed", tone: "bad", text: t("The promised time has passed") },
+  { code: "failed", tone: "bad", text: t("No place could serve some units") },
+  { code: "expired", tone: "bad", text: t("Its reservation has expired") },
+  { code: "ship_overdue", tone: "warn", text: t("The place is late with shipping") },
+  { code: "ready_overdue", tone: "warn", text: t("The pickup is not ready in time") },
+  { code: "accept_overdue", tone: "warn", text: t("The place has not accepted it in time") },
+  { code: "supply_overdue", tone: "warn", text: t("The goods that it waits for are late") },
+  { code: "collect_overdue", tone: "info", text: t("The customer has not collected it") },
+  { code: "held", tone: "neutral", text: t("It is on hold") },
+] as const satisfies { code: string; tone: Tone; text: string }[];
+
+export const riskCodes = ranking.map((risk) => risk.code);
+
+export const rankRisks = (codes: string[] = []) => ranking.filter((risk) => codes.includes(risk.code));
+
+type Item = ItemOf<"/v1/orders">;
+type Params = NonNullable<Parameters<typeof get<"/v1/orders">>[1]> & { limit: number };
+
+/**
+ * Reads a page of the orders at risk. The node lists orders by time, so this reads one risk after the other, until
+ * the page is full. Its cursor is a risk, a colon, and the node's cursor within that risk.
+ */
+export async function readQueue({ after = "", limit, risk: only, consistency, ...filters }: Params) {
+  const [, firstRisk, firstCursor] = /^(\w+):(.*)$/.exec(after) ?? [];
+  const wanted = riskCodes.filter((risk) => !only?.length || only.includes(risk));
+  const risks = wanted.slice(
+    Math.max(
+      0,
+      wanted.findIndex((risk) => risk === firstRisk),
+    ),
+  );
+  const items: Item[] = [];
+  let since: string | null | undefined;
+  for (const [index, risk] of risks.entries()) {
+    if (items.length >= limit) return { items, since, next: `${risk}:` };
+    const page = await get("/v1/orders", {
+      ...filters,
+      risk: [risk],
+      after: risk === firstRisk ? firstCursor : undefined,
+      limit: limit - items.length,
+      consistency: index === 0 ? consistency : "stale", // the first read has made the index catch up
+    });
+    since ??= page.since;
+    items.push(...page.items.filter((item) => !items.some(({ order }) => order === item.order)).reverse());
+    if (page.next) return { items, since, next: `${risk}:${page.next}` };
+  }
+  return { items, since };
+}
