@@ -14,12 +14,12 @@
   import Tabs from "$ui/Tabs.svelte";
   import OrderList from "./OrderList.svelte";
   import RiskQueue from "./RiskQueue.svelte";
-  import { readQueue, riskCodes } from "./risks";
+  import { type PageOfOrders, readQueue, riskCodes } from "./risks";
 
   // The queue is a tab beside the states, though it is none.
   const queueTab = "at_risk";
   const isQueue = $derived(route.query.state === queueTab);
-  const orders = new Poll(
+  const orders = new Poll<PageOfOrders>(
     (consistency) => {
       const filters = {
         ...route.paging,

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import type { ItemOf } from "$lib/api";
   import { formatMoney } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
@@ -8,9 +7,9 @@
   import List from "$ui/List.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
-  import { rankRisks } from "./risks";
+  import { type PageOfOrders, rankRisks } from "./risks";
 
-  let { from }: { from: Poll<{ items: ItemOf<"/v1/orders">[]; next?: string }> } = $props();
+  let { from }: { from: Poll<PageOfOrders> } = $props();
 </script>
 
 <List {from} key={(order) => order.order} empty={t("No order here needs a person.")}>
