@@ -91,10 +91,10 @@
               {#each order.deadlines ?? [] as deadline, index (index)}
                 <Fact label={deadlineNames[deadline.step] ?? nameCode(deadline.step)}>
                   <Time at={deadline.due} />
-                  <Ref kind="place" id={deadline.location} />
+                  <p><Ref kind="place" id={deadline.location} /></p>
                 </Fact>
               {/each}
-              {#if order.risks}<Fact label={t("At risk")}>
+              {#if order.risks?.length}<Fact label={t("At risk")}>
                   {#each rankRisks(order.risks) as { code, text } (code)}<p>{text}</p>{/each}
                 </Fact>{/if}
             </Facts>

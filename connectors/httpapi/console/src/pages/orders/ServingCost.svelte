@@ -3,7 +3,6 @@
   import { formatMoney, sumBy } from "$lib/format";
   import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
-  import Ref from "$ui/Ref.svelte";
   import { termNames } from "./reasons";
   import { type Serving, sumCost } from "./serving";
 
@@ -37,7 +36,7 @@
         <Badge tone="good" text={t("{amount} less", { amount: formatMoney(-extra, currency) })} />
       {/if}
     </div>
-    {#if serving.places.length}<Ref kind="place" id={serving.places} />{:else}<p>{t("Nothing is reserved.")}</p>{/if}
+    <p>{serving.places.join(", ") || t("Nothing is reserved.")}</p>
     {#if serving.unplacedLines}
       <p>
         {t("{count, plural, one {# line has} other {# lines have}} units without a place.", {

@@ -27,7 +27,13 @@ type Params = NonNullable<Parameters<typeof get<"/v1/orders">>[1]> & { limit: nu
  * Reads a page of the orders at risk. The node lists orders by time, so this reads one risk after the other, until
  * the page is full. Its cursor is a risk, a colon, and the node's cursor within that risk.
  */
-export async function readQueue({ after = "", limit, risk: only, consistency, ...filters }: Params): Promise<PageOfOrders> {
+export async function readQueue({
+  after = "",
+  limit,
+  risk: only,
+  consistency,
+  ...filters
+}: Params): Promise<PageOfOrders> {
   const [, firstRisk, firstCursor] = /^(\w+):(.*)$/.exec(after) ?? [];
   const wanted = riskCodes.filter((risk) => !only?.length || only.includes(risk));
   const risks = wanted.slice(

@@ -43,7 +43,7 @@
           name && id,
           product.value.brand,
           product.value.category,
-          formatMoney(product.value.price, product.value.currency),
+          Number(product.value.price) && formatMoney(product.value.price, product.value.currency),
           decimals && t("sold by weight"),
         ]
       : [],
