@@ -211,3 +211,19 @@ type Activity struct {
 	Records             map[string]float64 // by type
 	ApplyP50, ApplyP99  time.Duration      // from arrival until applied, in the groups led here; 0 if nothing was measured
 }
+
+// ResourceReader is implemented by a [Cluster] that remembers what its own node has used.
+type ResourceReader interface {
+	// ReadResources returns a sample for each [ActivityStep] of the last hour, oldest first.
+	ReadResources() []ResourceSample
+}
+
+// ResourceSample is what one node uses at one moment. A size that the system does not tell is 0.
+type ResourceSample struct {
+	Time                          time.Time
+	BusyCores, Cores              float64 // the mean since the sample before, and what the process may use
+	MemoryBytes, MemoryLimitBytes int64   // resident, and what its control group allows
+	DiskFreeBytes, DiskSizeBytes  int64   // of the data directory's file system
+	HasArchive                    bool
+	ArchiveLag                    time.Duration // the longest of any group
+}

@@ -17,6 +17,7 @@ var (
 	_ connectors.Viewer   = (*Node)(nil)
 
 	_ connectors.ActivityReader = (*Node)(nil)
+	_ connectors.ResourceReader = (*Node)(nil)
 	_ connectors.LevelReader    = (*Node)(nil)
 )
 
@@ -203,6 +204,11 @@ func (n *Node) ReadArchive() *connectors.ArchiveStatus {
 // ReadActivity implements [connectors.ActivityReader].
 func (n *Node) ReadActivity() []connectors.Activity {
 	return n.activity.ListSteps()
+}
+
+// ReadResources implements [connectors.ResourceReader].
+func (n *Node) ReadResources() []connectors.ResourceSample {
+	return n.resources.ListSamples()
 }
 
 // ListTopics implements [connectors.TopicKeeper].

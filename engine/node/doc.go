@@ -61,7 +61,7 @@
 //	intergroup   Lanes.Run, Mover.Run, Merger.Run, Pacer.Run
 //	archiver     Archiver.Run
 //	feed         Relay.Run
-//	monitor      Alarms.LogChanges, Activity.Run; Environment.Run, from the start
+//	monitor      Alarms.LogChanges, Activity.Run, Resources.Run; Environment.Run, from the start
 //	node         runPeerChecks, and Run of the index of lists
 //
 // A replica calls back into the parts on its own goroutines. supervision.Opener lists those callbacks.

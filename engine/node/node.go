@@ -96,6 +96,7 @@ type Node struct {
 	// Saying how the node is.
 	environment *monitor.Environment
 	activity    *monitor.Activity
+	resources   *monitor.Resources
 	alarms      *monitor.Alarms
 	reporter    *monitor.Reporter
 
@@ -206,6 +207,7 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 
 	n.environment = monitor.NewEnvironment(cfg, func() error { return n.transport.Port().CheckFiles() })
 	n.activity = monitor.NewActivity(cfg, n.suppliers, n.summaries, n.readiness)
+	n.resources = monitor.NewResources(cfg, n.disk, n.environment, n.archiver)
 	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs, n.peers, n.disk, n.environment, n.activity, n.archiver)
 	n.reporter = monitor.NewReporter(cfg, dir, n.gate, n.replicas, n.peers, n.transport, n.router, n.inputs, n.readiness,
 		n.prober, n.layoutController, n.alarms, n.index)

@@ -55,6 +55,7 @@ func (n *Node) Run(ctx context.Context) error {
 		groups.Go(func() { n.summaries.Run(groupCtx) })
 		groups.Go(func() { n.alarms.LogChanges(groupCtx) })
 		groups.Go(func() { n.activity.Run(groupCtx) })
+		groups.Go(func() { n.resources.Run(groupCtx) })
 		for _, s := range n.replicas.Slots() {
 			groups.Go(func() { reportExit(n.supervisor.RunSlot(groupCtx, s)) })
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
@@ -21,6 +22,19 @@ type activityBody struct {
 	Node        string          `json:"node"`
 	StepSeconds int             `json:"step_seconds"`
 	Points      []activityPoint `json:"points" doc:"oldest first; there are none from before the node was started"`
+
+	Resources []resourcePoint `json:"resources,omitempty" doc:"what this node has used, oldest first; only for a token that may read /v1/cluster"`
+}
+
+type resourcePoint struct {
+	Time              time.Time `json:"time"`
+	BusyCores         float64   `json:"busy_cores" doc:"processor seconds of the process per second"`
+	Cores             float64   `json:"cores" doc:"that the process may use"`
+	MemoryBytes       int64     `json:"memory_bytes,omitempty" doc:"resident; absent if the system does not tell"`
+	MemoryLimitBytes  int64     `json:"memory_limit_bytes,omitempty" doc:"of its control group; absent if there is none"`
+	DiskFreeBytes     int64     `json:"disk_free_bytes" doc:"on the file system of the data directory"`
+	DiskSizeBytes     int64     `json:"disk_size_bytes,omitempty" doc:"absent if the system does not tell"`
+	ArchiveLagSeconds *float64  `json:"archive_lag_seconds,omitempty" doc:"the longest of any group; absent without an archive"`
 }
 
 type activityPoint struct {
@@ -50,7 +64,28 @@ func (a *statusAPI) getActivity(ctx context.Context, in *activityInput) (*route.
 			}
 		}
 	}
+	if access.CallerOf(ctx).CheckRule("resources", access.OperatorsOnly) == nil {
+		body.Resources = a.listResources(after)
+	}
 	return &route.Response[activityBody]{Index: backend.AppliedOf(s), Body: body}, nil
+}
+
+func (a *statusAPI) listResources(after state.Time) (points []resourcePoint) {
+	reader, ok := a.cluster.(connectors.ResourceReader)
+	if !ok {
+		return nil
+	}
+	for _, s := range reader.ReadResources() {
+		p := resourcePoint{Time: s.Time.UTC().Truncate(time.Millisecond), BusyCores: math.Round(s.BusyCores*1000) / 1000, Cores: s.Cores,
+			MemoryBytes: s.MemoryBytes, MemoryLimitBytes: s.MemoryLimitBytes, DiskFreeBytes: s.DiskFreeBytes, DiskSizeBytes: s.DiskSizeBytes}
+		if s.HasArchive {
+			p.ArchiveLagSeconds = new(float64(s.ArchiveLag.Milliseconds()) / 1000)
+		}
+		if state.TimeOf(p.Time) > after {
+			points = append(points, p)
+		}
+	}
+	return points
 }
 
 func pointOf(step connectors.Activity) activityPoint {

@@ -25,7 +25,7 @@ func (a *statusAPI) addRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster", Rule: access.OperatorsOnly,
 		ID: "get-cluster", Summary: "The cluster as this node sees it, and what every node says of itself"}, a.getCluster)
 	route.Add(r, route.Route{Pattern: "GET /v1/activity", Rule: access.AnyToken,
-		ID: "get-activity", Summary: "Rates and latency over the last hour"}, a.getActivity)
+		ID: "get-activity", Summary: "Rates, latency and resources over the last hour"}, a.getActivity)
 	route.Add(r, route.Route{Pattern: "GET /v1/groups/{g}", Rule: access.OperatorsOnly,
 		ID: "get-group", Summary: "One group"}, a.getGroup)
 	route.Add(r, route.Route{Pattern: "GET /v1/shards", Rule: access.OperatorsOnly,
