@@ -39,6 +39,10 @@ func (a *deadLetterAPI) addRoutes(r *route.Router) {
 		ID: "count-dead-letters", Summary: "How many dead letters are kept of each code"}, a.countDeadLetters)
 	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/{id}/redrive", Rule: access.OperatorsOnly,
 		ID: "redrive-dead-letter", Summary: "Try a dead letter again, after its cause is mended"}, a.redriveDeadLetter)
+	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/redrive", Rule: access.OperatorsOnly,
+		ID: "redrive-dead-letters", Summary: "Try the dead letters of one code again, a page at a time",
+		Description: "Repeat the request with its next as after, until there is none. " +
+			"Each dead letter that existed at the first request is tried once, oldest first."}, a.redrivePage)
 }
 
 func (a *deadLetterAPI) redriveDeadLetter(ctx context.Context, in *deadLetterInput) (*route.Response[outcomeBody], error) {

@@ -18,7 +18,7 @@ import (
 func NewDeadLetters() *cobra.Command {
 	return ui.NewGroup("dead-letters", "Inspect and retry messages that could not be applied",
 		"  anabranch dead-letters list --code clock_behind",
-		newDeadLettersList(), newDeadLettersShow(), newDeadLettersRedrive())
+		newDeadLettersList(), newDeadLettersShow(), newDeadLettersRedrive(), newDeadLettersRedriveAll())
 }
 
 // deadLetter holds the fields that the tables show.
@@ -144,7 +144,7 @@ and the exit code is 1.`,
 			}
 			r.ID = id
 			results = append(results, r)
-			if r.Outcome != "applied" && r.Outcome != "duplicate" && r.Outcome != "ignored" {
+			if !isSettled(r.Outcome) {
 				failed++
 			}
 		}

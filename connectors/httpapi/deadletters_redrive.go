@@ -1,0 +1,166 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+type redriveInput struct {
+	Body struct {
+		Code  string `json:"code" minLength:"1" doc:"the reason of the dead letters"`
+		After string `json:"after,omitempty" doc:"next of the answer before; without it, a new run begins"`
+		Limit int    `json:"limit,omitempty" minimum:"1" maximum:"1000" default:"200" doc:"of this page, which also ends after about two seconds"`
+	}
+}
+
+type redrivePageBody struct {
+	Outcomes []redriveCount `json:"outcomes" doc:"of this page"`
+	Total    int            `json:"total" doc:"dead letters of the whole run; those that have gone before their turn get no outcome"`
+	Complete bool           `json:"complete" doc:"false if there were too many to count in time, so that the run has only the oldest"`
+	Next     string         `json:"next,omitempty" doc:"absent when the run has ended"`
+}
+
+type redriveCount struct {
+	Outcome string `json:"outcome" enum:"applied,duplicate,ignored,dead_letter,refused,unknown" doc:"as for one dead letter; unknown: the cluster did not confirm it"`
+	Code    string `json:"code,omitempty" doc:"why it failed again, or was refused"`
+	Count   int    `json:"count"`
+}
+
+// outcomeUnknown is that of a redrive which may or may not have happened.
+const outcomeUnknown = "unknown"
+
+func (b *redrivePageBody) countOutcome(outcome, code string) {
+	i := slices.IndexFunc(b.Outcomes, func(c redriveCount) bool { return c.Outcome == outcome && c.Code == code })
+	if i < 0 {
+		i = len(b.Outcomes)
+		b.Outcomes = append(b.Outcomes, redriveCount{Outcome: outcome, Code: code})
+	}
+	b.Outcomes[i].Count++
+}
+
+// redriveRun says which dead letters a run takes, and how far it is. It travels in the cursor, so any node can go on.
+//
+// A letter that fails again becomes a new one of the same code, which the run must not take. Its time does not tell
+// that: groups have clocks of their own, and the replay clock stands still. But within a shard, ids only grow.
+type redriveRun struct {
+	NewestIDs map[state.Shard]string `json:"newest"`
+	LastTime  state.Time             `json:"until"` // of the newest letter; the list need not be read beyond it
+	Total     int                    `json:"total"`
+	Complete  bool                   `json:"complete"`
+	After     string                 `json:"after"` // a [connectors.DeadLetterCursor]
+}
+
+func (r *redriveRun) addLetter(d *operators.DeadLetter) {
+	shard, _ := core.DeadLetterShard(d.ID)
+	r.NewestIDs[shard] = max(r.NewestIDs[shard], d.ID)
+	r.LastTime = d.LogTime
+	r.Total++
+}
+
+func (r *redriveRun) hasLetter(d *operators.DeadLetter) bool {
+	shard, _ := core.DeadLetterShard(d.ID)
+	return d.ID <= r.NewestIDs[shard]
+}
+
+func decodeRun(cursor string) (*redriveRun, error) {
+	run := new(redriveRun)
+	text, err := base64.RawURLEncoding.DecodeString(cursor)
+	if err != nil || json.Unmarshal(text, run) != nil || run.Total == 0 {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "after is not the next of an earlier redrive")
+	}
+	return run, nil
+}
+
+// findPause returns when to stop beginning further work, so that the caller sees progress and the request ends in time.
+func findPause(ctx context.Context) time.Time {
+	span := 2 * time.Second
+	if deadline, ok := ctx.Deadline(); ok {
+		span = min(span, time.Until(deadline)/3)
+	}
+	return time.Now().Add(span)
+}
+
+// openRun goes on with the run of a cursor, or else begins one with the letters that there are now.
+func (a *deadLetterAPI) openRun(ctx context.Context, code, cursor string) (*redriveRun, error) {
+	if cursor != "" {
+		return decodeRun(cursor)
+	}
+	run := &redriveRun{NewestIDs: map[state.Shard]string{}}
+	filter := connectors.DeadLetterFilter{Code: code, Limit: maxCountedLetters}
+	for pause := findPause(ctx); ; {
+		list, err := a.cluster.DeadLetters(ctx, filter)
+		if err != nil {
+			return nil, err
+		}
+		for i := range list {
+			run.addLetter(&list[i])
+		}
+		run.Complete = len(list) < filter.Limit
+		if run.Complete || time.Now().After(pause) {
+			return run, nil
+		}
+		filter.After = connectors.DeadLetterCursor(&list[len(list)-1])
+	}
+}
+
+// redrivePage fails only before its first redrive, so that the answers account for all that was done.
+func (a *deadLetterAPI) redrivePage(ctx context.Context, in *redriveInput) (*route.Response[redrivePageBody], error) {
+	run, err := a.openRun(ctx, in.Body.Code, in.Body.After)
+	if err != nil {
+		return nil, problem.Of("dead letters", err)
+	}
+	list, err := a.cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Code: in.Body.Code, After: run.After, Limit: in.Body.Limit})
+	if err != nil {
+		return nil, problem.Of("dead letters", err)
+	}
+	out, err := backend.RespondWithIndex(ctx, a.cluster, "dead letters", redrivePageBody{Outcomes: []redriveCount{}, Total: run.Total, Complete: run.Complete})
+	if err != nil {
+		return nil, err
+	}
+	hasMore, pause := len(list) == in.Body.Limit, findPause(ctx)
+	for i := range list {
+		letter := &list[i]
+		if letter.LogTime > run.LastTime {
+			hasMore = false
+			break
+		}
+		if i > 0 && time.Now().After(pause) {
+			hasMore = true
+			break
+		}
+		if run.hasLetter(letter) {
+			out.Body.countOutcome(a.tryLetter(ctx, letter.ID))
+		}
+		run.After = connectors.DeadLetterCursor(letter)
+	}
+	if hasMore {
+		text, _ := json.Marshal(run) // it holds only numbers and texts
+		out.Body.Next = base64.RawURLEncoding.EncodeToString(text)
+	}
+	return out, nil
+}
+
+// tryLetter turns an error into an outcome. Otherwise one letter whose record can't be read would block all later ones.
+func (a *deadLetterAPI) tryLetter(ctx context.Context, id string) (outcome, code string) {
+	reply, err := a.cluster.Redrive(ctx, id)
+	if err == nil {
+		return reply.Outcome, reply.Code
+	}
+	switch code := problem.OfCommand("redrive "+id, err).Code; code {
+	case problem.CodeUnavailable, problem.CodeOverloaded, problem.CodeNotFound:
+		return core.OutcomeRefused, code
+	}
+	return outcomeUnknown, ""
+}
