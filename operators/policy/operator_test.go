@@ -88,3 +88,45 @@ func TestWindowsZoneIsTakenFromLevel6(t *testing.T) {
 		}
 	}
 }
+
+func TestExpectedVersion(t *testing.T) {
+	rig, err := operatortest.NewRig(storytest.BuildPlan(t, &masterdata.Feature{}), state.Day*20_000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		what     string
+		expected int64
+		shadow   bool
+		code     string
+		inForce  int64
+	}{
+		{"the first editor", 1, false, "", 1},
+		{"the second editor of version 0", 1, false, policy.CodeChanged, 1},
+		{"a version that is not yet due", 3, false, policy.CodeChanged, 1},
+		{"a shadow, for which the refusals have left the number", 2, true, "", 1},
+		{"an editor who has not seen the shadow", 2, false, policy.CodeChanged, 1},
+		{"an editor who has seen it", 3, false, "", 3},
+		{"an editor who expects nothing", 0, false, "", 4},
+	} {
+		e := newPolicyEvent()
+		e.ExpectedVersion, e.Shadow = step.expected, step.shadow
+		effects, err := rig.Tell("policy.published", e, operatortest.Envelope{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		code := ""
+		for _, r := range effects.Records {
+			if d := operatortest.DeadLetterOf(r); d != nil {
+				code = d.Code
+			}
+		}
+		a, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameAllocation, &policy.Question{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if inForce := a.(*policy.Answer).Current.Version; code != step.code || inForce != step.inForce {
+			t.Errorf("%s: dead letter %q, version %d in force; want %q, %d", step.what, code, inForce, step.code, step.inForce)
+		}
+	}
+}

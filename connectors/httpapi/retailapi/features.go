@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/trace"
 )
 
@@ -51,7 +52,7 @@ func newDomain() *httpapi.Domain {
 			http.StatusBadRequest:          {codeKeyMissing},
 			http.StatusNotFound:            {codeShared, codeStaff, codeErased},
 			http.StatusNotAcceptable:       {codeNotAcceptable},
-			http.StatusConflict:            append([]string{codeOrderExists, tenancy.CodeAmbiguous, problem.CodeRefused, trace.CodeIDTaken}, orderConflicts...),
+			http.StatusConflict:            append([]string{codeOrderExists, tenancy.CodeAmbiguous, problem.CodeRefused, trace.CodeIDTaken, policy.CodeChanged}, orderConflicts...),
 			http.StatusUnprocessableEntity: {codeKeyReused},
 		},
 		Matches: hasStockAndOrders,

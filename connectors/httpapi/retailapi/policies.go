@@ -3,8 +3,9 @@ package retailapi
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"reflect"
 	"strings"
@@ -15,14 +16,15 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/topology"
+	"anabranch.dev/state"
 )
 
-// policyAPI publishes and lists policies.
+// policyAPI checks, publishes and lists policies.
 type policyAPI struct {
-	plan    *topology.Plan
 	cluster connectors.Cluster
 	intake  *backend.Intake
 	stages  *backend.Stages
@@ -35,10 +37,13 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &policyAPI{plan: parts.Plan, cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	a := &policyAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
 	route.Add(r, route.Route{Pattern: "POST /v1/policies", Rule: access.OperatorsOnly,
 		ID: "publish-policy", Summary: "Publish the next version of a policy",
 		Request: r.Schemas.DescribeEvent("policy.published"), Response: r.Schemas.DescribeAnswer(q, "Policy")}, a.publishPolicy)
+	route.Add(r, route.Route{Pattern: "POST /v1/policy-checks", Rule: access.OperatorsOnly, ReadsOnly: true,
+		ID: "check-policy", Summary: "List the faults of a policy, and publish nothing",
+		Request: r.Schemas.DescribeEvent("policy.published")}, a.checkPolicy)
 	route.Add(r, route.Route{Pattern: "GET /v1/policies", Rule: access.OperatorsOnly,
 		ID: "list-policies", Summary: "All policies, each with its version in force"}, a.listPolicies)
 }
@@ -46,33 +51,81 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 // publishPolicy responds with the version then in force. A body without an id is always a new
 // proposal, even if it repeats an earlier one.
 func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
-	defaults := backend.EnvelopeDefaults{ID: rand.Text(), Type: "policy.published"}
-	e, _, err := a.intake.DecodeEvent(in.RawBody, in.Headers, defaults)
+	e, p, err := decodeCommand[event.PolicyPublished](a.intake, in.RawBody, in.Headers, "policy.published")
 	if err != nil {
 		return nil, err
 	}
-	if e.Type != defaults.Type {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "the body's type is "+e.Type+", want "+defaults.Type)
-	}
-	if p, ok := e.Payload.Value.(*event.PolicyPublished); ok {
-		p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
-		if faults := policy.FindUnreachable(p); len(faults) > 0 {
-			return nil, problem.New(http.StatusUnprocessableEntity, policy.CodeInvalid, strings.Join(faults, "; "))
-		}
+	p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
+	if faults := policy.FindUnreachable(p); len(faults) > 0 {
+		return nil, problem.New(http.StatusUnprocessableEntity, policy.CodeInvalid, strings.Join(faults, "; "))
 	}
 	reply, err := a.cluster.Submit(ctx, e, false)
 	if err != nil {
 		return nil, problem.OfCommand("publish policy", err)
 	}
 	if !backend.IsAccepted(reply) {
-		return nil, problem.OfReply(reply)
+		return nil, problemOfPolicy(p, reply)
 	}
-	key := ""
-	if input := a.plan.Input(e.Type); input != nil && e.Payload.Value != nil {
-		key = input.Key(e.Payload.Value)
-	}
-	answer, err := a.answers.RevealQuery(ctx, "policy", "policy", key, &policy.Question{}, connectors.Linearizable)
+	answer, err := a.answers.RevealQuery(ctx, "policy", "policy", p.Name, &policy.Question{}, connectors.Linearizable)
 	return answerAfterApply("policy", answer, err)
+}
+
+// problemOfPolicy is [problem.OfReply], with 409 if another version has come first. The cluster remembers only the ids
+// of what it has applied, so a repeated request is refused in the same way, or else is a duplicate.
+func problemOfPolicy(p *event.PolicyPublished, r connectors.Reply) *problem.Problem {
+	if r.Code != policy.CodeChanged {
+		return problem.OfReply(r)
+	}
+	conflict := problem.New(http.StatusConflict, r.Code, fmt.Sprintf(
+		"nothing was published, because version %d is not the newest of the policy %s; make the change again on the newest version",
+		p.ExpectedVersion-1, p.Name))
+	conflict.DeadLetter = r.DeadLetter
+	return conflict
+}
+
+type policyCheckBody struct {
+	Faults []string        `json:"faults" doc:"none if the policy is good; a value that can't be read is the only one"`
+	Policy json.RawMessage `json:"policy,omitempty" doc:"the document as the node has read it, with defaults for what it leaves out"`
+
+	TakesExpectedVersion bool `json:"takes_expected_version" doc:"whether the cluster's feature level has expected_version"`
+}
+
+// checkPolicy answers 200 whatever is wrong with a document, since finding that is its job.
+func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*route.Response[policyCheckBody], error) {
+	body := policyCheckBody{Faults: []string{}, TakesExpectedVersion: a.stages.HasLevel(feature.ExpectedVersions)}
+	e, p, err := decodeCommand[event.PolicyPublished](a.intake, in.RawBody, in.Headers, "policy.published")
+	if refusal, ok := errors.AsType[*problem.Problem](err); ok && refusal.Status == http.StatusUnprocessableEntity {
+		body.Faults = append(body.Faults, refusal.Detail)
+		return backend.RespondWithIndex(ctx, a.cluster, "check policy", body)
+	}
+	if err != nil {
+		return nil, err
+	}
+	// A publication ignores unknown fields, so a mistyped setting would silently be zero.
+	for _, field := range in.Headers.ListUnknownFields(0) {
+		if field != "version" && field != "published" { // a policy has them as it is read from a node
+			sentence, _ := wire.ExplainUnknown(e.Type, field)
+			body.Faults = append(body.Faults, sentence)
+		}
+	}
+	body.Faults = append(body.Faults, a.listLevelFaults(p)...)
+	body.Faults = append(body.Faults, policy.CheckInDetail(p)...)
+	if body.Policy, err = wire.MarshalJSON(p); err != nil {
+		return nil, problem.Of("check policy", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "check policy", body)
+}
+
+// listLevelFaults names the field for which a cluster that is not yet upgraded would refuse a policy.
+func (a *policyAPI) listLevelFaults(p *event.PolicyPublished) []string {
+	level := uint8(feature.Newest)
+	for level > feature.First && !a.stages.HasLevel(int(level)) {
+		level--
+	}
+	if field := new(state.LevelCheck).FindLostField(p, level); field != "" {
+		return []string{fmt.Sprintf("%s: needs a newer feature level than %d; run cluster upgrade first", field, level)}
+	}
+	return nil
 }
 
 type policiesBody struct {

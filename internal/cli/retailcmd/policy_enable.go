@@ -2,6 +2,7 @@ package retailcmd
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/policy"
 )
@@ -40,16 +42,19 @@ declared under that name stays as it is.`,
 		if s == nil {
 			return ui.Usagef("there is no feature %q; there are %s", args[0], strings.Join(cmd.ValidArgs, ", "))
 		}
-		answer, err := c.Send(cmd.Context(), api.Get(nil, "policies", s.Policy))
+		inForce, doc, err := api.Call[answer[policyAnswer]](cmd.Context(), c, api.Get(nil, "policies", s.Policy))
 		if err != nil {
 			return err
 		}
-		next, err := draftEnabled(answer, s, *declared, *author)
+		next, err := draftEnabled(doc, s, *declared, *author)
 		if err != nil {
 			return err
 		}
 		if next == nil {
-			return out.PrintDocument(answer, func(w *ui.Page) { w.Printf("%s is on already\n", s.Name) })
+			return out.PrintDocument(doc, func(w *ui.Page) { w.Printf("%s is on already\n", s.Name) })
+		}
+		if hasExpectedVersions(cmd.Context(), c) {
+			next["expected_version"] = inForce.value.Current.Version + 1 // without a shadow, the one in force is the newest
 		}
 		err = printAnswer(cmd.Context(), c, out, api.Post(next, "policies"), (*policyAnswer).renderTables)
 		if p, is := errors.AsType[*api.Problem](err); is && p.Code == operators.CodeLevelNeeded {
@@ -60,9 +65,19 @@ declared under that name stays as it is.`,
 	return cmd
 }
 
+// hasExpectedVersions reports whether the cluster can refuse a policy that would overwrite another's. If its level
+// can't be read, the publication goes unguarded, as it does in earlier releases.
+func hasExpectedVersions(ctx context.Context, c *api.Client) bool {
+	type status struct {
+		Level int `json:"level_in_force"`
+	}
+	s, _, err := api.Call[status](ctx, c, api.Get(nil, "cluster"))
+	return err == nil && s.Level >= feature.ExpectedVersions
+}
+
 // draftEnabled returns the policy to publish, or nil if it would equal the one in force. It edits the node's JSON,
 // so that settings which this build does not know are kept.
-func draftEnabled(answer []byte, s *policy.Switch, declared []string, author string) ([]byte, error) {
+func draftEnabled(answer []byte, s *policy.Switch, declared []string, author string) (map[string]any, error) {
 	var inForce struct{ Current, Shadow map[string]any }
 	decoder := json.NewDecoder(bytes.NewReader(answer))
 	decoder.UseNumber()
@@ -82,7 +97,7 @@ func draftEnabled(answer []byte, s *policy.Switch, declared []string, author str
 	case inForce.Shadow != nil:
 		return nil, fmt.Errorf("a new version would end the shadow of the policy %s; set %s in a file, and publish that", s.Policy, s.Field)
 	}
-	return json.Marshal(map[string]any{"name": s.Policy, "author": author, "comment": "switched on " + s.Name, s.Policy: section})
+	return map[string]any{"name": s.Policy, "author": author, "comment": "switched on " + s.Name, s.Policy: section}, nil
 }
 
 // setSwitch sets the field at a dotted path to true, unless it is a list.

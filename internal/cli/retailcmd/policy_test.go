@@ -1,6 +1,7 @@
 package retailcmd
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -190,5 +192,17 @@ func TestPartialStockPolicyKeepsDefaults(t *testing.T) {
 	want.Shelves.Book, want.Shelves.CountGrace = event.BookCounts, 0
 	if got, want := marshalAnswer(t, got.Stock), marshalAnswer(t, want); got != want {
 		t.Errorf("policy = %s; want %s", got, want)
+	}
+}
+
+func TestPolicyEnableExpectsTheNextVersion(t *testing.T) {
+	for level, isExpected := range map[int]bool{feature.ExpectedVersions - 1: false, feature.ExpectedVersions: true} {
+		var sent []byte
+		answer := fmt.Sprintf(`{"level_in_force":%d,"current":{"name":"coupons","version":4,"coupons":{"enabled":false}}}`, level)
+		node := clitest.ServeAnswer(t, 200, answer, func(r *http.Request) { sent, _ = io.ReadAll(r.Body) })
+		code, _, errs := run(t, "policy", "enable", "coupons", "--addr", node)
+		if code != ui.ExitOK || strings.Contains(string(sent), `"expected_version":5`) != isExpected {
+			t.Errorf("level %d: policy enable = %d: %s; sent %s", level, code, errs, sent)
+		}
 	}
 }
