@@ -128,7 +128,7 @@ export class Rig {
   }
 
   /** Starts a process for each node. They ask for tokens. */
-  async startCluster(size: number, settings: object = {}, httpSettings: object = {}) {
+  async startCluster(size: number, settings: object = {}, httpSettings: object = {}, { hasArchive = false } = {}) {
     const { kafka } = await this.startBroker();
     const key = join(this.#folder, "people.key");
     execFileSync(join(programs, "anabranch"), ["key", "create", key]);
@@ -144,6 +144,7 @@ export class Rig {
         kafka: { brokers: [kafka] },
         privacy: { pseudonym_key_file: key },
         http: { auth: { tokens_file: tokensFile }, ...httpSettings },
+        archive: hasArchive ? { url: join(this.#folder, "archive") } : undefined,
       };
       return {
         id,

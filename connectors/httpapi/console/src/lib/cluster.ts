@@ -2,6 +2,7 @@ import { createContext } from "svelte";
 import { get, type Schemas } from "./api";
 import { Poll } from "./poll.svelte";
 import { session } from "./session.svelte";
+import { t } from "$lib/translate";
 import type { Tone } from "./words";
 
 const [readContext, writeContext] = createContext<Poll<Schemas["ClusterBody"] | null>>();
@@ -16,10 +17,10 @@ export function useCluster() {
 }
 
 export const severities = {
-  stopped: { tone: "bad", text: "Work has stopped" },
-  late: { tone: "warn", text: "Running late" },
-  unsafe: { tone: "warn", text: "At risk" },
-  notice: { tone: "info", text: "Worth a look" },
+  stopped: { tone: "bad", text: t("Work has stopped") },
+  late: { tone: "warn", text: t("Running late") },
+  unsafe: { tone: "warn", text: t("At risk") },
+  notice: { tone: "info", text: t("Worth a look") },
 } satisfies Record<string, { tone: Tone; text: string }>;
 
 /** Lists the replicas of all nodes. A status's own `groups` are only those that the answering node holds. */

@@ -1,7 +1,8 @@
 <!-- @component Where the archive is, and how far behind. -->
 <script lang="ts">
   import type { Schemas } from "$lib/api";
-  import { formatCount, formatRounded, sumBy } from "$lib/format";
+  import { formatRounded, sumBy } from "$lib/format";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
@@ -12,16 +13,20 @@
   const waitingBytes = $derived(sumBy(archive.logs ?? [], (log) => log.spool_bytes));
 </script>
 
-<Card title="Archive" about="Snapshots and logs, from which the cluster can be restored to any second.">
+<Card title={t("Archive")} about={t("Snapshots and logs, from which the cluster can be restored to any second.")}>
   <Facts>
-    <Fact label="Store">{archive.url}</Fact>
-    <Fact label="Behind by">{formatCount(Math.round(archive.lag_seconds), "second")}</Fact>
-    <Fact label="Waiting">{formatRounded(waitingBytes / 2 ** 20)} MiB</Fact>
-    <Fact label="Newest snapshot">
-      {#if archive.snapshot}<Time at={archive.snapshot} />{/if}
-      {#if !archive.restorable}<Badge tone="warn" text={archive.snapshot ? "Before a gap" : "None known"} />{/if}
+    <Fact label={t("Stored at")}>{archive.url}</Fact>
+    <Fact label={t("Behind by")}>
+      {t("{count, plural, one {# second} other {# seconds}}", { count: Math.round(archive.lag_seconds) })}
     </Fact>
-    <Fact label="Kept for">{formatCount(archive.retention_days, "day")}</Fact>
-    <Fact label="Encrypted">{archive.encrypted ? "Yes" : "No"}</Fact>
+    <Fact label={t("Yet to upload")}>{t("{size} MiB", { size: formatRounded(waitingBytes / 2 ** 20) })}</Fact>
+    <Fact label={t("Newest snapshot")}>
+      {#if archive.snapshot}<Time at={archive.snapshot} />{/if}
+      {#if !archive.restorable}<Badge tone="warn" text={archive.snapshot ? t("Before a gap") : t("None known")} />{/if}
+    </Fact>
+    <Fact label={t("Kept for")}>
+      {t("{count, plural, one {# day} other {# days}}", { count: archive.retention_days })}
+    </Fact>
+    <Fact label={t("Encrypted")}>{archive.encrypted ? t("Yes") : t("No")}</Fact>
   </Facts>
 </Card>

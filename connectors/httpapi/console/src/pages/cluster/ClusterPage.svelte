@@ -1,5 +1,6 @@
 <script lang="ts">
   import { useCluster } from "$lib/cluster";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
@@ -16,29 +17,35 @@
   import Inputs from "./Inputs.svelte";
   import Layout from "./Layout.svelte";
   import Nodes from "./Nodes.svelte";
+  import Resources from "./Resources.svelte";
 
   const status = useCluster();
 </script>
 
-<Page title="Cluster" about="Whether the nodes are well, and keep up with what is sent.">
+<Page title={t("Cluster")} about={t("Whether the nodes are well, and keep up with what is sent.")}>
   <Loaded from={status}>
     {#snippet children(cluster)}{#if cluster}
-        <Findings />{#if !cluster.problems?.length && !status.error}<Notice tone="good" title="Nothing is wrong" />{/if}
+        <Findings />{#if !cluster.problems?.length && !status.error}<Notice
+            tone="good"
+            title={t("Nothing is wrong")}
+          />{/if}
         <Card>
           <Facts>
-            <Fact label="Cluster">{cluster.cluster}</Fact><Fact label="This node">{cluster.node}</Fact><Fact
-              label="Running since"
+            <Fact label={t("Cluster")}>{cluster.cluster}</Fact><Fact label={t("This node")}>{cluster.node}</Fact><Fact
+              label={t("Running since")}
             >
               <Time at={cluster.started} />
-            </Fact><Fact label="Durability">{nameCode(cluster.durability)}</Fact><Fact label="Feature level">
-              {cluster.level_in_force} of {cluster.feature_level}
-            </Fact><Fact label="Kafka">{cluster.brokers?.join(", ") ?? "–"}</Fact>
+            </Fact><Fact label={t("Durability")}>{nameCode(cluster.durability)}</Fact><Fact label={t("Feature level")}>
+              {t("{level} of {highest}", { level: cluster.level_in_force, highest: cluster.feature_level })}
+            </Fact><Fact label={t("Kafka")}>{cluster.brokers?.join(", ") ?? "–"}</Fact>
           </Facts>
         </Card>
         <Nodes {cluster} />{#if cluster.layout}<Layout
             layout={cluster.layout}
             nodes={cluster.nodes ?? []}
           />{/if}<Groups {cluster} />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff
-        /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
+        /><Activity /><Resources node={cluster.node} hasArchive={Boolean(cluster.archive)} /><Inputs
+          inputs={cluster.inputs ?? []}
+        />{/if}{/snippet}
   </Loaded>
 </Page>

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { useCluster } from "$lib/cluster";
   import { formatSentence } from "$lib/format";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
   import Table from "$ui/Table.svelte";
@@ -10,12 +11,12 @@
 </script>
 
 {#if cluster.value?.off?.length}
-  <Card title="Switched off" about="These features do nothing until you switch them on.">
+  <Card title={t("Switched off")} about={t("These features do nothing until you switch them on.")}>
     <Table rows={cluster.value.off} empty="">
       {#snippet row(off)}
-        <Cell label="Feature" value={off.feature} />
-        <Cell label="Effect" wide value={formatSentence(off.effect)} />
-        <Cell label="To switch it on" wide><code>{off.command}</code></Cell>
+        <Cell label={t("Feature")} value={off.feature} />
+        <Cell label={t("Effect")} wide value={formatSentence(off.effect)} />
+        <Cell label={t("To switch it on")} wide><code>{off.command}</code></Cell>
       {/snippet}
     </Table>
   </Card>

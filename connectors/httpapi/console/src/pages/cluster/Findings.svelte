@@ -2,28 +2,29 @@
 <script lang="ts">
   import { severities, useCluster } from "$lib/cluster";
   import { formatSentence } from "$lib/format";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Notice from "$ui/Notice.svelte";
 
   const cluster = useCluster();
   const titles: Record<string, string> = {
-    node_unreachable: "A node does not answer",
-    delivery_refused: "Kafka refuses a topic",
-    backlog: "A backlog is being worked off",
-    no_leader: "A group has no leader",
-    paused: "The cluster is paused",
-    halted: "A group has halted",
-    disk_filling: "A disk is filling",
-    disk_full: "A disk is full",
-    certificate_expiring: "A certificate must be renewed",
-    reload_failed: "A changed file is not in use",
-    memory_above_limit: "A node may run out of memory",
-    orders_failing: "Many orders fail",
-    archive_failing: "The archive is failing",
-    archive_behind: "The archive is behind",
-    archive_incomplete: "The archive cannot restore the present",
-    archive_differs: "The nodes disagree about the archive",
-    insecure: "Open to the network",
+    node_unreachable: t("A node does not answer"),
+    delivery_refused: t("Kafka refuses a topic"),
+    backlog: t("A backlog is being worked off"),
+    no_leader: t("A group has no leader"),
+    paused: t("The cluster is paused"),
+    halted: t("A group has halted"),
+    disk_filling: t("A disk is filling"),
+    disk_full: t("A disk is full"),
+    certificate_expiring: t("A certificate must be renewed"),
+    reload_failed: t("A changed file is not in use"),
+    memory_above_limit: t("A node may run out of memory"),
+    orders_failing: t("Many orders fail"),
+    archive_failing: t("The archive is failing"),
+    archive_behind: t("The archive is behind"),
+    archive_incomplete: t("The archive cannot restore the present"),
+    archive_differs: t("The nodes disagree about the archive"),
+    insecure: t("Open to the network"),
   };
 </script>
 
@@ -33,7 +34,7 @@
   >
     <p>{formatSentence(message)}</p>
     {#if action}<p>
-        <strong>What to do:</strong>
+        <strong>{t("What to do:")}</strong>
         {action}
       </p>{/if}
   </Notice>{/each}

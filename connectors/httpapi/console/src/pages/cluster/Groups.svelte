@@ -2,6 +2,7 @@
   import type { Schemas } from "$lib/api";
   import { listReplicas } from "$lib/cluster";
   import { capitalise } from "$lib/format";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -13,16 +14,20 @@
     Math.max(...replicas.filter((replica) => replica.group === group).map((replica) => replica.commit));
 </script>
 
-<Card title="Groups" about="The replicas on the nodes that answer.">
-  <Table rows={replicas} empty="Groups start when the cluster is formed.">
+<Card title={t("Groups")} about={t("The replicas on the nodes that answer.")}>
+  <Table rows={replicas} empty={t("Groups start when the cluster is formed.")}>
     {#snippet row(replica)}
-      <Cell label="Replica" wide value="Group {replica.group} on {replica.node}" /><Cell label="Role">
+      <Cell
+        label={t("Replica")}
+        wide
+        value={t("Group {group} on {node}", { group: replica.group, node: replica.node })}
+      /><Cell label={t("Role")}>
         <Badge code={replica.halted ? "stopped" : replica.role} />
-      </Cell><Cell label="Term" value={replica.term} /><Cell label="Applied" value={replica.applied} /><Cell
-        label="Entries behind"
+      </Cell><Cell label={t("Term")} value={replica.term} /><Cell label={t("Applied")} value={replica.applied} /><Cell
+        label={t("Entries behind")}
         value={Math.max(0, findCommit(replica.group) - replica.applied)}
-      /><Cell label="Yet to deliver" value={replica.outbox_records} /><Cell
-        label="Delivery"
+      /><Cell label={t("Yet to deliver")} value={replica.outbox_records} /><Cell
+        label={t("Delivery to Kafka")}
         value={replica.role === "leader" ? capitalise(replica.delivery) : ""}
       />{/snippet}
   </Table>

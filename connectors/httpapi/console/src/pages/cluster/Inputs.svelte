@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
-  import { capitalise, formatCount, sumBy } from "$lib/format";
-  import { nameCode } from "$lib/words";
+  import { capitalise, sumBy } from "$lib/format";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -14,29 +14,33 @@
       partitions: inputs.filter((input) => input.name === name),
     })),
   );
-  const counts = ["applied", "duplicates", "dead_letters"] as const;
+  const counts = [
+    ["applied", t("Applied")],
+    ["duplicates", t("Duplicates")],
+    ["dead_letters", t("Dead letters")],
+  ] as const;
 </script>
 
-<Card title="Input topics" about="Lag is the number of records that wait in Kafka.">
-  <Table rows={topics} empty="No topic is being read. Check that the input topics exist.">
+<Card title={t("Input topics")} about={t("Lag is the number of records that wait in Kafka.")}>
+  <Table rows={topics} empty={t("No topic is being read. Check that the input topics exist.")}>
     {#snippet row({ name, partitions })}
       {const states = $derived(
         new Set(partitions.map((each) => each.state).filter((state) => state && state !== "idle")),
       )}
-      <Cell label="Topic" wide>
+      <Cell label={t("Topic")} wide>
         <strong>{name}</strong>
-        <small>{formatCount(partitions.length, "partition")}</small>
-      </Cell><Cell label="State">
+        <small>{t("{count, plural, one {# partition} other {# partitions}}", { count: partitions.length })}</small>
+      </Cell><Cell label={t("State")}>
         {#each states as code (code)}<Badge {code} text={capitalise(code)} />{:else}<Badge code="idle" />{/each}
       </Cell>
       <Cell
-        label="Lag"
+        label={t("Lag")}
         numeric
         value={partitions.some((each) => each.end < 0)
-          ? "Unknown"
+          ? t("Unknown")
           : sumBy(partitions, (each) => Math.max(0, each.end - each.next))}
-      />{#each counts as field (field)}<Cell
-          label={nameCode(field)}
+      />{#each counts as [field, label] (field)}<Cell
+          {label}
           value={sumBy(partitions, (each) => each[field])}
         />{/each}{/snippet}
   </Table>

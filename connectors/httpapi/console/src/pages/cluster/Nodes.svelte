@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatDuration, formatSentence } from "$lib/format";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -10,26 +11,31 @@
   const hasZones = $derived(cluster.nodes?.some((node) => node.zone));
 </script>
 
-<Card title="Nodes">
-  <Table rows={cluster.nodes} empty={formatSentence(cluster.nodes_unknown ?? "Form the cluster with “cluster init”")}>
+<Card title={t("Nodes")}>
+  <Table
+    rows={cluster.nodes}
+    empty={cluster.nodes_unknown ? formatSentence(cluster.nodes_unknown) : t("Form the cluster with “cluster init”.")}
+  >
     {#snippet row(node)}
-      <Cell label="Node" wide>
+      <Cell label={t("Node")} wide>
         <strong>{node.node}</strong>
         <small>{node.http}</small>
       </Cell>
-      <Cell label="State" wide>
-        {#if node.unreachable}<Badge tone="bad" text="No answer" />{:else if node.ready}<Badge
+      <Cell label={t("State")} wide>
+        {#if node.unreachable}<Badge tone="bad" text={t("No answer")} />{:else if node.ready}<Badge
             code="ready"
-          />{:else}<Badge tone="warn" text="Not ready" />
+          />{:else}<Badge tone="warn" text={t("Not ready")} />
           <small>{node.not_ready}</small>{/if}
         {#if node.state && node.state !== "member"}<Badge code={node.state} />{/if}
       </Cell>
-      {#if hasZones}<Cell label="Zone" value={node.zone} />{/if}<Cell label="Version" value={node.version} /><Cell
-        label="Groups held"
-        value={node.groups?.length ?? ""}
-        numeric
-      /><Cell label="Groups led" value={node.groups?.filter((group) => group.role === "leader").length ?? 0} /><Cell
-        label="Clock ahead"
+      {#if hasZones}<Cell label={t("Availability zone")} value={node.zone} />{/if}<Cell
+        label={t("Version")}
+        value={node.version}
+      /><Cell label={t("Groups held")} value={node.groups?.length ?? ""} numeric /><Cell
+        label={t("Groups led")}
+        value={node.groups?.filter((group) => group.role === "leader").length ?? 0}
+      /><Cell
+        label={t("Clock ahead")}
         numeric
         value={node.unreachable ? "" : formatDuration(node.clock_ahead_us)}
       />{/snippet}

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Notice from "$ui/Notice.svelte";
   import { explainCode } from "./advice";
@@ -10,7 +11,7 @@
 <Notice tone="info" title={nameCode(code)}>
   <p>{cause}</p>
   <p>
-    <strong>What to do:</strong>
+    <strong>{t("What to do:")}</strong>
     {remedy}
   </p>
 </Notice>

@@ -4,6 +4,7 @@
   import { Poll } from "$lib/poll.svelte";
   import type { RefKind } from "$lib/references";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
@@ -21,41 +22,49 @@
 
   function nameField(name: string): string {
     const [, index, field] = /^lines\[(\d+)\]\.(.+)/.exec(name) ?? [];
-    if (field) return `${field === "line" ? "Number" : nameCode(field)} of line ${Number(index) + 1}`;
-    return name === "field" ? "Faulty field" : nameCode(name);
+    const line = Number(index) + 1;
+    if (field === "line") return t("Number of line {line}", { line });
+    if (field) return t("{field} of line {line}", { field: nameCode(field), line });
+    return name === "field" ? t("Faulty field") : nameCode(name);
   }
 </script>
 
-<Page title={nameCode(answer.value?.code ?? "dead_letter")} about="Dead letter {id}">
+<Page title={answer.value ? nameCode(answer.value.code) : t("Dead letter")} about={t("Dead letter {id}", { id })}>
   {#snippet actions()}{#if answer.value}<Redrive
         {id}
         ondone={() => route.id === answer.value?.id && route.open(linkTo("dead-letters"))}
       />{/if}{/snippet}
   <Loaded from={answer}>
     {#snippet children({ cause, ...letter })}<Advice code={letter.code} />
-      <Card title="Where it came from">
+      <Card title={t("Where it came from")}>
         <Facts>
-          <Fact label="Event">{letter.type || "Unreadable"}</Fact><Fact label="Event id">{cause.id || "–"}</Fact><Fact
-            label="Sender"
-          >
+          <Fact label={t("Event")}>{letter.type || t("Unreadable")}</Fact><Fact label={t("Event id")}>
+            {cause.id || "–"}
+          </Fact><Fact label={t("Sender")}>
             {cause.source || "–"}
-          </Fact><Fact label="Came by">
-            {cause.topic ? `${cause.topic}, partition ${cause.partition}, offset ${cause.offset}` : "The API"}
-          </Fact><Fact label="Failed in stage">{letter.stage}</Fact><Fact label="Time">
+          </Fact><Fact label={t("Came by")}>
+            {cause.topic
+              ? t("{topic}, partition {partition}, offset {offset}", {
+                  topic: cause.topic,
+                  partition: cause.partition,
+                  offset: cause.offset,
+                })
+              : t("The API")}
+          </Fact><Fact label={t("Failed in stage")}>{letter.stage}</Fact><Fact label={t("Time")}>
             <Time at={letter.log_time} />
           </Fact>
         </Facts>
       </Card>
-      <Card title="What it said">
+      <Card title={t("What it said")}>
         <Facts>
           {#each letter.fields as { name, value }, index (index)}{const kind = $derived(
               kinds[name.replace(/.*\./, "")],
             )}<Fact label={nameField(name)}>
               {#if kind}<Ref {kind} id={value} />{:else}{value}{/if}
-            </Fact>{:else}<Fact label="Key">{letter.key || "–"}</Fact>{/each}
+            </Fact>{:else}<Fact label={t("Key")}>{letter.key || "–"}</Fact>{/each}
         </Facts>
         {#if letter.payload}<details class="padded">
-            <summary>The stored message, for developers</summary>
+            <summary>{t("The stored message, for developers")}</summary>
             <code>{JSON.stringify(letter.payload, null, 2)}</code>
           </details>{/if}
       </Card>{/snippet}

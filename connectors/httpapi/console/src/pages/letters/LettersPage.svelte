@@ -1,8 +1,11 @@
 <script lang="ts">
+  import RotateCwIcon from "@lucide/svelte/icons/rotate-cw";
   import { get } from "$lib/api";
   import { formatNumber, sumBy } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -13,6 +16,7 @@
   import Time from "$ui/Time.svelte";
   import Advice from "./Advice.svelte";
   import Redrive from "./Redrive.svelte";
+  import RedriveAll from "./RedriveAll.svelte";
 
   const reasons = new Poll(() => get("/v1/dead-letter-counts"), { everyMs: 60_000 }); // the node scans for these
   const letters = new Poll(
@@ -23,15 +27,26 @@
     { personal: true, everyMs: 10_000 },
   );
   const refreshBoth = () => Promise.all([reasons.refresh(), letters.refresh()]);
+  let redrivenCode = $state<string>();
 </script>
 
-<Page title="Dead letters" about="Events that could not be applied. Mend the cause, then redrive them to try again.">
+<Page
+  title={t("Dead letters")}
+  about={t("Events that could not be applied. Mend the cause, then redrive them to try again.")}
+>
+  {#snippet actions()}
+    {#if route.query.code && letters.value?.items.length && session.allows("/v1/dead-letters/redrive", "post")}
+      <button class="primary" onclick={() => (redrivenCode = route.query.code)}>
+        <RotateCwIcon size={14} />{t("Redrive all of this reason")}
+      </button>
+    {/if}
+  {/snippet}
   <Loaded from={reasons}>
-    {#snippet children({ counts, complete })}<nav class="inline" aria-label="Reasons">
+    {#snippet children({ counts, complete })}<nav class="inline" aria-label={t("Reasons")}>
         {#each [{ code: "", count: sumBy(counts ?? [], (each) => each.count) }, ...(counts ?? [])] as { code, count } (code)}
           {const primary = $derived(code === (route.query.code ?? ""))}
           <a class={["button", { primary }]} aria-current={primary} href={route.linkWith({ code })}>
-            {nameCode(code || "all reasons")} · {formatNumber(count)}{complete ? "" : "+"}
+            {code ? nameCode(code) : t("All reasons")} · {formatNumber(count)}{complete ? "" : "+"}
           </a>{/each}
       </nav>{/snippet}
   </Loaded>
@@ -40,15 +55,22 @@
     <List
       from={letters}
       key={(letter) => letter.id}
-      empty="There are no dead letters here, so there is nothing to mend."
+      empty={t("There are no dead letters here, so there is nothing to mend.")}
     >
       {#snippet row(letter)}
-        <Cell label="Reason" wide><Ref kind="letter" id={letter.id} text={nameCode(letter.code)} /></Cell><Cell
-          label="Event"
+        <Cell label={t("Reason")} wide><Ref kind="letter" id={letter.id} text={nameCode(letter.code)} /></Cell><Cell
+          label={t("Event")}
           value={nameCode(letter.type)}
-        /><Cell label="About" value={letter.key || letter.cause.id} /><Cell label="Time">
+        /><Cell label={t("About")} value={letter.key || letter.cause.id} /><Cell label={t("Time")}>
           <Time at={letter.log_time} />
-        </Cell><Cell label="Action" wide numeric><Redrive id={letter.id} ondone={refreshBoth} /></Cell>{/snippet}
+        </Cell><Cell label={t("Action")} wide numeric controls>
+          <Redrive id={letter.id} ondone={refreshBoth} />
+        </Cell>{/snippet}
     </List>
   </Card>
 </Page>
+{#if redrivenCode}<RedriveAll
+    code={redrivenCode}
+    onchange={refreshBoth}
+    onclose={() => (redrivenCode = undefined)}
+  />{/if}

@@ -1,6 +1,7 @@
 // Only the rows about dead letters are imported: see vite.config.ts.
 import reference from "../../../../../../docs/reference/codes.md?raw";
 import { formatSentence } from "$lib/format";
+import { t } from "$lib/translate";
 
 /** Reads a code's cause and remedy from the tables of the documentation, so that they are written only once. */
 export function explainCode(code: string): { cause: string; remedy: string } {
@@ -10,7 +11,8 @@ export function explainCode(code: string): { cause: string; remedy: string } {
     .split("|")
     .map((cell) => formatSentence(cell.trim()));
   return {
-    cause: cause || "An operator has refused the event.",
-    remedy: remedy || "If the event itself is wrong, send a corrected one. Otherwise mend the cause, and redrive it.",
+    cause: cause || t("An operator has refused the event."),
+    remedy:
+      remedy || t("If the event itself is wrong, send a corrected one. Otherwise mend the cause, and redrive it."),
   };
 }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -15,21 +16,24 @@
   const policies = new Poll(async () => ({ items: (await get("/v1/policies")).policies ?? [] }), { everyMs: 30_000 });
 </script>
 
-<Page title="Policies" about="The rules by which decisions are made. Change one with “anabranch policy publish”.">
+<Page title={t("Policies")} about={t("The rules by which decisions are made. Open one to change it.")}>
   <Card>
-    <List from={policies} empty="This node has no policies.">
+    <List from={policies} empty={t("This node has no policies.")}>
       {#snippet row(policy)}
-        <Cell label="Policy" wide>
+        <Cell label={t("Policy")} wide>
           <Ref kind="policy" id={policy.name} text={nameCode(policy.name)} />
-          {#if policy.shadow_version}<Badge tone="info" text="Version {policy.shadow_version} in shadow" />{/if}
+          {#if policy.shadow_version}<Badge
+              tone="info"
+              text={t("Version {version} in shadow", { version: policy.shadow_version })}
+            />{/if}
           <p class="muted">{policyPurposes.get(policy.name)}</p>
-        </Cell><Cell label="In force">
+        </Cell><Cell label={t("In force")}>
           <Badge
             tone={policy.version ? "good" : "neutral"}
-            text={policy.version ? `Version ${policy.version}` : "Built-in"}
+            text={policy.version ? t("Version {version}", { version: policy.version }) : t("Built-in")}
           />
-        </Cell><Cell label="Published"><Time at={policy.published} /></Cell><Cell
-          label="By"
+        </Cell><Cell label={t("Published")}><Time at={policy.published} /></Cell><Cell
+          label={t("By")}
           value={policy.author}
         />{/snippet}
     </List>

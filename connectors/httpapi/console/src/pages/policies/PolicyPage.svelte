@@ -1,7 +1,11 @@
 <script lang="ts">
+  import PencilIcon from "@lucide/svelte/icons/pencil";
+  import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
@@ -9,47 +13,77 @@
   import Moment from "$ui/Moment.svelte";
   import Page from "$ui/Page.svelte";
   import Changes from "./Changes.svelte";
+  import Editor from "./Editor.svelte";
   import Settings from "./Settings.svelte";
   import Shadow from "./Shadow.svelte";
-  import { policyPurposes } from "./settings";
+  import { describeVersion, policyPurposes } from "./settings";
 
   let { id }: { id: string } = $props();
   const answer = new Poll((consistency) => get("/v1/policies/{name}", { name: id, history: true, consistency }), {
     everyMs: 10_000,
   });
+  const mayPublish = session.allows("/v1/policies", "post") && session.allows("/v1/policy-checks", "post");
+  const isEditing = $derived(mayPublish && route.query.view === "draft");
 </script>
 
-<Page title="{nameCode(id)} policy" about={policyPurposes.get(id)}>
+<Page title={t("{name} policy", { name: nameCode(id) })} about={policyPurposes.get(id)}>
+  {#snippet actions()}
+    {#if mayPublish && answer.value && !isEditing}
+      <a class="button primary" href={linkTo("policies", id, { view: "draft" })}><PencilIcon size={14} />{t("Edit")}</a>
+    {/if}
+  {/snippet}
   <Loaded from={answer}>
-    {#snippet children({ current, history, shadow })}
-      {const shown = $derived(history.find((each) => String(each.version) === route.query.version) ?? current)}
-      <div class="with-aside">
-        <div class="stack">
-          {#if shown.version !== current.version}<Card title="How version {shown.version} differs">
-              <Changes {current} other={shown} />
-            </Card>{:else if shadow}<Shadow {shadow} {current} />{/if}
-          <Card
-            title={shown.version === current.version ? "In force" : "Not in force"}
-            about={shown.version ? `Version ${shown.version}` : "The built-in default"}
-          >
-            <Settings version={shown} />
+    {#snippet children(policy)}
+      {const { current, history, shadow } = $derived(policy)}
+      {const chosen = $derived(history.find((each) => String(each.version) === route.query.version))}
+      {const shown = $derived(chosen ?? current)}
+      {const version = $derived(shown.version)}
+      {#if isEditing}
+        {#key route.query.version}<Editor {policy} start={chosen} refresh={answer.refresh} />{/key}
+      {:else}
+        <div class="with-aside">
+          <div class="stack">
+            {#if version !== current.version}
+              <Card title={t("How version {version} differs", { version })}>
+                {#snippet actions()}
+                  {#if mayPublish}
+                    <a class="button" href={route.linkWith({ view: "draft" })}>
+                      {shown.shadow ? t("Put this version in force") : t("Roll back to this version")}
+                    </a>
+                  {/if}
+                {/snippet}
+                <Changes before={current} after={shown} afterLabel={t("Version {version}", { version })} />
+              </Card>
+            {:else if shadow}<Shadow {shadow} {current} />{/if}
+            <Card
+              title={version === current.version ? t("In force") : t("Not in force")}
+              about={version ? t("Version {version}", { version }) : t("The built-in default")}
+            >
+              <Settings version={shown} />
+            </Card>
+          </div>
+          <Card title={t("History")}>
+            {#if history.length}
+              <ol class="padded">
+                {#each history as entry, index (index)}
+                  <Moment
+                    title={entry.shadow
+                      ? t("Version {version}, in shadow", { version: entry.version })
+                      : t("Version {version}", { version: entry.version })}
+                    at={entry.published}
+                    tone={entry.version === current.version ? "good" : "neutral"}
+                  >
+                    <span>{describeVersion(entry)}</span>
+                    <a href={route.linkWith({ version: String(entry.version) })}>
+                      {t("Show version {version}", { version: entry.version })}
+                    </a>
+                  </Moment>
+                {/each}
+              </ol>
+            {:else}<Empty text={t("Nobody has published a version.")} />{/if}
           </Card>
         </div>
-        <Card title="History">
-          {#if history.length}<ol class="padded">
-              {#each history as entry, index (index)}<Moment
-                  title="Version {entry.version}{entry.shadow ? ', in shadow' : ''}"
-                  at={entry.published}
-                  tone={entry.version === current.version ? "good" : "neutral"}
-                >
-                  <span>
-                    {[entry.author, entry.comment].filter(Boolean).join(": ") ||
-                      (entry.version ? "No comment" : "The built-in default")}
-                  </span>
-                  <a href={route.linkWith({ version: String(entry.version) })}>Show version {entry.version}</a>
-                </Moment>{/each}
-            </ol>{:else}<Empty text="Nobody has published a version. Do so with “anabranch policy publish”." />{/if}
-        </Card>
-      </div>{/snippet}
+      {/if}
+    {/snippet}
   </Loaded>
 </Page>

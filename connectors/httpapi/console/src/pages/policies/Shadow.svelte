@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatMoney, formatNumber } from "$lib/format";
+  import { t } from "$lib/translate";
   import BarChart from "$ui/BarChart.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -11,18 +12,18 @@
 
   let { shadow, current }: { shadow: NonNullable<Schemas["Policy"]["shadow"]>; current: PolicyVersion } = $props();
   const outcomes = [
-    ["compared", "Orders compared"],
-    ["different", "Decided differently"],
-    ["cheaper", "Cheaper"],
-    ["dearer", "Dearer"],
-    ["fills_more", "More served"],
-    ["fills_less", "Less served"],
+    ["compared", t("Orders compared")],
+    ["different", t("Decided differently")],
+    ["cheaper", t("Cheaper")],
+    ["dearer", t("Dearer")],
+    ["fills_more", t("More served")],
+    ["fills_less", t("Less served")],
   ] as const;
 </script>
 
 <Card
-  title="Comparison in shadow"
-  about="What version {shadow.policy.version} would have decided. It changes no order."
+  title={t("Comparison in shadow")}
+  about={t("What version {version} would have decided. It changes no order.", { version: shadow.policy.version })}
 >
   <BarChart
     bars={outcomes.map(([field, name]) => ({
@@ -30,21 +31,25 @@
       size: shadow.counts[field],
       text: formatNumber(shadow.counts[field]),
     }))}
-  /><Changes {current} other={shadow.policy} />
+  /><Changes
+    before={current}
+    after={shadow.policy}
+    afterLabel={t("Version {version}", { version: shadow.policy.version })}
+  />
 </Card>
-<Card title="Orders that would differ" about="The latest ten.">
+<Card title={t("Orders that would differ")} about={t("The latest ten.")}>
   <Table
     rows={shadow.differences.toSorted((a, b) => b.number - a.number).slice(0, 10)}
-    empty="So far, both versions agree on every order."
+    empty={t("So far, both versions agree on every order.")}
   >
-    {#snippet row({ order, chosen, instead })}<Cell label="Order"><Ref kind="order" id={order} /></Cell><Cell
-        label="Served by"
+    {#snippet row({ order, chosen, instead })}<Cell label={t("Order")}><Ref kind="order" id={order} /></Cell><Cell
+        label={t("Served by")}
       >
         <Ref kind="place" id={chosen.from} />
-      </Cell><Cell label="In shadow"><Ref kind="place" id={instead.from} /></Cell><Cell
-        label="Cost"
+      </Cell><Cell label={t("In shadow")}><Ref kind="place" id={instead.from} /></Cell><Cell
+        label={t("Cost")}
         numeric
         value={formatMoney(chosen.cost)}
-      /><Cell label="Cost in shadow" numeric value={formatMoney(instead.cost)} />{/snippet}
+      /><Cell label={t("Cost in shadow")} numeric value={formatMoney(instead.cost)} />{/snippet}
   </Table>
 </Card>

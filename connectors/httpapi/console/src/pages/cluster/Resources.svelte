@@ -1,0 +1,93 @@
+<!-- @component What the node that answers has used in the last hour, and how far the archive was behind. -->
+<script lang="ts">
+  import type { Schemas } from "$lib/api";
+  import { formatDuration, formatRounded, formatShare } from "$lib/format";
+  import { t } from "$lib/translate";
+  import Card from "$ui/Card.svelte";
+  import Empty from "$ui/Empty.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import TimeChart from "$ui/TimeChart.svelte";
+  import { listTimes, watchHistory } from "./history";
+
+  interface Chart {
+    title: string;
+    about: string;
+    label: string;
+    name: string;
+    read: (point: Schemas["ResourcePoint"]) => number | undefined;
+    format: (value: number) => string;
+  }
+
+  let { node: firstNode, hasArchive }: { node: string; hasArchive: boolean } = $props();
+  const history = watchHistory("resources");
+  const points = $derived(history.value?.points ?? []);
+  const node = $derived(history.value?.node ?? firstNode);
+  const last = $derived(points.at(-1));
+
+  function formatBytes(bytes: number): string {
+    const units = ["MiB", "GiB", "TiB"];
+    const power = bytes >= 1000 * 2 ** 30 ? 2 : bytes >= 1000 * 2 ** 20 ? 1 : 0;
+    return `${formatRounded(bytes / 2 ** (20 + 10 * power))}\u00a0${units[power]}`;
+  }
+
+  const processor: Chart = $derived({
+    title: t("Processor"),
+    about: last
+      ? t("Node {node}, as a share of its {cores, plural, one {# core} other {# cores}}.", { node, cores: last.cores })
+      : t("Node {node}.", { node }),
+    label: t("Chart of the processor"),
+    name: t("In use"),
+    read: (point) => point.busy_cores / point.cores,
+    format: formatShare,
+  });
+  const memory: Chart = $derived({
+    title: t("Memory"),
+    about: last?.memory_limit_bytes
+      ? t("Node {node}, which may take {size}.", { node, size: formatBytes(last.memory_limit_bytes) })
+      : t("Node {node}.", { node }),
+    label: t("Chart of the memory"),
+    name: t("In use"),
+    read: (point) => point.memory_bytes,
+    format: formatBytes,
+  });
+  const disk: Chart = $derived({
+    title: t("Disk"),
+    about: last?.disk_size_bytes
+      ? t("Node {node}, whose disk holds {size}.", { node, size: formatBytes(last.disk_size_bytes) })
+      : t("Node {node}.", { node }),
+    label: t("Chart of the disk"),
+    name: t("Free space"),
+    read: (point) => (point.disk_size_bytes ? point.disk_free_bytes : undefined),
+    format: formatBytes,
+  });
+  const lag: Chart = $derived({
+    title: t("Archive’s lag"),
+    about: t("The slowest group, as node {node} sees it.", { node }),
+    label: t("Chart of the archive’s lag"),
+    name: t("Behind by"),
+    read: (point) => point.archive_lag_seconds,
+    format: (seconds) => formatDuration(seconds * 1e6),
+  });
+</script>
+
+<div class="halves">
+  {#each hasArchive ? [processor, memory, disk, lag] : [processor, memory, disk] as chart (chart.title)}
+    {const values = $derived(points.map((point) => chart.read(point) ?? null))}
+    <Card title={chart.title} about={chart.about}>
+      <Loaded from={history}>
+        {#if points.length < 2}
+          <Empty text={t("The chart begins ten seconds after the node has started.")} />
+        {:else if values.every((value) => value === null)}
+          <Empty text={t("This node’s system does not tell.")} />
+        {:else}
+          <TimeChart
+            label={chart.label}
+            names={[chart.name]}
+            data={[listTimes(points), values]}
+            format={chart.format}
+          />
+        {/if}
+      </Loaded>
+    </Card>
+  {/each}
+</div>

@@ -1,0 +1,105 @@
+<!-- @component Redrives all dead letters of one reason, and accounts for each. -->
+<script lang="ts">
+  import { onDestroy, untrack } from "svelte";
+  import { formatNumber, formatSentence } from "$lib/format";
+  import { t } from "$lib/translate";
+  import { nameCode } from "$lib/words";
+  import Bar from "$ui/Bar.svelte";
+  import Dialog from "$ui/Dialog.svelte";
+  import Notice from "$ui/Notice.svelte";
+  import { RedriveRun } from "./run.svelte";
+
+  let { code, onchange, onclose }: { code: string; onchange: () => unknown; onclose: () => void } = $props();
+  const run = new RedriveRun(untrack(() => code));
+  const isBusy = $derived(run.state === "running" || run.state === "stopping");
+  const progress = $derived(t("{tried, number} of {total, number} tried", { tried: run.tried, total: run.total }));
+  const headings = $derived({
+    ready: "",
+    running: t("Redriving…"),
+    stopping: t("Stopping…"),
+    stopped: t("Stopped"),
+    ended: t("Finished"),
+  });
+  const rows = $derived(
+    [
+      { name: t("Applied"), count: run.count("applied", "duplicate"), isAlwaysShown: true },
+      { name: t("Dropped, since they are of no use"), count: run.count("ignored") },
+      { name: t("Failed again"), count: run.count("dead_letter"), isAlwaysShown: true, outcome: "dead_letter" },
+      { name: t("Could not be redriven"), count: run.count("refused"), isAlwaysShown: true, outcome: "refused" },
+      { name: t("Not confirmed by the cluster"), count: run.count("unknown") },
+      {
+        name: t("Gone meanwhile, or their answer was lost"),
+        count: run.state === "ended" ? run.total - run.tried : 0,
+      },
+    ].filter((row) => row.count || row.isAlwaysShown),
+  );
+
+  async function resumeRun() {
+    await run.resume();
+    onchange();
+  }
+
+  onDestroy(() => run.stop());
+</script>
+
+<Dialog title={t("Redrive all: {reason}", { reason: nameCode(code) })} {onclose}>
+  {#if run.state === "ready"}
+    <p>
+      {t(
+        "Mend the cause first. Each dead letter of this reason is then tried once, oldest first. One that fails again becomes a new dead letter.",
+      )}
+    </p>
+  {:else}
+    <div class="progress">
+      <p class="inline spread" role="status">
+        <strong>{headings[run.state]}</strong>
+        {#if run.total || run.state === "ended"}<span class="muted figures">{progress}</span>{/if}
+      </p>
+      <Bar parts={[{ name: t("Progress"), size: run.tried, text: progress }]} scale={run.total} />
+    </div>
+    <dl>
+      {#each rows as { name, count, outcome } (name)}
+        <div>
+          <dt>{name}</dt>
+          <dd class="figures"><strong>{formatNumber(count)}</strong></dd>
+          {#each run.counts.filter((each) => each.outcome === outcome) as reason (reason.code)}
+            <dd class="reason"><small>{nameCode(reason.code ?? "")} · {formatNumber(reason.count)}</small></dd>
+          {/each}
+        </div>
+      {/each}
+    </dl>
+  {/if}
+  {#if run.error}
+    <Notice tone="bad" title={formatSentence(run.error.message)}>
+      <p>{t("The last request may have redriven more than is counted here. It is safe to go on.")}</p>
+    </Notice>
+  {:else if run.state === "ended" && !run.isComplete}
+    <Notice tone="warn" title={t("There were too many for one run. Redrive this reason again for the rest.")} />
+  {/if}
+  <div class="inline">
+    <!-- It stays one button while the run goes on, so that it keeps the focus. -->
+    <button class={{ primary: !isBusy }} onclick={isBusy ? () => run.stop() : run.state === "ended" ? onclose : resumeRun}>
+      {#if isBusy}{t("Stop")}
+      {:else if run.state === "ready"}{t("Start")}
+      {:else if run.state === "stopped"}{t("Go on")}
+      {:else}{t("Done")}{/if}
+    </button>
+  </div>
+</Dialog>
+
+<style>
+  .progress {
+    display: grid;
+    gap: 6px;
+  }
+  dl > div {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    column-gap: var(--gap);
+    padding: 8px 0;
+    border-bottom: 1px solid var(--line);
+  }
+  .reason {
+    grid-column: 1 / -1;
+  }
+</style>

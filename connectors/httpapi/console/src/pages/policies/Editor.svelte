@@ -1,0 +1,166 @@
+<!-- @component Edits, checks, backtests and publishes a draft. A rollback is a draft that begins as an earlier version. -->
+<script lang="ts">
+  import { onMount, untrack } from "svelte";
+  import { linkTo } from "$lib/address";
+  import type { Schemas } from "$lib/api";
+  import { hasStatus } from "$lib/request";
+  import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
+  import Card from "$ui/Card.svelte";
+  import Empty from "$ui/Empty.svelte";
+  import Form from "$ui/Form.svelte";
+  import Notice from "$ui/Notice.svelte";
+  import Backtest from "./Backtest.svelte";
+  import Changes from "./Changes.svelte";
+  import Collision from "./Collision.svelte";
+  import { discardDraft, findNewest, openDraft } from "./draft.svelte";
+  import type { PolicyVersion } from "./settings";
+
+  interface Props {
+    policy: Schemas["Policy"];
+    /** The version to roll back to. */
+    start?: PolicyVersion;
+    refresh: () => Promise<void>;
+  }
+  let { policy, start, refresh }: Props = $props();
+  const draft = untrack(() => openDraft(policy, start));
+  const { name } = draft.seen.current;
+  /** A newer version may then be this editor's own. */
+  let isPublishing = $state(false);
+  const isOutdated = $derived(!isPublishing && findNewest(policy).version > findNewest(draft.seen).version);
+
+  // If this fails, the button that checks says why.
+  onMount(() => void (start && draft.checkText().catch(() => {})));
+
+  function closeEditor() {
+    discardDraft(draft);
+    if (route.id === name) route.open(linkTo("policies", name));
+  }
+
+  async function checkDraft() {
+    await Promise.all([draft.checkText(), refresh()]);
+    return undefined;
+  }
+
+  async function publishDraft() {
+    // Before its upgrade a cluster overwrites whatever there is, so the console looks as late as it can.
+    if (!draft.check?.takesExpectedVersion) await refresh();
+    if (isOutdated) return;
+    isPublishing = true;
+    try {
+      const version = await draft.publish();
+      await refresh();
+      closeEditor();
+      return draft.isShadow
+        ? t("Version {version} is published in shadow.", { version })
+        : t("Version {version} is published.", { version });
+    } catch (error) {
+      if (!hasStatus(error, 409)) throw error;
+      await refresh();
+      // Otherwise the collision is shown, with more than the node's sentence says.
+      if (findNewest(policy).version <= findNewest(draft.seen).version) throw error;
+    } finally {
+      isPublishing = false;
+    }
+  }
+</script>
+
+<div class="halves">
+  <Card
+    title={start ? t("Draft from version {version}", { version: start.version }) : t("Draft")}
+    about={t("It replaces the whole policy. Nothing changes until you publish it.")}
+  >
+    <div class="padded">
+      <Form submit={t("Check")} run={checkDraft}>
+        <label>
+          {t("Policy as JSON")}
+          <textarea bind:value={draft.text} rows="26" spellcheck="false" autocapitalize="off"></textarea>
+        </label>
+        {#if draft.check?.faults.length}
+          {const { faults } = $derived(draft.check)}
+          <Notice
+            tone="bad"
+            title={t("{count, plural, one {The draft has # fault} other {The draft has # faults}}", {
+              count: faults.length,
+            })}
+          >
+            <ul>
+              {#each faults as fault, index (index)}<li>{fault}</li>{/each}
+            </ul>
+          </Notice>
+        {/if}
+        {#snippet actions()}
+          <button type="button" onclick={closeEditor}>{t("Discard the draft")}</button>
+        {/snippet}
+      </Form>
+    </div>
+  </Card>
+  <div class="stack">
+    <Card title={t("Difference")} about={t("What publishing the draft would change.")}>
+      {#if draft.document && draft.check?.document}
+        <Changes before={policy.current} after={draft.check.document} afterLabel={t("Draft")} />
+      {:else}
+        <Empty text={t("It is shown once the draft is checked, and has no faults.")} />
+      {/if}
+    </Card>
+    <Backtest {name} document={draft.document} />
+    {#if isOutdated}<Collision {draft} {policy} />{/if}
+    <Card title={t("Publication")}>
+      <div class="padded">
+        <Form submit={t("Publish")} run={publishDraft} disabled={!draft.document || isOutdated}>
+          {#if draft.clashes.length}
+            <Notice tone="warn" title={t("You have both changed these settings")}>
+              <ul>
+                {#each draft.clashes as path (path)}<li><code>{path}</code></li>{/each}
+              </ul>
+              <p>{t("The draft keeps your values, so publishing it replaces theirs. Look at the difference first.")}</p>
+            </Notice>
+          {/if}
+          {#if policy.shadow}
+            <Notice
+              tone="info"
+              title={t("Publishing ends the shadow of version {version}.", { version: policy.shadow.policy.version })}
+            />
+          {/if}
+          <label>
+            {t("Your name")}
+            <input bind:value={draft.author} maxlength="200" />
+          </label>
+          <label>
+            {t("Why it changes")}
+            <input bind:value={draft.comment} maxlength="300" />
+          </label>
+          {#if name === "allocation"}
+            <label class="choice">
+              <input type="checkbox" bind:checked={draft.isShadow} />
+              {t("Only compare it in shadow, and change no order")}
+            </label>
+          {/if}
+        </Form>
+      </div>
+    </Card>
+  </div>
+</div>
+
+<style>
+  .halves {
+    align-items: start;
+  }
+  textarea {
+    padding: 8px 10px;
+    font-family: ui-monospace, monospace;
+    resize: vertical;
+  }
+  ul {
+    padding-left: 1.2em;
+    list-style: disc;
+  }
+  .choice {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    color: var(--text);
+    font-size: inherit;
+    font-weight: 400;
+  }
+</style>
