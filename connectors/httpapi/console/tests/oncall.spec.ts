@@ -89,7 +89,7 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
   const readPolicy = async () => (await callApi(`${url}/v1/policies/allocation`)).current;
   const builtIn = await readPolicy();
   await describeStore(url, "harbour");
-  await sendEvent(url, { type: "stock.counted", sku: "mug", location: "harbour", on_hand: 9 });
+  await sendEvent(url, { type: "stock.counted", sku: "mug", location: "harbour", quantity: 9 });
   const other = await browser.newPage();
   for (const editor of [page, other]) {
     await signIn(editor, url, "operator");
@@ -99,7 +99,7 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
 
   await test.step("a check names every fault", async () => {
     await expect(findCard(page, "Backtest")).toContainText("needs a token with the roles");
-    await editDraft(page, { return_days: -1, retrun_days: 14 });
+    await editDraft(page, { return_days: 99999, retrun_days: 14 });
     await expect(page.getByRole("alert")).toContainText(/2 faults.*retrun_days.*return_days/s);
     await expect(page.getByRole("button", { name: "Publish" })).toBeDisabled();
     await checkView(page);

@@ -40,11 +40,12 @@
             </Fact><Fact label={t("Kafka")}>{cluster.brokers?.join(", ") ?? "–"}</Fact>
           </Facts>
         </Card>
-        <Nodes {cluster} />{#if cluster.layout}<Layout
-            layout={cluster.layout}
-            nodes={cluster.nodes ?? []}
-          />{/if}<Groups {cluster} />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff
-        /><Activity /><Resources node={cluster.node} hasArchive={Boolean(cluster.archive)} /><Inputs
+        <Nodes {cluster} /><Activity /><Resources
+          node={cluster.node}
+          hasArchive={Boolean(cluster.archive)}
+        />{#if cluster.layout}<Layout layout={cluster.layout} nodes={cluster.nodes ?? []} />{/if}<Groups
+          {cluster}
+        />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff /><Inputs
           inputs={cluster.inputs ?? []}
         />{/if}{/snippet}
   </Loaded>

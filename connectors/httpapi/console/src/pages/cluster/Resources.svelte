@@ -24,10 +24,26 @@
   const node = $derived(history.value?.node ?? firstNode);
   const last = $derived(points.at(-1));
 
+  function chooseUnit(bytes: number) {
+    const size = bytes < 2 ** 30 ? 2 ** 20 : 2 ** 30;
+    return { size, format: (value: number) => `${formatRounded(value)}\u00a0${size === 2 ** 20 ? "MiB" : "GiB"}` };
+  }
+
   function formatBytes(bytes: number): string {
-    const units = ["MiB", "GiB", "TiB"];
-    const power = bytes >= 1000 * 2 ** 30 ? 2 : bytes >= 1000 * 2 ** 20 ? 1 : 0;
-    return `${formatRounded(bytes / 2 ** (20 + 10 * power))}\u00a0${units[power]}`;
+    const { size, format } = chooseUnit(bytes);
+    return format(bytes / size);
+  }
+
+  /** Draws sizes in their unit, so that the axis has round numbers. */
+  function plotBytes(readBytes: Chart["read"]): Pick<Chart, "read" | "format"> {
+    const { size, format } = chooseUnit(Math.max(0, ...points.map((point) => readBytes(point) ?? 0)));
+    return {
+      read(point) {
+        const bytes = readBytes(point);
+        return bytes && bytes / size;
+      },
+      format,
+    };
   }
 
   const processor: Chart = $derived({
@@ -47,8 +63,7 @@
       : t("Node {node}.", { node }),
     label: t("Chart of the memory"),
     name: t("In use"),
-    read: (point) => point.memory_bytes,
-    format: formatBytes,
+    ...plotBytes((point) => point.memory_bytes),
   });
   const disk: Chart = $derived({
     title: t("Disk"),
@@ -57,8 +72,7 @@
       : t("Node {node}.", { node }),
     label: t("Chart of the disk"),
     name: t("Free space"),
-    read: (point) => (point.disk_size_bytes ? point.disk_free_bytes : undefined),
-    format: formatBytes,
+    ...plotBytes((point) => (point.disk_size_bytes ? point.disk_free_bytes : undefined)),
   });
   const lag: Chart = $derived({
     title: t("Archive’s lag"),
@@ -91,3 +105,9 @@
     </Card>
   {/each}
 </div>
+
+<style>
+  .halves > :global(:last-child:nth-child(odd)) {
+    grid-column: 1 / -1;
+  }
+</style>

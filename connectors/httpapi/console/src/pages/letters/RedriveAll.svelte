@@ -78,7 +78,10 @@
   {/if}
   <div class="inline">
     <!-- It stays one button while the run goes on, so that it keeps the focus. -->
-    <button class={{ primary: !isBusy }} onclick={isBusy ? () => run.stop() : run.state === "ended" ? onclose : resumeRun}>
+    <button
+      class={{ primary: !isBusy }}
+      onclick={isBusy ? () => run.stop() : run.state === "ended" ? onclose : resumeRun}
+    >
       {#if isBusy}{t("Stop")}
       {:else if run.state === "ready"}{t("Start")}
       {:else if run.state === "stopped"}{t("Go on")}
