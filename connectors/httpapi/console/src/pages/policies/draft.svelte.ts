@@ -84,7 +84,7 @@ export class Draft {
     const [base, theirs] = [pickSettings(this.seen.current), pickSettings(policy.current)];
     const { merged, clashes } = mergeChanges(base, this.#parseText(), theirs);
     this.text = formatDocument(merged);
-    this.clashes = [...new Set([...this.clashes, ...clashes])];
+    this.clashes = [...this.clashes.filter((path) => !clashes.includes(path)), ...clashes];
     this.seen = policy;
     await this.checkText();
   }
