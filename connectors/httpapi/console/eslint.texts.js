@@ -1,9 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 
 const folder = new URL("src/locales/", import.meta.url);
-const translated = new Set(
-  readdirSync(folder).flatMap((name) => Object.keys(JSON.parse(readFileSync(new URL(name, folder), "utf8")))),
-);
+/** The texts that are translated into each language. */
+const catalogues = new Map();
+for (const name of readdirSync(folder)) {
+  const [language] = name.split(".");
+  const texts = Object.keys(JSON.parse(readFileSync(new URL(name, folder), "utf8")));
+  catalogues.set(language, new Set([...(catalogues.get(language) ?? []), ...texts]));
+}
 const shownAttributes = /^(about|alt|aria-label|empty|label|placeholder|submit|text|title|unset)$/;
 const hasWords = (text) => /\p{L}{2}/u.test(text);
 const isCode = (element) => ["code", "kbd"].includes(element.name?.name);
@@ -20,9 +24,9 @@ export default {
         context.report({ node, message: "Pass this text through t()." });
     },
     "CallExpression[callee.name='t']"({ arguments: [node] }) {
-      if (typeof node.value !== "string") context.report({ node, message: "t() takes a string literal." });
-      else if (!translated.has(node.value))
-        context.report({ node, message: "src/locales has no translation of this." });
+      if (typeof node.value !== "string") return context.report({ node, message: "t() takes a string literal." });
+      for (const [language, texts] of catalogues)
+        if (!texts.has(node.value)) context.report({ node, message: `src/locales has no ${language} for this.` });
     },
   }),
 };

@@ -1,5 +1,6 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { test as base, expect, type Locator, type Page } from "@playwright/test";
+import { randomUUID } from "node:crypto";
 import { callApi, nameToken, Rig, type Holder } from "./rig";
 
 export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: string }>({
@@ -71,6 +72,16 @@ export async function signIn(page: Page, url: string, holder: Holder) {
   await enterText(page, "Token", nameToken(holder));
   await expect(page.getByRole("main")).toBeVisible();
   await expect(page.getByLabel("Token", { exact: true })).toBeHidden();
+}
+
+/** Sends a batch, all of which must be applied. */
+export async function sendEvents(url: string, events: object[]) {
+  const answer = await callApi(
+    `${url}/v1/events`,
+    events.map((event) => ({ id: randomUUID(), ...event })),
+  );
+  const outcomes: { outcome: string }[] = answer.events ?? [answer];
+  expect(outcomes.filter(({ outcome }) => outcome !== "applied").slice(0, 3)).toEqual([]);
 }
 
 /** Would run, and fail its test, if a page took it for markup. */

@@ -17,9 +17,10 @@ test("the keyboard alone finds an order and a customer", async ({ page, shop }) 
   await expectTitle(page, "No such page");
   await page.keyboard.press("/");
   await page.keyboard.type("a-00000");
-  await expect(page.getByRole("option", { selected: true })).toContainText("A-00000");
+  const matches = page.getByRole("listbox", { name: "Matches" });
+  await expect(matches.getByRole("option", { selected: true })).toContainText("A-00000");
   await checkView(page);
-  const second = (await page.getByRole("option").nth(1).innerText()).slice(0, 8);
+  const second = (await matches.getByRole("option").nth(1).innerText()).slice(0, 8);
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
   await expectTitle(page, `Order ${second}`);

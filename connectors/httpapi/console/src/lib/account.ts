@@ -1,5 +1,6 @@
 // Signing in with a company's account. The tab keeps all state, so any node may answer any step.
 import { askNode, hasStatus } from "./request";
+import { t } from "./translate";
 
 interface Attempt {
   state: string;
@@ -50,11 +51,14 @@ export async function finishSignIn() {
   const attempt = load<Attempt>("attempt");
   sessionStorage.removeItem("attempt");
   history.replaceState(null, "", redirectUri + (attempt?.hash ?? ""));
-  if (attempt?.state !== answer.get("state")) throw new Error("This sign-in was not started in this tab.");
+  if (attempt?.state !== answer.get("state")) throw new Error(t("This sign-in was not started in this tab."));
 
   // If this account is refused, the person must be able to choose another.
   localStorage.setItem("askAgain", "");
-  if (answer.has("error")) throw new Error(answer.get("error_description") ?? `The answer was ${answer.get("error")}.`);
+  if (answer.has("error"))
+    throw new Error(
+      answer.get("error_description") ?? t("The answer was {answer}.", { answer: answer.get("error") ?? "" }),
+    );
   const grant = { redirect_uri: redirectUri, code: answer.get("code"), verifier: attempt.verifier };
   keepTokens(await takeStep("finish", grant));
   localStorage.removeItem("askAgain");

@@ -1,7 +1,10 @@
-/** A spreadsheet would run a text that begins like a formula, unless an apostrophe comes first. */
+/**
+ * A spreadsheet would run a text that begins like a formula, unless an apostrophe comes first.
+ * Some also begin a new cell after a semicolon, a tab or a line break.
+ */
 function formatField(value: string | number): string {
-  const isFormula = typeof value === "string" && /^\s*[=+\-@]/.test(value) && !/^-?\d+(\.\d+)?$/.test(value);
-  const text = isFormula ? `'${value}` : String(value);
+  const isNumber = typeof value === "number" || /^-?\d+(\.\d+)?$/.test(value);
+  const text = isNumber ? String(value) : value.replace(/(^|[;\t\r\n])(?=\s*[=+\-@])/g, "$1'");
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 

@@ -1,20 +1,20 @@
+import { locale, t } from "./translate";
+
 /** The API gives amounts and shares as decimal strings. */
 type Figure = number | string;
 
-const plain = new Intl.NumberFormat(undefined, { maximumFractionDigits: 3 });
-const rounded = new Intl.NumberFormat(undefined, { maximumSignificantDigits: 3 });
-const money = new Intl.NumberFormat(undefined, { minimumFractionDigits: 2, maximumFractionDigits: 2 });
-const percent = new Intl.NumberFormat(undefined, { style: "percent", maximumFractionDigits: 1 });
-const clock = new Intl.DateTimeFormat(undefined, { timeStyle: "long", hourCycle: "h23" });
-const calendar = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
-
-export function formatNumber(figure: Figure): string {
-  return plain.format(Number(figure));
+/** Intl reads a decimal string exactly, while a number has only 15 digits. figures.ts reads only Latin digits back. */
+function createFormat(options: Intl.NumberFormatOptions) {
+  const format = new Intl.NumberFormat(locale, { numberingSystem: "latn", signDisplay: "negative", ...options });
+  return (figure: Figure) => format.format(figure as number | `${number}`);
 }
 
-export function formatRounded(figure: Figure): string {
-  return rounded.format(Number(figure));
-}
+const clock = new Intl.DateTimeFormat(locale, { timeStyle: "long", hourCycle: "h23" });
+const calendar = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
+
+export const formatNumber = createFormat({ maximumFractionDigits: 3 });
+export const formatRounded = createFormat({ maximumSignificantDigits: 3 });
+export const formatShare = createFormat({ style: "percent", maximumFractionDigits: 1 });
 
 /** Weighed goods are counted in thousandths, and have 3 as their decimals. */
 export function formatQuantity(quantity: number, decimals = 0): string {
@@ -25,12 +25,26 @@ export function formatCount(count: number, noun: string): string {
   return `${formatNumber(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-export function formatMoney(amount: Figure, currency = ""): string {
-  return `${money.format(Number(amount))}\u00a0${currency}`.trim();
+function countDecimals(currency: string): number | undefined {
+  if (!/^[A-Za-z]{3}$/.test(currency)) return 2;
+  return new Intl.NumberFormat(locale, { style: "currency", currency }).resolvedOptions().maximumFractionDigits;
 }
 
-export function formatShare(share: Figure): string {
-  return percent.format(Number(share));
+const amountFormats = new Map<string, (amount: Figure) => string>();
+
+/** An amount with its currency's decimals, for where the currency is named elsewhere. */
+export function formatAmount(amount: Figure, currency = ""): string {
+  let format = amountFormats.get(currency);
+  if (!format) {
+    const decimals = countDecimals(currency);
+    format = createFormat({ minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+    amountFormats.set(currency, format);
+  }
+  return format(amount);
+}
+
+export function formatMoney(amount: Figure, currency = ""): string {
+  return `${formatAmount(amount, currency)}\u00a0${currency}`.trim();
 }
 
 /** Local time with its zone, and with its date unless that is today. */
@@ -39,16 +53,24 @@ export function formatTime(time: string): string {
   return (date.toDateString() === new Date().toDateString() ? clock : calendar).format(date);
 }
 
-const units = [
-  ["d", 86_400e6],
-  ["h", 3600e6],
-  ["min", 60e6],
-  ["s", 1e6],
-] as const;
+/** The day in the browser's zone, such as 2026-11-20. */
+export function findToday(): string {
+  const now = new Date();
+  return new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+}
+
+const millisecond = { name: t("ms"), microseconds: 1e3 };
+export const durationUnits = [
+  { name: t("d"), microseconds: 86_400e6 },
+  { name: t("h"), microseconds: 3600e6 },
+  { name: t("min"), microseconds: 60e6 },
+  { name: t("s"), microseconds: 1e6 },
+  millisecond,
+];
 
 export function formatDuration(microseconds: number): string {
-  const [unit, size] = units.find(([, size]) => Math.abs(microseconds) >= size) ?? ["ms", 1e3];
-  return `${formatRounded(microseconds / size)}\u00a0${unit}`;
+  const unit = durationUnits.find((each) => Math.abs(microseconds) >= each.microseconds) ?? millisecond;
+  return `${formatRounded(microseconds / unit.microseconds)}\u00a0${unit.name}`;
 }
 
 export function capitalise(text: string): string {
@@ -56,7 +78,8 @@ export function capitalise(text: string): string {
 }
 
 export function formatSentence(text: string): string {
-  return capitalise(text).replace(/([^.!?])$/, "$1.");
+  if (/^$|[.!?。！？]$/.test(text)) return capitalise(text);
+  return capitalise(text) + (/\p{Script=Han}[”）]?$/u.test(text) ? "。" : ".");
 }
 
 export function sumBy<T>(items: readonly T[], read: (item: T) => number): number {

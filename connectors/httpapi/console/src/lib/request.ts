@@ -1,3 +1,5 @@
+import { t } from "./translate";
+
 const timeoutMs = 15_000;
 
 /** A failed request. The status is 0 if the node did not answer. */
@@ -17,12 +19,13 @@ export async function askNode(address: string, init: RequestInit = {}): Promise<
     cache: "no-store",
     ...init,
   }).catch(() => {
-    throw new ApiError(0, "The node does not answer.");
+    throw new ApiError(0, t("The node does not answer."));
   });
   if (response.ok) return response;
   const isProblem = response.headers.get("Content-Type")?.includes("json");
   const problem: { detail?: string } = isProblem ? await response.json() : {};
-  throw new ApiError(response.status, problem.detail ?? `The answer was ${response.status} ${response.statusText}.`);
+  const answer = `${response.status} ${response.statusText}`;
+  throw new ApiError(response.status, problem.detail ?? t("The answer was {answer}.", { answer }));
 }
 
 export const hasStatus = (error: unknown, ...statuses: number[]) =>

@@ -28,6 +28,10 @@ const catalogues = import.meta.glob<Record<string, string>>("../locales/*.json",
 const translations = new Map(
   Object.entries(catalogues).flatMap(([path, texts]) => (path.includes(`/${language}.`) ? Object.entries(texts) : [])),
 );
+
+/** Looks up what no literal names: a code of the API as `code:NAME`, or a fixed sentence of the node. */
+export const findTranslation = (key: string) => translations.get(key);
+
 const formats = new Map<string, IntlMessageFormat>();
 
 /**

@@ -1,4 +1,5 @@
 import { capitalise } from "./format";
+import { findTranslation } from "./translate";
 
 export type Tone = "neutral" | "info" | "good" | "warn" | "bad";
 
@@ -52,9 +53,13 @@ const names = new Map(
   }),
 );
 
-/** Puts a code of the API into words. One that needs no translation is only spelled out. */
+/**
+ * Puts a code of the API into words. One that needs no other name is only spelled out. A catalogue has codes under
+ * keys of their own, since the state `open` and the button “Open” are one word only in English.
+ */
 export function nameCode(code: string): string {
-  return names.get(code) ?? capitalise(code.replace(/[_.-]/g, " "));
+  const english = names.get(code) ?? capitalise(code.replace(/[_.-]/g, " "));
+  return findTranslation(`code:${code}`) ?? findTranslation(english) ?? english;
 }
 
 const tones: [Tone, string[]][] = [

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { linkTo } from "$lib/address";
   import { severities, useCluster } from "$lib/cluster";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
 
   const cluster = useCluster();
@@ -8,9 +9,9 @@
 </script>
 
 {#if cluster.value || cluster.error}<a href={linkTo("cluster")}>
-    {#if cluster.error}<Badge tone="bad" text="State unknown" />{:else if worst}<Badge
+    {#if cluster.error}<Badge tone="bad" text={t("State unknown")} />{:else if worst}<Badge
         {...severities[worst.severity]}
-      />{:else}<Badge tone="good" text="Cluster healthy" />{/if}
+      />{:else}<Badge tone="good" text={t("Cluster healthy")} />{/if}
   </a>{/if}
 
 <style>

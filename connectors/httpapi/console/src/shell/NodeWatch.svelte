@@ -2,10 +2,11 @@
 <script lang="ts">
   import { ApiError, sendRequest } from "$lib/api";
   import { useCluster } from "$lib/cluster";
+  import { formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
-  import Time from "$ui/Time.svelte";
 
   async function probeNode() {
     await (await sendRequest("/readyz", { signal: AbortSignal.timeout(3000) })).text();
@@ -19,15 +20,15 @@
 
 {#if lastAnswer.error instanceof ApiError && lastAnswer.error.status === 503}<Notice
     tone="warn"
-    title="The node that serves this page is not ready"
+    title={t("The node that serves this page is not ready")}
   >
-    What you see may be behind. If this lasts, tell whoever runs the cluster.
-  </Notice>{:else if lastAnswer.error}<Notice tone="bad" title="The node that serves this page does not answer">
+    {t("What you see may be behind. If this lasts, tell whoever runs the cluster.")}
+  </Notice>{:else if lastAnswer.error}<Notice tone="bad" title={t("The node that serves this page does not answer")}>
     <p>
-      What you see is from <Time at={lastAnswer.value} />. The page keeps trying. Check your network, and that the node
-      is running.
+      {#if lastAnswer.value}{t("What you see is from {time}.", { time: formatTime(lastAnswer.value) })}{/if}
+      {t("The page keeps trying. Check your network, and that the node is running.")}
     </p>
     {#each others as node (node.node)}<a href="//{node.http.replace(/^https?:\/\//, '')}/{route.hash}">
-        Open this page on {node.node}
+        {t("Open this page on {node}", { node: node.node })}
       </a>{/each}
   </Notice>{/if}

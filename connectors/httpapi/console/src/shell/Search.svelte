@@ -5,6 +5,7 @@
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
   import { reportOutcome } from "$lib/toast.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Empty from "$ui/Empty.svelte";
   import Failure from "$ui/Failure.svelte";
@@ -41,7 +42,7 @@
   }
 
   function handleShortcut(event: KeyboardEvent) {
-    const isTyping = event.target instanceof HTMLInputElement;
+    const isTyping = event.target instanceof Element && event.target.matches("input, textarea");
     if ((event.key === "k" && (event.ctrlKey || event.metaKey)) || (event.key === "/" && !isTyping)) {
       event.preventDefault();
       openSearch();
@@ -70,26 +71,28 @@
 
 <svelte:window onkeydown={handleShortcut} />
 <button class="opener" aria-keyshortcuts="/ Control+K Meta+K" onclick={openSearch}>
-  <SearchIcon size={15} />Search
+  <SearchIcon size={15} />{t("Search")}
   <kbd aria-hidden="true">/</kbd>
 </button>
-<dialog bind:this={dialog} aria-label="Search" closedby="any">
+<dialog bind:this={dialog} aria-label={t("Search")} closedby="any">
   <div class="inline padded">
     <input
       role="combobox"
-      aria-label="Search"
+      aria-label={t("Search")}
       aria-expanded="true"
       aria-controls="matches"
       aria-activedescendant={matches[active] && `match-${active}`}
       autocomplete="off"
-      placeholder={session.isRetail ? "An order, a product’s name or SKU, a place, a page, or loyalty:1234" : "A page"}
+      placeholder={session.isRetail
+        ? t("An order, a product’s name or SKU, a place, a page, or loyalty:1234")
+        : t("A page")}
       bind:value={text}
       oninput={() => (active = 0)}
       {onkeydown}
     />
-    <button onclick={() => dialog.close()}>Close</button>
+    <button onclick={() => dialog.close()}>{t("Close")}</button>
   </div>
-  <div id="matches" role="listbox" aria-label="Matches">
+  <div id="matches" role="listbox" aria-label={t("Matches")}>
     {#each matches as match, index (index)}<button
         id="match-{index}"
         role="option"
@@ -102,7 +105,7 @@
       </button>{/each}
   </div>
   {#if found.error}<Failure error={found.error} retry={found.refresh} />{:else if !matches.length}<Empty
-      text={things ? "Nothing begins like this. Try fewer letters." : "Searching…"}
+      text={things ? t("Nothing begins like this. Try fewer letters.") : t("Searching…")}
     />{/if}
 </dialog>
 

@@ -5,6 +5,7 @@
   import { toError } from "$lib/api";
   import { watchCluster } from "$lib/cluster";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Empty from "$ui/Empty.svelte";
   import Failure from "$ui/Failure.svelte";
   import Page from "$ui/Page.svelte";
@@ -40,7 +41,7 @@
 />
 <div class="shell">
   <header>
-    <button class="menu" aria-label="Menu" aria-expanded={menuOpen} onclick={() => (menuOpen = !menuOpen)}>
+    <button class="menu" aria-label={t("Menu")} aria-expanded={menuOpen} onclick={() => (menuOpen = !menuOpen)}>
       <MenuIcon size={18} />
     </button>
     <Search sections={offered} /><HealthBadge />
@@ -56,8 +57,10 @@
     {#key view}<svelte:boundary onerror={(error) => reportError(error)}>
         {#if route.id && section?.Detail}<section.Detail id={route.id} />{:else if section?.Overview}<section.Overview
           />
-        {:else}<Page title="No such page">
-            <Empty text="This address does not exist, or your token may not open it. Choose a page from the menu." />
+        {:else}<Page title={t("No such page")}>
+            <Empty
+              text={t("This address does not exist, or your token may not open it. Choose a page from the menu.")}
+            />
           </Page>{/if}
         {#snippet failed(error, retry)}<Failure error={toError(error)} {retry} />{/snippet}
       </svelte:boundary>{/key}

@@ -4,7 +4,9 @@
   import { linkTo } from "$lib/address";
   import { session } from "$lib/session.svelte";
   import { theme } from "$lib/theme.svelte";
+  import { t } from "$lib/translate";
   import Brand from "./Brand.svelte";
+  import LanguageChoice from "./LanguageChoice.svelte";
   import type { Section } from "./sections";
 
   let { sections, current, onchoose }: { sections: Section[]; current?: Section; onchoose: () => void } = $props();
@@ -13,7 +15,7 @@
 
 <div class="sidebar">
   <Brand />
-  <nav aria-label="Pages">
+  <nav aria-label={t("Pages")}>
     {#each entries as entry, index (entry.name)}
       {#if entry.group !== entries[index - 1]?.group}<small>{entry.group}</small>{/if}
       <a href={linkTo(entry.name)} aria-current={entry.name === current?.name && "page"} onclick={onchoose}>
@@ -22,15 +24,20 @@
   </nav>
   {#if session.hasToken}<div>
       <strong>{session.caller?.name}</strong>
-      <p class="muted">{session.caller?.locations?.join(", ") ?? "All places"}</p>
-      {#if session.caller?.brands}<p class="muted">Brands: {session.caller.brands.join(", ")}</p>{/if}
+      <p class="muted">{session.caller?.locations?.join(", ") ?? t("All places")}</p>
+      {#if session.caller?.brands}<p class="muted">
+          {t("Brands: {brands}", { brands: session.caller.brands.join(", ") })}
+        </p>{/if}
     </div>
-    <button onclick={() => session.changeToken()}><LogOutIcon size={14} />Sign out</button>{/if}
-  <button onclick={theme.toggle}><SunMoonIcon size={16} />{theme.name === "dark" ? "Light" : "Dark"} theme</button>
+    <button onclick={() => session.changeToken()}><LogOutIcon size={14} />{t("Sign out")}</button>{/if}
+  <button onclick={theme.toggle}>
+    <SunMoonIcon size={16} />{theme.name === "dark" ? t("Light theme") : t("Dark theme")}
+  </button>
+  <LanguageChoice />
   <small>
-    Times are in {Intl.DateTimeFormat().resolvedOptions().timeZone}
+    {t("Times are in {zone}", { zone: Intl.DateTimeFormat().resolvedOptions().timeZone })}
     <br />
-    <a href="console-licences.txt">Licences</a>
+    <a href="console-licences.txt">{t("Licences")}</a>
   </small>
 </div>
 

@@ -4,9 +4,11 @@
   import { formatSentence } from "$lib/format";
   import { askNode } from "$lib/request";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Notice from "$ui/Notice.svelte";
   import Brand from "./Brand.svelte";
+  import LanguageChoice from "./LanguageChoice.svelte";
 
   let token = $state("");
   let isMalformed = $state(false);
@@ -34,35 +36,37 @@
 <main class="padded">
   <Card>
     <form class="stack" {onsubmit}>
-      <Brand />
-      <h1>Sign in</h1>
+      <div class="inline spread"><Brand /><LanguageChoice /></div>
+      <h1>{t("Sign in")}</h1>
       {#if session.signInFault}
-        <Notice tone="bad" title="You could not be signed in">
+        <Notice tone="bad" title={t("You could not be signed in")}>
           <p>{formatSentence(session.signInFault.message)}</p>
-          <p>If this lasts, tell whoever runs the cluster.</p>
+          <p>{t("If this lasts, tell whoever runs the cluster.")}</p>
         </Notice>
       {:else if hasAccount()}
-        <Notice tone="info" title="Your sign-in has ended">Sign in again to go on where you were.</Notice>
+        <Notice tone="info" title={t("Your sign-in has ended")}>{t("Sign in again to go on where you were.")}</Notice>
       {/if}
       {#if hasProvider}
         <button type="button" class="primary" disabled={isLeaving} onclick={leaveForProvider}>
-          Sign in with your company account
+          {t("Sign in with your company account")}
         </button>
       {/if}
       <p class="muted">
-        {hasProvider ? "Or ask" : "Ask"} whoever runs the cluster for a token. It is kept until you close this tab.
+        {hasProvider
+          ? t("Or ask whoever runs the cluster for a token. It is kept until you close this tab.")
+          : t("Ask whoever runs the cluster for a token. It is kept until you close this tab.")}
       </p>
       {#if (session.hasToken && !hasAccount()) || isMalformed}<Notice
           tone="bad"
-          title="This node does not know that token"
+          title={t("This node does not know that token")}
         >
-          Check that you have copied all of it, and nothing else.
+          {t("Check that you have copied all of it, and nothing else.")}
         </Notice>{/if}
       <label>
-        Token
+        {t("Token")}
         <input type="password" autocomplete="current-password" required bind:value={token} />
       </label>
-      <button class={{ primary: !hasProvider }}>{hasProvider ? "Sign in with the token" : "Sign in"}</button>
+      <button class={{ primary: !hasProvider }}>{hasProvider ? t("Sign in with the token") : t("Sign in")}</button>
     </form>
   </Card>
 </main>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { toast } from "$lib/toast.svelte";
+  import { t } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
 
   // A failure stays until it is dismissed.
@@ -12,7 +13,7 @@
 
 <div role="status">
   {#if toast.text}<Notice tone={toast.failed ? "bad" : "good"} title={toast.text}>
-      <button onclick={() => (toast.text = "")}>Dismiss</button>
+      <button onclick={() => (toast.text = "")}>{t("Dismiss")}</button>
     </Notice>{/if}
 </div>
 

@@ -4,6 +4,7 @@ import { findCustomerId } from "$lib/lookups";
 import { nameProduct, noteProducts } from "$lib/products";
 import { findLink, type RefKind } from "$lib/references";
 import { session } from "$lib/session.svelte";
+import { t } from "$lib/translate";
 import { identifierTypes } from "$lib/words";
 
 export interface Match {
@@ -42,14 +43,14 @@ export async function findMatches(text: string): Promise<Match[]> {
   if (found.some((match) => match.kind === "item") && session.allows("/v1/stock") && isSearchable(text))
     matches.push({
       kind: "search",
-      text: `All products with “${text}” in their name`,
+      text: t("All products with “{text}” in their name", { text }),
       link: linkTo("stock", "", { view: "products", words: text }),
     });
   // The lists above may be some seconds behind, but the page of orders is not.
   if (session.allows("/v1/orders"))
     matches.push({
       kind: "search",
-      text: `All orders that begin with “${text}”`,
+      text: t("All orders that begin with “{text}”", { text }),
       link: linkTo("orders", "", { prefix: text }),
     });
   return matches;
@@ -74,7 +75,7 @@ function matchCustomer(text: string): Match {
   const [, type = text.includes("@") ? "email" : "phone", value = text] = /^(\w+):\s*(.*)$/.exec(text) ?? [];
   return {
     kind: "customer",
-    text: `Find by ${type}: ${value}`,
+    text: t("Find by {type}: {value}", { type, value }),
     link: async () => linkTo("customers", await findCustomerId(type, value)),
   };
 }

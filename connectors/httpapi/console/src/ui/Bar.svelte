@@ -1,5 +1,7 @@
 <!-- @component Stacked parts on a scale from 0 to `scale`. A part's position gives its colour. -->
 <script lang="ts">
+  import { t } from "$lib/translate";
+
   let {
     parts,
     scale,
@@ -13,7 +15,7 @@
   );
 </script>
 
-<div role="img" aria-label={description || "Nothing"} class={{ thick }}>
+<div role="img" aria-label={description || t("Nothing")} class={{ thick }}>
   {#each parts as part, index (index)}{#if part.size > 0}<span
         title="{part.name} {part.text}"
         style:width="{(100 * part.size) / scale}%"

@@ -1,16 +1,17 @@
 <script lang="ts">
   import { ApiError } from "$lib/api";
   import { formatSentence } from "$lib/format";
+  import { t } from "$lib/translate";
   import Notice from "./Notice.svelte";
 
   let { error, retry, outdated = false }: { error: Error; retry: () => void; outdated?: boolean } = $props();
 
   const advice: Record<number, string> = {
-    0: "Check your network, or open the console of another node.",
-    403: "Sign in with a token that has this right.",
-    404: "Check the spelling. It may also be too old to be kept.",
-    422: "Correct what you have entered.",
-    429: "The node is busy. Wait a moment.",
+    0: t("Check your network, or open the console of another node."),
+    403: t("Sign in with a token that has this right."),
+    404: t("Check the spelling. It may also be too old to be kept."),
+    422: t("Correct what you have entered."),
+    429: t("The node is busy. Wait a moment."),
   };
   const status = $derived(error instanceof ApiError ? error.status : 500);
 </script>
@@ -18,9 +19,9 @@
 <div class="padded">
   <Notice
     tone={outdated ? "warn" : "bad"}
-    title={outdated ? "This may be out of date" : status === 404 ? "Not found" : "This could not be loaded"}
+    title={outdated ? t("This may be out of date") : status === 404 ? t("Not found") : t("This could not be loaded")}
   >
-    <p>{formatSentence(error.message)} {advice[status] ?? "If this lasts, tell whoever runs the cluster."}</p>
-    <button onclick={retry}>Try again</button>
+    <p>{formatSentence(error.message)} {advice[status] ?? t("If this lasts, tell whoever runs the cluster.")}</p>
+    <button onclick={retry}>{t("Try again")}</button>
   </Notice>
 </div>

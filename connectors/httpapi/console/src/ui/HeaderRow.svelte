@@ -1,20 +1,28 @@
 <!-- @component Makes the Cells within it show their labels, so that a table declares each column once. -->
 <script lang="ts">
   import { setContext, type Snippet } from "svelte";
+  import type { Header } from "./cells";
 
-  let { children }: { children: Snippet } = $props();
-  setContext("header", true);
+  let { sort, onsort, children }: Header & { children: Snippet } = $props();
+  setContext<Header>("header", {
+    get sort() {
+      return sort;
+    },
+    get onsort() {
+      return onsort;
+    },
+  });
 </script>
 
-<thead><tr>{@render children()}</tr></thead>
+<tr>{@render children()}</tr>
 
 <style>
-  thead {
+  tr {
     border-bottom: 1px solid var(--line);
     background: var(--page);
   }
   @container (width < 540px) {
-    thead {
+    tr {
       display: none;
     }
   }

@@ -2,6 +2,7 @@
 <script lang="ts" generics="T">
   import type { Snippet } from "svelte";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import Failure from "./Failure.svelte";
 
   let { from, children }: { from: Poll<T>; children: Snippet<[T]> } = $props();
@@ -11,10 +12,10 @@
 {#if from.value !== undefined}
   {@render children(from.value)}
   {#if from.isAudited}<div class="inline spread padded">
-      <small>Reads of customers are recorded, so this does not update by itself.</small>
-      <button onclick={from.refresh}>Refresh</button>
+      <small>{t("Reads of customers are recorded, so this does not update by itself.")}</small>
+      <button onclick={from.refresh}>{t("Refresh")}</button>
     </div>{/if}
-{:else if !from.error}<div class="stack padded" role="progressbar" aria-label="Loading">
+{:else if !from.error}<div class="stack padded" role="progressbar" aria-label={t("Loading")}>
     <span></span>
     <span></span>
     <span></span>

@@ -1,13 +1,17 @@
 <script lang="ts">
   import ChevronRightIcon from "@lucide/svelte/icons/chevron-right";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
 
   let { next }: { next?: string } = $props();
 </script>
 
-{#if next || route.query.after}<div class="inline">
-    {#if route.query.after}<a class="button" href={route.linkWith({})}>First page</a>{/if}
-    {#if next}<a class="button" href={route.linkWith({ after: next })}>Next page <ChevronRightIcon size={14} /></a>{/if}
+{#if next || route.query.after}<div class="inline pager">
+    {#if route.query.after}<a class="button" href={route.linkWith({})}>{t("First page")}</a>{/if}
+    {#if next}<a class="button" href={route.linkWith({ after: next })}>
+        {t("Next page")}
+        <ChevronRightIcon size={14} />
+      </a>{/if}
   </div>{/if}
 
 <style>

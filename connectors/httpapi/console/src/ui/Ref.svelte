@@ -10,15 +10,17 @@
     query = "",
   }: { kind: RefKind; id: string | string[]; text?: string; query?: string } = $props();
   const ids = $derived([...new Set([id].flat())].filter(Boolean));
+  const isNamed = $derived(kind === "item" && text === undefined);
+  const names = $derived(isNamed ? ids.map(nameProduct).filter(Boolean) : []);
 </script>
 
-<span class="ids">
+<span class="ids" data-ids={ids.length ? (text ?? ids.join(", ")) : "–"} data-names={names.join("; ")}>
   {#each ids as each (each)}
     {const href = $derived(findLink(kind, each))}
     <svelte:element this={href ? "a" : "span"} href={href && href + query} title={each}>
       {text ?? shortenId(each)}
     </svelte:element>
-    {#if kind === "item" && text === undefined && nameProduct(each)}<span class="name">{nameProduct(each)}</span>{/if}
+    {#if isNamed && nameProduct(each)}<span class="name">{nameProduct(each)}</span>{/if}
   {:else}<span class="muted">–</span>{/each}
 </span>
 

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { formatSentence } from "$lib/format";
   import type { components } from "$lib/openapi";
+  import { t } from "$lib/translate";
   import Notice from "./Notice.svelte";
 
   let { answer }: { answer: unknown } = $props();
@@ -9,8 +10,8 @@
 </script>
 
 {#each off as { feature, effect, command } (feature)}
-  <Notice tone="info" title="Switched off: {feature}">
-    <p>{formatSentence(effect)} To switch it on, run:</p>
+  <Notice tone="info" title={t("Switched off: {feature}", { feature })}>
+    <p>{formatSentence(effect)} {t("To switch it on, run:")}</p>
     <code>{command}</code>
   </Notice>
 {/each}

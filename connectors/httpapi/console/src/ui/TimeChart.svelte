@@ -2,6 +2,7 @@
   import uPlot from "uplot";
   import "uplot/dist/uPlot.min.css";
   import { theme } from "$lib/theme.svelte";
+  import { locale } from "$lib/translate";
   import Legend from "./Legend.svelte";
 
   interface Props {
@@ -25,7 +26,7 @@
   );
 
   function formatTick(seconds: number, step: number) {
-    return new Date(seconds * 1000).toLocaleTimeString(undefined, {
+    return new Date(seconds * 1000).toLocaleTimeString(locale, {
       timeStyle: step < 60 ? "medium" : "short",
       hourCycle: "h23",
     });

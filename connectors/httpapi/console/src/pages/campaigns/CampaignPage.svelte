@@ -3,6 +3,7 @@
   import { formatNumber } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import BarChart from "$ui/BarChart.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -19,40 +20,40 @@
     get("/v1/campaigns/{campaign}", { campaign: id, after: route.query.after, consistency }),
   );
   const outcomes = [
-    ["granted", "Granted"],
-    ["redeemed", "Redeemed"],
-    ["returned", "Came back"],
-    ["refused", "Claims refused"],
-    ["declined", "Declined at a till"],
-    ["flagged", "Above the limit"],
+    ["granted", t("Granted")],
+    ["redeemed", t("Redeemed")],
+    ["returned", t("Came back")],
+    ["refused", t("Claims refused")],
+    ["declined", t("Declined at a till")],
+    ["flagged", t("Above the limit")],
   ] as const;
 </script>
 
-<Page title="Campaign {id}">
+<Page title={t("Campaign {id}", { id })}>
   <SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(campaign)}
       <Card>
         <Facts>
           <Fact
-            label="Coupons left"
+            label={t("Coupons left")}
             figure={campaign.budget ? campaign.left : "–"}
           />{#each outcomes as [field, label] (field)}<Fact {label} figure={campaign.total[field]} />{/each}
         </Facts>
       </Card>
-      {#if campaign.brands.length}<Card title="Granted by brand">
+      {#if campaign.brands.length}<Card title={t("Granted by brand")}>
           <BarChart
             bars={campaign.brands.map(({ brand, counts }) => ({
-              name: brand || "Any brand",
+              name: brand || t("Any brand"),
               size: counts.granted,
               text: formatNumber(counts.granted),
             }))}
           />
         </Card>{/if}
-      <Card title="By store or district">
-        <Table rows={campaign.places} empty="Nobody has claimed a coupon yet.">
-          {#snippet row(item)}<Cell label="Where" wide value={item.place} /><Cell
-              label="Brand"
+      <Card title={t("By store or district")}>
+        <Table rows={campaign.places} empty={t("Nobody has claimed a coupon yet.")}>
+          {#snippet row(item)}<Cell label={t("Where")} wide value={item.place} /><Cell
+              label={t("Brand")}
               value={item.brand}
             />{#each outcomes as [field, label] (field)}<Cell {label} value={item.counts[field]} />{/each}{/snippet}
         </Table><Pager next={campaign.next} />

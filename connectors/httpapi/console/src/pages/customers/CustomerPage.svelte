@@ -1,9 +1,10 @@
 <script lang="ts">
-  import { get } from "$lib/api";
+  import { get, type Schemas } from "$lib/api";
   import { formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { shortenId } from "$lib/references";
   import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -24,33 +25,36 @@
     (consistency) => get("/v1/customers/{type}/{value}", { type: "customer", value: id, consistency }),
     { personal: true },
   );
+
+  function describeConsent({ purpose, medium, brand, granted }: Schemas["Customer"]["consents"][number]) {
+    const scope = [nameCode(purpose), nameCode(medium), brand].filter(Boolean).join(" · ");
+    return granted ? t("{scope}: yes", { scope }) : t("{scope}: no", { scope });
+  }
 </script>
 
-<Page title="Customer {shortenId(id)}">
+<Page title={t("Customer {id}", { id: shortenId(id) })}>
   {#snippet actions()}<RelatedLinks query={{ customer: id }} />{/snippet}<Loaded from={answer}>
     {#snippet children(customer)}
       <Card>
         <Facts>
-          <Fact label="Tier" figure={nameCode(customer.value.tier || "none")} /><Fact
-            label="Stage"
+          <Fact label={t("Tier")} figure={nameCode(customer.value.tier || "none")} /><Fact
+            label={t("Stage")}
             figure={nameCode(customer.value.stage || "none")}
-          /><Fact label="Purchases" figure={customer.purchases} /><Fact
-            label="Chance to buy in 30 days"
+          /><Fact label={t("Purchases")} figure={customer.purchases} /><Fact
+            label={t("Chance to buy in 30 days")}
             figure={customer.purchases ? formatShare(customer.purchase_chance) : "–"}
-          /><Fact label="Now at">
+          /><Fact label={t("Now at")}>
             <Ref kind="place" id={customer.presence?.location ?? ""} />
-          </Fact><Fact label="Segments">{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
-          {#if customer.held_out?.length}<Fact label="Held out by">{customer.held_out.join(", ")}</Fact>{/if}
-          {#if customer.interests.length}<Fact label="Interested in">
+          </Fact><Fact label={t("Segments")}>{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
+          {#if customer.held_out?.length}<Fact label={t("Held out by")}>{customer.held_out.join(", ")}</Fact>{/if}
+          {#if customer.interests.length}<Fact label={t("Interested in")}>
               <Ref kind="item" id={customer.interests.slice(0, 3).map((item) => item.sku)} />
             </Fact>{/if}
-          <Fact label="Consent">
-            {#each customer.consents as { purpose, medium, brand, granted }, index (index)}<Badge
-                tone={granted ? "good" : "bad"}
-                text="{nameCode(purpose)}{medium && ` by ${medium}`}{brand && ` for ${brand}`}: {granted
-                  ? 'yes'
-                  : 'no'}"
-              />{:else}None given{/each}
+          <Fact label={t("Consent")}>
+            {#each customer.consents as consent, index (index)}<Badge
+                tone={consent.granted ? "good" : "bad"}
+                text={describeConsent(consent)}
+              />{:else}{t("None given")}{/each}
           </Fact>
         </Facts>
       </Card>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import LinkIcon from "@lucide/svelte/icons/link";
   import type { Schemas } from "$lib/api";
-  import { formatCount } from "$lib/format";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -18,24 +18,28 @@
   </span>{/snippet}
 
 <Card
-  title="Who is who"
-  about="{formatCount(customer.identifiers.length, 'identifier')} and {formatCount(
-    customer.links_total,
-    'link',
-  )}. Only pseudonyms are kept."
+  title={t("Who is who")}
+  about={t(
+    "{identifiers, plural, one {# identifier} other {# identifiers}} and {links, plural, one {# link} other {# links}}. Only pseudonyms are kept.",
+    { identifiers: customer.identifiers.length, links: customer.links_total },
+  )}
 >
   <ul class="divided">
     {#each customer.links as link, index (index)}<li>
         <div class="inline">
           {@render identifier(link.a)}<LinkIcon size={14} />{@render identifier(link.b)}{#if !link.accepted}<Badge
               tone="warn"
-              text="Kept apart"
+              text={t("Kept apart")}
             /><Ref kind="customer" id={link.other} />{:else if link.authenticated}<Badge
               tone="good"
-              text="Signed in"
+              text={t("Signed in")}
             />{/if}
         </div>
-        <small>{nameCode(link.rule)}, reported by {link.source} · <Time at={link.time} /></small>
+        <small>
+          {t("{rule}, reported by {source}", { rule: nameCode(link.rule), source: link.source })} · <Time
+            at={link.time}
+          />
+        </small>
       </li>
     {:else}<li class="inline">
         {#each customer.identifiers as text, index (index)}{@render identifier(text)}{/each}

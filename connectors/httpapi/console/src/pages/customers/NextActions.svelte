@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatRounded } from "$lib/format";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -10,7 +11,7 @@
   const best = $derived(ranked.find((choice) => choice.allowed));
 </script>
 
-<Card title="Next best action">
+<Card title={t("Next best action")}>
   <ol class="divided">
     {#each ranked as choice, index (index)}<li>
         <div class="inline spread">
@@ -18,12 +19,14 @@
             <strong>{nameCode(choice.action)}</strong>
             {#if choice.sku}<Ref kind="item" id={choice.sku} />{/if}{#if choice === best}<Badge
                 tone="good"
-                text="Best"
-              />{:else if !choice.allowed}<Badge text="Not now: {nameCode(choice.reason).toLowerCase()}" />{/if}
+                text={t("Best")}
+              />{:else if !choice.allowed}<Badge
+                text={t("Not now: {reason}", { reason: nameCode(choice.reason).toLowerCase() })}
+              />{/if}
           </div>
-          <small>Priority {formatRounded(choice.score.priority)}</small>
+          <small>{t("Priority {priority}", { priority: formatRounded(choice.score.priority) })}</small>
         </div>
         <p class="muted">{choice.message}</p>
-      </li>{:else}<li class="muted">No rule suggests anything now.</li>{/each}
+      </li>{:else}<li class="muted">{t("No rule suggests anything now.")}</li>{/each}
   </ol>
 </Card>

@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { formatQuantity, formatSentence } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Loaded from "$ui/Loaded.svelte";
@@ -13,22 +14,25 @@
       get("/v1/customers/{type}/{value}/recommendations", { type: "customer", value: id, limit: 5, consistency }),
     { personal: true },
   );
+  const describeStock = (place?: string) => (place ? t("In stock at {place}", { place }) : t("In stock at any place"));
 </script>
 
-<Card title="Recommended" about={answer.value && `In stock at ${answer.value.location || "any place"}`}>
+<Card title={t("Recommended")} about={answer.value && describeStock(answer.value.location)}>
   <Loaded from={answer}>
     {#snippet children({ items, opted_out })}
       <ol class="divided">
-        {#if opted_out}<li class="muted">The customer has opted out, so these are only the shop’s bestsellers.</li>{/if}
+        {#if opted_out}<li class="muted">
+            {t("The customer has opted out, so these are only the shop’s bestsellers.")}
+          </li>{/if}
         {#each items as item (item.sku)}<li>
             <div class="inline spread">
               <div class="inline">
-                <Ref kind="item" id={item.sku} />{#if item.new}<Badge tone="info" text="New to them" />{/if}
+                <Ref kind="item" id={item.sku} />{#if item.new}<Badge tone="info" text={t("New to them")} />{/if}
               </div>
-              <small>{formatQuantity(item.stock, item.decimals)} free</small>
+              <small>{t("{quantity} free", { quantity: formatQuantity(item.stock, item.decimals) })}</small>
             </div>
             <p class="muted">{formatSentence(item.message)}</p>
-          </li>{:else}<li class="muted">Nothing to recommend now.</li>{/each}
+          </li>{:else}<li class="muted">{t("Nothing to recommend now.")}</li>{/each}
       </ol>
     {/snippet}
   </Loaded>

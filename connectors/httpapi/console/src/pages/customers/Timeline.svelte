@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatMoney } from "$lib/format";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -8,9 +9,15 @@
   import Ref from "$ui/Ref.svelte";
 
   let { entries }: { entries: Schemas["Customer"]["timeline"] } = $props();
+  const references = [
+    ["order", t("Order")],
+    ["receipt", t("Receipt")],
+    ["staff", t("Employee")],
+    ["campaign", t("Campaign")],
+  ] as const;
 </script>
 
-<Card title="Timeline" about="All channels, the newest first.">
+<Card title={t("Timeline")} about={t("All channels, the newest first.")}>
   <ol class="padded">
     {#each entries as entry, index (index)}
       {const skus = $derived([entry.sku, ...entry.items.map((item) => item.sku)].filter(Boolean))}
@@ -19,12 +26,11 @@
             kind="item"
             id={skus}
           />{/if}{#if entry.zone}<span>{entry.zone}</span>{/if}{#if entry.query}<span>“{entry.query}”</span>{/if}
-        {#if entry.location}at <Ref kind="place" id={entry.location} />{/if}
-        {#each ["order", "receipt", "staff", "campaign"] as const as kind (kind)}{#if entry[kind]}<span>
-              {kind === "staff" ? "with" : kind}
-            </span>
+        {#if entry.location}<span>{t("Place")}</span>
+          <Ref kind="place" id={entry.location} />{/if}
+        {#each references as [kind, label] (kind)}{#if entry[kind]}<span>{label}</span>
             <Ref {kind} id={entry[kind]} />{/if}{/each}
         {#if Number(entry.amount)}<span>{formatMoney(entry.amount, entry.currency)}</span>{/if}
-      </Moment>{:else}<li class="muted">This customer has done nothing yet.</li>{/each}
+      </Moment>{:else}<li class="muted">{t("This customer has done nothing yet.")}</li>{/each}
   </ol>
 </Card>

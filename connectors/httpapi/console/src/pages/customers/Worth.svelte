@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
-  import { formatCount, formatMoney, formatRounded } from "$lib/format";
+  import { formatAmount, formatMoney, formatRounded } from "$lib/format";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Bar from "$ui/Bar.svelte";
   import Card from "$ui/Card.svelte";
@@ -12,19 +13,19 @@
   const { terms } = $derived(value);
   const parts = $derived(
     [
-      { name: "What they have done", size: Number(terms.behaviour) },
-      { name: "Expected to spend", size: Number(terms.expected) },
+      { name: t("What they have done"), size: Number(terms.behaviour) },
+      { name: t("Expected to spend"), size: Number(terms.expected) },
       {
-        name: `For using ${formatCount(terms.channels.length, "channel")}`,
+        name: t("For using {count, plural, one {# channel} other {# channels}}", { count: terms.channels.length }),
         size: (Number(terms.behaviour) + Number(terms.expected)) * (Number(terms.channel_factor) - 1),
       },
-    ].map((part) => ({ ...part, text: formatMoney(part.size) })),
+    ].map((part) => ({ ...part, text: formatAmount(part.size, value.currency) })),
   );
 </script>
 
-<Card title="Value">
+<Card title={t("Value")}>
   <Facts>
-    <Fact label="Value index" figure={formatMoney(value.index)}>
+    <Fact label={t("Value index")} figure={formatAmount(value.index, value.currency)}>
       <div class="stack">
         <Bar {parts} scale={Number(value.index)} thick /><Legend
           names={parts.map((part) => `${part.name}: ${part.text}`)}
@@ -33,9 +34,9 @@
     </Fact>
   </Facts>
   <Facts>
-    <Fact label="Expected purchases">
+    <Fact label={t("Expected purchases")}>
       {formatRounded(terms.expected_purchases)} × {formatMoney(terms.expected_spend, value.currency)}
-    </Fact><Fact label="Approach">{nameCode(value.strategy || "none")}</Fact><Fact label="Entitled to">
+    </Fact><Fact label={t("Approach")}>{nameCode(value.strategy || "none")}</Fact><Fact label={t("Entitled to")}>
       {value.entitlements.map(nameCode).join(", ") || "–"}
     </Fact>
   </Facts>

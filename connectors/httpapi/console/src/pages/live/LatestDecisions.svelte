@@ -1,6 +1,7 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -27,8 +28,8 @@
   const releaseRows = () => (held = undefined);
 </script>
 
-<Card title="Latest decisions">
-  {#snippet actions()}{#if held}<small>Held while you point at it</small>{/if}{/snippet}
+<Card title={t("Latest decisions")}>
+  {#snippet actions()}{#if held}<small>{t("Held while you point at it")}</small>{/if}{/snippet}
   <div
     role="presentation"
     onpointerenter={holdRows}
@@ -37,15 +38,15 @@
     onfocusout={releaseRows}
   >
     <Loaded from={earlier}>
-      <Table rows={held ?? latest} empty="No decisions yet. Send an order, and it appears here at once.">
+      <Table rows={held ?? latest} empty={t("No decisions yet. Send an order, and it appears here at once.")}>
         {#snippet row(entry)}
-          <Cell label="Order"><Ref kind="order" id={entry.order} /></Cell><Cell label="Outcome">
+          <Cell label={t("Order")}><Ref kind="order" id={entry.order} /></Cell><Cell label={t("Outcome")}>
             <Badge code={entry.outcome} />
-          </Cell><Cell label="Served by"><Ref kind="place" id={entry.served_by} /></Cell><Cell
-            label="Why"
+          </Cell><Cell label={t("Served by")}><Ref kind="place" id={entry.served_by} /></Cell><Cell
+            label={t("Why")}
             wide
             value={explainReason(entry.because)}
-          /><Cell label="Time" wide numeric><Time at={entry.time} /></Cell>{/snippet}
+          /><Cell label={t("Time")} wide numeric><Time at={entry.time} /></Cell>{/snippet}
       </Table>
     </Loaded>
   </div>

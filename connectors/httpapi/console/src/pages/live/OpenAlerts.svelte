@@ -3,6 +3,7 @@
   import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Loaded from "$ui/Loaded.svelte";
@@ -20,8 +21,8 @@
   });
 </script>
 
-<Card title="Open alerts">
-  {#snippet actions()}<a href={linkTo("alerts")}>Show all</a>{/snippet}
+<Card title={t("Open alerts")}>
+  {#snippet actions()}<a href={linkTo("alerts")}>{t("Show all")}</a>{/snippet}
   <Loaded from={alerts}>
     <ul class="divided">
       {#each alerts.value ?? [] as alert (alert.id)}<li data-tone={alert.kind === "unsold_exit" ? "bad" : "warn"}>
@@ -30,12 +31,12 @@
             <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
             <p>
               <small>
-                {#if alert.sku}<Ref kind="item" id={alert.sku} /> at{/if}
+                {#if alert.sku}<Ref kind="item" id={alert.sku} /> ·{/if}
                 <Ref kind="place" id={alert.location} /> · <Time at={alert.time} />
               </small>
             </p>
           </div>
-        </li>{:else}<li class="muted">No alert about stock or stores is open.</li>{/each}
+        </li>{:else}<li class="muted">{t("No alert about stock or stores is open.")}</li>{/each}
     </ul>
   </Loaded>
 </Card>

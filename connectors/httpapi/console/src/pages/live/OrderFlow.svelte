@@ -1,38 +1,19 @@
 <script lang="ts">
   import { untrack } from "svelte";
   import { linkTo } from "$lib/address";
-  import { get } from "$lib/api";
-  import { formatCount } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
-  import { session } from "$lib/session.svelte";
+  import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import PlacePlan from "./PlacePlan.svelte";
-  import { Feed, type FeedEntry, type Flow, keptOrders, mergeLatest } from "./feed.svelte";
-  import type { Site } from "./layout";
+  import { createFlowReader, maxPlaces } from "./busiest";
+  import { Feed, type FeedEntry, type Flow, mergeLatest } from "./feed.svelte";
 
   let { feed }: { feed: Feed } = $props();
-  const maxPlaces = 24;
-  const described = new Poll((consistency) => get("/v1/locations", { limit: 1000, consistency }), { everyMs: 30_000 });
-  const earlier = new Poll(
-    async (consistency) =>
-      session.allows("/v1/orders") ? (await get("/v1/orders", { limit: keptOrders, consistency })).items : [],
-    { everyMs: 30_000 },
-  );
-  const flows = $derived(mergeLatest<Flow>([...feed.entries, ...(earlier.value ?? [])], (flow) => flow.order));
-
   // The places are chosen by the list and not by the feed, so that they hold still.
-  const places = $derived.by(() => {
-    const mentions = (earlier.value ?? []).flatMap((order) => [order.location, ...order.served_by]).filter(Boolean);
-    const known = described.value?.items ?? [];
-    const unknown = [...new Set(mentions)].filter((name) => !known.some((place) => place.location === name));
-    const count = (place: Site) => mentions.filter((name) => name === place.location).length;
-    return [...known, ...unknown.map((location) => ({ location, kind: "", city: "", lat: 0, lon: 0 }))].sort(
-      (a, b) => count(b) - count(a),
-    );
-  });
-  const shown = $derived(places.slice(0, maxPlaces).sort((a, b) => a.location.localeCompare(b.location)));
+  const earlier = new Poll(createFlowReader(), { everyMs: 30_000 });
+  const flows = $derived(mergeLatest<Flow>([...feed.entries, ...(earlier.value?.orders ?? [])], (flow) => flow.order));
 
   // Only a few of each batch set out, so that every dot lives long enough to arrive.
   let moving = $state.raw<FeedEntry[]>([]);
@@ -42,17 +23,20 @@
 </script>
 
 <Card
-  title="Order flow"
+  title={t("Order flow")}
   about={flows.length
-    ? `The last ${formatCount(flows.length, "order")}, from where they were placed to the place that serves them.`
+    ? t(
+        "The last {count, plural, one {# order} other {# orders}}, from where they were placed to the place that serves them.",
+        { count: flows.length },
+      )
     : ""}
 >
   {#snippet actions()}<a href={linkTo("places")}>
-      {places.length > maxPlaces ? `The ${maxPlaces} busiest of all places` : "All places"}
+      {earlier.value?.hasMore ? t("The {count} busiest of all places", { count: maxPlaces }) : t("All places")}
     </a>{/snippet}
-  <Loaded from={earlier.error ? (earlier as Poll<unknown>) : described}>
-    {#if shown.length}<PlacePlan places={shown} {flows} {moving} />{:else}<Empty
-        text="No places yet. Describe your stores and warehouses with location records."
+  <Loaded from={earlier}>
+    {#if earlier.value?.places.length}<PlacePlan places={earlier.value.places} {flows} {moving} />{:else}<Empty
+        text={t("No places yet. Describe your stores and warehouses with location records.")}
       />{/if}
   </Loaded>
 </Card>

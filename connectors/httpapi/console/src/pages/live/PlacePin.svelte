@@ -3,6 +3,7 @@
   import StoreIcon from "@lucide/svelte/icons/store";
   import WarehouseIcon from "@lucide/svelte/icons/warehouse";
   import { linkTo } from "$lib/address";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import type { Site } from "./layout";
 
@@ -13,12 +14,13 @@
     onpoint: (isPointed: boolean) => void;
   }
   let { pin, taken, served, onpoint }: Props = $props();
+  const place = $derived([pin.location, pin.city].filter(Boolean).join(", "));
   const Symbol = $derived({ warehouse: WarehouseIcon, web: GlobeIcon }[pin.kind] ?? StoreIcon);
 </script>
 
 <a
   href={linkTo("places", pin.location)}
-  title="{pin.location}{pin.city && `, ${pin.city}`}: {taken} ordered here, {served} served from here"
+  title={t("{place}: {taken} ordered here, {served} served from here", { place, taken, served })}
   style:left="{pin.x}px"
   style:top="{pin.y}px"
   onpointerenter={() => onpoint(true)}
@@ -29,7 +31,11 @@
   <span data-tone={served ? "good" : taken ? "info" : "neutral"}><Symbol size={16} /></span>
   <strong>{pin.location}</strong>
   <small class="figures">
-    {served ? `${served} served` : taken ? `${taken} ordered` : pin.city || nameCode(pin.kind)}
+    {served
+      ? t("{served} served", { served })
+      : taken
+        ? t("{taken} ordered", { taken })
+        : pin.city || nameCode(pin.kind)}
   </small>
 </a>
 

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { t } from "$lib/translate";
   import PlacePin from "./PlacePin.svelte";
   import type { FeedEntry, Flow } from "./feed.svelte";
   import { type Site, drawCurve, layOutPlaces } from "./layout";
@@ -22,7 +23,7 @@
 </script>
 
 <div class="plan" bind:clientWidth={width} style:height="{height}px">
-  {#if bandHeight}<small style:height="{bandHeight}px">Online, or without coordinates</small>{/if}
+  {#if bandHeight}<small style:height="{bandHeight}px">{t("Online, or without coordinates")}</small>{/if}
   <svg {width} {height} aria-hidden="true">
     {#each new Set(curves) as curve (curve)}<path d={curve} stroke-width={weighCurve(curve)} />{/each}
   </svg>

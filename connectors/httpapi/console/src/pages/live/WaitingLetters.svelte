@@ -1,7 +1,8 @@
 <script lang="ts">
   import { linkTo } from "$lib/address";
   import { listReplicas, useCluster } from "$lib/cluster";
-  import { formatCount, sumBy } from "$lib/format";
+  import { sumBy } from "$lib/format";
+  import { t } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
 
   const cluster = useCluster();
@@ -11,6 +12,9 @@
   const count = $derived(sumBy([...groups.values()], (group) => group.dead_lettered));
 </script>
 
-{#if count}<Notice tone="warn" title="{formatCount(count, 'event')} could not be applied">
-    <a href={linkTo("dead-letters")}>Show the dead letters</a>
+{#if count}<Notice
+    tone="warn"
+    title={t("{count, plural, one {# event} other {# events}} could not be applied", { count })}
+  >
+    <a href={linkTo("dead-letters")}>{t("Show the dead letters")}</a>
   </Notice>{/if}

@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { formatSentence } from "$lib/format";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import BarChart from "$ui/BarChart.svelte";
   import Card from "$ui/Card.svelte";
   import Tabs from "$ui/Tabs.svelte";
-  import { formatCell, formatComparison, isFigure, type ShownColumn } from "./report";
+  import { explainHelp, formatComparison, formatShown, isFigure, type ShownColumn } from "./report";
 
   let { rows, columns }: { rows: (unknown[] | null)[]; columns: ShownColumn[] } = $props();
   const maxBars = 31;
@@ -25,12 +25,12 @@
       const cell = row?.[shown.at];
       const names = columns
         .filter(({ column, at }) => !isFigure(column) && (at < shown.at || row?.[at]))
-        .map(({ column, at }) => formatCell(row?.[at], column));
+        .map((each) => formatShown(row, each));
       const comparison = formatComparison(row ?? [], shown);
       return {
-        name: names.join(" · ") || "Total",
+        name: names.join(" · ") || t("Total"),
         size: Number(cell),
-        text: formatCell(cell, shown.column) + (comparison && ` (${comparison})`),
+        text: formatShown(row, shown) + (comparison && ` (${comparison})`),
         currency: currency && row?.[currency.at],
       };
     });
@@ -43,11 +43,10 @@
 
 {#if figure}<Tabs name="figure" codes={figures.map(({ column }) => column.name)} /><Card
     title={nameCode(figure.column.name)}
-    about={formatSentence(figure.column.help.replaceAll("_", " "))}
+    about={explainHelp(figure.column.help)}
   >
     {#snippet actions()}{#if rows.length > maxBars}<small>
-          The {maxBars}
-          {isOverTime ? "latest" : "largest"}
+          {isOverTime ? t("The {count} latest", { count: maxBars }) : t("The {count} largest", { count: maxBars })}
         </small>{/if}{/snippet}
     {#each buildCharts(figure) as bars, index (index)}<BarChart {bars} />{/each}
   </Card>{/if}

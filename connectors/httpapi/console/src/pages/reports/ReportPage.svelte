@@ -2,9 +2,10 @@
   import { getAbortSignal } from "svelte";
   import DownloadIcon from "@lucide/svelte/icons/download";
   import { type Schemas, get } from "$lib/api";
-  import { formatSentence } from "$lib/format";
+  import { formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Action from "$ui/Action.svelte";
   import Filter from "$ui/Filter.svelte";
@@ -12,10 +13,9 @@
   import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
-  import Time from "$ui/Time.svelte";
   import LiftReport from "./LiftReport.svelte";
   import ReportFigures from "./ReportFigures.svelte";
-  import { downloadReport, runReport } from "./report";
+  import { downloadReport, explainHelp, runReport } from "./report";
 
   let { id }: { id: string } = $props();
   let percent = $state(0);
@@ -47,39 +47,47 @@
   );
 </script>
 
-<Page title={nameCode(id)} about={formatSentence(measure?.help ?? "")}>
-  {#snippet actions()}<button onclick={answer.refresh}>Refresh</button>
-    <Action run={() => downloadReport(run.question)}><DownloadIcon size={14} />Download CSV</Action>{/snippet}
+<Page title={nameCode(id)} about={explainHelp(measure?.help ?? "")}>
+  {#snippet actions()}<button onclick={answer.refresh}>{t("Refresh")}</button>
+    <Action run={() => downloadReport(run.question)}><DownloadIcon size={14} />{t("Download CSV")}</Action>{/snippet}
   <Loaded from={catalogue}>
     <div class="fields">
       {#if dimensions.length > (measure?.always_by?.length ?? 0)}<Filter
           name="by"
-          label="Group by"
+          label={t("Group by")}
           codes={dimensions}
-          unset={measure?.default_by?.map(nameCode).join(", ") || "Default"}
+          unset={measure?.default_by?.map(nameCode).join(", ") || t("Default")}
         />{/if}
-      {#if by}<Filter name="also" label="Then by" codes={dimensions} unset="Nothing" />{/if}
+      {#if by}<Filter name="also" label={t("Then by")} codes={dimensions} unset={t("Nothing")} />{/if}
       {#if dimensions.includes("place")}<PlaceFilter name="place" />{/if}
-      {#if dimensions.includes("brand")}<Filter name="brand" label="Brand" />{/if}
-      {#if dimensions.includes("day")}<Filter name="from" label="First day" type="date" /><Filter
+      {#if dimensions.includes("brand")}<Filter name="brand" label={t("Brand")} />{/if}
+      {#if dimensions.includes("day")}<Filter name="from" label={t("First day")} type="date" /><Filter
           name="to"
-          label="Last day"
+          label={t("Last day")}
           type="date"
-        /><Filter name="compare" label="Compare with" codes={["previous", "year"]} unset="Nothing" /><Filter
+        /><Filter name="compare" label={t("Compare with")} codes={["previous", "year"]} unset={t("Nothing")} /><Filter
           name="days"
-          label="Days"
+          label={t("Days")}
           codes={["local_days"]}
-          unset="Default"
+          unset={t("Default")}
         />{/if}
     </div>
   </Loaded>
-  {#if compare && !(from && to)}<Notice tone="info" title="To compare, choose the first and the last day." />{/if}
-  {#if percent && !answer.value && !answer.error}<p class="muted">{percent}% of the data has been read…</p>{/if}
+  {#if compare && !(from && to)}<Notice tone="info" title={t("To compare, choose the first and the last day.")} />{/if}
+  {#if percent && !answer.value && !answer.error}<p class="muted">
+      {t("{percent}% of the data has been read…", { percent })}
+    </p>{/if}
   <Loaded from={answer}>
     {#snippet children(report)}
       {#each report.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
-      {#if report.compared}<p class="muted">Compared with {report.compared.from} to {report.compared.to}.</p>{/if}
+      {#if report.compared}<p class="muted">
+          {t("Compared with {from} to {to}.", { from: report.compared.from, to: report.compared.to })}
+        </p>{/if}
       {#if report.question.measure === "lift"}<LiftReport {report} />{:else}<ReportFigures {report} />{/if}
-      <small>As of <Time at={report.positions?.[0]?.log_time} />. {report.limits?.join(" ")}</small>{/snippet}
+      {const time = $derived(report.positions?.[0]?.log_time)}
+      <small>
+        {#if time}{t("As of {time}.", { time: formatTime(time) })}{/if}
+        {report.limits?.join(" ")}
+      </small>{/snippet}
   </Loaded>
 </Page>

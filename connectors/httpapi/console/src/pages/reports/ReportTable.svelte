@@ -1,22 +1,23 @@
 <script lang="ts">
   import type { RefKind } from "$lib/references";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Cell from "$ui/Cell.svelte";
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
-  import { formatCell, formatComparison, isFigure, type ShownColumn } from "./report";
+  import { formatComparison, formatShown, isFigure, type ShownColumn } from "./report";
 
-  let { columns, rows }: { columns: ShownColumn[]; rows: (unknown[] | null)[] } = $props();
+  let { columns, rows, partial }: { columns: ShownColumn[]; rows: (unknown[] | null)[]; partial: boolean } = $props();
   const kinds: Record<string, RefKind> = { place: "place", origin: "place", fulfiller: "place", sku: "item" };
 </script>
 
-<Table {rows} empty="Nothing was counted. Choose more days, or another place.">
+<Table {rows} {partial} empty={t("Nothing was counted. Choose more days, or another place.")}>
   {#snippet row(cells)}{#each columns as shown (shown.at)}
       {const { column, at } = $derived(shown)}
       {const kind = $derived(kinds[column.name])}
       {const id = $derived(String(cells?.[at] ?? ""))}
       <Cell label={nameCode(column.name)} numeric={isFigure(column)}>
-        {#if kind}<Ref {kind} {id} text={id} />{:else}{formatCell(cells?.[at], column)}{/if}
+        {#if kind}<Ref {kind} {id} text={id} />{:else}{formatShown(cells, shown)}{/if}
         {#if shown.before >= 0}<p><small>{formatComparison(cells ?? [], shown)}</small></p>{/if}
       </Cell>{/each}{/snippet}
 </Table>

@@ -2,18 +2,21 @@
   import ChartBarIcon from "@lucide/svelte/icons/chart-bar";
   import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
-  import { formatSentence } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import Page from "$ui/Page.svelte";
-  import { isMeasureAllowed } from "./report";
+  import { explainHelp, isMeasureAllowed } from "./report";
 
   const catalogue = new Poll(() => get("/v1/reports"), { everyMs: 0 });
 </script>
 
-<Page title="Reports" about="Figures by place, channel, day or brand, as a chart and as a file for your spreadsheet.">
+<Page
+  title={t("Reports")}
+  about={t("Figures by place, channel, day or brand, as a chart and as a file for your spreadsheet.")}
+>
   <Loaded from={catalogue}>
     <div class="tiles">
       {#each catalogue.value?.measures?.filter(isMeasureAllowed) ?? [] as measure (measure.name)}<Card>
@@ -21,7 +24,7 @@
             <ChartBarIcon size={18} />
             <div>
               <h2>{nameCode(measure.name)}</h2>
-              <p class="muted">{formatSentence(measure.help)}</p>
+              <p class="muted">{explainHelp(measure.help)}</p>
             </div>
           </a>
         </Card>{/each}

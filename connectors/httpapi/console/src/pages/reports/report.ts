@@ -1,7 +1,8 @@
 import type { Query } from "$lib/address";
 import { buildAddress, sendRequest, type Schemas } from "$lib/api";
-import { formatMoney, formatNumber, formatShare } from "$lib/format";
+import { formatAmount, formatNumber, formatSentence, formatShare } from "$lib/format";
 import { session } from "$lib/session.svelte";
+import { findTranslation, t } from "$lib/translate";
 import { nameCode } from "$lib/words";
 
 export function isMeasureAllowed(measure: Schemas["Measure"]): boolean {
@@ -33,17 +34,29 @@ export async function downloadReport(question: Query): Promise<string> {
   link.download = `${question.measure}.csv`;
   link.click();
   URL.revokeObjectURL(link.href);
-  return `Downloaded ${link.download}.`;
+  return t("Downloaded {file}.", { file: link.download });
+}
+
+/** Says what a measure or a column is. The node's own English names other columns by their codes. */
+export function explainHelp(help: string): string {
+  return formatSentence(findTranslation(help) ?? help.replaceAll("_", " "));
+}
+
+/** Returns the rows, each with its cells under the names of their columns. */
+export function listRecords({ rows, columns }: Schemas["ReportBody"]): Partial<Record<string, string>>[] {
+  return (rows ?? []).map((cells) =>
+    Object.fromEntries((columns ?? []).map(({ name }, index) => [name, String(cells?.[index] ?? "")])),
+  );
 }
 
 export function isFigure(column: Schemas["Column"]): boolean {
   return !["text", "day", "month"].includes(column.type);
 }
 
-export function formatCell(cell: unknown, column: Schemas["Column"]): string {
+function formatCell(cell: unknown, column: Schemas["Column"], currency = ""): string {
   const text = String(cell ?? "");
-  if (!text) return isFigure(column) ? "–" : "Not given";
-  if (column.type === "money") return formatMoney(text);
+  if (!text) return isFigure(column) ? "–" : t("Not given");
+  if (column.type === "money") return formatAmount(text, currency);
   if (column.type === "count" || column.type === "score") return formatNumber(text);
   if (isFigure(column)) return formatShare(text);
   return column.values || ["channel", "kind", "reason"].includes(column.name) ? nameCode(text) : text;
@@ -52,10 +65,11 @@ export function formatCell(cell: unknown, column: Schemas["Column"]): string {
 /** A column as it is shown. A compared figure has its earlier value and its change in the same cell. */
 export interface ShownColumn {
   column: Schemas["Column"];
-  /** Positions in a row; the last two are -1 if there is no such column. */
+  /** Positions in a row; the last three are -1 if there is no such column. */
   at: number;
   before: number;
   change: number;
+  currency: number;
 }
 
 /** The texts after the figures say what a product is called, and so move beside its SKU. */
@@ -66,6 +80,7 @@ export function listShownColumns({ columns, compared, question }: Schemas["Repor
     at,
     before: find(`${column.name}_before`),
     change: find(`${column.name}_change`),
+    currency: (columns ?? []).findIndex(({ name }) => name === "currency"),
   }));
   const own = all.filter(({ at }) => !all.some(({ before, change }) => at === before || at === change));
   const dimensions = own.slice(0, question.by?.length ?? 0);
@@ -75,10 +90,16 @@ export function listShownColumns({ columns, compared, question }: Schemas["Repor
   return [...dimensions.toSpliced(afterSku, 0, ...names), ...rest.filter(({ column }) => isFigure(column))];
 }
 
+/** Formats a row's cell of a column, or its earlier value. An amount has the decimals of the row's currency. */
+export function formatShown(cells: unknown[] | null, shown: ShownColumn, at = shown.at): string {
+  return formatCell(cells?.[at], shown.column, String(cells?.[shown.currency] ?? ""));
+}
+
 /** Such as “+12% from 40”, or nothing without a comparison. */
-export function formatComparison(cells: unknown[], { column, before, change }: ShownColumn): string {
-  if (before < 0) return "";
-  const earlier = formatCell(cells[before], column);
-  const share = Number(cells[change] ?? NaN);
-  return Number.isNaN(share) ? `was ${earlier}` : `${share > 0 ? "+" : ""}${formatShare(share)} from ${earlier}`;
+export function formatComparison(cells: unknown[], shown: ShownColumn): string {
+  if (shown.before < 0) return "";
+  const earlier = formatShown(cells, shown, shown.before);
+  const share = Number(cells[shown.change] ?? NaN);
+  if (Number.isNaN(share)) return t("was {earlier}", { earlier });
+  return t("{change} from {earlier}", { change: `${share > 0 ? "+" : ""}${formatShare(share)}`, earlier });
 }

@@ -2,6 +2,7 @@
   import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
@@ -15,18 +16,21 @@
   const answer = new Poll((consistency) => get("/v1/agents/{id}", { id, consistency }));
 </script>
 
-<Page title="Agent {id}">
+<Page title={t("Agent {id}", { id })}>
   <SwitchedOff answer={answer.value} />
-  {#snippet actions()}<a class="button" href={linkTo("staff", id)}>Show credit and alerts</a>{/snippet}
+  {#snippet actions()}<a class="button" href={linkTo("staff", id)}>{t("Show credit and alerts")}</a>{/snippet}
   <Card>
     <Loaded from={answer}>
       {#snippet children(agent)}<Facts>
-          <Fact label="State"><Badge code={agent.status} /></Fact><Fact label="Skills">
-            {agent.skills.join(", ") || "General"}
-          </Fact><Fact label="Busy with" figure="{agent.load} of {agent.capacity}" /><Fact
-            label="Handled"
-            figure={agent.handled}
-          /><Fact label="Resolved" figure={agent.resolved} /><Fact label="Led to a sale" figure={agent.led_sales} />
+          <Fact label={t("State")}><Badge code={agent.status} /></Fact><Fact label={t("Skills")}>
+            {agent.skills.join(", ") || t("General")}
+          </Fact><Fact
+            label={t("Busy with")}
+            figure={t("{load} of {capacity}", { load: agent.load, capacity: agent.capacity })}
+          /><Fact label={t("Handled")} figure={agent.handled} /><Fact
+            label={t("Resolved")}
+            figure={agent.resolved}
+          /><Fact label={t("Led to a sale")} figure={agent.led_sales} />
         </Facts>{/snippet}
     </Loaded>
   </Card><Contacts agent={[id]} />

@@ -3,11 +3,13 @@
   import { findExact } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
   import List from "$ui/List.svelte";
+  import PeriodFilter from "$ui/PeriodFilter.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
 
@@ -15,21 +17,22 @@
   const contacts = new Poll((consistency) =>
     id
       ? findExact(
-          (after) => get("/v1/contacts", { prefix: id, after, limit: 1000, consistency }),
+          (after) => get("/v1/contacts", { prefix: id, after, limit: after ? 200 : 10, consistency }),
           (each) => each.contact === id,
         )
-      : get("/v1/contacts", { ...route.paging, agent, state: route.filter("state"), consistency }),
+      : get("/v1/contacts", { ...route.paging, ...route.period, agent, state: route.filter("state"), consistency }),
   );
 </script>
 
-<Card title="Contacts">
-  <List from={contacts} empty="No contact matches. Contacts appear when customers ask for service.">
+{#if !id}<div class="fields"><PeriodFilter /></div>{/if}
+<Card title={t("Contacts")}>
+  <List from={contacts} empty={t("No contact matches. Contacts appear when customers ask for service.")}>
     {#snippet row(contact)}
-      <Cell label="Contact"><Ref kind="contact" id={contact.contact} /></Cell><Cell label="State">
+      <Cell label={t("Contact")}><Ref kind="contact" id={contact.contact} /></Cell><Cell label={t("State")}>
         <Badge code={contact.state} />
-      </Cell><Cell label="Since"><Time at={contact.time} /></Cell><Cell label="Agent">
+      </Cell><Cell label={t("Since")}><Time at={contact.time} /></Cell><Cell label={t("Agent")}>
         <Ref kind="agent" id={contact.agent} />
-      </Cell><Cell label="About" value={nameCode(contact.kind)} /><Cell label="Order">
+      </Cell><Cell label={t("About")} value={nameCode(contact.kind)} /><Cell label={t("Order")}>
         <Ref kind="order" id={contact.order} />
       </Cell>{/snippet}
   </List>

@@ -3,6 +3,7 @@
   import { formatDuration } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -19,47 +20,56 @@
   const answer = new Poll((consistency) => get("/v1/service", { from: route.query.agents, consistency }));
 </script>
 
-<Page title="Service" about="Who is waiting for help, and who is free to give it.">
+<Page title={t("Service")} about={t("Who is waiting for help, and who is free to give it.")}>
   <SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(service)}
       <Card>
         <Facts>
-          <Fact label="Waiting" figure={service.waiting} /><Fact label="With an agent" figure={service.load} /><Fact
-            label="Resolved by agents"
-            figure={service.resolved}
-          /><Fact label="Resolved by the robot" figure={service.robot_resolved} /><Fact
-            label="Led to a sale"
-            figure={service.led_sales}
-          /><Fact label="Not served" figure={service.unserved} />
+          <Fact label={t("Waiting")} figure={service.waiting} /><Fact
+            label={t("With an agent")}
+            figure={service.load}
+          /><Fact label={t("Resolved by agents")} figure={service.resolved} /><Fact
+            label={t("Resolved by the robot")}
+            figure={service.robot_resolved}
+          /><Fact label={t("Led to a sale")} figure={service.led_sales} /><Fact
+            label={t("Not served")}
+            figure={service.unserved}
+          />
         </Facts>
       </Card>
       <div class="halves">
-        <Card title="Queues">
-          <Table rows={service.groups} empty="There are no queues. The service policy declares them.">
-            {#snippet row(queue)}<Cell label="Skill" wide value={queue.skill || "General"} /><Cell
-                label="Waiting"
+        <Card title={t("Queues")}>
+          <Table rows={service.groups} empty={t("There are no queues. The service policy declares them.")}>
+            {#snippet row(queue)}<Cell label={t("Skill")} wide value={queue.skill || t("General")} /><Cell
+                label={t("Waiting")}
                 value={queue.waiting}
               /><Cell
-                label="Longest wait"
+                label={t("Longest wait")}
                 numeric
                 value={queue.waiting ? formatDuration(queue.longest_wait_us) : ""}
-              /><Cell label="Agents" value={queue.available} />{/snippet}
+              /><Cell label={t("Agents")} value={queue.available} />{/snippet}
           </Table>
         </Card>
-        <Card title="Agents">
+        <Card title={t("Agents")}>
           {#snippet actions()}{#if service.next}<a href={route.linkWith({ agents: service.next })}>
-                More agents
+                {t("More agents")}
               </a>{/if}{/snippet}
-          <Table rows={service.agents} empty="Agents appear here when they report for work.">
-            {#snippet row(agent)}<Cell label="Agent" wide><Ref kind="agent" id={agent.agent} /></Cell><Cell
-                label="State"
+          <Table
+            rows={service.agents}
+            key={(agent) => agent.agent}
+            partial={Boolean(service.next || route.query.agents)}
+            empty={t("Agents appear here when they report for work.")}
+          >
+            {#snippet row(agent)}<Cell label={t("Agent")} wide><Ref kind="agent" id={agent.agent} /></Cell><Cell
+                label={t("State")}
               >
                 <Badge code={agent.status} />
-              </Cell><Cell label="Busy with" numeric value="{agent.load} of {agent.capacity}" /><Cell
-                label="Resolved"
-                value={agent.resolved}
-              />{/snippet}
+              </Cell><Cell
+                label={t("Busy with")}
+                numeric
+                value={t("{load} of {capacity}", { load: agent.load, capacity: agent.capacity })}
+              /><Cell label={t("Resolved")} value={agent.resolved} />{/snippet}
           </Table>
         </Card>
       </div>{/snippet}

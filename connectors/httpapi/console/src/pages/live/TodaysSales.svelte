@@ -1,0 +1,72 @@
+<script lang="ts">
+  import { onDestroy } from "svelte";
+  import { linkTo } from "$lib/address";
+  import { allowMissing, type Schemas } from "$lib/api";
+  import { findToday, formatMoney, formatTime } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
+  import Card from "$ui/Card.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import { listRecords, runReport } from "../reports/report";
+
+  const feature = "sales-reports";
+  const control = new AbortController();
+  onDestroy(() => control.abort());
+
+  async function readSales() {
+    const day = findToday();
+    const question = { measure: "trade", by: "total", from: day, to: day };
+    const response = await runReport(question, control.signal).catch(allowMissing);
+    if (!response) return null; // the topology counts no trade
+    const report: Schemas["ReportBody"] = await response.json();
+    const warnings = report.warnings ?? [];
+    return {
+      day,
+      time: formatTime(new Date().toISOString()),
+      totals: listRecords(report),
+      isOff: warnings.some((warning) => warning.includes(feature)),
+      warnings: warnings.filter((warning) => !warning.includes(feature)),
+    };
+  }
+
+  // A report costs the node up to a second.
+  const sales = new Poll(readSales, { everyMs: 120_000 });
+  const about = $derived(
+    sales.value ? t("As of {time}. Each place counts by its own calendar day.", { time: sales.value.time }) : "",
+  );
+</script>
+
+{#if sales.value !== null}
+  <Card title={t("Today’s sales")} {about}>
+    {#snippet actions()}
+      <a href={linkTo("reports", "trade", { from: sales.value?.day, to: sales.value?.day })}>{t("Show the report")}</a>
+    {/snippet}
+    <Loaded from={sales}>
+      {#if sales.value?.totals.length}
+        <Facts>
+          {#each sales.value.totals as { currency, net_sales = "0", units_sold, units_returned } (currency)}
+            <Fact label={t("Net sales")} figure={formatMoney(net_sales, currency)}>
+              <small>
+                {t("{sold, plural, one {# unit} other {# units}} sold, {returned, number} returned", {
+                  sold: Number(units_sold),
+                  returned: Number(units_returned),
+                })}
+              </small>
+            </Fact>
+          {/each}
+        </Facts>
+      {:else if !sales.value?.isOff}
+        <p class="padded muted">{t("Nothing has been sold yet today. An order counts when its goods leave.")}</p>
+      {/if}
+      {#if sales.value?.isOff}
+        <p class="padded muted">
+          {t("Counting sales is switched off, so new sales are missing here. To switch it on, run:")}
+          <code>anabranch policy enable {feature}</code>
+        </p>
+      {/if}
+      {#each sales.value?.warnings ?? [] as warning (warning)}<p class="padded muted">{warning}</p>{/each}
+    </Loaded>
+  </Card>
+{/if}
