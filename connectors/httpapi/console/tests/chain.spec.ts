@@ -1,5 +1,5 @@
 import { expect, type Page, type Response } from "@playwright/test";
-import { findMenu, sendEvents, signIn, test } from "./fixtures";
+import { findCard, findMenu, sendEvents, signIn, test } from "./fixtures";
 import { callApi, placeOrder } from "./rig";
 
 const stores = Array.from({ length: 2000 }, (_, index) => `store-${index}`);
@@ -16,7 +16,7 @@ const maxKiBOfReport = 250;
 function describeStore(location: string, index: number) {
   const position = { lat: 22 + (index % 50) * 0.35, lon: 103 + Math.floor(index / 50) * 0.45 };
   const lines = [{ line: 1, sku: "cup", quantity: 1, unit_price: String(10 + index) }];
-  const customer = index % 10 ? undefined : { type: "loyalty", value: `shopper-${index}` };
+  const customer = index % 10 ? undefined : [{ type: "loyalty", value: `shopper-${index}` }];
   return [
     { type: "location", location, kind: "store", channel: "own_store", timezone: "Asia/Shanghai", ...position },
     { type: "staff", staff: `guide-${index}`, location, role: "guide" },
@@ -26,14 +26,15 @@ function describeStore(location: string, index: number) {
 }
 
 async function loadChain(url: string) {
+  await callApi(`${url}/v1/policies`, { name: "service", service: { enabled: true } });
   await sendEvents(url, [
     ...skus.map((sku) => ({ type: "product", sku, name: sku, price: "10", currency: "CNY" })),
     { type: "campaign", campaign: "spring", coupons: true },
-    { type: "agent.status", agent: "an", status: "available" },
-    { type: "service.contacted", medium: "text", case: "K-1", customer: { type: "loyalty", value: "shopper-0" } },
+    { type: "agent.status", staff: "an", available: true },
+    { type: "service.contacted", medium: "text", case: "K-1", customer: [{ type: "loyalty", value: "shopper-0" }] },
   ]);
   const events = stores.flatMap(describeStore);
-  while (events.length) await sendEvents(url, events.splice(0, 1200));
+  while (events.length) await sendEvents(url, events.splice(0, 1000));
   for (let batch = 0; batch < 12; batch++) {
     const orders = Array.from({ length: 10 }, (_, index) => 10 * batch + index);
     await Promise.all(
@@ -125,6 +126,13 @@ test("with 2,000 stores no page loads more than it shows", async ({ page, rig })
   console.table(results);
   expect([...views]).toContain("#/places/store-0");
 
+  // What is no longer loaded at once must still be found.
+  await page.goto(`${url}/#/live`);
+  await expect(findCard(page, "Order flow").locator("a[title]")).toHaveCount(24);
+  await expect(page.getByText("Online, or without coordinates")).toBeHidden();
+  await sendEvents(url, [{ type: "location", location: "STORE-7", kind: "warehouse" }]);
+  await page.goto(`${url}/#/places/store-7`);
+  await expect(page.getByRole("definition").first()).toHaveText("Store");
   await page.goto(`${url}/#/staff`);
   await page.getByLabel("Place", { exact: true }).and(page.locator("input")).fill("store-199");
   await expect(page.locator("datalist option").first()).toHaveAttribute("value", "store-199");

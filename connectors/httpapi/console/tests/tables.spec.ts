@@ -23,7 +23,7 @@ const findHeader = (page: Page, name: string) => page.getByRole("columnheader", 
 const formatDay = (daysLater: number) =>
   new Date(Date.now() + daysLater * 86_400_000).toLocaleDateString("sv", { timeZone: "Asia/Shanghai" });
 
-async function exportRows(page: Page, button = "Export these rows") {
+async function exportRows(page: Page, button = "Export rows") {
   const [download] = await Promise.all([page.waitForEvent("download"), clickButton(page, button)]);
   return (await readFile(await download.path(), "utf8")).replace("\ufeff", "").trimEnd().split("\r\n");
 }
@@ -95,15 +95,41 @@ test.describe("where a comma is the decimal sign", () => {
     await page.getByLabel("Sort", { exact: true }).selectOption("Usual order");
     await expectFirst("a", "b");
   });
+
+  test("durations are sorted by their length, and exported in seconds", async ({ page, rig }) => {
+    const { url } = await rig.startCluster(1);
+    // Real queues would take hours to grow so long.
+    const waits = { a: 5400e6, b: 45e6, c: 0, d: 150e6, e: 900e3 };
+    const groups = Object.entries(waits).map(([skill, us]) => ({
+      skill,
+      waiting: us && 1200,
+      longest_wait_us: us,
+      available: 0,
+    }));
+    await page.route("**/v1/service?*", async (route) => {
+      await route.fulfill({ json: { ...(await callApi(`${url}/v1/service`)), groups } });
+    });
+    await signIn(page, `${url}/#/service`, "admin");
+    await clickButton(page, "Longest wait");
+    await expect(readColumn(page, "Longest wait")).toHaveText(["900 ms", "45 s", "2,5 min", "1,5 h", "–"]);
+    expect(await exportRows(page)).toEqual([
+      "Skill,Waiting,Longest wait (seconds),Agents",
+      "e,1200,0.9,0",
+      "b,1200,45,0",
+      "d,1200,150,0",
+      "a,1200,5400,0",
+      "c,0,,0",
+    ]);
+  });
 });
 
 test("lists are filtered by days, and exported with times and whole ids", async ({ page, rig }) => {
   const { url } = await rig.startCluster(1);
-  const times = [-40, -9, -2].map((days) => `${formatDay(days)}T15:30:00Z`); // half an hour before midnight in Shanghai
+  const times = [-20, -9, -2].map((days) => `${formatDay(days)}T15:30:00Z`); // half an hour before midnight in Shanghai
   await sendEvents(
     url,
     times.map((time, index) =>
-      describeSale(`R-${index}`, "CNY", "10", { time, customer: { type: "loyalty", value: `shopper-${index}` } }),
+      describeSale(`R-${index}`, "CNY", "10", { time, customer: [{ type: "loyalty", value: `shopper-${index}` }] }),
     ),
   );
   await expect.poll(async () => (await callApi(`${url}/v1/customers`)).items.length).toBe(3);
@@ -121,12 +147,13 @@ test("lists are filtered by days, and exported with times and whole ids", async 
   await expect(page.locator("tbody time")).toHaveAttribute("datetime", times[1] ?? "");
   await checkView(page);
 
+  await callApi(`${url}/v1/policies`, { name: "service", service: { enabled: true } });
   await sendEvent(url, { type: "campaign", campaign: "spring", coupons: true });
   await sendEvent(url, {
     type: "service.contacted",
     medium: "text",
     case: "K-1",
-    customer: { type: "loyalty", value: "shopper-1" },
+    customer: [{ type: "loyalty", value: "shopper-1" }],
   });
   for (const { section, label, id } of [
     { section: "Campaigns", label: "Last changed from", id: "spring" },
@@ -184,7 +211,7 @@ test("Chinese is chosen at sign-in, and English in the menu", async ({ page, rig
   await sendEvents(url, [
     harbour,
     { type: "stock.counted", sku: "pot", location: "harbour", quantity: 9 },
-    describeSale("R-1", "CNY", "1280", { customer: { type: "loyalty", value: "shopper-1" } }),
+    describeSale("R-1", "CNY", "1280", { customer: [{ type: "loyalty", value: "shopper-1" }] }),
   ]);
   await placeOrder(url, "A-1", { sku: "pot" });
   await page.goto(`${url}/#/live`);
@@ -199,7 +226,7 @@ test("Chinese is chosen at sign-in, and English in the menu", async ({ page, rig
   const menu = page.getByRole("navigation", { name: "页面" });
   await clickLink(menu, "顾客");
   await expect(page.locator("tbody time")).toContainText("GMT+8");
-  expect((await exportRows(page, "导出当前数据"))[0]).toMatch(/^顾客,阶段,/);
+  expect((await exportRows(page, "导出本页"))[0]).toMatch(/^顾客,阶段,/);
   await clickLink(page, /^c-/);
   await expect(findCard(page, "时间线")).toContainText(/收银台购买.*直营门店/s);
   await checkView(page);

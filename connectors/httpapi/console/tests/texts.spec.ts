@@ -58,7 +58,7 @@ test("no entry of a catalogue is unused", () => {
   // The names of a policy's durations are shown without their unit.
   const words = new Set(findAll(everything.join("\n"), /([\w.-]*\w)/g).map((word) => word.replace(/_us$/, "")));
   const isUsed = (key: string) =>
-    key.startsWith("code:") ? words.has(key.slice("code:".length)) : texts.has(key) || reports.includes(`"${key}"`);
+    /^(code|column):/.test(key) ? words.has(key.split(":")[1] ?? "") : texts.has(key) || reports.includes(`"${key}"`);
   expect(entries.map(({ key }) => key).filter((key) => !isUsed(key))).toEqual([]);
 });
 

@@ -2,8 +2,8 @@ import { linkTo, parseAddress, type Query } from "./address";
 
 /** The node refuses a day that is none, and says so. */
 function findMidnight(day: string | undefined, daysLater: number): string | undefined {
-  const midnight = new Date(`${day}T00:00`);
-  midnight.setDate(midnight.getDate() + daysLater);
+  const start = new Date(`${day}T00:00`);
+  const midnight = new Date(start.getFullYear(), start.getMonth(), start.getDate() + daysLater);
   return Number.isNaN(midnight.getTime()) ? day : midnight.toISOString();
 }
 

@@ -8,13 +8,23 @@
     name: string;
     label: string;
     codes?: readonly string[];
+    nameChoice?: (code: string) => string;
     suggestions?: string[];
     unset?: string;
     type?: "search" | "date";
     /** Gets the text when the field is entered, and after each key. */
     ontype?: (text: string) => void;
   }
-  let { name, label, codes, suggestions, unset = t("Any"), type = "search", ontype }: Props = $props();
+  let {
+    name,
+    label,
+    codes,
+    nameChoice = nameCode,
+    suggestions,
+    unset = t("Any"),
+    type = "search",
+    ontype,
+  }: Props = $props();
   const id = $props.id();
   const value = $derived(route.query[name] ?? "");
 
@@ -30,7 +40,7 @@
 <label>
   {label}{#if codes}<select {value} {onchange}>
       <option value="">{unset}</option>
-      {#each codes as code (code)}<option value={code}>{nameCode(code)}</option>{/each}
+      {#each codes as code (code)}<option value={code}>{nameChoice(code)}</option>{/each}
     </select>
   {:else}<input
       {type}

@@ -39,6 +39,7 @@
   }
   select {
     min-width: 0;
+    padding-left: 6px;
     field-sizing: content;
   }
   @container (width < 540px) {

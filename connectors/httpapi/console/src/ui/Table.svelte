@@ -85,7 +85,7 @@ Where it is narrow, each row becomes a block.
     {#if isLong || exportable}
       <div class="export">
         <button type="button" class="quiet" onclick={exportRows}>
-          <DownloadIcon size={14} />{t("Export these rows")}
+          <DownloadIcon size={14} />{t("Export rows")}
         </button>
       </div>
     {/if}

@@ -3,13 +3,18 @@
   import { route } from "$lib/route.svelte";
   import { nameCode } from "$lib/words";
 
-  let { name, codes }: { name: string; codes: readonly string[] } = $props();
+  interface Props {
+    name: string;
+    codes: readonly string[];
+    nameChoice?: (code: string) => string;
+  }
+  let { name, codes, nameChoice = nameCode }: Props = $props();
   const current = $derived(route.query[name] ?? codes[0]);
 </script>
 
 <nav aria-label={nameCode(name)}>
   {#each codes as code (code)}<a href={route.linkWith({ [name]: code })} aria-current={code === current}>
-      {nameCode(code || "all")}
+      {nameChoice(code || "all")}
     </a>{/each}
 </nav>
 

@@ -7,7 +7,6 @@
   import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
-  import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import { listRecords, runReport } from "../reports/report";
 
@@ -45,7 +44,7 @@
     {/snippet}
     <Loaded from={sales}>
       {#if sales.value?.totals.length}
-        <Facts>
+        <dl class="padded">
           {#each sales.value.totals as { currency, net_sales = "0", units_sold, units_returned } (currency)}
             <Fact label={t("Net sales")} figure={formatMoney(net_sales, currency)}>
               <small>
@@ -56,7 +55,7 @@
               </small>
             </Fact>
           {/each}
-        </Facts>
+        </dl>
       {:else if !sales.value?.isOff}
         <p class="padded muted">{t("Nothing has been sold yet today. An order counts when its goods leave.")}</p>
       {/if}
@@ -70,3 +69,17 @@
     </Loaded>
   </Card>
 {/if}
+
+<style>
+  /* Unlike in Facts, a figure gets the width that it needs, since a chain's sales have many digits. */
+  dl {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--gap) 64px;
+    overflow-wrap: anywhere;
+  }
+  dl + p,
+  p + p {
+    padding-top: 0;
+  }
+</style>

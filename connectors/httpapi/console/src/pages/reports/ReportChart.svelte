@@ -1,11 +1,10 @@
 <script lang="ts">
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
-  import { nameCode } from "$lib/words";
   import BarChart from "$ui/BarChart.svelte";
   import Card from "$ui/Card.svelte";
   import Tabs from "$ui/Tabs.svelte";
-  import { explainHelp, formatComparison, formatShown, isFigure, type ShownColumn } from "./report";
+  import { explainHelp, formatComparison, formatShown, isFigure, nameColumn, type ShownColumn } from "./report";
 
   let { rows, columns }: { rows: (unknown[] | null)[]; columns: ShownColumn[] } = $props();
   const maxBars = 31;
@@ -41,8 +40,8 @@
   }
 </script>
 
-{#if figure}<Tabs name="figure" codes={figures.map(({ column }) => column.name)} /><Card
-    title={nameCode(figure.column.name)}
+{#if figure}<Tabs name="figure" nameChoice={nameColumn} codes={figures.map(({ column }) => column.name)} /><Card
+    title={nameColumn(figure.column.name)}
     about={explainHelp(figure.column.help)}
   >
     {#snippet actions()}{#if rows.length > maxBars}<small>

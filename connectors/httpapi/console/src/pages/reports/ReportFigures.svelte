@@ -10,7 +10,7 @@
   let { report }: { report: Schemas["ReportBody"] } = $props();
   /** Drawing this many takes seconds, so it waits for a wish, such as to sort all stores of a chain. */
   const mostRows = 5000;
-  let maxRows = $state(200);
+  let maxRows = $state(50);
   const rows = $derived(report.rows ?? []);
   const totals = $derived(report.totals ?? []);
   const columns = $derived(listShownColumns(report));

@@ -15,7 +15,7 @@
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import LiftReport from "./LiftReport.svelte";
   import ReportFigures from "./ReportFigures.svelte";
-  import { downloadReport, explainHelp, runReport } from "./report";
+  import { downloadReport, explainHelp, nameColumn, runReport } from "./report";
 
   let { id }: { id: string } = $props();
   let percent = $state(0);
@@ -56,9 +56,16 @@
           name="by"
           label={t("Group by")}
           codes={dimensions}
-          unset={measure?.default_by?.map(nameCode).join(", ") || t("Default")}
+          nameChoice={nameColumn}
+          unset={measure?.default_by?.map(nameColumn).join(", ") || t("Default")}
         />{/if}
-      {#if by}<Filter name="also" label={t("Then by")} codes={dimensions} unset={t("Nothing")} />{/if}
+      {#if by}<Filter
+          name="also"
+          label={t("Then by")}
+          codes={dimensions}
+          nameChoice={nameColumn}
+          unset={t("Nothing")}
+        />{/if}
       {#if dimensions.includes("place")}<PlaceFilter name="place" />{/if}
       {#if dimensions.includes("brand")}<Filter name="brand" label={t("Brand")} />{/if}
       {#if dimensions.includes("day")}<Filter name="from" label={t("First day")} type="date" /><Filter

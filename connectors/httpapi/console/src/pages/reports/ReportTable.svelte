@@ -1,11 +1,10 @@
 <script lang="ts">
   import type { RefKind } from "$lib/references";
   import { t } from "$lib/translate";
-  import { nameCode } from "$lib/words";
   import Cell from "$ui/Cell.svelte";
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
-  import { formatComparison, formatShown, isFigure, type ShownColumn } from "./report";
+  import { formatComparison, formatShown, isFigure, nameColumn, type ShownColumn } from "./report";
 
   let { columns, rows, partial }: { columns: ShownColumn[]; rows: (unknown[] | null)[]; partial: boolean } = $props();
   const kinds: Record<string, RefKind> = { place: "place", origin: "place", fulfiller: "place", sku: "item" };
@@ -16,7 +15,7 @@
       {const { column, at } = $derived(shown)}
       {const kind = $derived(kinds[column.name])}
       {const id = $derived(String(cells?.[at] ?? ""))}
-      <Cell label={nameCode(column.name)} numeric={isFigure(column)}>
+      <Cell label={nameColumn(column.name)} numeric={isFigure(column)}>
         {#if kind}<Ref {kind} {id} text={id} />{:else}{formatShown(cells, shown)}{/if}
         {#if shown.before >= 0}<p><small>{formatComparison(cells ?? [], shown)}</small></p>{/if}
       </Cell>{/each}{/snippet}

@@ -37,6 +37,9 @@ export async function downloadReport(question: Query): Promise<string> {
   return t("Downloaded {file}.", { file: link.download });
 }
 
+/** A code can mean something else as a column: `medium` is also a degree of confidence. */
+export const nameColumn = (name: string) => findTranslation(`column:${name}`) ?? nameCode(name);
+
 /** Says what a measure or a column is. The node's own English names other columns by their codes. */
 export function explainHelp(help: string): string {
   return formatSentence(findTranslation(help) ?? help.replaceAll("_", " "));
