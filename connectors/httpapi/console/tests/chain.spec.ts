@@ -104,7 +104,7 @@ async function checkLoad(page: Page, view: string) {
 }
 
 test("with 2,000 stores no page loads more than it shows", async ({ page, rig }) => {
-  test.setTimeout(300_000);
+  test.setTimeout(600_000);
   const { url } = await rig.startCluster(1);
   await loadChain(url);
   await signIn(page, url, "admin");

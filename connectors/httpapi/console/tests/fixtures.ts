@@ -74,14 +74,17 @@ export async function signIn(page: Page, url: string, holder: Holder) {
   await expect(page.getByLabel("Token", { exact: true })).toBeHidden();
 }
 
-/** Sends a batch, all of which must be applied. */
+/** Sends a batch, all of which must be applied. A busy node may take only a part in time, and then gets it again. */
 export async function sendEvents(url: string, events: object[]) {
-  const answer = await callApi(
-    `${url}/v1/events`,
-    events.map((event) => ({ id: randomUUID(), ...event })),
-  );
+  const batch = events.map((event) => ({ id: randomUUID(), ...event }));
+  const sendBatch = (): ReturnType<typeof callApi> =>
+    callApi(`${url}/v1/events`, batch).catch((error) => {
+      if (!String(error).includes("outcome_unknown")) throw error;
+      return sendBatch();
+    });
+  const answer = await sendBatch();
   const outcomes: { outcome: string }[] = answer.events ?? [answer];
-  expect(outcomes.filter(({ outcome }) => outcome !== "applied").slice(0, 3)).toEqual([]);
+  expect(outcomes.filter(({ outcome }) => !["applied", "duplicate"].includes(outcome)).slice(0, 3)).toEqual([]);
 }
 
 /** Would run, and fail its test, if a page took it for markup. */
