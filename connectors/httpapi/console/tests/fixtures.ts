@@ -1,5 +1,6 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { test as base, expect, type Locator, type Page } from "@playwright/test";
+import { randomUUID } from "node:crypto";
 import { callApi, nameToken, Rig, type Holder } from "./rig";
 
 export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: string }>({
@@ -71,6 +72,19 @@ export async function signIn(page: Page, url: string, holder: Holder) {
   await enterText(page, "Token", nameToken(holder));
   await expect(page.getByRole("main")).toBeVisible();
   await expect(page.getByLabel("Token", { exact: true })).toBeHidden();
+}
+
+/** Sends a batch, all of which must be applied. A busy node may take only a part in time, and then gets it again. */
+export async function sendEvents(url: string, events: object[]) {
+  const batch = events.map((event) => ({ id: randomUUID(), ...event }));
+  const sendBatch = (): ReturnType<typeof callApi> =>
+    callApi(`${url}/v1/events`, batch).catch((error) => {
+      if (!String(error).includes("outcome_unknown")) throw error;
+      return sendBatch();
+    });
+  const answer = await sendBatch();
+  const outcomes: { outcome: string }[] = answer.events ?? [answer];
+  expect(outcomes.filter(({ outcome }) => !["applied", "duplicate"].includes(outcome)).slice(0, 3)).toEqual([]);
 }
 
 /** Would run, and fail its test, if a page took it for markup. */

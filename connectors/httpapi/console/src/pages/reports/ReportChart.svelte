@@ -1,11 +1,10 @@
 <script lang="ts">
-  import { formatSentence } from "$lib/format";
   import { route } from "$lib/route.svelte";
-  import { nameCode } from "$lib/words";
+  import { t } from "$lib/translate";
   import BarChart from "$ui/BarChart.svelte";
   import Card from "$ui/Card.svelte";
   import Tabs from "$ui/Tabs.svelte";
-  import { formatCell, formatComparison, isFigure, type ShownColumn } from "./report";
+  import { explainHelp, formatComparison, formatShown, isFigure, nameColumn, type ShownColumn } from "./report";
 
   let { rows, columns }: { rows: (unknown[] | null)[]; columns: ShownColumn[] } = $props();
   const maxBars = 31;
@@ -25,12 +24,12 @@
       const cell = row?.[shown.at];
       const names = columns
         .filter(({ column, at }) => !isFigure(column) && (at < shown.at || row?.[at]))
-        .map(({ column, at }) => formatCell(row?.[at], column));
+        .map((each) => formatShown(row, each));
       const comparison = formatComparison(row ?? [], shown);
       return {
-        name: names.join(" · ") || "Total",
+        name: names.join(" · ") || t("Total"),
         size: Number(cell),
-        text: formatCell(cell, shown.column) + (comparison && ` (${comparison})`),
+        text: formatShown(row, shown) + (comparison && ` (${comparison})`),
         currency: currency && row?.[currency.at],
       };
     });
@@ -41,13 +40,12 @@
   }
 </script>
 
-{#if figure}<Tabs name="figure" codes={figures.map(({ column }) => column.name)} /><Card
-    title={nameCode(figure.column.name)}
-    about={formatSentence(figure.column.help.replaceAll("_", " "))}
+{#if figure}<Tabs name="figure" nameChoice={nameColumn} codes={figures.map(({ column }) => column.name)} /><Card
+    title={nameColumn(figure.column.name)}
+    about={explainHelp(figure.column.help)}
   >
     {#snippet actions()}{#if rows.length > maxBars}<small>
-          The {maxBars}
-          {isOverTime ? "latest" : "largest"}
+          {isOverTime ? t("The {count} latest", { count: maxBars }) : t("The {count} largest", { count: maxBars })}
         </small>{/if}{/snippet}
     {#each buildCharts(figure) as bars, index (index)}<BarChart {bars} />{/each}
   </Card>{/if}
