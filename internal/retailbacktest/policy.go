@@ -107,7 +107,9 @@ func (p *testedPolicy) rehearsePublication(r operators.Reader, level uint8, docu
 	if document.Name == policy.NameAllocation {
 		c.shadow = policy.AllocationShadow(r, p.operator.InForce)
 	}
-	err := p.publish(c, document)
+	unguarded := *document
+	unguarded.ExpectedVersion = 0 // the tested policy has taken a number, so a trial's versions are not the recorded ones
+	err := p.publish(c, &unguarded)
 	return c.rows, err
 }
 

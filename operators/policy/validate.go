@@ -17,8 +17,11 @@ func Check(e *event.PolicyPublished) []string {
 
 // CheckInDetail is [Check] for a policy's author. It adds the CEL library's messages, which
 // can differ between versions, and [FindUnreachable].
-func CheckInDetail(e *event.PolicyPublished) []string {
-	return append(checkPolicy(&checker{compiler: new(Compiler), level: feature.Newest, detail: true}, e), FindUnreachable(e)...)
+func CheckInDetail(e *event.PolicyPublished) []string { return CheckInDetailAt(e, feature.Newest) }
+
+// CheckInDetailAt applies the rules of a feature level.
+func CheckInDetailAt(e *event.PolicyPublished, level uint8) []string {
+	return append(checkPolicy(&checker{compiler: new(Compiler), level: level, detail: true}, e), FindUnreachable(e)...)
 }
 
 // section is the part of a document that holds the policy of one name.

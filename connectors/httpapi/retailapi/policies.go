@@ -108,24 +108,25 @@ func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*ro
 			body.Faults = append(body.Faults, sentence)
 		}
 	}
-	body.Faults = append(body.Faults, a.listLevelFaults(p)...)
-	body.Faults = append(body.Faults, policy.CheckInDetail(p)...)
+	level := a.findLevel()
+	if field := new(state.LevelCheck).FindLostField(p, level); field != "" {
+		body.Faults = append(body.Faults, fmt.Sprintf("%s: needs a newer feature level than %d; run cluster upgrade first", field, level))
+	} else {
+		body.Faults = append(body.Faults, policy.CheckInDetailAt(p, level)...)
+	}
 	if body.Policy, err = wire.MarshalJSON(p); err != nil {
 		return nil, problem.Of("check policy", err)
 	}
 	return backend.RespondWithIndex(ctx, a.cluster, "check policy", body)
 }
 
-// listLevelFaults names the field for which a cluster that is not yet upgraded would refuse a policy.
-func (a *policyAPI) listLevelFaults(p *event.PolicyPublished) []string {
+// findLevel returns the feature level in force.
+func (a *policyAPI) findLevel() uint8 {
 	level := uint8(feature.Newest)
 	for level > feature.First && !a.stages.HasLevel(int(level)) {
 		level--
 	}
-	if field := new(state.LevelCheck).FindLostField(p, level); field != "" {
-		return []string{fmt.Sprintf("%s: needs a newer feature level than %d; run cluster upgrade first", field, level)}
-	}
-	return nil
+	return level
 }
 
 type policiesBody struct {

@@ -61,7 +61,7 @@ test("a quote names the place that would serve", async ({ page }) => {
   await page.getByLabel("Item 1").fill("mug-4");
   await clickButton(page, "Add an item");
   await page.getByLabel("Item 2").fill("unheard-of");
-  await page.getByLabel("Deliver near").selectOption("jingan");
+  await page.getByLabel("Deliver near").fill("jingan");
   await clickButton(page, "Get the quote");
   await expect(findRow(page, "mug-4")).toContainText(/1 from\s+\w+/);
   await expect(findRow(page, "unheard-of")).toContainText("No place has ever had this item.");

@@ -21,10 +21,6 @@ export function formatQuantity(quantity: number, decimals = 0): string {
   return formatNumber(quantity / 10 ** decimals);
 }
 
-export function formatCount(count: number, noun: string): string {
-  return `${formatNumber(count)} ${noun}${count === 1 ? "" : "s"}`;
-}
-
 function countDecimals(currency: string): number | undefined {
   if (!/^[A-Za-z]{3}$/.test(currency)) return 2;
   return new Intl.NumberFormat(locale, { style: "currency", currency }).resolvedOptions().maximumFractionDigits;

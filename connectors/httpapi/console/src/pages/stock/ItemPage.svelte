@@ -1,8 +1,7 @@
 <script lang="ts">
-  import { allowMissing, get } from "$lib/api";
   import { formatMoney, formatQuantity, formatShare, sumBy } from "$lib/format";
   import { listInbound } from "$lib/inbound";
-  import { findProduct } from "$lib/lookups";
+  import { findProduct, findStockSums, readStock } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { formatProduct } from "$lib/products";
   import { route } from "$lib/route.svelte";
@@ -30,11 +29,19 @@
   const { location, pool } = $derived(route.query);
   const showsHistory = $derived(Boolean(location && pool));
   const seesHistory = session.allows("/v1/stock/{sku}/history");
-  const stock = new Poll(async (consistency) =>
-    showsHistory ? null : get("/v1/stock/{sku}", { sku: id, consistency }).catch(allowMissing),
-  );
+  const mostPlaces = $derived(route.query.places === "all" ? undefined : 50);
+  const stock = new Poll(async (consistency) => {
+    const found = showsHistory ? null : await readStock(id, consistency, mostPlaces);
+    // The list sums only a token's own places, which would pass for the chain’s figures here.
+    const hasSums = found?.isPartial && !session.caller?.locations;
+    return found && { ...found, sums: hasSums ? await findStockSums(id) : undefined };
+  });
   const decimals = $derived(product.value?.decimals);
   const places = $derived(stock.value?.places ?? []);
+  const summed = $derived.by((): Record<(typeof totals)[number][0], number>[] => {
+    if (!stock.value?.isPartial) return places;
+    return stock.value.sums ? [stock.value.sums] : [];
+  });
   const scale = $derived(Math.max(...places.map((place) => place.on_hand)));
   const name = $derived(product.value?.name ? formatProduct(product.value) : "");
   const about = $derived(
@@ -73,17 +80,22 @@
         {#if product.value?.parts?.length}<Notice tone="info" title={t("This bundle’s stock is that of its parts")}>
             <Ref kind="item" id={product.value.parts.map((part) => part.sku)} />
           </Notice>{/if}
-        <Card>
+        {#if summed.length || !stock.value?.isPartial}<Card>
           <Facts>
             {#each totals as [field, label] (field)}<Fact
                 {label}
                 figure={formatQuantity(
-                  sumBy(places, (place) => place[field]),
+                  sumBy(summed, (place) => place[field]),
                   decimals,
                 )}
               />{/each}
           </Facts>
-        </Card>
+        </Card>{/if}
+        {#if stock.value?.isPartial}
+          <Notice tone="info" title={t("This page shows only {count, number} of the places that can promise the item", { count: places.length })}>
+            <a href={route.linkWith({ places: "all" })}>{t("Show all places")}</a>
+          </Notice>
+        {/if}
         <Card title={t("By place")}>
           {#snippet actions()}<Legend {names} />{/snippet}
           <Table rows={places} empty={t("No place has had this item. Check its spelling, or book a delivery.")}>
