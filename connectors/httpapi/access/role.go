@@ -18,7 +18,7 @@ const (
 )
 
 // The job roles. Each gives the few rights that one job needs of several basic roles.
-// A token with all basic roles has them without naming them.
+// A token with all rights has them without naming them. One for a store does not, since it may read no customer.
 //
 // A rule admits a job role with [Rule.OrJob]. Where the job gets less than the rule's basic role,
 // the handler or the policy asks [Caller.ActsOnlyAs].
@@ -43,7 +43,7 @@ func ListKnownRoles() []Role { return slices.Clone(knownRoles) }
 
 // HasRole reports whether the caller has a role, named or implied.
 func (c *Caller) HasRole(r Role) bool {
-	if slices.Contains(jobRoles, r) && c.hasBasicRoles() {
+	if slices.Contains(jobRoles, r) && c.HasAllRights() {
 		return true
 	}
 	return slices.Contains(c.Roles, r) && !c.lacksStoreFor(r)

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { URL } from "node:url";
 
 const folder = new URL("src/locales/", import.meta.url);
 /** The texts that are translated into each language. */

@@ -22,7 +22,7 @@ func (r *documentedRule) admits(token httpapi.Token) bool {
 		if role != httpapi.RoleGuide {
 			return slices.Contains(token.Roles, role)
 		}
-		isImplied := len(token.Roles) == len(httpapi.ListRoles())
+		isImplied := len(token.Roles) == len(httpapi.ListRoles()) && (role != httpapi.RoleGuide || token.Locations == nil)
 		counts := token.Locations != nil || len(r.Roles) == len(access.ListKnownRoles())
 		return isImplied || counts && slices.Contains(token.Roles, role)
 	}

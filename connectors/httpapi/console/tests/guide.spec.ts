@@ -137,7 +137,7 @@ async function takeReturn(page: Page, url: string) {
   await checkView(page);
   await dialog.getByLabel("Order number").fill("P-1");
   await clickButton(dialog, "Book the return");
-  await expectToast(page, "The return of Wool coat, M is booked.");
+  await expectToast(page, "The return of Wool coat, M is reported.");
   expect((await callApi(`${url}/v1/orders/P-1`)).lines[0].returned).toBe(1);
 }
 

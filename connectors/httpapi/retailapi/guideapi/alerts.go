@@ -118,13 +118,13 @@ func rankAlert(item *action.AlertItem, staff string) int {
 
 func (a *customerAPI) describeAlert(ctx context.Context, item *action.AlertItem, consistency connectors.Consistency) (*GuideAlert, error) {
 	shown := &GuideAlert{ID: item.ID, Time: route.WallTime(item.Time), State: item.State, About: item.About, Kind: item.Kind, Staff: item.Staff}
-	var g *guest
+	var served *servedCustomer
 	if item.About == action.AboutCustomer {
 		var err error
-		if g, err = a.finders.admitGuest(ctx, typeCustomer, item.Customer); g == nil {
+		if served, err = a.finders.findServedCustomer(ctx, typeCustomer, item.Customer); served == nil {
 			return shown, err
 		}
-		shown.Customer = g.Profile.Customer
+		shown.Customer = served.Profile.Customer
 	}
 	answer, _, err := a.finders.FindAlert(ctx, item.ID, consistency)
 	if errors.Is(err, connectors.ErrNotFound) { // it has just been forgotten
@@ -140,7 +140,7 @@ func (a *customerAPI) describeAlert(ctx context.Context, item *action.AlertItem,
 		s := alert.Stock
 		shown.SKU, shown.Document, shown.Zone, shown.Home = s.SKU, s.Document, s.Zone, s.Home
 		shown.Elsewhere = listPlaces(route.MapBodies(s.Places, func(p event.StockThere) event.StockNear { return event.StockNear{Location: p.Location} }))
-	case g != nil && (alert.Purpose == event.PurposeService || g.allowsSomeAdvice()): // they may have withdrawn their consent since
+	case served != nil && (alert.Purpose == event.PurposeService || served.allowsAdviceOn(alert.Offer.Facts.SKU)): // they may have withdrawn their consent since
 		facts := &alert.Offer.Facts
 		shown.SKU, shown.IsHere, shown.Elsewhere = facts.SKU, facts.StockHere > 0, listPlaces(facts.Elsewhere)
 	}

@@ -28,15 +28,15 @@ type customerAPI struct {
 
 // AddCustomerRoutes adds the routes of alerts, cards and consents.
 func AddCustomerRoutes(r *route.Router, parts backend.Parts, finders Finders) {
-	const onlyGuests = "The customer must be in one of the token's stores now, or be its employee's own. Everybody else gets the same 404."
+	const onlyServed = "The customer must be in one of the token's stores now, or be its employee's own. Everybody else gets the same 404."
 	a := &customerAPI{finders: finders, cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit}
 	route.Add(r, route.Route{Pattern: "GET /v1/guide/alerts", Rule: guidesOnly,
 		ID: "list-guide-alerts", Summary: "The alerts that wait for a store's guides, the most urgent first"}, a.listAlerts)
 	route.Add(r, route.Route{Pattern: "POST /v1/guide/cards", Rule: guidesOnly, ReadsOnly: true,
-		ID: "open-customer-card", Summary: "What a customer has looked at, what is in stock for them, and their consent", Description: onlyGuests,
+		ID: "open-customer-card", Summary: "What a customer has looked at, what is in stock for them, and their consent", Description: onlyServed,
 		Request: r.Schemas.DescribeType(reflect.TypeFor[guideCardRequest]())}, a.openCard)
 	route.Add(r, route.Route{Pattern: "POST /v1/guide/consents", Rule: guidesOnly,
-		ID: "record-consent", Summary: "Record what a customer has told a guide that they allow or refuse", Description: onlyGuests}, a.recordConsent)
+		ID: "record-consent", Summary: "Record what a customer has told a guide that they allow or refuse", Description: onlyServed}, a.recordConsent)
 }
 
 // guideCardRequest is a body so that the identifier stays out of URLs, which proxies log.
@@ -106,45 +106,55 @@ func (a *customerAPI) openCard(ctx context.Context, in *backend.EventBody) (*rou
 	if err != nil {
 		return nil, err
 	}
-	g, err := a.finders.requireGuest(ctx, q.Type, q.Value)
+	served, err := a.finders.requireServedCustomer(ctx, q.Type, q.Value)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.audit.RecordCustomers(ctx, g.Profile.Customer); err != nil {
+	if err := a.audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
 		return nil, err
 	}
-	card := describeGuest(g)
+	card := describeCustomer(served)
 	if card.AllowsAdvice {
-		if card.Interests, err = a.listInterests(ctx, g, store); err != nil {
+		if card.Interests, err = a.listInterests(ctx, served, store); err != nil {
 			return nil, problem.Of("stock", err)
 		}
-		if card.Suggestions, err = a.listSuggestions(ctx, g, store, card.Interests); err != nil {
+		if card.Suggestions, err = a.listSuggestions(ctx, served, store, card.Interests); err != nil {
 			return nil, problem.Of("stock", err)
 		}
 	}
-	return &route.Response[GuideCard]{Index: g.Index, Body: card}, nil
+	return &route.Response[GuideCard]{Index: served.Index, Body: card}, nil
 }
 
-func describeGuest(g *guest) GuideCard {
-	card := GuideCard{Customer: g.Profile.Customer, IsOwn: g.isOwn, Interests: []GuideInterest{}, Suggestions: []GuideSuggestion{}}
-	if at := g.presence; at != nil {
+func describeCustomer(served *servedCustomer) GuideCard {
+	card := GuideCard{Customer: served.Profile.Customer, IsOwn: served.isOwn, Interests: []GuideInterest{}, Suggestions: []GuideSuggestion{}}
+	if at := served.presence; at != nil {
 		card.InStore, card.Zone, card.Since = at.Location, at.Zone, route.WallTime(at.Since)
 	}
-	card.AllowsAdvice = g.allowsSomeAdvice()
-	card.Consents = route.MapBodies(g.Profile.Consents, func(x event.Consent) GuideConsent {
+	card.AllowsAdvice = served.allowsSomeAdvice()
+	card.Consents = route.MapBodies(served.Profile.Consents, func(x event.Consent) GuideConsent {
 		return GuideConsent{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: route.WallTime(x.Time)}
 	})
 	return card
 }
 
 // allowsAdvice asks for the consent that an alert to a guide needs. The newest level honours a refusal in any spelling.
-func (g *guest) allowsAdvice(brand string) bool {
-	consents := event.ConsentsAt(feature.Newest, g.Profile.Consents)
+func (served *servedCustomer) allowsAdvice(brand string) bool {
+	consents := event.ConsentsAt(feature.Newest, served.Profile.Consents)
 	return !consents.OptedOut() && consents.AllowsContact(&event.Addressee{Role: event.ToGuide}, brand)
 }
 
-func (g *guest) allowsSomeAdvice() bool {
-	return slices.ContainsFunc(g.Profile.Consents, func(x event.Consent) bool { return g.allowsAdvice(x.Brand) })
+func (served *servedCustomer) allowsSomeAdvice() bool {
+	return slices.ContainsFunc(served.Profile.Consents, func(x event.Consent) bool { return served.allowsAdvice(x.Brand) })
+}
+
+// allowsAdviceOn knows an item's brand only from the customer's interests. For other items, no brand may be refused.
+func (served *servedCustomer) allowsAdviceOn(sku string) bool {
+	interests := served.Profile.Interests
+	if at := slices.IndexFunc(interests, func(x event.Interest) bool { return x.SKU == sku }); at >= 0 {
+		return served.allowsAdvice(interests[at].Brand)
+	}
+	isRefusedBrand := func(x event.Consent) bool { return x.Brand != "" && !served.allowsAdvice(x.Brand) }
+	return served.allowsSomeAdvice() && !slices.ContainsFunc(served.Profile.Consents, isRefusedBrand)
 }
 
 // nameInterest returns the strongest sign of an interest, or "" if there is none or the item is bought.
@@ -164,9 +174,9 @@ func nameInterest(x *event.Interest) string {
 	return ""
 }
 
-func (a *customerAPI) listInterests(ctx context.Context, g *guest, store string) ([]GuideInterest, error) {
-	shown := slices.DeleteFunc(slices.Clone(g.Profile.Interests), func(x event.Interest) bool {
-		return x.SKU == "" || nameInterest(&x) == "" || !g.allowsAdvice(x.Brand)
+func (a *customerAPI) listInterests(ctx context.Context, served *servedCustomer, store string) ([]GuideInterest, error) {
+	shown := slices.DeleteFunc(slices.Clone(served.Profile.Interests), func(x event.Interest) bool {
+		return x.SKU == "" || nameInterest(&x) == "" || !served.allowsAdvice(x.Brand)
 	})
 	return readEach(ctx, keepFirst(shown, shownInterests), func(ctx context.Context, x event.Interest) (*GuideInterest, error) {
 		found, err := a.findStock(ctx, &event.StockRequested{SKU: x.SKU, Location: store})
@@ -192,8 +202,8 @@ func listPlaces(pools []event.StockNear) []GuidePlace {
 	return keepFirst(places, shownPlaces)
 }
 
-func (a *customerAPI) listSuggestions(ctx context.Context, g *guest, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
-	list, err := a.finders.FindShortlist(ctx, &action.ShortlistQuestion{Profile: g.Profile, Location: store}, connectors.Stale)
+func (a *customerAPI) listSuggestions(ctx context.Context, served *servedCustomer, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
+	list, err := a.finders.FindShortlist(ctx, &action.ShortlistQuestion{Profile: served.Profile, Location: store}, connectors.Stale)
 	if err != nil {
 		return nil, err
 	}

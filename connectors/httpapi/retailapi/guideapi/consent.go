@@ -38,15 +38,15 @@ type GuideConsentOutcome struct {
 
 // recordConsent makes the event itself, because a guide knows no identifier of the customer and must not name any.
 func (a *customerAPI) recordConsent(ctx context.Context, in *consentInput) (*route.Response[GuideConsentOutcome], error) {
-	g, err := a.finders.requireGuest(ctx, typeCustomer, in.Body.Customer)
+	served, err := a.finders.requireServedCustomer(ctx, typeCustomer, in.Body.Customer)
 	if err != nil {
 		return nil, err
 	}
-	anchor, err := a.findStrongestIdentifier(ctx, g)
+	anchor, err := a.findStrongestIdentifier(ctx, served)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.audit.RecordCustomers(ctx, g.Profile.Customer); err != nil {
+	if err := a.audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
 		return nil, err
 	}
 	change := &event.ConsentChanged{Identifiers: []event.Identifier{anchor},
@@ -65,8 +65,8 @@ func (a *customerAPI) recordConsent(ctx context.Context, in *consentInput) (*rou
 }
 
 // findStrongestIdentifier returns the identifier that keeps a consent with the person if the customer is ever split.
-func (a *customerAPI) findStrongestIdentifier(ctx context.Context, g *guest) (event.Identifier, error) {
-	members, _, err := backend.Query[customer.Members](ctx, a.stages, "customer", "members", g.Home, &customer.Question{Identifier: g.Key}, connectors.Linearizable)
+func (a *customerAPI) findStrongestIdentifier(ctx context.Context, served *servedCustomer) (event.Identifier, error) {
+	members, _, err := backend.Query[customer.Members](ctx, a.stages, "customer", "members", served.Home, &customer.Question{Identifier: served.Key}, connectors.Linearizable)
 	if err != nil || len(members.Keys) == 0 { // the cause would name a pseudonym
 		return event.Identifier{}, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the consent is not recorded, because the customer can't be read now; ask again")
 	}

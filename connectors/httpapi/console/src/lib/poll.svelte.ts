@@ -6,6 +6,8 @@ interface Options {
   everyMs?: number;
   /** The answer can name customers. While that is audited, only a person's wish reads it again. */
   personal?: boolean | (() => boolean);
+  /** The answer may be shown only while the node confirms it, so any error takes it off the screen. */
+  lapses?: boolean;
 }
 
 /** Only reads that a person waits for are linearizable, because those make the node write. */
@@ -16,6 +18,7 @@ export class Poll<T> {
   value = $state.raw<T>();
   error = $state.raw<Error>();
   #personal: Options["personal"];
+  #lapses: boolean;
   #reading = false;
   #load: Load<T>;
   #everyMs: number;
@@ -24,8 +27,9 @@ export class Poll<T> {
   #stopped = false;
 
   /** Starts over whenever state changes that `load` reads before its first await. */
-  constructor(load: Load<T>, { everyMs = 5000, personal = false }: Options = {}) {
+  constructor(load: Load<T>, { everyMs = 5000, personal = false, lapses = false }: Options = {}) {
     this.#personal = personal;
+    this.#lapses = lapses;
     this.#load = load;
     this.#everyMs = everyMs;
     $effect(() => {
@@ -68,7 +72,8 @@ export class Poll<T> {
     if (result.status === "fulfilled") this.value = result.value;
     this.error = result.status === "rejected" ? toError(result.reason) : undefined;
     // What is gone, such as an erased customer, must not stay on the screen.
-    if (this.error instanceof ApiError && this.error.status === 404) this.value = undefined;
+    const isGone = this.error instanceof ApiError && this.error.status === 404;
+    if (isGone || (this.error && this.#lapses)) this.value = undefined;
     this.postpone();
   }
 }

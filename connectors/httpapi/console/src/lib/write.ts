@@ -2,24 +2,34 @@ import { ApiError, post, type Answer, type Body, type Schemas } from "./api";
 import { t } from "./translate";
 import { nameCode } from "./words";
 
-/** The keys of the writes that may or may not have been applied, by their content. */
-const unanswered = new Map<string, string>();
+/** The last write, for as long as nobody knows whether it was applied. */
+let unanswered: { text: string; key: string; sent: number } | undefined;
+
+/** After this, the same content is a new wish and no retry: others may have undone the first meanwhile. */
+const retryWithinMs = 10 * 60_000;
+
+/** These say that a request was not looked at, so they say nothing of an earlier attempt. */
+const notLookedAt = [401, 408, 429];
 
 /**
- * Gives a write an idempotency key. If its outcome stays unknown, as after a timeout, the same content gets
- * the same key again. So a person can safely try again.
+ * Gives a write an idempotency key. If its outcome stays unknown, as after a timeout, and the next write has the
+ * same content, that gets the same key. So a person can safely try again, and can also change their mind and back.
  */
 export async function writeOnce<T>(content: unknown, send: (key: string) => Promise<T>): Promise<T> {
   const text = JSON.stringify(content);
-  const key = unanswered.get(text) ?? crypto.getRandomValues(new Uint32Array(4)).join("-"); // randomUUID needs HTTPS
-  unanswered.set(text, key);
+  const earlier = unanswered?.text === text && Date.now() - unanswered.sent < retryWithinMs ? unanswered : undefined;
+  const key = earlier?.key ?? crypto.getRandomValues(new Uint32Array(4)).join("-"); // randomUUID needs HTTPS
+  const attempt = (unanswered = { text, key, sent: Date.now() });
+  const forget = () => {
+    if (unanswered === attempt) unanswered = undefined;
+  };
   try {
     const answer = await send(key);
-    unanswered.delete(text);
+    forget();
     return answer;
   } catch (error) {
-    const isRefused = error instanceof ApiError && error.status >= 400 && error.status < 500;
-    if (isRefused) unanswered.delete(text);
+    const status = error instanceof ApiError ? error.status : 0;
+    if (status >= 400 && status < 500 && !notLookedAt.includes(status)) forget();
     throw error;
   }
 }

@@ -8,15 +8,20 @@
   let dialog = $state<HTMLDialogElement>();
 
   $effect(() => dialog?.showModal());
+
+  /** Nobody would see what comes of a write whose form is gone. */
+  const isWriting = () => Boolean(dialog?.querySelector("form[aria-busy=true]"));
 </script>
 
-<dialog aria-label={title} bind:this={dialog} {onclose}>
+<dialog aria-label={title} bind:this={dialog} oncancel={(event) => isWriting() && event.preventDefault()} {onclose}>
   <div class="stack padded">
     <h2>{title}</h2>
     {@render children()}
   </div>
   <!-- It comes last, so that the first field gets the focus. -->
-  <button type="button" aria-label={t("Close")} onclick={() => dialog?.close()}><XIcon size={16} /></button>
+  <button type="button" aria-label={t("Close")} onclick={() => isWriting() || dialog?.close()}>
+    <XIcon size={16} />
+  </button>
 </dialog>
 
 <style>

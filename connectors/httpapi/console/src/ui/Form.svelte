@@ -34,7 +34,7 @@
   }
 </script>
 
-<form class="stack" {onsubmit}>
+<form class="stack" aria-busy={busy} {onsubmit}>
   {@render children?.()}
   {#if fault}<Notice tone="bad" title={fault} />{/if}
   <div class="inline">

@@ -1,12 +1,14 @@
 <script lang="ts">
-  import { formatQuantity } from "$lib/format";
+  import { get } from "$lib/api";
+  import { formatQuantity, sumBy } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import { sendEvent } from "$lib/write";
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import Ref from "$ui/Ref.svelte";
-  import { buildAnswer, type Changeable } from "./proposals";
+  import { buildAnswer, identify, type Changeable } from "./proposals";
 
   interface Props {
     proposal: Changeable;
@@ -15,7 +17,15 @@
   }
   let { proposal, ondone, onclose }: Props = $props();
   const scale = $derived(10 ** proposal.decimals);
-  let units = $derived((proposal.accepted ?? proposal.quantity) / scale);
+  // A row is of one pool, but the answer is for all.
+  const others = new Poll(() => get("/v1/proposals", { location: [proposal.location], sku: [proposal.sku] }), {
+    everyMs: 0,
+  });
+  const proposed = $derived.by(() => {
+    const pools = others.value?.items.filter((each) => identify(each) === identify(proposal)) ?? [];
+    return pools.length > 1 ? sumBy(pools, (each) => each.quantity) : proposal.quantity;
+  });
+  let units = $derived((proposal.accepted ?? proposed) / scale);
 
   /** The field takes the focus from the link above it, with its number ready to be typed over. */
   function focusField(field: HTMLInputElement) {
@@ -45,7 +55,7 @@
       <p class="muted">
         {t("The proposal for {place} is {quantity}. Your quantity is for all pools of that place.", {
           place: proposal.location,
-          quantity: formatQuantity(proposal.quantity, proposal.decimals),
+          quantity: formatQuantity(proposed, proposal.decimals),
         })}
       </p>
     </div>

@@ -46,8 +46,13 @@
   const wish = $derived({ action, to: to || undefined, from: from || undefined });
   const isComplete = $derived(action !== "move" || to !== "");
   const seesPreviews = session.allows("/v1/orders/{order}/previews", "post");
-  const preview = new Poll(async () =>
-    seesPreviews && isComplete ? post("/v1/orders/{order}/previews", { params: { order: number }, body: wish }) : null,
+  // A preview holds up its group as long as a decision does, so it is not repeated.
+  const preview = new Poll(
+    async () =>
+      seesPreviews && isComplete
+        ? post("/v1/orders/{order}/previews", { params: { order: number }, body: wish })
+        : null,
+    { everyMs: 0 },
   );
   const after = $derived(preview.value && !preview.error ? describeServing(preview.value) : undefined);
   const isRefused = $derived(hasStatus(preview.error, 409));

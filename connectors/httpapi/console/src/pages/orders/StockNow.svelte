@@ -21,7 +21,11 @@
       {t("has {holding}", { holding: describeHolding(place, decimals) })}
     </p>{:else}<p>{t("No place has any now.")}</p>{/each}
   {#if places.length > 6}<p>
-      <Ref kind="item" id={sku} text={stock.value?.isPartial ? t("Show all places") : t("All {count, number} places", { count: places.length })} />
+      <Ref
+        kind="item"
+        id={sku}
+        text={stock.value?.isPartial ? t("Show all places") : t("All {count, number} places", { count: places.length })}
+      />
     </p>{/if}
   {#each listInbound(stock.value) as delivery, index (index)}<p>
       {t("{quantity} on the way to {place}", {

@@ -45,7 +45,8 @@ function describeResult(action: Action, order: Order): string {
 /** Makes an intervention, and says what has come of it. */
 export async function intervene(order: string, wish: Wish, reason: string): Promise<string> {
   const body = { ...wish, reason, author: session.caller?.name || "console" };
-  const after = await writeOnce({ order, ...body }, (id) =>
+  // A retry with another reason must not move the order a second time.
+  const after = await writeOnce({ order, ...wish }, (id) =>
     post("/v1/orders/{order}/interventions", { params: { order }, body: { ...body, source: "console", id } }),
   );
   return describeResult(wish.action, after);

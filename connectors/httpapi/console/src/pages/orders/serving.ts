@@ -10,7 +10,7 @@ export interface Serving {
   places: string[];
   /** The decisions that hold its units. It is missing if one is no longer kept, or their currencies differ. */
   decisions?: Decision[];
-  /** One of them has also chosen a place that holds nothing of it any more. */
+  /** One of them has also priced units that have left it since. */
   isOverstated: boolean;
   /** How many lines have units that are owed, and that no place holds. */
   unplacedLines: number;
@@ -28,9 +28,11 @@ export function describeServing(order: Order): Serving {
   return {
     places: [...new Set(parts.map((part) => part.location))].sort(),
     decisions: isKnown ? decisions : undefined,
-    isOverstated: decisions.some(({ attempt, places }) =>
-      places.some((place) => place.chosen && !holdsUnits(attempt, place.location)),
-    ),
+    isOverstated:
+      order.lines.some((line) => line.parts.length > 0 && line.shipped + line.cancelled > 0) ||
+      decisions.some(({ attempt, places }) =>
+        places.some((place) => place.chosen && !holdsUnits(attempt, place.location)),
+      ),
     unplacedLines: order.lines.filter(isUnplaced).length,
   };
 }

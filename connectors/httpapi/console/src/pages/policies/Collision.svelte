@@ -37,5 +37,7 @@
   {#if policy.current.version !== seen.version}
     <Changes before={seen} after={policy.current} beforeLabel={t("When you began")} afterLabel={t("In force")} />
   {/if}
-  <div class="padded"><Form submit={t("Take this into my draft")} run={catchUp} /></div>
+  <div class="padded">
+    <Form submit={draft.isRollback ? t("Roll this back too") : t("Take this into my draft")} run={catchUp} />
+  </div>
 </Card>

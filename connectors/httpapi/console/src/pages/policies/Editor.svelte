@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount, untrack } from "svelte";
   import { linkTo } from "$lib/address";
-  import type { Schemas } from "$lib/api";
+  import { get, type Schemas } from "$lib/api";
   import { hasStatus } from "$lib/request";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
@@ -44,7 +44,10 @@
 
   async function publishDraft() {
     // Before its upgrade a cluster overwrites whatever there is, so the console looks as late as it can.
-    if (!draft.check?.takesExpectedVersion) await refresh();
+    if (!draft.check?.takesExpectedVersion) {
+      await get("/v1/policies/{name}", { name }); // unlike a refresh, this fails if the node can't tell
+      await refresh();
+    }
     if (isOutdated) return;
     isPublishing = true;
     try {

@@ -40,11 +40,13 @@ export class Draft {
   /** The node's verdict, if it is about the present text. */
   check = $derived(this.#check?.text === this.text ? this.#check : undefined);
 
+  readonly isRollback: boolean;
+
   constructor(policy: Policy, start: PolicyVersion) {
+    this.isRollback = start.version !== policy.current.version;
     this.seen = $state.raw(policy);
     this.text = formatDocument(pickSettings(start));
-    if (start.version !== policy.current.version)
-      this.comment = t("Back to version {version}", { version: start.version });
+    if (this.isRollback) this.comment = t("Back to version {version}", { version: start.version });
   }
 
   /** Also takes the whole output of `anabranch policy get -o json`. */
@@ -79,14 +81,18 @@ export class Draft {
     return this.check?.faults.length ? undefined : this.check && this.#parseText();
   }
 
-  /** Takes over what others have changed since `seen`, so that publishing does not undo it. */
+  /** Takes over what others have changed since `seen`, so that publishing does not undo it. A rollback is meant to. */
   async catchUp(policy: Policy) {
+    if (!this.isRollback) this.#takeChanges(policy);
+    this.seen = policy;
+    await this.checkText();
+  }
+
+  #takeChanges(policy: Policy) {
     const [base, theirs] = [pickSettings(this.seen.current), pickSettings(policy.current)];
     const { merged, clashes } = mergeChanges(base, this.#parseText(), theirs);
     this.text = formatDocument(merged);
     this.clashes = [...this.clashes.filter((path) => !clashes.includes(path)), ...clashes];
-    this.seen = policy;
-    await this.checkText();
   }
 
   /** Returns the number of the new version. */

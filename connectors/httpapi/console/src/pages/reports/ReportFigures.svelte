@@ -32,8 +32,10 @@
 {#if rows.length}<ReportChart {rows} {columns} />{/if}
 <Card title={t("All figures")} about={describeCut(rows)}>
   {#snippet actions()}
-    {#if rows.length > maxRows && rows.length <= mostRows}
-      <button onclick={() => (maxRows = mostRows)}>{t("Show all")}</button>
+    {#if rows.length > maxRows && maxRows < mostRows}
+      <button onclick={() => (maxRows = mostRows)}>
+        {rows.length > mostRows ? t("Show {count, number}", { count: mostRows }) : t("Show all")}
+      </button>
     {/if}
   {/snippet}
   <ReportTable {columns} rows={rows.slice(0, maxRows)} partial={rows.length > maxRows} />

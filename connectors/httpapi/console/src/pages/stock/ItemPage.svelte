@@ -81,18 +81,23 @@
             <Ref kind="item" id={product.value.parts.map((part) => part.sku)} />
           </Notice>{/if}
         {#if summed.length || !stock.value?.isPartial}<Card>
-          <Facts>
-            {#each totals as [field, label] (field)}<Fact
-                {label}
-                figure={formatQuantity(
-                  sumBy(summed, (place) => place[field]),
-                  decimals,
-                )}
-              />{/each}
-          </Facts>
-        </Card>{/if}
+            <Facts>
+              {#each totals as [field, label] (field)}<Fact
+                  {label}
+                  figure={formatQuantity(
+                    sumBy(summed, (place) => place[field]),
+                    decimals,
+                  )}
+                />{/each}
+            </Facts>
+          </Card>{/if}
         {#if stock.value?.isPartial}
-          <Notice tone="info" title={t("This page shows only {count, number} of the places that can promise the item", { count: places.length })}>
+          <Notice
+            tone="info"
+            title={t("This page shows only {count, number} of the places that can promise the item", {
+              count: places.length,
+            })}
+          >
             <a href={route.linkWith({ places: "all" })}>{t("Show all places")}</a>
           </Notice>
         {/if}

@@ -21,7 +21,7 @@
       const body = { type: "customer", value: id, location: chosen.store };
       return body.location ? post("/v1/guide/cards", { body }).catch(allowMissing) : null;
     },
-    { everyMs: 10_000, personal: true },
+    { everyMs: 10_000, lapses: true },
   );
   const reasons: Record<string, string> = {
     in_cart: t("In their cart"),

@@ -1,3 +1,10 @@
+<script lang="ts" module>
+  import { makeNumber, nameItem } from "./work";
+
+  /** The return whose answer was lost. Entered again in a new dialog, it gets the same document. */
+  let unanswered: { text: string; document: string } | undefined;
+</script>
+
 <script lang="ts">
   import { get } from "$lib/api";
   import { hasStatus } from "$lib/request";
@@ -6,10 +13,8 @@
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import ChooseItem, { type Item } from "./ChooseItem.svelte";
-  import { makeNumber, nameItem } from "./work";
 
   let { store, onclose }: { store: string; onclose: () => void } = $props();
-  const document = makeNumber();
   const reasons = [
     ["", t("Not given")],
     ["too_small", t("Too small")],
@@ -43,9 +48,13 @@
     if (purchase.order) await requireOrder(purchase.order);
     const lines = [{ line: 1, sku, quantity: Math.round(entered.units * 10 ** decimals), decimals }];
     const reason = entered.reason || undefined;
-    await sendEvent({ type: "return.received", document, location: store, ...purchase, lines, reason });
+    const content = { location: store, ...purchase, lines, reason };
+    const text = JSON.stringify(content);
+    if (unanswered?.text !== text) unanswered = { text, document: makeNumber() };
+    await sendEvent({ type: "return.received", document: unanswered.document, ...content });
+    unanswered = undefined;
     onclose();
-    return t("The return of {item} is booked.", { item: nameItem(sku) });
+    return t("The return of {item} is reported.", { item: nameItem(sku) });
   }
 </script>
 

@@ -35,16 +35,16 @@ type Finders struct {
 // typeCustomer is the identifier type of a customer's id.
 const typeCustomer = "customer"
 
-// guest is a customer whom the caller may serve now.
-type guest struct {
+// servedCustomer is a customer whom the caller may serve now.
+type servedCustomer struct {
 	*Customer
 	presence *event.Presence // nil unless they are in one of the caller's stores
 	isOwn    bool
 }
 
-// admitGuest returns a customer who is in one of the caller's stores or is the caller's own, and otherwise nil.
+// findServedCustomer returns a customer who is in one of the caller's stores or is the caller's own, and otherwise nil.
 // It does not tell a stranger from an employee, an erased person or a customer who is elsewhere.
-func (f Finders) admitGuest(ctx context.Context, identifierType, value string) (*guest, error) {
+func (f Finders) findServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
 	found, err := f.FindCustomer(ctx, identifierType, value)
 	if err != nil {
 		p, isProblem := errors.AsType[*problem.Problem](err)
@@ -58,21 +58,21 @@ func (f Finders) admitGuest(ctx context.Context, identifierType, value string) (
 		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "customers can't be read now; ask again")
 	}
 	c := access.CallerOf(ctx)
-	g := &guest{Customer: found, isOwn: isOwnCustomer(c, found.Timeline, state.TimeOf(time.Now()))}
+	served := &servedCustomer{Customer: found, isOwn: isOwnCustomer(c, found.Timeline, state.TimeOf(time.Now()))}
 	if at := found.Profile.Presence; at != nil && at.Location != "" && c.HasLocation(at.Location) {
-		g.presence = at
+		served.presence = at
 	}
-	if g.presence == nil && !g.isOwn {
+	if served.presence == nil && !served.isOwn {
 		return nil, nil
 	}
-	return g, nil
+	return served, nil
 }
 
-// requireGuest is admitGuest for a request that is about this customer.
-func (f Finders) requireGuest(ctx context.Context, identifierType, value string) (*guest, error) {
-	g, err := f.admitGuest(ctx, identifierType, value)
-	if g != nil || err != nil {
-		return g, err
+// requireServedCustomer is findServedCustomer for a request that is about this customer.
+func (f Finders) requireServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
+	served, err := f.findServedCustomer(ctx, identifierType, value)
+	if served != nil || err != nil {
+		return served, err
 	}
 	c := access.CallerOf(ctx)
 	if c.Staff == "" {
