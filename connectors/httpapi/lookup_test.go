@@ -101,7 +101,7 @@ func TestFaultyLookups(t *testing.T) {
 	}{
 		{"depot", "/v1/hubs/{hub}", nil, "has a lookup of the same name"},
 		{"hub", "/v1/depots/{hub}", nil, "collides with /v1/depots/{depot} of lookup depot"},
-		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in route /v1/dead-letters/{id}"},
+		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in route /v1/dead-letters/redrive"},
 		{"hub", "/v1/epcis/hubs/{hub}", nil, "among the built-in routes"},
 		{"hub", "/v1/cluster/hubs/{hub}", nil, "among the built-in routes"}, // which no rate limit covers
 		{"dead-letter", "/v1/hubs/{hub}", nil, "the built-in route /v1/dead-letters/{id} has the same name"},

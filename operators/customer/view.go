@@ -1,6 +1,9 @@
 package customer
 
-import "anabranch.dev/operators"
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/timeline"
+)
 
 // view is the parts that reading a home needs. Queries and a [Census] have one of their own, without a context,
 // so that a write would panic. A [txn] has one too, and adds the parts that only calls need.
@@ -11,7 +14,7 @@ type view struct {
 	stays     stayIndex
 	roster    roster
 	legacy    legacyRows
-	blocks    blockStore
+	blocks    timeline.Store
 	histories historyStore
 	totals    runningTotals
 	consents  consentStore

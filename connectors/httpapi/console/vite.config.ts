@@ -31,6 +31,7 @@ export default defineConfig({
   build: {
     assetsInlineLimit: 0, // the Content-Security-Policy allows no data: address
     modulePreload: false,
+    chunkSizeWarningLimit: 1000, // ../console.go serves one script
     license: { fileName: "console-licences.txt" },
     // ../console.go serves these names.
     rollupOptions: { output: { entryFileNames: "console.js", assetFileNames: "console[extname]" } },

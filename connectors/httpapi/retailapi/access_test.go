@@ -85,7 +85,7 @@ func TestWhoIsAdmitted(t *testing.T) {
 		{"GET /v1/shelves/there", "", "stock all"},
 		{"POST /v1/orders", "", "orders orders@here all all@here"},
 		{"GET /v1/customers/loyalty/1", "", "customers all"},
-		{"POST /v1/guide/cards", "", "guide@here all all@here"},
+		{"POST /v1/guide/cards", "", "guide@here all"},
 		{"GET /v1/credits", "", "orders all"},
 		{"GET /v1/customers", "", "customers all"},
 		{"GET /v1/policies", "", "operate all"},

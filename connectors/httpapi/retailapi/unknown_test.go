@@ -68,8 +68,9 @@ func TestNoRouteWritesInADryRun(t *testing.T) {
 		}
 	}
 	const code = "dry_run_unsupported"
+	onlyRead := []string{"/v1/actions", "/v1/quotes", "/v1/coupon-checks", "/v1/orders/{order}/previews", "/v1/guide/cards", "/v1/policy-checks"}
 	for path, item := range doc.Paths {
-		if item.Post == nil || path == "/v1/actions" || path == "/v1/quotes" || path == "/v1/coupon-checks" || path == "/v1/orders/{order}/previews" { // these only read
+		if item.Post == nil || slices.Contains(onlyRead, path) {
 			continue
 		}
 		path = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "x")
