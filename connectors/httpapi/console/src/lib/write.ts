@@ -6,7 +6,7 @@ import { nameCode } from "./words";
 let unanswered: { text: string; key: string; sent: number } | undefined;
 
 /** After this, the same content is a new wish and no retry: others may have undone the first meanwhile. */
-const retryWithinMs = 10 * 60_000;
+export const retryWithinMs = 10 * 60_000;
 
 /** These say that a request was not looked at, so they say nothing of an earlier attempt. */
 const notLookedAt = [401, 408, 429];

@@ -7,6 +7,7 @@
   import { sendEvent } from "$lib/write";
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
+  import Loaded from "$ui/Loaded.svelte";
   import Ref from "$ui/Ref.svelte";
   import { buildAnswer, identify, type Changeable } from "./proposals";
 
@@ -46,32 +47,34 @@
 </script>
 
 <Dialog title={t("Change the quantity")} {onclose}>
-  <Form submit={t("Accept this quantity")} {run}>
-    <div>
-      <p class="inline">
-        <strong>{nameCode(proposal.kind)}</strong>
-        <Ref kind="item" id={proposal.sku} />
-      </p>
-      <p class="muted">
-        {t("The proposal for {place} is {quantity}. Your quantity is for all pools of that place.", {
-          place: proposal.location,
-          quantity: formatQuantity(proposed, proposal.decimals),
-        })}
-      </p>
-    </div>
-    <div class="fields">
-      <label>
-        {proposal.decimals ? t("Quantity by weight") : t("Quantity")}
-        <input
-          type="number"
-          required
-          min={1 / scale}
-          max={1e9}
-          step={1 / scale}
-          bind:value={units}
-          {@attach focusField}
-        />
-      </label>
-    </div>
-  </Form>
+  <Loaded from={others}>
+    <Form submit={t("Accept this quantity")} {run}>
+      <div>
+        <p class="inline">
+          <strong>{nameCode(proposal.kind)}</strong>
+          <Ref kind="item" id={proposal.sku} />
+        </p>
+        <p class="muted">
+          {t("The proposal for {place} is {quantity}. Your quantity is for all pools of that place.", {
+            place: proposal.location,
+            quantity: formatQuantity(proposed, proposal.decimals),
+          })}
+        </p>
+      </div>
+      <div class="fields">
+        <label>
+          {proposal.decimals ? t("Quantity by weight") : t("Quantity")}
+          <input
+            type="number"
+            required
+            min={1 / scale}
+            max={1e9}
+            step={1 / scale}
+            bind:value={units}
+            {@attach focusField}
+          />
+        </label>
+      </div>
+    </Form>
+  </Loaded>
 </Dialog>

@@ -23,6 +23,7 @@
   {#if places.length > 6}<p>
       <Ref
         kind="item"
+        query="?places=all"
         id={sku}
         text={stock.value?.isPartial ? t("Show all places") : t("All {count, number} places", { count: places.length })}
       />

@@ -45,8 +45,10 @@
   async function publishDraft() {
     // Before its upgrade a cluster overwrites whatever there is, so the console looks as late as it can.
     if (!draft.check?.takesExpectedVersion) {
-      await get("/v1/policies/{name}", { name }); // unlike a refresh, this fails if the node can't tell
+      const latest = await get("/v1/policies/{name}", { name }); // unlike a refresh, this fails if the node can't tell
       await refresh();
+      if (!isOutdated && findNewest(latest).version > findNewest(draft.seen).version)
+        throw new Error(t("The policy has changed since you began. Your draft is kept."));
     }
     if (isOutdated) return;
     isPublishing = true;

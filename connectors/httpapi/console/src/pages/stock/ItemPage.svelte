@@ -98,6 +98,7 @@
               count: places.length,
             })}
           >
+            <p>{t("Transfers to other places may be missing too.")}</p>
             <a href={route.linkWith({ places: "all" })}>{t("Show all places")}</a>
           </Notice>
         {/if}
@@ -132,7 +133,12 @@
         </Card>
         <div class="halves">
           <Card title={t("On the way")}>
-            <Table rows={listInbound(stock.value)} empty={t("No delivery is expected.")}>
+            <Table
+              rows={listInbound(stock.value)}
+              empty={stock.value?.isPartial
+                ? t("No delivery is expected at the places shown.")
+                : t("No delivery is expected.")}
+            >
               {#snippet row(delivery)}<Cell label={t("For place")}>
                   <Ref kind="place" id={delivery.location} />
                 </Cell><Cell label={t("Arrives")}>

@@ -2,14 +2,14 @@
   import { makeNumber, nameItem } from "./work";
 
   /** The return whose answer was lost. Entered again in a new dialog, it gets the same document. */
-  let unanswered: { text: string; document: string } | undefined;
+  let unanswered: { text: string; document: string; sent: number } | undefined;
 </script>
 
 <script lang="ts">
   import { get } from "$lib/api";
   import { hasStatus } from "$lib/request";
   import { t } from "$lib/translate";
-  import { sendEvent } from "$lib/write";
+  import { retryWithinMs, sendEvent } from "$lib/write";
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import ChooseItem, { type Item } from "./ChooseItem.svelte";
@@ -48,10 +48,11 @@
     if (purchase.order) await requireOrder(purchase.order);
     const lines = [{ line: 1, sku, quantity: Math.round(entered.units * 10 ** decimals), decimals }];
     const reason = entered.reason || undefined;
-    const content = { location: store, ...purchase, lines, reason };
+    const content = { location: store, ...purchase, lines };
     const text = JSON.stringify(content);
-    if (unanswered?.text !== text) unanswered = { text, document: makeNumber() };
-    await sendEvent({ type: "return.received", document: unanswered.document, ...content });
+    if (unanswered?.text !== text || Date.now() - unanswered.sent > retryWithinMs)
+      unanswered = { text, document: makeNumber(), sent: Date.now() };
+    await sendEvent({ type: "return.received", document: unanswered.document, ...content, reason });
     unanswered = undefined;
     onclose();
     return t("The return of {item} is reported.", { item: nameItem(sku) });
