@@ -84,12 +84,15 @@ const (
 
 // The roles of [access.Role].
 const (
-	RoleStock     = access.RoleStock
-	RoleOrders    = access.RoleOrders
-	RoleCustomers = access.RoleCustomers
-	RoleAct       = access.RoleAct
-	RoleOperate   = access.RoleOperate
-	RoleGuide     = access.RoleGuide
+	RoleStock      = access.RoleStock
+	RoleOrders     = access.RoleOrders
+	RoleCustomers  = access.RoleCustomers
+	RoleAct        = access.RoleAct
+	RoleOperate    = access.RoleOperate
+	RoleGuide      = access.RoleGuide
+	RoleMarketer   = access.RoleMarketer
+	RoleAgent      = access.RoleAgent
+	RoleSupervisor = access.RoleSupervisor
 )
 
 // ListRoles returns the roles of a token with all rights.

@@ -72,7 +72,7 @@ func TestTokenTellsItsStaffAndImpliedRoles(t *testing.T) {
 	})
 	for token, want := range map[string]string{
 		"mei": `"roles":["guide"],"staff":"g-1",`,
-		"all": `"operate"],"implied_roles":["guide"],"audited"`,
+		"all": `"operate"],"implied_roles":["guide","marketer","agent","supervisor"],"audited"`,
 		"act": `"roles":["act"],"audited"`,
 	} {
 		if got := apitest.CallAs(t, h, token, "GET /v1/token", "").Body.String(); !strings.Contains(got, want) {

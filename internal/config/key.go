@@ -201,6 +201,12 @@ func bindOIDCKeys(o *OIDC) []key {
 		{"http.oidc.roles.operate", listVar(&o.Roles.Operate, leaveUnchecked), false},
 		// Who has the role `guide`.
 		{"http.oidc.roles.guide", listVar(&o.Roles.Guide, leaveUnchecked), false},
+		// Who has the role `marketer`.
+		{"http.oidc.roles.marketer", listVar(&o.Roles.Marketer, leaveUnchecked), false},
+		// Who has the role `agent`.
+		{"http.oidc.roles.agent", listVar(&o.Roles.Agent, leaveUnchecked), false},
+		// Who has the role `supervisor`.
+		{"http.oidc.roles.supervisor", listVar(&o.Roles.Supervisor, leaveUnchecked), false},
 		// Who has which location, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> LOCATION`.
 		{"http.oidc.locations", listVar(&o.Locations, leaveUnchecked), false},
 		// Who has all locations, each as `CLAIM=VALUE`.

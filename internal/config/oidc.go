@@ -6,7 +6,7 @@ type OIDC struct {
 	ClientID, ClientSecretFile string
 	Audiences, Scopes          []string
 	NameClaim, StaffClaim      string
-	Roles                      struct{ Stock, Orders, Customers, Act, Operate, Guide []string }
+	Roles                      struct{ Stock, Orders, Customers, Act, Operate, Guide, Marketer, Agent, Supervisor []string }
 	Locations, AllLocations    []string
 	Brands, AllBrands          []string
 }

@@ -23,12 +23,15 @@ const (
 // A rule admits a job role with [Rule.OrJob]. Where the job gets less than the rule's basic role,
 // the handler or the policy asks [Caller.ActsOnlyAs].
 const (
-	RoleGuide Role = "guide" // serves the orders and the visitors of a store
+	RoleGuide      Role = "guide"      // serves the orders and the visitors of a store
+	RoleMarketer   Role = "marketer"   // runs campaigns, segments and action rules, and reads what they earn
+	RoleAgent      Role = "agent"      // serves their own contacts in the customer service
+	RoleSupervisor Role = "supervisor" // leads the agents, and may act on every contact
 )
 
 var (
 	basicRoles = []Role{RoleStock, RoleOrders, RoleCustomers, RoleAct, RoleOperate}
-	jobRoles   = []Role{RoleGuide}
+	jobRoles   = []Role{RoleGuide, RoleMarketer, RoleAgent, RoleSupervisor}
 	knownRoles = slices.Concat(basicRoles, jobRoles)
 	// storeRoles are the job roles that count only for a token with locations. Their rights are harmless in one
 	// store, but a forgotten setting must not give them over a whole chain.

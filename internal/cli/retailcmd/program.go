@@ -41,7 +41,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		ToldWarnings:    toldWarnings,
 		Sample:          newSample(),
 		TokenHelp: secretcmd.TokenHelp{
-			Roles:   "stock, orders, customers, act, operate, guide",
+			Roles:   "stock, orders, customers, act, operate, guide, marketer, agent, supervisor",
 			Example: "--name till-7 --roles stock,orders --locations riverside",
 		},
 		LookupViews: lookupViews,

@@ -63,6 +63,7 @@ func convertOIDC(o *config.OIDC) signin.Config {
 		Roles: map[access.Role][]string{
 			access.RoleStock: o.Roles.Stock, access.RoleOrders: o.Roles.Orders, access.RoleCustomers: o.Roles.Customers,
 			access.RoleAct: o.Roles.Act, access.RoleOperate: o.Roles.Operate, access.RoleGuide: o.Roles.Guide,
+			access.RoleMarketer: o.Roles.Marketer, access.RoleAgent: o.Roles.Agent, access.RoleSupervisor: o.Roles.Supervisor,
 		},
 	}
 }
