@@ -30,6 +30,7 @@ type Answer struct {
 	Until   state.Time `v:"until"` // when the proposal is open again, if its condition lasts
 
 	Quantity int64 `v:"quantity" since:"feature.PlannedQuantities" rare:"true"` // accepted in place of what is proposed, for all pools together
+	Proposed int64 `v:"proposed" since:"feature.PlannedQuantities" rare:"true"` // what this pool's proposal said when it was accepted as it stood
 }
 
 // Usage is what the acceptances of one local day have taken of its budget.
@@ -254,6 +255,10 @@ func (o *Operator) markProposal(c operators.Context, p *Proposal, answer *Answer
 	e := &Entry{Proposal: *p}
 	if answer != nil {
 		e.Answer = new(*answer)
+		// The proposal goes on following the stock, but what a person has accepted must not.
+		if answer.Outcome == event.ProposalAccepted && answer.Quantity == 0 && c.Level() >= feature.PlannedQuantities {
+			e.Answer.Proposed = p.Line.Quantity
+		}
 	}
 	port.Emit(c, key, e)
 }

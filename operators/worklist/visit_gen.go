@@ -53,26 +53,27 @@ func (o *Reporter) Declare(d *operators.Declaration) {
 func (x *Answer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Outcome).String(x.Staff).String(x.Reason).Int(int64(x.Until)))
-		if e.Level() >= feature.PlannedQuantities && (x.Quantity != 0) {
-			e.End(e.Fields(1).Int(x.Quantity))
+		if e.Level() >= feature.PlannedQuantities && (x.Quantity != 0 || x.Proposed != 0) {
+			e.End(e.Fields(2).Int(x.Quantity).Int(x.Proposed))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Outcome).String(&x.Staff).String(&x.Reason).Int((*int64)(&x.Until))
 		if d.Level() >= feature.PlannedQuantities && d.VisitsRare(false) {
-			d.Fields(1).Int(&x.Quantity)
+			d.Fields(2).Int(&x.Quantity).Int(&x.Proposed)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Outcome) + len(x.Staff) + len(x.Reason))
-		if b.Level() >= feature.PlannedQuantities && (x.Quantity != 0) {
-			b.Add(9)
+		if b.Level() >= feature.PlannedQuantities && (x.Quantity != 0 || x.Proposed != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.String("outcome", &x.Outcome)
 		v.String("staff", &x.Staff)
 		v.String("reason", &x.Reason)
 		v.Time("until", &x.Until)
-		if v.Level() >= feature.PlannedQuantities && state.VisitsRare(v, x.Quantity != 0) {
+		if v.Level() >= feature.PlannedQuantities && state.VisitsRare(v, x.Quantity != 0 || x.Proposed != 0) {
 			v.Int("quantity", &x.Quantity)
+			v.Int("proposed", &x.Proposed)
 		}
 	}
 }

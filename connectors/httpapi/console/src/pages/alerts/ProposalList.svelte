@@ -26,11 +26,16 @@
     if (isSelected) selected.set(identify(proposal), proposal);
     else selected.delete(identify(proposal));
   }
+
+  /** What was accepted, if a person has named it or the proposal has changed since. */
+  function findOtherQuantity({ answer, quantity }: Proposal) {
+    return answer?.quantity || (answer?.proposed === quantity ? undefined : answer?.proposed);
+  }
 </script>
 
 <List {from} empty={t("No proposal matches. Proposals need some sales, and must be switched on in the stock policy.")}>
   {#snippet row(proposal)}
-    {const accepted = $derived(proposal.answer?.quantity)}
+    {const accepted = $derived(findOtherQuantity(proposal))}
     <Cell label={t("Select")} controls wide>
       {#if proposal.state}
         <input
