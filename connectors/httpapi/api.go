@@ -131,6 +131,7 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 
 	clusterapi.AddRoutes(r, cluster, cfg.Audit, cfg.Brokers)
 	addTokenRoute(r, cluster, cfg.Audit != nil)
+	addRightsRoute(r, cluster)
 	if callers.Provider != nil {
 		addSignInRoutes(r, callers.Provider)
 	}

@@ -1,8 +1,13 @@
 package httpapi
 
 import (
+	"crypto/sha256"
 	"embed"
+	"fmt"
 	"net/http"
+	"sync"
+
+	"github.com/klauspost/compress/gzhttp"
 )
 
 // consoleFiles are built from console/src by "npm run build", and committed so that Go alone builds the program.
@@ -21,11 +26,23 @@ func registerConsole(mux *http.ServeMux) {
 	}
 }
 
-func serveConsoleFile(name string) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
+// serveConsoleFile compresses a file, and lets a browser keep it until it changes, since a store's phones may have a slow line.
+func serveConsoleFile(name string) http.Handler {
+	path := "console/dist/" + name
+	findTag := sync.OnceValues(func() (string, error) {
+		content, err := consoleFiles.ReadFile(path)
+		return fmt.Sprintf(`W/"%x"`, sha256.Sum256(content)), err // weak, since it stands for each encoding
+	})
+	return gzhttp.GzipHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		tag, err := findTag()
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		w.Header().Set("ETag", tag)
 		w.Header().Set("Content-Security-Policy", consolePolicy)
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Cache-Control", "no-cache")
-		http.ServeFileFS(w, r, consoleFiles, "console/dist/"+name)
-	}
+		http.ServeFileFS(w, r, consoleFiles, path)
+	}))
 }

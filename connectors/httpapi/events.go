@@ -40,13 +40,16 @@ func (a *eventAPI) addRoute(r *route.Router, plan *topology.Plan, policy access.
 	documentTypeRules(op, plan, rules)
 }
 
+// typeRulesExtension is the member of an OpenAPI operation that shows the rule of each event or record type.
+const typeRulesExtension = route.RuleExtension + "-by-type"
+
 // documentTypeRules adds the rules of event or record types to the operation that carries them.
 func documentTypeRules(op *huma.Operation, plan *topology.Plan, rules map[string]access.Rule) {
 	fitted := map[string]access.Rule{}
 	for name, rule := range rules {
 		fitted[name] = access.FitRule(plan, rule)
 	}
-	op.Extensions[route.RuleExtension+"-by-type"] = fitted
+	op.Extensions[typeRulesExtension] = fitted
 }
 
 func (a *eventAPI) submitEvent(ctx context.Context, in *backend.EventBody) (*route.Response[outcomeBody], error) {

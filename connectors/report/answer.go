@@ -15,7 +15,7 @@ import (
 type Answer struct {
 	Question  Question   `json:"question" doc:"with the dimensions that were used"`
 	Columns   []Column   `json:"columns" doc:"the dimensions, then the figures. A report by sku ends with the texts name and variant, if any of its products has one"`
-	Rows      [][]any    `json:"rows" doc:"each has a cell for each column. They are sorted by their dimensions"`
+	Rows      [][]any    `json:"rows" doc:"each has a cell for each column. Without sort they are in the order of their dimensions"`
 	Totals    [][]any    `json:"totals" doc:"the rows that by=total gives, in the same columns: one, or one for each value of the measure's always_by, such as each currency. The other dimensions are null"`
 	Compared  *Period    `json:"compared,omitempty" doc:"the earlier period of a comparison. Each figure is then followed by NAME_before, and a count or an amount also by NAME_change"`
 	Positions []Position `json:"positions" doc:"the entry of each group's log at which the report is true"`

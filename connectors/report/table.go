@@ -134,15 +134,19 @@ func (s *scan) computeFigures(x *row) []any {
 // compareValues orders two rows by the values of their dimensions.
 func (q *query) compareValues(x, y []string) int {
 	for i, d := range q.by {
-		natural, a, b := Dimensions[d].Values, x[i], y[i]
-		if d == byRating && len(a) != len(b) {
-			return cmp.Compare(len(a), len(b)) // 9 comes before 10
-		}
-		if a != b {
-			return cmp.Or(cmp.Compare(slices.Index(natural, a), slices.Index(natural, b)), strings.Compare(a, b))
+		if x[i] != y[i] {
+			return Dimensions[d].compareTexts(x[i], y[i])
 		}
 	}
 	return 0
+}
+
+// compareTexts orders two values of a column that is no figure.
+func (c *Column) compareTexts(a, b string) int {
+	if c.Name == Dimensions[byRating].Name && len(a) != len(b) {
+		return cmp.Compare(len(a), len(b)) // 9 comes before 10
+	}
+	return cmp.Or(cmp.Compare(slices.Index(c.Values, a), slices.Index(c.Values, b)), strings.Compare(a, b))
 }
 
 func (s *scan) computeCell(x *row, f *figure) any {

@@ -59,7 +59,8 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	t := &worthTally{currency: policy.Value(r, s.findPolicies()).Value.Currency, rows: map[string][]*row{}}
 	for day := last; day >= 0 && formatDayNumber(day) >= s.From; day-- {
 		f := fact{byDay: formatDayNumber(day)}
-		if s.deriveDimensions(&f); s.endsPeriod(day, last) && s.passesFilters(&f, []dimension{byBrand, byCurrency}) {
+		s.deriveDimensions(&f)
+		if s.endsPeriod(day, last) && s.passesFilters(&f, []dimension{byBrand, byCurrency}) {
 			t.periods = append(t.periods, worthPeriod{f[byDay], min(now, s.zones.TimeAt(zone, day+1, 0)-1), day == today})
 		}
 	}

@@ -203,7 +203,7 @@ func (c *client) reachForOthers(neighbour string) {
 		c.send("sale.completed", "'receipt':'9','location':'A',"+inStore+","+theirs, isBrandDenied)
 		c.write(http.MethodPost, "orders", "'order':'9',"+online+","+theirs, isBrandDenied)
 		c.write(http.MethodPost, "quotes", online+","+theirs, isBrandDenied)
-		for _, path := range []string{"stock/" + sku, "stock/" + sku + "/history", "availability?sku=" + sku, "orders?sku=" + sku, "reports/unmet-demand?sku=" + sku} {
+		for _, path := range []string{"stock/" + sku, "stock/" + sku + "/history", "stock/" + sku + "/overview", "availability?sku=" + sku, "orders?sku=" + sku, "reports/unmet-demand?sku=" + sku} {
 			c.read(path, isBrandDenied)
 		}
 		c.send("product", "'sku':'"+sku+"','name':'Claimed'") // it is a new product of the sender's
@@ -225,10 +225,12 @@ func (c *client) reachForOthers(neighbour string) {
 
 // lookUp reads each of our things by its key.
 func (c *client) lookUp() {
+	c.read("token/rights", "'GET /v1/orders':true", "'GET /v1/cluster':false", "'order.placed':true", "'location':false")
 	c.read("token", `'brands':\['acme'\]`)
 	for _, sku := range []string{"shirt", "acme:hat", nameGivenSKU(ourBrand)} {
 		c.read("stock/"+sku, "'on_hand'")
 		c.read("stock/"+sku+"/history", "'movements'")
+		c.read("stock/"+sku+"/overview", "'place_count'")
 		c.read("availability?sku="+sku, "'atp'")
 	}
 	for _, number := range []string{"1", "2", "3", "4", "5"} {

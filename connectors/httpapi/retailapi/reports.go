@@ -70,6 +70,8 @@ type ReportProgress struct {
 type ReportBody struct {
 	ReportProgress
 	report.Answer
+	RowCount int  `json:"row_count" doc:"of all pages"`
+	HasMore  bool `json:"more_rows,omitempty" doc:"a further page follows"`
 }
 
 func (a *reportAPI) listReports(ctx context.Context, _ *struct{}) (*route.Response[ReportsBody], error) {
@@ -86,6 +88,10 @@ type reportInput struct {
 	LocalDays bool   `query:"local_days" doc:"a measure that has the days of UTC takes those of each place"`
 	Format    string `query:"format" enum:"json,csv" default:"json"`
 	Run       string `query:"run" doc:"of an earlier answer to the same question: continues that report, or gives it again in any format"`
+
+	Sort   string `query:"sort" doc:"a column, with a leading minus for descending order. By an amount, each currency is ranked by itself, and offset and limit count within each"`
+	Offset int    `query:"offset" minimum:"0" doc:"rows to skip"`
+	Limit  int    `query:"limit" minimum:"1" doc:"rows of the page; default: all"`
 
 	filters map[string]string
 }
@@ -128,6 +134,11 @@ func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResp
 		q.By = strings.Split(in.By, ",")
 	}
 	progress, answer, err := a.awaitReport(ctx, in.Run, q)
+	body := ReportBody{ReportProgress: progress}
+	if err == nil && answer != nil {
+		body.RowCount = len(answer.Rows)
+		answer, body.HasMore, err = answer.SelectPage(report.Page{Sort: in.Sort, Offset: in.Offset, Limit: in.Limit})
+	}
 	out := &reportResponse{Status: http.StatusOK, ContentType: "application/json"}
 	switch {
 	case errors.Is(err, report.ErrQuestion):
@@ -140,8 +151,8 @@ func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResp
 		out.Index, out.ContentType = answer.Positions[0].Index, "text/csv; charset=utf-8"
 		out.Body, err = answer.MarshalCSV()
 	default:
-		out.Index = answer.Positions[0].Index
-		out.Body, err = json.Marshal(ReportBody{progress, *answer})
+		out.Index, body.Answer = answer.Positions[0].Index, *answer
+		out.Body, err = json.Marshal(body)
 	}
 	if err != nil {
 		return nil, problem.Of("report "+in.Measure, err)

@@ -43,8 +43,10 @@ func addStockRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: access.Allow(access.ScopeAny, access.RoleStock).OrJob(access.RoleGuide).ForBrands(access.ScopeOwn),
+	rule := access.Allow(access.ScopeAny, access.RoleStock).OrJob(access.RoleGuide).ForBrands(access.ScopeOwn)
+	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: rule,
 		ID: "get-stock", Summary: "Stock of an SKU per location and pool", Response: r.Schemas.DescribeAnswer(q, "Stock")}, a.getStock)
+	a.addOverviewRoute(r, rule)
 }
 
 type stockInput struct {
@@ -61,32 +63,41 @@ type stockInput struct {
 }
 
 func (a *stockAPI) getStock(ctx context.Context, in *stockInput) (*route.RawResponse, error) {
-	if err := backend.CheckKey("stock", in.SKU); err != nil {
-		return nil, err
-	}
-	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, &in.SKU); err != nil {
-		return nil, problem.Of("stock "+in.SKU, err)
-	}
-	question, err := readStockQuestion(in)
+	answer, index, err := a.readStock(ctx, in)
 	if err != nil {
 		return nil, err
 	}
+	return route.EncodeAnswer("stock "+in.SKU, viewOf(ctx).narrowStock(answer), index, nil)
+}
+
+// readStock returns an answer that is not yet narrowed to what the caller may see.
+func (a *stockAPI) readStock(ctx context.Context, in *stockInput) (*inventory.StockAnswer, uint64, error) {
+	if err := backend.CheckKey("stock", in.SKU); err != nil {
+		return nil, 0, err
+	}
+	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, &in.SKU); err != nil {
+		return nil, 0, problem.Of("stock "+in.SKU, err)
+	}
+	question, err := readStockQuestion(in)
+	if err != nil {
+		return nil, 0, err
+	}
 	if in.LocationGroup != "" || in.Limit > 0 {
 		if err := requireLevel(a.stages, feature.LocationGroups, "location_group and limit need"); err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 	}
 	question.InPages = a.stages.HasLevel(feature.LocationGroups)
 	answer, index, err := a.askInPages(ctx, in, question)
 	switch {
 	case err != nil:
-		return nil, problem.Of("stock "+in.SKU, err)
+		return nil, 0, problem.Of("stock "+in.SKU, err)
 	case answer.IsUnknownGroup:
-		return nil, refuseGroup(in.LocationGroup)
+		return nil, 0, refuseGroup(in.LocationGroup)
 	case answer.At == 0 && question.NeedsTime():
-		return nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, "open, quantity and at need a newer feature level: run cluster upgrade first")
+		return nil, 0, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, "open, quantity and at need a newer feature level: run cluster upgrade first")
 	}
-	return route.EncodeAnswer("stock "+in.SKU, viewOf(ctx).narrowStock(answer), index, nil)
+	return answer, index, nil
 }
 
 // askInPages puts an answer together from pages, between which orders pass. Its index is that of the first.

@@ -177,3 +177,35 @@ func (x *Recommendations) Visit(v state.Visitor) {
 		}
 	}
 }
+
+func (x *StockOverview) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.SKU).Int(x.OnHand).Int(x.Reserved).Int(x.ATP).Int(x.InTransit).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).Int(x.PlaceCount).
+			Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).Bool(x.HasMoreInbound).
+			Structs(e, len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] }).Bool(x.HasMoreUnmet))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).Int(&x.OnHand).Int(&x.Reserved).Int(&x.ATP).Int(&x.InTransit)
+		state.VisitStructs(v, "places", &x.Places)
+		d.Fields(1).Int(&x.PlaceCount)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+		d.Fields(1).Bool(&x.HasMoreInbound)
+		state.VisitStructs(v, "unmet", &x.Unmet)
+		d.Fields(1).Bool(&x.HasMoreUnmet)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(67+len(x.SKU)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
+			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).AddStructs(len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("atp", &x.ATP)
+		v.Int("in_transit", &x.InTransit)
+		state.VisitStructs(v, "places", &x.Places)
+		v.Int("place_count", &x.PlaceCount)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+		v.Bool("more_inbound", &x.HasMoreInbound)
+		state.VisitStructs(v, "unmet", &x.Unmet)
+		v.Bool("more_unmet", &x.HasMoreUnmet)
+	}
+}

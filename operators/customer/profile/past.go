@@ -128,7 +128,8 @@ func (p *Past) recallPurchases(whole *PartialProfile) {
 			kept := &p.sum.Purchases[i]
 			x.Units, x.Spent, x.Refunded = x.Units-kept.Units, findMissing(x.Spent, kept.Spent), findMissing(x.Refunded, kept.Refunded)
 		}
-		if x.packed = ""; x.Units != 0 || x.Spent|x.Refunded != 0 {
+		x.packed = ""
+		if x.Units != 0 || x.Spent|x.Refunded != 0 {
 			p.gaps = append(p.gaps, gap{state.Time(x.Day) * state.Day, PartialProfile{Purchases: []Purchase{x}}})
 		}
 		if x.Last != 0 && x.Spent != 0 {

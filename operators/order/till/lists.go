@@ -11,12 +11,14 @@ import (
 
 var skuFilter = operators.Filter{Name: tenant.FilterSKU, Help: "of one of the lines"}
 
+const filterReceipt = "receipt"
+
 // Lists implements [operators.Lister].
 func (o *Sales) Lists() []operators.List {
 	return []operators.List{{
 		Name: "sales", Help: "Till receipts of the last 31 days", Read: o.addSaleItem,
 		NewItem: func() state.Visitable { return new(SaleItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the till"}, skuFilter},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the till"}, skuFilter, {Name: filterReceipt, Help: "the whole number, which several locations may use"}},
 	}}
 }
 
@@ -41,6 +43,7 @@ func (o *Sales) addSaleItem(r operators.Reader, to operators.Listing) {
 	item := &SaleItem{Receipt: number, Time: stored.Time, Location: unescaper.Replace(location)}
 	to.Add(number, stored.Time)
 	to.Tag(operators.FilterLocation, item.Location)
+	to.Tag(filterReceipt, number)
 	isWhole := tenant.ShowsWhole(to, number)
 	addLines := func(_ string, c *ReceiptContent) {
 		for i := range c.Lines {
