@@ -7,7 +7,7 @@ const catalogues = new Map();
 for (const name of readdirSync(folder)) {
   const [language] = name.split(".");
   const texts = Object.keys(JSON.parse(readFileSync(new URL(name, folder), "utf8")));
-  catalogues.set(language, new Set([...(catalogues.get(language) ?? []), ...texts]));
+  catalogues.set(language, new Set(texts));
 }
 const shownAttributes = /^(about|alt|aria-label|empty|label|placeholder|submit|text|title|unset)$/;
 const hasWords = (text) => /\p{L}{2}/u.test(text);

@@ -27,7 +27,7 @@ export default defineConfig({
   base: "./",
   plugins: [svelte(), deadLetterRows],
   resolve: { alias: { $lib: "/src/lib", $ui: "/src/ui" } },
-  server: { proxy: { "/v1": node, "/sign-in": node, "/openapi.json": node, "/readyz": node } },
+  server: { proxy: { "/v1": node, "/sign-in": node, "/readyz": node } },
   build: {
     assetsInlineLimit: 0, // the Content-Security-Policy allows no data: address
     modulePreload: false,

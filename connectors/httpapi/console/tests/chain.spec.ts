@@ -1,5 +1,5 @@
 import { expect, type Page, type Response } from "@playwright/test";
-import { findCard, findMenu, sendEvents, signIn, test } from "./fixtures";
+import { checkView, clickButton, clickLink, enterText, findCard, findMenu, sendEvents, signIn, test } from "./fixtures";
 import { callApi, placeOrder } from "./rig";
 
 const stores = Array.from({ length: 2000 }, (_, index) => `store-${index}`);
@@ -8,10 +8,7 @@ const skus = ["cup", "jug", "pot"];
 /** The longest page that a view shows: 100 orders in the flow on Live. No other list has more than 50. */
 const maxItems = 100;
 const maxItemsOfView = 200;
-const maxKiB = 150;
-/** A report has no pages. Its chart ranks all rows, and its table shows them all on request. */
-const isReport = (path: string) => path.startsWith("/v1/reports/");
-const maxKiBOfReport = 250;
+const maxKiB = 100;
 
 function describeStore(location: string, index: number) {
   const position = { lat: 22 + (index % 50) * 0.35, lon: 103 + Math.floor(index / 50) * 0.45 };
@@ -21,6 +18,10 @@ function describeStore(location: string, index: number) {
     { type: "location", location, kind: "store", channel: "own_store", timezone: "Asia/Shanghai", ...position },
     { type: "staff", staff: `guide-${index}`, location, role: "guide" },
     ...skus.map((sku) => ({ type: "stock.counted", sku, location, quantity: 20 })),
+    // Bowls are sold out nearly everywhere, and vases everywhere.
+    { type: "stock.counted", sku: "bowl", location, quantity: index === 1234 ? 3 : 0 },
+    { type: "stock.counted", sku: "vase", location, quantity: 0 },
+    { type: "agent.status", staff: `agent-${index}`, available: true },
     { type: "sale.completed", receipt: `R-${index}`, location, channel: "own_store", currency: "CNY", lines, customer },
   ];
 }
@@ -41,6 +42,15 @@ async function loadChain(url: string) {
       orders.map((order) => placeOrder(url, `A-${order}`, { sku: skus[order % 3] }, { location: stores[16 * order] })),
     );
   }
+  await sendEvents(url, [
+    {
+      type: "order.placed",
+      order: "F-1",
+      channel: "own_online",
+      currency: "CNY",
+      lines: [{ line: 1, sku: "vase", quantity: 1, unit_price: "10" }],
+    },
+  ]);
   // The first list waits for the index, as no later one does.
   await expect(() => callApi(`${url}/v1/orders?limit=1`)).toPass();
 }
@@ -86,21 +96,67 @@ async function checkLoad(page: Page, view: string) {
   const ms = await page.evaluate(timeView, view);
   page.off("response", noteResponse);
   const answers = await Promise.all([...responses.values()].map(measureAnswer));
-  const lists = answers.filter(({ path }) => !isReport(path));
-  const items = lists.reduce((sum, answer) => sum + answer.items, 0);
+  const items = answers.reduce((sum, answer) => sum + answer.items, 0);
   const KiB = Math.round(answers.reduce((sum, answer) => sum + answer.bytes, 0) / 1024);
 
   await expect.soft(page.getByRole("button", { name: "Try again" }), view).toHaveCount(0, { timeout: 1000 });
   expect
     .soft(
-      lists.filter((answer) => answer.items > maxItems),
+      answers.filter((answer) => answer.items > maxItems),
       view,
     )
     .toEqual([]);
   expect.soft(items, `items of ${view}`).toBeLessThanOrEqual(maxItemsOfView);
-  expect.soft(KiB, `KiB of ${view}`).toBeLessThanOrEqual(view.startsWith("#/reports/") ? maxKiBOfReport : maxKiB);
+  expect.soft(KiB, `KiB of ${view}`).toBeLessThanOrEqual(maxKiB);
   if (process.env.ANABRANCH_TIER === "full") expect.soft(ms, `milliseconds of ${view}`).toBeLessThan(1000);
   return { view, requests: answers.length, items, KiB, ms };
+}
+
+/** What would grow most with the chain. Over a thousand receipts begin like R-1. */
+const hardViews = [
+  "#/stock/bowl",
+  "#/stock/cup",
+  "#/orders/F-1",
+  "#/orders?state=at_risk",
+  "#/receipts/R-1",
+  "#/proposals?location=store-0",
+];
+
+/** Each report, with a row for each store if it can have that. */
+async function listReportViews(url: string) {
+  const { measures }: { measures: { name: string; dimensions: string[] }[] } = await callApi(`${url}/v1/reports`);
+  return measures.map(({ name, dimensions }) => `#/reports/${name}${dimensions.includes("place") ? "?by=place" : ""}`);
+}
+
+async function checkPagesOfReport(page: Page, url: string) {
+  await page.goto(`${url}/#/reports/trade?by=place&figure=net_sales`);
+  await expect(findCard(page, "Net sales")).toContainText(/store-1999.*store-1969/s);
+  const figures = findCard(page, "All figures");
+  const firstRow = figures.locator("tbody tr").first();
+  await clickButton(figures, "Net sales");
+  await expect(figures.locator("tbody tr").nth(2)).toContainText("store-2");
+  await clickButton(figures, "Net sales");
+  await expect(firstRow).toContainText("store-1999");
+  // The next page also comes from a node that has forgotten the run.
+  await page.route(/run=/, (route) => route.continue({ url: route.request().url().replace("run=", "run=GONE") }), {
+    times: 1,
+  });
+  await clickLink(figures, "Next page");
+  await expect(firstRow).toContainText("store-1949");
+  await expect(findCard(page, "Total")).toContainText("2,019,000.00");
+  await checkView(page);
+}
+
+async function checkPagesOfItem(page: Page, url: string) {
+  await page.goto(`${url}/#/stock/bowl`);
+  const places = findCard(page, "By place").locator("tbody tr");
+  await expect(places.first()).toContainText("store-1234");
+  await checkView(page);
+  await clickLink(page, "Next page");
+  await expect(places.first()).toContainText("store-1019");
+  await enterText(page, "Place", "store-77");
+  await expect(places).toHaveText([/store-77/]);
+  await expect(page.getByRole("definition").first()).toHaveText("3");
 }
 
 test("with 2,000 stores no page loads more than it shows", async ({ page, rig }) => {
@@ -113,7 +169,7 @@ test("with 2,000 stores no page loads more than it shows", async ({ page, rig })
   expect(overviews).toContain("#/places");
 
   const results = [];
-  const views = new Set(overviews);
+  const views = new Set([...overviews, ...hardViews, ...(await listReportViews(url))]);
   for (const view of views) {
     results.push(await checkLoad(page, view));
     if (!overviews.includes(view)) continue;
@@ -126,7 +182,11 @@ test("with 2,000 stores no page loads more than it shows", async ({ page, rig })
   console.table(results);
   expect([...views]).toContain("#/places/store-0");
 
-  // What is no longer loaded at once must still be found.
+  // What is not loaded at once must still be found.
+  await checkPagesOfReport(page, url);
+  await checkPagesOfItem(page, url);
+  await page.goto(`${url}/#/receipts/R-1`);
+  await expect(page.locator("tbody tr")).toHaveText([/R-1\s*store-1/]);
   await page.goto(`${url}/#/live`);
   await expect(findCard(page, "Order flow").locator("a[title]")).toHaveCount(24);
   await expect(page.getByText("Online, or without coordinates")).toBeHidden();

@@ -2,6 +2,7 @@ import { AxeBuilder } from "@axe-core/playwright";
 import { test as base, expect, type Locator, type Page } from "@playwright/test";
 import { randomUUID } from "node:crypto";
 import { callApi, nameToken, Rig, type Holder } from "./rig";
+import { prepareScreenshots, saveScreenshots } from "./screenshots";
 
 export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: string }>({
   rig: async ({}, use) => {
@@ -38,6 +39,7 @@ export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: st
     });
     page.on("request", (request) => addresses.push(request.url()));
     page.on("framenavigated", (frame) => addresses.push(frame.url()));
+    await prepareScreenshots(page);
     await use(page);
     const secrets = ["secret-token", "shopper-"];
     const origins = [new URL(page.url()).origin, ...otherOrigins];
@@ -90,20 +92,12 @@ export async function sendEvents(url: string, events: object[]) {
 /** Would run, and fail its test, if a page took it for markup. */
 export const markup = `<img src=x onerror="throw 1"><b>bold</b>`;
 
-let screenshots = 0;
-
-/** Saves the view for a person to look at, if $SCREENSHOTS names a folder. */
-async function saveScreenshot(page: Page, suffix: string) {
-  if (!process.env.SCREENSHOTS) return;
-  const name = `${base.info().title.slice(0, 24)}-${++screenshots}-${suffix}`.replace(/\W+/g, "-");
-  await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}.png`, fullPage: true });
-}
-
 /** Checks that a view has loaded and that axe finds nothing serious: in light on a desk, and in dark on a phone. */
 export async function checkView(page: Page) {
   const viewport = page.viewportSize();
   await expect(page.getByRole("progressbar")).toHaveCount(0);
   await expect(page.getByRole("button", { name: "Try again" })).toHaveCount(0);
+  await saveScreenshots(page);
   for (const [colorScheme, width] of [
     ["dark", 390],
     ["light", 1440],
@@ -111,7 +105,6 @@ export async function checkView(page: Page) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 900 });
     await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
-    await saveScreenshot(page, colorScheme);
     // Loading axe takes longer than its checks, so a page that has it gets an empty script.
     const axeSource = (await page.evaluate(() => "axe" in window)) ? ";" : undefined;
     // The legacy mode opens no second page, which only frames would need.

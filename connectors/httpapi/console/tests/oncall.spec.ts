@@ -145,6 +145,14 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
     await checkView(page);
     await clickLink(page, "Roll back to this version");
     await expect(findRow(difference, "Return days")).toContainText(/14\s*30/);
+
+    // The answer is lost, and the editor then sees its own version. That is no collision.
+    await page.route("**/v1/policies", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await clickButton(page, "Publish");
+    await expect(findCard(page, "Publication")).toContainText("The node does not answer");
+    await clickButton(page, "Check");
+    await expect(findRow(difference, "Return days")).toBeHidden();
+    await expect(findCard(page, "Published meanwhile")).toBeHidden();
     await clickButton(page, "Publish");
     await expect(findCard(page, "History")).toContainText("Back to version 0");
     expect(await readPolicy()).toMatchObject({ version: 3, allocation: builtIn.allocation });

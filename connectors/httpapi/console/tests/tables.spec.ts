@@ -184,6 +184,7 @@ test("today’s sales have the decimals of their currencies", async ({ page, rig
   const sales = findCard(page, "Today’s sales");
   await expect(sales.locator("dd.figures")).toHaveText(["1,020.50 CNY", "1,500 JPY", "1.255 KWD"]);
   await page.clock.fastForward(60_000);
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
   await checkView(page);
   expect(reports).toBe(1);
   await clickLink(sales, "Show the report");

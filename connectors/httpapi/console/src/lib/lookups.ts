@@ -1,5 +1,4 @@
 import { allowMissing, get, post } from "./api";
-import { hasStatus } from "./request";
 import { t } from "./translate";
 
 /**
@@ -38,32 +37,6 @@ export function findEmployee(id: string) {
     id,
     (query) => get("/v1/staff", query),
     (employee) => employee.staff,
-  );
-}
-
-/**
- * Reads an item's stock. If at least `most` places can promise it, as in a large chain, it reads only so many of those.
- * A cluster that is not yet upgraded refuses such a limit, and gives all places.
- */
-export async function readStock(sku: string, consistency: "linearizable" | "stale", most?: number) {
-  const read = (limit?: number) => get("/v1/stock/{sku}", { sku, consistency, limit }).catch(allowMissing);
-  const some = !most
-    ? null
-    : await read(most).catch((error) => {
-        if (hasStatus(error, 422)) return null;
-        throw error;
-      });
-  if (some && some.places.length === most) return { ...some, isPartial: true };
-  const all = await read();
-  return all && { ...all, isPartial: false };
-}
-
-/** The sums of an item over all of the token's places. */
-export function findStockSums(sku: string) {
-  return findById(
-    sku,
-    (query) => get("/v1/stock", query),
-    (item) => item.sku,
   );
 }
 

@@ -8,6 +8,8 @@ interface Options {
   personal?: boolean | (() => boolean);
   /** The answer may be shown only while the node confirms it, so any error takes it off the screen. */
   lapses?: boolean;
+  /** The answer to the former question stays until the next has come, so that the page keeps its height and the focus. */
+  lingers?: boolean;
 }
 
 /** Only reads that a person waits for are linearizable, because those make the node write. */
@@ -23,17 +25,20 @@ export class Poll<T> {
   #load: Load<T>;
   #everyMs: number;
   #timer?: number;
+  /** The pause has ended. A tab that comes back before then reads nothing. */
+  #isDue = false;
   #round = 0;
   #stopped = false;
 
   /** Starts over whenever state changes that `load` reads before its first await. */
-  constructor(load: Load<T>, { everyMs = 5000, personal = false, lapses = false }: Options = {}) {
+  constructor(load: Load<T>, { everyMs = 5000, personal = false, lapses = false, lingers = false }: Options = {}) {
     this.#personal = personal;
     this.#lapses = lapses;
     this.#load = load;
     this.#everyMs = everyMs;
     $effect(() => {
-      this.value = this.error = undefined;
+      if (!lingers) this.value = undefined;
+      this.error = undefined;
       this.#stopped = false;
       void this.refresh();
       document.addEventListener("visibilitychange", this.#repeat);
@@ -55,11 +60,15 @@ export class Poll<T> {
   /** Begins the pause before the next read anew. */
   postpone = () => {
     clearTimeout(this.#timer);
-    this.#timer = window.setTimeout(this.#repeat, this.#everyMs);
+    this.#isDue = false;
+    this.#timer = window.setTimeout(() => {
+      this.#isDue = true;
+      this.#repeat();
+    }, this.#everyMs);
   };
 
   #repeat = () => {
-    if (this.#everyMs && !this.isAudited && !this.#reading && !document.hidden) void this.#read("stale");
+    if (this.#everyMs && this.#isDue && !this.isAudited && !this.#reading && !document.hidden) void this.#read("stale");
   };
 
   async #read(consistency: Parameters<Load<T>>[0]) {

@@ -1,19 +1,6 @@
 import { finishSignIn, forgetAccount } from "./account";
-import { get, sendRequest, toError, type Path, type Schemas } from "./api";
+import { get, toError, type Path, type Schemas } from "./api";
 import { route } from "./route.svelte";
-
-type Scope = "any" | "own" | "none";
-interface Access {
-  open?: boolean;
-  roles?: string[];
-  also?: string[];
-  locations?: Scope;
-  /** An operation without it refuses a token that is limited to brands. */
-  brands?: Scope;
-}
-type Operations = Partial<
-  Record<Path, Record<string, { "x-access": Access; "x-access-by-type"?: Record<string, Access> }>>
->;
 
 /** What this node offers, and what the token may do of that. */
 class Session {
@@ -21,16 +8,15 @@ class Session {
   needsToken = $state(false);
   signInFault = $state.raw<Error>();
   title = "Anabranch";
-  #operations: Operations = {};
+  #rights?: Schemas["RightsBody"];
 
   async open() {
     addEventListener("tokenrefused", () => (this.needsToken = true), { once: true });
     await finishSignIn().catch((error) => (this.signInFault = toError(error)));
     route.hash = location.hash;
-    const caller = await get("/v1/token");
-    const api: { info: { title: string }; paths: Operations } = await (await sendRequest("/openapi.json")).json();
-    this.title = api.info.title;
-    this.#operations = api.paths;
+    const [caller, rights] = await Promise.all([get("/v1/token"), get("/v1/token/rights")]);
+    this.title = rights.title;
+    this.#rights = rights;
     this.caller = caller;
     this.signInFault = undefined;
   }
@@ -49,7 +35,7 @@ class Session {
 
   /** A user's own topology may have lists with retail's names, but with other fields. */
   get isRetail() {
-    return "/v1/quotes" in this.#operations;
+    return this.#rights?.operations["POST /v1/quotes"] !== undefined;
   }
 
   hasRole = (role: string) => [this.caller?.roles, this.caller?.implied_roles].flat().some((own) => own === role);
@@ -57,17 +43,11 @@ class Session {
   hasPlace = (place: string) => this.caller?.locations?.includes(place) ?? true;
 
   allows(path: Path, method = "get"): boolean {
-    return this.#passes(this.#operations[path]?.[method]?.["x-access"]);
+    return this.#rights?.operations[`${method.toUpperCase()} ${path}`] ?? false;
   }
 
   allowsEvent(type: string): boolean {
-    return this.#passes(this.#operations["/v1/events"]?.post?.["x-access-by-type"]?.[type]);
-  }
-
-  #passes(access?: Access): boolean {
-    if (!access || (access.locations === "none" && this.caller?.locations)) return false;
-    if (this.caller?.brands && !access.open && (access.brands ?? "none") === "none") return false;
-    return (access.roles?.some(this.hasRole) ?? true) && (access.also ?? []).every(this.hasRole);
+    return this.#rights?.events[type] ?? false;
   }
 }
 

@@ -25,9 +25,7 @@ export function changeLanguage(tag: string) {
 }
 
 const catalogues = import.meta.glob<Record<string, string>>("../locales/*.json", { eager: true, import: "default" });
-const translations = new Map(
-  Object.entries(catalogues).flatMap(([path, texts]) => (path.includes(`/${language}.`) ? Object.entries(texts) : [])),
-);
+const translations = new Map(Object.entries(catalogues[`../locales/${language}.json`] ?? {}));
 
 /** Looks up what no literal names: a code of the API as `code:NAME`, or a fixed sentence of the node. */
 export const findTranslation = (key: string) => translations.get(key);

@@ -11,6 +11,10 @@ export const retryWithinMs = 10 * 60_000;
 /** These say that a request was not looked at, so they say nothing of an earlier attempt. */
 const notLookedAt = [401, 408, 429];
 
+/** After any other error, a write may have been applied. */
+export const isRefusal = (error: unknown) =>
+  error instanceof ApiError && error.status >= 400 && error.status < 500 && !notLookedAt.includes(error.status);
+
 /**
  * Gives a write an idempotency key. If its outcome stays unknown, as after a timeout, and the next write has the
  * same content, that gets the same key. So a person can safely try again, and can also change their mind and back.
@@ -28,8 +32,7 @@ export async function writeOnce<T>(content: unknown, send: (key: string) => Prom
     forget();
     return answer;
   } catch (error) {
-    const status = error instanceof ApiError ? error.status : 0;
-    if (status >= 400 && status < 500 && !notLookedAt.includes(status)) forget();
+    if (isRefusal(error)) forget();
     throw error;
   }
 }

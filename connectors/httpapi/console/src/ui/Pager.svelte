@@ -3,12 +3,17 @@
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
 
-  let { next }: { next?: string } = $props();
+  interface Props {
+    next?: string;
+    /** The parameter of the address that holds the page. A view with two lists needs two. */
+    name?: string;
+  }
+  let { next, name = "after" }: Props = $props();
 </script>
 
-{#if next || route.query.after}<div class="inline pager">
-    {#if route.query.after}<a class="button" href={route.linkWith({})}>{t("First page")}</a>{/if}
-    {#if next}<a class="button" href={route.linkWith({ after: next })}>
+{#if next || route.query[name]}<div class="inline pager">
+    {#if route.query[name]}<a class="button" href={route.linkWith({ [name]: undefined })}>{t("First page")}</a>{/if}
+    {#if next}<a class="button" href={route.linkWith({ [name]: next })}>
         {t("Next page")}
         <ChevronRightIcon size={14} />
       </a>{/if}

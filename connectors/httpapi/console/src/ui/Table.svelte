@@ -25,8 +25,19 @@ Where it is narrow, each row becomes a block.
     /** Offers the export even for a few rows. */
     exportable?: boolean;
     sort?: Sort;
+    /** The rows come in the order of `sort`, since the node has sorted all pages. */
+    presorted?: boolean;
   }
-  let { rows, key, empty, row, partial = false, exportable = false, sort = $bindable() }: Props = $props();
+  let {
+    rows,
+    key,
+    empty,
+    row,
+    partial = false,
+    exportable = false,
+    sort = $bindable(),
+    presorted = false,
+  }: Props = $props();
   let table = $state<HTMLTableElement>();
   let labels = $state.raw<string[]>([]);
   let values = $state.raw(new Map<string | number, CellValue>());
@@ -36,7 +47,7 @@ Where it is narrow, each row becomes a block.
   const entries = $derived((rows ?? []).map((item, index) => ({ item, id: key?.(item) ?? index })));
   const isLong = $derived(entries.length >= minRowsForTools);
   const sorted = $derived.by(() => {
-    if (!sort) return entries;
+    if (!sort || presorted) return entries;
     const { descending } = sort;
     return entries.toSorted((a, b) => compareCells(values.get(a.id), values.get(b.id), descending));
   });
@@ -46,7 +57,7 @@ Where it is narrow, each row becomes a block.
     if (!table || !entries.length) return;
     const columns = listColumns(table);
     labels = columns.map(({ label }) => label);
-    if (!sort) return;
+    if (!sort || presorted) return;
     const cells = columns.find(({ label }) => label === sort?.label)?.cells ?? [];
     values = new Map(untrack(() => sorted).map(({ id }, index) => [id, readCell(cells[index])]));
   });
@@ -69,7 +80,7 @@ Where it is narrow, each row becomes a block.
       <table bind:this={table}>
         <thead>
           <HeaderRow {sort} onsort={rows.length > 1 || sort ? cycleSort : undefined}>{@render row(rows[0])}</HeaderRow>
-          {#if sort}
+          {#if sort && !presorted}
             <tr class="note">
               <td colspan={table?.rows[0]?.cells.length}>
                 <small>{t("Only the rows on this page are sorted. There are more.")}</small>

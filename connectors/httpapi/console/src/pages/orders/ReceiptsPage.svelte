@@ -1,7 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { formatMoney } from "$lib/format";
-  import { findExact } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
@@ -17,19 +16,21 @@
 
   let { id }: { id?: string } = $props();
   const sales = new Poll((consistency) =>
-    id
-      ? findExact(
-          (after) => get("/v1/sales", { prefix: id, after, limit: 1000, consistency }),
-          (sale) => sale.receipt === id,
-        )
-      : get("/v1/sales", { ...route.paging, ...route.period, location: route.filter("location"), consistency }),
+    get("/v1/sales", {
+      ...route.paging,
+      ...route.period,
+      receipt: id ? [id] : [],
+      location: route.filter("location"),
+      consistency,
+    }),
   );
 </script>
 
 <Page title={id ? t("Receipt {id}", { id }) : t("Till receipts")} about={t("Sales at a till are kept for 31 days.")}>
-  {#if !id}<div class="fields">
-      <Filter name="prefix" label={t("Receipt number")} /><PlaceFilter /><PeriodFilter />
-    </div>{/if}
+  <div class="fields">
+    {#if !id}<Filter name="prefix" label={t("Receipt number")} />{/if}
+    <PlaceFilter /><PeriodFilter />
+  </div>
   <Card>
     <List from={sales} empty={t("No receipt matches. Check its number and its place.")}>
       {#snippet row(sale)}<Cell label={t("Receipt")} wide><Ref kind="receipt" id={sale.receipt} /></Cell><Cell

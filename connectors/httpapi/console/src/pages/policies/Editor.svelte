@@ -6,6 +6,7 @@
   import { hasStatus } from "$lib/request";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
+  import { isRefusal } from "$lib/write";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
   import Form from "$ui/Form.svelte";
@@ -27,7 +28,11 @@
   const { name } = draft.seen.current;
   /** A newer version may then be this editor's own. */
   let isPublishing = $state(false);
-  const isOutdated = $derived(!isPublishing && findNewest(policy).version > findNewest(draft.seen).version);
+  /** So it may after a lost answer. Publishing again finds that out, and overwrites nothing. */
+  let isAnswerLost = $state(false);
+  const isOutdated = $derived(
+    !isPublishing && !isAnswerLost && findNewest(policy).version > findNewest(draft.seen).version,
+  );
 
   // If this fails, the button that checks says why.
   onMount(() => void (start && draft.checkText().catch(() => {})));
@@ -60,6 +65,7 @@
         ? t("Version {version} is published in shadow.", { version })
         : t("Version {version} is published.", { version });
     } catch (error) {
+      isAnswerLost = Boolean(draft.check?.takesExpectedVersion) && !isRefusal(error);
       if (!hasStatus(error, 409)) throw error;
       await refresh();
       // Otherwise the collision is shown, with more than the node's sentence says.

@@ -1,42 +1,55 @@
-<!-- @component The totals, chart and rows of any measure. -->
+<!-- @component The totals, chart and rows of any measure. The node sorts and pages a report that is longer than a page. -->
 <script lang="ts">
   import type { Schemas } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Pager from "$ui/Pager.svelte";
+  import type { Sort } from "$ui/cells";
   import ReportChart from "./ReportChart.svelte";
   import ReportTable from "./ReportTable.svelte";
-  import { isFigure, listShownColumns } from "./report";
+  import { isFigure, listShownColumns, nameColumn, rowsOfPage, type ReadRows } from "./report";
 
-  let { report }: { report: Schemas["ReportBody"] } = $props();
-  /** Drawing this many takes seconds, so it waits for a wish, such as to sort all stores of a chain. */
-  const mostRows = 5000;
-  let maxRows = $state(50);
-  const rows = $derived(report.rows ?? []);
+  let { report, readRows }: { report: Schemas["ReportBody"]; readRows: ReadRows } = $props();
   const totals = $derived(report.totals ?? []);
   const columns = $derived(listShownColumns(report));
   // A total has nothing in the dimensions that it is summed over.
   const totalColumns = $derived(columns.filter(({ column, at }) => isFigure(column) || totals[0]?.[at] !== null));
 
-  function describeCut(all: unknown[]) {
-    if (all.length <= maxRows) return "";
-    return t("The first {shown, number} of {count, number} rows. “Download CSV” has all.", {
-      shown: maxRows,
-      count: all.length,
-    });
+  const offset = $derived(Number(route.query.after) || 0);
+  // The address may still name a column of another grouping.
+  const sorted = $derived(columns.find(({ column }) => column.name === route.query.sort?.replace(/^-/, "")));
+  const sort = $derived(sorted && route.query.sort);
+  const page = new Poll(async () => (sort || offset ? readRows({ sort, offset, limit: rowsOfPage }) : report), {
+    everyMs: 0,
+    lingers: true,
+    lapses: true,
+  });
+
+  const readSort = () => sorted && { label: nameColumn(sorted.column.name), descending: sort !== sorted.column.name };
+
+  function openSort(chosen?: Sort) {
+    const name = columns.find(({ column }) => nameColumn(column.name) === chosen?.label)?.column.name;
+    route.open(route.linkWith({ sort: chosen?.descending ? `-${name}` : name }));
   }
 </script>
 
-{#if totals.length && totalColumns.length < columns.length}<Card title={t("Total")} about={describeCut(totals)}>
-    <ReportTable columns={totalColumns} rows={totals.slice(0, maxRows)} partial={totals.length > maxRows} />
-  </Card>{/if}
-{#if rows.length}<ReportChart {rows} {columns} />{/if}
-<Card title={t("All figures")} about={describeCut(rows)}>
-  {#snippet actions()}
-    {#if rows.length > maxRows && maxRows < mostRows}
-      <button onclick={() => (maxRows = mostRows)}>
-        {rows.length > mostRows ? t("Show {count, number}", { count: mostRows }) : t("Show all")}
-      </button>
-    {/if}
-  {/snippet}
-  <ReportTable {columns} rows={rows.slice(0, maxRows)} partial={rows.length > maxRows} />
+{#if totals.length && totalColumns.length < columns.length}
+  <Card title={t("Total")}><ReportTable columns={totalColumns} rows={totals} /></Card>
+{/if}
+{#if report.row_count}<ReportChart {report} {readRows} />{/if}
+<Card
+  title={t("All figures")}
+  about={report.more_rows
+    ? t("{count, number} rows. Sorting ranks them all, and “Download CSV” has all.", { count: report.row_count })
+    : ""}
+>
+  <Loaded from={page}>
+    {#snippet children(shown)}
+      <ReportTable columns={listShownColumns(shown)} rows={shown.rows ?? []} presorted bind:sort={readSort, openSort} />
+      <Pager next={shown.more_rows ? String(offset + rowsOfPage) : undefined} />
+    {/snippet}
+  </Loaded>
 </Card>

@@ -15,7 +15,7 @@
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import LiftReport from "./LiftReport.svelte";
   import ReportFigures from "./ReportFigures.svelte";
-  import { downloadReport, explainHelp, nameColumn, runReport } from "./report";
+  import { downloadReport, explainHelp, followRun, nameColumn, rowsOfPage, runReport } from "./report";
 
   let { id }: { id: string } = $props();
   let percent = $state(0);
@@ -39,9 +39,13 @@
     signal: getAbortSignal(),
   });
   const answer = new Poll(
-    async (): Promise<Schemas["ReportBody"]> => {
+    async () => {
       percent = 0;
-      return (await runReport(run.question, run.signal, (done) => (percent = done))).json();
+      const { question, signal } = run;
+      const limit = id === "lift" ? undefined : String(rowsOfPage); // lift shows all its rows
+      const response = await runReport({ ...question, limit }, signal, (done) => (percent = done));
+      const report: Schemas["ReportBody"] = await response.json();
+      return { report, readRows: followRun(question, report.run, signal) };
     },
     { everyMs: 0 },
   );
@@ -85,12 +89,12 @@
       {t("{percent}% of the data has been read…", { percent })}
     </p>{/if}
   <Loaded from={answer}>
-    {#snippet children(report)}
+    {#snippet children({ report, readRows })}
       {#each report.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
       {#if report.compared}<p class="muted">
           {t("Compared with {from} to {to}.", { from: report.compared.from, to: report.compared.to })}
         </p>{/if}
-      {#if report.question.measure === "lift"}<LiftReport {report} />{:else}<ReportFigures {report} />{/if}
+      {#if report.question.measure === "lift"}<LiftReport {report} />{:else}<ReportFigures {report} {readRows} />{/if}
       {const time = $derived(report.positions?.[0]?.log_time)}
       <small>
         {#if time}{t("As of {time}.", { time: formatTime(time) })}{/if}

@@ -4,13 +4,20 @@
   import Cell from "$ui/Cell.svelte";
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
+  import type { Sort } from "$ui/cells";
   import { formatComparison, formatShown, isFigure, nameColumn, type ShownColumn } from "./report";
 
-  let { columns, rows, partial }: { columns: ShownColumn[]; rows: (unknown[] | null)[]; partial: boolean } = $props();
+  interface Props {
+    columns: ShownColumn[];
+    rows: (unknown[] | null)[];
+    sort?: Sort;
+    presorted?: boolean;
+  }
+  let { columns, rows, sort = $bindable(), presorted }: Props = $props();
   const kinds: Record<string, RefKind> = { place: "place", origin: "place", fulfiller: "place", sku: "item" };
 </script>
 
-<Table {rows} {partial} empty={t("Nothing was counted. Choose more days, or another place.")}>
+<Table {rows} {presorted} bind:sort empty={t("Nothing was counted. Choose more days, or another place.")}>
   {#snippet row(cells)}{#each columns as shown (shown.at)}
       {const { column, at } = $derived(shown)}
       {const kind = $derived(kinds[column.name])}

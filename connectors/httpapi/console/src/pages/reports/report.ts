@@ -1,6 +1,7 @@
 import type { Query } from "$lib/address";
 import { buildAddress, sendRequest, type Schemas } from "$lib/api";
 import { formatAmount, formatNumber, formatSentence, formatShare } from "$lib/format";
+import { hasStatus } from "$lib/request";
 import { session } from "$lib/session.svelte";
 import { findTranslation, t } from "$lib/translate";
 import { nameCode } from "$lib/words";
@@ -16,7 +17,7 @@ export async function runReport(
   signal?: AbortSignal,
   onprogress?: (percent: number) => void,
 ): Promise<Response> {
-  for (let run = ""; ;) {
+  for (let run = question.run; ;) {
     signal?.throwIfAborted();
     const response = await sendRequest(buildAddress("/v1/reports/{measure}", { ...question, run }));
     if (response.status !== 202) return response;
@@ -24,6 +25,25 @@ export async function runReport(
     run = progress.run;
     onprogress?.(progress.percent);
   }
+}
+
+export const rowsOfPage = 50;
+
+/** Reads other rows of the report that is shown. */
+export type ReadRows = (page: { sort?: string; offset?: number; limit: number }) => Promise<Schemas["ReportBody"]>;
+
+/** A node keeps a run for a minute. After that, or at another node, the report is computed again. */
+export function followRun(question: Query, run: string, signal: AbortSignal): ReadRows {
+  return async ({ sort, offset = 0, limit }) => {
+    const asked = { ...question, sort, offset: String(offset), limit: String(limit) };
+    const response = await runReport({ ...asked, run }, signal).catch((error) => {
+      if (!hasStatus(error, 404)) throw error;
+      return runReport(asked, signal);
+    });
+    const report: Schemas["ReportBody"] = await response.json();
+    run = report.run;
+    return report;
+  };
 }
 
 /** A plain link could not carry the token. */
