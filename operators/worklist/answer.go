@@ -228,7 +228,7 @@ func (tx *txn) setAnswer(c operators.Context, subject string, answer *Answer) {
 		p := o.proposals.Stored(c, id)
 		tx.countProposal(c, p, old, -1)
 		tx.countProposal(c, p, answer, +1)
-		o.markProposal(c, p, answer)
+		o.markProposal(c, p, noteProposed(c, answer, p))
 	}
 	if answer == nil {
 		o.answers.Delete(c, subject)
@@ -237,6 +237,16 @@ func (tx *txn) setAnswer(c operators.Context, subject string, answer *Answer) {
 	}
 	o.answers.Set(c, subject, *answer)
 	o.restTimer.Set(c, subject, answer.Until)
+}
+
+// noteProposed returns an answer as it is listed with one proposal. That goes on following the stock, but what a person has accepted must not.
+func noteProposed(c operators.Context, answer *Answer, p *Proposal) *Answer {
+	if answer == nil || answer.Outcome != event.ProposalAccepted || answer.Quantity != 0 || c.Level() < feature.PlannedQuantities {
+		return answer
+	}
+	noted := *answer
+	noted.Proposed = p.Line.Quantity
+	return &noted
 }
 
 func (o *Operator) endRest(c operators.Context, subject string) error {
@@ -255,10 +265,6 @@ func (o *Operator) markProposal(c operators.Context, p *Proposal, answer *Answer
 	e := &Entry{Proposal: *p}
 	if answer != nil {
 		e.Answer = new(*answer)
-		// The proposal goes on following the stock, but what a person has accepted must not.
-		if answer.Outcome == event.ProposalAccepted && answer.Quantity == 0 && c.Level() >= feature.PlannedQuantities {
-			e.Answer.Proposed = p.Line.Quantity
-		}
 	}
 	port.Emit(c, key, e)
 }

@@ -75,7 +75,7 @@ function listRows(proposals: Proposal[]) {
   const changed = new Set<string>();
   return proposals.map((proposal) => {
     const { quantity, answer, decimals } = proposal;
-    let accepted = proposal.state === "accepted" && quantity ? (answer?.proposed ?? quantity) : undefined;
+    let accepted = answer?.proposed || undefined;
     if (answer?.quantity) {
       // It is for all pools together, and must not be ordered once for each.
       accepted = changed.has(identify(proposal)) ? 0 : answer.quantity;
