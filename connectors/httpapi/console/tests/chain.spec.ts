@@ -143,6 +143,7 @@ async function checkPagesOfReport(page: Page, url: string) {
   });
   await clickLink(figures, "Next page");
   await expect(firstRow).toContainText("store-1949");
+  await expect(figures).toContainText("counted later than the total");
   await expect(findCard(page, "Total")).toContainText("2,019,000.00");
   await checkView(page);
 }

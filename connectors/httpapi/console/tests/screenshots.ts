@@ -48,7 +48,11 @@ export async function saveScreenshots(page: Page) {
     for (const colorScheme of ["dark", "light"] as const) {
       await shown.emulateMedia({ colorScheme });
       await shown.locator(`html[data-theme=${colorScheme}]`).waitFor();
-      await shown.screenshot({ path: `${folder}/${name}-${language}-${colorScheme}.png`, fullPage: true });
+      const hasDialog = await shown.evaluate(() => {
+        scrollTo(0, 0); // or the header would lie across the picture
+        return document.querySelector("dialog[open]") !== null;
+      });
+      await shown.screenshot({ path: `${folder}/${name}-${language}-${colorScheme}.png`, fullPage: !hasDialog });
     }
     if (shown !== page) await shown.close();
   }

@@ -182,7 +182,8 @@ test("today’s sales have the decimals of their currencies", async ({ page, rig
   await page.clock.install();
   await signIn(page, `${url}/#/live`, "desk");
   const sales = findCard(page, "Today’s sales");
-  await expect(sales.locator("dd.figures")).toHaveText(["1,020.50 CNY", "1,500 JPY", "1.255 KWD"]);
+  await expect(sales.locator("dd.figures")).toHaveText(["1,020.50 CNY", "1,500 JPY", "1.255 KWD", "7.00 CNY"]);
+  await expect(sales.locator("dt").last()).toHaveText(`Net sales on ${formatDay(-1)}`);
   await page.clock.fastForward(60_000);
   await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
   await checkView(page);

@@ -49,9 +49,10 @@ export function formatTime(time: string): string {
   return (date.toDateString() === new Date().toDateString() ? clock : calendar).format(date);
 }
 
-/** The day in the browser's zone, such as 2026-11-20. */
-export function findToday(): string {
+/** The day in the browser's zone, such as 2026-11-20, or one so many days later. */
+export function findToday(daysLater = 0): string {
   const now = new Date();
+  now.setDate(now.getDate() + daysLater);
   return new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
 }
 

@@ -24,6 +24,5 @@
   select {
     padding-left: 30px;
     font-weight: 500;
-    text-align: center;
   }
 </style>

@@ -153,4 +153,9 @@
   [aria-selected="true"] {
     background: var(--accent-soft);
   }
+  @media (pointer: coarse) {
+    kbd {
+      display: none;
+    }
+  }
 </style>

@@ -20,7 +20,6 @@
   const section = $derived(route.section ? offered.find((each) => each.name === route.section) : offered[0]);
   const parent = $derived(offered.find((each) => each.name === section?.under) ?? section);
   const view = $derived(`${route.section}/${route.id}`);
-  const after = $derived(route.query.after);
   let main = $state<HTMLElement>();
   let menuOpen = $state(false);
 
@@ -28,7 +27,7 @@
 
   // As after following a link to another document, reading begins at the top.
   $effect(() => {
-    void [view, after];
+    void view;
     main?.focus({ preventScroll: true });
     scrollTo(0, 0);
   });

@@ -11,6 +11,7 @@
 
   let { sections, current, onchoose }: { sections: Section[]; current?: Section; onchoose: () => void } = $props();
   const entries = $derived(sections.filter((section) => section.group));
+  const otherTheme = $derived(theme.name === "dark" ? t("Light theme") : t("Dark theme"));
 </script>
 
 <div class="sidebar">
@@ -22,18 +23,24 @@
         <entry.Symbol size={16} />{entry.title}
       </a>{/each}
   </nav>
-  {#if session.hasToken}<div>
-      <strong>{session.caller?.name}</strong>
-      <p class="muted">{session.caller?.locations?.join(", ") ?? t("All places")}</p>
-      {#if session.caller?.brands}<p class="muted">
-          {t("Brands: {brands}", { brands: session.caller.brands.join(", ") })}
-        </p>{/if}
+  {#if session.hasToken}
+    <div class="row">
+      <div>
+        <strong>{session.caller?.name}</strong>
+        <p class="muted">{session.caller?.locations?.join(", ") ?? t("All places")}</p>
+        {#if session.caller?.brands}
+          <p class="muted">{t("Brands: {brands}", { brands: session.caller.brands.join(", ") })}</p>
+        {/if}
+      </div>
+      <button aria-label={t("Sign out")} title={t("Sign out")} onclick={() => session.changeToken()}>
+        <LogOutIcon size={16} />
+      </button>
     </div>
-    <button onclick={() => session.changeToken()}><LogOutIcon size={14} />{t("Sign out")}</button>{/if}
-  <button onclick={theme.toggle}>
-    <SunMoonIcon size={16} />{theme.name === "dark" ? t("Light theme") : t("Dark theme")}
-  </button>
-  <LanguageChoice />
+  {/if}
+  <div class="row">
+    <LanguageChoice />
+    <button aria-label={otherTheme} title={otherTheme} onclick={theme.toggle}><SunMoonIcon size={16} /></button>
+  </div>
   <small>
     {t("Times are in {zone}", { zone: Intl.DateTimeFormat().resolvedOptions().timeZone })}
     <br />
@@ -49,6 +56,12 @@
     min-height: 100%;
     padding: 13px 18px;
   }
+  .row {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: center;
+    gap: 8px;
+  }
   strong {
     overflow-wrap: anywhere;
   }
@@ -63,7 +76,7 @@
       display: flex;
       align-items: center;
       gap: 10px;
-      padding: 6px 8px;
+      padding: 5px 8px;
       border-radius: var(--radius-small);
       color: var(--text);
       text-decoration: none;
@@ -74,6 +87,11 @@
     a[aria-current="page"] {
       background: var(--accent-soft);
       color: var(--accent);
+    }
+  }
+  @media (pointer: coarse) {
+    nav a {
+      padding-block: 10px;
     }
   }
 </style>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import XIcon from "@lucide/svelte/icons/x";
   import { toast } from "$lib/toast.svelte";
   import { t } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
@@ -12,19 +13,31 @@
 </script>
 
 <div role="status">
-  {#if toast.text}<Notice tone={toast.failed ? "bad" : "good"} title={toast.text}>
-      <button onclick={() => (toast.text = "")}>{t("Dismiss")}</button>
-    </Notice>{/if}
+  {#if toast.text}
+    <Notice tone={toast.failed ? "bad" : "good"} title={toast.text} />
+    <button class="quiet" aria-label={t("Dismiss")} onclick={() => (toast.text = "")}><XIcon size={16} /></button>
+  {/if}
 </div>
 
 <style>
   div {
     position: fixed;
     z-index: 4;
-    right: var(--gap);
-    bottom: var(--gap);
-    max-width: min(420px, 90vw);
+    /* In the middle, it covers no pager and no row's buttons. */
+    inset: auto 0 var(--gap);
+    width: fit-content;
+    margin-inline: auto;
+    max-width: min(520px, 90vw);
     border-radius: var(--radius);
     box-shadow: var(--shadow-raised);
+  }
+  div > :global(.notice) {
+    padding-right: 48px;
+  }
+  button {
+    position: absolute;
+    top: 1px;
+    right: 2px;
+    height: 44px;
   }
 </style>

@@ -10,7 +10,7 @@
   let { title, about, actions, children }: Props = $props();
 </script>
 
-<section aria-label={title}>
+<section aria-label={title} tabindex="-1">
   {#if title}<header class="inline spread">
       <div>
         <h2>{title}</h2>
@@ -25,6 +25,8 @@
   section {
     container-type: inline-size;
     overflow: clip;
+    scroll-margin-top: calc(var(--header) + var(--gap));
+    outline: none;
     border: 1px solid var(--line);
     border-radius: var(--radius);
     background: var(--surface);

@@ -31,14 +31,14 @@
     max-width: none;
     margin: auto;
     padding: 0;
-    border: 1px solid var(--line);
+    border: 1px solid var(--line-strong);
     border-radius: var(--radius);
     background: var(--surface);
     color: var(--text);
     box-shadow: var(--shadow-raised);
   }
   dialog::backdrop {
-    background: rgb(0 0 0 / 45%);
+    background: light-dark(rgb(0 0 0 / 45%), rgb(0 0 0 / 70%));
   }
   h2 {
     padding-right: 40px;

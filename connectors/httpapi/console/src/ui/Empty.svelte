@@ -18,5 +18,6 @@
     margin: auto;
     padding: 28px var(--gap);
     text-align: center;
+    text-wrap: balance;
   }
 </style>

@@ -12,4 +12,7 @@
     grid-template-columns: repeat(auto-fit, minmax(140px, 1fr));
     gap: var(--gap);
   }
+  :global(:is(dl, .table)) + dl {
+    border-top: 1px solid var(--line);
+  }
 </style>

@@ -12,11 +12,13 @@
     /** Writes, and returns the sentence that says what came of it, if the page does not show that. */
     run: () => Promise<string | undefined>;
     disabled?: boolean;
+    /** The write removes something for good. */
+    destructive?: boolean;
     /** Further buttons. */
     actions?: Snippet;
     children?: Snippet;
   }
-  let { submit, run, disabled = false, actions, children }: Props = $props();
+  let { submit, run, disabled = false, destructive = false, actions, children }: Props = $props();
   let busy = $state(false);
   let fault = $state("");
 
@@ -38,7 +40,7 @@
   {@render children?.()}
   {#if fault}<Notice tone="bad" title={fault} />{/if}
   <div class="inline">
-    <button class="primary" disabled={busy || disabled}>{submit}</button>
+    <button class={["primary", { destructive }]} disabled={busy || disabled}>{submit}</button>
     {@render actions?.()}
   </div>
 </form>

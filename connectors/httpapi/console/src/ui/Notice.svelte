@@ -42,4 +42,8 @@
     color: var(--text);
     overflow-wrap: anywhere;
   }
+  /* A title that stands alone may be a whole paragraph. */
+  strong:only-child {
+    font-weight: 500;
+  }
 </style>

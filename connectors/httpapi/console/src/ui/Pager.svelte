@@ -9,11 +9,20 @@
     name?: string;
   }
   let { next, name = "after" }: Props = $props();
+
+  /** Reading goes on at the top of this list, which may be far down the page. */
+  function onclick({ currentTarget }: { currentTarget: Element }) {
+    const card = currentTarget.closest("section");
+    card?.focus({ preventScroll: true });
+    card?.scrollIntoView();
+  }
 </script>
 
 {#if next || route.query[name]}<div class="inline pager">
-    {#if route.query[name]}<a class="button" href={route.linkWith({ [name]: undefined })}>{t("First page")}</a>{/if}
-    {#if next}<a class="button" href={route.linkWith({ [name]: next })}>
+    {#if route.query[name]}<a class="button" href={route.linkWith({ [name]: undefined })} {onclick}>
+        {t("First page")}
+      </a>{/if}
+    {#if next}<a class="button" href={route.linkWith({ [name]: next })} {onclick}>
         {t("Next page")}
         <ChevronRightIcon size={14} />
       </a>{/if}

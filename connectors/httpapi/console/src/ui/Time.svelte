@@ -10,7 +10,14 @@
 
 <style>
   time {
+    display: inline-block;
     font-size: var(--text-small);
+  }
+  /* As the value of a Fact, it looks like its neighbours. */
+  :global(dd) > time {
+    color: inherit;
+    font-size: inherit;
+    white-space: normal;
   }
   @container (width >= 540px) {
     time {

@@ -37,7 +37,7 @@
     const axis = { stroke: () => style.color, font: "11px Inter, sans-serif", ticks: { show: false } };
     const series = names.map((_, position) => {
       const stroke = style.getPropertyValue(`--series-${position}`);
-      return { stroke, fill: `${stroke}1a`, width: 1.5 };
+      return { stroke, fill: `${stroke}1a`, width: 1.5, points: { fill: stroke, size: 4 } };
     });
     const options: uPlot.Options = {
       width: element.clientWidth,
@@ -50,13 +50,14 @@
         {
           ...axis,
           size: 22,
-          space: 54,
+          space: 64,
+          incrs: [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600], // seconds; less would repeat a label
           grid: { show: false },
           values: (_chart, ticks, _axis, _space, step) => ticks.map((tick) => formatTick(tick, step)),
         },
         {
           ...axis,
-          size: 54,
+          size: 62,
           space: 24,
           grid: { stroke: "#8882", width: 1 },
           values: (_chart, ticks) => ticks.map(format),

@@ -87,7 +87,7 @@
               suggested: formatMoney(line.suggested, line.currency),
             })}
           {/if}
-          {#if line.confidence}<small>{confidences[line.confidence]}</small>{/if}
+          {#if line.confidence}<small>· {confidences[line.confidence]}</small>{/if}
           <QuantityButton proposal={{ ...subject, ...line }} {onchoose} />
         </p>{/each}
     </Cell>

@@ -2,7 +2,7 @@
   import type { Schemas } from "$lib/api";
   import { listReplicas } from "$lib/cluster";
   import { capitalise } from "$lib/format";
-  import { t } from "$lib/translate";
+  import { findTranslation, t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -28,7 +28,9 @@
         value={Math.max(0, findCommit(replica.group) - replica.applied)}
       /><Cell label={t("Yet to deliver")} value={replica.outbox_records} /><Cell
         label={t("Delivery to Kafka")}
-        value={replica.role === "leader" ? capitalise(replica.delivery) : ""}
+        value={replica.role === "leader"
+          ? (findTranslation(`code:${replica.delivery}`) ?? capitalise(replica.delivery))
+          : ""}
       />{/snippet}
   </Table>
 </Card>

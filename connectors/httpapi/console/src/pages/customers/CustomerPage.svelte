@@ -43,13 +43,16 @@
           /><Fact label={t("Purchases")} figure={customer.purchases} /><Fact
             label={t("Chance to buy in 30 days")}
             figure={customer.purchases ? formatShare(customer.purchase_chance) : "–"}
-          /><Fact label={t("Now at")}>
+          />
+        </Facts>
+        <Facts>
+          <Fact label={t("Now at")}>
             <Ref kind="place" id={customer.presence?.location ?? ""} />
           </Fact><Fact label={t("Segments")}>{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
           {#if customer.held_out?.length}<Fact label={t("Held out by")}>{customer.held_out.join(", ")}</Fact>{/if}
-          {#if customer.interests.length}<Fact label={t("Interested in")}>
-              <Ref kind="item" id={customer.interests.slice(0, 3).map((item) => item.sku)} />
-            </Fact>{/if}
+          <Fact label={t("Interested in")}>
+            <Ref kind="item" id={customer.interests.slice(0, 3).map((item) => item.sku)} />
+          </Fact>
           <Fact label={t("Consent")}>
             {#each customer.consents as consent, index (index)}<Badge
                 tone={consent.granted ? "good" : "bad"}
@@ -66,7 +69,7 @@
             value={customer.value}
           /><Identity {customer} />
         </div>
-        <Timeline entries={customer.timeline} />
+        <div><Timeline entries={customer.timeline} /></div>
       </div>{/snippet}
   </Loaded>
 </Page>

@@ -25,12 +25,13 @@
         {#if entry.channel}<Badge code={entry.channel} />{/if}{#if skus.length}<Ref
             kind="item"
             id={skus}
-          />{/if}{#if entry.zone}<span>{entry.zone}</span>{/if}{#if entry.query}<span>“{entry.query}”</span>{/if}
-        {#if entry.location}<span>{t("Place")}</span>
-          <Ref kind="place" id={entry.location} />{/if}
-        {#each references as [kind, label] (kind)}{#if entry[kind]}<span>{label}</span>
-            <Ref {kind} id={entry[kind]} />{/if}{/each}
+          />{/if}{#if entry.query}<span>“{entry.query}”</span>{/if}
         {#if Number(entry.amount)}<span>{formatMoney(entry.amount, entry.currency)}</span>{/if}
+        {#if entry.location}<small>{t("Place")} <Ref kind="place" id={entry.location} /></small>{/if}
+        {#if entry.zone}<small>{t("Zone")} {entry.zone}</small>{/if}
+        {#each references as [kind, label] (kind)}
+          {#if entry[kind]}<small>{label} <Ref {kind} id={entry[kind]} /></small>{/if}
+        {/each}
       </Moment>{:else}<li class="muted">{t("This customer has done nothing yet.")}</li>{/each}
   </ol>
 </Card>

@@ -28,11 +28,14 @@
       {#each alerts.value ?? [] as alert (alert.id)}<li data-tone={alert.kind === "unsold_exit" ? "bad" : "warn"}>
           <TriangleAlertIcon size={16} />
           <div>
-            <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
+            <div class="inline spread">
+              <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
+              <Time at={alert.time} />
+            </div>
             <p>
               <small>
                 {#if alert.sku}<Ref kind="item" id={alert.sku} /> ·{/if}
-                <Ref kind="place" id={alert.location} /> · <Time at={alert.time} />
+                <Ref kind="place" id={alert.location} />
               </small>
             </p>
           </div>

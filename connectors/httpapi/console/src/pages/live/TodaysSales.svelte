@@ -16,7 +16,8 @@
 
   async function readSales() {
     const day = findToday();
-    const question = { measure: "trade", by: "total", from: day, to: day };
+    // The places' date may be the one before or after the browser's, and they must not seem to sell nothing then.
+    const question = { measure: "trade", by: "day", from: findToday(-1), to: findToday(1) };
     const response = await runReport(question, control.signal).catch(allowMissing);
     if (!response) return null; // the topology counts no trade
     const report: Schemas["ReportBody"] = await response.json();
@@ -24,7 +25,7 @@
     return {
       day,
       time: formatTime(new Date().toISOString()),
-      totals: listRecords(report),
+      totals: listRecords(report).toSorted((a, b) => (b.day ?? "").localeCompare(a.day ?? "")),
       isOff: warnings.some((warning) => warning.includes(feature)),
       warnings: warnings.filter((warning) => !warning.includes(feature)),
     };
@@ -45,8 +46,11 @@
     <Loaded from={sales}>
       {#if sales.value?.totals.length}
         <dl class="padded">
-          {#each sales.value.totals as { currency, net_sales = "0", units_sold, units_returned } (currency)}
-            <Fact label={t("Net sales")} figure={formatMoney(net_sales, currency)}>
+          {#each sales.value.totals as { day = "", currency, net_sales = "0", units_sold, units_returned } (day + currency)}
+            <Fact
+              label={day === sales.value.day ? t("Net sales today") : t("Net sales on {day}", { day })}
+              figure={formatMoney(net_sales, currency)}
+            >
               <small>
                 {t("{sold, plural, one {# unit} other {# units}} sold, {returned, number} returned", {
                   sold: Number(units_sold),
@@ -56,8 +60,11 @@
             </Fact>
           {/each}
         </dl>
-      {:else if !sales.value?.isOff}
-        <p class="padded muted">{t("Nothing has been sold yet today. An order counts when its goods leave.")}</p>
+      {/if}
+      {#if sales.value && !sales.value.isOff && !sales.value.totals.some(({ day }) => day === sales.value?.day)}
+        <p class="padded muted">
+          {t("No sale has today’s date, {day}, yet. An order counts when its goods leave.", { day: sales.value.day })}
+        </p>
       {/if}
       {#if sales.value?.isOff}
         <p class="padded muted">

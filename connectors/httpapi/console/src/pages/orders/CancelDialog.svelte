@@ -17,7 +17,7 @@
 </script>
 
 <Dialog title={t("Cancel the order")} {onclose}>
-  <Form submit={t("Cancel the order")} {run}>
+  <Form submit={t("Cancel the order")} {run} destructive>
     <p class="muted">
       {t(
         "All units that have not left are cancelled, and other orders can take their stock. This can’t be undone here.",

@@ -48,6 +48,11 @@
 >
   <Loaded from={page}>
     {#snippet children(shown)}
+      {#if shown.run !== report.run}
+        <p class="padded muted">
+          {t("These rows were counted later than the total above. Refresh to make them agree.")}
+        </p>
+      {/if}
       <ReportTable columns={listShownColumns(shown)} rows={shown.rows ?? []} presorted bind:sort={readSort, openSort} />
       <Pager next={shown.more_rows ? String(offset + rowsOfPage) : undefined} />
     {/snippet}

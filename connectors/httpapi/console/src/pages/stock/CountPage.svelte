@@ -35,6 +35,8 @@
           />
         </Facts>
       </Card>
-      <Card title={t("What was counted")}><ShelfTable {page} /></Card>{/snippet}
+      <Card title={t("What was counted")}>
+        <ShelfTable {page} empty={t("This count has read no tags.")} />
+      </Card>{/snippet}
   </Loaded>
 </Page>

@@ -24,10 +24,12 @@
   // The page also lists the item's sizes, whose cursor is `after`.
   const offset = $derived(Number(route.query.skip) || 0);
   const location = $derived(route.query.place);
-  const stock = new Poll((consistency) =>
-    get("/v1/stock/{sku}/overview", { sku, location, offset: location ? 0 : offset, limit, consistency }).catch(
-      allowMissing,
-    ),
+  const stock = new Poll(
+    (consistency) =>
+      get("/v1/stock/{sku}/overview", { sku, location, offset: location ? 0 : offset, limit, consistency }).catch(
+        allowMissing,
+      ),
+    { lingers: true, lapses: true },
   );
   const places = $derived(stock.value?.places ?? []);
   const placeCount = $derived(stock.value?.place_count ?? 0);

@@ -8,7 +8,7 @@
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
 
-  let { page }: { page?: Schemas["Shelf"]["page"] } = $props();
+  let { page, empty }: { page?: Schemas["Shelf"]["page"]; empty: string } = $props();
 
   function describeDifference(kind: string, count: number, home: string): string {
     const texts: Record<string, string> = {
@@ -21,7 +21,7 @@
   }
 </script>
 
-<Table rows={page?.items ?? []} empty={t("No tags have been read here. Set up a reader, or start a count.")}>
+<Table rows={page?.items ?? []} {empty}>
   {#snippet row(item)}
     <Cell label={t("Item")} wide>
       {#if item.sku}<Ref kind="item" id={item.sku} />{:else}{t("Unknown barcode {gtin}", { gtin: item.gtin })}{/if}

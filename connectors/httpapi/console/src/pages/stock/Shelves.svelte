@@ -2,6 +2,7 @@
   import { allowMissing, get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
+  import { t } from "$lib/translate";
   import Loaded from "$ui/Loaded.svelte";
   import ShelfTable from "./ShelfTable.svelte";
 
@@ -11,4 +12,6 @@
   );
 </script>
 
-<Loaded from={shelf}><ShelfTable page={shelf.value?.page} /></Loaded>
+<Loaded from={shelf}>
+  <ShelfTable page={shelf.value?.page} empty={t("No tags have been read here. Set up a reader, or start a count.")} />
+</Loaded>
