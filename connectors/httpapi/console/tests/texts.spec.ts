@@ -3,6 +3,7 @@ import { IntlMessageFormat } from "intl-messageformat";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { endSentence, SentenceTranslator } from "../src/lib/sentences";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const source = "connectors/httpapi/console/src";
@@ -59,7 +60,7 @@ test("no entry of a catalogue is unused", () => {
   const words = new Set(findAll(everything.join("\n"), /([\w.-]*\w)/g).map((word) => word.replace(/_us$/, "")));
   const isUsed = (key: string) =>
     /^(code|column):/.test(key) ? words.has(key.split(":")[1] ?? "") : texts.has(key) || reports.includes(`"${key}"`);
-  expect(entries.map(({ key }) => key).filter((key) => !isUsed(key))).toEqual([]);
+  expect(entries.map(({ key }) => key).filter((key) => !key.startsWith("node:") && !isUsed(key))).toEqual([]);
 });
 
 /** Lists the values of the API's enums, but not those that only steer a request. */
@@ -84,4 +85,102 @@ test("every language names the codes of the API, of dead letters and of reports"
       language,
     ).toEqual([]);
   }
+});
+
+/** Returns codes.md with the quotes that the page of a dead letter shows. */
+const readCodes = () => readText("docs/reference/codes.md").replace(/`([^`]*)`/g, "“$1”");
+
+test("the node still says the fixed words of every node: entry", () => {
+  const folders = [
+    "operators",
+    "connectors/report",
+    "connectors/comparison",
+    "connectors/httpapi/retailapi",
+    "connectors/httpapi/problem",
+    "engine/archive/backtest",
+    "internal/retailbacktest",
+    "internal/cli/backtestcmd",
+  ];
+  const sources = folders.map((folder) => readSources(folder, /(?<!_gen)\.go$/)).join("\n");
+  const code = sources.replace(/^\t*\/\/.*/gm, "").replace(/" ?\+\s*"/g, "");
+  const said =
+    findAll(code, /"((?:[^"\\\n]|\\.)*)"/g)
+      .join("\n")
+      .replaceAll("%%", "%") + readCodes();
+  // Punctuation next to a placeholder often comes from another literal.
+  const listFixedWords = (key: string) => key.split(/^node:|[ ,.:;()]*\{\w+\}[ ,.:;()]*/);
+  const keys = entries.map(({ key }) => key).filter((key) => key.startsWith("node:"));
+  expect(keys.length).toBeGreaterThan(0);
+  expect(keys.filter((key) => listFixedWords(key).some((words) => !said.includes(words)))).toEqual([]);
+});
+
+const chinese = new SentenceTranslator(
+  new Map(entries.filter(({ language }) => language === "zh-CN").map(({ key, text }) => [key, text])),
+);
+
+test("the advice on dead letters and the effects of switches have Chinese", () => {
+  const section = findAll(readCodes(), /^## Codes of dead letters$(.*?)^#+ Codes of conditions$/gms).join();
+  const cells = findAll(section, /^\| “\w+” \| (.*) \|$/gm).flatMap((row) => row.split(" | "));
+  const advice = cells.map((cell) => cell.replace(/\. See \[.*/, ""));
+  const texts = [...advice, ...findAll(readText("operators/policy/switches.go"), /WhileOff: "(.*)"/g)];
+  expect(texts).toEqual(expect.arrayContaining(["Fix the sender", "no coupon is granted"]));
+  expect(texts.filter((text) => chinese.translate(text) === text)).toEqual([]);
+});
+
+const sentenceCases: [name: string, english: string, translation: string][] = [
+  ["fixed words", "needs no stock", "无需库存"],
+  ["numbers in another order", "time is up, 1.5 of 3 units", "已超时，3 件中已分配 1.5 件"],
+  ["a word for a number", "time is up, some of 3 units", "time is up, some of 3 units"],
+  ["more words than its entry", "needs no stock today", "needs no stock today"],
+  ["no words", "", ""],
+  ["nested clauses", "sh-1: 0 to promise (1 on hand, 1 safety)", "sh-1：可承诺 0（账面库存 1，安全库存 1）"],
+  ["an unknown clause", "needs no stock; on hold; who knows", "无需库存；已暂停; who knows"],
+  ["two entries that fit", "ranked last for a low service score: a, b and others", "因服务评分低而排在最后：a, b 等"],
+  ["a list", "tea: 0 here, 2 at a, 1 at b (closed now)", "tea：本店库存 0，a 有 2，b 有 1（当前未营业）"],
+  [
+    "an obstacle",
+    "the order stays as it was: 2 × tea wanted; a has none to promise",
+    "订单保持不变：需要 2 × tea；a 没有可承诺的库存",
+  ],
+  [
+    "a product before it",
+    "Tea, red (t-1): The stock will run out. Reorder 5. Nearest: 2 at a, 1 at b.",
+    "Tea, red (t-1)：库存即将售罄。建议补货 5。最近的有货网点：a 有 2，b 有 1。",
+  ],
+  ["a missed deadline", "sourced again: not accepted in time at a", "重新寻源：a 未按时接单"],
+  ["a code", "the reservation holds nothing: expired", "该预留未占用库存：已过期"],
+  ["names that are entries", "moved to closed by welcome: on hold", "由 welcome 改派至 closed：on hold"],
+  ["a name with separators", "Dune; Part: 2, red: sold out", "Dune; Part: 2, red：已售罄"],
+  ["a name with markup", "looked at <b>$& {n}</b> 2 times", "浏览过 <b>$& {n}</b> 2 次"],
+];
+
+for (const [name, english, translation] of sentenceCases) {
+  test(`a sentence of the node with ${name}`, () => {
+    expect(chinese.translate(english)).toBe(translation);
+    expect(new SentenceTranslator(new Map()).translate(english)).toBe(english);
+  });
+}
+
+test("a sentence that can be read in very many ways stays English, and is given up soon", () => {
+  const start = performance.now();
+  for (const part of [": ", ", ", "; ", "a: b, ", "1 here, ", "1"]) {
+    for (const count of [450, 100_000]) {
+      const english = part.repeat(count) + "?";
+      expect(chinese.translate(english) === english, `${count} × ${part}`).toBe(true);
+    }
+  }
+  expect(performance.now() - start).toBeLessThan(5_000);
+});
+
+test("a sentence ends with the full stop of its own language", () => {
+  const cases: [text: string, language: string, stop: string][] = [
+    ["库存为 3", "zh-CN", "。"],
+    ["ann：asked for it", "zh-CN", "。"],
+    ["Often bought with 羊毛衫", "en", "."],
+    ["There is no item 羊毛衫", "zh-CN", "."],
+    ["已完成。", "zh-CN", ""],
+    ["", "en", ""],
+  ];
+  for (const [text, language, stop] of cases) expect(endSentence(text, language)).toBe(text + stop);
+  expect(endSentence("浏览过 green tea", "zh-CN", true)).toBe("浏览过 green tea。");
 });

@@ -1,4 +1,5 @@
-import { locale, t } from "./translate";
+import { endSentence } from "./sentences";
+import { language, locale, t, translateSentence } from "./translate";
 
 /** The API gives amounts and shares as decimal strings. */
 type Figure = number | string;
@@ -73,9 +74,16 @@ export function capitalise(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** Makes a sentence of words that must not be translated, such as a user's. */
+export function punctuateSentence(text: string): string {
+  return endSentence(capitalise(text), language);
+}
+
+/** Makes a sentence of the node's words, in the console's language if the catalogue has them. */
 export function formatSentence(text: string): string {
-  if (/^$|[.!?。！？]$/.test(text)) return capitalise(text);
-  return capitalise(text) + (/\p{Script=Han}[”）]?$/u.test(text) ? "。" : ".");
+  const translation = translateSentence(text);
+  // A translation may begin with a name, whose case must stay.
+  return translation === text ? punctuateSentence(text) : endSentence(translation, language, true);
 }
 
 export function sumBy<T>(items: readonly T[], read: (item: T) => number): number {

@@ -1,4 +1,5 @@
 import { IntlMessageFormat } from "intl-messageformat";
+import { SentenceTranslator } from "./sentences";
 
 /** The languages that have a catalogue in src/locales, and English, each in its own words. */
 export const languages = new Map([
@@ -29,6 +30,11 @@ const translations = new Map(Object.entries(catalogues[`../locales/${language}.j
 
 /** Looks up what no literal names: a code of the API as `code:NAME`, or a fixed sentence of the node. */
 export const findTranslation = (key: string) => translations.get(key);
+
+const sentences = new SentenceTranslator(translations);
+
+/** Translates a sentence that the node has composed. Never pass it a text that is only a user's. */
+export const translateSentence = (english: string) => sentences.translate(english);
 
 const formats = new Map<string, IntlMessageFormat>();
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Answer } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -21,7 +21,7 @@
   {#snippet row(alert)}
     <Cell label={t("Alert")} wide>
       <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
-      <p class="muted">{alert.message}</p>
+      <p class="muted">{translateSentence(alert.message)}</p>
     </Cell>
     <Cell label={t("About")}>
       <Ref kind={alert.customer ? "customer" : "item"} id={alert.customer || alert.sku} />

@@ -2,7 +2,7 @@
   import { get } from "$lib/api";
   import { formatRounded } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import BarChart from "$ui/BarChart.svelte";
@@ -31,7 +31,7 @@
   const summary = $derived(answer.value?.summary);
 </script>
 
-<Page title={nameCode(summary?.kind ?? "alert")} about={summary?.message}>
+<Page title={nameCode(summary?.kind ?? "alert")} about={summary && translateSentence(summary.message)}>
   {#snippet actions()}{#if summary?.state === "open"}<Acknowledge alert={id} ondone={answer.refresh} />{/if}{/snippet}
   <Loaded from={answer}>
     {#snippet children(alert)}

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatRounded } from "$lib/format";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -26,7 +26,7 @@
           </div>
           <small>{t("Priority {priority}", { priority: formatRounded(choice.score.priority) })}</small>
         </div>
-        <p class="muted">{choice.message}</p>
+        <p class="muted">{translateSentence(choice.message)}</p>
       </li>{:else}<li class="muted">{t("No rule suggests anything now.")}</li>{/each}
   </ol>
 </Card>

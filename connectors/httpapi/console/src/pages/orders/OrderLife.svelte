@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
-  import { formatSentence } from "$lib/format";
+  import { formatSentence, punctuateSentence } from "$lib/format";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
   import { chooseTone, nameCode } from "$lib/words";
@@ -29,10 +29,12 @@
     }));
     for (const { at, change, because, location, author, reason } of order.history ?? []) {
       const sentences = [
-        author ? t("by {author}: {reason}", { author, reason: reason ?? "" }) : (reason ?? ""),
-        because,
+        author
+          ? punctuateSentence(t("by {author}: {reason}", { author, reason: reason ?? "" }))
+          : formatSentence(reason ?? ""),
+        formatSentence(because),
       ].filter(Boolean);
-      const text = sentences.map((sentence) => formatSentence(sentence)).join(" ");
+      const text = sentences.join(" ");
       all.push({ at, code: change, text, places: location ? [location] : [] });
     }
     // An ordinary shipment is only recorded on its lines.

@@ -1,6 +1,6 @@
 import type { Schemas } from "$lib/api";
 import { formatMoney, formatQuantity, formatSentence } from "$lib/format";
-import { t } from "$lib/translate";
+import { t, translateSentence } from "$lib/translate";
 
 export type Decision = Schemas["Decision"]["decision"];
 type Terms = Decision["cost"]["terms"];
@@ -38,7 +38,7 @@ const reasons = new Map(
 /** Says why a line was not served, or a place not chosen. */
 export function explainReason(reason: string, currency = ""): string {
   // It begins with an id, whose case must stay.
-  if (/^\S+: -?[\d.]+ to promise/.test(reason)) return t("At {reason}.", { reason });
+  if (/^\S+: -?[\d.]+ to promise/.test(reason)) return t("At {reason}.", { reason: translateSentence(reason) });
 
   const [, rule] = /^(?:rule|pool|franchise):(.+)/.exec(reason) ?? [];
   if (rule) return t("The policy’s rule “{rule}” forbids it.", { rule });

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatSentence, formatTime } from "$lib/format";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Cell from "$ui/Cell.svelte";
   import Notice from "$ui/Notice.svelte";
@@ -43,13 +43,13 @@
               difference.trigger ?? "",
             )}{/if}
         </Cell>
-        <Cell label={t("As it was")} value={difference.history.summary} />
-        <Cell label={t("With the draft")} value={difference.trial.summary} />
+        <Cell label={t("As it was")} value={translateSentence(difference.history.summary)} />
+        <Cell label={t("With the draft")} value={translateSentence(difference.trial.summary)} />
       {/snippet}
     </Table>
   {/if}
   <p class="padded part">
-    <small>{t("Both runs are priced by the tariffs that were in force.")} {result.caveat}</small>
+    <small>{t("Both runs are priced by the tariffs that were in force.")} {translateSentence(result.caveat)}</small>
   </p>
 {/if}
 

@@ -5,7 +5,7 @@
   import { formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Action from "$ui/Action.svelte";
   import Filter from "$ui/Filter.svelte";
@@ -90,7 +90,7 @@
     </p>{/if}
   <Loaded from={answer}>
     {#snippet children({ report, readRows })}
-      {#each report.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
+      {#each report.warnings ?? [] as title (title)}<Notice tone="warn" title={translateSentence(title)} />{/each}
       {#if report.compared}<p class="muted">
           {t("Compared with {from} to {to}.", { from: report.compared.from, to: report.compared.to })}
         </p>{/if}
@@ -98,7 +98,7 @@
       {const time = $derived(report.positions?.[0]?.log_time)}
       <small>
         {#if time}{t("As of {time}.", { time: formatTime(time) })}{/if}
-        {report.limits?.join(" ")}
+        {report.limits?.map(translateSentence).join(" ")}
       </small>{/snippet}
   </Loaded>
 </Page>
