@@ -4,7 +4,9 @@ import (
 	"crypto/sha256"
 	"embed"
 	"fmt"
+	"io/fs"
 	"net/http"
+	"strings"
 	"sync"
 
 	"github.com/klauspost/compress/gzhttp"
@@ -15,20 +17,24 @@ import (
 //go:embed console/dist
 var consoleFiles embed.FS
 
+const consoleFolder = "console/dist/"
+
 // consolePolicy lets the page load from and talk to its own node only. It forbids inline scripts and styles.
 const consolePolicy = "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // registerConsole serves the console at / and its files beside it. Its views are fragments of that address.
 func registerConsole(mux *http.ServeMux) {
 	mux.Handle("GET /{$}", serveConsoleFile("index.html"))
-	for _, name := range []string{"console.js", "console.css", "console.svg", "console.woff2", "console-licences.txt"} {
+	paths, _ := fs.Glob(consoleFiles, consoleFolder+"console*") // it fails only for a malformed pattern
+	for _, path := range paths {
+		name := strings.TrimPrefix(path, consoleFolder)
 		mux.Handle("GET /"+name, serveConsoleFile(name))
 	}
 }
 
 // serveConsoleFile compresses a file, and lets a browser keep it until it changes, since a store's phones may have a slow line.
 func serveConsoleFile(name string) http.Handler {
-	path := "console/dist/" + name
+	path := consoleFolder + name
 	findTag := sync.OnceValues(func() (string, error) {
 		content, err := consoleFiles.ReadFile(path)
 		return fmt.Sprintf(`W/"%x"`, sha256.Sum256(content)), err // weak, since it stands for each encoding

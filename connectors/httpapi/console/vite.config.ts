@@ -31,9 +31,9 @@ export default defineConfig({
   build: {
     assetsInlineLimit: 0, // the Content-Security-Policy allows no data: address
     modulePreload: false,
-    chunkSizeWarningLimit: 1000, // ../console.go serves one script
+    chunkSizeWarningLimit: 1000, // one script has all pages
     license: { fileName: "console-licences.txt" },
-    // ../console.go serves these names.
-    rollupOptions: { output: { entryFileNames: "console.js", assetFileNames: "console[extname]" } },
+    // ../console.go serves the names that begin so.
+    rollupOptions: { output: { entryFileNames: "console.js", chunkFileNames: "console-[name].js", assetFileNames: "console[extname]" } },
   },
 });

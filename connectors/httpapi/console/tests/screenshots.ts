@@ -32,6 +32,7 @@ async function openTwin(page: Page, locale: string) {
   }));
   await twin.addInitScript((entries) => entries.forEach(([key, value]) => sessionStorage.setItem(key, value)), stored);
   await twin.goto(page.url());
+  await twin.locator("h1").waitFor();
   await expect(twin.getByRole("progressbar")).toHaveCount(0);
   if (opener && (await twin.locator(opener).count())) await twin.locator(opener).dispatchEvent("click");
   await expect(twin.getByRole("progressbar")).toHaveCount(0);

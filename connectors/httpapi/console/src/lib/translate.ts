@@ -25,8 +25,10 @@ export function changeLanguage(tag: string) {
   location.reload();
 }
 
-const catalogues = import.meta.glob<Record<string, string>>("../locales/*.json", { eager: true, import: "default" });
-const translations = new Map(Object.entries(catalogues[`../locales/${language}.json`] ?? {}));
+// Only the chosen language is fetched. If that fails, the console still starts, in English.
+const catalogues = import.meta.glob<Record<string, string>>("../locales/*.json", { import: "default" });
+const catalogue = await catalogues[`../locales/${language}.json`]?.().catch(reportError);
+const translations = new Map(Object.entries(catalogue ?? {}));
 
 /** Looks up what no literal names: a code of the API as `code:NAME`, or a fixed sentence of the node. */
 export const findTranslation = (key: string) => translations.get(key);

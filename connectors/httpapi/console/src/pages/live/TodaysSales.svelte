@@ -4,7 +4,7 @@
   import { allowMissing, type Schemas } from "$lib/api";
   import { findToday, formatMoney, formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
   import Loaded from "$ui/Loaded.svelte";
@@ -72,7 +72,7 @@
           <code>anabranch policy enable {feature}</code>
         </p>
       {/if}
-      {#each sales.value?.warnings ?? [] as warning (warning)}<p class="padded muted">{warning}</p>{/each}
+      {#each sales.value?.warnings ?? [] as warning (warning)}<p class="padded muted">{translateSentence(warning)}</p>{/each}
     </Loaded>
   </Card>
 {/if}
