@@ -115,7 +115,7 @@ func (tx *txn) allInCoolDown(r *policy.ActionRule) bool {
 	}
 	bought := false
 	for i := range tx.profile.Interests {
-		if x := &tx.profile.Interests[i]; isInterested(x) {
+		if x := &tx.profile.Interests[i]; policy.IsInterested(x) {
 			if !tx.inCoolDown(x.SKU, x) {
 				return false
 			}

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -54,7 +55,7 @@ func (k *keptSizes) isWrongSize(o *Operator, r operators.Reader, profile *event.
 		}
 	}
 	interest := findInterest(profile.Interests, sku)
-	isWantedSince := interest != nil && isInterested(interest) && interest.Last > max(bought, interest.LastBought)
+	isWantedSince := interest != nil && policy.IsInterested(interest) && interest.Last > max(bought, interest.LastBought)
 	return bought != 0 && (bought > restingSince || !isWantedSince)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -97,7 +98,7 @@ func (tx *txn) addInterests() {
 	for i := range tx.profile.Interests {
 		x := &tx.profile.Interests[i]
 		decided := x.Favourite || x.InCart > 0
-		if !isInterested(x) || added >= maxInterests && (chosen || !decided) || tx.inCoolDown(x.SKU, x) {
+		if !policy.IsInterested(x) || added >= maxInterests && (chosen || !decided) || tx.inCoolDown(x.SKU, x) {
 			continue
 		}
 		tx.addItem(x.SKU, false)

@@ -162,7 +162,7 @@ func (tx *txn) completeProfile() {
 // setFacts sets the rule variables of trigger and customer.
 func (tx *txn) setFacts() {
 	tx.factsSet = true
-	f, t, c := tx.facts, tx.trigger, tx.profile
+	f, t := tx.facts, tx.trigger
 	f.SetText(policy.TriggerKind, t.Kind)
 	f.SetText(policy.TriggerChannel, t.Channel)
 	f.SetText(policy.TriggerLocation, t.Location)
@@ -177,40 +177,7 @@ func (tx *txn) setFacts() {
 	f.SetNumber(policy.TriggerMinutes, int64(max(0, t.Until-t.Time)/state.Minute))
 	f.SetNumber(policy.TriggerQuantity, t.Quantity)
 	f.SetFlag(policy.TriggerBought, tx.boughtDuring())
-	f.SetText(policy.CustomerTier, c.Value.Tier)
-	f.SetText(policy.CustomerStage, c.Value.Stage)
-	f.SetText(policy.CustomerStrategy, c.Value.Strategy)
-	f.SetFlag(policy.CustomerInStore, c.Presence != nil && c.Presence.Location != "")
-	f.SetNumber(policy.CustomerVisits, c.Visits)
-	f.SetNumber(policy.CustomerPurchases, c.Purchases)
-	f.SetNumber(policy.CustomerCases, int64(len(c.Cases)))
-	f.SetNumber(policy.CustomerBrands, int64(len(c.Brands)))
-	f.ClearTexts(policy.CustomerTraits)
-	for _, x := range c.Traits {
-		f.AddText(policy.CustomerTraits, x.Trait+":"+x.Value)
-	}
-	f.ClearTexts(policy.CustomerEntitlements)
-	for _, name := range c.Value.Entitlements {
-		f.AddText(policy.CustomerEntitlements, name)
-	}
-	interests, favourites, inCart := int64(0), int64(0), int64(0)
-	for i := range c.Interests {
-		x := &c.Interests[i]
-		if isInterested(x) {
-			interests++
-		}
-		if x.Favourite {
-			favourites++
-		}
-		inCart += x.InCart
-	}
-	f.SetNumber(policy.CustomerInterests, interests)
-	f.SetNumber(policy.CustomerFavourites, favourites)
-	f.SetNumber(policy.CustomerInCart, inCart)
-}
-
-func isInterested(x *event.Interest) bool {
-	return x.Viewed > 0 || x.Tried > 0 || x.Favourite || x.InCart > 0
+	policy.SetCustomerFacts(f, tx.profile)
 }
 
 // How long after a visit's end a purchase still belongs to it: for one detected by beacons,

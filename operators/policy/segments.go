@@ -56,7 +56,7 @@ func NewSegmenter(p *event.SegmentsPolicy) (*Segmenter, error) {
 // ListSegments returns the names of a customer's segments, in the policy's order. The profile must be
 // complete and valued as of the reader's log time: with its ranked lists, consents and traits.
 func (s *Segmenter) ListSegments(r operators.Reader, p *event.CustomerProfile, level uint8) (names []string) {
-	if len(s.declared) == 0 || p.Last == 0 && len(p.Consents)+len(p.Traits) == 0 { // mere links make no customer
+	if len(s.declared) == 0 || hasOnlyLinks(p) {
 		return nil
 	}
 	s.facts.SetLevel(level)
@@ -69,6 +69,11 @@ func (s *Segmenter) ListSegments(r operators.Reader, p *event.CustomerProfile, l
 		}
 	}
 	return names
+}
+
+// hasOnlyLinks reports whether a profile is nobody's, since mere links make no customer.
+func hasOnlyLinks(p *event.CustomerProfile) bool {
+	return p.Last == 0 && len(p.Consents)+len(p.Traits) == 0
 }
 
 // ListMetered returns the segments whose conditions can fail with [CodeTooManySteps].

@@ -33,31 +33,31 @@ const (
 	segmentBoughtCategories
 )
 
-func newSegmentVocabulary() (*Vocabulary, error) {
-	return NewVocabulary([]Variable{
-		segmentTier:             {"customer.tier", KindText},
-		segmentStage:            {"customer.stage", KindText},
-		segmentStrategy:         {"customer.strategy", KindText},
-		segmentTrend:            {"customer.trend", KindText},
-		segmentValue:            {"customer.value", KindNumber},
-		segmentVisits:           {"customer.visits", KindNumber},
-		segmentPurchases:        {"customer.purchases", KindNumber},
-		segmentCases:            {"customer.cases", KindNumber},
-		segmentFavourites:       {"customer.favourites", KindNumber},
-		segmentInCart:           {"customer.in_cart", KindNumber},
-		segmentSinceFirstSeen:   {"customer.days_since_first_seen", KindNumber},
-		segmentSinceSeen:        {"customer.days_since_seen", KindNumber},
-		segmentSincePurchase:    {"customer.days_since_purchase", KindNumber},
-		segmentTraits:           {"customer.traits", KindTexts},
-		segmentEntitlements:     {"customer.entitlements", KindTexts},
-		segmentChannels:         {"customer.channels", KindTexts},
-		segmentMedia:            {"customer.media", KindTexts},
-		segmentBrandStages:      {"customer.brand_stages", KindTexts},
-		segmentLikedBrands:      {"customer.liked_brands", KindTexts},
-		segmentLikedCategories:  {"customer.liked_categories", KindTexts},
-		segmentBoughtCategories: {"customer.bought_categories", KindTexts},
-	})
+var segmentVariables = []Variable{
+	segmentTier:             {"customer.tier", KindText},
+	segmentStage:            {"customer.stage", KindText},
+	segmentStrategy:         {"customer.strategy", KindText},
+	segmentTrend:            {"customer.trend", KindText},
+	segmentValue:            {"customer.value", KindNumber},
+	segmentVisits:           {"customer.visits", KindNumber},
+	segmentPurchases:        {"customer.purchases", KindNumber},
+	segmentCases:            {"customer.cases", KindNumber},
+	segmentFavourites:       {"customer.favourites", KindNumber},
+	segmentInCart:           {"customer.in_cart", KindNumber},
+	segmentSinceFirstSeen:   {"customer.days_since_first_seen", KindNumber},
+	segmentSinceSeen:        {"customer.days_since_seen", KindNumber},
+	segmentSincePurchase:    {"customer.days_since_purchase", KindNumber},
+	segmentTraits:           {"customer.traits", KindTexts},
+	segmentEntitlements:     {"customer.entitlements", KindTexts},
+	segmentChannels:         {"customer.channels", KindTexts},
+	segmentMedia:            {"customer.media", KindTexts},
+	segmentBrandStages:      {"customer.brand_stages", KindTexts},
+	segmentLikedBrands:      {"customer.liked_brands", KindTexts},
+	segmentLikedCategories:  {"customer.liked_categories", KindTexts},
+	segmentBoughtCategories: {"customer.bought_categories", KindTexts},
 }
+
+func newSegmentVocabulary() (*Vocabulary, error) { return NewVocabulary(segmentVariables) }
 
 func setSegmentFacts(f *Facts, p *event.CustomerProfile, now state.Time) {
 	f.SetText(segmentTier, p.Value.Tier)
