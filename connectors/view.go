@@ -29,6 +29,16 @@ type View interface {
 	Close() error
 }
 
+// ShardView is a [View] that can read a part of a stage, without passing over the rest.
+type ShardView interface {
+	View
+	// FindShards returns the shards over which a hash spreads the keys of a stage.
+	FindShards(stage string) (first state.Shard, count int)
+	// ScanKeys calls fn for a stage's keys in one shard, in order and from a key on, until it returns false.
+	// It rests as ScanStage does.
+	ScanKeys(ctx context.Context, stage string, shard state.Shard, from string, fn func(r operators.Reader) bool) error
+}
+
 // Position is an entry in a group's log.
 type Position struct {
 	Group   int

@@ -33,6 +33,7 @@ type View struct {
 	browsers   []*core.Browser  // by group; nil if the view lacks it
 	placements []core.Placement // by shard; its group is [elsewhere] if the view lacks it
 	applied    func() uint64
+	throttle   *Throttle // of all calls of ScanKeys, since one may be too short to rest; nil before the first
 }
 
 // ErrShardMissing means that a shard has left one group's rows, and is not yet in the other's.
@@ -146,6 +147,28 @@ func (v *View) ScanStage(ctx context.Context, stage string, progress func(done, 
 		}
 	}
 	return nil
+}
+
+// FindShards implements [connectors.ShardView].
+func (v *View) FindShards(stage string) (first state.Shard, count int) {
+	return v.sharding.Range(v.plan.IsTogether(stage))
+}
+
+// ScanKeys implements [connectors.ShardView].
+func (v *View) ScanKeys(ctx context.Context, stage string, shard state.Shard, from string, fn func(r operators.Reader) bool) (err error) {
+	defer recoverRead(&err)
+	s := v.plan.Stage(stage)
+	if s == nil {
+		return fmt.Errorf("%w: stage %s", connectors.ErrNotFound, stage)
+	}
+	if v.throttle == nil {
+		v.throttle = NewThrottle(v.applied)
+	}
+	v.browsers[v.placements[shard].Group].ScanCells(shard, s.ID, from, func(r operators.Reader) bool {
+		v.throttle.RestInScan()
+		return ctx.Err() == nil && fn(r)
+	})
+	return ctx.Err()
 }
 
 // Close implements [connectors.View].
