@@ -8,6 +8,7 @@ import (
 
 var campaigns = &measure{
 	name: "campaigns", help: "What campaigns have cost, and the sales that they have brought", role: "act", stage: "campaign_sums",
+	jobs:       forMarketers,
 	dimensions: []dimension{byCampaign, bySource, byMedium, byBrand, byChannel, byDay, byMonth, byCurrency},
 	usual:      []dimension{byCampaign}, always: []dimension{byCurrency},
 	figures: []figure{

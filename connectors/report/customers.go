@@ -119,6 +119,7 @@ var penetration = &measure{
 
 var segments = &measure{
 	name: "segments", help: "Customers in each segment of the policy", role: "customers", stage: stageOfHomes,
+	jobs:       forMarketers,
 	dimensions: byCustomer(byBrand), always: []dimension{bySegment}, overlapping: ofSeveral,
 	figures: []figure{newCount("customers", 0, "Customers in the segment"), newShare("share", 0, sumOfBase, "Of all customers")},
 	limits:  []string{"A customer may be in several segments. The row without a segment has those who are in none.", limitOfFirstTouch, limitOfSKUs, limitOfBrands},

@@ -31,6 +31,7 @@ var liftDimensions = []dimension{byHoldOut, byVersion, byMetric, byCurrency, byA
 
 var lift = &measure{
 	name: "lift", help: "What marketing earns: purchases and revenue per customer, against those who are held out", role: "customers", stage: stageOfHomes,
+	jobs:       forMarketers,
 	dimensions: liftDimensions, always: liftDimensions,
 	figures: []figure{
 		newComputed("customers", TypeCount, "All customers of the arm, whether or not they have bought or got an offer"),

@@ -11,8 +11,9 @@ import (
 // measure is one kind of report.
 type measure struct {
 	name, help string
-	role       string // that a token needs
-	stage      string // that is scanned
+	role       string   // that a token needs
+	jobs       []string // the job roles that may ask too
+	stage      string   // that is scanned
 	dimensions []dimension
 	usual      []dimension // if a question names none
 	always     []dimension // across which its figures can't be summed
@@ -31,6 +32,8 @@ type measure struct {
 	// begin returns the function that reads one key. r serves only for reading policies.
 	begin func(s *scan, r operators.Reader) (readKey, error)
 }
+
+var forMarketers = []string{"marketer"}
 
 // findStage returns the stage that is scanned for a question.
 func (q *query) findStage() string {
@@ -86,6 +89,7 @@ type Measure struct {
 	Name       string   `json:"name"`
 	Help       string   `json:"help"`
 	Role       string   `json:"role" doc:"that a token needs. One that is limited to locations also needs the dimension place"`
+	Jobs       []string `json:"jobs,omitempty" doc:"job roles, each of which will do in place of role"`
 	Dimensions []string `json:"dimensions" doc:"that it can be grouped and filtered by. With day it takes from and to"`
 	DefaultBy  []string `json:"default_by"`
 	AlwaysBy   []string `json:"always_by" doc:"added to every question, since its figures can't be summed across them"`
@@ -101,7 +105,7 @@ func (m *Measure) HasPlaces() bool { return slices.Contains(m.Dimensions, Dimens
 func ListMeasures(plan *topology.Plan) (list []Measure) {
 	for _, m := range measures {
 		if plan.Stage(m.stage) != nil {
-			list = append(list, Measure{Name: m.name, Help: m.help, Role: m.role,
+			list = append(list, Measure{Name: m.name, Help: m.help, Role: m.role, Jobs: m.jobs,
 				Dimensions: nameDimensions(m.dimensions), DefaultBy: nameDimensions(m.usual), AlwaysBy: nameDimensions(m.always),
 				Figures: m.listFigures(), Limits: m.listLimits(m.limits), ForBrands: m.forBrands})
 		}

@@ -30,6 +30,7 @@ var ofBuyers = byPlaceAndDay(byChannel, byBrand, bySegment)
 
 var segmentSales = &measure{
 	name: "segment-sales", help: "The members of each segment, and what they have bought", role: "customers", stage: stageOfHomes,
+	jobs:       forMarketers,
 	dimensions: slices.Concat(ofBuyers, []dimension{byCurrency}), usual: []dimension{bySegment}, always: []dimension{byCurrency}, overlapping: ofBuyers,
 	figures: []figure{
 		newCount("members", sumOfMembers, "All customers who are in the segment now, whether or not they have bought"),

@@ -44,7 +44,7 @@ func addServiceRules(r *route.Router, _ backend.Parts) {
 
 func addProposalRules(r *route.Router, parts backend.Parts) {
 	r.AllowList("proposals", access.Allow(access.ScopeOwn, access.RoleAct))
-	campaigns := access.Allow(access.ScopeNone, access.RoleAct).ForBrands(access.ScopeOwn)
+	campaigns := access.Allow(access.ScopeNone, access.RoleAct).OrJob(access.RoleMarketer).ForBrands(access.ScopeOwn)
 	r.AllowLookup(route.Lookup{Path: "/v1/campaigns/{campaign}", Rule: campaigns, Complete: tenancy.NarrowCampaignQuestion,
 		ResolveKey: func(ctx context.Context, name string) (string, error) {
 			return tenancy.Of(ctx, parts.Stages).ResolveCampaign(ctx, name)

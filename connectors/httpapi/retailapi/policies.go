@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/marketerapi"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/feature"
@@ -32,20 +33,27 @@ type policyAPI struct {
 }
 
 func addPolicyRoutes(r *route.Router, parts backend.Parts) {
-	r.AllowLookup(route.Lookup{Path: "/v1/policies/{name}", Rule: access.OperatorsOnly})
+	rule := access.OperatorsOnly.OrJob(access.RoleMarketer) // each handler asks marketerapi how far that role goes
+	r.AllowLookup(route.Lookup{Path: "/v1/policies/{name}", Rule: rule,
+		ResolveKey: func(ctx context.Context, name string) (string, error) {
+			return name, marketerapi.CheckPolicyName(ctx, name)
+		}})
 	q := findShipped(parts.Plan, "policy", "policy")
 	if q == nil {
 		return
 	}
 	a := &policyAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
-	route.Add(r, route.Route{Pattern: "POST /v1/policies", Rule: access.OperatorsOnly,
+	route.Add(r, route.Route{Pattern: "POST /v1/policies", Rule: rule,
 		ID: "publish-policy", Summary: "Publish the next version of a policy",
 		Request: r.Schemas.DescribeEvent("policy.published"), Response: r.Schemas.DescribeAnswer(q, "Policy")}, a.publishPolicy)
-	route.Add(r, route.Route{Pattern: "POST /v1/policy-checks", Rule: access.OperatorsOnly, ReadsOnly: true,
+	route.Add(r, route.Route{Pattern: "POST /v1/policy-checks", Rule: rule, ReadsOnly: true,
 		ID: "check-policy", Summary: "List the faults of a policy, and publish nothing",
 		Request: r.Schemas.DescribeEvent("policy.published")}, a.checkPolicy)
-	route.Add(r, route.Route{Pattern: "GET /v1/policies", Rule: access.OperatorsOnly,
+	route.Add(r, route.Route{Pattern: "GET /v1/policies", Rule: rule,
 		ID: "list-policies", Summary: "All policies, each with its version in force"}, a.listPolicies)
+	if hasActions(parts.Plan) {
+		marketerapi.AddConditionRoutes(r, parts)
+	}
 }
 
 // publishPolicy responds with the version then in force. A body without an id is always a new
@@ -53,6 +61,9 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
 	e, p, err := decodeCommand[event.PolicyPublished](a.intake, in.RawBody, in.Headers, "policy.published")
 	if err != nil {
+		return nil, err
+	}
+	if err := marketerapi.AdmitPolicy(ctx, a.stages, p); err != nil {
 		return nil, err
 	}
 	p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
@@ -101,6 +112,10 @@ func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*ro
 	if err != nil {
 		return nil, err
 	}
+	// It gets a copy, so that the answer has no expected_version that the document lacks.
+	if err := marketerapi.AdmitPolicy(ctx, a.stages, new(*p)); err != nil {
+		return nil, err
+	}
 	// A publication ignores unknown fields, so a mistyped setting would silently be zero.
 	for _, field := range in.Headers.ListUnknownFields(0) {
 		if field != "version" && field != "published" { // a policy has them as it is read from a node
@@ -147,7 +162,7 @@ func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*rou
 	out := &route.Response[policiesBody]{Body: policiesBody{Policies: []policySummary{}}}
 	for field := range reflect.TypeFor[event.Policy]().Fields() { // each policy has a section of its name
 		name := field.Tag.Get("v")
-		if policy.Default(name) == nil {
+		if policy.Default(name) == nil || marketerapi.CheckPolicyName(ctx, name) != nil {
 			continue
 		}
 		answer, index, err := backend.Query[policy.Answer](ctx, a.stages, "policy", "policy", name, &policy.Question{}, in.Consistency)

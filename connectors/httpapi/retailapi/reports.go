@@ -42,8 +42,8 @@ func addReportRoutes(r *route.Router, parts backend.Parts) {
 		filters = append(filters, &huma.Param{Name: d.Name, In: "query", Description: "Only this value. " + d.Help, Schema: &huma.Schema{Type: huma.TypeString}})
 	}
 	op := route.Add(r, route.Route{Pattern: "GET /v1/reports/{measure}",
-		Rule: allowOwn(access.RoleStock, access.RoleOrders, access.RoleCustomers, access.RoleAct),
-		ID:   "get-report", Summary: "A measure by some dimensions, as JSON or CSV", Description: "Each measure needs the one role that /v1/reports names for it.",
+		Rule: allowOwn(access.RoleStock, access.RoleOrders, access.RoleCustomers, access.RoleAct).OrJob(access.RoleMarketer),
+		ID:   "get-report", Summary: "A measure by some dimensions, as JSON or CSV", Description: "Each measure needs the one role that /v1/reports names for it, or one of its jobs.",
 		Parameters: filters, Response: r.Schemas.DescribeType(reflect.TypeFor[ReportBody]())}, a.getReport)
 	op.Responses["200"].Content["text/csv"] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
 	op.Responses["202"] = &huma.Response{Description: "The report is still being computed. Ask the same node the same question, with this run, within a minute.",
@@ -159,7 +159,11 @@ func (a *reportAPI) admitReport(c *access.Caller, in *reportInput) error {
 	if at < 0 {
 		return problem.New(http.StatusNotFound, problem.CodeNotFound, what+": there is no such measure; there are "+strings.Join(names, ", "))
 	}
-	switch err := c.RequireRole(what, access.Role(measures[at].Role)); {
+	roles := []access.Role{access.Role(measures[at].Role)}
+	for _, job := range measures[at].Jobs {
+		roles = append(roles, access.Role(job))
+	}
+	switch err := c.RequireRole(what, roles...); {
 	case err != nil:
 		return err
 	case c.IsTenant() && !measures[at].ForBrands:

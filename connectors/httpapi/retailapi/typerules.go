@@ -43,6 +43,7 @@ var jobEvents = []struct {
 }{
 	{access.RoleGuide, []string{"order.picking", "order.ready", "order.collected", "order.shipped", "order.rejected",
 		"return.received", "coupon.redeemed", "alert.acknowledged", "alert.outcome"}},
+	{access.RoleMarketer, []string{"campaign", "campaign.spent"}},
 }
 
 // FindEventRule implements [access.Policy].

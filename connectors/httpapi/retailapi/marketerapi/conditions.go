@@ -1,0 +1,143 @@
+package marketerapi
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/report"
+	"anabranch.dev/connectors/report/audience"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/topology"
+)
+
+// samplesAtOnce is how many samples a node reads at a time. Further requests wait for their turn, until they time out.
+const samplesAtOnce = 2
+
+// conditionAPI helps to write conditions.
+type conditionAPI struct {
+	plan    *topology.Plan
+	cluster connectors.Cluster
+	turns   chan struct{} // has an element for each sample that is being read
+}
+
+// AddConditionRoutes adds the routes of conditions, for a plan with the shipped customers and actions.
+func AddConditionRoutes(r *route.Router, parts backend.Parts) {
+	a := &conditionAPI{plan: parts.Plan, cluster: parts.Cluster, turns: make(chan struct{}, samplesAtOnce)}
+	rule := access.Allow(access.ScopeNone, access.RoleMarketer)
+	route.Add(r, route.Route{Pattern: "GET /v1/condition-terms", Rule: rule,
+		ID: "list-condition-terms", Summary: "The variables, triggers and consents that segments and action rules can name"}, a.listTerms)
+	route.Add(r, route.Route{Pattern: "POST /v1/condition-checks", Rule: rule, ReadsOnly: true,
+		ID: "check-condition", Summary: "Find the fault of a condition, or estimate from a sample how many customers it matches"}, a.checkCondition)
+}
+
+// ConditionTerms lists what segments and action rules can name.
+type ConditionTerms struct {
+	Variables map[policy.Use][]ConditionVariable `json:"variables" doc:"by the use of a condition: segment, rule or item"`
+	Triggers  []string                           `json:"triggers"`
+	Purposes  []string                           `json:"purposes" doc:"of consents"`
+	Media     []string                           `json:"media" doc:"of consents"`
+}
+
+// ConditionVariable is something that a condition can read.
+type ConditionVariable struct {
+	Name string `json:"name"`
+	Kind string `json:"kind" doc:"text, number, flag or texts"`
+}
+
+func (a *conditionAPI) listTerms(ctx context.Context, _ *struct{}) (*route.Response[ConditionTerms], error) {
+	variables := map[policy.Use][]ConditionVariable{}
+	for _, use := range []policy.Use{policy.UseSegment, policy.UseRule, policy.UseItem} {
+		for _, v := range use.ListVariables() {
+			variables[use] = append(variables[use], ConditionVariable{Name: v.Name, Kind: v.Kind.String()})
+		}
+	}
+	terms := ConditionTerms{Variables: variables, Triggers: event.Triggers, Purposes: event.ConsentPurposes, Media: event.ContactMedia}
+	return backend.RespondWithIndex(ctx, a.cluster, "condition terms", terms)
+}
+
+// ConditionDraft is a condition that somebody is writing.
+type ConditionDraft struct {
+	Use     policy.Use `json:"use" enum:"segment,rule,item" doc:"a segment's when, a marketing rule's when, or a rule's suits"`
+	When    string     `json:"when" doc:"the condition; that of a rule may be empty, and then always holds"`
+	Purpose string     `json:"purpose,omitempty" doc:"of the consent that a segment's members must have given"`
+	Medium  string     `json:"medium,omitempty" doc:"that this consent must cover"`
+	Brand   string     `json:"brand,omitempty" doc:"that this consent must cover"`
+}
+
+// ConditionCheck has one of its fields, or none for a good condition on items.
+type ConditionCheck struct {
+	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be refused, such as: name at 1:9: customer.age is not in the vocabulary"`
+	DependsOn []string           `json:"depends_on,omitempty" doc:"variables that have a value only once a trigger comes, so that nobody can be counted"`
+	Audience  *audience.Audience `json:"audience,omitempty"`
+}
+
+type checkInput struct {
+	route.ReadInput
+	Body ConditionDraft
+}
+
+// checkCondition answers 200 whatever is wrong with the condition itself, since finding that is its job.
+func (a *conditionAPI) checkCondition(ctx context.Context, in *checkInput) (*route.Response[ConditionCheck], error) {
+	if fault := in.Body.findConsentFault(); fault != "" {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, fault)
+	}
+	check, err := a.judgeDraft(ctx, in.Body, in.Consistency)
+	if err != nil {
+		return nil, problem.Of("check condition", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "check condition", check)
+}
+
+// findConsentFault names a consent that would be ignored, or that nobody can have given.
+func (d *ConditionDraft) findConsentFault() string {
+	switch {
+	case d.Purpose+d.Medium+d.Brand == "":
+	case d.Use != policy.UseSegment:
+		return "only a segment has purpose, medium and brand"
+	case !slices.Contains(event.ConsentPurposes, d.Purpose):
+		return fmt.Sprintf("purpose: %q is none of %q", d.Purpose, event.ConsentPurposes)
+	}
+	return ""
+}
+
+func (a *conditionAPI) judgeDraft(ctx context.Context, d ConditionDraft, consistency connectors.Consistency) (check ConditionCheck, err error) {
+	q := audience.Question{Consistency: consistency}
+	if d.Use == policy.UseSegment {
+		q.Segment = &event.Segment{Purpose: d.Purpose, Medium: d.Medium, Brand: d.Brand}
+	} else {
+		d.When = cmp.Or(d.When, "true")
+	}
+	q.Condition, check.Fault, err = policy.NewTrial(d.Use, d.When, feature.Newest)
+	if q.Condition == nil || d.Use == policy.UseItem {
+		return check, err
+	}
+	check.DependsOn = q.Condition.ListUnknowns()
+	if check.DependsOn == nil {
+		check.Audience, err = a.estimateInTurn(ctx, q)
+	}
+	return check, err
+}
+
+func (a *conditionAPI) estimateInTurn(ctx context.Context, q audience.Question) (*audience.Audience, error) {
+	viewer, hasViews := a.cluster.(connectors.Viewer)
+	if !hasViews {
+		return nil, connectors.ErrUnavailable
+	}
+	select {
+	case a.turns <- struct{}{}:
+		defer func() { <-a.turns }()
+		return audience.Estimate(ctx, report.Source{Plan: a.plan, Viewer: viewer}, q)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}

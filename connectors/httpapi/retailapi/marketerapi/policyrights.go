@@ -1,0 +1,74 @@
+package marketerapi
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+)
+
+// CheckPolicyName refuses a caller of the policies' routes who may not read or change this one.
+// The policy's operator refuses a document with the section of another name, whoever sends it.
+func CheckPolicyName(ctx context.Context, name string) error {
+	if name == policy.NameSegments || name == policy.NameActions {
+		return nil
+	}
+	return access.CallerOf(ctx).RequireRole("the policy "+name, access.RoleOperate)
+}
+
+// AdmitPolicy refuses a document that changes more than its caller may. It ties a marketer's action policy to the version
+// that it was compared with, or else it could undo a cap that is published in the meantime.
+func AdmitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPublished) error {
+	if err := CheckPolicyName(ctx, p.Name); err != nil {
+		return err
+	}
+	c := access.CallerOf(ctx)
+	if p.Name != policy.NameActions || p.Actions == nil || !c.ActsOnlyAs(access.RoleMarketer, access.RoleOperate) {
+		return nil
+	}
+	if !stages.HasLevel(feature.ExpectedVersions) {
+		return c.RequireRole("until the cluster is upgraded, a change of the policy actions", access.RoleOperate)
+	}
+	answer, _, err := backend.Query[policy.Answer](ctx, stages, "policy", "policy", p.Name, &policy.Question{}, connectors.Linearizable)
+	if err != nil {
+		return problem.Of("policy "+p.Name, err)
+	}
+	next := answer.Current.Version + 1 // this policy has no shadow
+	switch {
+	case p.ExpectedVersion == 0:
+		p.ExpectedVersion = next
+	case p.ExpectedVersion < next:
+		return nil // it can never be applied, and only the cluster can tell a repeated request from a late one
+	case p.ExpectedVersion > next:
+		return problem.New(http.StatusConflict, policy.CodeChanged,
+			fmt.Sprintf("nothing was published, because the policy actions has no version %d yet", p.ExpectedVersion-1))
+	}
+	before, errBefore := encodeProtected(*answer.Current.Actions)
+	after, errAfter := encodeProtected(*p.Actions)
+	if err := errors.Join(errBefore, errAfter); err != nil {
+		return problem.Of("policy "+p.Name, err)
+	}
+	if !bytes.Equal(before, after) {
+		return c.RequireRole("a change of more than the marketing rules and hold_outs of the policy actions", access.RoleOperate)
+	}
+	return nil
+}
+
+// encodeProtected encodes all that a marketer must leave as it is, which includes any field that is added later.
+// Service rules are protected because they need no consent, and the general caps do not count them.
+func encodeProtected(p event.ActionPolicy) ([]byte, error) {
+	p.HoldOuts = nil
+	p.Rules = slices.DeleteFunc(slices.Clone(p.Rules), func(r event.ActionRule) bool { return r.Purpose == event.PurposeMarketing })
+	return wire.MarshalJSON(&p)
+}
