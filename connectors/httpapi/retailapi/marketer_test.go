@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/index/indextest"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -151,6 +152,7 @@ func (s marketedShop) estimate(draft string) *audience.Audience {
 }
 
 func TestEstimateAgainstACount(t *testing.T) {
+	tier.Require(t, tier.CI)
 	const few, many = 300, 12_000
 	matchesOf30 := map[string]int64{
 		`"use":"segment"`: 12,
