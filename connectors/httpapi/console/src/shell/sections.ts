@@ -1,11 +1,13 @@
 import ActivityIcon from "@lucide/svelte/icons/activity";
 import BellIcon from "@lucide/svelte/icons/bell";
 import ChartBarIcon from "@lucide/svelte/icons/chart-bar";
+import ChartPieIcon from "@lucide/svelte/icons/chart-pie";
 import ClipboardCheckIcon from "@lucide/svelte/icons/clipboard-check";
 import HeadsetIcon from "@lucide/svelte/icons/headset";
 import IdCardIcon from "@lucide/svelte/icons/id-card";
 import LightbulbIcon from "@lucide/svelte/icons/lightbulb";
 import MailWarningIcon from "@lucide/svelte/icons/mail-warning";
+import MegaphoneIcon from "@lucide/svelte/icons/megaphone";
 import PackageIcon from "@lucide/svelte/icons/package";
 import ScaleIcon from "@lucide/svelte/icons/scale";
 import ServerIcon from "@lucide/svelte/icons/server";
@@ -28,6 +30,8 @@ import CustomersPage from "../pages/customers/CustomersPage.svelte";
 import LetterPage from "../pages/letters/LetterPage.svelte";
 import LettersPage from "../pages/letters/LettersPage.svelte";
 import LivePage from "../pages/live/LivePage.svelte";
+import RulesPage from "../pages/marketing/RulesPage.svelte";
+import SegmentsPage from "../pages/marketing/SegmentsPage.svelte";
 import DecisionPage from "../pages/orders/DecisionPage.svelte";
 import OrderPage from "../pages/orders/OrderPage.svelte";
 import OrdersPage from "../pages/orders/OrdersPage.svelte";
@@ -174,6 +178,22 @@ const sections: Section[] = [
     Detail: CampaignPage,
   },
   {
+    name: "segments",
+    title: t("Segments"),
+    needs: "/v1/condition-terms",
+    group: t("Work"),
+    Symbol: ChartPieIcon,
+    Overview: SegmentsPage,
+  },
+  {
+    name: "rules",
+    title: t("Action rules"),
+    needs: "/v1/condition-terms",
+    group: t("Work"),
+    Symbol: MegaphoneIcon,
+    Overview: RulesPage,
+  },
+  {
     name: "cluster",
     title: t("Cluster"),
     needs: "/v1/cluster",
@@ -218,6 +238,7 @@ const ofEveryTopology = ["cluster", "dead-letters"];
 /** The menu of each job role, which begins with the page on which its token lands. */
 const jobMenus: Record<string, string[]> = {
   guide: ["store", "orders", "stock"],
+  marketer: ["campaigns", "segments", "rules", "reports"],
 };
 
 /** Leaves a token that has only job roles the menu of its jobs. Links still lead to the other pages that it may read. */
@@ -228,7 +249,10 @@ function fitToJobs(allowed: Section[]): Section[] {
   const fitted = allowed.map((each) =>
     hasOnlyJobs && !menu.includes(each.name) ? { ...each, group: undefined } : each,
   );
-  return fitted.toSorted((a, b) => Number(b.name === menu[0]) - Number(a.name === menu[0]));
+  // The first page takes its group along, or else that heading would come twice.
+  const first = fitted.find((each) => each.name === menu[0]);
+  const rank = (each: Section) => Number(each === first) + Number(each.group === first?.group);
+  return first ? fitted.toSorted((a, b) => rank(b) - rank(a)) : fitted;
 }
 
 export function listSections(): Section[] {

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { get } from "$lib/api";
+  import { allowMissing, get } from "$lib/api";
   import { formatNumber } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
@@ -14,10 +14,11 @@
   import Pager from "$ui/Pager.svelte";
   import SwitchedOff from "$ui/SwitchedOff.svelte";
   import Table from "$ui/Table.svelte";
+  import Revenue from "./Revenue.svelte";
 
   let { id }: { id: string } = $props();
   const answer = new Poll((consistency) =>
-    get("/v1/campaigns/{campaign}", { campaign: id, after: route.query.after, consistency }),
+    get("/v1/campaigns/{campaign}", { campaign: id, after: route.query.after, consistency }).catch(allowMissing),
   );
   const outcomes = [
     ["granted", t("Granted")],
@@ -31,32 +32,39 @@
 
 <Page title={t("Campaign {id}", { id })}>
   <SwitchedOff answer={answer.value} />
+  <Revenue campaign={id} />
   <Loaded from={answer}>
     {#snippet children(campaign)}
-      <Card>
-        <Facts>
-          <Fact
-            label={t("Coupons left")}
-            figure={campaign.budget ? campaign.left : "–"}
-          />{#each outcomes as [field, label] (field)}<Fact {label} figure={campaign.total[field]} />{/each}
-        </Facts>
-      </Card>
-      {#if campaign.brands.length}<Card title={t("Granted by brand")}>
-          <BarChart
-            bars={campaign.brands.map(({ brand, counts }) => ({
-              name: brand || t("Any brand"),
-              size: counts.granted,
-              text: formatNumber(counts.granted),
-            }))}
-          />
-        </Card>{/if}
-      <Card title={t("By store or district")}>
-        <Table rows={campaign.places} empty={t("Nobody has claimed a coupon yet.")}>
-          {#snippet row(item)}<Cell label={t("Where")} wide value={item.place} /><Cell
-              label={t("Brand")}
-              value={item.brand}
-            />{#each outcomes as [field, label] (field)}<Cell {label} value={item.counts[field]} />{/each}{/snippet}
-        </Table><Pager next={campaign.next} />
-      </Card>{/snippet}
+      {#if campaign}
+        <Card>
+          <Facts>
+            <Fact
+              label={t("Coupons left")}
+              figure={campaign.budget ? campaign.left : "–"}
+            />{#each outcomes as [field, label] (field)}<Fact {label} figure={campaign.total[field] ?? 0} />{/each}
+          </Facts>
+        </Card>
+        {#if campaign.brands.length}<Card title={t("Granted by brand")}>
+            <BarChart
+              bars={campaign.brands.map(({ brand, counts }) => ({
+                name: brand || t("Any brand"),
+                size: counts.granted,
+                text: formatNumber(counts.granted),
+              }))}
+            />
+          </Card>{/if}
+        <Card title={t("By store or district")}>
+          <Table rows={campaign.places} empty={t("Nobody has claimed a coupon yet.")}>
+            {#snippet row(item)}<Cell label={t("Where")} wide value={item.place} /><Cell
+                label={t("Brand")}
+                value={item.brand}
+              />{#each outcomes as [field, label] (field)}<Cell
+                  {label}
+                  value={item.counts[field] ?? 0}
+                />{/each}{/snippet}
+          </Table><Pager next={campaign.next} />
+        </Card>
+      {:else}<p class="muted">{t("This campaign grants no coupons.")}</p>{/if}
+    {/snippet}
   </Loaded>
 </Page>

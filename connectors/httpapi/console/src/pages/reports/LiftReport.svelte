@@ -1,6 +1,8 @@
 <script lang="ts">
+  import { linkTo } from "$lib/address";
   import type { Schemas } from "$lib/api";
   import { formatAmount, formatNumber, formatRounded, formatShare } from "$lib/format";
+  import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
   import { type Tone, nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
@@ -59,4 +61,8 @@
       {/snippet}
     </Table>
   </Card>
+{:else}
+  {#if session.allows("/v1/condition-terms")}<div>
+      <a class="button" href={linkTo("rules")}>{t("Set up a hold-out")}</a>
+    </div>{/if}
 {/each}

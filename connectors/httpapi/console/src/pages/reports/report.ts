@@ -7,7 +7,8 @@ import { nameCode } from "$lib/words";
 
 export function isMeasureAllowed(measure: Schemas["Measure"]): boolean {
   const fitsPlaces = !session.caller?.locations || Boolean(measure.dimensions?.includes("place"));
-  return session.hasRole(measure.role) && fitsPlaces && (!session.caller?.brands || measure.for_brands);
+  const hasRole = [measure.role, ...(measure.jobs ?? [])].some(session.hasRole);
+  return hasRole && fitsPlaces && (!session.caller?.brands || measure.for_brands);
 }
 
 /** Asks until the report is complete. The node holds each request for a second, so this needs no pause. */

@@ -1,0 +1,62 @@
+<script lang="ts">
+  import { t } from "$lib/translate";
+  import SwitchedOff from "$ui/SwitchedOff.svelte";
+  import Checkbox from "../marketing/Checkbox.svelte";
+  import type { Edit } from "../marketing/edit.svelte";
+  import EditDialog from "../marketing/EditDialog.svelte";
+  import Field from "../marketing/Field.svelte";
+  import { localTime, names } from "../marketing/notations";
+  import type { Campaign } from "./campaigns";
+
+  interface Props {
+    edit: Edit<Campaign>;
+    /** The list of campaigns, which says whether coupons are off. */
+    answer: unknown;
+    onclose: () => void;
+  }
+  let { edit, answer, onclose }: Props = $props();
+  const draft = $derived(edit.draft);
+</script>
+
+<EditDialog
+  {edit}
+  {onclose}
+  title={t("New campaign")}
+  consequence={t("Its coupons can no longer be redeemed. Its revenue stays in the reports.")}
+>
+  <div class="fields">
+    {#if edit.isNew}<label>
+        {t("Id, as in links and ads")}
+        <input required pattern="\S(.*\S)?" bind:value={draft.campaign} />
+      </label>{/if}
+    <label>
+      {t("Name")}
+      <input bind:value={draft.name} />
+    </label>
+  </div>
+  <div class="fields">
+    <Field label={t("Begins")} notation={localTime} bind:value={draft.from} />
+    <!-- A campaign without coupons is kept only until its end, and not at all without one. -->
+    <Field label={t("Ends")} notation={localTime} required={!draft.coupons} bind:value={draft.until} />
+  </div>
+  <div class="fields">
+    <Field label={t("Brands")} notation={names} bind:value={draft.brands} />
+    <Field label={t("Places")} notation={names} bind:value={draft.locations} />
+    <Field label={t("Districts")} notation={names} bind:value={draft.districts} />
+  </div>
+  <small>{t("Separate ids by commas. Without any, the campaign is for all brands and applies everywhere.")}</small>
+  <Checkbox label={t("Grant coupons")} bind:checked={draft.coupons} />
+  {#if draft.coupons}
+    <SwitchedOff {answer} />
+    <div class="fields">
+      <label>
+        {t("Coupon budget")}
+        <input type="number" required min={edit.isNew ? 1 : 0} bind:value={draft.budget} />
+      </label>
+      <label>
+        {t("Per person")}
+        <input type="number" required min="1" max="100" bind:value={draft.per_person} />
+      </label>
+    </div>
+  {/if}
+</EditDialog>

@@ -1,0 +1,99 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { t } from "$lib/translate";
+  import Failure from "$ui/Failure.svelte";
+  import Choice from "./Choice.svelte";
+  import Choices from "./Choices.svelte";
+  import Condition from "./Condition.svelte";
+  import type { Edit } from "./edit.svelte";
+  import EditDialog from "./EditDialog.svelte";
+  import Field from "./Field.svelte";
+  import { hours, percent } from "./notations";
+  import type { Rule } from "./policies";
+
+  let { edit, onclose }: { edit: Edit<Rule>; onclose: () => void } = $props();
+  const vocabulary = new Poll(() => get("/v1/condition-terms"), { everyMs: 0 });
+  const terms = $derived(vocabulary.value);
+  const draft = $derived(edit.draft);
+  // A rule that escalates needs somebody who has a superior.
+  const addressees = $derived(draft.escalation.length ? ["guide", "agent"] : ["customer", "guide", "agent"]);
+  const items = {
+    trigger: t("The trigger’s item"),
+    interests: t("Their interests"),
+    new: t("Something new"),
+    exchange: t("A replacement"),
+  };
+
+  function nameDelay({ restocked, warranty }: Rule): string {
+    if (restocked) return t("Hours to wait for stock");
+    return warranty ? t("Hours before the warranty ends") : t("Delay in hours");
+  }
+</script>
+
+<EditDialog
+  {edit}
+  {onclose}
+  title={t("New rule")}
+  consequence={t("It makes no further offers. Those that it has made stay valid.")}
+>
+  {#if vocabulary.error}<Failure error={vocabulary.error} retry={vocabulary.refresh} />{/if}
+  <div class="fields">
+    {#if edit.isNew}<label>
+        {t("Name")}
+        <input required bind:value={draft.rule} />
+      </label>{/if}
+    <label>
+      {t("Action")}
+      <input required bind:value={draft.action} />
+    </label>
+  </div>
+  <Choices label={t("Triggers")} codes={terms?.triggers} bind:value={draft.on} />
+  <Condition label={t("Condition")} use="rule" {terms} bind:value={draft.when} />
+  <label>
+    {t("Message")}
+    <input bind:value={draft.say} />
+  </label>
+  <div class="fields">
+    <Choice label={t("Who is told")} codes={addressees} bind:value={draft.to} />
+    <Choice
+      label={t("Once for each")}
+      codes={["trigger", "visit", "item", "order", "case", "customer"]}
+      bind:value={draft.once}
+    />
+    <Field label={t("Valid for, in hours")} notation={hours} required max={7 * 24} bind:value={draft.valid_us} />
+  </div>
+  <details>
+    <summary>{t("Items, timing and priority")}</summary>
+    <div class="stack">
+      <div class="fields">
+        <Choice
+          label={t("Items to offer")}
+          codes={Object.keys(items)}
+          names={items}
+          unset={t("Nothing")}
+          bind:value={draft.about}
+        />
+        <Field label={nameDelay(draft)} notation={hours} max={400 * 24} bind:value={draft.after_us} />
+        <Field label={t("Again after, in hours")} notation={hours} max={31 * 24} bind:value={draft.again_us} />
+      </div>
+      {#if draft.about || draft.suits}<Condition
+          label={t("Which items suit")}
+          use="item"
+          {terms}
+          bind:value={draft.suits}
+        />{/if}
+      <div class="fields">
+        <Field label={t("Expected uptake, %")} notation={percent} bind:value={draft.propensity} />
+        <Field label={t("Fit to the moment, %")} notation={percent} bind:value={draft.context} />
+        <Field label={t("Effect on the customer, %")} notation={percent} bind:value={draft.lever} />
+      </div>
+    </div>
+  </details>
+</EditDialog>
+
+<style>
+  .stack {
+    margin-top: 12px;
+  }
+</style>
