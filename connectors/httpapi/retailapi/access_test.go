@@ -19,11 +19,11 @@ type documentedRule struct {
 
 func (r *documentedRule) admits(token httpapi.Token) bool {
 	has := func(role httpapi.Role) bool {
-		if role != httpapi.RoleGuide {
+		if slices.Contains(httpapi.ListRoles(), role) {
 			return slices.Contains(token.Roles, role)
 		}
-		isImplied := len(token.Roles) == len(httpapi.ListRoles()) && (role != httpapi.RoleGuide || token.Locations == nil)
-		counts := token.Locations != nil || len(r.Roles) == len(access.ListKnownRoles())
+		isImplied := len(token.Roles) == len(httpapi.ListRoles()) && token.Locations == nil
+		counts := role != httpapi.RoleGuide || token.Locations != nil || len(r.Roles) == len(access.ListKnownRoles())
 		return isImplied || counts && slices.Contains(token.Roles, role)
 	}
 	lacks := func(role httpapi.Role) bool { return !has(role) }
@@ -57,6 +57,7 @@ func TestEveryRouteEnforcesItsDocumentedRule(t *testing.T) {
 				method = "head"
 			}
 			route := strings.ToUpper(method) + " " + regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "here")
+			route = strings.Replace(route, "/policies/here", "/policies/segments", 1) // which a marketer reads too
 			if w := callAs(t, h, "unknown", route, ""); (w.Code == 401) == op.Rule.Open {
 				t.Errorf("%s with an unknown token = %d; its rule is %+v", route, w.Code, op.Rule)
 			}
@@ -88,7 +89,7 @@ func TestWhoIsAdmitted(t *testing.T) {
 		{"POST /v1/guide/cards", "", "guide@here all"},
 		{"GET /v1/credits", "", "orders all"},
 		{"GET /v1/customers", "", "customers all"},
-		{"GET /v1/policies", "", "operate all"},
+		{"GET /v1/policies", "", "operate marketer all"},
 		{"GET /v1/dead-letter-counts", "", "operate all"},
 		{"POST /v1/actions", "", "customers all"},
 		{"GET /v1/customers/loyalty/L-1/recommendations", "", "customers all"},

@@ -102,7 +102,8 @@ func TestWithoutFeaturesRecordsNeedAllRights(t *testing.T) {
 	address, _ := serve(t, newHandler(t, f, dropFeatures))
 	feeds := map[string]*bufio.Reader{}
 	for _, token := range append(listRestrictedTokens(), "all") {
-		if !strings.HasPrefix(token, string(httpapi.RoleGuide)) { // it gets no feed at all
+		role, _, _ := strings.Cut(token, "@")
+		if role == "all" || slices.Contains(httpapi.ListRoles(), httpapi.Role(role)) { // a job role gets no feed at all
 			feeds[token] = openFeedAs(t, address, token, "")
 		}
 	}
