@@ -84,6 +84,7 @@ func TestMarketerChangesOnlyMarketing(t *testing.T) {
 		"quiet":        func(p *event.ActionPolicy) { p.QuietFrom = "23:00" },
 		"zone":         func(p *event.ActionPolicy) { p.Timezone = "Asia/Tokyo" },
 		"service-rule": func(p *event.ActionPolicy) { p.Rules[service].Say = "buy now" },
+		"same-action":  func(p *event.ActionPolicy) { p.Rules[marketing].Action = p.Rules[service].Action },
 		"relabelled":   func(p *event.ActionPolicy) { p.Rules[marketing].Purpose = event.PurposeService },
 	} {
 		s.ask("POST policies", write(id, 0, change), "^403", "needs the role operate")

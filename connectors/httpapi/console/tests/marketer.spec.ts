@@ -67,12 +67,14 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   await fillIn(page, { "Id, as in links and ads": "spring", Name: markup, Places: "harbour, hill" });
   await fillIn(page, { Begins: "2020-03-01T08:00", Ends: "2020-02-01T08:00" });
   await expectRefusal(page, "must end after it begins");
+  await fillIn(page, { Ends: "2020-04-01T08:00" });
+  await expectRefusal(page, "must lie in the future");
   await fillIn(page, { Ends: "2090-04-01T08:00" });
   await submit(page);
   await expect(findRow(page, "spring")).toContainText(markup);
   await clickLink(page, "spring");
   await expect(page.getByRole("main")).toContainText("policy enable credit");
-  await expect(page.getByRole("main")).toContainText("This campaign grants no coupons.");
+  await expect(page.getByRole("main")).toContainText("No campaign with this id grants coupons.");
 
   await openSection(page, "Campaigns");
   await clickButton(page, "Edit spring");
@@ -109,6 +111,21 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
 
   await openSection(page, "Campaigns");
   await removeEntry(page, "spring");
+
+  // A brand's campaign is stored under the brand's prefix. The first answer is lost, and a slip is mended before the retry.
+  await clickButton(page, "Sign out");
+  await signIn(page, url, "brand");
+  const summer = { "Id, as in links and ads": "summer", Name: "Sumer", Ends: "2090-04-01T08:00" };
+  await clickButton(page, "New campaign");
+  await fillIn(page, summer);
+  await page.route("**/v1/events", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await expectRefusal(page, "does not answer");
+  await fillIn(page, { Name: "Summer" });
+  await submit(page);
+  await clickButton(page, "New campaign");
+  await fillIn(page, summer);
+  await expectRefusal(page, "exists already");
+  expect(await readCampaign()).toMatchObject({ campaign: "acme:summer", name: "Summer" });
 });
 
 test("a marketer writes a segment and a rule, and reads the lift", async ({ page, rig }) => {

@@ -13,6 +13,7 @@ const rights = {
   admin: "",
   store: "roles=stock,act locations=harbour",
   guide: "roles=guide locations=harbour staff=g-1",
+  brand: "roles=marketer brands=acme",
   marketer: "roles=marketer",
   agent: "roles=agent staff=a-1",
   supervisor: "roles=supervisor staff=a-9",

@@ -60,15 +60,22 @@ func AdmitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPub
 		return problem.Of("policy "+p.Name, err)
 	}
 	if !bytes.Equal(before, after) {
-		return c.RequireRole("a change of more than the marketing rules and hold_outs of the policy actions", access.RoleOperate)
+		return c.RequireRole("a change of more than marketing rules and hold_outs, or of a rule with the action of a service rule,", access.RoleOperate)
 	}
 	return nil
 }
 
 // encodeProtected encodes all that a marketer must leave as it is, which includes any field that is added later.
 // Service rules are protected because they need no consent, and the general caps do not count them.
+// So are their actions: an offer is made once for each action, so a marketing rule could take a service rule's turn.
 func encodeProtected(p event.ActionPolicy) ([]byte, error) {
 	p.HoldOuts = nil
-	p.Rules = slices.DeleteFunc(slices.Clone(p.Rules), func(r event.ActionRule) bool { return r.Purpose == event.PurposeMarketing })
+	isOfService := map[string]bool{}
+	for _, r := range p.Rules {
+		if r.Purpose != event.PurposeMarketing {
+			isOfService[r.Action] = true
+		}
+	}
+	p.Rules = slices.DeleteFunc(slices.Clone(p.Rules), func(r event.ActionRule) bool { return !isOfService[r.Action] })
 	return wire.MarshalJSON(&p)
 }

@@ -32,6 +32,10 @@ export function findPlace(id: string, consistency?: "linearizable" | "stale") {
   );
 }
 
+export function findCampaign(id: string) {
+return findById(id, (query) => get("/v1/campaigns", query), (campaign) => campaign.campaign);
+}
+
 export function findEmployee(id: string) {
   return findById(
     id,

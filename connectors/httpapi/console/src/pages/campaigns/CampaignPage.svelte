@@ -64,7 +64,7 @@
                 />{/each}{/snippet}
           </Table><Pager next={campaign.next} />
         </Card>
-      {:else}<p class="muted">{t("This campaign grants no coupons.")}</p>{/if}
+      {:else}<p class="muted">{t("No campaign with this id grants coupons.")}</p>{/if}
     {/snippet}
   </Loaded>
 </Page>

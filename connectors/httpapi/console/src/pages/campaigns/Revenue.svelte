@@ -4,7 +4,7 @@
   import type { Schemas } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { session } from "$lib/session.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
   import Loaded from "$ui/Loaded.svelte";
@@ -27,7 +27,7 @@
   }
 </script>
 
-{#each answer.value?.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
+{#each answer.value?.warnings ?? [] as title (title)}<Notice tone="warn" title={translateSentence(title)} />{/each}
 <Card title={t("Cost and revenue")}>
   {#snippet actions()}
     <div class="inline">
@@ -39,7 +39,7 @@
   {/snippet}
   <Loaded from={answer}>
     {#snippet children(report)}
-      {#if report.rows?.length}<ReportTable columns={listShownColumns(report)} rows={report.rows} partial={false} />
+      {#if report.rows?.length}<ReportTable columns={listShownColumns(report)} rows={report.rows} />
       {:else}<Empty text={t("No click, cost or sale has named this campaign yet.")} />{/if}
     {/snippet}
   </Loaded>

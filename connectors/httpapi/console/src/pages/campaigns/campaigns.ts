@@ -1,4 +1,5 @@
-import { get, type ItemOf } from "$lib/api";
+import type { ItemOf } from "$lib/api";
+import { findCampaign } from "$lib/lookups";
 import { session } from "$lib/session.svelte";
 import { t } from "$lib/translate";
 import { sendEvent } from "$lib/write";
@@ -6,22 +7,16 @@ import type { Store } from "../marketing/edit.svelte";
 
 export type Campaign = ItemOf<"/v1/campaigns">;
 
-/** Only the list has a campaign's record. It ignores case, and an id comes before the longer ones that begin with it. */
-async function findCampaign(id: string): Promise<Campaign | undefined> {
-  for (let after: string | undefined; ;) {
-    const { items, next } = await get("/v1/campaigns", { prefix: id, after, limit: 2 });
-    const found = items.find((each) => each.campaign === id);
-    if (found || !next || items.at(-1)?.campaign.length !== id.length) return found;
-    after = next;
-  }
-}
-
 async function open(id: string) {
-  const stored = await findCampaign(id);
+// The node puts a brand's prefix before the id of its new campaign.
+const ids = [id, ...(session.caller?.brands ?? []).map((brand) => `${brand}:${id}`)];
+const stored = (await Promise.all(ids.map(findCampaign))).find(Boolean);
   async function write(entry?: Campaign) {
     // The node would refuse this too, but with a dead letter for those on call.
     if (entry?.from && entry.until && Date.parse(entry.until) <= Date.parse(entry.from))
       throw new Error(t("The campaign must end after it begins."));
+if (entry?.until && !entry.coupons && Date.parse(entry.until) <= Date.now())
+throw new Error(t("A campaign without coupons is kept only until its end, so that must lie in the future."));
     await sendEvent({ type: "campaign", ...(entry ?? { ...stored, campaign: id, deleted: true }) });
   }
   return { stored, write };

@@ -43,7 +43,7 @@
 </Dialog>
 {#if isRemoving}
   <Dialog title={t("Remove {name}", { name: edit.name })} onclose={() => (isRemoving = false)}>
-    <Form submit={t("Remove")} run={removeEntry}><p>{consequence}</p></Form>
+    <Form submit={t("Remove")} run={removeEntry} destructive><p>{consequence}</p></Form>
   </Dialog>
 {/if}
 
