@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"anabranch.dev/operators/event"
@@ -37,6 +38,8 @@ type deskLoad struct {
 	began  map[string]state.Time // of the rounds that are going on
 	heard  map[string]state.Time // by case
 	sales  []deskSale
+
+	transfers int // that an event has asked for
 }
 
 type deskSale struct {
@@ -101,7 +104,7 @@ func (l *deskLoad) act() {
 	r, now := l.random, l.Now()
 	name := fmt.Sprint("case-", r.IntN(7))
 	customer := fmt.Sprintf(`"customer":[{"type":"loyalty","value":%q}]`, name)
-	switch n, t := r.IntN(12), l.latest[name]; {
+	switch n, t := r.IntN(14), l.latest[name]; {
 	case n < 4:
 		if _, isLive := l.began[name]; !isLive {
 			l.began[name] = now
@@ -122,11 +125,29 @@ func (l *deskLoad) act() {
 	case n < 10 && t != nil:
 		t.score = 1 + r.IntN(5)
 		l.sendTwice("feedback.given", `"case":%q,"score":%d`, name, t.score)
+	case n >= 12:
+		l.transferContact(name)
 	default:
 		l.sell(name, customer)
 	}
 	l.pass(state.Time(1+r.IntN(600)) * state.Second)
 	l.readRecords()
+}
+
+// transferContact passes a contact from its agent or the robot to a specialist, who always has room but may be away.
+func (l *deskLoad) transferContact(name string) {
+	t := l.latest[name]
+	if t == nil || t.outcome != "" || t.agent == "specialist" {
+		return
+	}
+	isThere := l.random.IntN(2) == 0
+	l.sendTwice("agent.status", `"staff":"specialist","available":%t,"capacity":7,"skills":["claims"]`, isThere)
+	target := `"to_skill":"claims"`
+	if isThere {
+		target = `"to_staff":"specialist"`
+	}
+	l.sendTwice("service.transferred", `"contact":%q,"from_staff":%q,%s`, name, strings.TrimPrefix(t.agent, "(robot)"), target)
+	l.transfers += countIf(t.outcome == "transferred")
 }
 
 func (l *deskLoad) sell(name, customer string) {
@@ -197,6 +218,9 @@ func TestServiceEqualsBatchCount(t *testing.T) {
 			if !slices.ContainsFunc(l.turns, func(t *deskTurn) bool { return t.outcome == outcome && t.waited > 0 }) {
 				t.Errorf("no contact that had waited was %s", outcome)
 			}
+		}
+		if l.transfers == 0 {
+			t.Error("no service.transferred has moved a contact")
 		}
 		l.expectCount(Question{Measure: "service", By: []string{"agent", "day"}}, l.countTurns())
 		l.expectCount(Question{Measure: "guided-sales", By: []string{"agent", "day"}}, l.countGuidedSales(sent))

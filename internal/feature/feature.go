@@ -223,6 +223,7 @@ const (
 	DailyFlows        = 7 // moves between lifecycle stages are counted by day
 	Deadlines         = 7 // a location has deadlines for an order, and may lose it if it misses one
 	CaseLapse         = 7 // a service case lapses when its customer stays silent
+	ContactTransfers  = 7 // a service contact can be read and transferred, and an agent's status may keep fields of the one before
 	CouponReturns     = 7 // a coupon comes back when its order fails or is cancelled, and ends with its campaign
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name

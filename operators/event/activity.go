@@ -230,6 +230,10 @@ type AgentStatus struct {
 	Capacity  int64    `v:"capacity"`                                  // how many contacts the agent takes at a time, at most 200; default: `capacity` of the policy `service`
 	Skills    []string `v:"skills" privacy:"kept"`                     // at most 32
 	Reason    string   `v:"reason" privacy:"reason"`                   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+
+	// The fields that stay as they are, whatever this event says of them: any of `available`, `suspended`, `capacity` and `skills`.
+	// `reason` stays with `available`.
+	Keep []string `v:"keep" privacy:"kept" since:"feature.ContactTransfers" rare:"true"`
 }
 
 // SocialPosted ("social.posted"): a person has posted about the retailer. The text is not taken

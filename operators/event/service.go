@@ -15,6 +15,18 @@ type AgentDedicated struct {
 	Staff    string       `v:"staff" privacy:"kept" rules:"key"` // the agent; without one, the customer no longer has an exclusive agent
 }
 
+// ServiceTransferred ("service.transferred") passes a routed contact on to an agent, or to a skill group.
+// See docs/reference/features/service.md#transfers.
+type ServiceTransferred struct {
+	_ operators.Input `type:"service.transferred"`
+
+	Contact       string `v:"contact" privacy:"shown" rules:"required,key"` // the contact's name: its case, or else the id of its event
+	ContactSource string `v:"contact_source" privacy:"kept"`                // the source of that event; needed only if two sources have used the id at one time
+	FromStaff     string `v:"from_staff" privacy:"kept" rules:"key"`        // the agent who has the contact; leave it out for one that waits or is with the robot
+	ToStaff       string `v:"to_staff" privacy:"kept" rules:"key"`          // the agent who is to get it; give either this or `to_skill`
+	ToSkill       string `v:"to_skill" privacy:"kept" rules:"key"`          // the skill group that is to get it
+}
+
 // Kinds of facts that routing reads.
 const (
 	FactAgentDedicated = "agent.dedicated"
@@ -106,7 +118,7 @@ type ContactAssigned struct {
 	Capacity int64          `v:"capacity"`  // the most contacts that the agent takes
 	Waited   state.Time     `v:"waited_us"` // the time spent in the queue
 	// The step that took the contact: `own_agent`, `former_agent`, `exclusive_agent`, `robot`, `skill_group` or
-	// `queue`; see docs/reference/features/service.md#who-gets-a-contact.
+	// `queue`; see docs/reference/features/service.md#who-gets-a-contact. It is `transfer` if a `service.transferred` has named the agent.
 	Reason  string    `v:"reason"`
 	Because string    `v:"because"` // the reason in words, with the steps that were passed over; the wording may change
 	Policy  PolicyRef `v:"policy"`  // the policy version that was used

@@ -844,12 +844,21 @@ func (x *ServiceResolved) Visit(v state.Visitor) {
 func (x *AgentStatus) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Staff).Bool(x.Available).Bool(x.Suspended).Int(x.Capacity).Strings(e, x.Skills).String(x.Reason))
+		if e.Level() >= feature.ContactTransfers && (len(x.Keep) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Keep))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Staff).Bool(&x.Available).Bool(&x.Suspended).Int(&x.Capacity)
 		state.VisitStrings(v, "skills", &x.Skills)
 		d.Fields(1).String(&x.Reason)
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			state.VisitStrings(v, "keep", &x.Keep)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(26 + len(x.Staff) + len(x.Reason)).AddStrings(x.Skills)
+		if b.Level() >= feature.ContactTransfers && (len(x.Keep) > 0) {
+			b.Add(5).AddStrings(x.Keep)
+		}
 	} else {
 		v.String("staff", &x.Staff)
 		v.Bool("available", &x.Available)
@@ -857,6 +866,9 @@ func (x *AgentStatus) Visit(v state.Visitor) {
 		v.Int("capacity", &x.Capacity)
 		state.VisitStrings(v, "skills", &x.Skills)
 		v.String("reason", &x.Reason)
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, len(x.Keep) > 0) {
+			state.VisitStrings(v, "keep", &x.Keep)
+		}
 	}
 }
 
@@ -6870,6 +6882,22 @@ func (x *AgentDedicated) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ServiceTransferred) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Contact).String(x.ContactSource).String(x.FromStaff).String(x.ToStaff).String(x.ToSkill))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Contact).String(&x.ContactSource).String(&x.FromStaff).String(&x.ToStaff).String(&x.ToSkill)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Contact) + len(x.ContactSource) + len(x.FromStaff) + len(x.ToStaff) + len(x.ToSkill))
+	} else {
+		v.String("contact", &x.Contact)
+		v.String("contact_source", &x.ContactSource)
+		v.String("from_staff", &x.FromStaff)
+		v.String("to_staff", &x.ToStaff)
+		v.String("to_skill", &x.ToSkill)
+	}
+}
+
 func (x *AgentSince) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Staff).Int(int64(x.Time)))
@@ -7969,6 +7997,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(SaleCompleted) },
 	func() state.Visitable { return new(ServiceContacted) },
 	func() state.Visitable { return new(ServiceResolved) },
+	func() state.Visitable { return new(ServiceTransferred) },
 	func() state.Visitable { return new(ShipmentVoided) },
 	func() state.Visitable { return new(SocialFollowed) },
 	func() state.Visitable { return new(SocialPosted) },

@@ -38,7 +38,8 @@ type Contacts struct {
 
 	erasedTimer operators.Timer `name:"erased" call:"endErasedContact"` // id: the row
 
-	caseQuery operators.Query[operators.NoQuestion, CaseParties] `name:"case" call:"queryCase"`
+	caseQuery    operators.Query[operators.NoQuestion, CaseParties] `name:"case" call:"queryCase"`
+	contactQuery operators.Query[operators.NoQuestion, Namesakes]   `name:"contact" call:"queryContact"`
 }
 
 const (
@@ -99,12 +100,14 @@ type LiveContact struct {
 	Began state.Time `v:"began" since:"feature.ServiceReports" rare:"true"` // event time of its first event; 0 if it is not counted
 }
 
+const sourcePrefix = "source/"
+
 // contactRow is empty for a case. Otherwise it is the source, because ids are unique only within one.
 func contactRow(f *event.Fact) string {
 	if f.Case != "" {
 		return ""
 	}
-	return "source/" + f.Source
+	return sourcePrefix + f.Source
 }
 
 // openContact begins a contact, or adds a further event to the one that its case has.
@@ -168,11 +171,16 @@ func (o *Contacts) recordAnswer(c operators.Context, e *event.CustomerRequest) e
 // recordRoute takes the desk's decision.
 func (o *Contacts) recordRoute(c operators.Context, e *Routed) error {
 	tx := o.beginTxn(c, e.Ref.Row)
-	switch l := tx.Live; {
-	case l == nil || tx.Round != e.Ref.Round:
+	l := tx.Live
+	if l == nil || tx.Round != e.Ref.Round {
 		// Its release is on the way, unless a recovery has lost it. A second one does no harm.
 		o.Release.Emit(c, event.DeskKey, &Released{Ref: e.Ref})
 		return nil
+	}
+	if e.IsTransfer { // at once, since a later decision may replace this one before it is published
+		tx.noteTransfer(e)
+	}
+	switch {
 	case e.Reason == reasonAgentLeft:
 		if !l.Changed { // otherwise a request follows as soon as the homes have answered
 			tx.requestRoute()

@@ -120,6 +120,16 @@ func (tx *contactTxn) requestRoute() {
 		NoRobot: l.NoRobot, Until: l.Until})
 }
 
+// noteTransfer keeps a later routing, as after a sign-out, from undoing a transfer.
+func (tx *contactTxn) noteTransfer(r *Routed) {
+	l := tx.Live
+	l.Skill = cmp.Or(r.Skill, l.Skill)
+	l.NoRobot = cmp.Or(l.NoRobot, "it was transferred")
+	if l.Reason == ReasonRobot && !l.Changed {
+		tx.requestRoute() // so that its new ticket learns when it expires
+	}
+}
+
 // publishRoute publishes a decision of the desk, unless it is the one that is known.
 func (tx *contactTxn) publishRoute(r *Routed) {
 	l, name := tx.Live, tx.c.Key()
@@ -128,7 +138,7 @@ func (tx *contactTxn) publishRoute(r *Routed) {
 	case r.Reason == EndQueueFull:
 		tx.endContact(EndQueueFull, r.Because)
 		return
-	case r.Reason == reasonWaiting && l.Reason == reasonWaiting && tx.c.Level() >= feature.ServingStaff:
+	case r.Reason == reasonWaiting && l.Reason == reasonWaiting && !r.IsTransfer && tx.c.Level() >= feature.ServingStaff:
 		// An agent took it and left before that was published.
 	case r.Reason == reasonWaiting:
 		tx.o.Queued.Emit(tx.c, name, &event.ContactQueued{Contact: name, Customer: l.Customer, About: l.subject(), Skill: r.Skill,

@@ -22,6 +22,8 @@ type Desk struct {
 	Released  operators.In[Released]          `name:"contact.released" call:"releaseContact" since:"feature.ServiceRouting"`
 	Led       operators.In[event.SaleLed]     `name:"sale.led" call:"countSale" since:"feature.ServiceRouting"`
 
+	Transferred operators.In[event.ServiceTransferred] `call:"transferContact" topic:"interactions" key:"deskKeyOf(e)" since:"feature.ContactTransfers"`
+
 	Routed operators.Out[Routed] `name:"contact.routed"` // to the contact
 	Off    policy.OffReporter    `opts:"part"`
 
@@ -57,12 +59,13 @@ const (
 	anySkill = ""
 )
 
-func deskKeyOf(*event.AgentStatus) string { return event.DeskKey }
+func deskKeyOf(state.Visitable) string { return event.DeskKey }
 
 // CodeAgentInvalid rejects a status that is beyond the limits of an agent.
 //
 // Dead letter: An `agent.status` has too many skills, too high a capacity, or a skill that is empty or longer than
-// 100 bytes. Or there are too many agents already. See docs/reference/limits.md#customers-and-service.
+// 100 bytes. Or there are too many agents already. Or it has `keep`, and names an unknown field there or is older than
+// the agent's status. See docs/reference/limits.md#customers-and-service.
 // Remedy: Fix the sender.
 const CodeAgentInvalid = "agent_invalid"
 
@@ -137,8 +140,12 @@ func (a *Agent) freeRow(skill string) string {
 // updateAgent takes an agent's status. It is stored while
 // routing is off too, so that agents can sign in before it begins.
 func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
-	skills := slices.Compact(slices.Sorted(slices.Values(e.Skills)))
 	a, known := o.agents.Get(c, e.Staff)
+	e, err := completeStatus(*e, &a)
+	if err != nil {
+		return err
+	}
+	skills := slices.Compact(slices.Sorted(slices.Values(e.Skills)))
 	switch {
 	case e.Capacity > event.MaxAgentCapacity:
 		return operators.Rejectf(CodeAgentInvalid, "capacity %d, at most %d", e.Capacity, event.MaxAgentCapacity)
@@ -148,6 +155,8 @@ func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
 		return operators.Rejectf(CodeAgentInvalid, "a skill must have 1 to %d bytes", maxSkill)
 	case !known && o.agents.Count(c) >= maxAgents:
 		return operators.Rejectf(CodeAgentInvalid, "there are %d agents already", maxAgents)
+	case c.EventTime() < a.Updated && len(e.Keep) > 0: // the newer one may have changed other fields, so this change would be lost
+		return operators.Rejectf(CodeAgentInvalid, "a newer status has overtaken this change")
 	case c.EventTime() < a.Updated: // a newer status has overtaken it
 		return nil
 	}
@@ -173,6 +182,26 @@ func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
 	}
 	tx.storeTotals()
 	return nil
+}
+
+// completeStatus fills in the fields that a status keeps. If its sender read and repeated them instead,
+// an agent who signs in could undo the suspension that a supervisor has just set.
+func completeStatus(e event.AgentStatus, a *Agent) (*event.AgentStatus, error) {
+	for _, field := range e.Keep {
+		switch field {
+		case "available":
+			e.Available, e.Reason = a.Available, a.Reason
+		case "suspended":
+			e.Suspended = a.Suspended
+		case "capacity":
+			e.Capacity = a.Capacity
+		case "skills":
+			e.Skills = a.Skills
+		default:
+			return nil, operators.Rejectf(CodeAgentInvalid, "keep has %q, want available, suspended, capacity or skills", field)
+		}
+	}
+	return &e, nil
 }
 
 // recallContacts has the contacts of an agent who has signed out ask for a new route, since only they know

@@ -12,7 +12,7 @@
 // A customer's own agents are stored in their home, with the identifier that was served. They therefore
 // follow merges, splits and erasures as facts do.
 //
-// Start at [Contacts], then route.go for the order in which a contact is offered.
+// Start at [Contacts], then route.go for the order in which a contact is offered, and transfer.go for how it is passed on.
 package service
 
 //go:generate go run anabranch.dev/internal/visitgen .

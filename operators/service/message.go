@@ -40,6 +40,8 @@ type Routed struct {
 	Position int64           `v:"position"`
 	Waited   state.Time      `v:"waited_us"`
 	Policy   event.PolicyRef `v:"policy"`
+
+	IsTransfer bool `v:"is_transfer" since:"feature.ContactTransfers" rare:"true"` // a Skill is then the one that the transfer has named
 }
 
 // Released (contact → desk) gives up whatever an ended contact has at the desk.
@@ -57,7 +59,8 @@ const (
 	ReasonExclusiveAgent = "exclusive_agent"
 	ReasonRobot          = "robot"
 	ReasonSkillGroup     = "skill_group"
-	ReasonQueue          = "queue" // an agent has taken it from the queue
+	ReasonQueue          = "queue"    // an agent has taken it from the queue
+	ReasonTransfer       = "transfer" // a transfer has named the agent
 	reasonWaiting        = "waiting"
 	reasonAgentLeft      = "agent_left" // no step: the contact is to ask again
 )

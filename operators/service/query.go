@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -14,6 +15,8 @@ type OverviewQuestion struct {
 	Skill string `v:"skill" doc:"list only the agents with this skill"`
 	From  string `v:"from" doc:"the first agent to list; see next in the answer"`
 	Limit int64  `v:"limit" default:"50" minimum:"1" maximum:"1000" doc:"how many agents to list"`
+
+	Free bool `v:"free" since:"feature.ContactTransfers" rare:"true" doc:"list only the agents who can take a further contact"`
 }
 
 // Overview is the supervisor's view.
@@ -96,7 +99,7 @@ func (v *Overview) addAgent(a *Agent, q *OverviewQuestion) {
 		}
 	}
 	switch {
-	case a.Staff < q.From || !slices.Contains(groups, q.Skill):
+	case a.Staff < q.From || !slices.Contains(groups, q.Skill) || q.Free && !a.isFree():
 	case int64(len(v.Agents)) < q.Limit:
 		v.Agents = append(v.Agents, AgentLine{a.Staff, a.describeStatus(), a.Load, a.Capacity, a.Results.Handled, a.Results.Resolved, a.Results.LedSales})
 	case v.Next == "":
@@ -145,6 +148,8 @@ type AgentView struct {
 	Resolved int64         `v:"resolved"`
 	LedSales int64         `v:"led_sales"`
 	Contacts []ContactLine `v:"contacts"` // the oldest first
+
+	Suspended bool `v:"suspended" since:"feature.ContactTransfers" rare:"true"` // also while they are away
 }
 
 // ContactLine is a contact that an agent has.
@@ -161,6 +166,7 @@ func (o *Desk) queryAgent(r operators.Reader, q *AgentQuestion) (*AgentView, err
 	}
 	v := &AgentView{Agent: a.Staff, Status: a.describeStatus(), Reason: a.Reason, Updated: a.Updated, Skills: a.Skills, Load: a.Load,
 		Capacity: a.Capacity, Handled: a.Results.Handled, Resolved: a.Results.Resolved, LedSales: a.Results.LedSales}
+	v.Suspended = a.Suspended && operators.LevelOf(r) >= feature.ContactTransfers
 	for _, t := range o.listHeldTickets(r, a) {
 		v.Contacts = append(v.Contacts, ContactLine{t.Ref.Contact, t.Since, t.Until})
 	}

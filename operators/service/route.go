@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // routeContact offers a contact to the customer's own agents, the robot and the skill groups, in this
@@ -26,6 +27,9 @@ type routing struct {
 	*deskTxn
 	request *RouteRequested
 	passed  string // why the steps so far did not take it
+
+	isTransfer bool
+	waited     state.Time // in the queue from which it is transferred
 }
 
 func (r *routing) notePassed(why string) { r.passed += why + "; " }
@@ -163,6 +167,7 @@ func (r *routing) offerToGroups() bool {
 }
 
 func (r *routing) assignToAgent(a *Agent, skills []string, route Routed) {
+	route.IsTransfer, route.Waited = r.isTransfer, r.waited
 	r.unindexAgent(a)
 	r.assignTicket(&Ticket{Ref: r.request.Ref, Skills: skills, Until: r.request.Until}, a, route)
 	r.storeAgent(a)
@@ -174,8 +179,8 @@ func (r *routing) enqueueContact() {
 		r.sendRoute(r.request.Ref, Routed{Reason: EndQueueFull, Because: r.passed + "no agent is free, and at most " + strconv.FormatInt(most, 10) + " contacts may wait"})
 		return
 	}
-	t := Ticket{Ref: r.request.Ref, Since: r.c.LogTime(), Until: r.request.Until}
-	route := Routed{Reason: reasonWaiting}
+	t := Ticket{Ref: r.request.Ref, Since: r.c.LogTime() - r.waited, Until: r.request.Until}
+	route := Routed{Reason: reasonWaiting, IsTransfer: r.isTransfer}
 	for _, g := range r.listGroups() {
 		t.Skills = append(t.Skills, g.Skill)
 		if counts, _ := r.o.groups.Get(r.c, g.Skill); route.Position == 0 || counts.Waiting+1 < route.Position {

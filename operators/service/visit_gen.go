@@ -41,6 +41,7 @@ func (o *Contacts) Declare(d *operators.Declaration) {
 	o.dueTimer = operators.OnTimer(d, "due", operators.LogClock, o.handleDeadline)
 	o.erasedTimer = operators.OnTimer(d, "erased", operators.LogClock, o.endErasedContact)
 	o.caseQuery = operators.Answers(d, "case", o.queryCase)
+	o.contactQuery = operators.Answers(d, "contact", o.queryContact)
 }
 
 // Declare implements [operators.Operator].
@@ -55,6 +56,9 @@ func (o *Desk) Declare(d *operators.Declaration) {
 	o.Released.Since = feature.ServiceRouting
 	o.Led = operators.On(d, "sale.led", o.countSale)
 	o.Led.Since = feature.ServiceRouting
+	o.Transferred = operators.On(d, operators.InputType[event.ServiceTransferred](), o.transferContact)
+	o.Transferred.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.ServiceTransferred); return deskKeyOf(e) }}
+	o.Transferred.Since = feature.ContactTransfers
 	o.Off.Declare(d)
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Overview = operators.Answers(d, "service", o.queryOverview)
@@ -165,6 +169,42 @@ func (x *LiveContact) Visit(v state.Visitor) {
 		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Began != 0) {
 			v.Time("began", &x.Began)
 		}
+	}
+}
+
+func (x *Namesakes) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] })
+	} else {
+		state.VisitStructs(v, "contacts", &x.Contacts)
+	}
+}
+
+func (x *ContactView) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Source).String(x.State).String(x.Agent).Int(int64(x.Heard)).Bool(x.IsLive).Int(x.Turn).Int(int64(x.Expires)).String(x.Identifier).
+			String(x.Kind).String(x.Medium).String(x.Skill).String(x.Order).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(13).String(&x.Source).String(&x.State).String(&x.Agent).Int((*int64)(&x.Heard)).Bool(&x.IsLive).Int(&x.Turn).Int((*int64)(&x.Expires)).
+			String(&x.Identifier).String(&x.Kind).String(&x.Medium).String(&x.Skill).String(&x.Order).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(73 + len(x.Source) + len(x.State) + len(x.Agent) + len(x.Identifier) + len(x.Kind) + len(x.Medium) + len(x.Skill) + len(x.Order) + len(x.SKU))
+	} else {
+		v.String("source", &x.Source)
+		v.String("state", &x.State)
+		v.String("agent", &x.Agent)
+		v.Time("heard", &x.Heard)
+		v.Bool("is_live", &x.IsLive)
+		v.Int("turn", &x.Turn)
+		v.Time("expires", &x.Expires)
+		v.String("identifier", &x.Identifier)
+		v.String("kind", &x.Kind)
+		v.String("medium", &x.Medium)
+		v.String("skill", &x.Skill)
+		v.String("order", &x.Order)
+		v.String("sku", &x.SKU)
 	}
 }
 
@@ -331,13 +371,22 @@ func (x *Routed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(11).Struct(e, &x.Ref).Int(x.Turn).String(x.Reason).String(x.Because).String(x.Agent).String(x.Skill).Int(x.Load).Int(x.Capacity).Int(x.Position).
 			Int(int64(x.Waited)).Struct(e, &x.Policy))
+		if e.Level() >= feature.ContactTransfers && (x.IsTransfer) {
+			e.End(e.Fields(1).Bool(x.IsTransfer))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "ref", &x.Ref)
 		d.Fields(9).Int(&x.Turn).String(&x.Reason).String(&x.Because).String(&x.Agent).String(&x.Skill).Int(&x.Load).Int(&x.Capacity).Int(&x.Position).
 			Int((*int64)(&x.Waited))
 		state.VisitStruct(v, "policy", &x.Policy)
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsTransfer)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(75+len(x.Reason)+len(x.Because)+len(x.Agent)+len(x.Skill)).AddStruct(true, &x.Ref).AddStruct(true, &x.Policy)
+		if b.Level() >= feature.ContactTransfers && (x.IsTransfer) {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStruct(v, "ref", &x.Ref)
 		v.Int("turn", &x.Turn)
@@ -350,6 +399,9 @@ func (x *Routed) Visit(v state.Visitor) {
 		v.Int("position", &x.Position)
 		v.Time("waited_us", &x.Waited)
 		state.VisitStruct(v, "policy", &x.Policy)
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, x.IsTransfer) {
+			v.Bool("is_transfer", &x.IsTransfer)
+		}
 	}
 }
 
@@ -372,14 +424,26 @@ func (x *Released) Visit(v state.Visitor) {
 func (x *OverviewQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Skill).String(x.From).Int(x.Limit))
+		if e.Level() >= feature.ContactTransfers && (x.Free) {
+			e.End(e.Fields(1).Bool(x.Free))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Skill).String(&x.From).Int(&x.Limit)
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Free)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(19 + len(x.Skill) + len(x.From))
+		if b.Level() >= feature.ContactTransfers && (x.Free) {
+			b.Add(1)
+		}
 	} else {
 		v.String("skill", &x.Skill)
 		v.String("from", &x.From)
 		v.Int("limit", &x.Limit)
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, x.Free) {
+			v.Bool("free", &x.Free)
+		}
 	}
 }
 
@@ -477,13 +541,22 @@ func (x *AgentView) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(11).String(x.Agent).String(x.Status).String(x.Reason).Int(int64(x.Updated)).Strings(e, x.Skills).Int(x.Load).Int(x.Capacity).Int(x.Handled).
 			Int(x.Resolved).Int(x.LedSales).Structs(e, len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }))
+		if e.Level() >= feature.ContactTransfers && (x.Suspended) {
+			e.End(e.Fields(1).Bool(x.Suspended))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Agent).String(&x.Status).String(&x.Reason).Int((*int64)(&x.Updated))
 		state.VisitStrings(v, "skills", &x.Skills)
 		d.Fields(5).Int(&x.Load).Int(&x.Capacity).Int(&x.Handled).Int(&x.Resolved).Int(&x.LedSales)
 		state.VisitStructs(v, "contacts", &x.Contacts)
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Suspended)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(79+len(x.Agent)+len(x.Status)+len(x.Reason)).AddStrings(x.Skills).AddStructs(len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] })
+		if b.Level() >= feature.ContactTransfers && (x.Suspended) {
+			b.Add(1)
+		}
 	} else {
 		v.String("agent", &x.Agent)
 		v.String("status", &x.Status)
@@ -496,6 +569,9 @@ func (x *AgentView) Visit(v state.Visitor) {
 		v.Int("resolved", &x.Resolved)
 		v.Int("led_sales", &x.LedSales)
 		state.VisitStructs(v, "contacts", &x.Contacts)
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, x.Suspended) {
+			v.Bool("suspended", &x.Suspended)
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/service"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -53,7 +54,8 @@ type checkedWorkload interface {
 	Check(*sim.Final) []error
 }
 
-// runWorkload runs a seed of the workload that embeds c. No input is lost in it, and none may become a dead letter.
+// runWorkload runs a seed of the workload that embeds c. No input is lost in it, and none may become a dead letter,
+// but for a transfer, which races with its contact.
 func (c *crowd) runWorkload(cfg sim.Config, actions int, w checkedWorkload) (*sim.Report, error) {
 	l, err := New(actions)
 	if err != nil {
@@ -68,7 +70,7 @@ func (c *crowd) runWorkload(cfg sim.Config, actions int, w checkedWorkload) (*si
 func countRecordTypes(f *sim.Final) (errs []error) {
 	for _, rec := range f.Records {
 		f.Counts[rec.Type]++
-		if e, is := rec.Payload.Value.(*operators.DeadLetter); is {
+		if e, is := rec.Payload.Value.(*operators.DeadLetter); is && e.Code != service.CodeTransferRefused {
 			errs = append(errs, fmt.Errorf("dead letter %s at %s for %s", e.Code, e.Stage, e.Type))
 		}
 	}

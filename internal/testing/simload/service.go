@@ -21,19 +21,21 @@ var serviceAgents = []event.AgentStatus{
 	{Staff: "A4", Capacity: 4, Skills: []string{"partner"}},
 }
 
-// Service is a workload in which people contact agents who come and go, while their identifiers are linked,
+// Service is a workload in which people contact agents who come and go and transfer them, while their identifiers are linked,
 // split and erased.
 type Service struct {
 	crowd
 	rules    *event.ServicePolicy
-	contacts map[string]*sentContact // by name
-	open     []string                // the names in the events for which no resolution was sent
-	signOuts map[string]int          // by agent
+	contacts map[string]*sentContact  // by name
+	open     []string                 // the names in the events for which no resolution was sent
+	signOuts map[string]int           // by agent
+	assigned []*event.ContactAssigned // those that were delivered, and for which no transfer was sent
 }
 
 // sentContact is what was sent under a contact's name.
 type sentContact struct {
 	events              int
+	transfers           int
 	ofErased            bool
 	contacted, resolved state.Time // the latest of each
 }
@@ -58,7 +60,7 @@ func (w *Service) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bo
 	}
 	return w.sendActions(r, now, emit, func(who event.Identifier) {
 		at := now + state.Time(w.n) // no two events have the same time
-		switch n, agent := r.IntN(20), serviceAgents[r.IntN(len(serviceAgents))]; {
+		switch n, agent := r.IntN(24), serviceAgents[r.IntN(len(serviceAgents))]; {
 		case n == 0:
 			w.sendEvent(emit, retail.TopicInteractions, "agent.dedicated", at, &event.AgentDedicated{Customer: []event.Identifier{who}, Staff: agent.Staff}, randomDelay(r))
 		case n < 3:
@@ -69,6 +71,8 @@ func (w *Service) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bo
 			w.sendEvent(emit, retail.TopicInteractions, "agent.status", at, &agent, randomDelay(r))
 		case n < 8 && len(w.open) > 0:
 			w.resolveContact(r, at, emit)
+		case n >= 20 && len(w.assigned) > 0:
+			w.transferContact(r, at, emit, &agent)
 		default:
 			w.sendContact(r, at, emit, who)
 		}
@@ -112,9 +116,24 @@ func (w *Service) resolveContact(r *rand.Rand, at state.Time, emit func(sim.Inpu
 	w.sendEvent(emit, retail.TopicInteractions, "service.resolved", at, &event.ServiceResolved{Case: name}, randomDelay(r))
 }
 
+// transferContact passes on the contact that was last heard to be assigned, which may have moved or ended since.
+func (w *Service) transferContact(r *rand.Rand, at state.Time, emit func(sim.Input), to *event.AgentStatus) {
+	last := w.assigned[len(w.assigned)-1]
+	w.assigned = w.assigned[:len(w.assigned)-1]
+	e := &event.ServiceTransferred{Contact: last.Contact, FromStaff: last.Agent, ToStaff: to.Staff}
+	if r.IntN(2) == 0 {
+		e.ToStaff, e.ToSkill = "", to.Skills[0]
+	}
+	w.contacts[last.Contact].transfers++
+	w.sendEvent(emit, retail.TopicInteractions, "service.transferred", at, e, randomDelay(r))
+}
+
 // Delivered implements sim.Workload.
 func (w *Service) Delivered(rec *operators.Record, _ *rand.Rand, _ state.Time, _ func(sim.Input)) {
-	if e, is := rec.Payload.Value.(*event.ContactEnded); is {
+	switch e := rec.Payload.Value.(type) {
+	case *event.ContactAssigned:
+		w.assigned = append(w.assigned, &event.ContactAssigned{Contact: e.Contact, Agent: e.Agent})
+	case *event.ContactEnded:
 		w.noteAnswer(e.Contact)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators/event"
@@ -23,7 +24,7 @@ const (
 type routedContact struct {
 	place    string // an agent, inQueue or withRobot; empty after its end
 	end      string // the reason, if the last record is an end
-	routings int    // each needs an event of its own, unless an agent's leaving explains it
+	routings int    // each needs an event or a transfer of its own, unless an agent's leaving explains it
 	named    bool   // a record has named its customer
 }
 
@@ -48,7 +49,9 @@ func (w *Service) readContacts(f *sim.Final) (routed map[string]routedContact, e
 		k, continues := routed[rec.Key], false
 		switch e := rec.Payload.Value.(type) {
 		case *event.ContactQueued:
-			if k.place == inQueue {
+			if strings.HasPrefix(e.Because, "transferred") {
+				f.Counts["transferred to a queue"]++
+			} else if k.place == inQueue {
 				errs = append(errs, fmt.Errorf("contact %s is told its place in the queue twice", e.Contact))
 			}
 			k.place, k.end, k.named = inQueue, "", k.named || e.Customer != ""
@@ -87,7 +90,7 @@ func findContactFault(sent *sentContact, got routedContact) string {
 	switch {
 	case got.routings == 0:
 		return "is lost"
-	case got.routings > sent.events:
+	case got.routings > sent.events+sent.transfers:
 		return "is doubled"
 	case got.end == service.EndResolved && sent.resolved < sent.contacted:
 		return "is lost to a resolution from before it"

@@ -12,7 +12,8 @@ import (
 func TestService(t *testing.T) {
 	tier.Require(t, tier.CI)
 	runCrowd(t, runService, "contact.queued", "assigned: own_agent", "assigned: exclusive_agent", "assigned: robot", "assigned: skill_group",
-		"assigned: queue", "ended: resolved", "ended: expired", "ended: queue_full", "erased in the queue", "left by its agent")
+		"assigned: queue", "ended: resolved", "ended: expired", "ended: queue_full", "erased in the queue", "left by its agent",
+		"transferred to a queue", "dead letter: contact_not_transferred")
 }
 
 func runService(seed uint64) (*sim.Report, error) {
