@@ -147,6 +147,7 @@ var layers = []struct {
 	{"connectors/mapping", []string{"state", "operators", "operators/event", "connectors", "connectors/debezium", "connectors/registry", "connectors/wire", "internal/eventtag", "internal/timezone"}},
 	{"connectors/httpapi/retailapi/tenancy", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem"}},
 	{"connectors/httpapi/retailapi/guideapi", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem", "connectors/httpapi/route"}},
+	{"connectors/httpapi/retailapi/serviceapi", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem", "connectors/httpapi/route"}},
 	{"connectors/httpapi/retailapi/importbody", []string{"engine/core"}},
 	{"connectors/httpapi/retailapi", []string{"state", "operators/...", "topology", "topology/retail", "engine/core", "connectors", "connectors/comparison", "connectors/contract", "connectors/epcis", "connectors/report", "connectors/wire/...", "connectors/httpapi/..."}},
 	{"connectors/httpapi/signin", []string{"connectors/httpapi/access", "connectors/httpapi/problem", "internal/reload"}},

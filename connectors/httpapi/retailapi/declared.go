@@ -35,13 +35,6 @@ func addCreditRules(r *route.Router, _ backend.Parts) {
 	r.AllowList("staff", access.Allow(access.ScopeOwn, access.RoleAct))
 }
 
-func addServiceRules(r *route.Router, _ backend.Parts) {
-	rule := access.Allow(access.ScopeNone, access.RoleAct)
-	r.AllowLookup(route.Lookup{Path: "/v1/service", Rule: rule})
-	r.AllowLookup(route.Lookup{Path: "/v1/agents/{id}", Rule: rule})
-	r.AllowList("contacts", rule)
-}
-
 func addProposalRules(r *route.Router, parts backend.Parts) {
 	r.AllowList("proposals", access.Allow(access.ScopeOwn, access.RoleAct))
 	campaigns := access.Allow(access.ScopeNone, access.RoleAct).ForBrands(access.ScopeOwn)

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/service"
 	"anabranch.dev/operators/trace"
 )
 
@@ -40,7 +41,7 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 		{AddRoutes: addReportRoutes},
 		{AddRoutes: addShelfRules},
 		{AddRoutes: addCreditRules},
-		{AddRoutes: addServiceRules},
+		{AddRoutes: addServiceRoutes},
 		{AddRoutes: addProposalRules},
 	}
 }
@@ -53,7 +54,7 @@ func newDomain() *httpapi.Domain {
 			http.StatusBadRequest:          {codeKeyMissing},
 			http.StatusNotFound:            {codeShared, codeStaff, codeErased},
 			http.StatusNotAcceptable:       {codeNotAcceptable},
-			http.StatusConflict:            append([]string{codeOrderExists, tenancy.CodeAmbiguous, problem.CodeRefused, trace.CodeIDTaken, policy.CodeChanged}, orderConflicts...),
+			http.StatusConflict:            append([]string{codeOrderExists, tenancy.CodeAmbiguous, problem.CodeRefused, trace.CodeIDTaken, policy.CodeChanged, service.CodeTransferRefused}, orderConflicts...),
 			http.StatusUnprocessableEntity: {codeKeyReused},
 		},
 		Matches: hasStockAndOrders,

@@ -31,11 +31,15 @@ type guidedShop struct {
 }
 
 func openGuidedShop(t *testing.T) *guidedShop {
-	s := &guidedShop{Shop: openShop(t, 1, func(cfg *assembly.Config) { cfg.Durability = "memory" })}
 	var tokens []httpapi.Token
 	for secret, staff := range map[string]string{ann: ann, bob: bob, nameless: ""} {
 		tokens = append(tokens, httpapi.Token{Secret: "secret-" + secret, Name: secret, Roles: []httpapi.Role{httpapi.RoleGuide}, Locations: []string{"B"}, Staff: staff})
 	}
+	return openShopFor(t, tokens)
+}
+
+func openShopFor(t *testing.T, tokens []httpapi.Token) *guidedShop {
+	s := &guidedShop{Shop: openShop(t, 1, func(cfg *assembly.Config) { cfg.Durability = "memory" })}
 	n := s.Cluster.Nodes[0]
 	var err error
 	s.APIs[0], err = httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder,

@@ -1,0 +1,156 @@
+package serviceapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/service"
+	"anabranch.dev/state"
+)
+
+// AgentWork is an agent's own status and contacts. It names no customer.
+type AgentWork struct {
+	Agent     string           `json:"agent"`
+	Status    string           `json:"status" enum:"available,suspended,away"`
+	Suspended bool             `json:"suspended" doc:"also while they are away"`
+	Skills    []string         `json:"skills" nullable:"false"`
+	Load      int64            `json:"load"`
+	Capacity  int64            `json:"capacity" doc:"0 before their first status"`
+	Handled   int64            `json:"handled"`
+	Resolved  int64            `json:"resolved"`
+	LedSales  int64            `json:"led_sales"`
+	Contacts  []ServiceContact `json:"contacts" nullable:"false" doc:"in the order in which they got them"`
+}
+
+// readAgent describes an agent who has never signed in as away.
+func (a *api) readAgent(ctx context.Context, staff string, consistency connectors.Consistency) (*service.AgentView, uint64, error) {
+	if err := a.requireLevel(); err != nil {
+		return nil, 0, err
+	}
+	agent, index, err := backend.Query[service.AgentView](ctx, a.stages, "desk", "agent", event.DeskKey, &service.AgentQuestion{ID: staff}, consistency)
+	if errors.Is(err, connectors.ErrNotFound) {
+		return &service.AgentView{Agent: staff, Status: "away"}, index, nil
+	}
+	if err != nil {
+		return nil, 0, problem.Of("agent "+staff, err)
+	}
+	return agent, index, nil
+}
+
+func (a *api) getWork(ctx context.Context, in *route.ReadInput) (*route.Response[AgentWork], error) {
+	staff, err := requireStaff(access.CallerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	agent, index, err := a.readAgent(ctx, staff, in.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	contacts, err := a.listHeldContacts(ctx, agent, in.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	return &route.Response[AgentWork]{Index: index, Body: AgentWork{Agent: staff, Status: agent.Status, Suspended: agent.Suspended,
+		Skills: append([]string{}, agent.Skills...), Load: agent.Load, Capacity: agent.Capacity,
+		Handled: agent.Handled, Resolved: agent.Resolved, LedSales: agent.LedSales, Contacts: contacts}}, nil
+}
+
+// questionsAtOnce are asked together, so that they share the check of leadership.
+const questionsAtOnce = 32
+
+// listHeldContacts leaves out a contact that has not heard of its agent yet, since it would not open for them.
+func (a *api) listHeldContacts(ctx context.Context, agent *service.AgentView, consistency connectors.Consistency) ([]ServiceContact, error) {
+	var names []string
+	for _, line := range agent.Contacts {
+		if !slices.Contains(names, line.Contact) {
+			names = append(names, line.Contact)
+		}
+	}
+	found := make([][]service.ContactView, len(names))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(questionsAtOnce)
+	for i, name := range names {
+		group.Go(func() (err error) {
+			found[i], _, err = a.readNamesakes(ctx, name, consistency)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	contacts := []ServiceContact{}
+	for i, name := range names {
+		for _, v := range found[i] {
+			if v.IsLive && v.Agent == agent.Agent {
+				contacts = append(contacts, describeContact(name, &v))
+			}
+		}
+	}
+	return contacts, nil
+}
+
+// AgentChange has the fields of a status that are to change.
+type AgentChange struct {
+	Available *bool    `json:"available,omitempty" doc:"false: their contacts are routed again"`
+	Suspended *bool    `json:"suspended,omitempty" doc:"they get only customers whom they have served lately"`
+	Capacity  *int64   `json:"capacity,omitempty" minimum:"1" maximum:"200"`
+	Skills    []string `json:"skills,omitzero" required:"false" nullable:"false" maxItems:"32" doc:"all of them; an empty list removes them"`
+}
+
+type statusInput struct {
+	ID string `path:"id" doc:"the agent"`
+	WriteInput
+	Body AgentChange
+}
+
+func (a *api) changeStatus(ctx context.Context, in *statusInput) (*outcomeResponse, error) {
+	c, change := access.CallerOf(ctx), &in.Body
+	setsTerms := change.Suspended != nil || change.Capacity != nil || change.Skills != nil
+	if setsTerms || !mayActFor(c, in.ID) {
+		if err := c.RequireRole("setting more than one's own availability", access.RoleSupervisor); err != nil {
+			return nil, err
+		}
+	}
+	if !setsTerms && change.Available == nil {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "give at least one of available, suspended, capacity and skills")
+	}
+	if err := checkNames("an agent or a skill", append([]string{in.ID}, change.Skills...)...); err != nil {
+		return nil, err
+	}
+	agent, _, err := a.readAgent(ctx, in.ID, connectors.Linearizable)
+	if err != nil {
+		return nil, err
+	}
+	at := max(state.TimeOf(time.Now()), agent.Updated) // the clock of the last sender may be ahead
+	return a.submitWrite(ctx, write{request: in, eventType: "agent.status", payload: change.buildStatus(in.ID), at: at})
+}
+
+func (change *AgentChange) buildStatus(staff string) *event.AgentStatus {
+	status := &event.AgentStatus{Staff: staff, Skills: change.Skills}
+	setOrKeep(status, "available", &status.Available, change.Available)
+	setOrKeep(status, "suspended", &status.Suspended, change.Suspended)
+	setOrKeep(status, "capacity", &status.Capacity, change.Capacity)
+	if change.Skills == nil {
+		status.Keep = append(status.Keep, "skills")
+	}
+	return status
+}
+
+func setOrKeep[T any](status *event.AgentStatus, name string, field, wanted *T) {
+	if wanted == nil {
+		status.Keep = append(status.Keep, name)
+		return
+	}
+	*field = *wanted
+}

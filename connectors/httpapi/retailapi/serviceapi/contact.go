@@ -1,0 +1,157 @@
+package serviceapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/service"
+)
+
+// ServiceContact describes a contact without its customer.
+type ServiceContact struct {
+	Contact string    `json:"contact"`
+	Source  string    `json:"source,omitempty" doc:"of its event, if it has no case"`
+	State   string    `json:"state" enum:"waiting,robot,assigned,resolved,unresolved"`
+	Agent   string    `json:"agent,omitempty" doc:"who has it, or with whom it has ended"`
+	Heard   time.Time `json:"heard,omitzero" doc:"the time of its newest event"`
+	Expires time.Time `json:"expires,omitzero" doc:"absent once it has ended"`
+	Kind    string    `json:"kind,omitempty"`
+	Medium  string    `json:"medium,omitempty"`
+	Skill   string    `json:"skill,omitempty"`
+	Order   string    `json:"order,omitempty"`
+	SKU     string    `json:"sku,omitempty"`
+}
+
+// ContactCard is what an agent needs to serve a contact.
+type ContactCard struct {
+	ServiceContact
+	OtherSources []string         `json:"other_sources,omitempty" nullable:"false" doc:"of further contacts with this name"`
+	Customer     *ContactCustomer `json:"customer,omitempty" doc:"absent if the contact is anonymous or has ended"`
+	Alerts       []ContactAlert   `json:"alerts" nullable:"false" doc:"what the action rules have told its agent about it"`
+	AlertsError  string           `json:"alerts_error,omitempty" doc:"why alerts could not be read; the rest of the answer is whole"`
+}
+
+// ContactCustomer is what an agent may know of a customer.
+type ContactCustomer struct {
+	Customer  string        `json:"customer" doc:"the customer's id"`
+	Tier      string        `json:"tier,omitempty"`
+	Purchases int64         `json:"purchases"`
+	Cases     []string      `json:"cases" nullable:"false" doc:"the open ones"`
+	Orders    []ContactFact `json:"orders" nullable:"false" doc:"the 5 newest orders and receipts among their last 100 facts"`
+	Timeline  []ContactFact `json:"timeline" nullable:"false" doc:"their 20 newest facts, the newest first"`
+}
+
+// ContactFact is something that a customer has done.
+type ContactFact struct {
+	Kind     string        `json:"kind"`
+	Time     time.Time     `json:"time"`
+	Channel  string        `json:"channel,omitempty"`
+	Location string        `json:"location,omitempty"`
+	Order    string        `json:"order,omitempty"`
+	Receipt  string        `json:"receipt,omitempty"`
+	Case     string        `json:"case,omitempty"`
+	Reason   string        `json:"reason,omitempty"`
+	Amount   string        `json:"amount,omitempty"`
+	Currency string        `json:"currency,omitempty"`
+	Goods    []ContactGood `json:"goods" nullable:"false"`
+}
+
+// ContactGood is a product that a fact is about.
+type ContactGood struct {
+	SKU string `json:"sku"`
+}
+
+// What an agent can take in during a call.
+const (
+	shownOrders = 5
+	shownFacts  = 20
+)
+
+func (a *api) getContact(ctx context.Context, in *ContactInput) (*route.Response[ContactCard], error) {
+	served, err := a.requireServedContact(ctx, *in)
+	if err != nil {
+		return nil, err
+	}
+	card := ContactCard{ServiceContact: describeContact(served.name, &served.ContactView), Alerts: []ContactAlert{}}
+	for _, other := range served.namesakes {
+		if other.Source != "" && mayActFor(access.CallerOf(ctx), other.Agent) {
+			card.OtherSources = append(card.OtherSources, other.Source)
+		}
+	}
+	person, err := a.findCustomer(ctx, served)
+	if err != nil {
+		return nil, err
+	}
+	if person != nil {
+		if err := a.audit.RecordCustomers(ctx, person.Profile.Customer); err != nil {
+			return nil, err
+		}
+		card.Customer = describeCustomer(person)
+		// Alerts come from the index of lists, which may be off or being rebuilt while a customer is on the line.
+		if alerts, err := a.listAlerts(ctx, served, person); err != nil {
+			card.AlertsError = problem.Of("alerts", err).Detail
+		} else {
+			card.Alerts = alerts
+		}
+	}
+	return &route.Response[ContactCard]{Index: served.index, Body: card}, nil
+}
+
+// findCustomer returns nil for a contact that is nobody's.
+func (a *api) findCustomer(ctx context.Context, served *servedContact) (*customer.View, error) {
+	if served.Identifier == "" {
+		return nil, nil
+	}
+	person, err := a.finders.FindCustomer(ctx, served.Identifier)
+	if p, isProblem := errors.AsType[*problem.Problem](err); isProblem && p.Status == http.StatusNotFound {
+		return nil, nil
+	}
+	if err != nil { // the cause would show a part of a pseudonym
+		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the contact's customer can't be read now; ask again")
+	}
+	return person, nil
+}
+
+func describeContact(name string, v *service.ContactView) ServiceContact {
+	return ServiceContact{Contact: name, Source: v.Source, State: v.State, Agent: v.Agent,
+		Heard: route.WallTime(v.Heard), Expires: route.WallTime(v.Expires),
+		Kind: v.Kind, Medium: v.Medium, Skill: v.Skill, Order: v.Order, SKU: v.SKU}
+}
+
+func describeCustomer(person *customer.View) *ContactCustomer {
+	p := &person.Profile
+	shown := &ContactCustomer{Customer: p.Customer, Tier: p.Value.Tier, Purchases: p.Purchases,
+		Cases: append([]string{}, p.Cases...), Orders: []ContactFact{}, Timeline: []ContactFact{}}
+	for i := range person.Timeline {
+		f := &person.Timeline[i]
+		if i < shownFacts {
+			shown.Timeline = append(shown.Timeline, describeFact(f))
+		}
+		isPurchase := f.Kind == "order.placed" || f.Kind == "sale.completed"
+		if isPurchase && len(shown.Orders) < shownOrders {
+			shown.Orders = append(shown.Orders, describeFact(f))
+		}
+	}
+	return shown
+}
+
+func describeFact(f *event.Fact) ContactFact {
+	shown := ContactFact{Kind: f.Kind, Time: route.WallTime(f.Time), Channel: f.Channel, Location: f.Location,
+		Order: f.Order, Receipt: f.Receipt, Case: f.Case, Reason: f.Reason, Goods: []ContactGood{}}
+	if f.Amount != 0 {
+		shown.Amount, shown.Currency = f.Amount.String(), f.Currency
+	}
+	for item := range f.Goods {
+		if item.SKU != "" {
+			shown.Goods = append(shown.Goods, ContactGood{SKU: item.SKU})
+		}
+	}
+	return shown
+}

@@ -1,0 +1,126 @@
+package serviceapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/service"
+)
+
+// ContactTransfer says where a contact is, and where it is to go.
+type ContactTransfer struct {
+	FromStaff string `json:"from_staff,omitempty" maxLength:"256" doc:"the agent who has it. A supervisor leaves it out for one that waits or is with the robot, and an agent may always"`
+	ToStaff   string `json:"to_staff,omitempty" maxLength:"256" doc:"the agent who is to get it; give either this or to_skill"`
+	ToSkill   string `json:"to_skill,omitempty" maxLength:"100" doc:"the skill group that is to get it"`
+}
+
+type transferInput struct {
+	ContactInput
+	WriteInput
+	Body ContactTransfer
+}
+
+// transferContact leaves it to the desk whether the contact is the agent's. Only there can't it move between
+// the check and the transfer, and a repeated request is recognised although the contact is no longer theirs.
+func (a *api) transferContact(ctx context.Context, in *transferInput) (*outcomeResponse, error) {
+	transfer, err := buildTransfer(access.CallerOf(ctx), in)
+	if err != nil {
+		return nil, err
+	}
+	before, err := a.findServedContact(ctx, in.ContactInput)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := a.submitWrite(ctx, write{request: in, eventType: "service.transferred", payload: transfer})
+	if err != nil || before == nil || answer.Body.Outcome == outcomeDuplicate {
+		return answer, err
+	}
+	// Once this is answered, the former agent no longer sees the customer.
+	if _, err := a.awaitContact(ctx, before, func(v *service.ContactView) bool { return !v.IsLive || v.Turn != before.Turn }); err != nil {
+		return nil, err
+	}
+	return answer, nil
+}
+
+func buildTransfer(c *access.Caller, in *transferInput) (*event.ServiceTransferred, error) {
+	wish := in.Body
+	if (wish.ToStaff == "") == (wish.ToSkill == "") {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "give either to_staff or to_skill")
+	}
+	if err := checkNames("the target", cmp.Or(wish.ToStaff, wish.ToSkill)); err != nil {
+		return nil, err
+	}
+	if !c.HasRole(access.RoleSupervisor) {
+		wish.FromStaff = cmp.Or(wish.FromStaff, c.Staff)
+	}
+	if !mayActFor(c, wish.FromStaff) {
+		return nil, c.RequireRole("transferring a contact that is not one's own", access.RoleSupervisor)
+	}
+	return &event.ServiceTransferred{Contact: in.Contact, ContactSource: in.Source,
+		FromStaff: wish.FromStaff, ToStaff: wish.ToStaff, ToSkill: wish.ToSkill}, nil
+}
+
+// TransferTargets are those to whom a contact can go, in the order of their names.
+type TransferTargets struct {
+	Agents  []TargetAgent `json:"agents" nullable:"false" doc:"those who can take a further contact"`
+	Skills  []TargetSkill `json:"skills" nullable:"false"`
+	HasMore bool          `json:"more" doc:"some are left out, so ask with a longer prefix"`
+}
+
+// TargetAgent is an agent who has room.
+type TargetAgent struct {
+	Agent    string `json:"agent"`
+	Load     int64  `json:"load"`
+	Capacity int64  `json:"capacity"`
+}
+
+// TargetSkill is a skill group.
+type TargetSkill struct {
+	Skill     string `json:"skill"`
+	Available int64  `json:"available" doc:"its agents who are signed in"`
+	Waiting   int64  `json:"waiting" doc:"the contacts in its queue"`
+}
+
+type targetsInput struct {
+	route.ReadInput
+	Prefix string `query:"prefix" maxLength:"256" doc:"how their names begin"`
+	Limit  int    `query:"limit" minimum:"1" maximum:"100" default:"6" doc:"the most agents, and the most skills"`
+}
+
+func (a *api) listTargets(ctx context.Context, in *targetsInput) (*route.Response[TransferTargets], error) {
+	if err := a.requireLevel(); err != nil {
+		return nil, err
+	}
+	question := &service.OverviewQuestion{From: in.Prefix, Limit: int64(in.Limit) + 1, Free: true} // one more tells whether there are more
+	desk, index, err := backend.Query[service.Overview](ctx, a.stages, "desk", "service", event.DeskKey, question, in.Consistency)
+	if errors.Is(err, connectors.ErrNotFound) {
+		desk = &service.Overview{}
+	} else if err != nil {
+		return nil, problem.Of("agents", err)
+	}
+	agents, skills := []TargetAgent{}, []TargetSkill{}
+	for _, line := range desk.Agents {
+		if strings.HasPrefix(line.Agent, in.Prefix) {
+			agents = append(agents, TargetAgent{Agent: line.Agent, Load: line.Load, Capacity: line.Capacity})
+		}
+	}
+	for _, line := range desk.Groups {
+		if line.Skill != "" && strings.HasPrefix(line.Skill, in.Prefix) {
+			skills = append(skills, TargetSkill{Skill: line.Skill, Available: line.Available, Waiting: line.Waiting})
+		}
+	}
+	return &route.Response[TransferTargets]{Index: index, Body: TransferTargets{
+		Agents:  agents[:min(len(agents), in.Limit)],
+		Skills:  skills[:min(len(skills), in.Limit)],
+		HasMore: max(len(agents), len(skills)) > in.Limit || desk.GroupsLeftOut,
+	}}, nil
+}
