@@ -148,7 +148,7 @@ test("the ids of a contact and of a decision lead to them", async ({ page, shop 
   await openSection(page, "Service");
   await clickLink(page, /^K-/);
   await expectTitle(page, /^Contact K-/);
-  await expect(findRow(page, "K-")).toBeVisible();
+  await expect(page.getByRole("term").filter({ hasText: "State" })).toBeVisible();
   await checkView(page);
   const [{ id }] = (await callApi(`${shop}/v1/orders/F-0000`)).decisions;
   await page.goto(`${shop}/#/decisions/${id}`);

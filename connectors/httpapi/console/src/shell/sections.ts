@@ -4,6 +4,7 @@ import ChartBarIcon from "@lucide/svelte/icons/chart-bar";
 import ClipboardCheckIcon from "@lucide/svelte/icons/clipboard-check";
 import HeadsetIcon from "@lucide/svelte/icons/headset";
 import IdCardIcon from "@lucide/svelte/icons/id-card";
+import InboxIcon from "@lucide/svelte/icons/inbox";
 import LightbulbIcon from "@lucide/svelte/icons/lightbulb";
 import MailWarningIcon from "@lucide/svelte/icons/mail-warning";
 import PackageIcon from "@lucide/svelte/icons/package";
@@ -39,6 +40,7 @@ import ReportPage from "../pages/reports/ReportPage.svelte";
 import ReportsPage from "../pages/reports/ReportsPage.svelte";
 import AgentPage from "../pages/service/AgentPage.svelte";
 import ContactPage from "../pages/service/ContactPage.svelte";
+import InboxPage from "../pages/service/InboxPage.svelte";
 import ServicePage from "../pages/service/ServicePage.svelte";
 import EmployeePage from "../pages/staff/EmployeePage.svelte";
 import StaffPage from "../pages/staff/StaffPage.svelte";
@@ -58,6 +60,8 @@ export interface Section {
   needs: Path;
   /** The method of that, unless it is GET. */
   method?: "post";
+  /** Hides it from a token that may read that, but has no use for it. */
+  isUseful?: () => boolean;
   /** Its heading in the menu. A section without one is reached from the section that it is `under`. */
   group?: string;
   under?: string;
@@ -147,6 +151,17 @@ const sections: Section[] = [
     Overview: ProposalsPage,
   },
   {
+    name: "inbox",
+    title: t("My contacts"),
+    needs: "/v1/service/work",
+    // An agent without a staff id is told there what their token lacks.
+    isUseful: () => Boolean(session.caller?.staff || session.caller?.roles?.includes("agent")),
+    group: t("Work"),
+    Symbol: InboxIcon,
+    Overview: InboxPage,
+    Detail: ContactPage,
+  },
+  {
     name: "service",
     title: t("Service"),
     needs: "/v1/service",
@@ -218,6 +233,8 @@ const ofEveryTopology = ["cluster", "dead-letters"];
 /** The menu of each job role, which begins with the page on which its token lands. */
 const jobMenus: Record<string, string[]> = {
   guide: ["store", "orders", "stock"],
+  agent: ["inbox"],
+  supervisor: ["service", "inbox"],
 };
 
 /** Leaves a token that has only job roles the menu of its jobs. Links still lead to the other pages that it may read. */
@@ -235,5 +252,5 @@ export function listSections(): Section[] {
   const allowed = sections.filter(
     ({ name, needs, method }) => session.allows(needs, method) && (session.isRetail || ofEveryTopology.includes(name)),
   );
-  return fitToJobs(allowed);
+  return fitToJobs(allowed.filter(({ isUseful }) => isUseful?.() ?? true));
 }

@@ -9,6 +9,7 @@
   import Cell from "$ui/Cell.svelte";
   import Fact from "$ui/Fact.svelte";
   import Facts from "$ui/Facts.svelte";
+  import Filter from "$ui/Filter.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import Page from "$ui/Page.svelte";
   import Ref from "$ui/Ref.svelte";
@@ -17,10 +18,11 @@
   import Tabs from "$ui/Tabs.svelte";
   import Contacts from "./Contacts.svelte";
 
-  const answer = new Poll((consistency) => get("/v1/service", { from: route.query.agents, consistency }));
+  const answer = new Poll((consistency) => get("/v1/service", { from: route.query.agents, limit: 10, consistency }));
 </script>
 
 <Page title={t("Service")} about={t("Who is waiting for help, and who is free to give it.")}>
+  {#snippet actions()}<Filter name="agents" label={t("Go to agent")} unset={t("Beginning of an id")} />{/snippet}
   <SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
     {#snippet children(service)}
