@@ -149,6 +149,7 @@ var layers = []struct {
 	{"connectors/httpapi/retailapi/tenancy", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem"}},
 	{"connectors/httpapi/retailapi/guideapi", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem", "connectors/httpapi/route"}},
 	{"connectors/httpapi/retailapi/marketerapi", []string{"operators/event", "operators/policy", "topology", "connectors", "connectors/report/...", "connectors/wire", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem", "connectors/httpapi/route"}},
+	{"connectors/httpapi/retailapi/serviceapi", []string{"state", "operators/...", "connectors", "connectors/httpapi/access", "connectors/httpapi/backend", "connectors/httpapi/problem", "connectors/httpapi/route"}},
 	{"connectors/httpapi/retailapi/importbody", []string{"engine/core"}},
 	{"connectors/httpapi/retailapi", []string{"state", "operators/...", "topology", "topology/retail", "engine/core", "connectors", "connectors/comparison", "connectors/contract", "connectors/epcis", "connectors/report", "connectors/wire/...", "connectors/httpapi/..."}},
 	{"connectors/httpapi/signin", []string{"connectors/httpapi/access", "connectors/httpapi/problem", "internal/reload"}},

@@ -5,6 +5,7 @@ import ChartPieIcon from "@lucide/svelte/icons/chart-pie";
 import ClipboardCheckIcon from "@lucide/svelte/icons/clipboard-check";
 import HeadsetIcon from "@lucide/svelte/icons/headset";
 import IdCardIcon from "@lucide/svelte/icons/id-card";
+import InboxIcon from "@lucide/svelte/icons/inbox";
 import LightbulbIcon from "@lucide/svelte/icons/lightbulb";
 import MailWarningIcon from "@lucide/svelte/icons/mail-warning";
 import MegaphoneIcon from "@lucide/svelte/icons/megaphone";
@@ -43,6 +44,7 @@ import ReportPage from "../pages/reports/ReportPage.svelte";
 import ReportsPage from "../pages/reports/ReportsPage.svelte";
 import AgentPage from "../pages/service/AgentPage.svelte";
 import ContactPage from "../pages/service/ContactPage.svelte";
+import InboxPage from "../pages/service/InboxPage.svelte";
 import ServicePage from "../pages/service/ServicePage.svelte";
 import EmployeePage from "../pages/staff/EmployeePage.svelte";
 import StaffPage from "../pages/staff/StaffPage.svelte";
@@ -62,6 +64,8 @@ export interface Section {
   needs: Path;
   /** The method of that, unless it is GET. */
   method?: "post";
+  /** Hides it from a token that may read that, but has no use for it. */
+  isUseful?: () => boolean;
   /** Its heading in the menu. A section without one is reached from the section that it is `under`. */
   group?: string;
   under?: string;
@@ -149,6 +153,17 @@ const sections: Section[] = [
     group: t("Work"),
     Symbol: LightbulbIcon,
     Overview: ProposalsPage,
+  },
+  {
+    name: "inbox",
+    title: t("My contacts"),
+    needs: "/v1/service/work",
+    // An agent without a staff id is told there what their token lacks.
+    isUseful: () => Boolean(session.caller?.staff || session.caller?.roles?.includes("agent")),
+    group: t("Work"),
+    Symbol: InboxIcon,
+    Overview: InboxPage,
+    Detail: ContactPage,
   },
   {
     name: "service",
@@ -239,6 +254,8 @@ const ofEveryTopology = ["cluster", "dead-letters"];
 const jobMenus: Record<string, string[]> = {
   guide: ["store", "orders", "stock"],
   marketer: ["campaigns", "segments", "rules", "reports"],
+  agent: ["inbox"],
+  supervisor: ["service", "inbox"],
 };
 
 /** Leaves a token that has only job roles the menu of its jobs. Links still lead to the other pages that it may read. */
@@ -259,5 +276,5 @@ export function listSections(): Section[] {
   const allowed = sections.filter(
     ({ name, needs, method }) => session.allows(needs, method) && (session.isRetail || ofEveryTopology.includes(name)),
   );
-  return fitToJobs(allowed);
+  return fitToJobs(allowed.filter(({ isUseful }) => isUseful?.() ?? true));
 }
