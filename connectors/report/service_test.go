@@ -39,7 +39,7 @@ type deskLoad struct {
 	heard  map[string]state.Time // by case
 	sales  []deskSale
 
-	transfers int // that an event has asked for
+	transfers int64 // that an event has asked for
 }
 
 type deskSale struct {

@@ -66,10 +66,15 @@ func countIf(holds bool) int64 {
 
 func (u *Customer) addTouch(key string, t event.Touchpoint) {
 	j := u.editJourney(key)
-	if at, known := slices.BinarySearchFunc(j.Touches, t, compareTouches); !known {
+	switch at, known := slices.BinarySearchFunc(j.Touches, t, compareTouches); {
+	case !known:
 		j.Touches = slices.Insert(j.Touches, at, t)
-		u.attributeSales(func(s *OpenSale) bool { return s.follows(t) })
+	case t.Assigned > j.Touches[at].Assigned: // a contact has come back to this agent; never below feature.ServiceReports
+		j.Touches[at].Assigned = t.Assigned
+	default:
+		return
 	}
+	u.attributeSales(func(s *OpenSale) bool { return s.follows(t) })
 }
 
 // AddSale handles a request with an [event.SaleInquiry].

@@ -59,7 +59,7 @@ var Switches = []Switch{
 		Name: SwitchService, Policy: NameService, Field: "enabled",
 		WhileOff: "contacts are not routed to agents",
 		IsOn:     func(p *event.Policy) bool { return p.Service.Enabled },
-		Paths:    []string{"/v1/service", "/v1/agents/{id}", "/v1/contacts", "/v1/service/work", "/v1/agents/{id}/status"},
+		Paths:    []string{"/v1/service", "/v1/agents/{id}", "/v1/contacts", "/v1/service/work"},
 		Serves: func(e state.Visitable) bool {
 			return isEvent[*event.ServiceContacted](e) || isEvent[*event.AgentStatus](e) || isEvent[*event.AgentDedicated](e)
 		},

@@ -114,7 +114,7 @@ func (s *spec) operations(t *testing.T) []*operation {
 	slices.SortStableFunc(s.ops, func(a, b *operation) int {
 		return strings.Compare(strings.TrimSuffix(a.path, "/transfer"), strings.TrimSuffix(b.path, "/transfer"))
 	})
-	if i := slices.IndexFunc(s.ops, func(o *operation) bool { return strings.HasSuffix(o.path, "/transfer") }); i >= 0 {
+	if i := slices.IndexFunc(s.ops, func(o *operation) bool { return o.path == "/v1/cluster/transfer" }); i >= 0 {
 		s.ops = append(slices.Delete(slices.Clone(s.ops), i, i+1), s.ops[i])
 	}
 	if len(s.ops) < 15 {

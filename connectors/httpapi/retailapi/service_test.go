@@ -110,6 +110,33 @@ func TestContactsWithoutACaseAreToldApartBySource(t *testing.T) {
 	s.awaitResolution("of-app")
 }
 
+func TestRefusedTransferSaysWhy(t *testing.T) {
+	s := openServiceDesk(t)
+	s.SendEvent("agent.status", "'staff':'gone','available':false")
+	s.SendEvent("agent.status", "'staff':'tired','available':true,'suspended':true")
+	s.SendEvent("agent.status", "'staff':'bob','available':true,'capacity':1,'skills':['claims']")
+	for _, skill := range []string{"sales", "claims"} {
+		s.SendEvent("service.contacted", "'case':'%s','skill':'%[1]s','medium':'text'", skill)
+		s.await(boss, "GET contacts/"+skill, "", "'state':'assigned'")
+	}
+	for body, why := range map[string]string{
+		"{'from_staff':'ann','to_staff':'gone'}":  "not transferred: agent gone is away",
+		"{'from_staff':'ann','to_staff':'tired'}": "tired is suspended",
+		"{'from_staff':'ann','to_staff':'bob'}":   "bob is full",
+		"{'from_staff':'ann','to_staff':'ann'}":   "has the contact already",
+		"{'from_staff':'ann','to_skill':'sales'}": "straight back",
+		"{'from_staff':'bob','to_skill':'other'}": "not with bob",
+		"{'to_skill':'other'}":                    "an agent has the contact by now",
+	} {
+		s.ask(boss, "POST contacts/sales/transfer", body, "'status':409", why)
+	}
+	s.ask(boss, "POST contacts/unknown/transfer", "{'to_staff':'ann'}", "'status':409", "has not been routed")
+	s.SendEvent("policy.published", "'name':'service','service':{'enabled':false}")
+	s.await(boss, "GET service", "", "'enabled':false")
+	s.ask(ann, "POST contacts/sales/transfer", "{'to_skill':'other'}", "'status':409", "policy enable service")
+	s.ask(ann, "GET service/work", "", "'load':1", "'contact':'sales'", "policy enable service")
+}
+
 func TestAgentSetsOnlyTheirOwnAvailability(t *testing.T) {
 	s := openServiceDesk(t)
 	s.ask(boss, "POST agents/ann/status", "{'suspended':true}", isApplied)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
@@ -135,5 +136,6 @@ func (w *Service) Delivered(rec *operators.Record, _ *rand.Rand, _ state.Time, _
 		w.assigned = append(w.assigned, &event.ContactAssigned{Contact: e.Contact, Agent: e.Agent})
 	case *event.ContactEnded:
 		w.noteAnswer(e.Contact)
+		w.assigned = slices.DeleteFunc(w.assigned, func(a *event.ContactAssigned) bool { return a.Contact == e.Contact })
 	}
 }

@@ -64,7 +64,8 @@ func (a *api) submitWrite(ctx context.Context, w write) (*outcomeResponse, error
 	case err != nil:
 		return nil, problem.OfCommand(w.eventType, err)
 	case reply.Code == service.CodeTransferRefused:
-		refusal := problem.New(http.StatusConflict, reply.Code, "the contact was not transferred: "+reply.Detail)
+		why := strings.TrimPrefix(reply.Detail, w.eventType+": ") // the caller has sent no event
+		refusal := problem.New(http.StatusConflict, reply.Code, "the contact was not transferred: "+why)
 		refusal.DeadLetter = reply.DeadLetter
 		return nil, refusal
 	case !backend.IsAccepted(reply):
