@@ -94,6 +94,7 @@ test("the node still says the fixed words of every node: entry", () => {
   const folders = [
     "operators",
     "connectors/report",
+    "connectors/httpapi/retailapi/serviceapi",
     "connectors/comparison",
     "connectors/httpapi/retailapi",
     "connectors/httpapi/problem",

@@ -33,7 +33,11 @@ export function findPlace(id: string, consistency?: "linearizable" | "stale") {
 }
 
 export function findCampaign(id: string) {
-return findById(id, (query) => get("/v1/campaigns", query), (campaign) => campaign.campaign);
+  return findById(
+    id,
+    (query) => get("/v1/campaigns", query),
+    (campaign) => campaign.campaign,
+  );
 }
 
 export function findEmployee(id: string) {
@@ -49,14 +53,4 @@ export async function findCustomerId(type: string, value: string): Promise<strin
   const answer = await post("/v1/actions", { body: { customer: { type, value } } }).catch(allowMissing);
   if (!answer?.customer) throw new Error(t("No customer has this identifier. Check its kind and its spelling."));
   return answer.customer;
-}
-
-/** A list finds ids only by their start. This reads its pages until one has the very id. */
-export async function findExact<T>(
-  readPage: (after?: string) => Promise<{ items: T[]; next?: string }>,
-  isWanted: (item: T) => boolean,
-): Promise<{ items: T[] }> {
-  let page = await readPage();
-  while (page.next && !page.items.some(isWanted)) page = await readPage(page.next);
-  return { items: page.items.filter(isWanted) };
 }

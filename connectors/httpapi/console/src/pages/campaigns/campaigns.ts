@@ -8,15 +8,15 @@ import type { Store } from "../marketing/edit.svelte";
 export type Campaign = ItemOf<"/v1/campaigns">;
 
 async function open(id: string) {
-// The node puts a brand's prefix before the id of its new campaign.
-const ids = [id, ...(session.caller?.brands ?? []).map((brand) => `${brand}:${id}`)];
-const stored = (await Promise.all(ids.map(findCampaign))).find(Boolean);
+  // The node puts a brand's prefix before the id of its new campaign.
+  const ids = [id, ...(session.caller?.brands ?? []).map((brand) => `${brand}:${id}`)];
+  const stored = (await Promise.all(ids.map(findCampaign))).find(Boolean);
   async function write(entry?: Campaign) {
     // The node would refuse this too, but with a dead letter for those on call.
     if (entry?.from && entry.until && Date.parse(entry.until) <= Date.parse(entry.from))
       throw new Error(t("The campaign must end after it begins."));
-if (entry?.until && !entry.coupons && Date.parse(entry.until) <= Date.now())
-throw new Error(t("A campaign without coupons is kept only until its end, so that must lie in the future."));
+    if (entry?.until && !entry.coupons && Date.parse(entry.until) <= Date.now())
+      throw new Error(t("A campaign without coupons is kept only until its end, so that must lie in the future."));
     await sendEvent({ type: "campaign", ...(entry ?? { ...stored, campaign: id, deleted: true }) });
   }
   return { stored, write };

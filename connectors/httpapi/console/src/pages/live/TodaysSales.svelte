@@ -72,7 +72,9 @@
           <code>anabranch policy enable {feature}</code>
         </p>
       {/if}
-      {#each sales.value?.warnings ?? [] as warning (warning)}<p class="padded muted">{translateSentence(warning)}</p>{/each}
+      {#each sales.value?.warnings ?? [] as warning (warning)}<p class="padded muted">
+          {translateSentence(warning)}
+        </p>{/each}
     </Loaded>
   </Card>
 {/if}

@@ -15,10 +15,10 @@ const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify
 
 /** The node spells decimals and times in its own way, and leaves some empty values out. */
 function normalise(value: unknown): unknown {
-if (!value || isEqual(value, [])) return undefined;
-if (typeof value !== "string") return value;
-if (/^\d{4}-\d\d-\d\dT/.test(value)) return Date.parse(value);
-return Number.isNaN(Number(value)) ? value : Number(value);
+  if (!value || isEqual(value, [])) return undefined;
+  if (typeof value !== "string") return value;
+  if (/^\d{4}-\d\d-\d\dT/.test(value)) return Date.parse(value);
+  return Number.isNaN(Number(value)) ? value : Number(value);
 }
 
 /** An entry in a form. Saving changes only the fields that were edited, and warns before it undoes a colleague's work. */
@@ -29,8 +29,8 @@ export class Edit<T extends object> {
   #start: T;
   /** The stored entry that the person knows of, from the form or from a warning. */
   #known?: T;
-/** A write that may have been applied, and the draft from which it was made. */
-#unanswered?: { draft: T; sent: T };
+  /** A write that may have been applied, and the draft from which it was made. */
+  #unanswered?: { draft: T; sent: T };
 
   /** An entry without a name is a new one. */
   constructor(store: Store<T>, start: T) {
@@ -46,27 +46,28 @@ export class Edit<T extends object> {
 
   async save() {
     const draft = $state.snapshot(this.draft) as T;
-const { stored, write } = await this.#store.open(this.name);
-if (stored) this.#recogniseOwnWrite(stored);
-const merged = this.#mergeInto(stored, draft);
-if (isEqual(merged, stored)) return;
-await write(merged).catch((error) => {
-if (error instanceof ApiError && !isRefusal(error)) this.#unanswered = { draft, sent: merged };
-throw error;
-});
-}
+    const { stored, write } = await this.#store.open(this.name);
+    if (stored) this.#recogniseOwnWrite(stored);
+    const merged = this.#mergeInto(stored, draft);
+    if (isEqual(merged, stored)) return;
+    await write(merged).catch((error) => {
+      if (error instanceof ApiError && !isRefusal(error)) this.#unanswered = { draft, sent: merged };
+      throw error;
+    });
+  }
 
-/** If a write whose answer was lost has been applied, the edit goes on from that, which is no colleague's work. */
-#recogniseOwnWrite(stored: T) {
-if (!this.#unanswered) return;
-const { draft, sent } = this.#unanswered;
-// The entry was found by its name, to which the node may have added a prefix.
-const isStored = ([field, value]: [string, unknown]) => value === this.name || isEqual(normalise(value), normalise(stored[field as keyof T]));
-if (!Object.entries(sent).every(isStored)) return;
-this.#start = draft;
-this.#known = stored;
-this.#unanswered = undefined;
-}
+  /** If a write whose answer was lost has been applied, the edit goes on from that, which is no colleague's work. */
+  #recogniseOwnWrite(stored: T) {
+    if (!this.#unanswered) return;
+    const { draft, sent } = this.#unanswered;
+    // The entry was found by its name, to which the node may have added a prefix.
+    const isStored = ([field, value]: [string, unknown]) =>
+      value === this.name || isEqual(normalise(value), normalise(stored[field as keyof T]));
+    if (!Object.entries(sent).every(isStored)) return;
+    this.#start = draft;
+    this.#known = stored;
+    this.#unanswered = undefined;
+  }
 
   async remove() {
     const { stored, write } = await this.#store.open(this.name);

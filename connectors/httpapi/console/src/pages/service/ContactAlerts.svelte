@@ -2,7 +2,7 @@
 <script lang="ts">
   import { post, type Schemas } from "$lib/api";
   import { formatSentence } from "$lib/format";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import { writeOnce } from "$lib/write";
   import Action from "$ui/Action.svelte";
@@ -14,7 +14,7 @@
   let { card, ondone }: { card: Schemas["ContactCard"]; ondone: () => Promise<void> } = $props();
 
   function describeAlert({ action, message, sku, places }: Schemas["ContactAlert"]): string {
-    if (action !== "service_recovery") return message; // a retailer's own rule has its own words
+    if (action !== "service_recovery") return translateSentence(message); // a retailer's own rule has its own words
     if (!sku || !places.length) return t("Solve this case before you offer anything else.");
     return t("Offer an exchange for {item}, in stock at {places}.", {
       item: nameItem(sku),

@@ -1,6 +1,5 @@
 <script lang="ts">
   import { get } from "$lib/api";
-  import { findExact } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
@@ -15,12 +14,14 @@
 
   let { agent, id }: { agent?: string[]; id?: string } = $props();
   const contacts = new Poll((consistency) =>
-    id
-      ? findExact(
-          (after) => get("/v1/contacts", { prefix: id, after, limit: after ? 200 : 10, consistency }),
-          (each) => each.contact === id,
-        )
-      : get("/v1/contacts", { ...route.paging, ...route.period, agent, state: route.filter("state"), consistency }),
+    get("/v1/contacts", {
+      ...route.paging,
+      ...route.period,
+      contact: id ? [id] : [],
+      agent,
+      state: route.filter("state"),
+      consistency,
+    }),
   );
 </script>
 
@@ -28,7 +29,13 @@
 <Card title={t("Contacts")}>
   <List from={contacts} empty={t("No contact matches. Contacts appear when customers ask for service.")}>
     {#snippet row(contact)}
-      <Cell label={t("Contact")}><Ref kind="contact" id={contact.contact} /></Cell><Cell label={t("State")}>
+      <Cell label={t("Contact")}>
+        <Ref
+          kind="contact"
+          id={contact.contact}
+          query={contact.source ? `?source=${encodeURIComponent(contact.source)}` : ""}
+        />
+      </Cell><Cell label={t("State")}>
         <Badge code={contact.state} />
       </Cell><Cell label={t("Since")}><Time at={contact.time} /></Cell><Cell label={t("Agent")}>
         <Ref kind="agent" id={contact.agent} />

@@ -5,7 +5,7 @@
   import { writeOnce } from "$lib/write";
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
-  import Choice from "./Choice.svelte";
+  import Tick from "$ui/Tick.svelte";
 
   let { card, ondone, onclose }: { card: Schemas["ContactCard"]; ondone: () => void; onclose: () => void } = $props();
   const outcomes = ["solved", "refunded", "given_up"] as const;
@@ -26,7 +26,7 @@
     <p class="muted">{t("This ends the contact and closes its case. It pays no refund.")}</p>
     <div role="radiogroup" aria-label={t("Outcome")}>
       {#each outcomes as value (value)}
-        <Choice label={nameCode(value)}><input type="radio" name="outcome" {value} bind:group={outcome} /></Choice>
+        <Tick label={nameCode(value)}><input type="radio" name="outcome" {value} bind:group={outcome} /></Tick>
       {/each}
     </div>
   </Form>

@@ -12,13 +12,17 @@
   import Filter from "$ui/Filter.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import Page from "$ui/Page.svelte";
+  import Pager from "$ui/Pager.svelte";
   import Ref from "$ui/Ref.svelte";
   import SwitchedOff from "$ui/SwitchedOff.svelte";
   import Table from "$ui/Table.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import Contacts from "./Contacts.svelte";
 
-  const answer = new Poll((consistency) => get("/v1/service", { from: route.query.agents, limit: 10, consistency }));
+  const answer = new Poll((consistency) => get("/v1/service", { from: route.query.agents, limit: 10, consistency }), {
+    lingers: true,
+    lapses: true,
+  });
 </script>
 
 <Page title={t("Service")} about={t("Who is waiting for help, and who is free to give it.")}>
@@ -54,13 +58,9 @@
           </Table>
         </Card>
         <Card title={t("Agents")}>
-          {#snippet actions()}{#if service.next}<a href={route.linkWith({ agents: service.next })}>
-                {t("More agents")}
-              </a>{/if}{/snippet}
           <Table
             rows={service.agents}
             key={(agent) => agent.agent}
-            partial={Boolean(service.next || route.query.agents)}
             empty={t("Agents appear here when they report for work.")}
           >
             {#snippet row(agent)}<Cell label={t("Agent")} wide><Ref kind="agent" id={agent.agent} /></Cell><Cell
@@ -73,6 +73,7 @@
                 value={t("{load} of {capacity}", { load: agent.load, capacity: agent.capacity })}
               /><Cell label={t("Resolved")} value={agent.resolved} />{/snippet}
           </Table>
+          <Pager name="agents" next={service.next} />
         </Card>
       </div>{/snippet}
   </Loaded>

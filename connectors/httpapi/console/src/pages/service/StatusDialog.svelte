@@ -5,7 +5,7 @@
   import { nameCode } from "$lib/words";
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
-  import Choice from "./Choice.svelte";
+  import Tick from "$ui/Tick.svelte";
   import { changeStatus } from "./status";
 
   interface Props {
@@ -53,12 +53,12 @@
     disabled={Object.values(change).every((value) => value === undefined)}
   >
     <div>
-      <Choice label={t("Takes contacts")} note={t("Otherwise their contacts go to colleagues or into the queue.")}>
+      <Tick label={t("Takes contacts")} note={t("Otherwise their contacts go to colleagues or into the queue.")}>
         <input type="checkbox" bind:checked={entered.available} />
-      </Choice>
-      <Choice label={nameCode("suspended")} note={t("They get only customers whom they have served lately.")}>
+      </Tick>
+      <Tick label={nameCode("suspended")} note={t("They get only customers whom they have served lately.")}>
         <input type="checkbox" bind:checked={entered.suspended} />
-      </Choice>
+      </Tick>
     </div>
     <label>
       {t("Contacts at a time")}

@@ -6,7 +6,7 @@
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import Loaded from "$ui/Loaded.svelte";
-  import Choice from "./Choice.svelte";
+  import Tick from "$ui/Tick.svelte";
 
   let { card, ondone, onclose }: { card: Schemas["ContactCard"]; ondone: () => void; onclose: () => void } = $props();
   let typed = $state("");
@@ -41,15 +41,15 @@
           <div role="group" aria-label={t("Agents who have room")}>
             <strong>{t("Agents who have room")}</strong>
             {#each agents.filter(({ agent }) => agent !== card.agent) as { agent, load, capacity } (agent)}
-              <Choice label={agent} note={t("Busy with {load} of {capacity}", { load, capacity })}>
+              <Tick label={agent} note={t("Busy with {load} of {capacity}", { load, capacity })}>
                 <input type="radio" name="target" onchange={() => (target = { to_staff: agent })} />
-              </Choice>
+              </Tick>
             {:else}<p class="muted">{t("None found.")}</p>{/each}
           </div>
           <div role="group" aria-label={t("Queues")}>
             <strong>{t("Queues")}</strong>
             {#each skills as { skill, available, waiting } (skill)}
-              <Choice
+              <Tick
                 label={skill}
                 note={t("{available, plural, one {# agent} other {# agents}} at work, {waiting, number} waiting", {
                   available,
@@ -57,7 +57,7 @@
                 })}
               >
                 <input type="radio" name="target" onchange={() => (target = { to_skill: skill })} />
-              </Choice>
+              </Tick>
             {:else}<p class="muted">{t("None found.")}</p>{/each}
           </div>
         </div>
