@@ -38,6 +38,7 @@ type deskLoad struct {
 	began  map[string]state.Time // of the rounds that are going on
 	heard  map[string]state.Time // by case
 	sales  []deskSale
+	served map[string]event.AgentSince // by case: the latest message that has reached an agent at once
 
 	transfers int64 // that an event has asked for
 }
@@ -45,7 +46,8 @@ type deskLoad struct {
 type deskSale struct {
 	buyer    string // each has one case, of the same name
 	at       state.Time
-	returned float64 // of two units
+	returned float64          // of two units
+	served   event.AgentSince // as it was then
 }
 
 // findCaseLocation leaves some cases without one.
@@ -115,6 +117,9 @@ func (l *deskLoad) act() {
 		l.heard[name] = now
 		l.sendTwice("service.contacted", `"case":%q,"medium":"text","location":%q,"kind":%q,"person":%t,%s`,
 			name, findCaseLocation(name), []string{"tracking", "advice"}[r.IntN(2)], r.IntN(4) == 0, customer)
+		if t = l.latest[name]; t != nil && t.outcome == "" && t.agent != "(robot)" {
+			l.served[name] = event.AgentSince{Staff: t.agent, Time: now}
+		}
 	case n < 7:
 		l.sendTwice("service.resolved", `"case":%q`, name)
 		if t = l.latest[name]; t != nil && t.outcome == "unresolved" {
@@ -157,7 +162,7 @@ func (l *deskLoad) sell(name, customer string) {
 		l.sendTwice("return.received", `"document":"back-%d","receipt":"%[1]d","receipt_location":"east","receipt_day":%q,"location":"east","lines":[{"line":1,"sku":"mug","quantity":%d}]`,
 			receipt, formatMallDay("east", now), returned)
 	}
-	l.sales = append(l.sales, deskSale{name, now, float64(returned)})
+	l.sales = append(l.sales, deskSale{name, now, float64(returned), l.served[name]})
 }
 
 // countGuidedSales gives each sale to the agent who last got a contact of its buyer that was made before it.
@@ -169,6 +174,9 @@ func (l *deskLoad) countGuidedSales(contacted map[string]state.Time) batchCount 
 			if e, ok := r.Payload.Value.(*event.ContactAssigned); ok && e.Contact == sale.buyer && e.Agent != "" && contacted[e.About.ID] <= sale.at {
 				last = event.AgentSince{Staff: e.Agent, Time: contacted[e.About.ID]}
 			}
+		}
+		if sale.served.Time > last.Time { // a further message to the same agent makes no record
+			last = sale.served
 		}
 		if sale.at-last.Time < 3*state.Hour {
 			row := count.addTo(4, last.Staff, formatMallDay("east", sale.at), "EUR")
@@ -206,7 +214,7 @@ func (l *deskLoad) countTurns() batchCount {
 func TestServiceEqualsBatchCount(t *testing.T) {
 	for _, groups := range []int{1, 4} {
 		l := &deskLoad{marketingShop: openMarketingShop(t, groups), random: rand.New(rand.NewPCG(uint64(groups), 0)), latest: map[string]*deskTurn{},
-			began: map[string]state.Time{}, heard: map[string]state.Time{}}
+			began: map[string]state.Time{}, heard: map[string]state.Time{}, served: map[string]event.AgentSince{}}
 		l.openDesk()
 		l.setDefaultZone(defaultZone)
 		sent := map[string]state.Time{} // by id
@@ -254,4 +262,35 @@ func TestServiceCountsWhatTheContactCentreTellsLater(t *testing.T) {
 	m.apply("sale.completed", `"receipt":"1","staff":"noor","channel":"own_store","location":"east","currency":"EUR",%s,"lines":[{"line":1,"sku":"mug","quantity":1,"unit_price":8}]`, mallBuyer)
 	m.expectRows(q, "["+lin+" [mei 1 0 1 0 0 0.00 <nil> 0 <nil>] [noor 1 1 0 0 0 0.00 <nil> 0 <nil>]]")
 	m.expectRows(Question{Measure: "guided-sales"}, "[[noor EUR 1 8.00 0.00 8.00]]")
+}
+
+func TestServiceCountsTheWaitInEveryQueue(t *testing.T) {
+	m := openMarketingShop(t, 2)
+	m.openDesk()
+	m.apply("service.contacted", `"case":"A","medium":"text"`)
+	for _, skill := range []string{"returns", "claims"} {
+		m.pass(state.Minute)
+		m.apply("service.transferred", `"contact":"A","to_skill":%q`, skill)
+	}
+	m.pass(state.Minute)
+	m.apply("agent.status", `"staff":"mei","available":true,"skills":["claims"]`)
+	m.expectRows(Question{Measure: "service"}, "[[mei 1 0 0 0 0 183.00 <nil> 0 <nil>]]") // each event takes a second
+}
+
+func TestServiceCreditsTheAgentToWhomAContactComesBack(t *testing.T) {
+	const customer = `"customer":[{"type":"loyalty","value":"1"}]`
+	m := openMarketingShop(t, 1)
+	m.openDesk()
+	m.apply("agent.status", `"staff":"ann","available":true`)
+	m.apply("agent.status", `"staff":"bob","available":true`)
+	m.apply("service.contacted", `"case":"K","medium":"text",%s`, customer)
+	for _, move := range [][2]string{{"ann", "bob"}, {"bob", "ann"}} {
+		m.pass(state.Minute)
+		m.apply("service.transferred", `"contact":"K","from_staff":%q,"to_staff":%q`, move[0], move[1])
+	}
+	m.apply("sale.completed", `"receipt":"1","channel":"own_store","location":"east","currency":"EUR",%s,"lines":[{"line":1,"sku":"mug","quantity":1,"unit_price":30}]`, customer)
+	want := batchCount{}
+	copy(want.addTo(4, "ann", formatMallDay("east", m.Now()), "EUR"), []float64{1, 30, 0, 30})
+	m.pass(state.Minute)
+	m.expectCount(Question{Measure: "guided-sales", By: []string{"agent", "day"}}, want)
 }

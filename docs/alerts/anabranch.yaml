@@ -142,9 +142,10 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: a shard of group {{ $labels.group }} is stuck moving to another group"}
+      # A refused transfer of a contact is routine, and is not to be redriven.
       - alert: AnabranchDeadLetters
         expr: |
-          sum by (job, group, code) (anabranch_core_dead_letters_total
+          sum by (job, group, code) (anabranch_core_dead_letters_total{code!="contact_not_transferred"}
             - (anabranch_core_dead_letters_total offset 15m
               or anabranch_core_dead_letters_total * 0) > 0)
         labels: {severity: ticket}

@@ -98,6 +98,8 @@ type LiveContact struct {
 	Agent  string `v:"agent"`
 
 	Began state.Time `v:"began" since:"feature.ServiceReports" rare:"true"` // event time of its first event; 0 if it is not counted
+
+	IsTransferred bool `v:"is_transferred" since:"feature.ContactTransfers" rare:"true"`
 }
 
 const sourcePrefix = "source/"

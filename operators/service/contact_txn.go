@@ -116,13 +116,17 @@ func (tx *contactTxn) finishInquiry() {
 
 func (tx *contactTxn) requestRoute() {
 	l := tx.Live
-	tx.o.Route.Emit(tx.c, event.DeskKey, &RouteRequested{Ref: tx.ref(), Kind: l.Fact.Reason, Skill: l.Skill, Agents: l.Agents,
-		NoRobot: l.NoRobot, Until: l.Until})
+	request := &RouteRequested{Ref: tx.ref(), Kind: l.Fact.Reason, Skill: l.Skill, NoRobot: l.NoRobot, Until: l.Until}
+	if !l.IsTransferred { // the customer's own agent may be the one who has passed it on
+		request.Agents = l.Agents
+	}
+	tx.o.Route.Emit(tx.c, event.DeskKey, request)
 }
 
 // noteTransfer keeps a later routing, as after a sign-out, from undoing a transfer.
 func (tx *contactTxn) noteTransfer(r *Routed) {
 	l := tx.Live
+	l.IsTransferred = true
 	l.Skill = cmp.Or(r.Skill, l.Skill)
 	l.NoRobot = cmp.Or(l.NoRobot, "it was transferred")
 	if l.Reason == ReasonRobot && !l.Changed {

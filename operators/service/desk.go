@@ -32,6 +32,8 @@ type Desk struct {
 	Overview operators.Query[OverviewQuestion, Overview] `name:"service" call:"queryOverview" route:"/v1/service" key:"event.DeskKey" help:"The supervisor's view of queues and agents"`
 	Agent    operators.Query[AgentQuestion, AgentView]   `name:"agent" call:"queryAgent" route:"/v1/agents/{id}" key:"event.DeskKey" help:"A service agent's status, contacts and results"`
 
+	ticketQuery operators.Query[Ref, Ticket] `name:"ticket" call:"queryTicket"`
+
 	totals  operators.Table[Totals] `name:"totals" rows:"1"`
 	agents  operators.Table[Agent]  `name:"agents" rows:"maxAgents"`                                  // row: the agent
 	groups  operators.Table[Group]  `name:"groups" rows:"maxTickets"`                                 // row: the skill
@@ -117,6 +119,8 @@ type Ticket struct {
 	Skills []string   `v:"skills"` // the groups that count it
 	Since  state.Time `v:"since"`
 	Until  state.Time `v:"until"`
+
+	EarlierWait state.Time `v:"earlier_wait_us" since:"feature.ContactTransfers" rare:"true"` // in the queues from which it was transferred
 }
 
 // Link is a row of an index.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -20,7 +21,7 @@ func (o *Contacts) Lists() []operators.List {
 		Name: "contacts", Help: "Service contacts that are going on, and the cases of those that have ended", Read: o.addContactItems,
 		NewItem: func() state.Visitable { return new(ContactItem) },
 		Filters: []operators.Filter{{Name: "state", Help: "of the contact", Values: []string{reasonWaiting, ReasonRobot, contactAssigned, EndResolved, contactUnresolved}},
-			{Name: "agent", Help: "who has it, or had it last"}, {Name: "skill", Help: "that it has asked for"}},
+			{Name: "agent", Help: "who has it, or had it last"}, {Name: "skill", Help: "that it has asked for"}, {Name: "contact", Help: "its whole name"}},
 	}}
 }
 
@@ -34,6 +35,8 @@ type ContactItem struct {
 	Medium  string     `v:"medium"`
 	Skill   string     `v:"skill"`
 	Order   string     `v:"order"`
+
+	Source string `v:"source" since:"feature.ContactTransfers" rare:"true"` // of its event, if it has no case
 }
 
 func (o *Contacts) addContactItems(r operators.Reader, to operators.Listing) {
@@ -44,10 +47,14 @@ func (o *Contacts) addContactItems(r operators.Reader, to operators.Listing) {
 		} else if row != "" {
 			return
 		}
+		if operators.LevelOf(r) >= feature.ContactTransfers {
+			item.Source = strings.TrimPrefix(row, sourcePrefix)
+		}
 		to.Add(r.Key()+strings.TrimPrefix(row, "source"), item.Time)
 		to.Tag("state", item.State)
 		to.Tag("agent", item.Agent)
 		to.Tag("skill", item.Skill)
+		to.Tag("contact", item.Contact)
 		to.Show(item)
 	})
 }

@@ -13,6 +13,14 @@ type Ref struct {
 	Round   int64  `v:"round"`
 }
 
+// NewRef names a contact in whichever round. source is empty for a case.
+func NewRef(contact, source string) *Ref {
+	if source == "" {
+		return &Ref{Contact: contact}
+	}
+	return &Ref{Contact: contact, Row: sourcePrefix + source}
+}
+
 // ticketRow is the desk's name for the contact, in whichever round.
 func (r *Ref) ticketRow() string { return operators.RowKey(r.Contact, r.Row) }
 

@@ -173,6 +173,14 @@ func (o *Desk) queryAgent(r operators.Reader, q *AgentQuestion) (*AgentView, err
 	return v, nil
 }
 
+func (o *Desk) queryTicket(r operators.Reader, q *Ref) (*Ticket, error) {
+	t, known := o.tickets.Get(r, q.ticketRow())
+	if !known {
+		return nil, nil
+	}
+	return &t, nil
+}
+
 // CaseParties says where a case's contact is going on, and with whom.
 type CaseParties struct {
 	Location   string `v:"location"`

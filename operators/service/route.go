@@ -29,7 +29,7 @@ type routing struct {
 	passed  string // why the steps so far did not take it
 
 	isTransfer bool
-	waited     state.Time // in the queue from which it is transferred
+	waited     state.Time // in the queues from which it is transferred
 }
 
 func (r *routing) notePassed(why string) { r.passed += why + "; " }
@@ -179,7 +179,7 @@ func (r *routing) enqueueContact() {
 		r.sendRoute(r.request.Ref, Routed{Reason: EndQueueFull, Because: r.passed + "no agent is free, and at most " + strconv.FormatInt(most, 10) + " contacts may wait"})
 		return
 	}
-	t := Ticket{Ref: r.request.Ref, Since: r.c.LogTime() - r.waited, Until: r.request.Until}
+	t := Ticket{Ref: r.request.Ref, Since: r.c.LogTime(), EarlierWait: r.waited, Until: r.request.Until}
 	route := Routed{Reason: reasonWaiting, IsTransfer: r.isTransfer}
 	for _, g := range r.listGroups() {
 		t.Skills = append(t.Skills, g.Skill)

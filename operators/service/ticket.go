@@ -3,6 +3,7 @@ package service
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // This file keeps tickets, agents and their indexes in step. Whoever changes an agent's load or status
@@ -47,9 +48,14 @@ func (tx *deskTxn) fillAgent(a *Agent) {
 		}
 		tx.removeTicket(t)
 		tx.assignTicket(&Ticket{Ref: t.Ref, Skills: []string{skill}, Until: t.Until}, a, Routed{Reason: ReasonQueue, Skill: skill,
-			Waited: tx.c.LogTime() - t.Since, Because: a.Staff + " has room and takes the contact that has waited longest"})
+			Waited: tx.measureWait(t), Because: a.Staff + " has room and takes the contact that has waited longest"})
 	}
 	tx.storeAgent(a)
+}
+
+// measureWait returns for how long a waiting contact has been in this queue and in those before it.
+func (tx *deskTxn) measureWait(t *Ticket) state.Time {
+	return t.EarlierWait + tx.c.LogTime() - t.Since
 }
 
 // findOldestTicket returns the first ticket of some queues, or nil.

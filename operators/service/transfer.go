@@ -57,14 +57,16 @@ func (tx *deskTxn) findTransferred(e *event.ServiceTransferred) (*Ticket, error)
 	tx.o.robot.Each(tx.c, operators.RowKey(e.Contact), func(_ string, ref *Ref) {
 		named = append(named, Ticket{Ref: *ref, Until: tx.c.LogTime() + tx.policy.Service.Timeout})
 	})
-	row := ""
-	if e.ContactSource != "" {
-		row = sourcePrefix + e.ContactSource
-	}
+	row := NewRef(e.Contact, e.ContactSource).Row
+	named = slices.DeleteFunc(named, func(t Ticket) bool {
+		return e.ContactSource != "" && t.Ref.Row != row || e.FromStaff != "" && t.Agent != e.FromStaff
+	})
 	switch exact := slices.IndexFunc(named, func(t Ticket) bool { return t.Ref.Row == row }); {
 	case exact >= 0:
 		return &named[exact], nil
-	case len(named) == 0 || e.ContactSource != "":
+	case len(named) == 0 && e.FromStaff != "": // an agent is not to learn whether a colleague has it
+		return nil, refuseTransfer("the contact is not with %s now", e.FromStaff)
+	case len(named) == 0:
 		return nil, refuseTransfer("the contact has ended, or has not been routed")
 	case len(named) > 1:
 		return nil, refuseTransfer("%d sources have a contact of this name, so contact_source is needed", len(named))
@@ -77,8 +79,6 @@ func checkOrigin(t *Ticket, e *event.ServiceTransferred) error {
 	switch {
 	case t.Agent != "" && e.FromStaff == "":
 		return refuseTransfer("an agent has the contact by now, and from_staff does not name them")
-	case t.Agent != e.FromStaff:
-		return refuseTransfer("the contact is not with %s now", e.FromStaff)
 	case t.Agent != "" && t.Agent == e.ToStaff:
 		return refuseTransfer("%s has the contact already", e.ToStaff)
 	case t.Agent == "" && e.ToSkill != "" && slices.Equal(t.Skills, []string{e.ToSkill}):
@@ -98,7 +98,7 @@ func (tx *deskTxn) moveTicket(t *Ticket, e *event.ServiceTransferred) error {
 	tx.removeTicket(t)
 	r.notePassed("transferred from " + cmp.Or(t.Agent, "the queue"))
 	if t.Agent == "" {
-		r.waited = tx.c.LogTime() - t.Since
+		r.waited = tx.measureWait(t)
 		return r.offerToTarget(e.ToStaff)
 	}
 	// The former agent is out of the index meanwhile, so that a group of theirs chooses a colleague.

@@ -65,6 +65,7 @@ func (o *Desk) Declare(d *operators.Declaration) {
 	o.Overview.Lookup = &operators.Lookup{Route: "/v1/service", Help: "The supervisor's view of queues and agents", Key: event.DeskKey}
 	o.Agent = operators.Answers(d, "agent", o.queryAgent)
 	o.Agent.Lookup = &operators.Lookup{Route: "/v1/agents/{id}", Help: "A service agent's status, contacts and results", Key: event.DeskKey}
+	o.ticketQuery = operators.Answers(d, "ticket", o.queryTicket)
 	o.totals = operators.Keeps[Totals](d, "totals", operators.MaxRows(1))
 	o.agents = operators.Keeps[Agent](d, "agents", operators.MaxRows(maxAgents))
 	o.groups = operators.Keeps[Group](d, "groups", operators.MaxRows(maxTickets))
@@ -132,8 +133,11 @@ func (x *LiveContact) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).Struct(e, &x.Fact).String(x.Skill).String(x.Identifier).Int(int64(x.Heard)).Int(int64(x.Until)).Struct(e, &x.Agents).String(x.NoRobot).
 			String(x.Customer).Int(x.Pending).Optional(e, x.Deferred != nil, x.Deferred).Bool(x.Changed).Int(x.Turn).String(x.Reason).String(x.Agent))
-		if e.Level() >= feature.ServiceReports && (x.Began != 0) {
+		if e.Level() >= feature.ServiceReports && (x.Began != 0 || x.IsTransferred) {
 			e.End(e.Fields(1).Int(int64(x.Began)))
+		}
+		if e.Level() >= feature.ContactTransfers && (x.IsTransferred) {
+			e.End(e.Fields(1).Bool(x.IsTransferred))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "fact", &x.Fact)
@@ -145,11 +149,17 @@ func (x *LiveContact) Visit(v state.Visitor) {
 		if d.Level() >= feature.ServiceReports && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Began))
 		}
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsTransferred)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(82+len(x.Skill)+len(x.Identifier)+len(x.NoRobot)+len(x.Customer)+len(x.Reason)+len(x.Agent)).AddStruct(true, &x.Fact).AddStruct(true, &x.Agents).
 			AddStruct(x.Deferred != nil, x.Deferred)
-		if b.Level() >= feature.ServiceReports && (x.Began != 0) {
+		if b.Level() >= feature.ServiceReports && (x.Began != 0 || x.IsTransferred) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.ContactTransfers && (x.IsTransferred) {
+			b.Add(1)
 		}
 	} else {
 		state.VisitStruct(v, "fact", &x.Fact)
@@ -166,8 +176,11 @@ func (x *LiveContact) Visit(v state.Visitor) {
 		v.Int("turn", &x.Turn)
 		v.String("reason", &x.Reason)
 		v.String("agent", &x.Agent)
-		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Began != 0) {
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Began != 0 || x.IsTransferred) {
 			v.Time("began", &x.Began)
+		}
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, x.IsTransferred) {
+			v.Bool("is_transferred", &x.IsTransferred)
 		}
 	}
 }
@@ -285,13 +298,22 @@ func (x *Group) Visit(v state.Visitor) {
 func (x *Ticket) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Ref).Int(x.Turn).String(x.Agent).Strings(e, x.Skills).Int(int64(x.Since)).Int(int64(x.Until)))
+		if e.Level() >= feature.ContactTransfers && (x.EarlierWait != 0) {
+			e.End(e.Fields(1).Int(int64(x.EarlierWait)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "ref", &x.Ref)
 		d.Fields(2).Int(&x.Turn).String(&x.Agent)
 		state.VisitStrings(v, "skills", &x.Skills)
 		d.Fields(2).Int((*int64)(&x.Since)).Int((*int64)(&x.Until))
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.EarlierWait))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(42+len(x.Agent)).AddStruct(true, &x.Ref).AddStrings(x.Skills)
+		if b.Level() >= feature.ContactTransfers && (x.EarlierWait != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "ref", &x.Ref)
 		v.Int("turn", &x.Turn)
@@ -299,6 +321,9 @@ func (x *Ticket) Visit(v state.Visitor) {
 		state.VisitStrings(v, "skills", &x.Skills)
 		v.Time("since", &x.Since)
 		v.Time("until", &x.Until)
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, x.EarlierWait != 0) {
+			v.Time("earlier_wait_us", &x.EarlierWait)
+		}
 	}
 }
 
@@ -317,10 +342,19 @@ func (x *Link) Visit(v state.Visitor) {
 func (x *ContactItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Contact).Int(int64(x.Time)).String(x.State).String(x.Agent).String(x.Kind).String(x.Medium).String(x.Skill).String(x.Order))
+		if e.Level() >= feature.ContactTransfers && (x.Source != "") {
+			e.End(e.Fields(1).String(x.Source))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Contact).Int((*int64)(&x.Time)).String(&x.State).String(&x.Agent).String(&x.Kind).String(&x.Medium).String(&x.Skill).String(&x.Order)
+		if d.Level() >= feature.ContactTransfers && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Source)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(44 + len(x.Contact) + len(x.State) + len(x.Agent) + len(x.Kind) + len(x.Medium) + len(x.Skill) + len(x.Order))
+		if b.Level() >= feature.ContactTransfers && (x.Source != "") {
+			b.Add(5 + len(x.Source))
+		}
 	} else {
 		v.String("contact", &x.Contact)
 		v.Time("time", &x.Time)
@@ -330,6 +364,9 @@ func (x *ContactItem) Visit(v state.Visitor) {
 		v.String("medium", &x.Medium)
 		v.String("skill", &x.Skill)
 		v.String("order", &x.Order)
+		if v.Level() >= feature.ContactTransfers && state.VisitsRare(v, x.Source != "") {
+			v.String("source", &x.Source)
+		}
 	}
 }
 

@@ -18,15 +18,19 @@ const (
 	solved      = "{'outcome':'solved'}"
 )
 
-// openServiceDesk has the agents ann, who is available, and bob, who has never signed in.
-func openServiceDesk(t *testing.T) *guidedShop {
+func listServiceTokens() []httpapi.Token {
 	agent := []httpapi.Role{"agent"}
-	s := openShopFor(t, []httpapi.Token{
+	return []httpapi.Token{
 		{Secret: "secret-" + ann, Name: ann, Roles: agent, Staff: ann},
 		{Secret: "secret-" + bob, Name: bob, Roles: agent, Staff: bob},
 		{Secret: "secret-" + nameless, Name: nameless, Roles: agent},
 		{Secret: "secret-" + boss, Name: boss, Roles: []httpapi.Role{"supervisor"}},
-	})
+	}
+}
+
+// openServiceDesk has the agents ann, who is available, and bob, who has never signed in.
+func openServiceDesk(t *testing.T) *guidedShop {
+	s := openShopFor(t, listServiceTokens())
 	s.SendEvent("policy.published", "'name':'service','service':{'enabled':true}")
 	s.SendEvent("agent.status", "'staff':'ann','available':true,'capacity':7,'skills':['sales']")
 	s.await(boss, "GET service", "", "'enabled':true")
@@ -55,7 +59,9 @@ func TestAgentSeesACustomerOnlyWhileTheyHaveTheContact(t *testing.T) {
 		s.ask(other, "POST contacts/K/acknowledge", firstAlert, isClosed)
 		s.ask(other, "POST contacts/K/transfer", "{'from_staff':'ann','to_staff':'bob'}", lacksRole)
 	}
-	s.ask(bob, "POST contacts/K/transfer", "{'to_staff':'bob'}", "'status':409", "not with bob")
+	for _, path := range []string{"K/transfer", "K/transfer?source=web", "unknown/transfer"} {
+		s.ask(bob, "POST contacts/"+path, "{'to_staff':'bob'}", "'status':409", "not with bob")
+	}
 	for range 2 { // a refusal that is asked again is no duplicate
 		s.ask(ann, "POST contacts/K/transfer", "{'to_staff':'eve'}", "'status':409", "eve is not known")
 	}
@@ -95,6 +101,9 @@ func TestContactsWithoutACaseAreToldApartBySource(t *testing.T) {
 		s.await(ann, "GET service/work", "", "'source':'"+source+"'")
 	}
 	s.ask(ann, "POST contacts/same/transfer", "{'to_skill':'claims'}", "'status':409", "2 sources")
+	s.ask(bob, "POST contacts/same/transfer", "{'to_skill':'claims'}", "'status':409", "not with bob")
+	s.ask(ann, "POST contacts/same/resolve", solved, "'status':409", "give the source")
+	s.await(boss, "GET contacts", "", "'source':'web'")
 	s.ask(ann, "POST contacts/same/transfer?source=app", "{'to_skill':'claims'}", isApplied)
 	s.ask(boss, "GET contacts/same", "", "'state':'waiting'", `'other_sources':\['web'\]`)
 
@@ -103,10 +112,12 @@ func TestContactsWithoutACaseAreToldApartBySource(t *testing.T) {
 	s.ask(nameless, "POST contacts/same/transfer?source=app", "{'to_staff':'ann'}", lacksRole)
 	s.ask(ann, "POST contacts/same/transfer?source=app", "{'to_staff':'ann'}", "'status':409")
 
-	s.ask(ann, "POST contacts/same/resolve", solved, isApplied)
+	s.ask(ann, "POST contacts/same/resolve?source=web", solved, isApplied)
+	s.ask(boss, "POST contacts/same/resolve?source=web", solved, isClosed)
+	s.ask(boss, "POST contacts/same/resolve", solved, "'status':409", "give the source")
 	s.awaitResolution("of-web")
 	s.ask(boss, "GET contacts/same", "", "'source':'app'", "!other_sources")
-	s.ask(boss, "POST contacts/same/resolve", solved, isApplied)
+	s.ask(boss, "POST contacts/same/resolve?source=app", solved, isApplied)
 	s.awaitResolution("of-app")
 }
 

@@ -17,7 +17,7 @@ import (
 // ContactInput names a contact. It is exported because huma reads only such embedded fields.
 type ContactInput struct {
 	Contact string `path:"contact" doc:"its case, or else the id of its event"`
-	Source  string `query:"source" doc:"of that event; needed only if two sources have used the id at one time"`
+	Source  string `query:"source" doc:"of that event; a resolution needs it, and other requests only if two sources have used the id at one time"`
 }
 
 // servedContact is a contact on which the caller may work.

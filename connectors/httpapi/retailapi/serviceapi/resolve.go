@@ -28,30 +28,48 @@ func (a *api) resolveContact(ctx context.Context, in *resolveInput) (*outcomeRes
 	if err != nil {
 		return nil, err
 	}
+	// Without a source only a case is resolved. Otherwise a repeat could find a namesake, and end that too.
+	if in.Source != served.Source {
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "no case of this name is going on, so give the source of the contact that is meant")
+	}
 	if served.State == service.EndResolved {
 		return &outcomeResponse{Index: served.index, Body: ServiceOutcome{Outcome: outcomeDuplicate}}, nil
 	}
 	if served.isShadowed() {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "another contact of this name is going on, and must end first")
 	}
-	// It counts for the agent who has it, also if a supervisor resolves it.
-	resolved := &event.ServiceResolved{Case: served.name, Staff: served.Agent, Order: served.Order, Outcome: in.Body.Outcome}
+	resolved := &event.ServiceResolved{Case: served.name, Order: served.Order, Outcome: in.Body.Outcome}
+	if !served.IsLive { // a live one counts for whoever has it when it ends, and a transfer may come first
+		resolved.Staff = served.Agent
+	}
 	if served.Identifier != "" { // without a case, nothing else leads to the customer
 		resolved.Customer = []event.Identifier{event.IdentifierOf(served.Identifier)}
 	}
 	at := max(state.TimeOf(time.Now()), served.Heard)
 	answer, err := a.submitWrite(ctx, write{request: in, eventType: "service.resolved", payload: resolved, source: served.Source, at: at})
-	if err != nil || answer.Body.Outcome == outcomeDuplicate {
-		return answer, err
-	}
-	after, err := a.awaitContact(ctx, served, func(v *service.ContactView) bool { return v.State == service.EndResolved || v.Heard > at })
 	if err != nil {
 		return nil, err
 	}
-	if after != nil && after.IsLive {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "the customer has written again, so the contact goes on")
+	if err := a.confirmResolution(ctx, served, at, answer.Body.Outcome == outcomeDuplicate); err != nil {
+		return nil, err
 	}
 	return answer, nil
+}
+
+// confirmResolution returns a problem unless the contact ends as resolved. A repeat looks only once: the time
+// of the first request is not known, so nothing would show that a message has overtaken it.
+func (a *api) confirmResolution(ctx context.Context, served *servedContact, at state.Time, isRepeat bool) error {
+	after, err := a.awaitContact(ctx, served.name, served.Source, func(v *service.ContactView) bool {
+		return isRepeat || v.State == service.EndResolved || v.Heard > at
+	})
+	switch {
+	case err != nil || after == nil || after.State == service.EndResolved:
+		return err
+	case isRepeat:
+		return problem.New(http.StatusConflict, problem.CodeRefused,
+			"this request was taken before, but the contact is not resolved now; look at it again, and resolve it with a new request")
+	}
+	return problem.New(http.StatusConflict, problem.CodeRefused, "the customer has written again, so the contact goes on")
 }
 
 // isShadowed reports whether a resolution would end a namesake instead. It ends what is going on: the case,

@@ -41,14 +41,30 @@ func (a *api) transferContact(ctx context.Context, in *transferInput) (*outcomeR
 		return nil, err
 	}
 	answer, err := a.submitWrite(ctx, write{request: in, eventType: "service.transferred", payload: transfer})
-	if err != nil || before == nil || answer.Body.Outcome == outcomeDuplicate {
+	if err != nil || before == nil {
 		return answer, err
 	}
 	// Once this is answered, the former agent no longer sees the customer.
-	if _, err := a.awaitContact(ctx, before, func(v *service.ContactView) bool { return !v.IsLive || v.Turn != before.Turn }); err != nil {
-		return nil, err
+	for _, v := range append(before.namesakes, before.ContactView) { // the desk has chosen among them
+		if err := a.awaitDecision(ctx, before.name, v.Source); err != nil {
+			return nil, err
+		}
 	}
 	return answer, nil
+}
+
+// awaitDecision waits until a contact is where the desk has put it. A repeated request could not wait
+// for a change instead, since the first may have made it long ago.
+func (a *api) awaitDecision(ctx context.Context, name, source string) error {
+	ticket, _, err := backend.Query[service.Ticket](ctx, a.stages, "desk", "ticket", event.DeskKey, service.NewRef(name, source), connectors.Linearizable)
+	if errors.Is(err, connectors.ErrNotFound) { // it has ended, or is with the robot
+		return nil
+	}
+	if err != nil {
+		return explainUnknownOutcome(err)
+	}
+	_, err = a.awaitContact(ctx, name, source, func(v *service.ContactView) bool { return !v.IsLive || v.Turn >= ticket.Turn })
+	return err
 }
 
 func buildTransfer(c *access.Caller, in *transferInput) (*event.ServiceTransferred, error) {

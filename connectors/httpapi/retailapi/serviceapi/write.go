@@ -90,14 +90,13 @@ const awaitInterval = 10 * time.Millisecond
 
 // awaitContact waits until a write has reached a contact, which may be in another group. It returns the
 // contact as it is then, or nil if it is gone.
-func (a *api) awaitContact(ctx context.Context, served *servedContact, isReached func(*service.ContactView) bool) (*service.ContactView, error) {
-	const unknown = "the request is taken, but what came of it can't be shown now: "
+func (a *api) awaitContact(ctx context.Context, name, source string, isReached func(*service.ContactView) bool) (*service.ContactView, error) {
 	for {
-		all, _, err := a.readNamesakes(ctx, served.name, connectors.Linearizable)
+		all, _, err := a.readNamesakes(ctx, name, connectors.Linearizable)
 		if err != nil {
-			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, unknown+err.Error())
+			return nil, explainUnknownOutcome(err)
 		}
-		at := slices.IndexFunc(all, func(v service.ContactView) bool { return v.Source == served.Source })
+		at := slices.IndexFunc(all, func(v service.ContactView) bool { return v.Source == source })
 		if at < 0 {
 			return nil, nil
 		}
@@ -106,8 +105,12 @@ func (a *api) awaitContact(ctx context.Context, served *servedContact, isReached
 		}
 		select {
 		case <-ctx.Done():
-			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, unknown+ctx.Err().Error())
+			return nil, explainUnknownOutcome(ctx.Err())
 		case <-time.After(awaitInterval):
 		}
 	}
+}
+
+func explainUnknownOutcome(cause error) error {
+	return problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, "the request is taken, but what came of it can't be shown now: "+cause.Error())
 }
