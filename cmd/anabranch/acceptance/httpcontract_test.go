@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -203,7 +204,7 @@ func (c *apis) stockAt(lead int) known {
 		"/v1/totals/{currency}": "CNY", "/v1/dead-letters/{id}": list.DeadLetters[0].ID, "/v1/dead-letters/{id}/redrive": list.DeadLetters[0].ID, "/v1/groups/{g}": "0"}
 }
 
-// known gives a value that exists for each path with a parameter, and for %code in a body.
+// known gives a value that exists for each path with a parameter, and for %code, %customer and %alert in a body.
 type known map[string]string
 
 func jsonBody(more ...string) map[string]string {
@@ -288,7 +289,9 @@ func (c *apis) newContract(named known, node int) *contract {
 	c.t.Logf("seed %d", seed)
 	k := &contract{apis: c, spec: readSpec(c.t, c.call(node, &request{method: "GET", url: "/openapi.json"}).body),
 		statuses: map[int]int{}, byOperation: map[string]map[int]int{}}
-	k.maker = &maker{spec: k.spec, known: named, dice: rand.New(rand.NewPCG(seed, 0))}
+	peer := httptest.NewServer(http.NotFoundHandler()) // it is no node, so it never joins
+	c.t.Cleanup(peer.Close)
+	k.maker = &maker{spec: k.spec, known: named, peer: peer.Listener.Addr().String(), dice: rand.New(rand.NewPCG(seed, 0))}
 	return k
 }
 

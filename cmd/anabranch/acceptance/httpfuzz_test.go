@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -17,6 +18,7 @@ type maker struct {
 	known known
 	dice  *rand.Rand
 	made  int
+	peer  string // an address of the test's own, for a node that is added
 }
 
 // strange are values for parameters of any kind.
@@ -98,10 +100,27 @@ var eventBodies = map[string][]string{
 	"transfer":     {`{"group":0}`, `{"group":0,"to":"n1"}`, `{"group":0,"to":"n3"}`},
 	"skip":         {`{"group":0,"index":18446744073709551615,"message":18446744073709551615}`},
 	"init-cluster": {""},
-	"add-node":     {`{"node":"n9","peer":"127.0.0.1:1"}`, `{"node":"n2","peer":"x"}`, `{"node":"n9","peer":"host without port"}`},
+	"add-node":     {`{"node":"n9","peer":"%peer"}`, `{"node":"n2","peer":"%peer"}`, `{"node":"n9","peer":"host without port"}`},
 	"drain-node":   {`{"node":"n1","undo":true}`, `{"node":"n9"}`},
 	"move-shard":   {`{"shard":0,"group":0}`, `{"shard":3,"group":1}`, `{"shard":3,"group":0}`, `{"shard":9999,"group":0}`},
 	"remove-node":  {`{"node":"n1"}`, `{"node":"n1","force":true}`, `{"node":"n9"}`},
+
+	"redrive-dead-letters":      {`{"code":"agent_invalid","limit":1}`},
+	"check-policy":              {`{"name":"service","service":{"enabled":true,"capacity":3}}`},
+	"check-condition":           {`{"use":"segment","when":"customer.favourites > %d","purpose":"marketing"}`},
+	"open-customer-card":        {`{"type":"loyalty","value":"served","location":"riverside"}`},
+	"record-consent":            {`{"customer":"%customer","purpose":"marketing","granted":true}`},
+	"change-agent-status":       {`{"available":true,"capacity":2,"skills":["sales"]}`},
+	"resolve-contact":           {`{"outcome":"solved"}`},
+	"transfer-contact":          {`{"from_staff":"s-1","to_skill":"claims"}`},
+	"acknowledge-contact-alert": {`{"alert":"%alert"}`},
+}
+
+// neededQueries are the query strings without which an operation is refused.
+var neededQueries = map[string]string{
+	"get-availability":  "sku=glasses-7",
+	"list-guide-alerts": "location=riverside",
+	"list-guide-orders": "location=riverside",
 }
 
 // maxQueriesPerValue is how many query parameters of an operation get each strange value, on average.
@@ -122,7 +141,7 @@ func (m *maker) requests(op *operation) (list []*request) {
 				if m.dice.IntN(len(op.Parameters)) >= maxQueriesPerValue {
 					continue
 				}
-				list = append(list, m.with(good, func(r *request) { r.url += "?" + url.Values{p.Name: {value}}.Encode() }))
+				list = append(list, m.with(good, func(r *request) { r.addQuery(url.Values{p.Name: {value}}.Encode()) }))
 			case "header":
 				if value = strings.Map(printable, value); value != "" {
 					list = append(list, m.with(good, func(r *request) { r.headers[p.Name] = value }))
@@ -135,16 +154,16 @@ func (m *maker) requests(op *operation) (list []*request) {
 			list = append(list, m.with(good, func(r *request) { delete(r.headers, p.Name) }))
 		}
 		for _, one := range p.Schema.Enum {
-			list = append(list, m.with(good, func(r *request) { r.url += "?" + url.Values{p.Name: {fmt.Sprint(one)}}.Encode() }))
+			list = append(list, m.with(good, func(r *request) { r.addQuery(url.Values{p.Name: {fmt.Sprint(one)}}.Encode()) }))
 		}
 		if p.Name == "near" {
 			for _, near := range []string{"39.93,116.45", "90,-180", "91,0", "0", "nan,nan", "1,2,3", ","} {
-				list = append(list, m.with(good, func(r *request) { r.url += "?near=" + near }))
+				list = append(list, m.with(good, func(r *request) { r.addQuery("near=" + near) }))
 			}
 		}
 	}
 	for _, query := range strangeQuery {
-		list = append(list, m.with(good, func(r *request) { r.url += "?" + query }))
+		list = append(list, m.with(good, func(r *request) { r.addQuery(query) }))
 	}
 	if op.method != "GET" {
 		list = append(list, m.posts(op, good)...)
@@ -160,7 +179,10 @@ func (m *maker) posts(op *operation, good *request) (list []*request) {
 			bodies = append(bodies, m.body(pattern))
 		}
 		for range 60 {
-			bodies = append(bodies, m.spoil(m.body(pattern)))
+			// The nodes dial an added peer, and a spoilt address could be a stranger's.
+			if body := m.spoil(m.body(pattern)); op.OperationID != "add-node" || strings.Contains(body, `"peer":"`+m.peer+`"`) {
+				bodies = append(bodies, body)
+			}
 		}
 	}
 	for i, body := range bodies {
@@ -180,7 +202,10 @@ func (m *maker) posts(op *operation, good *request) (list []*request) {
 
 // good is a request that the operation's description asks for.
 func (m *maker) good(op *operation) *request {
-	r := &request{method: op.method, url: pathOf(op.path, m.known[op.path]), headers: map[string]string{}}
+	r := &request{method: op.method, url: pathOf(op.path, cmp.Or(m.known[op.path], "unknown")), headers: map[string]string{}}
+	if query := neededQueries[op.OperationID]; query != "" {
+		r.addQuery(query)
+	}
 	if op.method == "GET" {
 		return r
 	}
@@ -199,7 +224,8 @@ func (m *maker) good(op *operation) *request {
 // body fills a pattern with a number that was not used before, and the time.
 func (m *maker) body(pattern string) string {
 	m.made++
-	return fillPattern(strings.ReplaceAll(pattern, "%code", m.known["%code"]), m.made)
+	names := strings.NewReplacer("%code", m.known["%code"], "%customer", m.known["%customer"], "%alert", m.known["%alert"], "%peer", m.peer)
+	return fillPattern(names.Replace(pattern), m.made)
 }
 
 func fillPattern(pattern string, number int) string {
@@ -238,6 +264,15 @@ func pathOf(path, value string) string {
 	}
 	_, after, _ := strings.Cut(rest, "}")
 	return before + url.PathEscape(value) + after
+}
+
+// addQuery puts a query string before the one that the request has, since a parameter's first value counts.
+func (r *request) addQuery(query string) {
+	path, earlier, hasQuery := strings.Cut(r.url, "?")
+	r.url = path + "?" + query
+	if hasQuery {
+		r.url += "&" + earlier
+	}
 }
 
 // with is a changed copy.

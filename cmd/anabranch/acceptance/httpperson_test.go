@@ -71,12 +71,15 @@ func (c *apis) useOptionalParts(f *fleet, named known) {
 	var watch settled.Watch
 	process.WaitUntil(c.t, process.Timeout, "the policies in both groups", func() bool { return new(f.nodes[0].Status()).IsSettled(&watch, 0) })
 
-	send(`{"id":"on-2","type":"agent.status","staff":"s-1","available":true,"capacity":1}`)
+	send(`{"id":"on-2","type":"agent.status","staff":"s-1","available":true,"capacity":3}`)
 	send(`{"id":"on-3","type":"order.placed","staff":"s-1",` + contractOrder("A-2", 1)[1:])
 	send(`{"id":"on-4","type":"order.shipped","order":"A-2"}`)
+	send(`{"id":"to-redrive","type":"agent.status","staff":"s-3","available":true,"capacity":201}`)
+	send(`{"id":"to-preview","type":"order.placed",` + contractOrder("A-3", 1)[1:])
+	named["/v1/orders/{order}/previews"] = "A-3" // the other operations leave nothing to do with A-1
 	granted := c.awaitRecord(0, `{"id":"on-5","type":"coupon.claimed","campaign":"autumn","customer":[{"type":"loyalty","value":"1"}]}`, "coupon.granted")
 	more := known{"/v1/agents/{id}": "s-1", "/v1/campaigns/{campaign}": "autumn", "/v1/coupons/{coupon}": granted.Coupon,
-		"/v1/staff/{id}": "s-1", "/v1/accounts/{account}": "sales", "/v1/credits/{sale}": "order:A-2"}
+		"/v1/staff/{id}": "s-1", "/v1/accounts/{account}": "sales", "/v1/credits/{sale}": "order:A-2", "/v1/stock/{sku}/overview": "glasses-7"}
 	for path, key := range more {
 		process.WaitUntil(c.t, process.Timeout, path, func() bool {
 			return c.call(0, &request{method: "GET", url: pathOf(path, key)}).status == http.StatusOK
@@ -85,4 +88,31 @@ func (c *apis) useOptionalParts(f *fleet, named known) {
 	maps.Copy(named, more)
 	named["/v1/reports/{measure}"] = "anonymous-orders"
 	named["%code"] = granted.Code
+}
+
+// serveCustomer gives the token's employee a customer of their own, and a contact for each route that changes one.
+func (c *apis) serveCustomer(named known) {
+	c.t.Helper()
+	send := func(fields string) {
+		c.until(0, &request{method: "POST", url: "/v1/events", body: "{" + fields + "}", headers: jsonBody()})
+	}
+	const customer = `"customer":[{"type":"loyalty","value":"served"}]`
+	send(`"id":"assisted","type":"staff.assisted","staff":"s-1","location":"riverside",` + customer)
+	send(`"id":"alerted","type":"service.contacted","medium":"phone","case":"alerted",` + customer)
+	for _, verb := range []string{"resolve", "transfer"} {
+		send(fmt.Sprintf(`"id":"to-%s","type":"service.contacted","medium":"text","case":"to-%[1]s"`, verb))
+		named["/v1/contacts/{contact}/"+verb] = "to-" + verb
+	}
+	var card struct {
+		Customer struct{ Customer string }
+		Alerts   []struct{ ID string }
+	}
+	process.WaitUntil(c.t, process.Timeout, "the contact's alert", func() bool {
+		if err := json.Unmarshal(c.call(0, &request{method: "GET", url: "/v1/contacts/alerted"}).body, &card); err != nil {
+			c.t.Fatal(err)
+		}
+		return len(card.Alerts) > 0
+	})
+	maps.Copy(named, known{"/v1/contacts/{contact}": "alerted", "/v1/contacts/{contact}/acknowledge": "alerted",
+		"/v1/agents/{id}/status": "s-2", "%customer": card.Customer.Customer, "%alert": card.Alerts[0].ID})
 }

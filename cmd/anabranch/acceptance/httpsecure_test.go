@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"math/big"
@@ -32,10 +33,14 @@ func TestHTTPContractSecured(t *testing.T) {
 	f.spread(2)
 	named := c.stockAt(0)
 	c.useOptionalParts(f, named) // TestHTTPContract leaves them off
+	c.serveCustomer(named)
 	k := c.newContract(named, 1)
 	ops := k.spec.operations(t)
 	victim, nodes := -1, []int{0, 1, 2}
 	for _, op := range ops {
+		if op.path == "/v1/backtests/{id}" { // a node keeps only the last that were started
+			named[op.path] = c.findNewestBacktest(0)
+		}
 		k.unknown(op, nodes)
 		requests := k.maker.requests(op)
 		for n, r := range requests {
@@ -72,6 +77,16 @@ func TestHTTPContractSecured(t *testing.T) {
 	}
 }
 
+func (c *apis) findNewestBacktest(node int) string {
+	c.t.Helper()
+	a := c.until(node, &request{method: "GET", url: "/v1/backtests"})
+	var list struct{ Backtests []struct{ ID string } }
+	if err := json.Unmarshal(a.body, &list); err != nil || len(list.Backtests) == 0 {
+		c.t.Fatalf("backtests = %s; want one (%v)", a.body, err)
+	}
+	return list.Backtests[0].ID
+}
+
 // unknown asks without a token and with a wrong one.
 func (k *contract) unknown(op *operation, nodes []int) {
 	k.t.Helper()
@@ -101,7 +116,8 @@ func startSecured(t *testing.T) (*fleet, *apis) {
 	}
 	pool := newAuthority(t).serverFiles(t, dir)
 	f := newFleet(t, startOwnKafka(t).address(), key, ", groups: 2", func(int) string {
-		return fmt.Sprintf("http: {tls: {cert_file: %s/http.pem, key_file: %[1]s/http.key}, auth: {tokens_file: %[1]s/token}}", dir)
+		return fmt.Sprintf("http: {tls: {cert_file: %s/http.pem, key_file: %[1]s/http.key}, auth: {tokens_file: %[1]s/tokens}}\n"+
+			"archive: {url: %[1]s/archive}", dir)
 	})
 	f.secure = func(n *process.Node) { n.UseTLS(dir+"/http-ca.pem", dir+"/token") }
 	f.form()
@@ -132,6 +148,7 @@ func (a *authority) serverFiles(t *testing.T, dir string) *x509.CertPool {
 		"http.pem":    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}),
 		"http.key":    pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}),
 		"token":       []byte(goodToken + "\n"),
+		"tokens":      []byte(goodToken + " name=shop roles=stock,orders,customers,act,operate staff=s-1\n"),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
 			t.Fatal(err)

@@ -142,6 +142,9 @@ func (s *spec) judge(op *operation, a *answer) (faults []string) {
 			faults = append(faults, "the header "+name+" is missing")
 		}
 	}
+	if media == "text/html" { // it has no schema
+		return faults
+	}
 	if media == "text/csv" {
 		if rows, err := csv.NewReader(bytes.NewReader(a.body)).ReadAll(); err != nil || len(rows) < 2 {
 			faults = append(faults, fmt.Sprintf("CSV of %d rows, %v; want a header and a row", len(rows), err))
