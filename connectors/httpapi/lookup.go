@@ -184,6 +184,9 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Loo
 	if err := readParameters(in.request, l.Parameters, fields, question); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
+	if field := a.stages.FindLostField(question); field != "" { // it would be dropped on the way to another node
+		return nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, field+" needs a newer feature level: run cluster upgrade first")
+	}
 	if stated.Complete != nil {
 		stated.Complete(ctx, question)
 	}

@@ -37,6 +37,15 @@ func (s *Stages) HasLevel(level int) bool {
 	return !ok || levels.ReadLevel() >= level
 }
 
+// FindLostField names a field that a question sets although its feature level is not in force, or returns "".
+func (s *Stages) FindLostField(question state.Visitable) string {
+	levels, ok := s.cluster.(connectors.LevelReader)
+	if !ok {
+		return ""
+	}
+	return new(state.LevelCheck).FindLostField(question, uint8(levels.ReadLevel()))
+}
+
 // Ask runs a query, and returns its answer with the log index that it reflects.
 func (s *Stages) Ask(ctx context.Context, stage, query, key string, question state.Visitable, consistency connectors.Consistency) (state.Visitable, uint64, error) {
 	if !s.HasQuery(stage, query) {
