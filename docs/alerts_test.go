@@ -12,6 +12,8 @@ import (
 
 	"github.com/prometheus/prometheus/promql/parser"
 	"go.yaml.in/yaml/v4"
+
+	"anabranch.dev/operators/service"
 )
 
 // alertRules is the part of a Prometheus rule file that ours use.
@@ -162,5 +164,15 @@ func TestDashboard(t *testing.T) {
 	}
 	if want := []string{"Decisions", "Replication", "Kafka in and out", "State", "API", "Archive"}; !slices.Equal(rows, want) {
 		t.Errorf("rows = %q; want %q", rows, want)
+	}
+}
+
+func TestRefusedTransfersFireNoAlert(t *testing.T) {
+	for _, group := range readAlerts(t).Groups {
+		for _, r := range group.Rules {
+			if strings.Contains(r.Expr, "dead_letters_total") && !strings.Contains(r.Expr, `code!="`+service.CodeTransferRefused+`"`) {
+				t.Errorf("%s counts dead letters with the code %s", r.Alert, service.CodeTransferRefused)
+			}
+		}
 	}
 }
