@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -66,10 +67,27 @@ func TestWithoutFeaturesNoRouteGivesMore(t *testing.T) {
 				if got.Code == http.StatusForbidden {
 					continue
 				}
-				if want := callAs(t, full, token, request, ""); got.Code != want.Code || got.Body.String() != want.Body.String() {
+				want := callAs(t, full, token, request, "")
+				if path == "/v1/token/rights" { // it describes its own server
+					wantNoMoreRights(t, token, got.Body.Bytes(), want.Body.String())
+				} else if got.Code != want.Code || got.Body.String() != want.Body.String() {
 					t.Errorf("%s as %s = %d %s; want 403, or %d %s", request, token, got.Code, got.Body, want.Code, want.Body)
 				}
 			}
+		}
+	}
+}
+
+func wantNoMoreRights(t *testing.T, token string, lean []byte, full string) {
+	t.Helper()
+	var rights struct{ Operations, Events map[string]bool }
+	if err := json.Unmarshal(lean, &rights); err != nil || !rights.Operations["GET /v1/token"] {
+		t.Fatalf("rights of %s = %s, %v; want at least GET /v1/token", token, lean, err)
+	}
+	maps.Copy(rights.Operations, rights.Events)
+	for name, isAllowed := range rights.Operations {
+		if isAllowed && !strings.Contains(full, `"`+name+`":true`) {
+			t.Errorf("%s has the right to %s only without features", token, name)
 		}
 	}
 }

@@ -285,7 +285,7 @@ func (s twoStores) checkStock() {
 	}
 	const rug = "'sku':'rug','quantity':1,"
 	s.readAsB("stock/rug/overview", "po-B", "!po-A", "'in_transit':2,", "'location':'C','pool':'store','quantity':1,'arrives':null", "'more_inbound':false")
-	s.readAsB("stock/rug/overview?limit=1", `'places':\[{'location':'A'`, "!'location':'C'", "'in_transit':2,", "'place_count':3", "'more_inbound':true")
+	s.readAsB("stock/rug/overview?limit=1", `'places':\[{'location':'B'`, "!'location':'C'", "'in_transit':2,", "'place_count':3", "'more_inbound':true")
 	s.readAsB("stock/rug/overview?location=C", "!'location':'[AB]'", "'in_transit':2,", "'place_count':1")
 	s.readAsB("stock/rug/overview?offset=9", `'places':\[\]`, "'place_count':3")
 	s.sendAsB("stock.received", rug+"'transfer':'to-C'", isForbidden)
