@@ -31,7 +31,7 @@ async function loadChain(url: string) {
   await sendEvents(url, [
     ...skus.map((sku) => ({ type: "product", sku, name: sku, price: "10", currency: "CNY" })),
     { type: "campaign", campaign: "spring", coupons: true },
-    { type: "agent.status", staff: "an", available: true },
+    { type: "agent.status", staff: "a-1", available: true },
     { type: "service.contacted", medium: "text", case: "K-1", customer: [{ type: "loyalty", value: "shopper-0" }] },
   ]);
   const events = stores.flatMap(describeStore);
@@ -119,6 +119,8 @@ const hardViews = [
   "#/orders/F-1",
   "#/orders?state=at_risk",
   "#/receipts/R-1",
+  "#/agents/a-1",
+  "#/stock/cup?location=store-0&pool=store",
   "#/proposals?location=store-0",
 ];
 
@@ -180,7 +182,14 @@ test("with 2,000 stores no page loads more than it shows", async ({ page, rig })
     if (detail) views.add(detail);
     for (const link of links) if (/^#\/[\w-]+$/.test(link)) views.add(link);
   }
-  console.table(results);
+  await page.goto(`${url}/#/store`);
+  await clickButton(page, "store-0");
+  const { customer } = await callApi(`${url}/v1/guide/cards`, {
+    type: "loyalty",
+    value: "shopper-0",
+    location: "store-0",
+  });
+  for (const view of ["#/store", `#/store/${customer}`]) results.push(await checkLoad(page, view));
   expect([...views]).toContain("#/places/store-0");
 
   // What is not loaded at once must still be found.
@@ -198,4 +207,10 @@ test("with 2,000 stores no page loads more than it shows", async ({ page, rig })
   await page.getByLabel("Place", { exact: true }).and(page.locator("input")).fill("store-199");
   await expect(page.locator("datalist option").first()).toHaveAttribute("value", "store-199");
   await expect(page.locator("datalist option")).toHaveCount(10);
+
+  await clickButton(page, "Sign out");
+  await signIn(page, url, "agent");
+  for (const view of ["#/inbox", "#/inbox/K-1"]) results.push(await checkLoad(page, view));
+  await expect(findCard(page, "Recent orders")).toContainText("R-0");
+  console.table(results);
 });

@@ -27,6 +27,8 @@ const names = new Map(
     add: "Add to the range",
     deepen: "Stock more",
     remove: "Take out of the range",
+    re_engage: "Re-engage",
+    whats_on: "What’s on",
     tell_guide: "Tell a guide",
     nothing: "Do nothing",
     cool_down: "Bought recently, or in another size",

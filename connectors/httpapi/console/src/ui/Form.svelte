@@ -38,9 +38,22 @@
 
 <form class="stack" aria-busy={busy} {onsubmit}>
   {@render children?.()}
-  {#if fault}<Notice tone="bad" title={fault} />{/if}
-  <div class="inline">
-    <button class={["primary", { destructive }]} disabled={busy || disabled}>{submit}</button>
-    {@render actions?.()}
+  <div class="stack foot">
+    {#if fault}<Notice tone="bad" title={fault} />{/if}
+    <div class="inline">
+      <button class={["primary", { destructive }]} disabled={busy || disabled}>{submit}</button>
+      {@render actions?.()}
+    </div>
   </div>
 </form>
+
+<style>
+  /* A dialog that has to scroll keeps its buttons and its fault in view. */
+  :global(dialog) .foot {
+    position: sticky;
+    bottom: 0;
+    margin-block: -8px calc(-1 * var(--gap));
+    padding-block: 8px var(--gap);
+    background: var(--surface);
+  }
+</style>

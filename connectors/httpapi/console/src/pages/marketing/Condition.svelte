@@ -92,6 +92,12 @@
   }
   /* The form must not jump with each key. */
   .counted {
+    display: grid;
     min-height: 96px;
+    border-radius: var(--radius);
+    background: var(--sunken);
+  }
+  .counted > :global(small) {
+    padding: 12px var(--gap);
   }
 </style>

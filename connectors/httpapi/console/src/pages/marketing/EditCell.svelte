@@ -5,6 +5,6 @@
   let { name, onclick }: { name: string; onclick: () => void } = $props();
 </script>
 
-<Cell label={t("Edit")} controls wide>
+<Cell label={t("Edit")} controls numeric wide>
   <button aria-label={t("Edit {name}", { name })} {onclick}>{t("Edit")}</button>
 </Cell>

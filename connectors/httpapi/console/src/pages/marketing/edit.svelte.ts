@@ -29,8 +29,8 @@ export class Edit<T extends object> {
   #start: T;
   /** The stored entry that the person knows of, from the form or from a warning. */
   #known?: T;
-  /** A write that may have been applied, and the draft from which it was made. */
-  #unanswered?: { draft: T; sent: T };
+  /** The draft of a write that may have been applied, and what was stored before it. */
+  #unanswered?: { draft: T; before?: T };
 
   /** An entry without a name is a new one. */
   constructor(store: Store<T>, start: T) {
@@ -51,19 +51,19 @@ export class Edit<T extends object> {
     const merged = this.#mergeInto(stored, draft);
     if (isEqual(merged, stored)) return;
     await write(merged).catch((error) => {
-      if (error instanceof ApiError && !isRefusal(error)) this.#unanswered = { draft, sent: merged };
+      if (error instanceof ApiError && !isRefusal(error)) this.#unanswered = { draft, before: stored };
       throw error;
     });
   }
 
   /** If a write whose answer was lost has been applied, the edit goes on from that, which is no colleague's work. */
   #recogniseOwnWrite(stored: T) {
-    if (!this.#unanswered) return;
-    const { draft, sent } = this.#unanswered;
-    // The entry was found by its name, to which the node may have added a prefix.
-    const isStored = ([field, value]: [string, unknown]) =>
-      value === this.name || isEqual(normalise(value), normalise(stored[field as keyof T]));
-    if (!Object.entries(sent).every(isStored)) return;
+    if (!this.#unanswered || isEqual(stored, this.#unanswered.before)) return;
+    const { draft } = this.#unanswered;
+    // The node may fill in a field that was left alone, and add a prefix to the name.
+    const edited = (Object.keys(draft) as (keyof T)[]).filter((field) => !isEqual(draft[field], this.#start[field]));
+    const isName = (field: keyof T) => draft[field] === this.name && stored[field] === this.#store.nameOf(stored);
+    if (!edited.every((field) => isName(field) || isEqual(normalise(draft[field]), normalise(stored[field])))) return;
     this.#start = draft;
     this.#known = stored;
     this.#unanswered = undefined;

@@ -11,12 +11,19 @@ export type Segment = NonNullable<Version["segments"]>["declared"][number];
 export type Rule = Actions["rules"][number];
 export type HoldOut = NonNullable<Actions["hold_outs"]>[number];
 
+/** A condition's own field shows where its fault is. */
+function explainFault(fault: string): string {
+  const [, reason] = /^(?:when|suits): \w+ at \d+:\d+: (.*)/s.exec(fault) ?? [];
+  return reason ? t("A condition has a fault: {reason}", { reason }) : fault;
+}
+
 /** `path` is that of the edited entry. Faults are told without it, since a position means nothing in a form. */
 async function publishAfter({ name, version }: Version, section: object, comment: string, path: string) {
   const document = { name, [name]: section, author: session.caller?.name, comment };
   // The check names each fault, and leaves no dead letter for those on call.
   const check = await post("/v1/policy-checks", { body: document as Body<"/v1/policy-checks"> });
-  if (check.faults?.length) throw new Error(check.faults.join("; ").replaceAll(path, ""));
+  if (check.faults?.length)
+    throw new Error(check.faults.map((fault) => explainFault(fault.replaceAll(path, ""))).join("; "));
   const content = { ...document, expected_version: check.takes_expected_version ? version + 1 : undefined };
   try {
     await writeOnce(content, (id) => post("/v1/policies", { body: { ...content, id } as Body<"/v1/policies"> }));

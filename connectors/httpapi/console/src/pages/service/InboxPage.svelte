@@ -53,7 +53,7 @@
             <Cell label={t("Contact")} wide>
               <a href={linkTo("inbox", each.contact, { source: each.source })}>{each.contact}</a>
             </Cell>
-            <Cell label={t("About")} value={nameCode(each.kind ?? "")} />
+            <Cell label={t("Kind")} value={nameCode(each.kind ?? "")} />
             <Cell label={t("Medium")} value={nameCode(each.medium ?? "")} />
             <Cell label={t("Order")} value={each.order} />
             <Cell label={t("Last message")}><Time at={each.heard} /></Cell>

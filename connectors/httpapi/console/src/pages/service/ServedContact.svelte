@@ -55,7 +55,7 @@
           <Facts>
             <Fact label={t("State")}><Badge code={card.state} /></Fact>
             <Fact label={t("Agent")}><Ref kind="agent" id={card.agent ?? ""} /></Fact>
-            {#if card.kind}<Fact label={t("About")}>{nameCode(card.kind)}</Fact>{/if}
+            {#if card.kind}<Fact label={t("Kind")}>{nameCode(card.kind)}</Fact>{/if}
             {#if card.medium}<Fact label={t("Medium")}>{nameCode(card.medium)}</Fact>{/if}
             {#if card.skill}<Fact label={t("Skill")}>{card.skill}</Fact>{/if}
             {#if card.order}<Fact label={t("Order")}><Ref kind="order" id={card.order} /></Fact>{/if}
