@@ -242,7 +242,7 @@ test("the lift of a new hold-out is too early to tell", async ({ page, shop }) =
   await callApi(`${shop}/v1/policies`, { name: "actions", actions: { ...actions, hold_outs: holdOuts } });
   await openSection(page, "Reports");
   await clickLink(page, /^Lift/);
-  await expect(findRow(page, "Buyers")).toContainText("Too little data");
+  await expect(findRow(page, "Share who bought")).toContainText("Too little data");
   await checkView(page);
 });
 

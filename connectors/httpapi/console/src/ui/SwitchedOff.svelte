@@ -2,7 +2,7 @@
 <script lang="ts">
   import { formatSentence } from "$lib/format";
   import type { components } from "$lib/openapi";
-  import { t } from "$lib/translate";
+  import { findTranslation, t } from "$lib/translate";
   import Notice from "./Notice.svelte";
 
   let { answer }: { answer: unknown } = $props();
@@ -10,7 +10,7 @@
 </script>
 
 {#each off as { feature, effect, command } (feature)}
-  <Notice tone="info" title={t("Switched off: {feature}", { feature })}>
+  <Notice tone="info" title={t("Switched off: {feature}", { feature: findTranslation(`code:${feature}`) ?? feature })}>
     <p>{formatSentence(effect)} {t("To switch it on, run:")}</p>
     <code>{command}</code>
   </Notice>

@@ -57,7 +57,7 @@
     position: absolute;
     fill: none;
     stroke: var(--series-0);
-    stroke-opacity: 0.32;
+    stroke-opacity: 0.55;
   }
   span {
     position: absolute;

@@ -2,6 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
+  import { nameCode } from "$lib/words";
   import Failure from "$ui/Failure.svelte";
   import Choice from "./Choice.svelte";
   import Choices from "./Choices.svelte";
@@ -44,7 +45,7 @@
         <input required bind:value={draft.rule} />
       </label>{/if}
     <label>
-      {t("Action")}
+      {nameCode("action")}
       <input required bind:value={draft.action} />
     </label>
   </div>

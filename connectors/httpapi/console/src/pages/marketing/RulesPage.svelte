@@ -48,7 +48,7 @@
             {item.on.map(nameCode).join(", ")}
             <p class="muted"><code>{item.when}</code></p>
           </Cell>
-          <Cell label={t("Action")} value={nameCode(item.action)} />
+          <Cell label={nameCode("action")} value={nameCode(item.action)} />
           <Cell label={t("Who is told")} value={nameCode(item.to)} />
           <EditCell name={item.rule} onclick={() => (edit = new Edit(rules, item))} />
         {/snippet}

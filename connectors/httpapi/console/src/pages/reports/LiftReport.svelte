@@ -20,6 +20,7 @@
     t("{name}, from version {version}", { name, version });
 
   function nameMetric({ metric = "", currency }: Row): string {
+    if (metric === "buyers") return t("Share who bought");
     return currency ? t("{metric} in {currency}", { metric: nameCode(metric), currency }) : nameCode(metric);
   }
 

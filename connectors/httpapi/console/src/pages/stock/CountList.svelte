@@ -23,7 +23,9 @@
   {#snippet row(count)}
     <Cell label={t("Count")} wide><Ref kind="count" id={count.session} /></Cell><Cell label={t("Place")}>
       <Ref kind="place" id={count.location} />
-    </Cell><Cell label={t("State")}><Badge code={count.status} /></Cell><Cell label={t("Started")}>
+    </Cell><Cell label={t("State")}>
+      <Badge code={count.status} text={count.status === "open" ? t("In progress") : undefined} />
+    </Cell><Cell label={t("Started")}>
       <Time at={count.started} />
     </Cell><Cell label={t("Tags read")} value={count.tags} />{/snippet}
 </List>

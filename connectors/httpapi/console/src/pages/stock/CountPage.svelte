@@ -25,7 +25,9 @@
     {#snippet children({ count, page })}
       <Card>
         <Facts>
-          <Fact label={t("State")}><Badge code={count.status} /></Fact><Fact label={t("Place")}>
+          <Fact label={t("State")}>
+            <Badge code={count.status} text={count.status === "open" ? t("In progress") : undefined} />
+          </Fact><Fact label={t("Place")}>
             <Ref kind="place" id={count.location} />
           </Fact><Fact label={t("Started")}><Time at={count.started} /></Fact><Fact label={t("Ended")}>
             <Time at={count.ended} />
