@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"maps"
 	"math/big"
 	"slices"
 	"time"
@@ -130,7 +129,8 @@ type side struct {
 
 // joinRows returns a row for each combination of dimensions that either period has.
 func (q *query) joinRows(now, before side) [][]any {
-	pairs := map[string]*pair{}
+	pairs := make(map[string]*pair, len(now.rows))
+	var listed []*pair // those of this period come first, in their order, so little is left to sort
 	openPair := func(dimensions []any) *pair {
 		values := make([]string, len(dimensions))
 		for i, cell := range dimensions {
@@ -139,6 +139,7 @@ func (q *query) joinRows(now, before side) [][]any {
 		key := operators.RowKey(values...)
 		if pairs[key] == nil {
 			pairs[key] = &pair{dimensions: dimensions, values: values}
+			listed = append(listed, pairs[key])
 		}
 		return pairs[key]
 	}
@@ -150,7 +151,8 @@ func (q *query) joinRows(now, before side) [][]any {
 		openPair(q.moveRow(cells[:n], back)).before = cells[n:]
 	}
 	rows := [][]any{}
-	for _, p := range slices.SortedFunc(maps.Values(pairs), func(x, y *pair) int { return q.compareValues(x.values, y.values) }) {
+	slices.SortFunc(listed, func(x, y *pair) int { return q.compareValues(x.values, y.values) })
+	for _, p := range listed {
 		if p.now == nil {
 			p.now = now.scan.listEmptyFigures(q.by, p.dimensions)
 		}
@@ -176,7 +178,9 @@ func (q *query) moveRow(dimensions []any, by distance) []any {
 }
 
 func (q *query) listCells(p *pair) []any {
-	cells := slices.Clone(p.dimensions)
+	const cellsOfFigure = 3
+	cells := make([]any, 0, len(p.dimensions)+cellsOfFigure*len(p.now)+len(productColumns))
+	cells = append(cells, p.dimensions...)
 	for i, f := range q.measure.figures {
 		now, before := p.now[i], p.before[i]
 		cells = append(cells, now, before)

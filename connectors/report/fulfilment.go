@@ -58,7 +58,7 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
 			s.warnIfOff(r, switchOfTrade)
 			s.warnIf(operators.LevelOf(r) < feature.TradeJournal, "Counting begins with feature level %d.", feature.TradeJournal)
-			k := &fulfilmentCounter{place: place, counted: map[countedPart]bool{}}
+			k := &fulfilmentCounter{place: place, tellsBrandsApart: s.uses(byBrand) || s.Brands != nil, counted: map[countedPart]bool{}}
 			return readJournal(s, k.addEntry, journal.Decided, journal.Rejected, journal.Promised), nil
 		},
 	}
@@ -79,8 +79,9 @@ func hideFromBrands(f figure) figure {
 
 // fulfilmentCounter counts an order or a parcel once in each row that has any of its lines.
 type fulfilmentCounter struct {
-	place   dimension
-	counted map[countedPart]bool // only of the few orders whose lines fill several entries
+	place            dimension
+	tellsBrandsApart bool
+	counted          map[countedPart]bool // only of the few orders whose lines fill several entries
 
 	parcels  int64  // grows with each further location of an entry
 	location string // of the current parcel. It is a part of the page, and valid while its entry is read
@@ -125,11 +126,29 @@ func (k *fulfilmentCounter) claimCount(j *journalScan, r *journal.Reader, x *row
 	return isFirst
 }
 
+// lineClass is all that decides a line's row within its entry, and what it counts for besides its units.
+// Most lines have the class of the one before, and so need no lookup.
+type lineClass struct {
+	parcel, day int64
+	isUnserved  bool
+	brand       string
+}
+
+func (k *fulfilmentCounter) classifyLine(l *journal.Line) lineClass {
+	class := lineClass{parcel: k.parcels, day: l.Day, isUnserved: l.IsUnserved}
+	if k.tellsBrandsApart {
+		class.brand = l.Brand
+	}
+	return class
+}
+
 func (k *fulfilmentCounter) addEntry(j *journalScan, r *journal.Reader) {
 	if r.Entry.Marks&journal.Later != 0 && k.place == byOrigin {
 		return
 	}
 	k.location = ""
+	var x *row
+	var last lineClass
 	for r.NextLine() {
 		if r.Line.Location != k.location {
 			k.parcels, k.location = k.parcels+1, r.Line.Location
@@ -137,9 +156,15 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, r *journal.Reader) {
 		if r.Line.Units == 0 { // it is only unmet demand
 			continue
 		}
-		x := j.ensureRow(j.describeLine(r, k.place), sumsOfFulfilment)
+		class := k.classifyLine(&r.Line)
+		isAlike := x != nil && class == last
+		if !isAlike {
+			x, last = j.ensureRow(j.describeLine(r, k.place), sumsOfFulfilment), class
+		}
 		switch {
 		case x == nil:
+		case r.Entry.Kind == journal.Decided && isAlike: // the line before has counted the order and the parcel
+			addUnits(&r.Line, x)
 		case r.Entry.Kind == journal.Decided:
 			k.addDecided(j, r, x)
 		case r.Entry.Kind == journal.Rejected:
@@ -150,14 +175,20 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, r *journal.Reader) {
 	}
 }
 
+func addUnits(l *journal.Line, x *row) {
+	x.addNumber(sumUnitsAsked, l.Units)
+	if !l.IsUnserved {
+		x.addNumber(sumUnitsFilled, l.Units)
+	}
+}
+
 func (k *fulfilmentCounter) addDecided(j *journalScan, r *journal.Reader, x *row) {
 	isNewOrder := k.claimCount(j, r, x, sumOrders)
 	x.addNumber(sumOrders, countIf(isNewOrder))
-	x.addNumber(sumUnitsAsked, r.Line.Units)
+	addUnits(&r.Line, x)
 	if r.Line.IsUnserved {
 		return
 	}
-	x.addNumber(sumUnitsFilled, r.Line.Units)
 	isNewlyServed := k.claimCount(j, r, x, sumServed)
 	x.addNumber(sumServed, countIf(isNewlyServed))
 	x.addNumber(sumSplits, countIf(isNewlyServed && r.Entry.Marks&journal.Split != 0))

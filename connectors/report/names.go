@@ -67,7 +67,7 @@ func readProducts(r operators.Reader, catalogue operators.Broadcast[event.Produc
 func (a *Answer) appendColumn(c Column, texts []string) {
 	a.Columns = append(a.Columns, c)
 	for i, cells := range a.Rows {
-		a.Rows[i] = append(slices.Clip(cells), texts[i])
+		a.Rows[i] = append(cells, texts[i])
 	}
 	for i, cells := range a.Totals {
 		a.Totals[i] = append(slices.Clip(cells), nil)

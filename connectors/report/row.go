@@ -10,13 +10,13 @@ import (
 
 // row has unbounded sums, because a year's sales in some currencies do not fit into 64 bits of millionths.
 type row struct {
+	// isProvisional says that what was added may move to other rows, as imported sales do. If all has, nothing has happened here.
+	isProvisional bool
+	room          [9]int64 // for recent in most measures. With the flag, the sums of trade fill one line of the processor's cache
 	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
-	// isProvisional says that what was added may move to other rows, as imported sales do. If all has, nothing has happened here.
-	isProvisional bool
-	room          [9]int64    // for recent in most measures. Next to the fields above, it spares each line a miss of the processor's cache
-	last          lastCounted // in a measure of fulfilment
+	last   lastCounted // in a measure of fulfilment
 
 	values []string // of the dimensions that were asked for
 	base   string   // its key in the bases
@@ -36,8 +36,11 @@ func (x *row) addNumber(sum int, n int64) {
 	x.recent[sum] += n
 }
 
-func (x *row) addNumbers(numbers []int64) {
-	recent := x.recent[:len(numbers)]
+func (x *row) addNumbers(numbers []int64) { x.addToRecent(x.recent, numbers) }
+
+// addToRecent is for a caller who knows where [row.recent] lies without reading it.
+func (x *row) addToRecent(recent, numbers []int64) {
+	recent = recent[:len(numbers)]
 	for sum, n := range numbers {
 		if !state.Decimal(recent[sum]).CanAdd(state.Decimal(n)) {
 			x.settleSum(sum)

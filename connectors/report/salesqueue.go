@@ -11,6 +11,7 @@ import (
 // would wait for memory several times a line. If the lookups of many lines follow each other, it waits for them at once.
 type salesQueue struct {
 	lines []queuedLine
+	index rowIndex
 
 	// Of all lines, one after the other.
 	keys    []byte
@@ -19,11 +20,13 @@ type salesQueue struct {
 
 type queuedLine struct {
 	keyStart, keyEnd int
+	slot             int // in the index
 	isImportedSale   bool
 	row              *row
 }
 
-// queueLine is [scan.add] for the fact of a line that is sold or returned. All lines of a scan have equally many numbers.
+// queueLine is [scan.add] for the fact of a line that is sold or returned. All lines of a scan have equally many numbers,
+// which fit into [row.room].
 func (j *journalScan) queueLine(e *journal.Entry, numbers ...int64) {
 	f, q := &j.fact, &j.queue
 	j.deriveDimensions(f)
@@ -33,6 +36,7 @@ func (j *journalScan) queueLine(e *journal.Entry, numbers ...int64) {
 	line := queuedLine{keyStart: len(q.keys), isImportedSale: e.Kind == journal.Sold && e.Marks&journal.Imported != 0}
 	q.keys = j.appendKey(q.keys, f)
 	line.keyEnd = len(q.keys)
+	line.slot = q.index.findSlot(j.rows, q.keys[line.keyStart:])
 	q.numbers = append(q.numbers, numbers...)
 	q.lines = append(q.lines, line)
 }
@@ -45,7 +49,7 @@ func (q *salesQueue) addToRows(s *scan) {
 	sums := len(q.numbers) / len(q.lines)
 	for i := range q.lines {
 		l := &q.lines[i]
-		l.row = s.rows[string(q.keys[l.keyStart:l.keyEnd])]
+		l.row = q.index.findRow(s.rows, q.keys[l.keyStart:l.keyEnd], l.slot)
 	}
 	for i := range q.lines {
 		l := &q.lines[i]
@@ -58,7 +62,7 @@ func (q *salesQueue) addToRows(s *scan) {
 	}
 	for i := range q.lines {
 		if x := q.lines[i].row; x != nil {
-			x.addNumbers(q.numbers[i*sums:][:sums])
+			x.addToRecent(x.room[:sums], q.numbers[i*sums:][:sums])
 		}
 	}
 	q.lines, q.keys, q.numbers = q.lines[:0], q.keys[:0], q.numbers[:0]

@@ -114,7 +114,7 @@ func (s *scan) listRows() [][]any {
 		rows = append(rows, s.computeRows()...)
 	}
 	for _, x := range slices.SortedFunc(maps.Values(s.rows), func(x, y *row) int { return s.compareValues(x.values, y.values) }) {
-		cells := make([]any, 0, len(x.values)+len(s.measure.figures))
+		cells := make([]any, 0, len(x.values)+len(s.measure.figures)+len(productColumns))
 		for _, value := range x.values {
 			cells = append(cells, value)
 		}
@@ -143,8 +143,11 @@ func (q *query) compareValues(x, y []string) int {
 
 // compareTexts orders two values of a column that is no figure.
 func (c *Column) compareTexts(a, b string) int {
-	if c.Name == Dimensions[byRating].Name && len(a) != len(b) {
+	if len(a) != len(b) && c.Name == Dimensions[byRating].Name {
 		return cmp.Compare(len(a), len(b)) // 9 comes before 10
+	}
+	if c.Values == nil {
+		return strings.Compare(a, b)
 	}
 	return cmp.Or(cmp.Compare(slices.Index(c.Values, a), slices.Index(c.Values, b)), strings.Compare(a, b))
 }
