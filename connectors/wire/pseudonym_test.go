@@ -87,7 +87,7 @@ func TestNothingRawLeaves(t *testing.T) {
 "referrer":[{"type":"email","value":"wang.secret@example.com"}],"payment_token":"tok_secret","device":"secret-17850","session":"tok_secret",
 "query":"glasses for wang.secret@example.com","url":"https://shop.example/me?name=secret-17850&utm_source=wang.secret%40example.com&utm_term=secret-17850&utm_campaign=k#tok_secret","sku":"a","quantity":QUANTITY,"line":"1","database":"d","transaction":"1",
 "reservation":"r","owner":"web","expires":"2026-11-22T09:00:00Z","supplier_order":"p","arrives":"2026-11-22T09:00:00Z","service":"s",
-"epc":"00","reader":"r","antenna":1,"beacon":BEACON,"rssi_dbm":-1,"campaign":"k","cost":1,"code":"c","case":"c","medium":"text","platform":"p",
+"epc":"00","reader":"r","antenna":1,"beacon":BEACON,"rssi_dbm":-1,"campaign":"k","cost":1,"code":"c","case":"c","contact":"c","medium":"text","platform":"p",
 "purpose":"marketing","granted":true,"available":true,"alert":"d-1","until":"2026-11-22T09:00:00Z","kind":"add","outcome":"bought","text":"secret remark","district":"d","name":"n","reason":"secret remark","remark":"secret remark","name of":"Secret Wang","gift":{"note":"secret remark"},
 "lines":[{"line":1,"sku":"a","quantity":QUANTITY,"unit_price":"1.00","engraving":"Secret Wang"}]}`
 	for _, k := range kindsByName {
