@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"runtime/debug"
 	"strconv"
 	"testing"
@@ -69,6 +70,57 @@ func TestReportOfAYearIsFast(t *testing.T) {
 			}
 		}
 	}
+	checkLastDays(t, m)
+}
+
+// checkLastDays asks what the console's first page does. That must not read the year, and yet give the same rows.
+func checkLastDays(t *testing.T, m *machine) {
+	ask := func(from, to string) (rows [][]any, keys int) {
+		counter, before := &keyCounter{machine: m}, cpuTime(t)
+		q := report.Question{Measure: "trade", By: []string{"day"}, From: from, To: to}
+		a, err := report.Compute(t.Context(), report.Source{Plan: m.config.Plan, Viewer: counter}, q, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("trade by day from %q: %d keys and %d rows in %v", from, counter.keys, len(a.Rows), (cpuTime(t) - before).Round(time.Millisecond))
+		return a.Rows, counter.keys
+	}
+	year, allKeys := ask("", "")
+	want := year[len(year)-3:]
+	got, keys := ask(want[0][0].(string), want[2][0].(string))
+	if !reflect.DeepEqual(got, want) || keys > allKeys/30 {
+		t.Errorf("the last three days = %v from %d of %d keys; want %v from at most a thirtieth", got, keys, allKeys, want)
+	}
+}
+
+// keyCounter is a machine's view that counts the keys which it scans.
+type keyCounter struct {
+	connectors.ShardView
+	machine *machine
+	keys    int
+}
+
+func (k *keyCounter) OpenView(ctx context.Context, c connectors.Consistency) (connectors.View, error) {
+	opened, err := k.machine.OpenView(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	k.ShardView = opened.(connectors.ShardView)
+	return k, nil
+}
+
+func (k *keyCounter) ScanStage(ctx context.Context, stage string, progress func(int, int), fn func(operators.Reader) error) error {
+	return k.ShardView.ScanStage(ctx, stage, progress, func(r operators.Reader) error {
+		k.keys++
+		return fn(r)
+	})
+}
+
+func (k *keyCounter) ScanKeys(ctx context.Context, stage string, shard state.Shard, from string, fn func(operators.Reader) bool) error {
+	return k.ShardView.ScanKeys(ctx, stage, shard, from, func(r operators.Reader) bool {
+		k.keys++
+		return fn(r)
+	})
 }
 
 // OpenView implements [connectors.Viewer] as a node does.

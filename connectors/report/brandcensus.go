@@ -62,7 +62,7 @@ func (c *census) readOwnHome(r operators.Reader) {
 func (c *census) checkOwnRecords() pass {
 	const stage = "brand_directory"
 	sortSeen := sync.OnceFunc(func() { slices.Sort(c.seen) })
-	return pass{stage, readRowsOf(c.plan, stage, "entries", func(r operators.Reader, e *brandrecord.Entry) {
+	return pass{stage: stage, read: readRowsOf(c.plan, stage, "entries", func(r operators.Reader, e *brandrecord.Entry) {
 		sortSeen()
 		if _, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key())); !found && c.hasBrand(e.Brand) && len(c.seen) < maxSeen {
 			c.leftOut++

@@ -128,7 +128,7 @@ func (c *census) readHome(r operators.Reader) error {
 func (c *census) checkIdentifiers() pass {
 	const stage = "identifier"
 	sortSeen := sync.OnceFunc(func() { slices.Sort(c.seen) })
-	return pass{stage, readRowsOf(c.plan, stage, "place", func(r operators.Reader, status *identity.Status) {
+	return pass{stage: stage, read: readRowsOf(c.plan, stage, "place", func(r operators.Reader, status *identity.Status) {
 		sortSeen()
 		if _, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key())); !found && status.Home != "" && status.Excluded == "" && len(c.seen) < maxSeen {
 			c.leftOut++

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/operators"
 	"anabranch.dev/topology"
 )
 
@@ -59,28 +58,16 @@ func Compute(ctx context.Context, from Source, asked Question, progress func(don
 	return answer, nil
 }
 
-// runScans reads the stage of the scans' measure once for all of them, and then makes their later passes.
+// runScans makes all passes of a report, and completes its scans.
 func runScans(ctx context.Context, view connectors.View, scans []*scan, progress func(done, total int)) error {
-	passes := []pass{{scans[0].findStage(), func(r operators.Reader) error {
-		for _, s := range scans {
-			if err := s.readKey(r, s.read); err != nil {
-				return err
-			}
-		}
-		return nil
-	}}}
-	for _, s := range scans {
-		for _, p := range s.laterPasses {
-			passes = append(passes, pass{p.stage, func(r operators.Reader) error { return s.readKey(r, p.read) }})
-		}
-	}
+	passes := listPasses(scans)
 	for i, p := range passes {
 		noteShard := func(done, shards int) {
 			if progress != nil {
 				progress(i*shards+done, len(passes)*shards)
 			}
 		}
-		if err := view.ScanStage(ctx, p.stage, noteShard, p.read); err != nil {
+		if err := p.run(ctx, view, noteShard); err != nil {
 			return err
 		}
 		for _, s := range scans {

@@ -59,7 +59,8 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 			s.warnIfOff(r, switchOfTrade)
 			s.warnIf(operators.LevelOf(r) < feature.TradeJournal, "Counting begins with feature level %d.", feature.TradeJournal)
 			k := &fulfilmentCounter{place: place, tellsBrandsApart: s.uses(byBrand) || s.Brands != nil, counted: map[countedPart]bool{}}
-			return readJournal(s, k.addEntry, journal.Decided, journal.Rejected, journal.Promised), nil
+			s.addJournalScan(k.addEntry, journal.Decided, journal.Rejected, journal.Promised)
+			return nil, nil
 		},
 	}
 }
@@ -83,8 +84,7 @@ type fulfilmentCounter struct {
 	tellsBrandsApart bool
 	counted          map[countedPart]bool // only of the few orders whose lines fill several entries
 
-	parcels  int64  // grows with each further location of an entry
-	location string // of the current parcel. It is a part of the page, and valid while its entry is read
+	parcels int64 // grows with each further location of an entry
 }
 
 // countedPart is what a row has counted of such an order.
@@ -104,13 +104,13 @@ type lastCounted struct {
 // sumsOfParcels count once for each location of an entry.
 const sumsOfParcels = 1<<sumCost | 1<<sumPromises
 
-// claimCount reports whether a sum of a row has yet to count the order or the parcel of the reader's line, and notes that it has.
-func (k *fulfilmentCounter) claimCount(j *journalScan, r *journal.Reader, x *row, sum int) (isFirst bool) {
+// claimCount reports whether a sum of a row has yet to count the order or the parcel of a line, and notes that it has.
+func (k *fulfilmentCounter) claimCount(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum int) (isFirst bool) {
 	bit := uint(1) << sum
-	if r.Entry.Serial != 0 {
-		part := countedPart{serial: r.Entry.Serial, row: x, sum: sum}
+	if e.Serial != 0 {
+		part := countedPart{serial: e.Serial, row: x, sum: sum}
 		if bit&sumsOfParcels != 0 {
-			part.location = strings.Clone(r.Line.Location)
+			part.location = strings.Clone(l.Location)
 		}
 		isFirst, k.counted[part] = !k.counted[part], true
 		return isFirst
@@ -126,90 +126,83 @@ func (k *fulfilmentCounter) claimCount(j *journalScan, r *journal.Reader, x *row
 	return isFirst
 }
 
-// lineClass is all that decides a line's row within its entry, and what it counts for besides its units.
-// Most lines have the class of the one before, and so need no lookup.
-type lineClass struct {
-	parcel, day int64
-	isUnserved  bool
-	brand       string
-}
-
-func (k *fulfilmentCounter) classifyLine(l *journal.Line) lineClass {
-	class := lineClass{parcel: k.parcels, day: l.Day, isUnserved: l.IsUnserved}
-	if k.tellsBrandsApart {
-		class.brand = l.Brand
-	}
-	return class
-}
-
-func (k *fulfilmentCounter) addEntry(j *journalScan, r *journal.Reader) {
-	if r.Entry.Marks&journal.Later != 0 && k.place == byOrigin {
+func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []journal.Line) {
+	if e.Marks&journal.Later != 0 && k.place == byOrigin {
 		return
 	}
-	k.location = ""
-	var x *row
-	var last lineClass
-	for r.NextLine() {
-		if r.Line.Location != k.location {
-			k.parcels, k.location = k.parcels+1, r.Line.Location
+	location := ""
+	for len(lines) > 0 {
+		l := &lines[0]
+		if l.Location != location {
+			k.parcels, location = k.parcels+1, l.Location
 		}
-		if r.Line.Units == 0 { // it is only unmet demand
+		if l.Units == 0 { // it is only unmet demand
+			lines = lines[1:]
 			continue
 		}
-		class := k.classifyLine(&r.Line)
-		isAlike := x != nil && class == last
-		if !isAlike {
-			x, last = j.ensureRow(j.describeLine(r, k.place), sumsOfFulfilment), class
-		}
-		switch {
+		var units int64
+		units, lines = k.takeAlikeLines(lines)
+		j.describeLine(e, l, k.place)
+		switch x := j.ensureRowOfLine(sumsOfFulfilment); {
 		case x == nil:
-		case r.Entry.Kind == journal.Decided && isAlike: // the line before has counted the order and the parcel
-			addUnits(&r.Line, x)
-		case r.Entry.Kind == journal.Decided:
-			k.addDecided(j, r, x)
-		case r.Entry.Kind == journal.Rejected:
-			k.addRejected(j, r, x)
+		case e.Kind == journal.Decided:
+			k.addDecided(j, e, l, units, x)
+		case e.Kind == journal.Rejected:
+			k.addRejected(j, e, l, units, x)
 		default:
-			k.addPromised(j, r, x)
+			k.addPromised(j, e, l, x)
 		}
 	}
 }
 
-func addUnits(l *journal.Line, x *row) {
-	x.addNumber(sumUnitsAsked, l.Units)
-	if !l.IsUnserved {
-		x.addNumber(sumUnitsFilled, l.Units)
+// takeAlikeLines sums the units of the first line and of those after it that count in the same row and the same way.
+// Most lines of an order are alike, and so need no lookup.
+func (k *fulfilmentCounter) takeAlikeLines(lines []journal.Line) (units int64, rest []journal.Line) {
+	first := &lines[0]
+	units = first.Units
+	for i := 1; i < len(lines); i++ {
+		l := &lines[i]
+		isAlike := l.Day == first.Day && l.IsUnserved == first.IsUnserved && l.Location == first.Location
+		if !isAlike || k.tellsBrandsApart && l.Brand != first.Brand {
+			return units, lines[i:]
+		}
+		units += l.Units
 	}
+	return units, nil
 }
 
-func (k *fulfilmentCounter) addDecided(j *journalScan, r *journal.Reader, x *row) {
-	isNewOrder := k.claimCount(j, r, x, sumOrders)
-	x.addNumber(sumOrders, countIf(isNewOrder))
-	addUnits(&r.Line, x)
-	if r.Line.IsUnserved {
+func (k *fulfilmentCounter) addDecided(j *journalScan, e *journal.Entry, l *journal.Line, units int64, x *row) {
+	x.addNumber(sumUnitsAsked, units)
+	if isNewOrder := k.claimCount(j, e, l, x, sumOrders); isNewOrder {
+		x.addOne(sumOrders)
+	}
+	if l.IsUnserved {
 		return
 	}
-	isNewlyServed := k.claimCount(j, r, x, sumServed)
-	x.addNumber(sumServed, countIf(isNewlyServed))
-	x.addNumber(sumSplits, countIf(isNewlyServed && r.Entry.Marks&journal.Split != 0))
-	isNewParcel := k.claimCount(j, r, x, sumCost)
-	if isNewParcel {
-		x.addNumber(sumCost, int64(r.Line.Amount))
+	x.addNumber(sumUnitsFilled, units)
+	if isNewlyServed := k.claimCount(j, e, l, x, sumServed); isNewlyServed {
+		x.addOne(sumServed)
+		if e.Marks&journal.Split != 0 {
+			x.addOne(sumSplits)
+		}
+	}
+	if isNewParcel := k.claimCount(j, e, l, x, sumCost); isNewParcel {
+		x.addNumber(sumCost, int64(l.Amount))
 	}
 }
 
-func (k *fulfilmentCounter) addRejected(j *journalScan, r *journal.Reader, x *row) {
-	isNew := k.claimCount(j, r, x, sumRejections)
-	x.addNumber(sumRejections, countIf(isNew))
+func (k *fulfilmentCounter) addRejected(j *journalScan, e *journal.Entry, l *journal.Line, units int64, x *row) {
+	if isNew := k.claimCount(j, e, l, x, sumRejections); isNew {
+		x.addOne(sumRejections)
+	}
 	if k.place == byFulfiller {
-		x.addNumber(sumUnitsFilled, -r.Line.Units)
+		x.addNumber(sumUnitsFilled, -units)
 	}
 }
 
-func (k *fulfilmentCounter) addPromised(j *journalScan, r *journal.Reader, x *row) {
-	isNewParcel := k.claimCount(j, r, x, sumPromises)
-	if isNewParcel {
-		x.addNumber(sumPromises, r.Line.Units)
-		x.addNumber(sumPromisesKept, r.Line.Units*countIf(!r.Line.IsUnserved))
+func (k *fulfilmentCounter) addPromised(j *journalScan, e *journal.Entry, l *journal.Line, x *row) {
+	if isNewParcel := k.claimCount(j, e, l, x, sumPromises); isNewParcel {
+		x.addNumber(sumPromises, l.Units)
+		x.addNumber(sumPromisesKept, l.Units*countIf(!l.IsUnserved))
 	}
 }

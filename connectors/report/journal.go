@@ -2,12 +2,9 @@ package report
 
 import (
 	"math"
-	"unsafe"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/statistics/journal"
-	"anabranch.dev/state"
 )
 
 // The stages of the two journals.
@@ -24,10 +21,14 @@ func findStage(kind journal.Kind) string {
 	return stageOfTrade
 }
 
-// journalScan reads the lines of the journal of trade. A year has millions, so it reuses one fact for all of them,
-// and skips whole entries where it can.
+// journalScan turns the lines of a journal into the facts of one scan. A year has millions, so it reuses one fact for all of them.
 type journalScan struct {
 	*scan
+	stage    string
+	isWanted [math.MaxUint8 + 1]bool // by kind
+	addEntry func(j *journalScan, e *journal.Entry, lines []journal.Line)
+	flush    func() // if set, follows the last entry
+
 	fact    fact
 	entries int64 // read so far
 
@@ -35,63 +36,68 @@ type journalScan struct {
 	dates             map[int64]string
 	day               int64 // of the fact
 	isInPeriod        bool  // whether that day is in the question's period
-
-	queue salesQueue
 }
 
-// readJournal returns the function that calls fn for some kinds of one journal. fn moves the reader through their lines.
-func readJournal(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...journal.Kind) readKey {
+// addJournalScan has a scan call addEntry for some kinds of one journal. Whoever keeps a text of an entry or a line must clone it.
+func (s *scan) addJournalScan(addEntry func(j *journalScan, e *journal.Entry, lines []journal.Line), kinds ...journal.Kind) {
 	const zonesApart = 2 // days
-	j := &journalScan{scan: s, firstDay: math.MinInt64, lastDay: math.MaxInt64, dates: map[int64]string{}}
+	j := &journalScan{scan: s, stage: findStage(kinds[0]), addEntry: addEntry,
+		firstDay: math.MinInt32, lastDay: math.MaxInt32, dates: map[int64]string{}}
 	if day, isSet := reference.ParseDay(s.From); isSet {
 		j.firstDay = day - zonesApart
 	}
 	if day, isSet := reference.ParseDay(s.To); isSet {
 		j.lastDay = day + zonesApart
 	}
-	var isWanted [math.MaxUint8 + 1]bool
 	for _, kind := range kinds {
-		isWanted[kind] = true
+		j.isWanted[kind] = true
 	}
-	r := new(journal.Reader)
-	read := readRowsOf(s.plan, findStage(kinds[0]), "pages", func(_ operators.Reader, page *journal.Page) {
-		// A copy would cost a year's report a tenth of its time. The page's memory is reused afterwards, so whoever
-		// keeps one of its texts must clone it.
-		packed := unsafe.String(unsafe.SliceData(page.Packed), len(page.Packed))
-		for *r = *journal.NewReader(packed); r.NextEntry(); {
-			if e := &r.Entry; isWanted[e.Kind] && j.firstDay <= e.Day && e.Day <= j.lastDay {
-				j.entries++
-				j.fact[byOrigin], j.fact[byChannel], j.fact[byCurrency] = e.Origin, e.Channel, e.Currency
-				fn(j, r)
-			}
-		}
-		j.queue.addToRows(s)
-	})
-	keptSince := s.view.Positions()[0].LogTime - state.Time(s.measure.daysKept)*state.Day
-	return func(r operators.Reader) error {
-		if journal.IsWrittenBefore(r.Key(), keptSince) { // the measure keeps fewer days than the journal
-			return nil
-		}
-		return read(r)
-	}
+	s.journal = j
 }
 
-// addJournalPass is [readJournal] for a measure that reads another stage first.
-func addJournalPass(s *scan, fn func(j *journalScan, r *journal.Reader), kinds ...journal.Kind) {
-	s.laterPasses = append(s.laterPasses, pass{findStage(kinds[0]), readJournal(s, fn, kinds...)})
+func (j *journalScan) wantsEntry(e *journal.Entry) bool {
+	return j.isWanted[e.Kind] && j.firstDay <= e.Day && e.Day <= j.lastDay
 }
 
-// describeLine completes the fact of the reader's line. place is [byOrigin] or [byFulfiller].
-func (j *journalScan) describeLine(r *journal.Reader, place dimension) *fact {
-	f, l := &j.fact, &r.Line
-	f[byFulfiller], f[bySKU], f[byBrand], f[byCategory], f[byStyle] = l.Location, l.SKU, l.Brand, l.Category, l.Style
-	f[byPlace] = f[place]
+func (j *journalScan) readEntry(e *journal.Entry, lines []journal.Line) {
+	j.entries++
+	j.fact[byOrigin], j.fact[byChannel], j.fact[byCurrency] = e.Origin, e.Channel, e.Currency
+	j.addEntry(j, e, lines)
+}
+
+// describePlaceAndDay gives the fact the place and the day of a line. place is [byOrigin] or [byFulfiller].
+func (j *journalScan) describePlaceAndDay(e *journal.Entry, l *journal.Line, place dimension) {
+	j.fact[byFulfiller] = l.Location
+	j.fact[byPlace] = j.fact[place]
 	if place == byOrigin {
-		j.setDay(r.Entry.Day)
+		j.setDay(e.Day)
 	} else {
 		j.setDay(l.Day)
 	}
-	return f
+}
+
+// productDimensions are those that [journalScan.describeProduct] sets.
+var productDimensions = []dimension{bySKU, byBrand, byCategory, byStyle}
+
+func (j *journalScan) describeProduct(l *journal.Line) {
+	f := &j.fact
+	f[bySKU], f[byBrand], f[byCategory], f[byStyle] = l.SKU, l.Brand, l.Category, l.Style
+}
+
+// describeLine completes the fact of a line.
+func (j *journalScan) describeLine(e *journal.Entry, l *journal.Line, place dimension) *fact {
+	j.describePlaceAndDay(e, l, place)
+	j.describeProduct(l)
+	return &j.fact
+}
+
+// ensureRowOfLine is [scan.ensureRow] for the line that was described last, whose day has been checked already.
+func (j *journalScan) ensureRowOfLine(sums int) *row {
+	j.deriveDimensions(&j.fact)
+	if !j.isInPeriod || !j.passesFilters(&j.fact, nil) || j.isTooLarge() {
+		return nil
+	}
+	return j.openRow(&j.fact, sums)
 }
 
 func (j *journalScan) setDay(day int64) {

@@ -30,7 +30,7 @@ type measure struct {
 	ownStage string
 
 	// begin returns the function that reads one key. r serves only for reading policies.
-	begin func(s *scan, r operators.Reader) (readKey, error)
+	begin func(s *scan, r operators.Reader) (readKey, error) // returns nil if that stage is a journal; see [scan.addJournalScan]
 }
 
 var forMarketers = []string{"marketer"}

@@ -46,24 +46,29 @@ var netSales = &measure{
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, switchOfTrade)
 		addEarlyTrade(s, operators.LevelOf(r) < feature.TradeJournal)
-		return readJournal(s, addTrade, journal.Sold, journal.Returned), nil
+		s.addGoodsScan(goodsRule{
+			kinds: []journal.Kind{journal.Sold, journal.Returned}, skipped: journal.Unmatched,
+			describeShared: func(j *journalScan, e *journal.Entry, l *journal.Line) { j.describePlaceAndDay(e, l, byOrigin) },
+			sums:           sumsOfTrade, addToRow: addTrade,
+		})
+		return nil, nil
 	},
 }
 
-func addTrade(j *journalScan, r *journal.Reader) {
-	for r.Entry.Marks&journal.Unmatched == 0 && r.NextLine() {
-		j.describeLine(r, byOrigin)
-		units, paid, discount := r.Line.Units, int64(r.Line.Amount), int64(r.Line.Discount)
-		var sums [sumsOfTrade]int64
-		if r.Entry.Kind == journal.Sold {
-			sums[sumUnitsSold], sums[sumNetUnits] = units, units
-			sums[sumGross], sums[sumDiscounts], sums[sumNet] = paid+discount, discount, paid
-		} else {
-			sums[sumUnitsReturned], sums[sumNetUnits] = units, -units
-			sums[sumReturns], sums[sumNet] = paid, -paid
-		}
-		j.queueLine(&r.Entry, sums[:]...)
+func addTrade(x *row, class goodsClass, goods goodsSums) {
+	if class == goodsReturned {
+		x.addNumber(sumUnitsReturned, goods.units)
+		x.addNumber(sumNetUnits, -goods.units)
+		x.addNumber(sumReturns, goods.amount)
+		x.addNumber(sumNet, -goods.amount)
+		return
 	}
+	x.addNumber(sumUnitsSold, goods.units)
+	x.addNumber(sumNetUnits, goods.units)
+	x.addNumber(sumGross, goods.amount)
+	x.addNumber(sumGross, goods.discount)
+	x.addNumber(sumDiscounts, goods.discount)
+	x.addNumber(sumNet, goods.amount)
 }
 
 // addEarlyTrade adds the daily sums from before the journal, so that an upgrade loses no net sales.
@@ -90,7 +95,7 @@ func addEarlyTrade(s *scan, isBelowLevel bool) {
 			x.sums[sumNet].Sub(&x.sums[sumNet], sum.Amount.Millionths())
 		}
 	})
-	s.laterPasses = append(s.laterPasses, pass{stageOfSums, func(r operators.Reader) error {
+	s.laterPasses = append(s.laterPasses, pass{stage: stageOfSums, read: func(r operators.Reader) error {
 		if subject, _, _ := strings.Cut(r.Key(), "/"); subject != event.StatisticSales && subject != event.StatisticReturns {
 			return nil
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"hash/crc32"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -100,6 +102,21 @@ func (v stageCopy) ScanStage(_ context.Context, stage string, _ func(int, int), 
 		}
 	}
 	return err
+}
+
+// FindShards has a first shard other than 0, as most stages do.
+func (v stageCopy) FindShards(string) (first state.Shard, count int) { return 5, 3 }
+
+func (v stageCopy) ScanKeys(_ context.Context, stage string, shard state.Shard, from string, fn func(operators.Reader) bool) error {
+	first, count := v.FindShards(stage)
+	for _, name := range slices.Sorted(maps.Keys(v)) {
+		k := v[name]
+		isInShard := shard == first+state.Shard(crc32.ChecksumIEEE([]byte(name))%uint32(count))
+		if k.stage == stage && isInShard && k.key >= from && !fn(k) {
+			break
+		}
+	}
+	return nil
 }
 
 type keyCopy struct {

@@ -12,7 +12,7 @@ import (
 type row struct {
 	// isProvisional says that what was added may move to other rows, as imported sales do. If all has, nothing has happened here.
 	isProvisional bool
-	room          [9]int64 // for recent in most measures. With the flag, the sums of trade fill one line of the processor's cache
+	room          [9]int64 // for recent in most measures
 	// recent is what has yet to be added to the sums. Adding to a big.Int for each of a year's lines would take longer
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
@@ -30,22 +30,18 @@ func newRow(sums int) *row {
 }
 
 func (x *row) addNumber(sum int, n int64) {
-	if !state.Decimal(x.recent[sum]).CanAdd(state.Decimal(n)) {
+	if !canAdd(x.recent[sum], n) {
 		x.settleSum(sum)
 	}
 	x.recent[sum] += n
 }
 
-func (x *row) addNumbers(numbers []int64) { x.addToRecent(x.recent, numbers) }
+// addOne is for a sum that grows in no other way, and so can't wrap.
+func (x *row) addOne(sum int) { x.recent[sum]++ }
 
-// addToRecent is for a caller who knows where [row.recent] lies without reading it.
-func (x *row) addToRecent(recent, numbers []int64) {
-	recent = recent[:len(numbers)]
+func (x *row) addNumbers(numbers []int64) {
 	for sum, n := range numbers {
-		if !state.Decimal(recent[sum]).CanAdd(state.Decimal(n)) {
-			x.settleSum(sum)
-		}
-		recent[sum] += n
+		x.addNumber(sum, n)
 	}
 }
 

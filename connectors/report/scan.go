@@ -27,12 +27,13 @@ const (
 // scan sums the facts of one question. A report may have several: for its total, and for the period before.
 type scan struct {
 	*query
-	plan      *topology.Plan
-	view      connectors.View
-	reader    operators.Reader // of the key that is being read
-	locations operators.Broadcast[event.Location]
-	zones     reference.TimeZones
-	classes   map[string]placeClass // by place
+	plan        *topology.Plan
+	view        connectors.View
+	reader      operators.Reader // of the key that is being read
+	locations   operators.Broadcast[event.Location]
+	zones       reference.TimeZones
+	classes     map[string]placeClass // by place
+	usesClasses bool
 
 	rows     map[string]*row    // by [query.appendKey]
 	rowKeys  operators.TextSlab // side by side, they fit into the processor's cache
@@ -45,9 +46,10 @@ type scan struct {
 	// The lines of an order mostly belong to one row, which is then looked up once.
 	lastRow *row
 
-	read        readKey // of the measure's stage
-	laterPasses []pass  // after that over the stage of the measure
-	finish      func()  // if set, adds the warnings that are known only at the end
+	read        readKey      // of the measure's stage; nil if that is a journal
+	journal     *journalScan // if set, reads a journal next
+	laterPasses []pass       // after both
+	finish      func()       // if set, adds the warnings that are known only at the end
 
 	findMissingTier func(place string) string // if set, returns the city tier of a fact whose place has none
 
@@ -57,6 +59,7 @@ type scan struct {
 // beginScan returns a scan that is ready for the keys of its measure's stage.
 func beginScan(q *query, plan *topology.Plan, view connectors.View) (*scan, error) {
 	s := &scan{query: q, plan: plan, view: view, rows: map[string]*row{}, bases: map[string]int64{}, classes: map[string]placeClass{}}
+	s.usesClasses = q.uses(byCityTier) || q.uses(byStoreFormat)
 	return s, view.ReadKey(q.findStage(), "", func(r operators.Reader) (err error) {
 		s.locations = findBroadcast[event.Location](s, "locations")
 		s.read, err = q.measure.begin(s, r)
@@ -64,17 +67,18 @@ func beginScan(q *query, plan *topology.Plan, view connectors.View) (*scan, erro
 	})
 }
 
-// pass reads all keys of a stage.
-type pass struct {
-	stage string
-	read  readKey
-}
-
 // readKey gives one key to a pass of this scan.
 func (s *scan) readKey(r operators.Reader, read readKey) error {
 	s.reader = r
-	if err := read(r); err != nil || !s.isTooLarge() {
+	if err := read(r); err != nil {
 		return err
+	}
+	return s.checkSize()
+}
+
+func (s *scan) checkSize() error {
+	if !s.isTooLarge() {
+		return nil
 	}
 	return refusef("the answer has more than %d rows or %d MiB of names; ask for fewer dimensions or days, or add a filter", maxRows, maxNameBytes>>20)
 }
@@ -181,7 +185,7 @@ func (q *query) describeRow(values []string) *fact {
 func (s *scan) deriveDimensions(f *fact) {
 	month := f[byDay][:min(len(f[byDay]), len(monthLayout))]
 	f[byMonth], f[byCohort] = month, month
-	if !s.uses(byCityTier) && !s.uses(byStoreFormat) {
+	if !s.usesClasses {
 		return
 	}
 	class, isKnown := s.classes[f[byPlace]]

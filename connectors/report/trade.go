@@ -101,7 +101,7 @@ var unmetDemand = &measure{
 			s.limits = []string{}
 		} else {
 			s.warnIfOff(r, switchOfTrade)
-			addJournalPass(s, addFailedLines, journal.Decided)
+			s.addJournalScan(addFailedLines, journal.Decided)
 		}
 		products := findBroadcast[event.Product](s, "products")
 		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {
@@ -115,11 +115,11 @@ var unmetDemand = &measure{
 }
 
 // addFailedLines counts at the store of a pickup, or else where the order was taken.
-func addFailedLines(j *journalScan, r *journal.Reader) {
-	for r.NextLine() {
-		if l := &r.Line; l.Unmet > 0 {
-			f := j.describeLine(r, byFulfiller)
-			f[byPlace], f[byKind] = cmp.Or(l.Location, r.Entry.Origin), "order"
+func addFailedLines(j *journalScan, e *journal.Entry, lines []journal.Line) {
+	for i := range lines {
+		if l := &lines[i]; l.Unmet > 0 {
+			f := j.describeLine(e, l, byFulfiller)
+			f[byPlace], f[byKind] = cmp.Or(l.Location, e.Origin), "order"
 			j.add(f, countIf(!l.HadFailed), countIf(!l.HadFailed && l.IsAnonymous), l.Unmet)
 		}
 	}
@@ -146,19 +146,19 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 				s.limits = []string{
 					"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."}
 			}
-			addJournalPass(s, func(j *journalScan, r *journal.Reader) { addGoods(j, r, place) }, journal.Sold)
+			s.addUnitsAndAmountScan(journal.Sold, func(j *journalScan, e *journal.Entry, l *journal.Line) {
+				j.describePlaceAndDay(e, l, place)
+				j.setDay(l.Day) // where the goods left, for either side
+			})
 			return readSums(event.StatisticSales, "sums", place)(s, r)
 		},
 	}
 }
 
-// addGoods counts the lines of a sale or a return, on the days of the locations where they left or came back.
-func addGoods(j *journalScan, r *journal.Reader, place dimension) {
-	for r.NextLine() {
-		j.describeLine(r, place)
-		j.setDay(r.Line.Day)
-		j.queueLine(&r.Entry, r.Line.Units, int64(r.Line.Amount))
-	}
+// addUnitsAndAmountScan is [scan.addGoodsScan] for a measure with those two figures.
+func (s *scan) addUnitsAndAmountScan(kind journal.Kind, describeShared func(*journalScan, *journal.Entry, *journal.Line)) {
+	addToRow := func(x *row, _ goodsClass, goods goodsSums) { x.addNumbers([]int64{goods.units, goods.amount}) }
+	s.addGoodsScan(goodsRule{kinds: []journal.Kind{kind}, describeShared: describeShared, sums: 2, addToRow: addToRow})
 }
 
 const limitOfStatistics = "Counting begins with feature level 6."
@@ -171,10 +171,10 @@ var returns = &measure{
 	limits:    []string{limitOfStatistics},
 	forBrands: true,
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
-		addJournalPass(s, func(j *journalScan, r *journal.Reader) {
-			j.fact[byChannel], j.fact[byReason] = r.Entry.ReturnChannel, r.Entry.Reason
-			addGoods(j, r, byFulfiller)
-		}, journal.Returned)
+		s.addUnitsAndAmountScan(journal.Returned, func(j *journalScan, e *journal.Entry, l *journal.Line) {
+			j.describePlaceAndDay(e, l, byFulfiller)
+			j.fact[byChannel], j.fact[byReason] = e.ReturnChannel, e.Reason
+		})
 		return readSums(event.StatisticReturns, "sums", byPlace)(s, r)
 	},
 }

@@ -5,8 +5,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/statistics"
+	"anabranch.dev/state"
 )
 
 func (s *shop) expectSums(q Question, want string) {
@@ -43,6 +47,22 @@ func TestLargeAmountsAndReturnsOfReceipts(t *testing.T) {
 	s.expectSums(Question{Measure: "sales-by-origin"}, "[[shop VND 1100 9900000000000.00]]")
 	s.send("return.received", `"document":"1","location":"shop","receipt":"7","receipt_location":"shop","receipt_day":"2024-10-04","reason":"dent","lines":[{"line":1,"sku":"car","quantity":1}]`)
 	s.expectSums(Question{Measure: "returns"}, "[[car dent VND 1 9000000000.00]]")
+}
+
+// Log time lags behind events while a cluster catches up, and under the replay clock.
+func TestSaleAheadOfLogTimeIsFoundOnItsDay(t *testing.T) {
+	s := openCountingShop(t)
+	sale := &event.SaleCompleted{Receipt: "1", Channel: "own_store", Location: "shop", Currency: "EUR",
+		Lines: []event.Line{{Line: 1, SKU: "mug", Quantity: 1, UnitPrice: state.One}}}
+	at := s.Now() + 10*state.Day
+	s.SetPresent(at)
+	_, err := s.Tell("sale.completed", sale, operatortest.Envelope{Time: at})
+	check(t, err)
+	if s.Now() > at-9*state.Day {
+		t.Fatal("log time has followed the sale")
+	}
+	day := at.Wall().Format(time.DateOnly)
+	s.expectSums(Question{Measure: "sales-by-origin", From: day, To: day}, "[[shop EUR 1 1.00]]")
 }
 
 func TestTooManyTerms(t *testing.T) {

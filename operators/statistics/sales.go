@@ -27,8 +27,11 @@ func ListSums(row state.Visitable) (sums []Sum) {
 		return []Sum{*row}
 	case *journal.Page:
 		for r := journal.NewReader(string(row.Packed)); r.NextEntry(); {
-			for (r.Entry.Kind == journal.Sold || r.Entry.Kind == journal.Returned) && r.NextLine() {
-				sums = append(sums, convertLine(&r.Entry, &r.Line))
+			if r.Entry.Kind.IsAboutFulfilment() {
+				continue
+			}
+			for _, l := range r.ReadLines() {
+				sums = append(sums, convertLine(&r.Entry, &l))
 			}
 		}
 	}

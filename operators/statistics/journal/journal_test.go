@@ -41,11 +41,7 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 	page, _ := fillPage(Page{}, sum.Packed)
 	var got []packedEntry
 	for r := NewReader(string(page.Packed)); r.NextEntry(); {
-		p := packedEntry{Entry: r.Entry}
-		for r.NextLine() {
-			p.Lines = append(p.Lines, r.Line)
-		}
-		got = append(got, p)
+		got = append(got, packedEntry{r.Entry, slices.Clone(r.ReadLines())})
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("entries = %+v; want %+v", got, want)

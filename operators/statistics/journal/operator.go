@@ -1,15 +1,11 @@
 package journal
 
 import (
-	"strconv"
-	"strings"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
-// Operator appends entries to pages. Its key is the sender and an hour of log time, whenever the entries have happened.
-// So live events, late ones and imports all fill the same page, and earlier hours can leave memory.
+// Operator appends entries to pages; key.go says under which keys.
 type Operator struct {
 	Counted operators.In[Batch] `name:"trade.counted" call:"appendBatch" since:"feature.TradeJournal"`
 
@@ -45,15 +41,6 @@ func (*Page) BorrowsBytes() {}
 // Tail names the page that is being filled. The first needs none.
 type Tail struct {
 	Page uint64 `v:"page"`
-}
-
-func nameKey(hour int64, sender string) string { return strconv.FormatInt(hour, 10) + "/" + sender }
-
-// IsWrittenBefore reports whether all pages of a key were written before a log time.
-func IsWrittenBefore(key string, t state.Time) bool {
-	digits, _, _ := strings.Cut(key, "/")
-	hour, err := strconv.ParseInt(digits, 10, 64)
-	return err == nil && hour < int64(t/state.Hour)
 }
 
 // appendBatch goes entry by entry, so that the pages are the same however the engine has joined the batches.

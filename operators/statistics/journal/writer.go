@@ -214,7 +214,7 @@ func (w *Writer) packEntry(e *Entry, lines []Line) (entry []byte, packed int) {
 func (w *Writer) emitEntry(c operators.Context, kind Kind, entry []byte) {
 	taken := min(len(entry), cap(w.free)) // an entry that has outgrown the slab has moved, and the rest of the slab is given up
 	w.free = w.free[taken:taken]
-	if hour := int64(c.LogTime() / state.Hour); hour != w.hour || w.key == "" {
+	if hour := chooseHour(c.LogTime(), w.last.day); hour != w.hour || w.key == "" {
 		w.hour, w.key = hour, nameKey(hour, w.Sender)
 	}
 	b := w.batches.New()

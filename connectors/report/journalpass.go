@@ -1,0 +1,89 @@
+package report
+
+import (
+	"unsafe"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/statistics/journal"
+	"anabranch.dev/state"
+)
+
+// journalPass unpacks each page of a journal once for all scans of a report.
+type journalPass struct {
+	scans  []*scan
+	keys   journal.KeyRange
+	pages  operators.Table[journal.Page]
+	reader journal.Reader
+}
+
+func newJournalPass(scans []*scan) pass {
+	stage := scans[0].journal.stage
+	p := &journalPass{scans: scans, keys: findJournalKeys(scans), pages: findTable[journal.Page](scans[0].plan, stage, "pages")}
+	return pass{stage: stage, start: p.keys.Start, read: p.readKey, finish: p.flushScans}
+}
+
+// findJournalKeys leaves out what was written before the periods, or longer ago than the measure keeps its figures.
+func findJournalKeys(scans []*scan) journal.KeyRange {
+	first := scans[0]
+	firstDay := first.journal.firstDay
+	for _, s := range scans {
+		firstDay = min(firstDay, s.journal.firstDay)
+	}
+	positions := first.view.Positions()
+	now := positions[0].LogTime
+	keptSince := now - state.Time(first.measure.daysKept)*state.Day
+	for _, p := range positions {
+		now = max(now, p.LogTime)
+	}
+	return journal.FindKeys(firstDay, keptSince, now)
+}
+
+func (p *journalPass) readKey(r operators.Reader) error {
+	if p.keys.BeginsAfter(r.Key()) {
+		return nil
+	}
+	for _, s := range p.scans {
+		s.reader = r
+	}
+	p.pages.Scan(r, "", func(_ string, page *journal.Page) bool {
+		p.readPage(page)
+		return true
+	})
+	return p.checkSizes()
+}
+
+func (p *journalPass) readPage(page *journal.Page) {
+	r := &p.reader
+	// A copy would cost a year's report a tenth of its time. The page's memory is reused afterwards.
+	r.Reset(unsafe.String(unsafe.SliceData(page.Packed), len(page.Packed)))
+	for r.NextEntry() {
+		var lines []journal.Line
+		for _, s := range p.scans {
+			if !s.journal.wantsEntry(&r.Entry) {
+				continue
+			}
+			if lines == nil {
+				lines = r.ReadLines()
+			}
+			s.journal.readEntry(&r.Entry, lines)
+		}
+	}
+}
+
+func (p *journalPass) flushScans() error {
+	for _, s := range p.scans {
+		if s.journal.flush != nil {
+			s.journal.flush()
+		}
+	}
+	return p.checkSizes()
+}
+
+func (p *journalPass) checkSizes() error {
+	for _, s := range p.scans {
+		if err := s.checkSize(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
