@@ -31,10 +31,8 @@ func (t *Throttle) RestIfDue(rest, longest time.Duration) {
 	if took < sliceTime {
 		return
 	}
-	if applied := t.applied(); applied != t.seen {
-		t.seen, t.busy = applied, time.Now()
-	}
-	if rest > 0 && time.Since(t.busy) < idleAfter {
+	t.noteEntries()
+	if rest > 0 && t.isDeciding() {
 		time.Sleep(min(rest*took/sliceTime, longest))
 	} else {
 		runtime.Gosched()
@@ -42,8 +40,29 @@ func (t *Throttle) RestIfDue(rest, longest time.Duration) {
 	t.began = time.Now()
 }
 
+func (t *Throttle) noteEntries() {
+	if applied := t.applied(); applied != t.seen {
+		t.seen, t.busy = applied, time.Now()
+	}
+}
+
+func (t *Throttle) isDeciding() bool { return time.Since(t.busy) < idleAfter }
+
+// idleScanSlice is the slice of a scan while the node is idle; an entry ends it early. Each yield wakes another
+// thread, and may move the scan away from its processor's cache.
+const idleScanSlice = 4 * time.Millisecond
+
 // scanRest leaves a scan about a sixth of a processor.
 const scanRest = 800 * time.Microsecond
 
 // RestInScan is [Throttle.RestIfDue] for a report.
-func (t *Throttle) RestInScan() { t.RestIfDue(scanRest, scanRest) }
+func (t *Throttle) RestInScan() {
+	took := time.Since(t.began)
+	if took < sliceTime {
+		return
+	}
+	t.noteEntries()
+	if took >= idleScanSlice || t.isDeciding() {
+		t.RestIfDue(scanRest, scanRest)
+	}
+}
