@@ -74,8 +74,31 @@ type ReportBody struct {
 	HasMore  bool `json:"more_rows,omitempty" doc:"a further page follows"`
 }
 
-func (a *reportAPI) listReports(ctx context.Context, _ *struct{}) (*route.Response[ReportsBody], error) {
-	return backend.RespondWithIndex(ctx, a.cluster, "reports", ReportsBody{report.ListMeasures(a.plan), report.Dimensions[:]})
+type reportsInput struct {
+	Measure string `query:"measure" doc:"only this measure, and its dimensions"`
+}
+
+func (a *reportAPI) listReports(ctx context.Context, in *reportsInput) (*route.Response[ReportsBody], error) {
+	if in.Measure == "" {
+		return backend.RespondWithIndex(ctx, a.cluster, "reports", ReportsBody{report.ListMeasures(a.plan), report.Dimensions[:]})
+	}
+	m, err := a.findMeasure(in.Measure)
+	if err != nil {
+		return nil, err
+	}
+	dimensions := slices.DeleteFunc(slices.Clone(report.Dimensions[:]), func(d report.Column) bool { return !slices.Contains(m.Dimensions, d.Name) })
+	return backend.RespondWithIndex(ctx, a.cluster, "reports", ReportsBody{[]report.Measure{m}, dimensions})
+}
+
+func (a *reportAPI) findMeasure(name string) (report.Measure, error) {
+	var names []string
+	for _, m := range report.ListMeasures(a.plan) {
+		if m.Name == name {
+			return m, nil
+		}
+		names = append(names, m.Name)
+	}
+	return report.Measure{}, problem.New(http.StatusNotFound, problem.CodeNotFound, "report "+name+": there is no such measure; there are "+strings.Join(names, ", "))
 }
 
 type reportInput struct {
@@ -161,27 +184,23 @@ func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResp
 }
 
 func (a *reportAPI) admitReport(c *access.Caller, in *reportInput) error {
-	var names []string
-	measures, what := report.ListMeasures(a.plan), "report "+in.Measure
-	for _, m := range measures {
-		names = append(names, m.Name)
+	m, err := a.findMeasure(in.Measure)
+	if err != nil {
+		return err
 	}
-	at := slices.Index(names, in.Measure)
-	if at < 0 {
-		return problem.New(http.StatusNotFound, problem.CodeNotFound, what+": there is no such measure; there are "+strings.Join(names, ", "))
-	}
-	roles := []access.Role{access.Role(measures[at].Role)}
-	for _, job := range measures[at].Jobs {
+	what := "report " + in.Measure
+	roles := []access.Role{access.Role(m.Role)}
+	for _, job := range m.Jobs {
 		roles = append(roles, access.Role(job))
 	}
 	switch err := c.RequireRole(what, roles...); {
 	case err != nil:
 		return err
-	case c.IsTenant() && !measures[at].ForBrands:
+	case c.IsTenant() && !m.ForBrands:
 		return c.RequireAllBrands(what)
 	case in.filters["brand"] != "" && !c.HasBrand(in.filters["brand"]):
 		return c.RequireBrand(what, in.filters["brand"])
-	case !measures[at].HasPlaces():
+	case !m.HasPlaces():
 		return c.RequireAllLocations(what)
 	case in.filters["place"] != "":
 		return c.RequireLocation(what, in.filters["place"])

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -86,6 +87,26 @@ func TestWhoGetsWhichReport(t *testing.T) {
 		if w := callAs(t, h, c.token, "GET /v1/reports/"+c.question, ""); w.Code != c.status || !strings.Contains(w.Body.String(), c.want) {
 			t.Errorf("%s as %s = %d %s; want %d with %s", c.question, c.token, w.Code, w.Body, c.status, c.want)
 		}
+	}
+}
+
+func TestOneMeasureIsDescribed(t *testing.T) {
+	h := newHandler(t, running(), addTokens)
+	w := callAs(t, h, "orders", "GET /v1/reports?measure=trade", "")
+	var body retailapi.ReportsBody
+	if err := json.Unmarshal(w.Body.Bytes(), &body); err != nil {
+		t.Fatal(err)
+	}
+	if len(body.Measures) != 1 || body.Measures[0].Name != "trade" || len(body.Dimensions) != len(body.Measures[0].Dimensions) {
+		t.Errorf("trade is described as %s; want it alone, with its dimensions", w.Body)
+	}
+	for _, d := range body.Dimensions {
+		if !slices.Contains(body.Measures[0].Dimensions, d.Name) {
+			t.Errorf("trade comes with the dimension %s, which it lacks", d.Name)
+		}
+	}
+	if w := callAs(t, h, "orders", "GET /v1/reports?measure=sales", ""); w.Code != 404 || !strings.Contains(w.Body.String(), "sales-by-origin") {
+		t.Errorf("an unknown measure = %d %s; want 404 with the known ones", w.Code, w.Body)
 	}
 }
 
