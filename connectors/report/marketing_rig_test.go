@@ -197,6 +197,10 @@ func (v mallView) ReadKey(stage, key string, fn func(operators.Reader) error) er
 	return v.stageCopy.ReadKey(stage, key, func(r operators.Reader) error { return fn(mallReader{r, v}) })
 }
 
+func (v mallView) ScanKeys(ctx context.Context, stage string, shard state.Shard, from string, fn func(operators.Reader) bool) error {
+	return v.stageCopy.ScanKeys(ctx, stage, shard, from, func(r operators.Reader) bool { return fn(mallReader{r, v}) })
+}
+
 func (v mallView) ScanStage(ctx context.Context, stage string, progress func(int, int), fn func(operators.Reader) error) error {
 	return v.stageCopy.ScanStage(ctx, stage, progress, func(r operators.Reader) error { return fn(mallReader{r, v}) })
 }
