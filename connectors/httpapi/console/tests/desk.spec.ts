@@ -98,6 +98,7 @@ test("the order desk works through the orders at risk", async ({ page, rig }) =>
     await confirm(page, "Hold the order");
     expect((await readOrder("paused")).hold).toMatchObject({ author: "desk", reason: markup });
     await clickButton(page, "Cancel order");
+    await expect(dialog.getByRole("button", { name: "Keep the order" })).toBeFocused();
     expect(await readPreview(page, "Nothing is reserved")).toBe(0);
     await checkView(page);
     await clickButton(dialog, "Cancel the order");

@@ -143,6 +143,7 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
   await expectRefusal(page, "customer.age");
   await checkView(page);
   await fillIn(page, { Condition: "" });
+  await expect(dialog.getByRole("alert")).toBeHidden();
   await dialog.getByLabel("Add a variable").selectOption({ label: "customer.purchases" });
   await expect(dialog).toContainText(/Matches 30 of 120 customers.*lack of consent: 10/s);
   await dialog.getByLabel("Needs consent to").selectOption("");

@@ -94,6 +94,7 @@ test("the node still says the fixed words of every node: entry", () => {
   const folders = [
     "operators",
     "connectors/report",
+    "connectors/wire",
     "connectors/httpapi/retailapi/serviceapi",
     "connectors/comparison",
     "connectors/httpapi/retailapi",
@@ -102,7 +103,8 @@ test("the node still says the fixed words of every node: entry", () => {
     "internal/retailbacktest",
     "internal/cli/backtestcmd",
   ];
-  const sources = folders.map((folder) => readSources(folder, /(?<!_gen)\.go$/)).join("\n");
+  const sources =
+    folders.map((folder) => readSources(folder, /(?<!_gen)\.go$/)).join("\n") + readText("connectors/cluster.go");
   const code = sources.replace(/^\t*\/\/.*/gm, "").replace(/" ?\+\s*"/g, "");
   const said =
     findAll(code, /"((?:[^"\\\n]|\\.)*)"/g)

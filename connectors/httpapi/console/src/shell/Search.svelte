@@ -112,6 +112,7 @@
 <style>
   .opener {
     flex: 0 1 360px;
+    justify-content: start;
     border-color: var(--line);
     background: var(--page);
     color: var(--muted);

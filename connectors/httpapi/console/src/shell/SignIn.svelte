@@ -44,7 +44,9 @@
           <p>{t("If this lasts, tell whoever runs the cluster.")}</p>
         </Notice>
       {:else if hasAccount()}
-        <Notice tone="info" title={t("Your sign-in has ended")}>{t("Sign in again to go on where you were.")}</Notice>
+        <Notice tone="info" title={t("Your sign-in has ended")}>
+          <p>{t("Sign in again to go on where you were.")}</p>
+        </Notice>
       {/if}
       {#if hasProvider}
         <button type="button" class="primary" disabled={isLeaving} onclick={leaveForProvider}>
@@ -60,7 +62,7 @@
           tone="bad"
           title={t("This node does not know that token")}
         >
-          {t("Check that you have copied all of it, and nothing else.")}
+          <p>{t("Check that you have copied all of it, and nothing else.")}</p>
         </Notice>{/if}
       <label>
         {t("Token")}

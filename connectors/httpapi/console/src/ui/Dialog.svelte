@@ -7,7 +7,11 @@
   let { title, onclose, children }: { title: string; onclose: () => void; children: Snippet } = $props();
   let dialog = $state<HTMLDialogElement>();
 
-  $effect(() => dialog?.showModal());
+  $effect(() => {
+    dialog?.showModal();
+    // A second press of Enter must destroy nothing.
+    dialog?.querySelector<HTMLElement>(".destructive:focus + button")?.focus();
+  });
 
   /** Nobody would see what comes of a write whose form is gone. */
   const isWriting = () => Boolean(dialog?.querySelector("form[aria-busy=true]"));

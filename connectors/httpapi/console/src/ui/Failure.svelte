@@ -25,3 +25,10 @@
     <button onclick={retry}>{t("Try again")}</button>
   </Notice>
 </div>
+
+<style>
+  /* A page or a form has margins of its own. */
+  :global(.stack) > div {
+    padding: 0;
+  }
+</style>

@@ -1,8 +1,9 @@
 <!-- @component Fields and the button that sends them. If that fails, it says why and keeps what was typed. -->
 <script lang="ts">
   import type { Snippet } from "svelte";
-  import { toError } from "$lib/api";
+  import { ApiError, toError } from "$lib/api";
   import { formatSentence } from "$lib/format";
+  import { hasStatus } from "$lib/request";
   import { toast } from "$lib/toast.svelte";
   import Notice from "./Notice.svelte";
 
@@ -21,6 +22,12 @@
   let { submit, run, disabled = false, destructive = false, actions, children }: Props = $props();
   let busy = $state(false);
   let fault = $state("");
+  /** Such a fault is outdated once a field changes. A warning of a collision or of a lost answer is not. */
+  let isAboutFields = false;
+
+  function oninput() {
+    if (isAboutFields) fault = "";
+  }
 
   async function onsubmit(event: SubmitEvent) {
     event.preventDefault();
@@ -31,18 +38,20 @@
       if (text) Object.assign(toast, { text, failed: false });
     } catch (error) {
       fault = formatSentence(toError(error).message);
+      isAboutFields = !(error instanceof ApiError) || hasStatus(error, 400) || hasStatus(error, 422);
     }
     busy = false;
   }
 </script>
 
-<form class="stack" aria-busy={busy} {onsubmit}>
+<form class="stack" aria-busy={busy} {onsubmit} {oninput}>
   {@render children?.()}
   <div class="stack foot">
     {#if fault}<Notice tone="bad" title={fault} />{/if}
     <div class="inline">
       <button class={["primary", { destructive }]} disabled={busy || disabled}>{submit}</button>
-      {@render actions?.()}
+      <!-- Once a removal is on its way, no button may offer to keep the thing. -->
+      {#if !(destructive && busy)}{@render actions?.()}{/if}
     </div>
   </div>
 </form>
@@ -52,8 +61,9 @@
   :global(dialog) .foot {
     position: sticky;
     bottom: 0;
-    margin-block: -8px calc(-1 * var(--gap));
-    padding-block: 8px var(--gap);
+    margin: 0 calc(-1 * var(--gap)) calc(-1 * var(--gap));
+    padding: 12px var(--gap);
+    border-top: 1px solid var(--line);
     background: var(--surface);
   }
 </style>

@@ -37,6 +37,7 @@
   }
   .text {
     display: grid;
+    align-content: start;
     justify-items: start;
     gap: 4px;
     color: var(--text);

@@ -120,6 +120,9 @@ Where it is narrow, each row becomes a block.
   tbody tr:hover {
     background: var(--page);
   }
+  tbody tr:has(:global(input:checked)) {
+    background: var(--accent-soft);
+  }
   .note {
     display: none;
     background: var(--accent-soft);

@@ -23,16 +23,20 @@
 </script>
 
 <div class="inline">
-  {#if proposal.state !== "accepted" && mayAccept(proposal)}
+  <span class={{ unavailable: proposal.state === "accepted" || !mayAccept(proposal) }}>
     <Action run={() => sendAnswer("accepted")}><CheckIcon size={14} />{t("Accept")}</Action>
-  {/if}
-  {#if proposal.state !== "declined"}
+  </span>
+  <span class={{ unavailable: proposal.state === "declined" }}>
     <Action run={() => sendAnswer("declined")}><XIcon size={14} />{t("Decline")}</Action>
-  {/if}
+  </span>
 </div>
 
 <style>
   div {
     flex-wrap: nowrap;
+  }
+  /* It keeps its room, or a double click would give the opposite answer. */
+  .unavailable {
+    visibility: hidden;
   }
 </style>

@@ -47,7 +47,10 @@
     </Cell>
     <Cell label={t("Proposal")} wide>
       <strong>{nameCode(proposal.kind)}</strong>
-      {#if proposal.answer}<Badge code={proposal.state} />{/if}
+      {#if proposal.answer}<Badge
+          code={proposal.state}
+          text={proposal.state === "accepted" ? t("Accepted") : undefined}
+        />{/if}
       <p class="muted">{formatSentence(proposal.because)}</p>
     </Cell>
     <Cell label={t("Item")}>

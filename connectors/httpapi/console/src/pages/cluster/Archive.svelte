@@ -19,7 +19,11 @@
     <Fact label={t("Behind by")}>
       {t("{count, plural, one {# second} other {# seconds}}", { count: Math.round(archive.lag_seconds) })}
     </Fact>
-    <Fact label={t("Yet to upload")}>{t("{size} MiB", { size: formatRounded(waitingBytes / 2 ** 20) })}</Fact>
+    <Fact label={t("Yet to upload")}>
+      {waitingBytes < 2 ** 20
+        ? t("{size} KiB", { size: formatRounded(Math.ceil(waitingBytes / 2 ** 10)) })
+        : t("{size} MiB", { size: formatRounded(waitingBytes / 2 ** 20) })}
+    </Fact>
     <Fact label={t("Newest snapshot")}>
       {#if archive.snapshot}<Time at={archive.snapshot} />{/if}
       {#if !archive.restorable}<Badge tone="warn" text={archive.snapshot ? t("Before a gap") : t("None known")} />{/if}

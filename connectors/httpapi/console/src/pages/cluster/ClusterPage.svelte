@@ -45,8 +45,8 @@
           hasArchive={Boolean(cluster.archive)}
         />{#if cluster.layout}<Layout layout={cluster.layout} nodes={cluster.nodes ?? []} />{/if}<Groups
           {cluster}
-        />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<FeaturesOff /><Inputs
+        />{#if cluster.archive}<Archive archive={cluster.archive} />{/if}<Inputs
           inputs={cluster.inputs ?? []}
-        />{/if}{/snippet}
+        /><FeaturesOff />{/if}{/snippet}
   </Loaded>
 </Page>

@@ -51,7 +51,9 @@
           </Fact><Fact label={t("Segments")}>{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
           {#if customer.held_out?.length}<Fact label={t("Held out by")}>{customer.held_out.join(", ")}</Fact>{/if}
           <Fact label={t("Interested in")}>
-            <Ref kind="item" id={customer.interests.slice(0, 3).map((item) => item.sku)} />
+            {#each customer.interests.slice(0, 3) as { sku }, index (index)}<div>
+                <Ref kind="item" id={sku} />
+              </div>{:else}<span class="muted">–</span>{/each}
           </Fact>
           <Fact label={t("Consent")}>
             {#each customer.consents as consent, index (index)}<Badge

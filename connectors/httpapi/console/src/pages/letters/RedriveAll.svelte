@@ -61,7 +61,7 @@
       {#each rows as { name, count, outcome } (name)}
         <div>
           <dt>{name}</dt>
-          <dd class="figures"><strong>{formatNumber(count)}</strong></dd>
+          <dd class={["figures", { failed: outcome && count > 0 }]}><strong>{formatNumber(count)}</strong></dd>
           {#each run.counts.filter((each) => each.outcome === outcome) as reason (reason.code)}
             <dd class="reason"><small>{nameCode(reason.code ?? "")} · {formatNumber(reason.count)}</small></dd>
           {/each}
@@ -101,6 +101,9 @@
     column-gap: var(--gap);
     padding: 8px 0;
     border-bottom: 1px solid var(--line);
+  }
+  .failed {
+    color: var(--bad);
   }
   .reason {
     grid-column: 1 / -1;

@@ -26,7 +26,7 @@
   title={t("Order flow")}
   about={flows.length
     ? t(
-        "The last {count, plural, one {# order} other {# orders}}, from the place of ordering to the place that serves.",
+        "The last {count, plural, one {order} other {# orders}}, from the place of ordering to the place that serves.",
         { count: flows.length },
       )
     : ""}

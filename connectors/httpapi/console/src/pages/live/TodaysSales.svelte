@@ -31,7 +31,7 @@
     };
   }
 
-  // A report costs the node up to a second.
+  // Each report reads the sales of several days.
   const sales = new Poll(readSales, { everyMs: 120_000 });
   const about = $derived(
     sales.value ? t("As of {time}. Each place counts by its own calendar day.", { time: sales.value.time }) : "",

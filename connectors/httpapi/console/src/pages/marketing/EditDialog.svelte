@@ -43,7 +43,12 @@
 </Dialog>
 {#if isRemoving}
   <Dialog title={t("Remove {name}", { name: edit.name })} onclose={() => (isRemoving = false)}>
-    <Form submit={t("Remove")} run={removeEntry} destructive><p>{consequence}</p></Form>
+    <Form submit={t("Remove")} run={removeEntry} destructive>
+      <p>{consequence}</p>
+      {#snippet actions()}<button type="button" onclick={(event) => event.currentTarget.closest("dialog")?.close()}>
+          {t("Keep it")}
+        </button>{/snippet}
+    </Form>
   </Dialog>
 {/if}
 

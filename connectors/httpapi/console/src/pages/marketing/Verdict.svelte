@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatRounded } from "$lib/format";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
 
   let { check, isRule }: { check: Schemas["ConditionCheck"]; isRule: boolean } = $props();
@@ -27,7 +27,7 @@
   <Notice tone="warn" title={faults[code] ?? t("This condition is not allowed")}>
     <p>
       {line && column && detail
-        ? t("Line {line}, character {column}: {detail}", { line, column, detail })
+        ? t("Line {line}, character {column}: {detail}", { line, column, detail: translateSentence(detail) })
         : check.fault}
     </p>
   </Notice>

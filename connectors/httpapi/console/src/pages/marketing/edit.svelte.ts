@@ -2,7 +2,7 @@ import { ApiError } from "$lib/api";
 import { t } from "$lib/translate";
 import { nameCode } from "$lib/words";
 import { isRefusal } from "$lib/write";
-import { mergeChanges } from "../policies/merge";
+import { isEqual, mergeChanges } from "../policies/merge";
 
 /** Where named entries are kept, such as the segments of a policy. */
 export interface Store<T> {
@@ -10,8 +10,6 @@ export interface Store<T> {
   /** Reads an entry as it is now. `write` replaces that, or without an argument removes it. */
   open: (name: string) => Promise<{ stored?: T; write: (entry?: T) => Promise<void> }>;
 }
-
-const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
 /** The node spells decimals and times in its own way, and leaves some empty values out. */
 function normalise(value: unknown): unknown {
@@ -97,6 +95,6 @@ export class Edit<T extends object> {
   #warnIfUnknown(stored: T | undefined, warning: string) {
     if (isEqual(stored, this.#known)) return;
     this.#known = stored;
-    throw new Error(warning);
+    throw new ApiError(409, warning);
   }
 }

@@ -1,7 +1,7 @@
 import { get, post, type Body, type Schemas } from "$lib/api";
 import { hasStatus } from "$lib/request";
 import { session } from "$lib/session.svelte";
-import { t } from "$lib/translate";
+import { t, translateSentence } from "$lib/translate";
 import { writeOnce } from "$lib/write";
 import type { Store } from "./edit.svelte";
 
@@ -14,7 +14,7 @@ export type HoldOut = NonNullable<Actions["hold_outs"]>[number];
 /** A condition's own field shows where its fault is. */
 function explainFault(fault: string): string {
   const [, reason] = /^(?:when|suits): \w+ at \d+:\d+: (.*)/s.exec(fault) ?? [];
-  return reason ? t("A condition has a fault: {reason}", { reason }) : fault;
+  return reason ? t("A condition has a fault: {reason}", { reason: translateSentence(reason) }) : fault;
 }
 
 /** `path` is that of the edited entry. Faults are told without it, since a position means nothing in a form. */

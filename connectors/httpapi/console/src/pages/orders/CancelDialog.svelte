@@ -12,7 +12,7 @@
     await sendEvent({ type: "order.cancelled", order: order.order });
     await ondone();
     onclose();
-    return t("The order is cancelled.");
+    return t("Order {order} is cancelled.", { order: order.order });
   }
 </script>
 

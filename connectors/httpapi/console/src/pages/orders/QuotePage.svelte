@@ -44,7 +44,9 @@
                   label={t("Quantity")}
                   value={line.quantity}
                   decimals={line.decimals}
-                /><Cell label={t("Would be")}><Badge code={line.outcome} /></Cell>
+                /><Cell label={t("Outcome")}>
+                  <Badge code={line.outcome} text={line.outcome === "allocated" ? t("Can be allocated") : undefined} />
+                </Cell>
                 <Cell label={t("From place")} wide>
                   {#each line.parts as part, index (index)}<p>
                       {t("{quantity} from {place}", {

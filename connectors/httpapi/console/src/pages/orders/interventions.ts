@@ -31,12 +31,15 @@ export const actionTexts: Record<Action, { button: string; submit: string; about
   },
 };
 
+/** It names the order, since the next one may be open before the sentence goes away. */
 function describeResult(action: Action, order: Order): string {
-  if (action === "hold") return t("The order is on hold.");
-  if (action === "release") return t("The order is released.");
+  if (action === "hold") return t("Order {order} is on hold.", { order: order.order });
+  if (action === "release") return t("Order {order} is released.", { order: order.order });
   const { places, decisions } = describeServing(order);
-  if (!decisions) return t("The order is now served from {places}.", { places: places.join(", ") });
-  return t("The order is now served from {places}, for {cost}.", {
+  if (!decisions)
+    return t("Order {order} is now served from {places}.", { order: order.order, places: places.join(", ") });
+  return t("Order {order} is now served from {places}, for {cost}.", {
+    order: order.order,
     places: places.join(", "),
     cost: formatMoney(sumCost(decisions), findCostCurrency(order)),
   });

@@ -6,7 +6,7 @@
   import { formatShare } from "$lib/format";
   import { hasStatus } from "$lib/request";
   import { session } from "$lib/session.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import Action from "$ui/Action.svelte";
   import Bar from "$ui/Bar.svelte";
   import Card from "$ui/Card.svelte";
@@ -66,7 +66,7 @@
       throw error;
     }
     if (status.state === "failed")
-      throw new Error(t("The backtest has failed: {reason}", { reason: status.error ?? "" }));
+      throw new Error(t("The backtest has failed: {reason}", { reason: translateSentence(status.error ?? "") }));
     return undefined;
   }
 

@@ -5,7 +5,7 @@
   import { get, type Schemas } from "$lib/api";
   import { hasStatus } from "$lib/request";
   import { route } from "$lib/route.svelte";
-  import { t } from "$lib/translate";
+  import { t, translateSentence } from "$lib/translate";
   import { isRefusal } from "$lib/write";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
@@ -76,6 +76,8 @@
   }
 </script>
 
+<!-- The collision itself stands beside the button that it stops, which may be far below. -->
+{#if isOutdated}<Notice tone="warn" title={t("There is a newer version. Take it into your draft below.")} />{/if}
 <div class="halves">
   <Card
     title={start ? t("Draft from version {version}", { version: start.version }) : t("Draft")}
@@ -96,7 +98,7 @@
             })}
           >
             <ul>
-              {#each faults as fault, index (index)}<li>{fault}</li>{/each}
+              {#each faults as fault, index (index)}<li>{translateSentence(fault)}</li>{/each}
             </ul>
           </Notice>
         {/if}
@@ -156,6 +158,12 @@
 <style>
   .halves {
     align-items: start;
+  }
+  @media (width >= 1100px) and (height >= 800px) {
+    .halves > :global(section) {
+      position: sticky;
+      top: 68px; /* below the header */
+    }
   }
   textarea {
     padding: 8px 10px;

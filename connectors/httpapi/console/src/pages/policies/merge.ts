@@ -1,7 +1,7 @@
 type Fields = Record<string, unknown>;
 
 const hasFields = (value: unknown): value is Fields => value instanceof Object && !Array.isArray(value);
-const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+export const isEqual = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
 /**
  * Applies to `mine` what `theirs` has changed since `base`. Where both have changed a value, it keeps mine and names

@@ -4,6 +4,7 @@
   import { type Schemas, get } from "$lib/api";
   import { formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { hasStatus } from "$lib/request";
   import { route } from "$lib/route.svelte";
   import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
@@ -19,7 +20,7 @@
 
   let { id }: { id: string } = $props();
   let percent = $state(0);
-  const catalogue = new Poll(() => get("/v1/reports"), { everyMs: 0 });
+  const catalogue = new Poll(() => get("/v1/reports", { measure: id }), { everyMs: 0 });
   const measure = $derived(catalogue.value?.measures?.find((each) => each.name === id));
   const dimensions = $derived(measure?.dimensions ?? []);
 
@@ -88,17 +89,17 @@
   {#if percent && !answer.value && !answer.error}<p class="muted">
       {t("{percent}% of the data has been read…", { percent })}
     </p>{/if}
-  <Loaded from={answer}>
-    {#snippet children({ report, readRows })}
-      {#each report.warnings ?? [] as title (title)}<Notice tone="warn" title={translateSentence(title)} />{/each}
-      {#if report.compared}<p class="muted">
-          {t("Compared with {from} to {to}.", { from: report.compared.from, to: report.compared.to })}
-        </p>{/if}
-      {#if report.question.measure === "lift"}<LiftReport {report} />{:else}<ReportFigures {report} {readRows} />{/if}
-      {const time = $derived(report.positions?.[0]?.log_time)}
-      <small>
-        {#if time}{t("As of {time}.", { time: formatTime(time) })}{/if}
-        {report.limits?.map(translateSentence).join(" ")}
-      </small>{/snippet}
-  </Loaded>
+  {#if !hasStatus(catalogue.error, 404)}<Loaded from={answer}>
+      {#snippet children({ report, readRows })}
+        {#each report.warnings ?? [] as title (title)}<Notice tone="warn" title={translateSentence(title)} />{/each}
+        {#if report.compared}<p class="muted">
+            {t("Compared with {from} to {to}.", { from: report.compared.from, to: report.compared.to })}
+          </p>{/if}
+        {#if report.question.measure === "lift"}<LiftReport {report} />{:else}<ReportFigures {report} {readRows} />{/if}
+        {const time = $derived(report.positions?.[0]?.log_time)}
+        <small>
+          {#if time}{t("As of {time}.", { time: formatTime(time) })}{/if}
+          {report.limits?.map(translateSentence).join(" ")}
+        </small>{/snippet}
+    </Loaded>{/if}
 </Page>
