@@ -82,7 +82,7 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   await sendEvent(url, { type: "campaign", ...(await readCampaign()), name: "Named by a colleague" });
   await page.getByLabel("Grant coupons").check();
   await expect(findDialog(page)).toContainText("Switched off: coupons");
-  await fillIn(page, { "Coupon budget": "500" });
+  await fillIn(page, { "Number of coupons": "500" });
   await checkView(page);
   await submit(page);
   expect(await readCampaign()).toMatchObject({

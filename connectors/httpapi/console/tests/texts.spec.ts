@@ -164,6 +164,11 @@ for (const [name, english, translation] of sentenceCases) {
   });
 }
 
+test("the metrics of a lift are translated, but not a user's words that end like one", () => {
+  expect(chinese.translate("buyers, purchases, CNY revenue")).toBe("购买率，购买次数，收入（CNY）");
+  expect(chinese.translate("more revenue")).toBe("more revenue");
+});
+
 test("a sentence that can be read in very many ways stays English, and is given up soon", () => {
   const start = performance.now();
   for (const part of [": ", ", ", "; ", "a: b, ", "1 here, ", "1"]) {

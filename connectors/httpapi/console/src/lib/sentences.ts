@@ -95,6 +95,8 @@ export class SentenceTranslator {
         return this.#catalogue.get(`code:${text}`) ?? text;
       case "n":
         return /^-?\d[\d.,]*$/.test(text) ? text : undefined;
+      case "currency":
+        return /^[A-Z]{3}$/.test(text) ? text : undefined;
       case "listed":
         return text.includes(", ") ? undefined : text;
       default:

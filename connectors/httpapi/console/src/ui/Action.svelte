@@ -6,7 +6,9 @@
   let { run, children }: { run: () => Promise<string>; children: Snippet } = $props();
   let busy = $state(false);
 
-  async function onclick() {
+  async function onclick(event: MouseEvent) {
+    // By the second click of a double click, the next row may have moved under the pointer.
+    if (event.detail > 1) return;
     busy = true;
     await reportOutcome(run);
     busy = false;

@@ -35,7 +35,7 @@
     max-width: none;
     margin: auto;
     padding: 0;
-    scroll-padding-bottom: 72px; /* a focused field must not lie under the buttons of a Form */
+    scroll-padding-bottom: 130px; /* a focused field must not lie under the fault and the buttons of a Form */
     border: 1px solid var(--line-strong);
     border-radius: var(--radius);
     background: var(--surface);

@@ -22,11 +22,16 @@
   let { submit, run, disabled = false, destructive = false, actions, children }: Props = $props();
   let busy = $state(false);
   let fault = $state("");
-  /** Such a fault is outdated once a field changes. A warning of a collision or of a lost answer is not. */
+  /** Such a fault is outdated once a field changes. A warning of overwriting or of a lost answer is not. */
   let isAboutFields = false;
 
   function oninput() {
     if (isAboutFields) fault = "";
+  }
+
+  /** A double click must not pass over the warning that its first click has brought. */
+  function onclick(event: MouseEvent) {
+    if (event.detail > 1) event.preventDefault();
   }
 
   async function onsubmit(event: SubmitEvent) {
@@ -49,7 +54,7 @@
   <div class="stack foot">
     {#if fault}<Notice tone="bad" title={fault} />{/if}
     <div class="inline">
-      <button class={["primary", { destructive }]} disabled={busy || disabled}>{submit}</button>
+      <button class={["primary", { destructive }]} disabled={busy || disabled} {onclick}>{submit}</button>
       <!-- Once a removal is on its way, no button may offer to keep the thing. -->
       {#if !(destructive && busy)}{@render actions?.()}{/if}
     </div>

@@ -61,7 +61,9 @@
   <Fact
     label={t("Accepted today")}
     figure={t("{count, number} of {most, number}", { count: list.accepted_items, most: list.max_items })}
-  />
+  >
+    {#if list.accepted_items > list.max_items}{t("That is more than a day’s work.")}{/if}
+  </Fact>
   <Fact label={t("Left out")}>
     {#each list.left_out as omission (omission.reason)}<p>{describeOmission(omission)}</p>{:else}{t("Nothing")}{/each}
   </Fact>

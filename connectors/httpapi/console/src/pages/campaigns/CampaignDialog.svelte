@@ -50,7 +50,7 @@
     <SwitchedOff {answer} />
     <div class="fields">
       <label>
-        {t("Coupon budget")}
+        {t("Number of coupons")}
         <input type="number" required min={edit.isNew ? 1 : 0} bind:value={draft.budget} />
       </label>
       <label>

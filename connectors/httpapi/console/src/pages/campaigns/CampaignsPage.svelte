@@ -53,7 +53,7 @@
         </Cell><Cell label={t("Brands")} value={item.brands.join(", ")} /><Cell label={t("Begins")}>
           <Time at={item.from} />
         </Cell><Cell label={t("Ends")}><Time at={item.until} /></Cell><Cell
-          label={t("Coupon budget")}
+          label={t("Number of coupons")}
           numeric
           value={item.coupons ? item.budget : ""}
         /><Cell label={t("Per person")} numeric value={item.coupons ? item.per_person : ""} />

@@ -31,7 +31,10 @@
         <strong>{name}</strong>
         <small>{t("{count, plural, one {# partition} other {# partitions}}", { count: partitions.length })}</small>
       </Cell><Cell label={t("State")}>
-        {#each states as code (code)}<Badge {code} text={capitalise(code)} />{:else}<Badge code="idle" />{/each}
+        {#each states as code (code)}<Badge
+            {code}
+            text={/^\w+$/.test(code) ? undefined : capitalise(code)}
+          />{:else}<Badge code="idle" />{/each}
       </Cell>
       <Cell
         label={t("Lag")}

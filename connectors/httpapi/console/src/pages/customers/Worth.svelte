@@ -34,7 +34,7 @@
     </Fact>
   </Facts>
   <Facts>
-    <Fact label={t("Expected purchases")}>
+    <Fact label={t("Expected purchases × spend on each")}>
       {formatRounded(terms.expected_purchases)} × {formatMoney(terms.expected_spend, value.currency)}
     </Fact><Fact label={t("Approach")}>{nameCode(value.strategy || "none")}</Fact><Fact label={t("Entitled to")}>
       {value.entitlements.map(nameCode).join(", ") || "–"}

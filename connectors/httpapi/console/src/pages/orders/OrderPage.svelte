@@ -76,7 +76,7 @@
         <div class="stack">
           <Card title={t("Details")}>
             <Facts>
-              <Fact label={t("Channel")}>{nameCode(order.origin.channel)}</Fact><Fact label={t("Ordered at")}>
+              <Fact label={t("Channel")}>{nameCode(order.origin.channel)}</Fact><Fact label={t("Place of ordering")}>
                 <Ref kind="place" id={order.origin.location} />
               </Fact>
               {#if order.origin.staff}<Fact label={t("Taken by")}>

@@ -33,7 +33,7 @@
       {:else if extra && extra > 0}
         <Badge tone="warn" text={t("{amount} more", { amount: formatMoney(extra, currency) })} />
       {:else if extra}
-        <Badge tone="good" text={t("{amount} less", { amount: formatMoney(-extra, currency) })} />
+        <Badge tone="neutral" text={t("{amount} less", { amount: formatMoney(-extra, currency) })} />
       {/if}
     </div>
     <p>{serving.places.join(", ") || t("Nothing is reserved.")}</p>

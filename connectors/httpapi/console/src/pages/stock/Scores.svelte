@@ -33,7 +33,12 @@
               label={t("Reached")}
               numeric
             >
-              <Badge tone={Number(term.share) < Number(term.target) ? "warn" : "good"} text={formatShare(term.share)} />
+              {const isShort = $derived(Number(term.share) < Number(term.target))}
+              {const share = $derived(formatShare(term.share))}
+              <Badge
+                tone={isShort ? "warn" : "good"}
+                text={isShort && share === formatShare(term.target) ? `< ${share}` : share}
+              />
             </Cell><Cell label={t("Target")} numeric value={formatShare(term.target)} />{/snippet}
         </Table>{/each}
     {:else}<Empty

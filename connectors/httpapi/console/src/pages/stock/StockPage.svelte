@@ -20,7 +20,12 @@
   const view = $derived(route.query.view);
 </script>
 
-<Page title={t("Stock")} about={t("What the book says, what is promised to orders, and what is still free.")}>
+<Page
+  title={t("Stock")}
+  about={t(
+    "What the book says, what is promised to orders, and what is still free. Safety stock and missing units are not free.",
+  )}
+>
   <Tabs name="view" codes={views} />
   <div class="fields">
     <Filter name="prefix" label={view === "counts" ? t("Count") : t("Item")} />
