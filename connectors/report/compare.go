@@ -193,6 +193,9 @@ func (q *query) listCells(p *pair) []any {
 
 // listEmptyFigures returns those of a row for which nothing was counted. Its base, such as all buyers, may still be above 0.
 func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
+	if s.emptyFigures != nil && len(s.bases) == 0 { // then they are the same for all rows
+		return s.emptyFigures
+	}
 	var f fact
 	for i, d := range by {
 		f[d], _ = dimensions[i].(string)
@@ -201,7 +204,8 @@ func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
 	for _, figure := range s.measure.figures {
 		sums = max(sums, figure.sum+1, figure.divisor+1)
 	}
-	return s.computeFigures(&row{base: s.joinBaseKey(&f), sums: make([]big.Int, sums)})
+	s.emptyFigures = s.appendFigures(nil, &row{base: s.joinBaseKey(&f), sums: make([]big.Int, sums)})
+	return s.emptyFigures
 }
 
 // computeChange returns (now − before) ÷ |before|, or nil if there was nothing before.

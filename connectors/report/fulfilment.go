@@ -60,6 +60,7 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 			s.warnIf(operators.LevelOf(r) < feature.TradeJournal, "Counting begins with feature level %d.", feature.TradeJournal)
 			k := &fulfilmentCounter{place: place, tellsBrandsApart: s.uses(byBrand) || s.Brands != nil, counted: map[countedPart]bool{}}
 			s.addJournalScan(k.addEntry, journal.Decided, journal.Rejected, journal.Promised)
+			s.journal.canCountTotals = true
 			return nil, nil
 		},
 	}
@@ -84,7 +85,8 @@ type fulfilmentCounter struct {
 	tellsBrandsApart bool
 	counted          map[countedPart]bool // only of the few orders whose lines fill several entries
 
-	parcels int64 // grows with each further location of an entry
+	parcels      int64 // grows with each further location of an entry
+	isWholeOrder bool  // the lines that are being added are all of their event, so nothing can count twice
 }
 
 // countedPart is what a row has counted of such an order.
@@ -106,6 +108,10 @@ const sumsOfParcels = 1<<sumCost | 1<<sumPromises
 
 // claimCount reports whether a sum of a row has yet to count the order or the parcel of a line, and notes that it has.
 func (k *fulfilmentCounter) claimCount(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum int) (isFirst bool) {
+	return k.isWholeOrder || k.claimCountForPart(j, e, l, x, sum)
+}
+
+func (k *fulfilmentCounter) claimCountForPart(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum int) (isFirst bool) {
 	bit := uint(1) << sum
 	if e.Serial != 0 {
 		part := countedPart{serial: e.Serial, row: x, sum: sum}
@@ -130,7 +136,7 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []j
 	if e.Marks&journal.Later != 0 && k.place == byOrigin {
 		return
 	}
-	location := ""
+	location, all := "", len(lines)
 	for len(lines) > 0 {
 		l := &lines[0]
 		if l.Location != location {
@@ -140,17 +146,20 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []j
 			lines = lines[1:]
 			continue
 		}
+		isFirst := len(lines) == all
 		var units int64
 		units, lines = k.takeAlikeLines(lines)
+		k.isWholeOrder = isFirst && len(lines) == 0 && e.Serial == 0
 		j.describeLine(e, l, k.place)
-		switch x := j.ensureRowOfLine(sumsOfFulfilment); {
-		case x == nil:
-		case e.Kind == journal.Decided:
-			k.addDecided(j, e, l, units, x)
-		case e.Kind == journal.Rejected:
-			k.addRejected(j, e, l, units, x)
-		default:
-			k.addPromised(j, e, l, x)
+		for x := j.ensureRowOfLine(sumsOfFulfilment); x != nil; x = x.total {
+			switch e.Kind {
+			case journal.Decided:
+				k.addDecided(j, e, l, units, x)
+			case journal.Rejected:
+				k.addRejected(j, e, l, units, x)
+			default:
+				k.addPromised(j, e, l, x)
+			}
 		}
 	}
 }

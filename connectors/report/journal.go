@@ -29,6 +29,9 @@ type journalScan struct {
 	addEntry func(j *journalScan, e *journal.Entry, lines []journal.Line)
 	flush    func() // if set, follows the last entry
 
+	canCountTotals bool  // addEntry also counts in [row.total], which saves the totals a scan of the journal
+	totals         *scan // that has those rows, if the totals are not the sums of the rows
+
 	fact    fact
 	entries int64 // read so far
 
@@ -97,7 +100,11 @@ func (j *journalScan) ensureRowOfLine(sums int) *row {
 	if !j.isInPeriod || !j.passesFilters(&j.fact, nil) || j.isTooLarge() {
 		return nil
 	}
-	return j.openRow(&j.fact, sums)
+	x := j.openRow(&j.fact, sums)
+	if j.totals != nil && x.total == nil {
+		x.total = j.totals.openRow(&j.fact, sums)
+	}
+	return x
 }
 
 func (j *journalScan) setDay(day int64) {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"unsafe"
 
 	"anabranch.dev/operators"
@@ -17,6 +18,7 @@ type journalPass struct {
 }
 
 func newJournalPass(scans []*scan) pass {
+	scans = slices.DeleteFunc(slices.Clone(scans), func(s *scan) bool { return s.journal == nil })
 	stage := scans[0].journal.stage
 	p := &journalPass{scans: scans, keys: findJournalKeys(scans), pages: findTable[journal.Page](scans[0].plan, stage, "pages")}
 	return pass{stage: stage, start: p.keys.Start, read: p.readKey, finish: p.flushScans}

@@ -49,7 +49,8 @@ type query struct {
 	by      []dimension
 	filters fact
 
-	filtered []dimension // those that have a filter
+	filtered     []dimension // those that have a filter
+	isUnfiltered bool        // also by the token, which spares each line of a journal a call
 }
 
 func checkQuestion(asked Question) (*query, error) {
@@ -63,6 +64,7 @@ func checkQuestion(asked Question) (*query, error) {
 			return nil, err
 		}
 	}
+	q.isUnfiltered = len(q.filtered) == 0 && q.Places == nil && q.Brands == nil
 	return q, nil
 }
 
@@ -181,6 +183,10 @@ func (q *query) hasDay(day string) bool {
 
 // passesFilters is [query.admits] without the period.
 func (q *query) passesFilters(f *fact, ignored []dimension) bool {
+	return q.isUnfiltered || q.passesEachFilter(f, ignored)
+}
+
+func (q *query) passesEachFilter(f *fact, ignored []dimension) bool {
 	for _, d := range q.filtered {
 		if q.filters[d] != f[d] && !slices.Contains(ignored, d) {
 			return false

@@ -17,6 +17,7 @@ type row struct {
 	// than reading them, so that waits until a number would wrap, or the pass ends.
 	recent []int64
 	last   lastCounted // in a measure of fulfilment
+	total  *row        // if set, what counts here counts there too
 
 	values []string // of the dimensions that were asked for
 	base   string   // its key in the bases
@@ -54,7 +55,11 @@ func (x *row) addMoney(sum int, amount state.WideDecimal) {
 }
 
 func (x *row) settleSum(sum int) {
-	x.sums[sum].Add(&x.sums[sum], big.NewInt(x.recent[sum]))
+	if whole := &x.sums[sum]; whole.Sign() == 0 {
+		whole.SetInt64(x.recent[sum])
+	} else {
+		whole.Add(whole, big.NewInt(x.recent[sum]))
+	}
 	x.recent[sum] = 0
 }
 

@@ -46,6 +46,8 @@ type scan struct {
 	// The lines of an order mostly belong to one row, which is then looked up once.
 	lastRow *row
 
+	emptyFigures []any // the last result of [scan.listEmptyFigures]
+
 	read        readKey      // of the measure's stage; nil if that is a journal
 	journal     *journalScan // if set, reads a journal next
 	laterPasses []pass       // after both

@@ -27,6 +27,7 @@ type sumTable struct {
 // Numbers of slots.
 const (
 	minSlots = 1 << 9
+	growth   = 16 // each step costs a spill
 	// No limit: the table spills more often.
 	maxSlots = 1 << 17
 )
@@ -76,7 +77,7 @@ func (t *sumTable) addGoods(key []byte, sums goodsSums) {
 	if t.used > min(len(t.slots)/2, maxRows) { // only rows show whether a report is too large
 		t.spillAll()
 		if len(t.slots) < maxSlots {
-			t.slots = make([]sumSlot, 4*len(t.slots))
+			t.slots = make([]sumSlot, growth*len(t.slots))
 		}
 	}
 }

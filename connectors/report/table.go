@@ -30,10 +30,16 @@ func beginTable(q *query, plan *topology.Plan, view connectors.View) (t *table, 
 		isSummedOver := !slices.Contains(q.measure.always, d)
 		return isSummedOver && (t.rows.computeRows != nil || slices.Contains(q.measure.overlapping, d))
 	})
-	if needsOwnScan {
-		t.totals, err = beginScan(q.askForTotal(), plan, view)
+	if !needsOwnScan {
+		return t, nil
 	}
-	return t, err
+	if t.totals, err = beginScan(q.askForTotal(), plan, view); err != nil {
+		return nil, err
+	}
+	if j := t.rows.journal; j != nil && j.canCountTotals {
+		j.totals, t.totals.journal = t.totals, nil
+	}
+	return t, nil
 }
 
 // askForTotal returns the question with only the dimensions that its measure always has, in the same order.
@@ -118,15 +124,14 @@ func (s *scan) listRows() [][]any {
 		for _, value := range x.values {
 			cells = append(cells, value)
 		}
-		rows = append(rows, append(cells, s.computeFigures(x)...))
+		rows = append(rows, s.appendFigures(cells, x))
 	}
 	return rows
 }
 
-func (s *scan) computeFigures(x *row) []any {
-	cells := make([]any, len(s.measure.figures))
-	for i := range cells {
-		cells[i] = s.computeCell(x, &s.measure.figures[i])
+func (s *scan) appendFigures(cells []any, x *row) []any {
+	for i := range s.measure.figures {
+		cells = append(cells, s.computeCell(x, &s.measure.figures[i]))
 	}
 	return cells
 }
