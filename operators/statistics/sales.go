@@ -26,7 +26,8 @@ func ListSums(row state.Visitable) (sums []Sum) {
 	case *Sum:
 		return []Sum{*row}
 	case *journal.Page:
-		for r := journal.NewReader(string(row.Packed)); r.NextEntry(); {
+		r := journal.NewReader(journal.AllTexts)
+		for r.Reset(string(row.Packed)); r.NextEntry(); {
 			if r.Entry.Kind.IsAboutFulfilment() {
 				continue
 			}

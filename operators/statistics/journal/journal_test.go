@@ -40,7 +40,8 @@ func TestSumOfBatchesIsReadAsItWasWritten(t *testing.T) {
 	}
 	page, _ := fillPage(Page{}, sum.Packed)
 	var got []packedEntry
-	for r := NewReader(string(page.Packed)); r.NextEntry(); {
+	r := NewReader(AllTexts)
+	for r.Reset(string(page.Packed)); r.NextEntry(); {
 		got = append(got, packedEntry{r.Entry, slices.Clone(r.ReadLines())})
 	}
 	if !reflect.DeepEqual(got, want) {
@@ -72,9 +73,18 @@ func TestPageIsTheSameHoweverBatchesAreJoined(t *testing.T) {
 
 // Pages are kept for years, so their format can only grow.
 func TestStoredFormat(t *testing.T) {
-	sale := packedEntry{Entry{Kind: Sold, Marks: Imported, Origin: "w", Day: 1, Channel: "c", Currency: "E"},
-		[]Line{{Location: "d", Day: 2, SKU: "k", Brand: "b", Category: "g", Style: "s", Units: 3, Amount: 4, Discount: 5}}}
-	const want = "07" + "02017701630145" + "11" + "09" + "01bf" + "06" + "0164016b016201670173" + "08020a"
+	sale := packedEntry{Entry{Kind: Sold, Marks: Imported, Origin: "w", Day: 1, Channel: "c", Currency: "E"}, []Line{
+		{Location: "d", Day: 2, SKU: "k", Brand: "b", Category: "g", Style: "s", Units: 3, Amount: 4, Discount: 5},
+		{Location: "e", Day: 1, SKU: "k", Brand: "b", Category: "g", Style: "s", Units: 3, Amount: 0x405, Discount: 6},
+		{Location: "e", Day: 1, Brand: "bb", Units: 1},
+	}}
+	const (
+		head          = "07" + "02017701630145"
+		fullLine      = "01bf" + "06" + "0164016b016201670173" + "08020a"
+		plainLine     = "8201030101010101" + "050406" + "656b626773"
+		lineAtLastOne = "c000010000020000" + "6262"
+		want          = head + "2b" + "09" + fullLine + plainLine + lineAtLastOne
+	)
 	if got := hex.EncodeToString(packBatch(sale).Packed); got != want {
 		t.Errorf("a sale is packed as %s; want %s", got, want)
 	}

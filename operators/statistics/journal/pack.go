@@ -1,16 +1,50 @@
 package journal
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"math"
+	"math/bits"
+)
 
 // A page is a sequence of entries. Numbers are varints, and a text is its length and its bytes.
 //
 //	entry   head, body; each as a text. An empty head stands for that of the entry before
 //	head    day, origin, channel, currency
 //	body    kind | marks<<3 | hasSerial, [serial], [reason, return channel: of a return], line…
-//	line    fields in two bytes, units, and those of the following that fields has a bit for:
+//	line    a full line or a plain one
+//	full    fields in two bytes, units, and those of the following that fields has a bit for:
 //	        location, SKU, brand, category, style, amount, day less that of the head, discount, unmet
+//	plain   a [plainHeader]; amount and discount, low byte first; location, SKU, brand, category, style
+//
+// A full line can hold anything, but each of its fields must be read to find the next. Nearly all lines are plain
+// ones, which say in their first eight bytes where everything is. That halves the work of reading them.
 
-// Bits of a line's fields.
+// plainHeader has one byte each, from the lowest, for: its flags and the amount's length, the discount's length, the
+// units, and the lengths of the five texts.
+type plainHeader uint64
+
+const (
+	plainHeaderBytes = 8
+
+	isPlain         = 1 << 7 // which no full line has in its first byte
+	hasLastLocation = 1 << 6 // that of the line before, so its own is left out
+)
+
+// Bytes of a [plainHeader].
+const (
+	discountLength = 1 + iota
+	plainUnits
+	locationLength
+	skuLength
+	brandLength
+	categoryLength
+	styleLength
+)
+
+func (h plainHeader) readByte(number int) int { return int(uint8(h >> (8 * number))) }
+func (h plainHeader) amountLength() int       { return int(h & 0xf) }
+
+// Bits of a full line's fields.
 const (
 	hasLocation = 1 << iota
 	hasSKU
@@ -59,8 +93,43 @@ func beginBody(b []byte, e *Entry) []byte {
 	return b
 }
 
-// appendLine takes the day of the line's entry.
-func appendLine(b []byte, l *Line, day int64) []byte {
+// appendLine takes the day of the line's entry, and the line before in that entry, which may be nil.
+func appendLine(b []byte, l, before *Line, day int64) []byte {
+	if l.IsUnserved || l.HadFailed || l.IsAnonymous || l.Unmet != 0 || l.Day != day {
+		return appendFullLine(b, l, day)
+	}
+	if uint64(l.Units)|uint64(len(l.Location)|len(l.SKU)|len(l.Brand)|len(l.Category)|len(l.Style)) > math.MaxUint8 {
+		return appendFullLine(b, l, day)
+	}
+	return appendPlainLine(b, l, before != nil && before.Location == l.Location)
+}
+
+func appendPlainLine(b []byte, l *Line, isAtLastLocation bool) []byte {
+	flags, location := isPlain, l.Location
+	if isAtLastLocation {
+		flags, location = isPlain|hasLastLocation, ""
+	}
+	amountBytes, discountBytes := measureNumber(uint64(l.Amount)), measureNumber(uint64(l.Discount))
+	b = append(b, byte(flags|amountBytes), byte(discountBytes), byte(l.Units),
+		byte(len(location)), byte(len(l.SKU)), byte(len(l.Brand)), byte(len(l.Category)), byte(len(l.Style)))
+	b = binary.LittleEndian.AppendUint64(b, uint64(l.Amount))[:len(b)+amountBytes]
+	if discountBytes > 0 {
+		b = binary.LittleEndian.AppendUint64(b, uint64(l.Discount))[:len(b)+discountBytes]
+	}
+	b = append(b, location...)
+	if len(l.SKU)|len(l.Category)|len(l.Style) == 0 { // as in most entries about fulfilment, which this spares three calls
+		return append(b, l.Brand...)
+	}
+	b = append(b, l.SKU...)
+	b = append(b, l.Brand...)
+	b = append(b, l.Category...)
+	return append(b, l.Style...)
+}
+
+// measureNumber returns how many bytes a number has without its leading zeros.
+func measureNumber(n uint64) int { return (bits.Len64(n) + 7) / 8 }
+
+func appendFullLine(b []byte, l *Line, day int64) []byte {
 	fieldsAt, fields := len(b), uint16(0)
 	b = binary.AppendVarint(append(b, 0, 0), l.Units)
 	if l.Location != "" {

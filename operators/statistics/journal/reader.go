@@ -1,72 +1,172 @@
 package journal
 
-import "anabranch.dev/state"
+import (
+	"encoding/binary"
+
+	"anabranch.dev/state"
+)
 
 // Reader unpacks a page. Its texts are parts of the page, so clone those that you keep.
 // It panics if the page is damaged.
 type Reader struct {
 	Entry Entry
 
-	page        string // what is left of it
-	packedLines string // of the entry
-	lines       []Line
+	page              string
+	linesAt, linesEnd int // of the entry
+	wanted            Texts
+	lines             []Line
 }
 
-// NewReader returns a reader that stands before the first entry of a [Page.Packed].
-func NewReader(packed string) *Reader { return &Reader{page: packed} }
+// Texts is a set of the texts that a line has of its product.
+type Texts uint16
 
-// Reset moves the reader before the first entry of another page, and keeps its memory.
-func (r *Reader) Reset(packed string) { r.page = packed }
+// The texts of a product.
+const (
+	TextSKU      Texts = hasSKU
+	TextBrand    Texts = hasBrand
+	TextCategory Texts = hasCategory
+	TextStyle    Texts = hasStyle
+
+	AllTexts = TextSKU | TextBrand | TextCategory | TextStyle
+)
+
+// NewReader returns a reader that may leave a product's other texts empty. Call [Reader.Reset] next.
+//
+// If none is wanted, it may also join neighbouring lines that differ only in their products and numbers.
+// Most entries then have a single line, whose numbers are the sums.
+func NewReader(wanted Texts) *Reader { return &Reader{wanted: wanted} }
+
+// Reset moves the reader before the first entry of a [Page.Packed].
+func (r *Reader) Reset(packed string) { r.page, r.linesAt, r.linesEnd = packed, 0, 0 }
 
 // NextEntry moves to the next entry, whether or not the lines of this one were read. It returns false at the end.
 func (r *Reader) NextEntry() bool {
-	if r.page == "" {
+	page, at, e := r.page, r.linesEnd, &r.Entry
+	if at >= len(page) {
 		return false
 	}
-	head, bodyAt := readText(r.page, 0)
-	body, end := readText(r.page, bodyAt)
-	r.page = r.page[end:]
-
-	e, at := &r.Entry, 0
-	if head != "" {
-		e.Day, at = readNumber(head, at)
-		e.Origin, at = readText(head, at)
-		e.Channel, at = readText(head, at)
-		e.Currency, _ = readText(head, at)
+	headBytes, at := readUnsigned(page, at)
+	if headBytes > 0 {
+		e.Day, at = readNumber(page, at)
+		e.Origin, at = readText(page, at)
+		e.Channel, at = readText(page, at)
+		e.Currency, at = readText(page, at)
 	}
-	e.Kind, e.Marks = Kind(body[0]&kindMask), Marks(body[0]&^hasSerial>>marksShift)
-	e.Serial, e.Reason, e.ReturnChannel = 0, "", ""
-	at = 1
-	if body[0]&hasSerial != 0 {
-		e.Serial, at = readUnsigned(body, at)
+	bodyBytes, at := readUnsigned(page, at)
+	r.linesEnd = at + int(bodyBytes)
+
+	first := page[at]
+	at++
+	if e.Kind == Returned { // the entry before
+		e.Reason, e.ReturnChannel = "", ""
+	}
+	e.Kind, e.Marks, e.Serial = Kind(first&kindMask), Marks(first&^hasSerial>>marksShift), 0
+	if first&hasSerial != 0 {
+		e.Serial, at = readUnsigned(page, at)
 	}
 	if e.Kind == Returned {
-		e.Reason, at = readText(body, at)
-		e.ReturnChannel, at = readText(body, at)
+		e.Reason, at = readText(page, at)
+		e.ReturnChannel, at = readText(page, at)
 	}
-	r.packedLines = body[at:]
+	r.linesAt = at
 	return true
 }
 
 // ReadLines unpacks the lines of the entry. The next call overwrites them.
 func (r *Reader) ReadLines() []Line {
-	count := 0
-	for at := 0; at < len(r.packedLines); count++ {
+	packed, count := r.page[:r.linesEnd], 0
+	for at := r.linesAt; at < len(packed); count++ {
 		if count == len(r.lines) {
 			r.lines = append(r.lines, Line{})
 		}
-		at = readLine(&r.lines[count], r.packedLines, at, r.Entry.Day)
+		l := &r.lines[count]
+		*l = Line{}
+		l.Day = r.Entry.Day
+		if packed[at]&isPlain == 0 {
+			at = readFullLine(l, packed, at)
+			continue
+		}
+		if packed[at]&hasLastLocation != 0 {
+			l.Location = r.lines[count-1].Location
+		}
+		at = r.readPlainLine(l, packed, at)
 	}
 	return r.lines[:count]
 }
 
 // The functions below take a position and return the next, which the compiler keeps in a register.
-// Package binary can't read varints from a string.
+// Package binary can't read from a string.
 
-// readLine takes the day of the line's entry.
-func readLine(l *Line, packed string, at int, day int64) (next int) {
+func (r *Reader) readPlainLine(l *Line, packed string, at int) (next int) {
+	h := plainHeader(readWord(packed, at))
+	l.Units = int64(h.readByte(plainUnits))
+	l.Amount, at = readPlainAmount(packed, at+plainHeaderBytes, h.amountLength())
+	if length := h.readByte(discountLength); length > 0 {
+		l.Discount, at = readPlainAmount(packed, at, length)
+	}
+	skuAt := at + h.readByte(locationLength)
+	brandAt := skuAt + h.readByte(skuLength)
+	categoryAt := brandAt + h.readByte(brandLength)
+	styleAt := categoryAt + h.readByte(categoryLength)
+	next = styleAt + h.readByte(styleLength)
+	if h&hasLastLocation == 0 {
+		l.Location = packed[at:skuAt]
+	}
+	if r.wanted == 0 {
+		return r.joinAlikeLines(l, packed, next)
+	}
+	if r.wanted&TextSKU != 0 {
+		l.SKU = packed[skuAt:brandAt]
+	}
+	if r.wanted&TextBrand != 0 {
+		l.Brand = packed[brandAt:categoryAt]
+	}
+	if r.wanted&TextCategory != 0 {
+		l.Category = packed[categoryAt:styleAt]
+	}
+	if r.wanted&TextStyle != 0 {
+		l.Style = packed[styleAt:next]
+	}
+	return next
+}
+
+// joinAlikeLines adds to a plain line the plain ones of its location that follow it, as long as no sum wraps.
+func (r *Reader) joinAlikeLines(l *Line, packed string, next int) int {
+	const isAlike = isPlain | hasLastLocation
+	for next < len(packed) && packed[next]&isAlike == isAlike {
+		h := plainHeader(readWord(packed, next))
+		amount, at := readPlainAmount(packed, next+plainHeaderBytes, h.amountLength())
+		discount, at := readPlainAmount(packed, at, h.readByte(discountLength))
+		switch r.Entry.Kind {
+		case Promised: // each line repeats the verdict on its parcel
+		case Decided, Rejected: // each line repeats the cost of its parcel
+			l.Units += int64(h.readByte(plainUnits))
+		default:
+			if !l.Amount.CanAdd(amount) || !l.Discount.CanAdd(discount) {
+				return next
+			}
+			l.Units += int64(h.readByte(plainUnits))
+			l.Amount += amount
+			l.Discount += discount
+		}
+		next = at + h.readByte(skuLength) + h.readByte(brandLength) + h.readByte(categoryLength) + h.readByte(styleLength)
+	}
+	return next
+}
+
+// readPlainAmount reads the word that ends with the amount, since a header precedes it but nothing need follow.
+func readPlainAmount(packed string, at, length int) (state.Decimal, int) {
+	return state.Decimal(readWord(packed, at+length-8) >> uint(64-8*length)), at + length
+}
+
+// readWord reads eight bytes, the lowest first. The compiler makes one load of it.
+func readWord(packed string, at int) uint64 {
+	return binary.LittleEndian.Uint64([]byte(packed[at : at+8]))
+}
+
+// readFullLine takes a line that has only the day of its entry.
+func readFullLine(l *Line, packed string, at int) (next int) {
 	fields := uint16(packed[at])<<8 | uint16(packed[at+1])
-	*l = Line{}
 	l.IsUnserved, l.HadFailed, l.IsAnonymous = fields&isUnserved != 0, fields&hadFailed != 0, fields&isAnonymous != 0
 	l.Units, at = readNumber(packed, at+2)
 	if fields&hasLocation != 0 {
@@ -97,16 +197,19 @@ func readLine(l *Line, packed string, at int, day int64) (next int) {
 	if fields&hasUnmet != 0 {
 		l.Unmet, at = readNumber(packed, at)
 	}
-	l.Amount, l.Day, l.Discount = state.Decimal(amount), day+daysLater, state.Decimal(discount)
+	l.Amount, l.Day, l.Discount = state.Decimal(amount), l.Day+daysLater, state.Decimal(discount)
 	return at
 }
 
-// readUnsigned does not enter its loop for a number of one byte, as most are.
-func readUnsigned(packed string, at int) (uint64, int) {
-	n := uint64(packed[at])
-	for shift := 7; packed[at] >= 0x80; shift += 7 {
+// readUnsigned returns early for a number of one byte, as most are.
+func readUnsigned(packed string, at int) (n uint64, next int) {
+	n = uint64(packed[at])
+	if n < 0x80 {
+		return n, at + 1
+	}
+	for unit := uint64(0x80); packed[at] >= 0x80; unit <<= 7 {
 		at++
-		n += (uint64(packed[at]) - 1) << (shift & 63) // the 1 takes back the high bit of the byte before
+		n += (uint64(packed[at]) - 1) * unit // the 1 takes back the high bit of the byte before
 	}
 	return n, at + 1
 }

@@ -199,8 +199,9 @@ func (w *Writer) packEntry(e *Entry, lines []Line) (entry []byte, packed int) {
 	b := append(append(w.free, w.last.packed...), 0) // most bodies have a length of one byte
 	bodyAt := len(b)
 	b = beginBody(b, e)
-	for ; packed < len(lines) && len(b)-bodyAt < entryBytes; packed++ {
-		b = appendLine(b, &lines[packed], e.Day)
+	for before := (*Line)(nil); packed < len(lines) && len(b)-bodyAt < entryBytes; packed++ {
+		b = appendLine(b, &lines[packed], before, e.Day)
+		before = &lines[packed]
 	}
 	if length := len(b) - bodyAt; length < 0x80 {
 		b[bodyAt-1] = byte(length)
