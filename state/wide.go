@@ -44,6 +44,13 @@ func (w WideDecimal) Add(other WideDecimal) WideDecimal {
 	return sum
 }
 
+// Negate returns −w.
+func (w WideDecimal) Negate() WideDecimal {
+	negated := w.low.Times(-1)
+	negated.carry -= w.carry
+	return negated
+}
+
 // Narrow returns the number as a Decimal, and whether it fits. If not, the result is what adding Decimals would have
 // wrapped to.
 func (w WideDecimal) Narrow() (d Decimal, fits bool) { return w.low, w.carry == 0 }

@@ -25,6 +25,7 @@ func TestWideDecimalAgreesWithBigNumbers(t *testing.T) {
 		}
 	}
 	for _, a := range products {
+		wantNumber(t, a.Negate(), new(big.Int).Neg(a.Millionths()))
 		for _, b := range products {
 			wantNumber(t, a.Add(b), new(big.Int).Add(a.Millionths(), b.Millionths()))
 			if want := a.Millionths().Cmp(b.Millionths()) > 0; a.Exceeds(b) != want {

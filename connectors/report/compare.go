@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/state"
 )
 
 // This file compares a period with an earlier one. Both are scanned in one view, and their rows are joined afterwards.
@@ -196,15 +197,16 @@ func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
 	if s.emptyFigures != nil && len(s.bases) == 0 { // then they are the same for all rows
 		return s.emptyFigures
 	}
-	var f fact
-	for i, d := range by {
-		f[d], _ = dimensions[i].(string)
-	}
 	sums := 0
 	for _, figure := range s.measure.figures {
 		sums = max(sums, figure.sum+1, figure.divisor+1)
 	}
-	s.emptyFigures = s.appendFigures(nil, &row{base: s.joinBaseKey(&f), sums: make([]big.Int, sums)})
+	empty := newRow(sums)
+	for _, d := range s.by {
+		value, _ := dimensions[slices.Index(by, d)].(string)
+		empty.values = append(empty.values, value)
+	}
+	s.emptyFigures = s.appendFigures(nil, empty)
 	return s.emptyFigures
 }
 
@@ -213,12 +215,23 @@ func computeChange(now, before any) any {
 	if before == int64(0) || before == "0.00" { // which spares a first year all parsing
 		return nil
 	}
-	change, hasNow := new(big.Rat).SetString(fmt.Sprint(now))
-	base, hasBase := new(big.Rat).SetString(fmt.Sprint(before))
-	if !hasNow || !hasBase || base.Sign() == 0 {
+	change, base := parseSum(now), parseSum(before)
+	if change == nil || base == nil || base.Sign() == 0 {
 		return nil
 	}
 	change.Sub(change, base)
-	change.Quo(change, base.Abs(base))
-	return formatQuotient(change.Num(), change.Denom())
+	return formatQuotient(change, base.Abs(base))
+}
+
+// parseSum returns a count, or the millionths of an amount. It returns nil for an empty cell.
+func parseSum(cell any) *big.Int {
+	switch cell := cell.(type) {
+	case int64:
+		return big.NewInt(cell)
+	case string:
+		if amount, isValid := state.ParseWideDecimal(cell); isValid {
+			return amount.Millionths()
+		}
+	}
+	return nil
 }

@@ -70,9 +70,6 @@ func runScans(ctx context.Context, view connectors.View, scans []*scan, progress
 		if err := p.run(ctx, view, noteShard); err != nil {
 			return err
 		}
-		for _, s := range scans {
-			s.settleRows()
-		}
 	}
 	for _, s := range scans {
 		s.dropEmptyRows()

@@ -58,7 +58,7 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
 			s.warnIfOff(r, switchOfTrade)
 			s.warnIf(operators.LevelOf(r) < feature.TradeJournal, "Counting begins with feature level %d.", feature.TradeJournal)
-			k := &fulfilmentCounter{place: place, tellsBrandsApart: s.uses(byBrand) || s.Brands != nil, counted: map[countedPart]bool{}}
+			k := &fulfilmentCounter{place: place, counted: map[countedPart]bool{}}
 			s.addJournalScan(k.addEntry, journal.Decided, journal.Rejected, journal.Promised)
 			s.journal.canCountTotals = true
 			return nil, nil
@@ -81,12 +81,11 @@ func hideFromBrands(f figure) figure {
 
 // fulfilmentCounter counts an order or a parcel once in each row that has any of its lines.
 type fulfilmentCounter struct {
-	place            dimension
-	tellsBrandsApart bool
-	counted          map[countedPart]bool // only of the few orders whose lines fill several entries
+	place   dimension
+	counted map[countedPart]bool // only of the few orders whose lines fill several entries
 
 	parcels      int64 // grows with each further location of an entry
-	isWholeOrder bool  // the lines that are being added are all of their event, so nothing can count twice
+	isWholeOrder bool  // the line that is being added is all of its event, so nothing can count twice
 }
 
 // countedPart is what a row has counted of such an order.
@@ -136,27 +135,23 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []j
 	if e.Marks&journal.Later != 0 && k.place == byOrigin {
 		return
 	}
-	location, all := "", len(lines)
-	for len(lines) > 0 {
-		l := &lines[0]
+	k.isWholeOrder = len(lines) == 1 && e.Serial == 0
+	location := ""
+	for i := range lines {
+		l := &lines[i]
 		if l.Location != location {
 			k.parcels, location = k.parcels+1, l.Location
 		}
 		if l.Units == 0 { // it is only unmet demand
-			lines = lines[1:]
 			continue
 		}
-		isFirst := len(lines) == all
-		var units int64
-		units, lines = k.takeAlikeLines(lines)
-		k.isWholeOrder = isFirst && len(lines) == 0 && e.Serial == 0
 		j.describeLine(e, l, k.place)
 		for x := j.ensureRowOfLine(sumsOfFulfilment); x != nil; x = x.total {
 			switch e.Kind {
 			case journal.Decided:
-				k.addDecided(j, e, l, units, x)
+				k.addDecided(j, e, l, x)
 			case journal.Rejected:
-				k.addRejected(j, e, l, units, x)
+				k.addRejected(j, e, l, x)
 			default:
 				k.addPromised(j, e, l, x)
 			}
@@ -164,35 +159,19 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []j
 	}
 }
 
-// takeAlikeLines sums the units of the first line and of those after it that count in the same row and the same way.
-// Most lines of an order are alike, and so need no lookup.
-func (k *fulfilmentCounter) takeAlikeLines(lines []journal.Line) (units int64, rest []journal.Line) {
-	first := &lines[0]
-	units = first.Units
-	for i := 1; i < len(lines); i++ {
-		l := &lines[i]
-		isAlike := l.Day == first.Day && l.IsUnserved == first.IsUnserved && l.Location == first.Location
-		if !isAlike || k.tellsBrandsApart && l.Brand != first.Brand {
-			return units, lines[i:]
-		}
-		units += l.Units
-	}
-	return units, nil
-}
-
-func (k *fulfilmentCounter) addDecided(j *journalScan, e *journal.Entry, l *journal.Line, units int64, x *row) {
-	x.addNumber(sumUnitsAsked, units)
+func (k *fulfilmentCounter) addDecided(j *journalScan, e *journal.Entry, l *journal.Line, x *row) {
+	x.addNumber(sumUnitsAsked, l.Units)
 	if isNewOrder := k.claimCount(j, e, l, x, sumOrders); isNewOrder {
-		x.addOne(sumOrders)
+		x.addNumber(sumOrders, 1)
 	}
 	if l.IsUnserved {
 		return
 	}
-	x.addNumber(sumUnitsFilled, units)
+	x.addNumber(sumUnitsFilled, l.Units)
 	if isNewlyServed := k.claimCount(j, e, l, x, sumServed); isNewlyServed {
-		x.addOne(sumServed)
+		x.addNumber(sumServed, 1)
 		if e.Marks&journal.Split != 0 {
-			x.addOne(sumSplits)
+			x.addNumber(sumSplits, 1)
 		}
 	}
 	if isNewParcel := k.claimCount(j, e, l, x, sumCost); isNewParcel {
@@ -200,12 +179,12 @@ func (k *fulfilmentCounter) addDecided(j *journalScan, e *journal.Entry, l *jour
 	}
 }
 
-func (k *fulfilmentCounter) addRejected(j *journalScan, e *journal.Entry, l *journal.Line, units int64, x *row) {
+func (k *fulfilmentCounter) addRejected(j *journalScan, e *journal.Entry, l *journal.Line, x *row) {
 	if isNew := k.claimCount(j, e, l, x, sumRejections); isNew {
-		x.addOne(sumRejections)
+		x.addNumber(sumRejections, 1)
 	}
 	if k.place == byFulfiller {
-		x.addNumber(sumUnitsFilled, -units)
+		x.addNumber(sumUnitsFilled, -l.Units)
 	}
 }
 

@@ -2,7 +2,6 @@ package report
 
 import (
 	"encoding/binary"
-	"slices"
 
 	"anabranch.dev/operators/statistics/journal"
 )
@@ -46,16 +45,14 @@ type goodsCounter struct {
 	key   []byte
 
 	sharedDimensions, lineDimensions []dimension // together, those of the question
-	tellsProductsApart               bool
 }
 
 // addGoodsScan has a scan read the journal of trade.
 func (s *scan) addGoodsScan(rule goodsRule) {
 	k := &goodsCounter{goodsRule: rule, scan: s}
 	k.table = newSumTable(k.spillIntoRow)
-	k.tellsProductsApart = s.Brands != nil || slices.ContainsFunc(productDimensions, s.uses)
 	for _, d := range s.by {
-		if slices.Contains(productDimensions, d) {
+		if _, isOfProduct := productTexts[d]; isOfProduct {
 			k.lineDimensions = append(k.lineDimensions, d)
 		} else {
 			k.sharedDimensions = append(k.sharedDimensions, d)
@@ -69,56 +66,22 @@ func (k *goodsCounter) addEntry(j *journalScan, e *journal.Entry, lines []journa
 	if e.Marks&k.skipped != 0 {
 		return
 	}
-	for len(lines) > 0 {
-		end := 1
-		for end < len(lines) && lines[end].Location == lines[0].Location && lines[end].Day == lines[0].Day {
-			end++
-		}
-		k.addLinesOfLocation(j, e, lines[:end])
-		lines = lines[end:]
-	}
-}
-
-// addLinesOfLocation takes lines of one location and day.
-func (k *goodsCounter) addLinesOfLocation(j *journalScan, e *journal.Entry, lines []journal.Line) {
-	k.describeShared(j, e, &lines[0])
-	if !j.isInPeriod {
-		return
-	}
-	j.deriveDimensions(&j.fact)
-	k.key = append(k.key[:0], byte(classifyGoods(e)))
-	k.key = appendValues(k.key, &j.fact, k.sharedDimensions)
-	if k.tellsProductsApart {
-		k.addEachLine(j, lines)
-	} else if j.passesFilters(&j.fact, nil) {
-		k.addSumOfLines(lines)
-	}
-}
-
-func (k *goodsCounter) addEachLine(j *journalScan, lines []journal.Line) {
-	shared := len(k.key)
+	shared := 0 // bytes of the key that the lines of a location and day have in common
 	for i := range lines {
-		j.describeProduct(&lines[i])
-		if j.passesFilters(&j.fact, nil) {
+		l := &lines[i]
+		if i == 0 || l.Day != lines[i-1].Day || l.Location != lines[i-1].Location {
+			k.describeShared(j, e, l)
+			j.deriveDimensions(&j.fact)
+			k.key = append(k.key[:0], byte(classifyGoods(e)))
+			k.key = appendValues(k.key, &j.fact, k.sharedDimensions)
+			shared = len(k.key)
+		}
+		j.describeProduct(l)
+		if j.isInPeriod && j.passesFilters(&j.fact, nil) {
 			k.key = appendValues(k.key[:shared], &j.fact, k.lineDimensions)
-			k.table.addGoods(k.key, sumLine(&lines[i]))
+			k.table.addGoods(k.key, goodsSums{l.Units, int64(l.Amount), int64(l.Discount)})
 		}
 	}
-}
-
-func (k *goodsCounter) addSumOfLines(lines []journal.Line) {
-	var sums goodsSums
-	for i := range lines {
-		line := sumLine(&lines[i])
-		if isAdded := sums.tryAdd(line); !isAdded {
-			k.table.addGoods(k.key, line)
-		}
-	}
-	k.table.addGoods(k.key, sums)
-}
-
-func sumLine(l *journal.Line) goodsSums {
-	return goodsSums{l.Units, int64(l.Amount), int64(l.Discount)}
 }
 
 func (k *goodsCounter) spillIntoRow(key []byte, sums goodsSums) {

@@ -26,6 +26,7 @@ type journalScan struct {
 	*scan
 	stage    string
 	isWanted [math.MaxUint8 + 1]bool // by kind
+	texts    journal.Texts           // of products, that the question needs
 	addEntry func(j *journalScan, e *journal.Entry, lines []journal.Line)
 	flush    func() // if set, follows the last entry
 
@@ -44,8 +45,8 @@ type journalScan struct {
 // addJournalScan has a scan call addEntry for some kinds of one journal. Whoever keeps a text of an entry or a line must clone it.
 func (s *scan) addJournalScan(addEntry func(j *journalScan, e *journal.Entry, lines []journal.Line), kinds ...journal.Kind) {
 	const zonesApart = 2 // days
-	j := &journalScan{scan: s, stage: findStage(kinds[0]), addEntry: addEntry,
-		firstDay: math.MinInt32, lastDay: math.MaxInt32, dates: map[int64]string{}}
+	j := &journalScan{scan: s, stage: findStage(kinds[0]), addEntry: addEntry, texts: s.listProductTexts(),
+		day: math.MinInt64, firstDay: math.MinInt32, lastDay: math.MaxInt32, dates: map[int64]string{}}
 	if day, isSet := reference.ParseDay(s.From); isSet {
 		j.firstDay = day - zonesApart
 	}
@@ -56,6 +57,19 @@ func (s *scan) addJournalScan(addEntry func(j *journalScan, e *journal.Entry, li
 		j.isWanted[kind] = true
 	}
 	s.journal = j
+}
+
+// listProductTexts returns what the question and the token need to know of a product.
+func (q *query) listProductTexts() (texts journal.Texts) {
+	for d, text := range productTexts {
+		if q.uses(d) {
+			texts |= text
+		}
+	}
+	if q.Brands != nil {
+		texts |= journal.TextBrand
+	}
+	return texts
 }
 
 func (j *journalScan) wantsEntry(e *journal.Entry) bool {
@@ -79,8 +93,10 @@ func (j *journalScan) describePlaceAndDay(e *journal.Entry, l *journal.Line, pla
 	}
 }
 
-// productDimensions are those that [journalScan.describeProduct] sets.
-var productDimensions = []dimension{bySKU, byBrand, byCategory, byStyle}
+// productTexts has the dimensions that [journalScan.describeProduct] sets.
+var productTexts = map[dimension]journal.Texts{
+	bySKU: journal.TextSKU, byBrand: journal.TextBrand, byCategory: journal.TextCategory, byStyle: journal.TextStyle,
+}
 
 func (j *journalScan) describeProduct(l *journal.Line) {
 	f := &j.fact
@@ -90,7 +106,9 @@ func (j *journalScan) describeProduct(l *journal.Line) {
 // describeLine completes the fact of a line.
 func (j *journalScan) describeLine(e *journal.Entry, l *journal.Line, place dimension) *fact {
 	j.describePlaceAndDay(e, l, place)
-	j.describeProduct(l)
+	if j.texts != 0 {
+		j.describeProduct(l)
+	}
 	return &j.fact
 }
 
@@ -108,9 +126,12 @@ func (j *journalScan) ensureRowOfLine(sums int) *row {
 }
 
 func (j *journalScan) setDay(day int64) {
-	if day == j.day && j.fact[byDay] != "" {
-		return
+	if day != j.day {
+		j.changeDay(day)
 	}
+}
+
+func (j *journalScan) changeDay(day int64) {
 	date, isKnown := j.dates[day]
 	if !isKnown {
 		date = reference.FormatDay(day)

@@ -11,37 +11,37 @@ import (
 
 // journalPass unpacks each page of a journal once for all scans of a report.
 type journalPass struct {
-	scans  []*scan
-	keys   journal.KeyRange
-	pages  operators.Table[journal.Page]
-	reader journal.Reader
+	scans    []*scan
+	firstKey string
+	pages    operators.Table[journal.Page]
+	reader   *journal.Reader
 }
 
 func newJournalPass(scans []*scan) pass {
 	scans = slices.DeleteFunc(slices.Clone(scans), func(s *scan) bool { return s.journal == nil })
+	var wanted journal.Texts
+	for _, s := range scans {
+		wanted |= s.journal.texts
+	}
 	stage := scans[0].journal.stage
-	p := &journalPass{scans: scans, keys: findJournalKeys(scans), pages: findTable[journal.Page](scans[0].plan, stage, "pages")}
-	return pass{stage: stage, start: p.keys.Start, read: p.readKey, finish: p.flushScans}
+	p := &journalPass{scans: scans, firstKey: findFirstKey(scans), reader: journal.NewReader(wanted),
+		pages: findTable[journal.Page](scans[0].plan, stage, "pages")}
+	return pass{stage: stage, start: p.firstKey, read: p.readKey, finish: p.flushScans}
 }
 
-// findJournalKeys leaves out what was written before the periods, or longer ago than the measure keeps its figures.
-func findJournalKeys(scans []*scan) journal.KeyRange {
+// findFirstKey leaves out what was written before the periods, or longer ago than the measure keeps its figures.
+func findFirstKey(scans []*scan) string {
 	first := scans[0]
 	firstDay := first.journal.firstDay
 	for _, s := range scans {
 		firstDay = min(firstDay, s.journal.firstDay)
 	}
-	positions := first.view.Positions()
-	now := positions[0].LogTime
-	keptSince := now - state.Time(first.measure.daysKept)*state.Day
-	for _, p := range positions {
-		now = max(now, p.LogTime)
-	}
-	return journal.FindKeys(firstDay, keptSince, now)
+	keptSince := first.view.Positions()[0].LogTime - state.Time(first.measure.daysKept)*state.Day
+	return journal.FindFirstKey(firstDay, keptSince)
 }
 
 func (p *journalPass) readKey(r operators.Reader) error {
-	if p.keys.BeginsAfter(r.Key()) {
+	if r.Key() < p.firstKey {
 		return nil
 	}
 	for _, s := range p.scans {
@@ -55,7 +55,7 @@ func (p *journalPass) readKey(r operators.Reader) error {
 }
 
 func (p *journalPass) readPage(page *journal.Page) {
-	r := &p.reader
+	r := p.reader
 	// A copy would cost a year's report a tenth of its time. The page's memory is reused afterwards.
 	r.Reset(unsafe.String(unsafe.SliceData(page.Packed), len(page.Packed)))
 	for r.NextEntry() {

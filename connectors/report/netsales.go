@@ -91,8 +91,8 @@ func addEarlyTrade(s *scan, isBelowLevel bool) {
 		} else if x := s.ensureRow(&f, sumsOfTrade); x != nil {
 			x.addNumber(sumUnitsReturned, sum.Count)
 			x.addNumber(sumNetUnits, -sum.Count)
-			x.sums[sumReturns].Add(&x.sums[sumReturns], sum.Amount.Millionths())
-			x.sums[sumNet].Sub(&x.sums[sumNet], sum.Amount.Millionths())
+			x.addMoney(sumReturns, sum.Amount)
+			x.addMoney(sumNet, sum.Amount.Negate())
 		}
 	})
 	s.laterPasses = append(s.laterPasses, pass{stage: stageOfSums, read: func(r operators.Reader) error {

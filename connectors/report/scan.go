@@ -36,7 +36,7 @@ type scan struct {
 	usesClasses bool
 
 	rows     map[string]*row    // by [query.appendKey]
-	rowKeys  operators.TextSlab // side by side, they fit into the processor's cache
+	rowTexts operators.TextSlab // their keys and values. Side by side, they fit into the processor's cache
 	keyBytes int                // of all rows
 	bases    map[string]int64   // by [scan.joinBaseKey]
 	key      []byte
@@ -128,11 +128,11 @@ func (s *scan) openRow(f *fact, sums int) *row {
 	x := s.rows[string(s.key)]
 	if x == nil {
 		x = newRow(sums)
-		s.rows[s.rowKeys.New(s.key)] = x
+		s.rows[s.rowTexts.New(s.key)] = x
 		s.keyBytes += len(s.key)
-		x.base = s.joinBaseKey(f)
-		for _, d := range s.by {
-			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a page of the journal
+		x.values = make([]string, len(s.by))
+		for i, d := range s.by {
+			x.values[i] = s.rowTexts.New([]byte(f[d])) // it may be a part of a page of the journal
 		}
 	}
 	s.lastRow = x

@@ -130,6 +130,6 @@ func (t *segmentTally) addMembers(s *scan) {
 		if at >= 0 {
 			segment = x.values[at]
 		}
-		x.sums[sumOfMembers].SetInt64(t.members[segment])
+		x.addNumber(sumOfMembers, t.members[segment])
 	}
 }

@@ -1,7 +1,9 @@
 package report
 
 import (
-	"hash/maphash"
+	"encoding/binary"
+	"math/bits"
+	"math/rand/v2"
 
 	"anabranch.dev/state"
 )
@@ -17,8 +19,8 @@ type sumTable struct {
 	pending      [64]sumSlot
 	pendingCount int
 
-	seed  maphash.Seed
-	slots []sumSlot // probed linearly; their number is a power of two
+	seeds [keyWords]uint64 // random, so that no sender can choose keys that collide
+	slots []sumSlot        // probed linearly; their number is a power of two
 	used  int
 
 	long map[string]*goodsSums // by the keys that fit into no slot
@@ -35,11 +37,36 @@ const (
 // slotKeyBytes and the sums fill the 64 bytes of a line of the cache.
 //
 // No limit: a map has the longer keys.
-const slotKeyBytes = 40
+const slotKeyBytes = 8 * keyWords
+
+const keyWords = 5
+
+// slotKey is padded with zeros. Its methods take it word by word, since calls for hashing and comparing bytes would be
+// most of a lookup.
+type slotKey [slotKeyBytes]byte
+
+func (k *slotKey) word(i int) uint64 { return binary.LittleEndian.Uint64(k[8*i:]) }
+
+func (k *slotKey) equals(other *slotKey) bool {
+	return k.word(0) == other.word(0) && k.word(1) == other.word(1) && k.word(2) == other.word(2) &&
+		k.word(3) == other.word(3) && k.word(4) == other.word(4)
+}
+
+// hash multiplies pairs of words and folds the products, as wyhash does.
+func (k *slotKey) hash(seeds *[keyWords]uint64) uint64 {
+	first := foldProduct(k.word(0)^seeds[0], k.word(1)^seeds[1])
+	second := foldProduct(k.word(2)^seeds[2], k.word(3)^seeds[3])
+	return foldProduct(first^second, k.word(4)^seeds[4])
+}
+
+func foldProduct(a, b uint64) uint64 {
+	high, low := bits.Mul64(a, b)
+	return high ^ low
+}
 
 // sumSlot is free if its key begins with 0.
 type sumSlot struct {
-	key  [slotKeyBytes]byte
+	key  slotKey
 	sums goodsSums
 }
 
@@ -58,7 +85,11 @@ func (s *goodsSums) tryAdd(more goodsSums) (isAdded bool) {
 func canAdd(a, b int64) bool { return state.Decimal(a).CanAdd(state.Decimal(b)) }
 
 func newSumTable(spill func(key []byte, sums goodsSums)) *sumTable {
-	return &sumTable{spill: spill, seed: maphash.MakeSeed(), slots: make([]sumSlot, minSlots), long: map[string]*goodsSums{}}
+	t := &sumTable{spill: spill, slots: make([]sumSlot, minSlots), long: map[string]*goodsSums{}}
+	for i := range t.seeds {
+		t.seeds[i] = rand.Uint64()
+	}
+	return t
 }
 
 // addGoods takes a key that does not begin with 0, and that means the same if zeros follow it.
@@ -97,7 +128,7 @@ func (t *sumTable) insertPending() {
 	pending, mask := t.pending[:t.pendingCount], uint64(len(t.slots)-1)
 	var startSlots [len(t.pending)]uint64
 	for i := range pending {
-		startSlots[i] = maphash.Bytes(t.seed, pending[i].key[:]) & mask
+		startSlots[i] = pending[i].key.hash(&t.seeds) & mask
 	}
 	// This loop is short enough for the processor to fetch many slots at once. The next finds them in its cache.
 	for i := range pending {
@@ -105,7 +136,7 @@ func (t *sumTable) insertPending() {
 	}
 	for i := range pending {
 		w, at := &pending[i], startSlots[i]
-		for t.slots[at].key != w.key {
+		for !t.slots[at].key.equals(&w.key) {
 			at = (at + 1) & mask
 			t.claimIfFree(&t.slots[at], w)
 		}

@@ -105,7 +105,7 @@ func (s *scan) sumRows() *scan {
 	for _, x := range s.rows {
 		sum := total.openRow(s.describeRow(x.values), len(x.sums))
 		for i := range x.sums {
-			sum.sums[i].Add(&sum.sums[i], &x.sums[i])
+			sum.addMoney(i, x.sums[i])
 		}
 	}
 	for _, base := range s.bases {
@@ -158,22 +158,27 @@ func (c *Column) compareTexts(a, b string) int {
 }
 
 func (s *scan) computeCell(x *row, f *figure) any {
-	readSum := func(number int) *big.Int {
-		if number == sumOfBase {
-			return big.NewInt(s.bases[x.base])
-		}
-		return &x.sums[number]
-	}
-	one := big.NewInt(int64(state.One))
+	sum := s.readSum(x, f.sum)
 	switch {
 	case f.Type == TypeCount:
-		return readSum(f.sum).Int64()
+		count, _ := sum.Narrow()
+		return int64(count)
 	case f.Type == TypeMoney && !f.isMean:
-		return formatAmount(readSum(f.sum))
-	case readSum(f.divisor).Sign() == 0:
-		return nil
-	case f.isMean:
-		return formatQuotient(readSum(f.sum), new(big.Int).Mul(readSum(f.divisor), one))
+		return sum.String()
 	}
-	return formatQuotient(readSum(f.sum), readSum(f.divisor))
+	divisor := s.readSum(x, f.divisor).Millionths()
+	if divisor.Sign() == 0 {
+		return nil
+	}
+	if f.isMean {
+		divisor.Mul(divisor, big.NewInt(int64(state.One)))
+	}
+	return formatQuotient(sum.Millionths(), divisor)
+}
+
+func (s *scan) readSum(x *row, number int) state.WideDecimal {
+	if number == sumOfBase {
+		return state.Decimal(s.bases[s.joinBaseKey(s.describeRow(x.values))]).Widen()
+	}
+	return x.sums[number]
 }

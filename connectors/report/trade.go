@@ -73,7 +73,7 @@ var conversion = &measure{
 		s.finish = func() {
 			exceeds := false
 			for _, x := range s.rows {
-				exceeds = exceeds || x.sums[1].Cmp(&x.sums[0]) > 0
+				exceeds = exceeds || x.sums[1].Exceeds(x.sums[0])
 			}
 			s.warnIf(exceeds, "There are more orders than visits, so beacons miss many visitors. Read conversion only as a trend.")
 		}
