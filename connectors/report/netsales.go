@@ -91,8 +91,8 @@ func addEarlyTrade(s *scan, isBelowLevel bool) {
 		} else if x := s.ensureRow(&f, sumsOfTrade); x != nil {
 			x.addNumber(sumUnitsReturned, sum.Count)
 			x.addNumber(sumNetUnits, -sum.Count)
-			x.addMoney(sumReturns, sum.Amount)
-			x.addMoney(sumNet, sum.Amount.Negate())
+			x.addWide(sumReturns, sum.Amount)
+			x.addWide(sumNet, sum.Amount.Negate())
 		}
 	})
 	s.laterPasses = append(s.laterPasses, pass{stage: stageOfSums, read: func(r operators.Reader) error {

@@ -21,7 +21,7 @@ type row struct {
 
 func newRow(sums int) *row { return &row{sums: make([]state.WideDecimal, sums)} }
 
-func (x *row) addNumber(sum int, n int64) { x.addMoney(sum, state.Decimal(n).Widen()) }
+func (x *row) addNumber(sum int, n int64) { x.addWide(sum, state.Decimal(n).Widen()) }
 
 func (x *row) addNumbers(numbers []int64) {
 	for sum, n := range numbers {
@@ -29,7 +29,7 @@ func (x *row) addNumbers(numbers []int64) {
 	}
 }
 
-func (x *row) addMoney(sum int, amount state.WideDecimal) { x.sums[sum] = x.sums[sum].Add(amount) }
+func (x *row) addWide(sum int, n state.WideDecimal) { x.sums[sum] = x.sums[sum].Add(n) }
 
 // dropEmptyRows drops the provisional rows that have come to nothing.
 func (s *scan) dropEmptyRows() {

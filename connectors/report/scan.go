@@ -106,7 +106,7 @@ func (s *scan) addAmounts(f *fact, counts []int64, amounts ...state.WideDecimal)
 	if x := s.ensureRow(f, len(counts)+len(amounts)); x != nil {
 		x.addNumbers(counts)
 		for i, amount := range amounts {
-			x.addMoney(len(counts)+i, amount)
+			x.addWide(len(counts)+i, amount)
 		}
 	}
 }

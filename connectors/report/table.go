@@ -105,7 +105,7 @@ func (s *scan) sumRows() *scan {
 	for _, x := range s.rows {
 		sum := total.openRow(s.describeRow(x.values), len(x.sums))
 		for i := range x.sums {
-			sum.addMoney(i, x.sums[i])
+			sum.addWide(i, x.sums[i])
 		}
 	}
 	for _, base := range s.bases {

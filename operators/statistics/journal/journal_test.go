@@ -79,13 +79,31 @@ func TestStoredFormat(t *testing.T) {
 		{Location: "e", Day: 1, Brand: "bb", Units: 1},
 	}}
 	const (
-		head          = "07" + "02017701630145"
-		fullLine      = "01bf" + "06" + "0164016b016201670173" + "08020a"
-		plainLine     = "8201030101010101" + "050406" + "656b626773"
-		lineAtLastOne = "c000010000020000" + "6262"
-		want          = head + "2b" + "09" + fullLine + plainLine + lineAtLastOne
+		head                 = "07" + "02017701630145"
+		fullLine             = "01bf" + "06" + "0164016b016201670173" + "08020a"
+		plainLine            = "8201030101010101" + "050406" + "656b626773"
+		lineWithLastLocation = "c000010000020000" + "6262"
+		want                 = head + "2b" + "09" + fullLine + plainLine + lineWithLastLocation
 	)
 	if got := hex.EncodeToString(packBatch(sale).Packed); got != want {
 		t.Errorf("a sale is packed as %s; want %s", got, want)
+	}
+}
+
+// A full line may also have what a plain one could hold.
+func TestFullLinesOfOneLocationAreRead(t *testing.T) {
+	const line = "003f" + "06" + "0164016b016201670173" + "08"
+	page, err := hex.DecodeString("07" + "02017701630145" + "1d" + "01" + line + line)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := slices.Repeat([]Line{{Location: "d", Day: 1, Units: 3, Amount: 4}}, 2)
+	r := NewReader(0)
+	r.Reset(string(page))
+	if !r.NextEntry() {
+		t.Fatal("the page has no entry")
+	}
+	if got := keepTexts(r.ReadLines(), 0); !slices.Equal(got, want) {
+		t.Errorf("lines = %+v; want %+v", got, want)
 	}
 }

@@ -30,15 +30,15 @@ const (
 	hasLastLocation = 1 << 6 // that of the line before, so its own is left out
 )
 
-// Bytes of a [plainHeader].
+// Positions in a [plainHeader].
 const (
-	discountLength = 1 + iota
-	plainUnits
-	locationLength
-	skuLength
-	brandLength
-	categoryLength
-	styleLength
+	discountLengthByte = 1 + iota
+	unitsByte
+	locationLengthByte
+	skuLengthByte
+	brandLengthByte
+	categoryLengthByte
+	styleLengthByte
 )
 
 func (h plainHeader) readByte(number int) int { return int(uint8(h >> (8 * number))) }

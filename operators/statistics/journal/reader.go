@@ -33,7 +33,7 @@ const (
 // NewReader returns a reader that may leave a product's other texts empty. Call [Reader.Reset] next.
 //
 // If none is wanted, it may also join neighbouring lines that differ only in their products and numbers.
-// Most entries then have a single line, whose numbers are the sums.
+// Most entries then have a single line. It has the sums of their numbers, except for those that a parcel's lines repeat.
 func NewReader(wanted Texts) *Reader { return &Reader{wanted: wanted} }
 
 // Reset moves the reader before the first entry of a [Page.Packed].
@@ -99,16 +99,16 @@ func (r *Reader) ReadLines() []Line {
 
 func (r *Reader) readPlainLine(l *Line, packed string, at int) (next int) {
 	h := plainHeader(readWord(packed, at))
-	l.Units = int64(h.readByte(plainUnits))
+	l.Units = int64(h.readByte(unitsByte))
 	l.Amount, at = readPlainAmount(packed, at+plainHeaderBytes, h.amountLength())
-	if length := h.readByte(discountLength); length > 0 {
+	if length := h.readByte(discountLengthByte); length > 0 {
 		l.Discount, at = readPlainAmount(packed, at, length)
 	}
-	skuAt := at + h.readByte(locationLength)
-	brandAt := skuAt + h.readByte(skuLength)
-	categoryAt := brandAt + h.readByte(brandLength)
-	styleAt := categoryAt + h.readByte(categoryLength)
-	next = styleAt + h.readByte(styleLength)
+	skuAt := at + h.readByte(locationLengthByte)
+	brandAt := skuAt + h.readByte(skuLengthByte)
+	categoryAt := brandAt + h.readByte(brandLengthByte)
+	styleAt := categoryAt + h.readByte(categoryLengthByte)
+	next = styleAt + h.readByte(styleLengthByte)
 	if h&hasLastLocation == 0 {
 		l.Location = packed[at:skuAt]
 	}
@@ -136,20 +136,20 @@ func (r *Reader) joinAlikeLines(l *Line, packed string, next int) int {
 	for next < len(packed) && packed[next]&isAlike == isAlike {
 		h := plainHeader(readWord(packed, next))
 		amount, at := readPlainAmount(packed, next+plainHeaderBytes, h.amountLength())
-		discount, at := readPlainAmount(packed, at, h.readByte(discountLength))
+		discount, at := readPlainAmount(packed, at, h.readByte(discountLengthByte))
 		switch r.Entry.Kind {
 		case Promised: // each line repeats the verdict on its parcel
-		case Decided, Rejected: // each line repeats the cost of its parcel
-			l.Units += int64(h.readByte(plainUnits))
+		case Decided, Rejected: // each line repeats the cost of its parcel, if that has one
+			l.Units += int64(h.readByte(unitsByte))
 		default:
 			if !l.Amount.CanAdd(amount) || !l.Discount.CanAdd(discount) {
 				return next
 			}
-			l.Units += int64(h.readByte(plainUnits))
+			l.Units += int64(h.readByte(unitsByte))
 			l.Amount += amount
 			l.Discount += discount
 		}
-		next = at + h.readByte(skuLength) + h.readByte(brandLength) + h.readByte(categoryLength) + h.readByte(styleLength)
+		next = at + h.readByte(skuLengthByte) + h.readByte(brandLengthByte) + h.readByte(categoryLengthByte) + h.readByte(styleLengthByte)
 	}
 	return next
 }

@@ -213,7 +213,7 @@ func (w *Writer) packEntry(e *Entry, lines []Line) (entry []byte, packed int) {
 
 // emitEntry sends what [Writer.packEntry] has just returned.
 func (w *Writer) emitEntry(c operators.Context, kind Kind, entry []byte) {
-	taken := min(len(entry), cap(w.free)) // an entry that has outgrown the slab has moved, and the rest of the slab is given up
+	taken := min(len(entry), cap(w.free)) // an entry that has outgrown the slab has moved, and leaves its room there unused
 	w.free = w.free[taken:taken]
 	if hour := chooseHour(c.LogTime(), w.last.day); hour != w.hour || w.key == "" {
 		w.hour, w.key = hour, nameKey(hour, w.Sender)
