@@ -72,8 +72,8 @@ export async function enterText(page: Page, label: string, text: string) {
 export async function signIn(page: Page, url: string, holder: Holder) {
   await page.goto(url);
   await enterText(page, "Token", nameToken(holder));
-  await expect(page.getByRole("main")).toBeVisible();
   await expect(page.getByLabel("Token", { exact: true })).toBeHidden();
+  await expect(page.locator("h1")).toBeVisible();
 }
 
 /** Sends a batch, all of which must be applied. A busy node may take only a part in time, and then gets it again. */

@@ -5,6 +5,7 @@
   import { theme } from "$lib/theme.svelte";
   import { t } from "$lib/translate";
   import Failure from "$ui/Failure.svelte";
+  import Entrance from "./Entrance.svelte";
   import Shell from "./Shell.svelte";
   import SignIn from "./SignIn.svelte";
 
@@ -15,12 +16,33 @@
 </script>
 
 <svelte:window onhashchange={() => (route.hash = location.hash)} />
-{#await opening}<p class="padded muted" role="progressbar" aria-label={t("Loading")}>{t("Connecting to the node…")}</p>
-{:then}{#if session.needsToken}<SignIn />{:else}<Shell />{/if}
-{:catch error}{#if session.needsToken}<SignIn />{:else}<Failure
-      error={toError(error)}
-      retry={() => location.reload()}
-    />
-    {#if session.hasToken}<p class="padded">
-        <button onclick={() => session.changeToken()}>{t("Sign out")}</button>
-      </p>{/if}{/if}{/await}
+{#await opening}
+  <div class="late">
+    <Entrance>
+      <p class="muted" role="progressbar" aria-label={t("Loading")}>{t("Connecting to the node…")}</p>
+    </Entrance>
+  </div>
+{:then}
+  {#if session.needsToken}<SignIn />{:else}<Shell />{/if}
+{:catch error}
+  {#if session.needsToken}
+    <SignIn />
+  {:else}
+    <Entrance>
+      <Failure error={toError(error)} retry={() => location.reload()} />
+      {#if session.hasToken}<button onclick={() => session.changeToken()}>{t("Sign out")}</button>{/if}
+    </Entrance>
+  {/if}
+{/await}
+
+<style>
+  /* A node mostly answers at once, and the card would only flash. */
+  .late {
+    animation: appear 200ms 400ms backwards;
+  }
+  @keyframes appear {
+    from {
+      opacity: 0;
+    }
+  }
+</style>

@@ -5,10 +5,8 @@
   import { askNode } from "$lib/request";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
-  import Card from "$ui/Card.svelte";
   import Notice from "$ui/Notice.svelte";
-  import Brand from "./Brand.svelte";
-  import LanguageChoice from "./LanguageChoice.svelte";
+  import Entrance from "./Entrance.svelte";
 
   let token = $state("");
   let isMalformed = $state(false);
@@ -33,52 +31,39 @@
   }
 </script>
 
-<main class="padded">
-  <Card>
-    <form class="stack" {onsubmit}>
-      <div class="inline spread"><Brand /><LanguageChoice /></div>
-      <h1>{t("Sign in")}</h1>
-      {#if session.signInFault}
-        <Notice tone="bad" title={t("You could not be signed in")}>
-          <p>{formatSentence(session.signInFault.message)}</p>
-          <p>{t("If this lasts, tell whoever runs the cluster.")}</p>
-        </Notice>
-      {:else if hasAccount()}
-        <Notice tone="info" title={t("Your sign-in has ended")}>
-          <p>{t("Sign in again to go on where you were.")}</p>
-        </Notice>
-      {/if}
-      {#if hasProvider}
-        <button type="button" class="primary" disabled={isLeaving} onclick={leaveForProvider}>
-          {t("Sign in with your company account")}
-        </button>
-      {/if}
-      <p class="muted">
-        {hasProvider
-          ? t("Or ask whoever runs the cluster for a token. It is kept until you close this tab.")
-          : t("Ask whoever runs the cluster for a token. It is kept until you close this tab.")}
-      </p>
-      {#if (session.hasToken && !hasAccount()) || isMalformed}<Notice
-          tone="bad"
-          title={t("This node does not know that token")}
-        >
-          <p>{t("Check that you have copied all of it, and nothing else.")}</p>
-        </Notice>{/if}
-      <label>
-        {t("Token")}
-        <input type="password" autocomplete="current-password" required bind:value={token} />
-      </label>
-      <button class={{ primary: !hasProvider }}>{hasProvider ? t("Sign in with the token") : t("Sign in")}</button>
-    </form>
-  </Card>
-</main>
-
-<style>
-  main {
-    max-width: 420px;
-    margin: 14vh auto 0;
-  }
-  form {
-    padding: 28px;
-  }
-</style>
+<Entrance>
+  <form class="stack" {onsubmit}>
+    <h1>{t("Sign in")}</h1>
+    {#if session.signInFault}
+      <Notice tone="bad" title={t("You could not be signed in")}>
+        <p>{formatSentence(session.signInFault.message)}</p>
+        <p>{t("If this lasts, tell whoever runs the cluster.")}</p>
+      </Notice>
+    {:else if hasAccount()}
+      <Notice tone="info" title={t("Your sign-in has ended")}>
+        <p>{t("Sign in again to go on where you were.")}</p>
+      </Notice>
+    {/if}
+    {#if hasProvider}
+      <button type="button" class="primary" disabled={isLeaving} onclick={leaveForProvider}>
+        {t("Sign in with your company account")}
+      </button>
+    {/if}
+    <p class="muted">
+      {hasProvider
+        ? t("Or ask whoever runs the cluster for a token. It is kept until you close this tab.")
+        : t("Ask whoever runs the cluster for a token. It is kept until you close this tab.")}
+    </p>
+    {#if (session.hasToken && !hasAccount()) || isMalformed}<Notice
+        tone="bad"
+        title={t("This node does not know that token")}
+      >
+        <p>{t("Check that you have copied all of it, and nothing else.")}</p>
+      </Notice>{/if}
+    <label>
+      {t("Token")}
+      <input type="password" autocomplete="current-password" required bind:value={token} />
+    </label>
+    <button class={{ primary: !hasProvider }}>{hasProvider ? t("Sign in with the token") : t("Sign in")}</button>
+  </form>
+</Entrance>

@@ -63,16 +63,6 @@
               {#if kind}<Ref {kind} id={value} />{:else}{value}{/if}
             </Fact>{:else}<Fact label={t("Key")}>{letter.key || "–"}</Fact>{/each}
         </Facts>
-        {#if letter.payload}<details class="padded">
-            <summary>{t("The stored message, for developers")}</summary>
-            <code>{JSON.stringify(letter.payload, null, 2)}</code>
-          </details>{/if}
       </Card>{/snippet}
   </Loaded>
 </Page>
-
-<style>
-  code {
-    white-space: pre-wrap;
-  }
-</style>
