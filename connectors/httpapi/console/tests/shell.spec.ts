@@ -79,3 +79,12 @@ test("an unknown order says what to do", async ({ page, shop }) => {
   await page.goto(`${shop}/#/orders/100%`);
   await expect(page.getByRole("alert")).toContainText("Check the spelling");
 });
+
+test("a console that cannot open says why, and is tried again", async ({ page, shop }) => {
+  await page.route("**/v1/token/rights", (route) => route.abort());
+  await page.goto(shop);
+  await expect(page.getByRole("main")).toContainText("The node does not answer");
+  await page.unroute("**/v1/token/rights");
+  await clickButton(page, "Try again");
+  await expectTitle(page, "Live");
+});
