@@ -46,7 +46,7 @@ type Entry struct {
 }
 
 // Line is a part of an [Entry]. In entries about fulfilment, the lines of a location follow each other.
-// They are one parcel, so all that are served have the same amount, and in a promise the same units.
+// Those are one parcel: its served lines have the same amount and, in a promise, the same units.
 type Line struct {
 	Location string // where the goods leave or come back; empty if nowhere
 	Day      int64  // there, or else at the origin

@@ -90,7 +90,7 @@ func TestStoredFormat(t *testing.T) {
 	}
 }
 
-// A full line may also have what a plain one could hold.
+// A stored page may have full lines that the writer would now pack as plain ones.
 func TestFullLinesOfOneLocationAreRead(t *testing.T) {
 	const line = "003f" + "06" + "0164016b016201670173" + "08"
 	page, err := hex.DecodeString("07" + "02017701630145" + "1d" + "01" + line + line)

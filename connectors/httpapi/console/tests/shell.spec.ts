@@ -80,7 +80,7 @@ test("an unknown order says what to do", async ({ page, shop }) => {
   await expect(page.getByRole("alert")).toContainText("Check the spelling");
 });
 
-test("a console that cannot open says why, and is tried again", async ({ page, shop }) => {
+test("a console that cannot open says why, and can be tried again", async ({ page, shop }) => {
   await page.route("**/v1/token/rights", (route) => route.abort());
   await page.goto(shop);
   await expect(page.getByRole("main")).toContainText("The node does not answer");

@@ -36,9 +36,9 @@
 {/await}
 
 <style>
-  /* A node mostly answers at once, and the card would only flash. */
+  /* A node mostly answers at once, and the card would only flash. Nothing moves, so this holds with reduced motion too. */
   .late {
-    animation: appear 200ms 400ms backwards;
+    animation: appear 0s 400ms backwards !important;
   }
   @keyframes appear {
     from {
