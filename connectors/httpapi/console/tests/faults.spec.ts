@@ -1,5 +1,5 @@
 import { expect, type Page } from "@playwright/test";
-import { checkView, enterText, findCard, test } from "./fixtures";
+import { checkAccessibility, checkView, clickLink, enterText, expectTitle, findCard, test } from "./fixtures";
 import { callApi, nameToken } from "./rig";
 
 const expectHealth = (page: Page) => expect(page.getByText("Cluster healthy")).toBeVisible({ timeout: 90_000 });
@@ -20,8 +20,24 @@ test("a stopped node shows on the first page, also if it served the page", async
   await expect(page.getByText("What to do").first()).toBeVisible();
   await killNode("n2");
   await expect(page.getByText("The node that serves this page is not ready")).toBeVisible();
+  await checkAccessibility(page);
   await killNode("n1");
   await expectWithinFiveSeconds(page, "The node that serves this page does not answer");
+  await expect(page.getByRole("link", { name: "Open this page on n3" })).toBeHidden();
+  await checkAccessibility(page);
+});
+
+test("a page whose node has stopped leads to the same page on another", async ({ page, rig, otherOrigins }) => {
+  const { url, killNode } = await rig.startCluster(3);
+  otherOrigins.push(url);
+  await page.goto(`${url}/#/cluster`);
+  await enterText(page, "Token", nameToken("admin"));
+  await expectHealth(page);
+  await killNode("n1");
+  await clickLink(page, "Open this page on n2");
+  await enterText(page, "Token", nameToken("admin"));
+  await expectTitle(page, "Cluster");
+  await expect(page.getByText("Node n1 does not answer").first()).toBeVisible();
 });
 
 test("a refused topic and a backlog show on the first page", async ({ page, rig }) => {

@@ -26,7 +26,7 @@ export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: st
     { scope: "worker" },
   ],
 
-  /** Where a test's identity provider is. */
+  /** What a test may ask besides the node on which it ends, such as its identity provider. */
   otherOrigins: ({}, use) => use([]),
 
   /** Fails any test in which a script throws, another host is asked, or an address holds a secret. */
@@ -92,11 +92,16 @@ export async function sendEvents(url: string, events: object[]) {
 /** Would run, and fail its test, if a page took it for markup. */
 export const markup = `<img src=x onerror="throw 1"><b>bold</b>`;
 
-/** Checks that a view has loaded and that axe finds nothing serious: in light on a desk, and in dark on a phone. */
+/** Checks that a view has loaded, and is accessible. */
 export async function checkView(page: Page) {
-  const viewport = page.viewportSize();
   await expect(page.getByRole("progressbar")).toHaveCount(0);
   await expect(page.getByRole("button", { name: "Try again" })).toHaveCount(0);
+  await checkAccessibility(page);
+}
+
+/** Checks that a page fits its width and that axe finds nothing serious: in light on a desk, and in dark on a phone. */
+export async function checkAccessibility(page: Page) {
+  const viewport = page.viewportSize();
   await saveScreenshots(page);
   for (const [colorScheme, width] of [
     ["dark", 390],

@@ -1,5 +1,6 @@
 import { expect } from "@playwright/test";
 import {
+  checkAccessibility,
   checkView,
   clickButton,
   clickLink,
@@ -80,10 +81,19 @@ test("an unknown order says what to do", async ({ page, shop }) => {
   await expect(page.getByRole("alert")).toContainText("Check the spelling");
 });
 
+test("a console that waits for its node says so", async ({ page, shop }) => {
+  await page.route("**/v1/token/rights", () => undefined); // never answered
+  await page.goto(shop);
+  await expect(page.getByText("Connecting to the node…")).toBeVisible();
+  await page.evaluate(() => Promise.all(document.getAnimations().map(({ finished }) => finished)));
+  await checkAccessibility(page);
+});
+
 test("a console that cannot open says why, and can be tried again", async ({ page, shop }) => {
   await page.route("**/v1/token/rights", (route) => route.abort());
   await page.goto(shop);
   await expect(page.getByRole("main")).toContainText("The node does not answer");
+  await checkAccessibility(page);
   await page.unroute("**/v1/token/rights");
   await clickButton(page, "Try again");
   await expectTitle(page, "Live");

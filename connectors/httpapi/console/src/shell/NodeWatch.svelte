@@ -15,7 +15,8 @@
 
   const lastAnswer = new Poll(probeNode, { everyMs: 1500 });
   const cluster = useCluster();
-  const others = $derived(cluster.value?.nodes?.filter((node) => node.node !== cluster.value?.node && node.http) ?? []);
+  const others = $derived(cluster.value?.nodes?.filter(({ node }) => node !== cluster.value?.node) ?? []);
+  const reachable = $derived(others.filter((node) => node.http && !node.unreachable));
 </script>
 
 {#if lastAnswer.error instanceof ApiError && lastAnswer.error.status === 503}<Notice
@@ -28,7 +29,7 @@
       {#if lastAnswer.value}{t("What you see is from {time}.", { time: formatTime(lastAnswer.value) })}{/if}
       {t("The page keeps trying. Check your network, and that the node is running.")}
     </p>
-    {#each others as node (node.node)}<a href="//{node.http.replace(/^https?:\/\//, '')}/{route.hash}">
+    {#each reachable as node (node.node)}<a href="//{node.http.replace(/^https?:\/\//, '')}/{route.hash}">
         {t("Open this page on {node}", { node: node.node })}
       </a>{/each}
   </Notice>{/if}
