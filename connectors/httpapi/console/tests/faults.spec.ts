@@ -23,7 +23,7 @@ test("a stopped node shows on the first page, also if it served the page", async
   await checkAccessibility(page);
   await killNode("n1");
   await expectWithinFiveSeconds(page, "The node that serves this page does not answer");
-  await expect(page.getByRole("link", { name: "Open this page on n3" })).toBeHidden();
+  await expect(page.getByRole("link", { name: "Open this page on n2" })).toBeVisible();
   await checkAccessibility(page);
 });
 
@@ -33,11 +33,14 @@ test("a page whose node has stopped leads to the same page on another", async ({
   await page.goto(`${url}/#/cluster`);
   await enterText(page, "Token", nameToken("admin"));
   await expectHealth(page);
+  await killNode("n3");
+  await expect(page.getByText("Node n3 does not answer").first()).toBeVisible();
   await killNode("n1");
+  await expect(page.getByRole("link", { name: "Open this page on" })).toHaveCount(1);
   await clickLink(page, "Open this page on n2");
   await enterText(page, "Token", nameToken("admin"));
   await expectTitle(page, "Cluster");
-  await expect(page.getByText("Node n1 does not answer").first()).toBeVisible();
+  await expect(page.getByText("Nodes n1, n3 do not answer").first()).toBeVisible();
 });
 
 test("a refused topic and a backlog show on the first page", async ({ page, rig }) => {

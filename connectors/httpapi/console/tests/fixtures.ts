@@ -26,7 +26,7 @@ export const test = base.extend<{ rig: Rig; otherOrigins: string[] }, { shop: st
     { scope: "worker" },
   ],
 
-  /** What a test may ask besides the node on which it ends, such as its identity provider. */
+  /** Origins that a test may request besides that of its last page, such as an identity provider. */
   otherOrigins: ({}, use) => use([]),
 
   /** Fails any test in which a script throws, another host is asked, or an address holds a secret. */
@@ -96,13 +96,13 @@ export const markup = `<img src=x onerror="throw 1"><b>bold</b>`;
 export async function checkView(page: Page) {
   await expect(page.getByRole("progressbar")).toHaveCount(0);
   await expect(page.getByRole("button", { name: "Try again" })).toHaveCount(0);
+  await saveScreenshots(page);
   await checkAccessibility(page);
 }
 
 /** Checks that a page fits its width and that axe finds nothing serious: in light on a desk, and in dark on a phone. */
 export async function checkAccessibility(page: Page) {
   const viewport = page.viewportSize();
-  await saveScreenshots(page);
   for (const [colorScheme, width] of [
     ["dark", 390],
     ["light", 1440],

@@ -36,7 +36,7 @@
 {/await}
 
 <style>
-  /* A node mostly answers at once, and the card would only flash. Nothing moves, so this holds with reduced motion too. */
+  /* A node mostly answers at once, and the card would only flash. Nothing moves, so this overrides the rule for reduced motion. */
   .late {
     animation: appear 0s 400ms backwards !important;
   }

@@ -15,8 +15,10 @@
 
   const lastAnswer = new Poll(probeNode, { everyMs: 1500 });
   const cluster = useCluster();
-  const others = $derived(cluster.value?.nodes?.filter(({ node }) => node !== cluster.value?.node) ?? []);
-  const reachable = $derived(others.filter((node) => node.http && !node.unreachable));
+  const others = $derived(cluster.value?.nodes?.filter((node) => node.node !== cluster.value?.node && node.http) ?? []);
+  const reachable = $derived(others.filter((node) => !node.unreachable));
+  // If the lost node reached no other, it may have been the one that was cut off.
+  const offered = $derived(reachable.length ? reachable : others);
 </script>
 
 {#if lastAnswer.error instanceof ApiError && lastAnswer.error.status === 503}<Notice
@@ -29,7 +31,7 @@
       {#if lastAnswer.value}{t("What you see is from {time}.", { time: formatTime(lastAnswer.value) })}{/if}
       {t("The page keeps trying. Check your network, and that the node is running.")}
     </p>
-    {#each reachable as node (node.node)}<a href="//{node.http.replace(/^https?:\/\//, '')}/{route.hash}">
+    {#each offered as node (node.node)}<a href="//{node.http.replace(/^https?:\/\//, '')}/{route.hash}">
         {t("Open this page on {node}", { node: node.node })}
       </a>{/each}
   </Notice>{/if}
