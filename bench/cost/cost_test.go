@@ -71,10 +71,11 @@ func TestCountingCostsAtMostATwentiethMore(t *testing.T) {
 		instructions[l.Load] = l.Instructions
 	}
 	var out strings.Builder
-	if err := compareTwins(&out, instructions); err != nil || strings.Count(out.String(), "\n") != len(twins) {
-		t.Errorf("compareTwins of the recorded loads = %v and\n%swant a line for each of %d twins", err, &out, len(twins))
+	const twins = 6
+	if err := compareTwins(&out, instructions); err != nil || strings.Count(out.String(), "\n") != twins {
+		t.Errorf("compareTwins of the recorded loads = %v and\n%swant a line for each of %d twins", err, &out, twins)
 	}
-	instructions[twins[0].on] = 1.051 * instructions[twins[0].off]
+	instructions["decided,counted"] = 1.051 * instructions["decided,uncounted"]
 	if compareTwins(io.Discard, instructions) == nil {
 		t.Error("compareTwins takes 5.1 % more; want an error")
 	}

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
+	"strings"
 )
 
 // recording is the file of recorded figures. It also says which loads are run, and how long.
@@ -77,28 +80,23 @@ func compareFigures(w io.Writer, got, want figures) (risen bool) {
 	return risen
 }
 
-// twins are loads that differ only in a feature, with the share of instructions that it may add. --record can't raise that.
-var twins = []struct {
-	on, off string
-	allowed float64
-}{
-	{"decided,counted", "decided,uncounted", 0.05},
-	{"served,counted", "served,uncounted", 0.05},
-	{"collected,counted", "collected,uncounted", 0.05},
-	{"stores=2000,failed,counted", "stores=2000,failed,uncounted", 0.05},
-}
+// maxCountingShare is the share of instructions that reports may add to an order. --record can't raise it.
+const maxCountingShare = 0.05
 
-// compareTwins prints a line for each pair of twins that has instructions, and fails if a feature adds too many.
+// compareTwins prints a line for each load "NAME,counted" whose twin "NAME,uncounted" has instructions too.
+// It fails if counting adds too many.
 func compareTwins(w io.Writer, instructions map[string]float64) error {
 	var faults []error
-	for _, t := range twins {
-		on, off := instructions[t.on], instructions[t.off]
-		if on == 0 || off == 0 {
+	for _, load := range slices.Sorted(maps.Keys(instructions)) {
+		name, isCounted := strings.CutSuffix(load, ",counted")
+		twin := name + ",uncounted"
+		on, off := instructions[load], instructions[twin]
+		if !isCounted || off == 0 {
 			continue
 		}
-		line := fmt.Sprintf("%s takes %.1f%% more instructions than %s, and may take %g%%", t.on, 100*(on/off-1), t.off, 100*t.allowed)
+		line := fmt.Sprintf("%s takes %.1f%% more instructions than %s, and may take %g%%", load, 100*(on/off-1), twin, 100*maxCountingShare)
 		fmt.Fprintln(w, line)
-		if on > off*(1+t.allowed) {
+		if on > off*(1+maxCountingShare) {
 			faults = append(faults, errors.New(line))
 		}
 	}

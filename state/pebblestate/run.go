@@ -16,7 +16,7 @@ type run struct {
 	*cut
 	slicer     *slicer
 	shards     [][]spanOffset // the dirty records of each
-	size       int            // of their keys and values
+	size       int            // of their keys and values, with those that later records replace
 	unsorted   []sortKey      // a buffer
 	prefetched byte           // never read: keeps the compiler from dropping loads
 }
@@ -188,9 +188,9 @@ func (r *run) sortWords(keys []sortKey) {
 	}
 }
 
-// emitRows hands the last version of each row to a sink in key order, and counts the rows. It
-// sorts one shard at a time, so that the records are still in the processor's cache.
-func (r *run) emitRows(to rowSink) (rows int, err error) {
+// emitRows hands the last version of each row to a sink in key order, and counts the rows and the bytes
+// of their keys and values. It sorts one shard at a time, so that the records are still in the processor's cache.
+func (r *run) emitRows(to rowSink) (rows, size int, err error) {
 	var keys []sortKey
 	for _, records := range r.shards {
 		keys = keys[:0]
@@ -218,12 +218,13 @@ func (r *run) emitRows(to rowSink) (rows int, err error) {
 				err = to.delete(key)
 			}
 			if err != nil {
-				return rows, err
+				return rows, size, err
 			}
 			rows++
+			size += last.size() - headerBytes
 		}
 	}
-	return rows, nil
+	return rows, size, nil
 }
 
 // prefetchRecords loads records in a loop that is short enough for the cache misses to overlap.

@@ -80,8 +80,8 @@ func (w *writer) emitRun(r *run, to rowSink) error {
 	if w.changes != nil {
 		w.changes.rowSink, to = to, w.changes
 	}
-	rows, err := r.emitRows(to)
-	w.stats.countRun(rows, int64(r.size))
+	rows, size, err := r.emitRows(to)
+	w.stats.countRun(rows, int64(size))
 	return err
 }
 

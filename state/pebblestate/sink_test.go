@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -36,6 +37,29 @@ func TestLargeRun(t *testing.T) {
 	}
 	if err := s.end(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// Pebble gets only the last version of a row in a run, so only that counts.
+func TestBatchBytesAreThoseOfLastVersions(t *testing.T) {
+	const rows = 20
+	countBytes := func(versions int) uint64 {
+		s := start(t, Options{FS: vfs.NewMem(), FlushEvery: time.Hour})
+		for i := range versions * rows {
+			s.Cell(state.CellID{Key: fmt.Sprint(i % rows)}).Set(testTables[0], "", &item{Text: "the same in each version"}, 0)
+			s.Commit(uint64(i + 1))
+		}
+		if err := s.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		size := s.Stats().BatchBytes
+		if err := s.end(); err != nil {
+			t.Fatal(err)
+		}
+		return size
+	}
+	if once, often := countBytes(1), countBytes(5); once == 0 || often != once {
+		t.Errorf("BatchBytes = %d after one version of each row and %d after five; want the same, above 0", once, often)
 	}
 }
 

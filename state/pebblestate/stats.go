@@ -23,7 +23,7 @@ type Stats struct {
 
 	Batches    uint64 // written to Pebble
 	Rows       uint64 // in those batches
-	BatchBytes uint64
+	BatchBytes uint64 // of the keys and values of those rows
 	Flushes    uint64
 	DiskBytes  uint64
 }
