@@ -331,6 +331,9 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 		d.head.Expiry = expires
 		d.expiryTimer.Set(d.c, timerExpiry, due)
 	}
+	if d.extras.Pickup.MayBeShipped() {
+		d.watcher.noteStoreWait()
+	}
 	if d.head.Attempt > 1 { // earlier attempts have deadlines too
 		d.watcher.noteChange()
 	}

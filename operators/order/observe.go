@@ -99,14 +99,14 @@ func (rp *reporter) observeShipment(s *shipment) {
 	for _, location := range rp.noteShippers(s.sent.listChanged(), 1) {
 		// When a pickup is collected is up to its customer, and a place that steps in for another was given no time to keep.
 		if rp.head.ReadExtras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
-			rp.observeDeadline(location, attempts[location], s.p.Time)
+			rp.observeDeadline(location, attempts[location], 0, s.p.Time)
 		}
 	}
 }
 
 // observeDeadline tells a place whether it had a parcel shipped or a pickup ready in time, if there was a time to keep.
-// That is the time of the attempt which has reserved the goods.
-func (rp *reporter) observeDeadline(location string, attempt int64, done state.Time) {
+// That is the time of the attempt which has reserved the goods. began is when the place could first work on them, or 0 if that is not known.
+func (rp *reporter) observeDeadline(location string, attempt int64, began, done state.Time) {
 	if !rp.shared.load().scoresOn {
 		return
 	}
@@ -129,7 +129,7 @@ func (rp *reporter) observeDeadline(location string, attempt int64, done state.T
 		}
 	})
 	// A place is not to blame for a time that had passed when it got the order.
-	if due > rp.head.Placed && (rp.head.Attempt == 1 || due > rp.head.Started) {
+	if due > max(rp.head.Placed, began) && (rp.head.Attempt == 1 || due > rp.head.Started) {
 		rp.PlaceObserved.Emit(rp.c, location, event.ObserveCase(event.ObservedDeadline, done > due))
 	}
 }

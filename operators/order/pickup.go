@@ -60,14 +60,16 @@ func (pk *picking) applyProgress(p *Parked) error {
 	if ready && x.Consigned > 0 && !isOvertaken {
 		hasArrived = pk.consignments.Receive(pk.c, cmp.Or(p.Location, x.Store), p.Time)
 	}
-	awaitsGoods := isOvertaken || x.Pickup.MayBeShipped() && pk.rows.HasLeg(orderrow.ToBeSent)
+	awaitsGoods := isOvertaken || pk.rows.AwaitsSource()
 	var locations []string
+	var began state.Time // from when the time of the store counts, if that is not the order's placement
 	for _, l := range pk.rows.ListLines(nil) {
 		for _, part := range l.Parts {
 			if newest[part.Location] == 0 && (p.Location == "" || p.Location == part.Location) {
 				locations = append(locations, part.Location)
 			}
 			newest[part.Location] = max(newest[part.Location], part.DecidedBy())
+			began = max(began, part.Since)
 		}
 	}
 	if len(locations) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.HasSentFrom(pk.c, p.Location)) {
@@ -98,7 +100,7 @@ func (pk *picking) applyProgress(p *Parked) error {
 			change.Change = event.ChangeReady
 		}
 		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
-			pk.reporter.observeDeadline(location, newest[location], p.Time)
+			pk.reporter.observeDeadline(location, newest[location], began, p.Time)
 		}
 		if !callsCustomer || x.Hold != nil { // the end of a hold calls them
 			pk.changes.recordChange(change)

@@ -37,7 +37,7 @@ func (sh *shipping) sendToStore(p *Parked) error {
 	sh.watcher.noteShipment(sent)
 	replaced.releaseParts(reasonElsewhere)
 	if len(sent.attempts) > 0 && p.Location != "" {
-		sh.reporter.observeDeadline(p.Location, sent.attempts[0].attempt, p.Time)
+		sh.reporter.observeDeadline(p.Location, sent.attempts[0].attempt, 0, p.Time)
 	}
 	if k.IsAwaited { // what the store holds waits for them
 		sh.releaser.setExpiry(expires)

@@ -44,8 +44,23 @@ func (w *watcher) noteChange() {
 	case w.rows.IsLarge || w.head.Attempt > fewAttempts: // many events about single lines or places share one walk over all
 		w.wakeAt((w.c.LogTime()/state.Second + 1) * state.Second)
 	default:
+		w.noteStoreWait()
 		w.wakeAt(w.findNext(w.listDeadlines()))
 	}
+}
+
+// noteStoreWait lets the time of a pickup's store count anew when it no longer waits for a source. It reports whether
+// such a wait has begun or ended.
+func (w *watcher) noteStoreWait() (hasChanged bool) {
+	waits := w.rows.AwaitsSource()
+	if waits == w.head.ReadExtras().StoreWaits || !w.isOn() {
+		return false
+	}
+	w.head.EditExtras().StoreWaits = waits
+	if !waits { // no source has parts left, so this gives none of them more time
+		w.restartDeadlines()
+	}
+	return true
 }
 
 // noteAcceptance is noteChange for a location that has begun to pick a parcel, which can only end a deadline to accept or a miss.

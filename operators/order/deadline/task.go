@@ -49,6 +49,8 @@ func NewTask(h *orderrow.Head, p *orderrow.ReservedPart) Task {
 		t.GoesToStore = true
 	case x.Consigned > 0:
 		t.Step, t.Planned, t.AwaitsParcel = StepReady, x.ReadyAt, true
+	case x.Pickup.ShipToStore: // the customer was told a date that allows for the parcels of the sources
+		t.Step, t.Planned = StepReady, max(t.Planned, x.ReadyAt)
 	default:
 		t.Step = StepReady
 	}
@@ -66,7 +68,7 @@ func ListTasks(rows *orderrow.Rows) (tasks []Task) {
 		attempt  int64
 	}
 	seen := map[key]bool{}
-	storeWaits := x.Pickup.MayBeShipped() && rows.HasLeg(orderrow.ToBeSent) // it can't call the customer yet
+	storeWaits := rows.AwaitsSource()
 	for _, l := range rows.ListLines(nil) {
 		for i := range l.Parts {
 			p := &l.Parts[i]

@@ -33,6 +33,11 @@ func (h *Head) FindLeg(p *ReservedPart) Leg {
 // IsOnItsWay reports whether a claim is that of a consignment which has not arrived.
 func (x *Extras) IsOnItsWay(claim int64) bool { return claim > event.ConsignmentClaims+x.Arrived }
 
+// AwaitsSource reports whether a source has yet to ship to the store of a pickup, which can't call the customer until then.
+func (w *Rows) AwaitsSource() bool {
+	return w.Head.ReadExtras().Pickup.MayBeShipped() && w.HasLeg(ToBeSent)
+}
+
 // HasLeg reports whether any reserved part is on one of some legs.
 func (w *Rows) HasLeg(legs ...Leg) bool {
 	return slices.ContainsFunc(w.ListLines(nil), func(l *Line) bool {

@@ -50,6 +50,9 @@ type Extras struct {
 	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 
 	Discounts *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
+
+	// StoreWaits remembers [Rows.AwaitsSource] while the order has deadlines, so that the end of the wait is noticed.
+	StoreWaits bool `v:"store_waits" since:"feature.Deadlines" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
