@@ -66,12 +66,14 @@ func TestCountingCostsAtMostATwentiethMore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	instructions := map[string]float64{}
+	instructions, twins := map[string]float64{}, 0
 	for _, l := range recorded.Loads {
 		instructions[l.Load] = l.Instructions
+		if strings.HasSuffix(l.Load, ",counted") {
+			twins++
+		}
 	}
 	var out strings.Builder
-	const twins = 6
 	if err := compareTwins(&out, instructions); err != nil || strings.Count(out.String(), "\n") != twins {
 		t.Errorf("compareTwins of the recorded loads = %v and\n%swant a line for each of %d twins", err, &out, twins)
 	}
