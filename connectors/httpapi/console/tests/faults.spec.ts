@@ -20,10 +20,11 @@ test("a stopped node shows on the first page, also if it served the page", async
   await expect(page.getByText("What to do").first()).toBeVisible();
   await killNode("n2");
   await expect(page.getByText("The node that serves this page is not ready")).toBeVisible();
+  await expect(page.getByText("Nodes n2, n3 do not answer").first()).toBeVisible();
   await checkAccessibility(page);
   await killNode("n1");
   await expectWithinFiveSeconds(page, "The node that serves this page does not answer");
-  await expect(page.getByRole("link", { name: "Open this page on n2" })).toBeVisible();
+  await expect(page.getByRole("link", { name: "Open this page on" })).toHaveCount(2);
   await checkAccessibility(page);
 });
 
