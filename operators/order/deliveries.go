@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
 )
 
 // addDelivery notes the dates of a place. Of several arrivals that one place waits for, the last counts.
@@ -45,12 +46,21 @@ func (d *decision) writeDeliveries() {
 		}
 	}
 	if d.extras.Pickup.MayBeShipped() {
-		x := d.head.EditExtras()
-		x.ReadyAt = max(x.ReadyAt, sourcing.AlignReadyTimes(d.dates))
+		d.noteReadyAt(sourcing.AlignReadyTimes(d.dates))
 	}
 	if len(d.dates) > 0 && !d.head.IsReservation() {
 		d.storeDeliveries()
 	}
+}
+
+// noteReadyAt takes the date that the decision gives a pickup, or 0. An earlier decision's later date holds
+// for as long as a parcel may be needed.
+func (d *decision) noteReadyAt(at state.Time) {
+	x := d.head.EditExtras()
+	if at == 0 || x.Consigned > 0 || d.rows.AwaitsSource() {
+		at = max(at, x.ReadyAt)
+	}
+	x.ReadyAt = at
 }
 
 const deliveriesPerRow = 256

@@ -53,11 +53,11 @@ func (w *watcher) noteChange() {
 // such a wait has begun or ended.
 func (w *watcher) noteStoreWait() (hasChanged bool) {
 	waits := w.rows.AwaitsSource()
-	if waits == w.head.ReadExtras().StoreWaits || !w.isOn() {
+	if waits == w.head.ReadExtras().StoreWaits {
 		return false
 	}
 	w.head.EditExtras().StoreWaits = waits
-	if !waits { // no source has parts left, so this gives none of them more time
+	if !waits {
 		w.restartDeadlines()
 	}
 	return true

@@ -51,7 +51,7 @@ type Extras struct {
 
 	Discounts *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
 
-	// StoreWaits remembers [Rows.AwaitsSource] while the order has deadlines, so that the end of the wait is noticed.
+	// StoreWaits remembers [Rows.AwaitsSource], so that the end of the wait is noticed.
 	StoreWaits bool `v:"store_waits" since:"feature.Deadlines" rare:"true"`
 }
 
