@@ -53,14 +53,14 @@ func (d *decision) writeDeliveries() {
 	}
 }
 
-// noteReadyAt takes the date that the decision gives a pickup, or 0. An earlier decision's later date holds
-// for as long as a parcel may be needed.
+// noteReadyAt takes the date that the decision gives a pickup, or 0. An earlier decision's later date holds, unless
+// this one has made all parcels unnecessary.
 func (d *decision) noteReadyAt(at state.Time) {
 	x := d.head.EditExtras()
-	if at == 0 || x.Consigned > 0 || d.rows.AwaitsSource() {
-		at = max(at, x.ReadyAt)
+	endsWait := x.StoreWaits && x.Consigned == 0 && !d.rows.AwaitsSource()
+	if at > x.ReadyAt || at != 0 && endsWait {
+		x.ReadyAt = at
 	}
-	x.ReadyAt = at
 }
 
 const deliveriesPerRow = 256

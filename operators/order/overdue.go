@@ -34,10 +34,10 @@ func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 		return false
 	}
 	known := min(c.LogTime(), c.Watermark())
-	hasChanged = en.noteStoreWait() // noteChange leaves that to this call if the order is large
 	list := en.listDeadlines()
-	if en.recordMisses(list, known) {
-		hasChanged, list = true, en.listDeadlines() // the grace counts from the alert
+	hasChanged = en.recordMisses(list, known)
+	if hasChanged { // the grace counts from the alert
+		list = en.listDeadlines()
 	}
 	overdue := slices.DeleteFunc(slices.Clone(list), func(d deadline.Deadline) bool { return d.MovesAt == 0 || d.MovesAt > known })
 	if len(overdue) > 0 {

@@ -54,7 +54,6 @@ type picking struct {
 // applyProgress notes that locations pick their part of the order, or have it ready. News that the
 // shipment has overtaken, and news of an earlier step, changes nothing.
 func (pk *picking) applyProgress(p *Parked) error {
-	pk.watcher.noteStoreWait() // which nothing has done yet if the order is large or has no deadlines
 	newest, ready := map[string]int64{}, p.Kind == kindPicked
 	x, hasArrived := pk.head.ReadExtras(), false
 	isOvertaken := x.Consigned > 0 && pk.consignments.HasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival

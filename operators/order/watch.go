@@ -37,6 +37,9 @@ const fewAttempts = 8
 
 // noteChange follows a change of the order's parts, progress or promise.
 func (w *watcher) noteChange() {
+	if w.head.ReadExtras().StoreWaits && w.head.State == Decided { // only a decision begins a wait
+		w.noteStoreWait()
+	}
 	switch {
 	case w.head.Reserved == 0 || !w.isOn():
 		w.dropMisses(nil)
@@ -44,23 +47,21 @@ func (w *watcher) noteChange() {
 	case w.rows.IsLarge || w.head.Attempt > fewAttempts: // many events about single lines or places share one walk over all
 		w.wakeAt((w.c.LogTime()/state.Second + 1) * state.Second)
 	default:
-		w.noteStoreWait()
 		w.wakeAt(w.findNext(w.listDeadlines()))
 	}
 }
 
-// noteStoreWait lets the time of a pickup's store count anew when it no longer waits for a source. It reports whether
-// such a wait has begun or ended.
-func (w *watcher) noteStoreWait() (hasChanged bool) {
+// noteStoreWait lets the time of a pickup's store count anew when it no longer waits for a source. Its score needs
+// that without deadlines too.
+func (w *watcher) noteStoreWait() {
 	waits := w.rows.AwaitsSource()
 	if waits == w.head.ReadExtras().StoreWaits {
-		return false
+		return
 	}
 	w.head.EditExtras().StoreWaits = waits
 	if !waits {
 		w.restartDeadlines()
 	}
-	return true
 }
 
 // noteAcceptance is noteChange for a location that has begun to pick a parcel, which can only end a deadline to accept or a miss.
