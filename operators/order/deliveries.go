@@ -46,21 +46,25 @@ func (d *decision) writeDeliveries() {
 		}
 	}
 	if d.extras.Pickup.MayBeShipped() {
-		d.noteReadyAt(sourcing.AlignReadyTimes(d.dates))
+		x := d.head.EditExtras()
+		x.ReadyAt = max(x.ReadyAt, sourcing.AlignReadyTimes(d.dates))
 	}
 	if len(d.dates) > 0 && !d.head.IsReservation() {
 		d.storeDeliveries()
 	}
 }
 
-// noteReadyAt takes the date that the decision gives a pickup, or 0. An earlier decision's later date holds, unless
-// this one has made all parcels unnecessary.
-func (d *decision) noteReadyAt(at state.Time) {
-	x := d.head.EditExtras()
-	endsWait := x.StoreWaits && x.Consigned == 0 && !d.rows.AwaitsSource()
-	if at > x.ReadyAt || at != 0 && endsWait {
-		x.ReadyAt = at
+// findReadyAtStore returns the ready_at that the decision gives the store of a pickup that may be shipped to it, or 0.
+// It allows for the parcels of the sources.
+func (d *decision) findReadyAtStore() state.Time {
+	if !d.extras.Pickup.MayBeShipped() {
+		return 0
 	}
+	at := slices.IndexFunc(d.dates, func(x event.Delivery) bool { return x.Location == d.extras.Store && !x.Backordered })
+	if at < 0 {
+		return 0
+	}
+	return d.dates[at].ReadyAt
 }
 
 const deliveriesPerRow = 256

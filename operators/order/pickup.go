@@ -62,14 +62,16 @@ func (pk *picking) applyProgress(p *Parked) error {
 	}
 	awaitsGoods := isOvertaken || pk.rows.AwaitsSource()
 	var locations []string
-	var began state.Time // from when the time of the store counts, if that is not the order's placement
+	var began state.Time // of a store that may have waited for a source: from when its time counts, or 0
 	for _, l := range pk.rows.ListLines(nil) {
 		for _, part := range l.Parts {
 			if newest[part.Location] == 0 && (p.Location == "" || p.Location == part.Location) {
 				locations = append(locations, part.Location)
 			}
 			newest[part.Location] = max(newest[part.Location], part.DecidedBy())
-			began = max(began, part.Since)
+			if x.Pickup.MayBeShipped() {
+				began = max(began, part.Since)
+			}
 		}
 	}
 	if len(locations) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.HasSentFrom(pk.c, p.Location)) {

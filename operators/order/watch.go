@@ -162,6 +162,7 @@ func (d *decision) dateParts(present, expires state.Time) (due state.Time) {
 }
 
 func (d *decision) writeDates(since state.Time) {
+	readyAt := d.findReadyAtStore()
 	for i := range d.lines {
 		line := d.rows.EditLine(d.lines[i].Line)
 		if d.rows.IsLarge { // a stored row must not change; a small order's parts are this call's own
@@ -172,6 +173,9 @@ func (d *decision) writeDates(since state.Time) {
 			if k, known := d.market.FindPlace(p.Location); known && p.DecidedBy() == d.head.Attempt {
 				p.Since = since
 				p.Planned, p.Service = d.market.Places[k].DescribePlan()
+				if readyAt != 0 && p.Location == d.extras.Store {
+					p.Planned = readyAt
+				}
 			}
 		}
 		d.rows.SetLine(line)

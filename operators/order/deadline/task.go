@@ -49,8 +49,6 @@ func NewTask(h *orderrow.Head, p *orderrow.ReservedPart) Task {
 		t.GoesToStore = true
 	case x.Consigned > 0:
 		t.Step, t.Planned, t.AwaitsParcel = StepReady, x.ReadyAt, true
-	case x.Pickup.ShipToStore: // the customer was told a date that allows for the parcels of the sources
-		t.Step, t.Planned = StepReady, max(t.Planned, x.ReadyAt)
 	default:
 		t.Step = StepReady
 	}
