@@ -81,6 +81,7 @@ var layers = []struct {
 	{"operators/order/couponuse", []string{"state", "operators", "operators/event", "operators/order/intake", "operators/order/orderrow"}},
 	{"operators/order/importmark", []string{"state", "operators", "operators/event", "operators/identity", "operators/order/intake", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/money", []string{"state", "operators/event", "operators/order/orderrow", "operators/order/trade"}},
+	{"operators/order/linematch", []string{"state", "operators", "operators/event", "operators/order/intake", "operators/order/money", "operators/order/orderrow", "operators/order/trade"}},
 	{"operators/order/counting", []string{"state", "operators", "operators/event", "operators/order/intake", "operators/order/money", "operators/order/orderrow", "operators/order/sourcing", "operators/order/trade", "operators/statistics/journal"}},
 	{"operators/order/pastsales", []string{"state", "operators", "operators/event", "operators/order/importmark", "operators/order/intake", "operators/order/money", "operators/order/orderrow", "operators/order/trade", "operators/statistics/journal"}},
 	{"operators/order/preview", []string{"state", "operators", "operators/event", "operators/order"}},

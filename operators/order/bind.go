@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/statistics/journal"
@@ -80,7 +81,7 @@ func (o *Order) bindParts(a *Allocation) {
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
 		stepTimer: a.stepTimer}
 
-	o.matcher = lineMatcher{call: c, rows: &o.rows, documentLog: &a.documentLog, documents: a.documents}
+	o.matcher = linematch.Matcher{Rows: &o.rows, Documents: &a.documentLog}
 	o.versionLog = versionLog{call: c, rows: &o.rows, parking: &a.parking, documentLog: &a.documentLog,
 		documents: a.documents, versions: a.versions}
 	o.canceller = canceller{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, releaser: &o.releaser,

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -20,7 +21,7 @@ type canceller struct {
 	totals   *totalSender
 	notifier *notifier
 	releaser *releaser
-	matcher  *lineMatcher
+	matcher  *linematch.Matcher
 
 	removals operators.Table[Removal]
 }
@@ -28,7 +29,7 @@ type canceller struct {
 // applyCancel cancels unshipped units: backordered first, then reserved, newest first, then failed
 // and expired.
 func (cn *canceller) applyCancel(p *Parked) error {
-	lines, given, err := cn.matcher.matchLines(p)
+	lines, given, err := cn.matcher.MatchLines(cn.c, p)
 	if err != nil {
 		return err
 	}

@@ -2,13 +2,14 @@
 // idempotency keys of commands ([Requests]). It keeps no stock: packages inventory and hold do.
 //
 // Its child orderrow says how an order is stored, deadline by when its places must act, and counting what reports hear of it.
-// The other children know nothing of that:
+// The other children have one job each:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - pastsales counts an imported order in the reports of sales.
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
+//   - linematch finds the lines that a later event or a new version means.
 //   - consignment follows the goods that are shipped to the store of a pickup.
 //   - importmark says whether an imported row is new, known or a conflict.
 //   - money says what its units are worth once the discounts are spread over them.
@@ -66,6 +67,7 @@
 //
 // The work of a call does not depend on the size of the order, except that choosing, deciding and
 // events about the whole order walk its lines once. Otherwise one large order would delay all others.
+// An event about a pickup that waits for a source is one about the whole order, since it may end the wait.
 // Nor does it depend on how many events the order has had. limits.go has the room that the largest orders need.
 package order
 

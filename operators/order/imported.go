@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/pastsales"
@@ -74,7 +75,7 @@ type importer struct {
 	changes      *changeLog
 	notifier     *notifier
 	reporter     *reporter
-	matcher      *lineMatcher
+	matcher      *linematch.Matcher
 	placer       *placer
 	returns      *orderReturns
 	parking      *parking
@@ -234,7 +235,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 // matchPastLines finds a document's lines by their SKUs. Without any it returns all, with 0 for "whatever is left".
 func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if len(p.Lines) == 0 {
-		lines, given, err := im.matcher.matchLines(p)
+		lines, given, err := im.matcher.MatchLines(im.c, p)
 		hasShipped := func(l Line) bool { return im.readPastShipped(&l) > 0 }
 		if p.Kind == kindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
 			// What has shipped keeps its share of the discounts.
@@ -246,8 +247,8 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if p.Kind == kindCancelled && im.head.ReadExtras().Imported == ImportedOpen {
 		room = kindCancelled
 	}
-	given, _ := im.matcher.readSigns(p)
-	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, im.rows, given, room), room)
+	given, _ := im.matcher.ReadSigns(im.level, p)
+	return im.matcher.SpreadLines(im.level, orderrow.ExpandBundles(im.level, im.rows, given, room), room)
 }
 
 // cancelPastUnits leaves what an open order holds or has shipped as it is.

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/couponuse"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -41,7 +42,7 @@ type Order struct {
 	saga      saga
 
 	// Versions, and the events of a decided order.
-	matcher     lineMatcher
+	matcher     linematch.Matcher
 	versionLog  versionLog
 	canceller   canceller
 	handover    handover

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -21,7 +22,7 @@ type reallocator struct {
 	releaser *releaser
 	reporter *reporter
 	saga     *saga
-	matcher  *lineMatcher
+	matcher  *linematch.Matcher
 
 	AskBackorder operators.Out[event.BackorderRequested]
 	PlaceServed  operators.Out[event.PlaceServed]
@@ -31,7 +32,7 @@ type reallocator struct {
 
 // applyRejection excludes a place that can't serve the order and starts another attempt.
 func (ra *reallocator) applyRejection(p *Parked) error {
-	lines, given, err := ra.matcher.matchLines(p)
+	lines, given, err := ra.matcher.MatchLines(ra.c, p)
 	if err != nil {
 		return err
 	}

@@ -28,6 +28,23 @@ func HasTerms(s *State, e *event.OrderPlaced, now state.Time) bool {
 	return known.Equal(&sent)
 }
 
+// ListOrdered returns an order's lines as its sender knows them: with bundles instead of their parts, and
+// without what was shipped beyond them.
+func ListOrdered(lines []Line) (ordered []event.Line) {
+	bundles := map[int64]bool{}
+	for i := range lines {
+		switch l, b := &lines[i], lines[i].Bundle; {
+		case l.Quantity == l.Excess:
+		case b == nil:
+			ordered = append(ordered, event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity - l.Excess, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+		case !bundles[b.Line]:
+			bundles[b.Line] = true
+			ordered = append(ordered, event.Line{Line: b.Line, SKU: b.SKU, Quantity: (l.Quantity - l.Excess) / b.Each, UnitPrice: b.UnitPrice})
+		}
+	}
+	return ordered
+}
+
 // mayHaveStoppedWaiting reports whether the order may have cleared Backorder itself. It does so for the
 // last attempt, which follows when its wait for supply has ended.
 func mayHaveStoppedWaiting(s *State, now state.Time) bool {

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -30,7 +31,7 @@ type shipping struct {
 	reporter    *reporter
 	releaser    *releaser
 	watcher     *watcher
-	matcher     *lineMatcher
+	matcher     *linematch.Matcher
 	documentLog *documentLog
 
 	consignments   *consignment.Book
@@ -141,7 +142,7 @@ func (sh *shipping) applyCumulative(p *Parked) error {
 // is, it means what was reserved there before, or else the whole order, provided that nothing of it has left yet.
 func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 	p := s.p
-	lines, given, err := sh.matcher.matchLines(p)
+	lines, given, err := sh.matcher.MatchLines(sh.c, p)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ func (sh *shipping) sendToStore(p *Parked) error {
 	if len(p.Substitutes) > 0 {
 		return operators.Rejectf(CodeSubstituteInvalid, "send substitutes to the store with stock.transferred, and name them in order.collected")
 	}
-	lines, given, err := sh.matcher.matchLines(p)
+	lines, given, err := sh.matcher.MatchLines(sh.c, p)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 )
@@ -52,7 +53,7 @@ type voider struct {
 	reporter    *reporter
 	releaser    *releaser
 	saga        *saga
-	matcher     *lineMatcher
+	matcher     *linematch.Matcher
 	documentLog *documentLog
 	decisionLog *decisionLog
 
@@ -145,7 +146,7 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 func (vd *voider) checkVoid(p *Parked) error {
 	meant := *p
 	if len(p.Lines) > 0 {
-		_, given, err := vd.matcher.matchLines(p)
+		_, given, err := vd.matcher.MatchLines(vd.c, p)
 		if err != nil {
 			return err
 		}
@@ -212,7 +213,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 	if len(p.Lines) == 0 && others {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
 	}
-	lines, given, err := vd.matcher.matchLines(p)
+	lines, given, err := vd.matcher.MatchLines(vd.c, p)
 	if err != nil {
 		return nil, err
 	}

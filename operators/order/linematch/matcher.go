@@ -1,0 +1,185 @@
+// Package linematch finds the lines of an order that a later event or a new version means, however their sender numbers and bundles them.
+package linematch
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/money"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/trade"
+)
+
+// Matcher finds the lines of an order that an event means.
+type Matcher struct {
+	Rows      *orderrow.Rows
+	Documents *intake.DocumentLog
+}
+
+// MatchLines returns the order lines that an event names, or all, in row order, with the event's
+// version of each. There, quantity 0 means all that is left, and the price defaults to the
+// order's, except in a return.
+func (m *Matcher) MatchLines(c operators.Context, p *intake.Parked) (lines []orderrow.Line, given []event.Line, err error) {
+	if len(p.Lines) == 0 {
+		n := m.Rows.CountLines()
+		lines, given = make([]orderrow.Line, 0, n), make([]event.Line, 0, n)
+		for _, l := range m.Rows.ListLines(make([]*orderrow.Line, 0, n)) {
+			lines = append(lines, *l)
+			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
+		}
+		return lines, given, nil
+	}
+	level := c.Level()
+	if err := event.CheckLines(p.Lines, event.MinNamedPrice(level)); err != nil {
+		return nil, nil, err
+	}
+	lines = make([]orderrow.Line, 0, len(p.Lines))
+	given, bySKU := m.ReadSigns(level, p)
+	bySKU = bySKU || m.Rows.Head.ReadExtras().Bundles
+	if bySKU {
+		given, err = m.spreadDocument(c, orderrow.ExpandBundles(level, m.Rows, given, p.Kind), p)
+	} else if m.Rows.IsEdited() {
+		m.resolveLines(given)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	// An import numbers lines by their rows, and may split one. So the sender's numbers need not fit.
+	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (m.Rows.Head.ReadExtras().Imported == "" || level < feature.ImportDetails || m.Rows.IsEdited())
+	spread := bySKU || level < feature.ShipmentsAsSent || needsNumbers
+	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
+	for i := 0; i < len(given); i++ {
+		l, known := m.Rows.ReadLine(given[i].Line)
+		known = known && l.SKU == given[i].SKU
+		if !spread && (!known || given[i].Quantity > l.RoomFor(p.Kind)) {
+			given, err = m.spreadDocument(c, given, p)
+			if err != nil {
+				return nil, nil, err
+			}
+			spread, lines, i = true, lines[:0], -1
+			continue
+		}
+		if !known {
+			return nil, nil, operators.Rejectf(trade.CodeLineUnknown, "line %d with SKU %q", given[i].Line, given[i].SKU)
+		}
+		if given[i].Decimals != l.Decimals {
+			return nil, nil, operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", l.Line, given[i].Decimals, l.Decimals)
+		}
+		if given[i].UnitPrice == 0 && p.Kind != intake.KindReturned {
+			given[i].UnitPrice = l.UnitPrice
+		}
+		lines = append(lines, l)
+	}
+	return lines, given, nil
+}
+
+// ReadSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
+func (m *Matcher) ReadSigns(level uint8, p *intake.Parked) (given []event.Line, bySKU bool) {
+	given = slices.Clone(p.Lines)
+	if p.Kind == intake.KindCancelled && trade.HasMinusSign(level, p.Lines) {
+		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(m.Rows), false), true
+	}
+	if p.Kind == intake.KindReturned && trade.HasMinusSign(level, p.Lines) {
+		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(m.Rows))
+		bySKU = true
+	}
+	if p.Kind == intake.KindReturned {
+		hasDropped := money.DropChanceNumbers(level, m.Rows, given)
+		bySKU = bySKU || hasDropped
+		given = money.NumberBundles(level, m.Rows, given)
+	}
+	return given, bySKU
+}
+
+// spreadDocument is [Matcher.SpreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
+// and number its lines differently, so a shipment or return is also remembered by the lines that it was found to mean.
+func (m *Matcher) spreadDocument(c operators.Context, given []event.Line, p *intake.Parked) ([]event.Line, error) {
+	meant, err := *p, error(nil)
+	meant.Lines, err = m.SpreadLines(c.Level(), given, p.Kind)
+	if err != nil || len(given) == 0 || p.Kind != intake.KindShipped && p.Kind != intake.KindReturned {
+		return meant.Lines, err
+	}
+	content := intake.HashDocument(&meant)
+	if content == intake.HashDocument(p) {
+		return meant.Lines, nil
+	}
+	if m.Documents.HasReport(c, p.Kind, p.Document, content) {
+		return nil, operators.ErrDuplicate
+	}
+	m.Documents.Rows.Set(c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), trade.Document{Time: p.Time, Content: content})
+	return meant.Lines, nil
+}
+
+// SpreadLines finds an event's lines by their SKU, since parcels and returns number their own. Units go
+// first to the line of the same number, then to the SKU's other lines, as far as these have room. What is
+// left stays with the first choice. The result is by number.
+func (m *Matcher) SpreadLines(level uint8, given []event.Line, kind string) (spread []event.Line, err error) {
+	lines, bySKU := m.Rows.ListLines(nil), map[string][]int{}
+	found := make([]event.Line, len(lines))
+	for i, l := range lines {
+		bySKU[l.SKU] = append(bySKU[l.SKU], i)
+	}
+	isLikeReceipt := kind == intake.KindReturned && level >= feature.SpreadDiscounts
+	if isLikeReceipt {
+		bySKU = money.IndexReturnable(lines)
+	}
+	blender := money.Blender{Level: level, Rows: m.Rows}
+	move := func(g *event.Line, to int, units int64) {
+		units = orderrow.TakeUnits(&g.Quantity, units)
+		if units > 0 {
+			price := g.UnitPrice
+			if kind == intake.KindReturned {
+				price = blender.BlendPrice(found[to], units, price)
+			}
+			found[to] = event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: found[to].Quantity + units, UnitPrice: price, Decimals: g.Decimals}
+		}
+	}
+	fill := func(g *event.Line, to int) { move(g, to, max(0, lines[to].RoomFor(kind)-found[to].Quantity)) }
+	first := make([]int, len(given))
+	for i := range given {
+		g := &given[i]
+		if len(bySKU[g.SKU]) == 0 {
+			return nil, operators.Rejectf(trade.CodeLineUnknown, "line %d: the order has no SKU %q", g.Line, g.SKU)
+		}
+		at, numbered := slices.BinarySearchFunc(lines, g.Line, func(l *orderrow.Line, number int64) int { return cmp.Compare(l.Line, number) })
+		// Where a discount has the SKU of its goods, the sign of a price says more than a number.
+		isPriced := g.UnitPrice != 0 && level >= feature.SignedRefunds
+		hasSameSign := func(k int) bool { return (lines[k].UnitPrice < 0) == (isPriced && g.UnitPrice < 0) }
+		if numbered && lines[at].SKU == g.SKU && (!isPriced || hasSameSign(at)) {
+			fill(g, at)
+		} else {
+			at = bySKU[g.SKU][max(0, slices.IndexFunc(bySKU[g.SKU], hasSameSign))]
+		}
+		first[i] = at
+	}
+	for i := range given {
+		g := &given[i]
+		for _, to := range bySKU[g.SKU] {
+			// A discount may name the SKU that it is for. Only its sign tells it from a fee.
+			hasOtherSign := isLikeReceipt && (lines[to].UnitPrice < 0) != (lines[first[i]].UnitPrice < 0)
+			if lines[to].WithoutStock == lines[first[i]].WithoutStock && !hasOtherSign {
+				fill(g, to)
+			}
+		}
+		move(g, first[i], g.Quantity)
+	}
+	spread = slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 })
+	return spread, trade.CheckMatchedUnits(level, spread)
+}
+
+// resolveLines corrects the line numbers of an event about an edited order, whose sender may
+// count differently by now. A number with another SKU, or of a removed line, means the SKU's
+// first line that the event does not name.
+func (m *Matcher) resolveLines(given []event.Line) {
+	for _, e := range PairLines(m.Rows.CopyLines(), trade.ListResolved(nil, given)) {
+		if e.Want.SKU != "" {
+			given[0] = e.Want.Line
+			given[0].Line = e.Line.Line // 0, which no line has, if there is none
+			given = given[1:]
+		}
+	}
+}
