@@ -67,8 +67,8 @@
 //
 // The work of a call does not depend on the size of the order, except that choosing, deciding and
 // events about the whole order walk its lines once. Otherwise one large order would delay all others.
-// An event about a pickup that waits for a source is one about the whole order, since it may end the wait.
 // Nor does it depend on how many events the order has had. limits.go has the room that the largest orders need.
+// An event about a pickup that waits for a source is one about the whole order, since it may end the wait.
 package order
 
 //go:generate go run anabranch.dev/internal/visitgen .
