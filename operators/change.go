@@ -93,19 +93,11 @@ type Transaction struct {
 const WholeRow = 1 << 16
 
 // ChangeOf returns the change that a call's outside event was made of, or nil.
-func ChangeOf(c Context) *Change {
-	if call, ok := c.(interface{ Change() *Change }); ok {
-		return call.Change()
-	}
-	return nil
-}
+func ChangeOf(c Context) *Change { return EngineOf(c).Change() }
 
 // IsDelayed reports whether a call's outside event comes from a record that is seconds older than log time.
 // Its producer could not reach Kafka for a while, so older records of others may still be on their way.
-func IsDelayed(c Context) bool {
-	call, ok := c.(interface{ IsDelayed() bool })
-	return ok && call.IsDelayed()
-}
+func IsDelayed(c Context) bool { return EngineOf(c).IsDelayed() }
 
 // The core sends each event that has a [Transaction] through the output port of this stage and name, as a [Held].
 const (
@@ -127,7 +119,7 @@ type Held struct {
 	NeedsStock bool   `v:"needs_stock"` // it is decided by what is in stock, and so is marked as after_backlog
 }
 
-// Releaser extends the engine's [Context] for the stage that holds events.
+// Releaser is the part of [Engine] for the stage that holds events.
 type Releaser interface {
 	// Release has an event applied at its primary key after the call, as if it had just been read.
 	// The event must not be changed afterwards.

@@ -1,7 +1,6 @@
 package operators
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
 
@@ -45,27 +44,14 @@ type Reader interface {
 
 // Present returns the time at which a call's results reach the outside. It is log time, except
 // while a backlog is read. Use it for what people must have time to act on.
-func Present(r Reader) state.Time {
-	if clock, ok := r.(interface{ Present() state.Time }); ok {
-		return clock.Present()
-	}
-	return r.LogTime()
-}
+func Present(r Reader) state.Time { return EngineOf(r).Present() }
 
 // Backlog returns how long before the [Present] the records came that are being read, or 0 while the
 // cluster keeps up. What has come since is not known yet.
-func Backlog(r Reader) state.Time {
-	if clock, ok := r.(interface{ Backlog() state.Time }); ok {
-		return clock.Backlog()
-	}
-	return 0
-}
+func Backlog(r Reader) state.Time { return EngineOf(r).Backlog() }
 
 // IsReplay reports whether log time follows the events, so that timers wait for further input.
-func IsReplay(r Reader) bool {
-	clock, ok := r.(interface{ IsReplay() bool })
-	return ok && clock.IsReplay()
-}
+func IsReplay(r Reader) bool { return EngineOf(r).IsReplay() }
 
 // Scratch returns memory that all calls of a stage reuse. It is not replicated: a call
 // must read only what it has written itself, and no row or event may point into it.
@@ -80,19 +66,11 @@ func Scratch[T any](c Context) *T {
 }
 
 // LevelOf returns the feature level at which a handler or a query reads. A reader outside a group has the newest.
-func LevelOf(r Reader) uint8 {
-	if group, ok := r.(interface{ Level() uint8 }); ok {
-		return group.Level()
-	}
-	return feature.Newest
-}
+func LevelOf(r Reader) uint8 { return EngineOf(r).Level() }
 
 // IsFoundedSince reports whether the cluster was founded at a feature level or later, as opposed to upgraded to it.
 // The answer is the same in every group, and never changes. Clusters that were founded below level 7 answer false.
-func IsFoundedSince(r Reader, level uint64) bool {
-	group, ok := unwrapReader(r).(interface{ FoundedAt() uint64 })
-	return ok && group.FoundedAt() >= level
-}
+func IsFoundedSince(r Reader, level uint64) bool { return EngineOf(r).FoundedAt() >= level }
 
 // Context is one call of a handler.
 type Context interface {
@@ -152,26 +130,17 @@ func Ask[A, E any](c Context, out Out[E], key string, request *E) *A {
 	return nil
 }
 
-// NextStep returns when long work should go on, so that other events pass first. That is in a millisecond, or at once
-// where log time may leap: under the replay clock, and in a backlog.
-func NextStep(c Context) state.Time {
-	if IsReplay(c) || Backlog(c) != 0 {
-		return c.LogTime()
-	}
-	return c.LogTime() + state.Millisecond
-}
-
-// Deferring extends the engine's [Context] for operators that postpone work to later
+// Deferring is the part of [Engine] for operators that postpone work to later
 // calls.
 type Deferring interface {
 	// RestoreCause attributes a timer's call, and all that follows from it, to an earlier event.
 	RestoreCause(cause Cause)
 	// SetErasing says whether this key has an unfinished erasure. Its group sweeps no files
-	// meanwhile, and all groups do afterwards.
+	// meanwhile, and all groups do afterwards. [Steps] calls it for a job that erases.
 	SetErasing(unfinished bool)
 }
 
-// Queuing extends the engine's [Context] with timers that cost no row, for stages that declare
+// Queuing is the part of [Engine] with timers that cost no row, for stages that declare
 // [OrdersTimers].
 type Queuing interface {
 	// EnqueueTimer is [Timer.Set] for an [EventClock] timer that can be neither cleared nor replaced. It
@@ -185,7 +154,7 @@ type Queuing interface {
 	HasTiedTimer() bool
 }
 
-// KeyLister extends the engine's [Context] for operators that must reach every key of a stage.
+// KeyLister is the part of [Engine] for operators that must reach every key of a stage; see [Steps.WalkKeys].
 type KeyLister interface {
 	// ListKeys returns the first keys of a stage that have rows or timers in the shard of the call's own key,
 	// in order and from a key on. It may read the disk, so keep limit small.

@@ -6,9 +6,10 @@ import (
 )
 
 // DryRun is a [Context] in which a query calls a handler to see what that would do. It reads what the query reads,
-// collects what the handler emits, and drops all that it writes.
+// collects what the handler emits, and drops all that it writes. An [Overlay] remembers the writes instead.
 type DryRun struct {
 	Reader
+	NoCall
 	Now     state.Time
 	Emitted []Emitted
 
@@ -26,30 +27,30 @@ type Emitted struct {
 // NewDryRun begins a dry run at the asker's time, because the log time of a quiet group stands still. Under the
 // replay clock, and if that time is earlier, it begins at log time.
 func NewDryRun(r Reader, now state.Time) *DryRun {
-	d := &DryRun{Reader: r, Now: Present(r), level: feature.Newest, scratch: new(any)}
-	if !IsReplay(r) {
+	engine := EngineOf(r)
+	d := &DryRun{Reader: r, Now: engine.Present(), scratch: engine.QueryScratch()}
+	if !engine.IsReplay() {
 		d.Now = max(d.Now, now)
 	}
-	if group, ok := r.(interface{ Level() uint8 }); ok {
-		// A dry run stores nothing, so it needs no older format. But its questions and answers may travel
-		// between nodes, and lose on the way the fields that are not in force.
-		d.level = max(group.Level(), feature.DeliveryServices)
-	}
-	if queries, ok := r.(interface{ QueryScratch() *any }); ok {
-		d.scratch = queries.QueryScratch()
-	}
+	// A dry run stores nothing, so it needs no older format. But its questions and answers may travel
+	// between nodes, and lose on the way the fields that are not in force.
+	d.level = max(engine.Level(), feature.DeliveryServices)
 	return d
 }
 
-func (d *DryRun) queryReader() Reader { return d.Reader }
+// A dry run is its own [Engine], because it has its own time and must pass on no effect.
+var _ Engine = (*DryRun)(nil)
 
-// unwrapReader returns the engine's reader behind a dry run, which has more methods than [Reader]. Any other reader is returned as it is.
-func unwrapReader(r Reader) Reader {
-	if run, ok := r.(interface{ queryReader() Reader }); ok {
-		return run.queryReader()
-	}
-	return r
-}
+func (d *DryRun) Present() state.Time                { return d.Now }
+func (d *DryRun) Backlog() state.Time                { return 0 }
+func (d *DryRun) IsReplay() bool                     { return IsReplay(d.Reader) }
+func (d *DryRun) FoundedAt() uint64                  { return EngineOf(d.Reader).FoundedAt() }
+func (d *DryRun) BroadcastChanges() uint64           { return EngineOf(d.Reader).BroadcastChanges() }
+func (d *DryRun) TableChanges(t *state.Table) uint64 { return EngineOf(d.Reader).TableChanges(t) }
+func (d *DryRun) QueryScratch() *any                 { return new(any) } // a nested run must not share memory
+
+// HasRows serves [Table.HasRows].
+func (d *DryRun) HasRows(t *state.Table) bool { return hasRows(d.Reader, t) }
 
 // Emit implements [Context], as do the methods below.
 func (d *DryRun) Emit(out *OutPort, key string, e state.Visitable) string {

@@ -18,7 +18,7 @@ func Erase(subject string) Bound { return func(t *state.Table) { t.Erase = subje
 func (in *InPort) EraseRows(c Context) {
 	for _, t := range in.declaration.Tables {
 		if t.Erase != "" && t.Erase == in.Erases {
-			Table[any]{t}.DeletePrefix(c, "")
+			deletePrefix(c, t, "")
 		}
 	}
 }
@@ -47,10 +47,7 @@ type RepeatableErasure interface {
 
 // IsRepeatedErasure reports whether a restore from an archive submits the call's outside event. The state may have had
 // that erasure long ago. A handler that can tell returns [ErrDuplicate], so that what the person has given since stays.
-func IsRepeatedErasure(c Context) bool {
-	call, ok := c.(interface{ IsRepeatedErasure() bool })
-	return ok && call.IsRepeatedErasure()
-}
+func IsRepeatedErasure(c Context) bool { return EngineOf(c).IsRepeatedErasure() }
 
 // Withdrawing is an outside event with which a person may take something back, such as a consent.
 // A restore from an archive applies that part even if the event's source is left out.

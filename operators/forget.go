@@ -4,16 +4,12 @@ package operators
 // They are added to the metric anabranch_core_forgotten_total, unless the call fails. limit becomes the metric's
 // label, so it must be a constant, such as "timeline_facts". Nothing is counted in a query, a dry run or [TryRead].
 func CountForgotten(r Reader, limit string, n int) {
-	if counter, ok := r.(interface{ CountForgotten(limit string, n int) }); ok && n > 0 {
-		counter.CountForgotten(limit, n)
+	if n > 0 {
+		EngineOf(r).CountForgotten(limit, n)
 	}
 }
 
 // ForgetNumbers has the last numbers of the records that this key has emitted deleted within a few hours, instead of 400 days.
 // They are stored under the key, so call it when a key that names a person is erased, after the call's last record.
 // A record that is emitted later keeps its number for the usual time. Below feature level 7 it does nothing.
-func ForgetNumbers(c Context) {
-	if numbered, ok := c.(interface{ ForgetNumbers() }); ok {
-		numbered.ForgetNumbers()
-	}
-}
+func ForgetNumbers(c Context) { EngineOf(c).ForgetNumbers() }

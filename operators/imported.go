@@ -18,6 +18,6 @@ func IsImport(c Context) bool {
 // EndImport makes what follows from a timer's call count as live, although an import has set the timer.
 func EndImport(c Context) {
 	if IsImport(c) {
-		c.(Deferring).RestoreCause(Cause{})
+		EngineOf(c).RestoreCause(Cause{})
 	}
 }

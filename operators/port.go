@@ -151,32 +151,15 @@ func (b Broadcast[R]) Scan(r Reader, prefix string, fn func(row string, value *R
 
 // Seek returns the first row with a prefix whose key is not below from, or nil.
 func (b Broadcast[R]) Seek(r Reader, prefix, from string) (value *R) {
-	r.ScanBroadcast(b.Table, prefix, from, func(_ string, v state.Visitable) bool {
-		value = any(v).(*R)
-		return false
-	})
+	value, _ = any(seekBroadcast(r, b.Table, prefix, from).Value).(*R)
 	return value
 }
 
 // First returns the first row whose key starts with prefix, or nil. It is cheaper than a scan.
 func (b Broadcast[R]) First(r Reader, prefix string) (row string, value *R) {
-	tables, ok := r.(interface {
-		FirstBroadcast(t *state.Table, prefix string) (string, state.Visitable)
-	})
-	if !ok {
-		return b.scanFirst(r, prefix)
-	}
-	row, found := tables.FirstBroadcast(b.Table, prefix)
+	row, found := findFirstBroadcast(r, b.Table, prefix)
 	value, _ = any(found).(*R)
 	return row, value
-}
-
-func (b Broadcast[R]) scanFirst(r Reader, prefix string) (first string, value *R) {
-	b.Scan(r, prefix, func(row string, found *R) bool {
-		first, value = row, found
-		return false
-	})
-	return first, value
 }
 
 // Query is a typed handle on a query.

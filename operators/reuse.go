@@ -10,9 +10,7 @@ import (
 // sends the request: unless handled, nothing has happened, and the caller must emit a copy. The
 // answer to a handled request is nil if it follows as a message.
 func TryAsk[A, E any](c Context, out Out[E], key string, request *E) (answer *A, handled bool) {
-	asker, ok := c.(interface {
-		TryAsk(out *OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool)
-	})
+	asker, ok := c.(AskShortcuts)
 	if !ok {
 		return nil, false
 	}
@@ -43,9 +41,7 @@ func EmitNumbered[E any](c Context, out Out[E], key string, e *E, last uint64) (
 // changes or emits is dropped. Unlike [Ask] it works while messages wait for other keys, or for the
 // port that is being handled. It returns nil if the answer can't be had at once; the caller must then use messages.
 func TryRead[A, E any](c Context, out Out[E], key string, request *E) (answer *A) {
-	if reader, ok := c.(interface {
-		TryRead(out *OutPort, key string, request state.Visitable) state.Visitable
-	}); ok {
+	if reader, ok := c.(AskShortcuts); ok {
 		answer, _ = any(reader.TryRead(out.OutPort, key, any(request).(state.Visitable))).(*A)
 	}
 	return answer
@@ -57,16 +53,7 @@ type BroadcastVersion struct{ seen uint64 }
 // Update reports whether any broadcast table may have changed since the last Update. The first
 // always does.
 func (v *BroadcastVersion) Update(r Reader) (changed bool) {
-	tables, ok := r.(interface{ BroadcastChanges() uint64 })
-	if !ok {
-		tables, ok = unwrapReader(r).(interface{ BroadcastChanges() uint64 })
-	}
-	if !ok {
-		return true
-	}
-	now := tables.BroadcastChanges() + 1
-	changed, v.seen = now != v.seen, now
-	return changed
+	return updateVersion(&v.seen, EngineOf(r).BroadcastChanges())
 }
 
 // TableVersion is a [BroadcastVersion] of one table, for what is costly to derive from it.
@@ -74,12 +61,12 @@ type TableVersion struct{ seen uint64 }
 
 // Update reports whether a broadcast table may have changed since the last Update. The first always does.
 func (v *TableVersion) Update(r Reader, table *ReadPort) (changed bool) {
-	tables, ok := unwrapReader(r).(interface{ TableChanges(*state.Table) uint64 })
-	if !ok {
-		return true
-	}
-	now := tables.TableChanges(table.Table) + 1
-	changed, v.seen = now != v.seen, now
+	return updateVersion(&v.seen, EngineOf(r).TableChanges(table.Table))
+}
+
+func updateVersion(seen *uint64, now uint64) (changed bool) {
+	changed = now != *seen || now == 0
+	*seen = now
 	return changed
 }
 

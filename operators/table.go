@@ -1,8 +1,6 @@
 package operators
 
 import (
-	"slices"
-
 	"anabranch.dev/state"
 )
 
@@ -46,17 +44,7 @@ func (t Table[R]) Delete(c Context, row string) { c.DeleteRow(t.Spec, row) }
 func (t Table[R]) Count(r Reader) int { return r.CountRows(t.Spec) }
 
 // HasRows is Count(r) > 0, without reading all of a large table from disk.
-func (t Table[R]) HasRows(r Reader) bool {
-	if cell, ok := r.(rowFinder); ok {
-		return cell.HasRows(t.Spec)
-	}
-	if cell, ok := unwrapReader(r).(rowFinder); ok {
-		return cell.HasRows(t.Spec)
-	}
-	return t.Count(r) > 0
-}
-
-type rowFinder interface{ HasRows(*state.Table) bool }
+func (t Table[R]) HasRows(r Reader) bool { return hasRows(r, t.Spec) }
 
 // Scan visits rows whose key starts with prefix, in key order, until fn returns
 // false. fn must not write to the table.
@@ -85,46 +73,18 @@ type ListedRow struct {
 	Value state.Visitable
 }
 
-// listRows returns a list that is valid until its next call.
-func listRows(r Reader, t *state.Table, prefix string) []ListedRow {
-	if lister, ok := r.(interface {
-		ListRows(t *state.Table, prefix string) []ListedRow
-	}); ok {
-		return lister.ListRows(t, prefix)
-	}
-	var rows []ListedRow
-	r.ScanRows(t, prefix, "", func(row string, value state.Visitable) bool {
-		rows = append(rows, ListedRow{row, value})
-		return true
-	})
-	return rows
-}
-
 // Keys returns the keys of the rows with a prefix, in order.
-func (t Table[R]) Keys(r Reader, prefix string) []string {
-	rows := listRows(r, t.Spec, prefix)
-	keys := slices.Grow([]string(nil), len(rows))
-	for i := range rows {
-		keys = append(keys, rows[i].Key)
-	}
-	return keys
-}
+func (t Table[R]) Keys(r Reader, prefix string) []string { return listKeys(r, t.Spec, prefix) }
 
 // FirstKeys is Keys for the first n rows, where n is at least 1.
 func (t Table[R]) FirstKeys(r Reader, prefix string, n int) []string {
-	if !t.HasRows(r) {
-		return nil
-	}
-	var keys []string
-	t.Scan(r, prefix, func(row string, _ *R) bool {
-		keys = append(keys, row)
-		return len(keys) < n
-	})
-	return keys
+	return listFirstKeys(r, t.Spec, prefix, n)
 }
 
 // KeysWhere returns the keys of the rows that match. Unlike a scan, it leaves the caller free to
 // write to the table.
+//
+//go:noinline
 func (t Table[R]) KeysWhere(r Reader, matches func(*R) bool) (keys []string) {
 	t.Each(r, "", func(row string, value *R) {
 		if matches(value) {
@@ -136,26 +96,21 @@ func (t Table[R]) KeysWhere(r Reader, matches func(*R) bool) (keys []string) {
 
 // HasRow reports whether any row matches.
 func (t Table[R]) HasRow(r Reader, matches func(*R) bool) bool {
-	if t.Count(r) == 0 {
-		return false
-	}
-	found := false
-	t.Scan(r, "", func(_ string, row *R) bool {
-		found = matches(row)
-		return !found
-	})
-	return found
+	return r.CountRows(t.Spec) > 0 &&
+		hasMatch(r, t.Spec, func(v state.Visitable) bool { return matches(any(v).(*R)) })
 }
 
 // Page returns up to limit rows with a prefix, beginning at row key from, and the key at which the
 // next page begins. That is "" after the last page.
+//
+//go:noinline
 func (t Table[R]) Page(r Reader, prefix, from string, limit int) (rows []R, next string) {
-	t.ScanFrom(r, prefix, max(prefix, from), func(key string, row *R) bool {
+	r.ScanRows(t.Spec, prefix, max(prefix, from), func(key string, row state.Visitable) bool {
 		if len(rows) == limit {
 			next = key
 			return false
 		}
-		rows = append(rows, *row)
+		rows = append(rows, *any(row).(*R))
 		return true
 	})
 	return rows, next
@@ -163,26 +118,17 @@ func (t Table[R]) Page(r Reader, prefix, from string, limit int) (rows []R, next
 
 // DeletePrefix deletes the rows with a prefix, and returns their keys in order.
 func (t Table[R]) DeletePrefix(c Context, prefix string) []string {
-	if t.Count(c) == 0 {
-		return nil
-	}
-	return t.DeleteKeys(c, t.Keys(c, prefix))
+	return deletePrefix(c, t.Spec, prefix)
 }
 
 // DeleteKeys deletes rows, such as those of FirstKeys or KeysWhere, and returns the same keys.
-func (t Table[R]) DeleteKeys(c Context, keys []string) []string {
-	for _, row := range keys {
-		t.Delete(c, row)
-	}
-	return keys
-}
+func (t Table[R]) DeleteKeys(c Context, keys []string) []string { return deleteKeys(c, t.Spec, keys) }
 
 // TakePrefix is DeletePrefix, but returns the rows themselves.
 func (t Table[R]) TakePrefix(c Context, prefix string) (rows []R) {
-	for _, key := range t.Keys(c, prefix) {
-		row, _ := t.Get(c, key)
-		rows = append(rows, row)
-		t.Delete(c, key)
+	for _, key := range listKeys(c, t.Spec, prefix) {
+		rows = append(rows, *any(c.Row(t.Spec, key)).(*R))
+		c.DeleteRow(t.Spec, key)
 	}
 	return rows
 }

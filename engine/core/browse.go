@@ -45,14 +45,15 @@ func (b *Browser) ReadCell(id state.CellID) operators.Reader { return b.newReade
 // ScanCells visits the keys of a shard and stage in order, from a key on, until fn returns false.
 func (b *Browser) ScanCells(shard state.Shard, stage state.StageID, from string, fn func(r operators.Reader) bool) {
 	reused := b.newReader(state.CellID{}, nil)
-	var r operators.Reader = reused
 	b.rows.Cells(shard, stage, from, func(key string, cell state.Cell) bool {
 		reused.id, reused.cell = state.CellID{Shard: shard, Stage: stage, Key: key}, cell
 		reused.meta.SwitchTo(reused.id, cell)
-		return fn(r)
+		return fn(reused)
 	})
 }
 
-func (b *Browser) newReader(id state.CellID, cell state.Cell) queryReader {
-	return queryReader{newCellReader(b.txn, b.broadcasts, id, cell), b.scratches}
+func (b *Browser) newReader(id state.CellID, cell state.Cell) *queryReader {
+	r := newQueryReader(b.txn, b.broadcasts, id, cell)
+	r.scratches = b.scratches
+	return r
 }

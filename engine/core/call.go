@@ -44,12 +44,12 @@ type call struct {
 }
 
 var (
-	_ operators.Context   = (*call)(nil)
-	_ operators.Asker     = (*call)(nil)
-	_ operators.Deferring = (*call)(nil)
-	_ operators.KeyLister = (*call)(nil)
-	_ operators.Numbering = (*call)(nil)
-	_ operators.Releaser  = (*call)(nil)
+	_ operators.Context      = (*call)(nil)
+	_ operators.Asker        = (*call)(nil)
+	_ operators.Engine       = (*call)(nil)
+	_ operators.Numbering    = (*call)(nil)
+	_ operators.AskShortcuts = (*call)(nil)
+	_ operators.RowShortcuts = (*call)(nil)
 )
 
 const (
@@ -143,12 +143,13 @@ func (c *call) addEffect(key string, payload state.Visitable) *effect {
 	return e
 }
 
-func (c *call) Level() uint8           { return c.level }
 func (c *call) EventTime() state.Time  { return c.message.Time }
 func (c *call) Cause() operators.Cause { return c.message.Cause }
 
 func (c *call) Change() *operators.Change { return c.message.Change }
 func (c *call) IsDelayed() bool           { return c.message.IsDelayed }
+func (c *call) IsRepeatedErasure() bool   { return c.repeatsErasures }
+func (c *call) QueryScratch() *any        { return new(any) }
 
 func (c *call) Release(h *operators.Held) {
 	c.countEffect()

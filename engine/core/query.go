@@ -46,33 +46,44 @@ func (c *Core) QueryStale(stage, query, key string, q state.Visitable) (answer s
 		c.queryScratches = map[state.StageID]*any{}
 	}
 	c.txn.store.Look(id, func(cell state.Cell) {
-		answer, err = port.Ask(queryReader{newCellReader(c.txn, c.broadcasts, id, cell), c.queryScratches}, q)
+		r := newQueryReader(c.txn, c.broadcasts, id, cell)
+		r.scratches = c.queryScratches
+		answer, err = port.Ask(r, q)
 	})
 	return answer, err
 }
 
-// queryReader is the reader of a query.
+// queryReader is the reader of a query, a list or a report.
 type queryReader struct {
-	*cellReader
-	scratches map[state.StageID]*any
+	operators.NoCall
+	cellReader
+	scratches map[state.StageID]*any // nil if dry runs reuse no memory
 }
 
-// QueryScratch is the memory of an [operators.DryRun]. It is not that of the stage's calls, so that a query,
-// which runs on one replica only, can't change what they compute.
-func (r queryReader) QueryScratch() *any {
+var (
+	_ operators.Engine       = (*queryReader)(nil)
+	_ operators.RowShortcuts = (*queryReader)(nil)
+)
+
+func newQueryReader(t *txn, b *broadcasts, id state.CellID, cell state.Cell) *queryReader {
+	meta := keymeta.Meta{ID: id, Cell: cell}
+	return &queryReader{cellReader: cellReader{txn: t, broadcasts: b, id: id, cell: cell, meta: meta}}
+}
+
+func (r *queryReader) QueryScratch() *any {
+	if r.scratches == nil {
+		return new(any)
+	}
 	if r.scratches[r.id.Stage] == nil {
 		r.scratches[r.id.Stage] = new(any)
 	}
 	return r.scratches[r.id.Stage]
 }
 
-// Level is the feature level in force, which a dry run follows.
-func (r queryReader) Level() uint8 { return r.level }
-
 // ReadKey calls fn with the rows of a stage's key as its operator sees them. It is for tests.
 func (c *Core) ReadKey(stage *topology.Stage, key string, fn func(r operators.Reader)) {
 	id := state.CellID{Shard: c.txn.cfg.shardOf(key, stage.Together), Stage: stage.ID, Key: key}
-	c.txn.store.Look(id, func(cell state.Cell) { fn(newCellReader(c.txn, c.broadcasts, id, cell)) })
+	c.txn.store.Look(id, func(cell state.Cell) { fn(newQueryReader(c.txn, c.broadcasts, id, cell)) })
 }
 
 // FindDecision returns the stage and key that made a decision within [topology.IndexLifetime].
@@ -100,10 +111,7 @@ type cellReader struct {
 	listRow func(string, state.Visitable) bool
 }
 
-func newCellReader(t *txn, b *broadcasts, id state.CellID, cell state.Cell) *cellReader {
-	return &cellReader{txn: t, broadcasts: b, id: id, cell: cell, meta: keymeta.Meta{ID: id, Cell: cell}}
-}
-
+func (r *cellReader) Level() uint8        { return r.level }
 func (r *cellReader) Key() string         { return r.id.Key }
 func (r *cellReader) LogTime() state.Time { return r.logTime }
 
@@ -183,7 +191,7 @@ func (r *cellReader) FirstBroadcast(t *state.Table, prefix string) (string, stat
 
 // BroadcastChanges is what [operators.BroadcastVersion] asks for. It also changes with the feature level, on which
 // built-in policies depend. Otherwise a replica that ran through a raise would disagree with one that started after it.
-func (r *cellReader) BroadcastChanges() uint64 { return r.broadcasts.changes<<8 | uint64(r.level) }
+func (r *cellReader) BroadcastChanges() uint64 { return (r.broadcasts.changes+1)<<8 | uint64(r.level) }
 
 // TableChanges is what [operators.TableVersion] asks for.
-func (r *cellReader) TableChanges(t *state.Table) uint64 { return r.broadcasts.changed[t.ID] }
+func (r *cellReader) TableChanges(t *state.Table) uint64 { return r.broadcasts.changed[t.ID] + 1 }

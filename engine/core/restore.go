@@ -55,9 +55,6 @@ func (c *Core) RepeatErasures(index uint64, e *Entry) *Output {
 	return c.Apply(index, e)
 }
 
-// IsRepeatedErasure is what [operators.IsRepeatedErasure] asks for.
-func (t *txn) IsRepeatedErasure() bool { return t.repeatsErasures }
-
 // reportErasure adds an erasure that m has brought to a port to the entry's output.
 func (e *erasures) reportErasure(in *operators.InPort, m *Message, event state.Visitable) {
 	var repeats []operators.Event

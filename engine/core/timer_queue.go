@@ -65,8 +65,6 @@ func (t *timers) importQueued(s state.Shard) {
 
 // The following methods of [call] implement [operators.Queuing].
 
-var _ operators.Queuing = (*call)(nil)
-
 func (c *call) EnqueueTimer(t *operators.TimerPort, id string, due state.Time, event state.Visitable) bool {
 	if !c.inBlocks {
 		return false // there are no queues yet

@@ -28,6 +28,8 @@ var portKinds = map[string]portKind{
 		options: map[string]string{"inline": "operators.Inline()", "main": "operators.Main()", "piecemeal": "operators.Piecemeal()"}},
 	"Timer": {needs: []string{"name", "call"}, write: (*port).writeTimer,
 		options: map[string]string{"event_clock": "operators.EventClock"}},
+	"Steps": {needs: []string{"name", "call"}, takes: []string{"bound", "stepped_since", "pace", "erasing"},
+		write: (*port).writeSteps, options: map[string]string{"whole_in_replay": "WholeInReplay: true"}},
 	"Query":       {needs: []string{"name", "call"}, takes: []string{"route", "help", "prefix", "key"}, write: (*port).writeQuery},
 	"Publication": {needs: []string{"name"}, takes: []string{"since"}, write: writeCall("Publishes")},
 	"Broadcast":   {needs: []string{"name"}, write: writeCall("Reads")},
@@ -242,6 +244,22 @@ func (p *port) writeTable() []string {
 
 func (p *port) writeTimer() []string {
 	return []string{p.assign("OnTimer", append(p.options, "operators.LogClock")[0], "o."+p.tags["call"])}
+}
+
+func (p *port) writeSteps() []string {
+	var fields []string
+	for _, setting := range []struct{ tag, format string }{
+		{"bound", "Bound: %s"},
+		{"stepped_since", "Since: %s"},
+		{"pace", "Pace: %s"},
+		{"erasing", "IsErasing: func(id string) bool { return %s }"},
+	} {
+		if value := p.tags[setting.tag]; value != "" {
+			fields = append(fields, fmt.Sprintf(setting.format, value))
+		}
+	}
+	settings := "operators.Steps{" + strings.Join(append(fields, p.options...), ", ") + "}"
+	return []string{p.assign("OnSteps", settings, "o."+p.tags["call"])}
 }
 
 func (p *port) writeQuery() []string {

@@ -99,8 +99,6 @@ func (o *Paths) continueErasure(c operators.Context, _ string) error {
 	if isUnfinished {
 		o.eraseTimer.Set(c, "", operators.NextStep(c))
 	}
-	if d, canDefer := c.(operators.Deferring); canDefer {
-		d.SetErasing(isUnfinished)
-	}
+	operators.EngineOf(c).SetErasing(isUnfinished)
 	return nil
 }

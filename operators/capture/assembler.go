@@ -136,7 +136,7 @@ func (a *Assembler) emitVersion(c operators.Context, _ string) error {
 	order.Time = c.EventTime()
 	cause := c.Cause()
 	cause.Source, cause.Time = order.Source, order.Time
-	c.(operators.Deferring).RestoreCause(cause)
+	operators.EngineOf(c).RestoreCause(cause)
 	if hasGoods {
 		a.Placed.Emit(c, c.Key(), a.assembleOrder(c, &order))
 	} else {

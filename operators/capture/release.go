@@ -137,5 +137,5 @@ func (db *database) releaseEvent(row string, isCut bool) {
 	if isCut {
 		h.Change.Grace = cutGrace
 	}
-	db.c.(operators.Releaser).Release(&h)
+	operators.EngineOf(db.c).Release(&h)
 }

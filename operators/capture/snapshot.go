@@ -33,7 +33,7 @@ func (db *database) takeLooseChange(h *operators.Held) {
 		db.storeEvent(number, &b, h)
 		db.batches.Set(db.c, number, b)
 	default:
-		db.c.(operators.Releaser).Release(h)
+		operators.EngineOf(db.c).Release(h)
 	}
 }
 

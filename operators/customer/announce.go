@@ -101,7 +101,7 @@ type publishedPolicies struct {
 // notifySwitchedStages sends a merge or a split to both ids at each of those stages.
 func (an *announcer) notifySwitchedStages(e *event.CustomerSucceeded) {
 	p := &an.published
-	if p.version.Update(an.engineContext()) {
+	if p.version.Update(an.c) {
 		p.coupons = an.policies.table.Get(an.c, policy.NameCoupons) != nil
 	}
 	if p.coupons {

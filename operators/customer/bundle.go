@@ -18,7 +18,7 @@ const bundleStale = 30 * state.Minute
 // brands. A bundle is marketing, so it is bound by open cases, consent and hold-outs as an action is.
 func (pb *publisher) requestBundle(p event.CustomerProfile, lists *profile.Ranker, entered *event.Fact) {
 	rules, consents := policy.Coupons(pb.c, pb.policies.table).Coupons, event.ConsentsAt(pb.c.Level(), p.Consents)
-	if !rules.Enabled || rules.BundleSize == 0 || entered.Time+bundleStale < operators.Present(pb.engineContext()) ||
+	if !rules.Enabled || rules.BundleSize == 0 || entered.Time+bundleStale < operators.Present(pb.c) ||
 		len(p.Cases) > 0 || len(p.Consents) == 0 || consents.OptedOut() {
 		return
 	}

@@ -13,14 +13,6 @@ type call struct {
 	meter *meter            // large homes only; r and c then go through it
 }
 
-// engineContext returns the engine's own context, whose optional methods a large home's meter hides.
-func (c *call) engineContext() operators.Context {
-	if c.meter != nil {
-		return c.meter.Context
-	}
-	return c.c
-}
-
 // meter counts the work of a call. The count decides where a step ends, so one more read or
 // write in a large home changes stored state and needs a feature level.
 type meter struct {
@@ -54,8 +46,8 @@ func (m *meter) DeleteRow(t *state.Table, row string) {
 	m.Context.DeleteRow(t, row)
 }
 
-// CountForgotten is what [operators.CountForgotten] asks for.
-func (m *meter) CountForgotten(limit string, n int) { operators.CountForgotten(m.Context, limit, n) }
+// Unwrap implements [operators.Wrapper].
+func (m *meter) Unwrap() operators.Reader { return m.Context }
 
 // Emit implements operators.Context.
 func (m *meter) Emit(out *operators.OutPort, key string, e state.Visitable) string {

@@ -154,7 +154,7 @@ func (vl *valuer) postponeCheck(id string) bool {
 // endImport makes what follows from a check count as live, if a live event has followed the customer's import.
 func (vl *valuer) endImport(id string) {
 	if check := vl.inactivityChecks.Stored(vl.c, id); check != nil && !check.Imported {
-		operators.EndImport(vl.engineContext())
+		operators.EndImport(vl.c)
 	}
 }
 

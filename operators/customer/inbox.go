@@ -127,9 +127,7 @@ func (ib *inbox) releaseNext() {
 	}
 	waiting, _ := ib.queue.Get(ib.c, row)
 	ib.queue.Delete(ib.c, row)
-	if engine, ok := ib.engineContext().(operators.Deferring); ok {
-		engine.RestoreCause(waiting.Cause)
-	}
+	operators.EngineOf(ib.c).RestoreCause(waiting.Cause)
 	ib.forward.Emit(ib.c, ib.c.Key(), &waiting.Message)
 }
 
@@ -144,8 +142,8 @@ func (ib *inbox) closeErasure() {
 
 // setErasureOpen also tells the engine, which sweeps no files while an erasure is unfinished.
 func (ib *inbox) setErasureOpen(open bool) {
-	if engine, ok := ib.engineContext().(operators.Deferring); ok && open != ib.large.ErasureOpen {
-		engine.SetErasing(open)
+	if open != ib.large.ErasureOpen {
+		operators.EngineOf(ib.c).SetErasing(open)
 	}
 	ib.large.ErasureOpen = open
 }

@@ -93,7 +93,5 @@ func (o *Operator) continueLeaving(c operators.Context, reason string) error {
 // MarkErasing says whether the erasure of a call's key has steps left. No files are swept until it has none.
 // Of two jobs at one key, the one that goes on says so again with its next step.
 func MarkErasing(c operators.Context, unfinished bool) {
-	if engine, ok := c.(operators.Deferring); ok {
-		engine.SetErasing(unfinished)
-	}
+	operators.EngineOf(c).SetErasing(unfinished)
 }

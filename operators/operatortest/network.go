@@ -26,18 +26,22 @@ type Network struct {
 	Store *memstate.Store
 	Rand  *rand.Rand
 	Now   state.Time // log time
+	// FoundedAt is the feature level at which the cluster was founded, or 0 for an upgraded cluster.
+	FoundedAt uint64
 
-	Records []*operators.Record
-	Dead    []string // code and key of each failed call
-	Calls   int
-	Blocked string   // stage/key that gets nothing for now
-	Lost    []string // what is sent to these inputs is lost, as it may be in a cluster that was recovered
+	Records   []*operators.Record
+	Dead      []string // code and key of each failed call
+	Calls     int
+	Forgotten map[string]int // what each limit has dropped
+	Blocked   string         // stage/key that gets nothing for now
+	Lost      []string       // what is sent to these inputs is lost, as it may be in a cluster that was recovered
 
 	broadcasts map[*state.Table]map[string]state.Visitable
 	lanes      []*lane
 	timers     []timer
 	numbers    map[string]uint64
 	index      uint64
+	published  uint64 // changes of broadcast rows
 
 	scratches map[string]*any
 }
@@ -67,7 +71,7 @@ func NewNetwork(plan *topology.Plan, seed uint64) *Network {
 	store.SetLevel(core.Level)
 	return &Network{Plan: plan, Store: store, Rand: rand.New(rand.NewPCG(seed, 1)),
 		Now: defaultStart, broadcasts: map[*state.Table]map[string]state.Visitable{}, numbers: map[string]uint64{},
-		scratches: map[string]*any{}}
+		scratches: map[string]*any{}, Forgotten: map[string]int{}}
 }
 
 func (n *Network) scratchOf(stage string) *any {
@@ -187,6 +191,8 @@ func (n *Network) runHandler(stage string, m message, in *operators.InPort, fn f
 // networkCall is the [operators.Context] of a [Network]: a simplified model of the core's
 // call, without size limits, expiry or causes.
 type networkCall struct {
+	operators.NoCall // a network has no connectors, files or timer queues
+
 	n       *Network
 	stage   *topology.Stage
 	m       message
@@ -206,6 +212,25 @@ func (c *networkCall) CountRows(t *state.Table) int                   { return c
 func (c *networkCall) DeleteRow(t *state.Table, row string)           { c.cell.Delete(t, row) }
 func (c *networkCall) Answer(string, string)                          {}
 func (c *networkCall) Scratch() *any                                  { return c.n.scratchOf(c.stage.Name) }
+
+var _ operators.Engine = (*networkCall)(nil)
+
+func (c *networkCall) FoundedAt() uint64                { return c.n.FoundedAt }
+func (c *networkCall) Present() state.Time              { return c.n.Now }
+func (c *networkCall) Backlog() state.Time              { return 0 }
+func (c *networkCall) IsReplay() bool                   { return false }
+func (c *networkCall) BroadcastChanges() uint64         { return c.n.published + 1 }
+func (c *networkCall) TableChanges(*state.Table) uint64 { return c.n.published + 1 }
+func (c *networkCall) QueryScratch() *any               { return new(any) }
+func (c *networkCall) CountShards() int                 { return 1 }
+
+func (c *networkCall) ListKeys(stage, from string, limit int) []string {
+	return c.n.Store.Keys(0, c.n.Plan.Stage(stage).ID, from, limit)
+}
+
+func (c *networkCall) CountForgotten(limit string, n int) {
+	c.effects = append(c.effects, func() { c.n.Forgotten[limit] += n })
+}
 
 func (c *networkCall) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
 	c.cell.Scan(t, prefix, from, fn)
@@ -238,6 +263,7 @@ func (c *networkCall) ScanBroadcast(t *state.Table, prefix, from string, fn func
 
 func (c *networkCall) Publish(p *operators.PublicationPort, row string, value state.Visitable) {
 	c.effects = append(c.effects, func() {
+		c.n.published++
 		if c.n.broadcasts[p.Table] == nil {
 			c.n.broadcasts[p.Table] = map[string]state.Visitable{}
 		}

@@ -3,7 +3,6 @@ package order
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -57,7 +56,7 @@ type Quote struct {
 }
 
 func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAnswer, error) {
-	run := &quoteRun{DryRun: operators.NewDryRun(r, q.Now), rows: map[*state.Table][]operators.ListedRow{}}
+	run := &quoteRun{operators.NewEmptyOverlay(r, q.Now)}
 	a := new(QuoteAnswer)
 	var err error
 	if q.State == nil {
@@ -148,43 +147,4 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 }
 
 // quoteRun is a dry run of an order that has only the rows which it has written itself.
-type quoteRun struct {
-	*operators.DryRun
-	rows map[*state.Table][]operators.ListedRow // by key
-}
-
-func (run *quoteRun) findRow(t *state.Table, row string) (at int, found bool) {
-	return slices.BinarySearchFunc(run.rows[t], row, func(x operators.ListedRow, key string) int { return strings.Compare(x.Key, key) })
-}
-
-func (run *quoteRun) Row(t *state.Table, row string) state.Visitable {
-	if at, found := run.findRow(t, row); found {
-		return run.rows[t][at].Value
-	}
-	return nil
-}
-
-func (run *quoteRun) CountRows(t *state.Table) int { return len(run.rows[t]) }
-
-func (run *quoteRun) HasRows(t *state.Table) bool { return len(run.rows[t]) > 0 }
-
-func (run *quoteRun) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	at, _ := run.findRow(t, max(prefix, from))
-	for _, x := range run.rows[t][at:] {
-		if !strings.HasPrefix(x.Key, prefix) || !fn(x.Key, x.Value) {
-			return
-		}
-	}
-}
-
-func (run *quoteRun) SetRow(t *state.Table, row string, value state.Visitable) {
-	run.DeleteRow(t, row)
-	at, _ := run.findRow(t, row)
-	run.rows[t] = slices.Insert(run.rows[t], at, operators.ListedRow{Key: row, Value: value})
-}
-
-func (run *quoteRun) DeleteRow(t *state.Table, row string) {
-	if at, found := run.findRow(t, row); found {
-		run.rows[t] = slices.Delete(run.rows[t], at, at+1)
-	}
-}
+type quoteRun struct{ *operators.Overlay }

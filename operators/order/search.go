@@ -118,8 +118,8 @@ func (sg *saga) countOffers() int64 {
 // resumeSearch ends a pause.
 func (sg *saga) resumeSearch() {
 	s := sg.rows.Search
-	if timers, ok := sg.c.(operators.Deferring); ok && s.Cause != nil {
-		timers.RestoreCause(*s.Cause)
+	if s.Cause != nil {
+		operators.EngineOf(sg.c).RestoreCause(*s.Cause)
 	}
 	s.Cause = nil
 	sg.sendQuestions()

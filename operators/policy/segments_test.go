@@ -56,6 +56,7 @@ func TestSegmentVariables(t *testing.T) {
 // countingReader has only a time, and notes what is forgotten.
 type countingReader struct {
 	operators.Reader
+	operators.Engine
 	now       state.Time
 	forgotten []string
 }

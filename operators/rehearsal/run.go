@@ -26,7 +26,7 @@ func Run(r operators.Reader, q *Question, stage Stage) *Answer {
 		if err == nil || errors.Is(err, operators.ErrDuplicateNoted) {
 			answer.Published = append(answer.Published, c.published...)
 		} else {
-			c.rows.undoWrites()
+			c.Rollback()
 		}
 	}
 	answer.Read = c.read

@@ -13,7 +13,16 @@ import (
 // replayContext makes a call believe in the replay clock, which a rig does not have.
 type replayContext struct{ operators.Context }
 
-func (replayContext) IsReplay() bool { return true }
+func (c replayContext) Unwrap() operators.Reader {
+	return replayEngine{c.Context, operators.EngineOf(c.Context)}
+}
+
+type replayEngine struct {
+	operators.Reader
+	operators.Engine
+}
+
+func (replayEngine) IsReplay() bool { return true }
 
 func TestReplayReleasesAllParkedReads(t *testing.T) {
 	const reads = 2_000

@@ -108,9 +108,7 @@ func (o *Booking) endWait(c operators.Context, _ string) error {
 	cause, _ := o.awaited.Get(c, "")
 	o.awaited.Delete(c, "")
 	if t, _ := o.total.Get(c, ""); t.Refused {
-		if deferring, ok := c.(operators.Deferring); ok {
-			deferring.RestoreCause(cause)
-		}
+		operators.EngineOf(c).RestoreCause(cause)
 		o.Refused.Emit(c, c.Key(), &Refusal{Hash: t.Sum.Move.Hash})
 	}
 	return nil

@@ -92,9 +92,7 @@ func (f *Fanout) emitMoves(c operators.Context, m Moved, objects []event.Object,
 // sendBatches sends the first batches that have one cause.
 func (f *Fanout) sendBatches(c operators.Context, _ string) error {
 	cause := f.findFirst(c).Cause
-	if deferring, ok := c.(operators.Deferring); ok {
-		deferring.RestoreCause(cause)
-	}
+	operators.EngineOf(c).RestoreCause(cause)
 	reach, due := findReach(c)
 	count := min(f.batches.Count(c), min(reach, maxEmits)/batchObjects)
 	for range count {

@@ -36,7 +36,7 @@ func checkOpen(c operators.Context, neededBy state.Time) error {
 
 // setFinalTimer sets a timer that will be neither cleared nor replaced, which is cheaper.
 func setFinalTimer(c operators.Context, t operators.Timer, id string, due state.Time) {
-	if !c.(operators.Queuing).EnqueueTimer(t.TimerPort, id, due, nil) {
+	if !operators.EngineOf(c).EnqueueTimer(t.TimerPort, id, due, nil) {
 		t.Set(c, id, due)
 	}
 }

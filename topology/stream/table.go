@@ -26,7 +26,7 @@ func declareValue[V any, P ptr[V]](s stage, t Table) operators.Table[V] {
 func sortEvents[E any, P ptr[E]](s *Stream[E], d *operators.Declaration, release func(c operators.Context, e *E, at state.Time, last bool)) {
 	legacy := declareWaitingRows[E](d)
 	due := operators.OnTimer(d, "release", operators.EventClock, func(c operators.Context, row string) error {
-		queue := c.(operators.Queuing)
+		queue := operators.EngineOf(c)
 		if row != "" {
 			e, at, last := legacy.takeEvent(c, row)
 			release(c, e, at, last && !queue.HasTiedTimer())
@@ -41,7 +41,7 @@ func sortEvents[E any, P ptr[E]](s *Stream[E], d *operators.Declaration, release
 		if err := checkOpen(c, c.EventTime()); err != nil {
 			return err
 		}
-		if !c.(operators.Queuing).EnqueueTimer(due.TimerPort, "", c.EventTime(), P(e)) {
+		if !operators.EngineOf(c).EnqueueTimer(due.TimerPort, "", c.EventTime(), P(e)) {
 			legacy.holdEvent(c, due, e)
 		}
 		return nil

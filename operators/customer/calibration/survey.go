@@ -72,7 +72,7 @@ func (o *Surveyor) beginShard(c operators.Context, e *Survey) error {
 
 // askHomes makes one step. The homes are in the same shard, so their answers come before the next.
 func (o *Surveyor) askHomes(c operators.Context, p Progress) {
-	homes := c.(operators.KeyLister).ListKeys(o.HomeStage, p.Next, homesPerStep+1)
+	homes := operators.EngineOf(c).ListKeys(o.HomeStage, p.Next, homesPerStep+1)
 	p.Next = ""
 	if len(homes) > homesPerStep {
 		homes, p.Next = homes[:homesPerStep], homes[homesPerStep]
@@ -108,7 +108,7 @@ func (o *Surveyor) continueShard(c operators.Context, _ string) error {
 		return nil
 	}
 	o.progress.Delete(c, "")
-	s, shards := &p.Survey, c.(operators.KeyLister).CountShards()
+	s, shards := &p.Survey, operators.EngineOf(c).CountShards()
 	s.ShardsDone++
 	if s.ShardsDone == int64(shards) || s.Homes >= enoughHomes || sumBands(s.Tally.Bands).Cases >= enoughCases {
 		o.End.Emit(c, Key, s)

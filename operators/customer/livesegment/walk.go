@@ -51,7 +51,7 @@ func (o *Walker) visitHomes(c operators.Context, _ string) error {
 		o.stepTimer.Set(c, "", c.LogTime()+state.Second)
 		return nil
 	}
-	lister := c.(operators.KeyLister)
+	lister := operators.EngineOf(c)
 	homes := lister.ListKeys(o.HomeStage, p.Next, homesPerStep+1)
 	for _, home := range homes[:min(len(homes), homesPerStep)] {
 		o.Review.Emit(c, home, &p.Walk)

@@ -55,7 +55,7 @@ func (o *Operator) answerPreview(r operators.Reader, q *Question) (*Answer, erro
 	case before.State != order.Decided || before.Parked > 0:
 		return new(Answer), nil
 	}
-	t := &turn{orders: o.Allocation, run: newRun(r, q.Now), question: q}
+	t := &turn{orders: o.Allocation, run: &run{Overlay: operators.NewOverlay(r, q.Now)}, question: q}
 	err = t.applyIntervention(len(before.Lines))
 	if refusal, isRefused := errors.AsType[*operators.Rejection](err); isRefused {
 		return &Answer{Code: refusal.Code, Detail: refusal.Detail}, nil
