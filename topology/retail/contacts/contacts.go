@@ -18,7 +18,9 @@ const (
 )
 
 // Feature is service contacts and the desk.
-type Feature struct {
+type Feature struct{}
+
+type stages struct {
 	contact *service.Contacts
 	desk    *service.Desk
 	sums    *service.Sums
@@ -28,30 +30,31 @@ type Feature struct {
 var aside = topology.Aside()
 
 // Attach implements [topology.Feature].
-func (f *Feature) Attach(b *topology.Builder) {
+func (*Feature) Attach(b *topology.Builder) {
 	people := topology.Include(b, &customers.Feature{})
 
-	f.contact = topology.Attach(b, StageContact, &service.Contacts{})
-	f.desk = topology.Attach(b, StageDesk, &service.Desk{})
-	f.sums = topology.Attach(b, StageServiceSums, &service.Sums{})
+	s := new(stages)
+	s.contact = topology.Attach(b, StageContact, &service.Contacts{})
+	s.desk = topology.Attach(b, StageDesk, &service.Desk{})
+	s.sums = topology.Attach(b, StageServiceSums, &service.Sums{})
 
-	f.connectContacts(b, people)
-	masterdata.ConnectOff(b, f.desk.Off)
+	s.connectContacts(b, people)
+	masterdata.ConnectOff(b, s.desk.Off)
 }
 
 // connectContacts connects service contacts with their customers and with the desk.
-func (f *Feature) connectContacts(b *topology.Builder, people *customers.Feature) {
-	for _, from := range people.ListRequests() {
-		topology.Connect(b, from.Inquiry, f.contact.Answered, aside)
+func (s *stages) connectContacts(b *topology.Builder, people *customers.Feature) {
+	for _, from := range people.Requests {
+		topology.Connect(b, from.Inquiry, s.contact.Answered, aside)
 	}
-	topology.Connect(b, people.Interactions.OpenContact, f.contact.Opened, aside)
-	topology.Connect(b, people.Interactions.EraseContact, f.contact.Erased, aside)
-	topology.Connect(b, people.Cases.ResolveContact, f.contact.Resolved, aside)
-	topology.Connect(b, f.contact.Request, people.Identifier.Requested, aside)
-	topology.Connect(b, f.contact.Route, f.desk.Requested, aside)
-	topology.Connect(b, f.contact.Release, f.desk.Released, aside)
-	topology.Connect(b, f.desk.Routed, f.contact.Routed, aside)
-	topology.Connect(b, people.Customer.SaleLed, f.desk.Led, aside)
-	topology.Connect(b, people.Interactions.Rated, f.contact.Rated, aside)
-	topology.Connect(b, f.contact.Count, f.sums.Counted, aside)
+	topology.Connect(b, people.Interactions.OpenContact, s.contact.Opened, aside)
+	topology.Connect(b, people.Interactions.EraseContact, s.contact.Erased, aside)
+	topology.Connect(b, people.Cases.ResolveContact, s.contact.Resolved, aside)
+	topology.Connect(b, s.contact.Request, people.Identifier.Requested, aside)
+	topology.Connect(b, s.contact.Route, s.desk.Requested, aside)
+	topology.Connect(b, s.contact.Release, s.desk.Released, aside)
+	topology.Connect(b, s.desk.Routed, s.contact.Routed, aside)
+	topology.Connect(b, people.Customer.SaleLed, s.desk.Led, aside)
+	topology.Connect(b, people.Interactions.Rated, s.contact.Rated, aside)
+	topology.Connect(b, s.contact.Count, s.sums.Counted, aside)
 }

@@ -19,7 +19,9 @@ const (
 )
 
 // Feature is wallets, budgets and coupons.
-type Feature struct {
+type Feature struct{}
+
+type stages struct {
 	wallet *coupon.Wallet
 	budget *coupon.Budget
 	coupon *coupon.Coupon
@@ -29,41 +31,42 @@ type Feature struct {
 var aside = topology.Aside()
 
 // Attach implements [topology.Feature].
-func (f *Feature) Attach(b *topology.Builder) {
+func (*Feature) Attach(b *topology.Builder) {
 	orders := topology.Include(b, &ordering.Feature{})
 	people := topology.Include(b, &customers.Feature{})
 	topology.Include(b, &proposals.Feature{}) // it publishes the campaigns
 
-	f.wallet = topology.Attach(b, StageWallet, &coupon.Wallet{})
-	f.budget = topology.Attach(b, StageBudget, &coupon.Budget{})
-	f.coupon = topology.Attach(b, StageCoupon, &coupon.Coupon{})
+	s := new(stages)
+	s.wallet = topology.Attach(b, StageWallet, &coupon.Wallet{})
+	s.budget = topology.Attach(b, StageBudget, &coupon.Budget{})
+	s.coupon = topology.Attach(b, StageCoupon, &coupon.Coupon{})
 	// A budget promises what is scarce, so it joins the stages that decide orders.
 	topology.Together(b, StageBudget)
 
-	f.connectCustomers(b, people)
-	f.connectWallets(b)
-	topology.Connect(b, f.coupon.Used, orders.Allocation.CouponUsed, aside)
-	topology.Connect(b, orders.Allocation.Coupons.Changed, f.coupon.Changed, aside)
+	s.connectCustomers(b, people)
+	s.connectWallets(b)
+	topology.Connect(b, s.coupon.Used, orders.Allocation.CouponUsed, aside)
+	topology.Connect(b, orders.Allocation.CouponsChanged, s.coupon.Changed, aside)
 }
 
 // connectCustomers leads claims, redemptions, and customers' merges and splits to the stages that answer.
-func (f *Feature) connectCustomers(b *topology.Builder, people *customers.Feature) {
-	for _, from := range people.ListRequests() {
-		topology.Connect(b, from.Claim, f.wallet.Claimed, aside)
+func (s *stages) connectCustomers(b *topology.Builder, people *customers.Feature) {
+	for _, from := range people.Requests {
+		topology.Connect(b, from.Claim, s.wallet.Claimed, aside)
 	}
-	topology.Connect(b, people.Customer.Successions.Wallet, f.wallet.Succeeded, aside)
-	topology.Connect(b, people.Interactions.Redeem, f.coupon.Redeemed, aside)
+	topology.Connect(b, people.Customer.SuccessionsWallet, s.wallet.Succeeded, aside)
+	topology.Connect(b, people.Interactions.Redeem, s.coupon.Redeemed, aside)
 }
 
 // connectWallets connects wallets with each other, with budgets and with coupons.
-func (f *Feature) connectWallets(b *topology.Builder) {
-	topology.Connect(b, f.wallet.HandOver, f.wallet.Handed, aside)
-	topology.Connect(b, f.wallet.Disown, f.wallet.Claimed, aside)
-	topology.Connect(b, f.wallet.AskBudget, f.budget.Asked, aside)
-	topology.Connect(b, f.budget.Answered, f.wallet.Answered, aside)
-	topology.Connect(b, f.wallet.EndHold, f.budget.Ended, aside)
-	topology.Connect(b, f.wallet.Count, f.budget.Counted, aside)
-	topology.Connect(b, f.wallet.Issue, f.coupon.Issued, aside)
-	topology.Connect(b, f.wallet.Flag, f.coupon.Extra, aside)
-	topology.Connect(b, f.coupon.Count, f.budget.Counted, aside)
+func (s *stages) connectWallets(b *topology.Builder) {
+	topology.Connect(b, s.wallet.HandOver, s.wallet.Handed, aside)
+	topology.Connect(b, s.wallet.Disown, s.wallet.Claimed, aside)
+	topology.Connect(b, s.wallet.AskBudget, s.budget.Asked, aside)
+	topology.Connect(b, s.budget.Answered, s.wallet.Answered, aside)
+	topology.Connect(b, s.wallet.EndHold, s.budget.Ended, aside)
+	topology.Connect(b, s.wallet.Count, s.budget.Counted, aside)
+	topology.Connect(b, s.wallet.Issue, s.coupon.Issued, aside)
+	topology.Connect(b, s.wallet.Flag, s.coupon.Extra, aside)
+	topology.Connect(b, s.coupon.Count, s.budget.Counted, aside)
 }

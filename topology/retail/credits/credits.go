@@ -21,7 +21,9 @@ const (
 )
 
 // Feature is the ledger of sales, the accounts, and what campaigns cost and earn.
-type Feature struct {
+type Feature struct{}
+
+type stages struct {
 	ledger  *credit.Ledger
 	account *credit.Accounts
 	path    *campaign.Paths
@@ -32,45 +34,46 @@ type Feature struct {
 var aside = topology.Aside()
 
 // Attach implements [topology.Feature].
-func (f *Feature) Attach(b *topology.Builder) {
+func (*Feature) Attach(b *topology.Builder) {
 	orders := topology.Include(b, &ordering.Feature{})
 	people := topology.Include(b, &customers.Feature{})
 
-	f.ledger = topology.Attach(b, StageLedger, &credit.Ledger{})
-	f.account = topology.Attach(b, StageAccount, &credit.Accounts{})
-	f.path = topology.Attach(b, StagePath, &campaign.Paths{})
-	f.sums = topology.Attach(b, StageCampaignSums, &campaign.Sums{})
+	s := new(stages)
+	s.ledger = topology.Attach(b, StageLedger, &credit.Ledger{})
+	s.account = topology.Attach(b, StageAccount, &credit.Accounts{})
+	s.path = topology.Attach(b, StagePath, &campaign.Paths{})
+	s.sums = topology.Attach(b, StageCampaignSums, &campaign.Sums{})
 
-	f.connectLedger(b, orders, people)
-	f.connectCampaigns(b, people)
+	s.connectLedger(b, orders, people)
+	s.connectCampaigns(b, people)
 }
 
 // connectCampaigns leads touches to their paths, paths to the ledger, and all that is counted to its campaign.
-func (f *Feature) connectCampaigns(b *topology.Builder, people *customers.Feature) {
-	topology.Connect(b, people.Interactions.Campaigns.Touch, f.path.Touched, aside)
-	topology.Connect(b, people.Interactions.Campaigns.Count, f.sums.Counted, aside)
-	topology.Connect(b, f.path.Request, people.Identifier.Requested, aside)
-	topology.Connect(b, people.Identifier.PassEarlier, f.path.Changed, aside)
-	topology.Connect(b, f.path.Count, f.sums.Counted, aside)
-	topology.Connect(b, f.ledger.Campaigns.Walk, f.path.Walked, aside)
-	topology.Connect(b, f.path.Walk, f.path.Walked, aside)
-	topology.Connect(b, f.path.Answer, f.ledger.Walked, aside)
-	topology.Connect(b, f.ledger.Campaigns.Count, f.sums.Counted, aside)
+func (s *stages) connectCampaigns(b *topology.Builder, people *customers.Feature) {
+	topology.Connect(b, people.Interactions.CampaignsTouch, s.path.Touched, aside)
+	topology.Connect(b, people.Interactions.CampaignsCount, s.sums.Counted, aside)
+	topology.Connect(b, s.path.Request, people.Identifier.Requested, aside)
+	topology.Connect(b, people.Identifier.PassEarlier, s.path.Changed, aside)
+	topology.Connect(b, s.path.Count, s.sums.Counted, aside)
+	topology.Connect(b, s.ledger.Campaigns.Walk, s.path.Walked, aside)
+	topology.Connect(b, s.path.Walk, s.path.Walked, aside)
+	topology.Connect(b, s.path.Answer, s.ledger.Walked, aside)
+	topology.Connect(b, s.ledger.Campaigns.Count, s.sums.Counted, aside)
 }
 
 // connectLedger connects the ledger with sales, with their buyers' journeys and with accounts.
-func (f *Feature) connectLedger(b *topology.Builder, orders *ordering.Feature, people *customers.Feature) {
-	for _, from := range people.ListRequests() {
-		topology.Connect(b, from.Sale, f.ledger.Answered, aside)
+func (s *stages) connectLedger(b *topology.Builder, orders *ordering.Feature, people *customers.Feature) {
+	for _, from := range people.Requests {
+		topology.Connect(b, from.Sale, s.ledger.Answered, aside)
 	}
-	topology.Connect(b, orders.Allocation.Stated, f.ledger.Stated, aside)
-	topology.Connect(b, orders.Receipt.Stated, f.ledger.Stated, aside)
-	topology.Connect(b, orders.Receipt.Reversed, f.ledger.Refunded, aside)
-	topology.Connect(b, f.ledger.Request, people.Identifier.Requested, aside)
-	topology.Connect(b, people.Customer.Credit.Attribute, f.ledger.Answered, aside)
-	topology.Connect(b, people.Customer.Credit.Award, f.account.Awarded, aside)
-	topology.Connect(b, people.Customer.Credit.Open, f.account.Opened, aside)
-	topology.Connect(b, f.ledger.Post, f.account.Posted, aside)
-	topology.Connect(b, f.ledger.Guide, f.account.Guided, aside)
-	topology.Connect(b, f.account.Post, f.account.Posted, aside)
+	topology.Connect(b, orders.Allocation.Stated, s.ledger.Stated, aside)
+	topology.Connect(b, orders.Receipt.Stated, s.ledger.Stated, aside)
+	topology.Connect(b, orders.Receipt.Reversed, s.ledger.Refunded, aside)
+	topology.Connect(b, s.ledger.Request, people.Identifier.Requested, aside)
+	topology.Connect(b, people.Customer.CreditAttribute, s.ledger.Answered, aside)
+	topology.Connect(b, people.Customer.CreditAward, s.account.Awarded, aside)
+	topology.Connect(b, people.Customer.CreditOpen, s.account.Opened, aside)
+	topology.Connect(b, s.ledger.Post, s.account.Posted, aside)
+	topology.Connect(b, s.ledger.Guide, s.account.Guided, aside)
+	topology.Connect(b, s.account.Post, s.account.Posted, aside)
 }

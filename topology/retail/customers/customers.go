@@ -40,26 +40,23 @@ const (
 	StageReviews        = "reviews"
 )
 
-// Feature is activity, identities, customers and actions. Other features connect to the exported stages.
-type Feature struct {
-	Visit        *activity.Visits
-	Interactions *activity.Interactions
-	Cases        *activity.Cases
-	Identifier   *identity.Operator
-	Customer     *customer.Operator
-	Alert        *action.AlertRouter
-
-	block       *identity.MatchBlock
-	directory   *customer.Directory
-	action      *action.Operator
-	propensity  *rates.Propensity
-	bestseller  *rates.Bestsellers
-	orderCounts *customer.OrderCounts
-	stageCounts *customer.StageCounts
-	surveyor    *calibration.Surveyor
-	membership  *customer.Memberships
-	walker      *customer.Walker
-
+type stages struct {
+	visit          *activity.Visits
+	interactions   *activity.Interactions
+	cases          *activity.Cases
+	identifier     *identity.Operator
+	customer       *customer.Operator
+	alert          *action.AlertRouter
+	block          *identity.MatchBlock
+	directory      *customer.Directory
+	action         *action.Operator
+	propensity     *rates.Propensity
+	bestseller     *rates.Bestsellers
+	orderCounts    *customer.OrderCounts
+	stageCounts    *customer.StageCounts
+	surveyor       *calibration.Surveyor
+	membership     *customer.Memberships
+	walker         *customer.Walker
 	brandDirectory *customer.BrandDirectory
 	reviews        *review.Operator
 }
@@ -69,36 +66,32 @@ func (f *Feature) Attach(b *topology.Builder) {
 	master := topology.Include(b, &masterdata.Feature{})
 	orders := topology.Include(b, &ordering.Feature{})
 
-	f.Visit = topology.Attach(b, StageVisit, &activity.Visits{})
-	f.Interactions = topology.Attach(b, StageInteractions, &activity.Interactions{})
-	f.Cases = topology.Attach(b, StageCase, &activity.Cases{})
-	f.Identifier = topology.Attach(b, StageIdentifier, &identity.Operator{})
-	f.block = topology.Attach(b, StageBlock, &identity.MatchBlock{})
-	f.Customer = topology.Attach(b, StageCustomer, &customer.Operator{})
-	f.directory = topology.Attach(b, StageDirectory, &customer.Directory{})
-	f.action = topology.Attach(b, StageAction, &action.Operator{UnpackRanker: customer.UnpackRanker})
-	f.Alert = topology.Attach(b, StageAlert, &action.AlertRouter{})
-	f.propensity = topology.Attach(b, StagePropensity, &rates.Propensity{})
-	f.bestseller = topology.Attach(b, StageBestseller, &rates.Bestsellers{})
-	f.orderCounts = topology.Attach(b, StageOrders, &customer.OrderCounts{})
-	f.stageCounts = topology.Attach(b, StageStages, &customer.StageCounts{})
-	f.surveyor = topology.Attach(b, StageCalibration, &calibration.Surveyor{HomeStage: StageCustomer})
-	f.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
-	f.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
-	f.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
-	f.reviews = topology.Attach(b, StageReviews, &review.Operator{})
+	s := new(stages)
+	s.visit = topology.Attach(b, StageVisit, &activity.Visits{})
+	s.interactions = topology.Attach(b, StageInteractions, &activity.Interactions{})
+	s.cases = topology.Attach(b, StageCase, &activity.Cases{})
+	s.identifier = topology.Attach(b, StageIdentifier, &identity.Operator{})
+	s.block = topology.Attach(b, StageBlock, &identity.MatchBlock{})
+	s.customer = topology.Attach(b, StageCustomer, &customer.Operator{})
+	s.directory = topology.Attach(b, StageDirectory, &customer.Directory{})
+	s.action = topology.Attach(b, StageAction, &action.Operator{UnpackRanker: customer.UnpackRanker})
+	s.alert = topology.Attach(b, StageAlert, &action.AlertRouter{})
+	s.propensity = topology.Attach(b, StagePropensity, &rates.Propensity{})
+	s.bestseller = topology.Attach(b, StageBestseller, &rates.Bestsellers{})
+	s.orderCounts = topology.Attach(b, StageOrders, &customer.OrderCounts{})
+	s.stageCounts = topology.Attach(b, StageStages, &customer.StageCounts{})
+	s.surveyor = topology.Attach(b, StageCalibration, &calibration.Surveyor{HomeStage: StageCustomer})
+	s.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
+	s.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
+	s.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
+	s.reviews = topology.Attach(b, StageReviews, &review.Operator{})
 
-	f.connectInteractions(b, orders)
-	f.connectIdentities(b, master, orders)
-	f.connectCounts(b, orders)
-	f.connectSurveys(b)
-	f.connectActions(b, orders)
-	f.connectScores(b, orders)
-	masterdata.ConnectOff(b, f.Interactions.Off)
-}
-
-// ListRequests returns the ports that pass on what a person asks for. The feature that answers a kind of
-// request must connect that kind's port in each of them.
-func (f *Feature) ListRequests() []identity.Requests {
-	return []identity.Requests{f.Interactions.Requests, f.Identifier.Requests, f.Customer.Requests}
+	s.connectInteractions(b, orders)
+	s.connectIdentities(b, master, orders)
+	s.connectCounts(b, orders)
+	s.connectSurveys(b)
+	s.connectActions(b, orders)
+	s.connectScores(b, orders)
+	masterdata.ConnectOff(b, s.interactions.Off)
+	*f = s.exportPorts()
 }

@@ -4,6 +4,8 @@
 package masterdata
 
 import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/topology"
@@ -15,16 +17,33 @@ const (
 	StagePolicy    = "policy"
 )
 
-// Feature is the stages that publish reference data and policies. Other features connect to the exported stages.
+// Feature is the stages that publish reference data and policies.
+// Other features connect to these ports; see [topology.Feature].
 type Feature struct {
-	Reference *reference.Operator
-	Policy    *policy.Operator
+	Reference referencePorts
+	Policy    policyPorts
+}
+
+type referencePorts struct {
+	DeletionChanged operators.Out[reference.DeletionChanged]
+	Described       operators.Out[event.ProductDescribed]
+	Gates           operators.Publication[reference.Gate]
+	RateMissing     operators.In[event.ExchangeRateMissing]
+}
+
+type policyPorts struct {
+	BeginWalk operators.Out[event.SegmentWalk]
+	Compared  operators.In[event.ShadowCompared]
+	Unserved  operators.In[policy.Unserved]
 }
 
 // Attach implements [topology.Feature].
 func (f *Feature) Attach(b *topology.Builder) {
-	f.Reference = topology.Attach(b, StageReference, &reference.Operator{})
-	f.Policy = topology.Attach(b, StagePolicy, &policy.Operator{})
+	data := topology.Attach(b, StageReference, &reference.Operator{})
+	policies := topology.Attach(b, StagePolicy, &policy.Operator{})
+	f.Reference = referencePorts{DeletionChanged: data.DeletionChanged, Described: data.Described, Gates: data.Gates,
+		RateMissing: data.RateMissing}
+	f.Policy = policyPorts{BeginWalk: policies.BeginWalk, Compared: policies.Compared, Unserved: policies.Unserved}
 }
 
 // ConnectOff lets a stage have the events answered that it gets for a feature which is off.

@@ -35,14 +35,12 @@ const (
 	StageFulfilment   = "fulfilment"
 )
 
-// Feature is stock, orders and sales. Other features connect to the exported stages.
-type Feature struct {
-	Inventory  *inventory.Operator
-	Allocation *order.Allocation
-	Receipt    *order.Sales
-	Acceptance *rates.Acceptance
-	Statistics *statistics.Operator
-
+type stages struct {
+	inventory    *inventory.Operator
+	allocation   *order.Allocation
+	receipt      *order.Sales
+	acceptance   *rates.Acceptance
+	statistics   *statistics.Operator
 	capacity     *hold.Capacity
 	totals       *statistics.Totals
 	destinations *bidprice.Destinations
@@ -58,18 +56,19 @@ var aside = topology.Aside()
 func (f *Feature) Attach(b *topology.Builder) {
 	master := topology.Include(b, &masterdata.Feature{})
 
-	f.Inventory = topology.Attach(b, StageInventory, &inventory.Operator{})
-	f.capacity = topology.Attach(b, StageCapacity, &hold.Capacity{})
-	f.Allocation = topology.Attach(b, StageAllocation, preview.Extend(&order.Allocation{})).Allocation
-	f.Receipt = topology.Attach(b, StageReceipt, &order.Sales{})
-	f.totals = topology.Attach(b, StageTotals, &statistics.Totals{})
-	f.Acceptance = topology.Attach(b, StageAcceptance, &rates.Acceptance{})
+	s := new(stages)
+	s.inventory = topology.Attach(b, StageInventory, &inventory.Operator{})
+	s.capacity = topology.Attach(b, StageCapacity, &hold.Capacity{})
+	s.allocation = topology.Attach(b, StageAllocation, preview.Extend(&order.Allocation{})).Allocation
+	s.receipt = topology.Attach(b, StageReceipt, &order.Sales{})
+	s.totals = topology.Attach(b, StageTotals, &statistics.Totals{})
+	s.acceptance = topology.Attach(b, StageAcceptance, &rates.Acceptance{})
 	topology.Attach(b, StageRequest, &order.Requests{})
-	f.Statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
-	f.destinations = topology.Attach(b, StageDestinations, &bidprice.Destinations{})
-	f.registry = topology.Attach(b, StagePlaceNumbers, &placeset.Registry{})
-	f.trade = topology.Attach(b, StageTrade, &journal.Operator{})
-	f.fulfilment = topology.Attach(b, StageFulfilment, &journal.Operator{})
+	s.statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
+	s.destinations = topology.Attach(b, StageDestinations, &bidprice.Destinations{})
+	s.registry = topology.Attach(b, StagePlaceNumbers, &placeset.Registry{})
+	s.trade = topology.Attach(b, StageTrade, &journal.Operator{})
+	s.fulfilment = topology.Attach(b, StageFulfilment, &journal.Operator{})
 
 	// An order asks stock and capacity, and a return its receipt.
 	topology.Together(b, StageAllocation, StageInventory, StageCapacity, StageReceipt)
@@ -77,79 +76,80 @@ func (f *Feature) Attach(b *topology.Builder) {
 	topology.Together(b, StageTotals, StageAcceptance, StageDestinations, StagePlaceNumbers, StageTrade, StageFulfilment)
 	topology.TogetherTopics(b, outline.TopicSales, outline.TopicStock)
 
-	f.connectOrders(b, master)
-	f.connectHolds(b)
-	f.connectSearch(b)
-	f.connectScores(b)
-	f.connectGates(b, master)
-	masterdata.ConnectOff(b, f.Inventory.Off)
+	s.connectOrders(b, master)
+	s.connectHolds(b)
+	s.connectSearch(b)
+	s.connectScores(b)
+	s.connectGates(b, master)
+	masterdata.ConnectOff(b, s.inventory.Off)
+	*f = s.exportPorts()
 }
 
 // connectOrders leads sales, returns and decisions to stock, and to what is learned from them.
-func (f *Feature) connectOrders(b *topology.Builder, master *masterdata.Feature) {
-	topology.Connect(b, master.Reference.Described, f.Inventory.Described, aside)
-	topology.Connect(b, f.Allocation.Compared, master.Policy.Compared)
-	topology.Connect(b, f.Receipt.Moved, f.Inventory.Moved)
-	topology.Connect(b, f.Allocation.MoveGoods, f.Inventory.Moved)
-	topology.Connect(b, f.Allocation.Resume, f.Allocation.Resumed)
-	topology.Connect(b, f.Allocation.AskHandover, f.Allocation.HandoverAsked)
-	topology.Connect(b, f.Allocation.HandOver, f.Allocation.HandedOver)
-	topology.Connect(b, f.Allocation.PlaceServed, f.Acceptance.Served)
-	topology.Connect(b, f.Allocation.Sampled, f.destinations.Sampled, aside)
-	topology.Connect(b, f.Allocation.TotalsAdded, f.totals.Added)
-	topology.Connect(b, f.Receipt.Totals, f.totals.Added)
-	topology.Connect(b, f.Allocation.ClaimReturn, f.Receipt.Returned, aside)
-	topology.Connect(b, f.Receipt.Matched, f.Allocation.ReturnMatched, aside)
-	topology.Connect(b, f.Allocation.Statistics, f.Statistics.Added, aside)
-	topology.Connect(b, f.Receipt.Statistics, f.Statistics.Added, aside)
-	topology.Connect(b, f.Allocation.Journal, f.trade.Counted, aside)
-	topology.Connect(b, f.Allocation.Fulfilment, f.fulfilment.Counted, aside)
-	topology.Connect(b, f.Receipt.Journal, f.trade.Counted, aside)
-	topology.Connect(b, f.Statistics.Journal, f.trade.Counted, aside)
+func (s *stages) connectOrders(b *topology.Builder, master *masterdata.Feature) {
+	topology.Connect(b, master.Reference.Described, s.inventory.Described, aside)
+	topology.Connect(b, s.allocation.Compared, master.Policy.Compared)
+	topology.Connect(b, s.receipt.Moved, s.inventory.Moved)
+	topology.Connect(b, s.allocation.MoveGoods, s.inventory.Moved)
+	topology.Connect(b, s.allocation.Resume, s.allocation.Resumed)
+	topology.Connect(b, s.allocation.AskHandover, s.allocation.HandoverAsked)
+	topology.Connect(b, s.allocation.HandOver, s.allocation.HandedOver)
+	topology.Connect(b, s.allocation.PlaceServed, s.acceptance.Served)
+	topology.Connect(b, s.allocation.Sampled, s.destinations.Sampled, aside)
+	topology.Connect(b, s.allocation.TotalsAdded, s.totals.Added)
+	topology.Connect(b, s.receipt.Totals, s.totals.Added)
+	topology.Connect(b, s.allocation.ClaimReturn, s.receipt.Returned, aside)
+	topology.Connect(b, s.receipt.Matched, s.allocation.ReturnMatched, aside)
+	topology.Connect(b, s.allocation.Statistics, s.statistics.Added, aside)
+	topology.Connect(b, s.receipt.Statistics, s.statistics.Added, aside)
+	topology.Connect(b, s.allocation.Journal, s.trade.Counted, aside)
+	topology.Connect(b, s.allocation.Fulfilment, s.fulfilment.Counted, aside)
+	topology.Connect(b, s.receipt.Journal, s.trade.Counted, aside)
+	topology.Connect(b, s.statistics.Journal, s.trade.Counted, aside)
 }
 
 // connectHolds connects orders with what they claim: stock and capacity.
-func (f *Feature) connectHolds(b *topology.Builder) {
-	topology.Connect(b, f.Allocation.AskStock, f.Inventory.Asked)
-	topology.Connect(b, f.Allocation.HoldStock, f.Inventory.HoldAsked)
-	topology.Connect(b, f.Allocation.DecideStock, f.Inventory.HoldDecided)
-	topology.Connect(b, f.Allocation.ReleaseStock, f.Inventory.HoldReleased)
-	topology.Connect(b, f.Allocation.SettleStock, f.Inventory.HoldSettled)
-	topology.Connect(b, f.Allocation.MoveStock, f.Inventory.HoldMoved)
-	topology.Connect(b, f.Allocation.Consign, f.Inventory.Consigned)
-	topology.Connect(b, f.Allocation.AskBackorder, f.Inventory.BackorderAsked)
-	topology.Connect(b, f.Inventory.Answered, f.Allocation.StockAnswered)
-	topology.Connect(b, f.Inventory.HoldAnswered, f.Allocation.StockHeld)
+func (s *stages) connectHolds(b *topology.Builder) {
+	topology.Connect(b, s.allocation.AskStock, s.inventory.Asked)
+	topology.Connect(b, s.allocation.HoldStock, s.inventory.HoldAsked)
+	topology.Connect(b, s.allocation.DecideStock, s.inventory.HoldDecided)
+	topology.Connect(b, s.allocation.ReleaseStock, s.inventory.HoldReleased)
+	topology.Connect(b, s.allocation.SettleStock, s.inventory.HoldSettled)
+	topology.Connect(b, s.allocation.MoveStock, s.inventory.HoldMoved)
+	topology.Connect(b, s.allocation.Consign, s.inventory.Consigned)
+	topology.Connect(b, s.allocation.AskBackorder, s.inventory.BackorderAsked)
+	topology.Connect(b, s.inventory.Answered, s.allocation.StockAnswered)
+	topology.Connect(b, s.inventory.HoldAnswered, s.allocation.StockHeld)
 	// Stock must not hold back the order's event clock, which serves its output and its customer.
-	topology.Connect(b, f.Inventory.Shortfall, f.Allocation.Shortfall, aside)
-	topology.Connect(b, f.Inventory.BackorderReady, f.Allocation.BackorderSupplied, aside)
+	topology.Connect(b, s.inventory.Shortfall, s.allocation.Shortfall, aside)
+	topology.Connect(b, s.inventory.BackorderReady, s.allocation.BackorderSupplied, aside)
 
-	topology.Connect(b, f.Allocation.AskCapacity, f.capacity.Asked)
-	topology.Connect(b, f.Allocation.HoldCapacity, f.capacity.HoldAsked)
-	topology.Connect(b, f.Allocation.DecideCapacity, f.capacity.HoldDecided)
-	topology.Connect(b, f.Allocation.ReleaseCapacity, f.capacity.HoldReleased)
-	topology.Connect(b, f.Allocation.SettleCapacity, f.capacity.HoldSettled)
-	topology.Connect(b, f.capacity.Answered, f.Allocation.CapacityAnswered)
-	topology.Connect(b, f.capacity.HoldAnswered, f.Allocation.CapacityHeld)
+	topology.Connect(b, s.allocation.AskCapacity, s.capacity.Asked)
+	topology.Connect(b, s.allocation.HoldCapacity, s.capacity.HoldAsked)
+	topology.Connect(b, s.allocation.DecideCapacity, s.capacity.HoldDecided)
+	topology.Connect(b, s.allocation.ReleaseCapacity, s.capacity.HoldReleased)
+	topology.Connect(b, s.allocation.SettleCapacity, s.capacity.HoldSettled)
+	topology.Connect(b, s.capacity.Answered, s.allocation.CapacityAnswered)
+	topology.Connect(b, s.capacity.HoldAnswered, s.allocation.CapacityHeld)
 
-	topology.Connect(b, f.Allocation.ImportHold, f.Inventory.ImportHold, aside)
-	topology.Connect(b, f.Inventory.ImportHeld, f.Allocation.ImportHeld, aside)
+	topology.Connect(b, s.allocation.ImportHold, s.inventory.ImportHold, aside)
+	topology.Connect(b, s.inventory.ImportHeld, s.allocation.ImportHeld, aside)
 }
 
 // connectSearch keeps up what an order's search among many places reads: their numbers, and how busy they are.
-func (f *Feature) connectSearch(b *topology.Builder) {
-	topology.Connect(b, f.Inventory.AskNumbers, f.registry.Asked, aside)
-	topology.Connect(b, f.capacity.CountParcels, f.capacity.ParcelsCounted, aside)
+func (s *stages) connectSearch(b *topology.Builder) {
+	topology.Connect(b, s.inventory.AskNumbers, s.registry.Asked, aside)
+	topology.Connect(b, s.capacity.CountParcels, s.capacity.ParcelsCounted, aside)
 }
 
 // connectScores leads to each place what counts for its scores.
-func (f *Feature) connectScores(b *topology.Builder) {
-	topology.Connect(b, f.Allocation.PlaceObserved, f.Acceptance.Observed, aside)
-	topology.Connect(b, f.Receipt.PlaceObserved, f.Acceptance.Observed, aside)
-	topology.Connect(b, f.Inventory.PlaceObserved, f.Acceptance.Observed, aside)
+func (s *stages) connectScores(b *topology.Builder) {
+	topology.Connect(b, s.allocation.PlaceObserved, s.acceptance.Observed, aside)
+	topology.Connect(b, s.receipt.PlaceObserved, s.acceptance.Observed, aside)
+	topology.Connect(b, s.inventory.PlaceObserved, s.acceptance.Observed, aside)
 }
 
 // connectGates tells stock which places have gates.
-func (f *Feature) connectGates(b *topology.Builder, master *masterdata.Feature) {
-	topology.Broadcast(b, master.Reference.Gates, f.Inventory.Gates.Described)
+func (s *stages) connectGates(b *topology.Builder, master *masterdata.Feature) {
+	topology.Broadcast(b, master.Reference.Gates, s.inventory.Gates.Described)
 }

@@ -24,7 +24,9 @@ const (
 )
 
 // Feature is reviews, campaigns and worklists.
-type Feature struct {
+type Feature struct{}
+
+type stages struct {
 	proposal  *proposal.Operator
 	catchment *proposal.Catchment
 	campaign  *proposal.Campaigns
@@ -37,54 +39,55 @@ type Feature struct {
 var aside = topology.Aside()
 
 // Attach implements [topology.Feature].
-func (f *Feature) Attach(b *topology.Builder) {
+func (*Feature) Attach(b *topology.Builder) {
 	orders := topology.Include(b, &ordering.Feature{})
 	people := topology.Include(b, &customers.Feature{})
 
-	f.proposal = topology.Attach(b, StageProposal, &proposal.Operator{})
-	f.catchment = topology.Attach(b, StageCatchment, &proposal.Catchment{})
-	f.campaign = topology.Attach(b, StageCampaign, &proposal.Campaigns{})
-	f.worklist = topology.Attach(b, StageWorklist, &worklist.Operator{})
-	f.category = topology.Attach(b, StageCategory, &proposal.Categories{})
-	f.shop = topology.Attach(b, StageTrend, &proposal.Shop{})
+	s := new(stages)
+	s.proposal = topology.Attach(b, StageProposal, &proposal.Operator{})
+	s.catchment = topology.Attach(b, StageCatchment, &proposal.Catchment{})
+	s.campaign = topology.Attach(b, StageCampaign, &proposal.Campaigns{})
+	s.worklist = topology.Attach(b, StageWorklist, &worklist.Operator{})
+	s.category = topology.Attach(b, StageCategory, &proposal.Categories{})
+	s.shop = topology.Attach(b, StageTrend, &proposal.Shop{})
 	topology.Together(b, StageProposal) // a review asks the stock of its own SKU
 
-	f.connectReviews(b, orders)
-	f.connectDemand(b, orders, people)
-	f.connectWorklists(b, people)
-	masterdata.ConnectOff(b, f.campaign.Off)
-	masterdata.ConnectOff(b, f.worklist.Off)
+	s.connectReviews(b, orders)
+	s.connectDemand(b, orders, people)
+	s.connectWorklists(b, people)
+	masterdata.ConnectOff(b, s.campaign.Off)
+	masterdata.ConnectOff(b, s.worklist.Off)
 }
 
 // connectReviews connects the periodic review of each SKU.
-func (f *Feature) connectReviews(b *topology.Builder, orders *ordering.Feature) {
-	topology.Connect(b, f.campaign.Review, f.proposal.Requested, aside)
-	topology.Connect(b, orders.Inventory.RequestReview, f.proposal.Requested, aside)
-	topology.Connect(b, f.proposal.AskPositions, orders.Inventory.PositionsAsked, aside)
-	topology.Connect(b, orders.Inventory.Positions, f.proposal.Positions)
-	topology.Connect(b, f.proposal.Alert, orders.Inventory.AlertRaised, aside)
-	topology.Connect(b, f.proposal.Report, f.category.Reported, aside)
-	topology.Connect(b, f.proposal.ReportOutcome, f.shop.Reported, aside)
+func (s *stages) connectReviews(b *topology.Builder, orders *ordering.Feature) {
+	topology.Connect(b, s.campaign.Review, s.proposal.Requested, aside)
+	topology.Connect(b, orders.Inventory.RequestReview, s.proposal.Requested, aside)
+	topology.Connect(b, s.proposal.AskPositions, orders.Inventory.PositionsAsked, aside)
+	topology.Connect(b, orders.Inventory.Positions, s.proposal.Positions)
+	topology.Connect(b, s.proposal.Alert, orders.Inventory.AlertRaised, aside)
+	topology.Connect(b, s.proposal.Report, s.category.Reported, aside)
+	topology.Connect(b, s.proposal.ReportOutcome, s.shop.Reported, aside)
 }
 
 // connectDemand leads unmet demand and imported history to the forecast.
-func (f *Feature) connectDemand(b *topology.Builder, orders *ordering.Feature, people *customers.Feature) {
-	topology.Connect(b, orders.Inventory.Demand, f.catchment.Observed, aside)
-	topology.Connect(b, orders.Allocation.Demand, f.catchment.Observed, aside)
-	topology.Connect(b, people.Interactions.Demand, f.catchment.Observed, aside)
-	topology.Connect(b, f.catchment.Forward, f.catchment.Observed, aside)
-	topology.Connect(b, f.catchment.Assigned, f.proposal.Demanded, aside)
-	topology.Connect(b, f.proposal.Assortment, f.catchment.Reviewed, aside)
+func (s *stages) connectDemand(b *topology.Builder, orders *ordering.Feature, people *customers.Feature) {
+	topology.Connect(b, orders.Inventory.Demand, s.catchment.Observed, aside)
+	topology.Connect(b, orders.Allocation.Demand, s.catchment.Observed, aside)
+	topology.Connect(b, people.Interactions.Demand, s.catchment.Observed, aside)
+	topology.Connect(b, s.catchment.Forward, s.catchment.Observed, aside)
+	topology.Connect(b, s.catchment.Assigned, s.proposal.Demanded, aside)
+	topology.Connect(b, s.proposal.Assortment, s.catchment.Reviewed, aside)
 
-	topology.Connect(b, orders.Allocation.PastDemand, f.proposal.PastDemand, aside)
-	topology.Connect(b, orders.Receipt.PastDemand, f.proposal.PastDemand, aside)
+	topology.Connect(b, orders.Allocation.PastDemand, s.proposal.PastDemand, aside)
+	topology.Connect(b, orders.Receipt.PastDemand, s.proposal.PastDemand, aside)
 }
 
 // connectWorklists leads proposals to the worklists, and the answers back.
-func (f *Feature) connectWorklists(b *topology.Builder, people *customers.Feature) {
-	topology.Connect(b, f.proposal.Worklists.Report, f.worklist.Changed, aside)
-	topology.Connect(b, f.catchment.Worklists.Report, f.worklist.Changed, aside)
-	topology.Connect(b, f.worklist.MarkSKU, f.proposal.Worklists.Marked, aside)
-	topology.Connect(b, f.worklist.MarkSearch, f.catchment.Worklists.Marked, aside)
-	topology.Connect(b, people.Alert.AnswerProposal, f.worklist.AlertAnswered, aside)
+func (s *stages) connectWorklists(b *topology.Builder, people *customers.Feature) {
+	topology.Connect(b, s.proposal.Worklists.Report, s.worklist.Changed, aside)
+	topology.Connect(b, s.catchment.Worklists.Report, s.worklist.Changed, aside)
+	topology.Connect(b, s.worklist.MarkSKU, s.proposal.Worklists.Marked, aside)
+	topology.Connect(b, s.worklist.MarkSearch, s.catchment.Worklists.Marked, aside)
+	topology.Connect(b, people.Alert.AnswerProposal, s.worklist.AlertAnswered, aside)
 }

@@ -22,7 +22,9 @@ const (
 )
 
 // Feature is the EPCIS repository and its bookings.
-type Feature struct {
+type Feature struct{}
+
+type stages struct {
 	epcis   *trace.Event
 	object  *trace.Object
 	booking *trace.Booking
@@ -34,43 +36,44 @@ type Feature struct {
 var aside = topology.Aside()
 
 // Attach implements [topology.Feature].
-func (f *Feature) Attach(b *topology.Builder) {
+func (*Feature) Attach(b *topology.Builder) {
 	master := topology.Include(b, &masterdata.Feature{})
 	orders := topology.Include(b, &ordering.Feature{})
 	store := topology.Include(b, &stores.Feature{})
 
-	f.epcis = topology.Attach(b, StageEPCISEvent, &trace.Event{})
-	f.object = topology.Attach(b, StageEPCISObject, &trace.Object{})
-	f.booking = topology.Attach(b, StageEPCISBooking, &trace.Booking{})
-	f.archive = topology.Attach(b, StageEPCISArchive, &trace.Archive{})
-	f.index = topology.Attach(b, StageEPCISIndex, &trace.Index{})
+	s := new(stages)
+	s.epcis = topology.Attach(b, StageEPCISEvent, &trace.Event{})
+	s.object = topology.Attach(b, StageEPCISObject, &trace.Object{})
+	s.booking = topology.Attach(b, StageEPCISBooking, &trace.Booking{})
+	s.archive = topology.Attach(b, StageEPCISArchive, &trace.Archive{})
+	s.index = topology.Attach(b, StageEPCISIndex, &trace.Index{})
 
-	f.connectEvents(b, orders, store)
-	f.connectGates(b, master, store)
+	s.connectEvents(b, orders, store)
+	s.connectGates(b, master, store)
 }
 
 // connectEvents leads EPCIS events to their archive, to tags and to stock.
-func (f *Feature) connectEvents(b *topology.Builder, orders *ordering.Feature, store *stores.Feature) {
-	topology.Connect(b, f.epcis.Claimed, f.index.Claimed)
-	topology.Connect(b, f.index.Admitted, f.epcis.Admitted, aside)
-	topology.Connect(b, f.epcis.Archived, f.archive.Archived)
-	topology.Connect(b, f.archive.Indexed, f.index.Indexed)
+func (s *stages) connectEvents(b *topology.Builder, orders *ordering.Feature, store *stores.Feature) {
+	topology.Connect(b, s.epcis.Claimed, s.index.Claimed)
+	topology.Connect(b, s.index.Admitted, s.epcis.Admitted, aside)
+	topology.Connect(b, s.epcis.Archived, s.archive.Archived)
+	topology.Connect(b, s.archive.Indexed, s.index.Indexed)
 
-	topology.Connect(b, f.epcis.Packed, f.object.Packed)
-	topology.Connect(b, f.epcis.Fanout.Moved, f.object.Moved)
-	topology.Connect(b, f.object.Fanout.Moved, f.object.Moved, aside)
-	topology.Connect(b, f.object.Sighted, store.Tag.Sighted, aside)
-	topology.Connect(b, f.object.Marked, store.Checkout.Marked, aside)
+	topology.Connect(b, s.epcis.Packed, s.object.Packed)
+	topology.Connect(b, s.epcis.Fanout.Moved, s.object.Moved)
+	topology.Connect(b, s.object.Fanout.Moved, s.object.Moved, aside)
+	topology.Connect(b, s.object.Sighted, store.Tag.Sighted, aside)
+	topology.Connect(b, s.object.Marked, store.Checkout.Marked, aside)
 
-	topology.Connect(b, f.object.Shared, f.booking.Shared)
-	topology.Connect(b, f.booking.Moved, orders.Inventory.Moved, aside)
-	topology.Connect(b, f.booking.Booked, store.Gate.Booked, aside)
-	topology.Connect(b, f.booking.Refused, f.booking.Retried, aside)
-	topology.Connect(b, f.epcis.Refused, f.epcis.Late, aside)
+	topology.Connect(b, s.object.Shared, s.booking.Shared)
+	topology.Connect(b, s.booking.Moved, orders.Inventory.Moved, aside)
+	topology.Connect(b, s.booking.Booked, store.Gate.Booked, aside)
+	topology.Connect(b, s.booking.Refused, s.booking.Retried, aside)
+	topology.Connect(b, s.epcis.Refused, s.epcis.Late, aside)
 }
 
 // connectGates tells bookings which places have gates, and which of those are heard.
-func (f *Feature) connectGates(b *topology.Builder, master *masterdata.Feature, store *stores.Feature) {
-	topology.Broadcast(b, master.Reference.Gates, f.booking.Gates.Described)
-	topology.Broadcast(b, store.Gate.Heard, f.booking.Gates.Heard)
+func (s *stages) connectGates(b *topology.Builder, master *masterdata.Feature, store *stores.Feature) {
+	topology.Broadcast(b, master.Reference.Gates, s.booking.Gates.Described)
+	topology.Broadcast(b, store.Gate.Heard, s.booking.Gates.Heard)
 }
