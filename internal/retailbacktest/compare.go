@@ -52,7 +52,13 @@ func (b *Backtest) reportRules(trial int, result *comparison.Result) {
 }
 
 // Prepared is a request that was found good, as far as that shows without the archive. It runs once.
-type Prepared struct {
+// It is an interface so that its users need not compile the tables of the operators behind it.
+type Prepared interface {
+	// CompareIn runs the backtest on an archive. It reports as a [comparison.Job] does.
+	CompareIn(context.Context, *restore.Workspace, func(activity string, done float64)) (*comparison.Result, error)
+}
+
+type prepared struct {
 	backtest *Backtest
 	tally    tally.Config
 	events   int
@@ -60,7 +66,7 @@ type Prepared struct {
 }
 
 // Prepare reads a request as a node with this plan and decoder would. Its error wraps [comparison.ErrRequest].
-func Prepare(r *comparison.Request, plan *topology.Plan, decoder connectors.Decoder) (*Prepared, error) {
+func Prepare(r *comparison.Request, plan *topology.Plan, decoder connectors.Decoder) (Prepared, error) {
 	reader := requestReader{plan: plan, decoder: decoder}
 	if err := reader.readRequest(r); err != nil {
 		return nil, fmt.Errorf("%w: %w", comparison.ErrRequest, err)
@@ -69,14 +75,13 @@ func Prepare(r *comparison.Request, plan *topology.Plan, decoder connectors.Deco
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", comparison.ErrRequest, err)
 	}
-	return &Prepared{backtest: b, tally: reader.tally, events: len(r.Events), warnings: reader.warnings}, nil
+	return &prepared{backtest: b, tally: reader.tally, events: len(r.Events), warnings: reader.warnings}, nil
 }
 
 // replayShare is about how much of the work the replay is. The rest is reading the tally's notes.
 const replayShare = 0.95
 
-// CompareIn runs the backtest on an archive. It reports as a [comparison.Job] does.
-func (p *Prepared) CompareIn(ctx context.Context, w *restore.Workspace, report func(activity string, done float64)) (*comparison.Result, error) {
+func (p *prepared) CompareIn(ctx context.Context, w *restore.Workspace, report func(activity string, done float64)) (*comparison.Result, error) {
 	p.backtest.Progress = func(at backtest.Progress) { report(at.Activity, replayShare*at.Fraction) }
 	p.tally.Progress = func(done float64) { report("summing up", replayShare+(1-replayShare)*done) }
 	p.tally.ReadErasures = func(ctx context.Context) ([]archive.Erasure, error) { return w.Reader.ReadErasures(ctx, w.Catalog) }

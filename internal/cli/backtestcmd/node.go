@@ -24,7 +24,7 @@ var errNoRoom = errors.New("the node's disk has no room for a backtest above its
 // nodeJob is a backtest beside a running node, which must not suffer from it.
 type nodeJob struct {
 	node     *assembly.Node
-	prepared *retailbacktest.Prepared
+	prepared retailbacktest.Prepared
 	runs     int
 	hasEnd   bool
 	rested   time.Time
