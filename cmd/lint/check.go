@@ -40,9 +40,6 @@ func Check(dir string) ([]string, error) {
 		c.checkComposition(p)
 		c.checkMethods(p)
 		c.checkOutput(p)
-		if err := c.checkPackageLines(p); err != nil {
-			return nil, err
-		}
 		if !matches(relativePath(p), numberedGates) {
 			c.checkGates(p)
 		}
@@ -78,6 +75,11 @@ func relativePath(p *packages.Package) string { return strings.TrimPrefix(p.PkgP
 // checkImports checks who imports whom.
 func (c *checker) checkImports(p *packages.Package) {
 	pkg := relativePath(p)
+	from := findLayer(pkg)
+	if from.name == "" {
+		c.faultf("%s is in no layer: move it into a folder that cmd/lint/layers.go names", pkg)
+		return
+	}
 	for path := range p.Imports {
 		for lib, where := range homes {
 			if (path == lib || strings.HasPrefix(path, lib+"/")) && !matches(pkg, where) {
@@ -85,19 +87,11 @@ func (c *checker) checkImports(p *packages.Package) {
 			}
 		}
 		own, ok := strings.CutPrefix(path, module)
-		if !ok || slices.Contains(everywhere, own) || strings.HasPrefix(own, pkg+"/") {
+		if !ok || own == "state/codec" && !importsByHand(p, path) {
 			continue
 		}
-		if own == "state/codec" && !importsByHand(p, path) {
-			continue
-		}
-		for _, l := range layers {
-			if matches(pkg, []string{l.pkg}) {
-				if !matches(own, l.from) {
-					c.faultf("%s imports %s, which its layer may not", pkg, own)
-				}
-				break
-			}
+		if to := findLayer(own); !from.mayImport(to) {
+			c.faultf("%s imports %s, which its layer may not: %s does not use %s", pkg, own, from.name, to.name)
 		}
 	}
 }

@@ -53,13 +53,13 @@ func TestCheckRebuiltTests(t *testing.T) {
 }
 
 // expectFaults checks a module of these files. Its faults must begin with the wanted texts, in their order.
-func expectFaults(t *testing.T, files map[string]string, want ...string) {
+func expectFaults(t *testing.T, files map[string]string, want ...string) (dir string) {
 	t.Helper()
 	tree := fstest.MapFS{"go.mod": {Data: []byte("module anabranch.dev\n\ngo 1.26\n")}}
 	for name, source := range files {
 		tree[name] = &fstest.MapFile{Data: []byte(source)}
 	}
-	dir := t.TempDir()
+	dir = t.TempDir()
 	if err := os.CopyFS(dir, tree); err != nil {
 		t.Fatal(err)
 	}
@@ -75,4 +75,5 @@ func expectFaults(t *testing.T, files map[string]string, want ...string) {
 			t.Errorf("fault %d = %q; want %q", i, fault, want[i])
 		}
 	}
+	return dir
 }

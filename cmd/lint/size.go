@@ -1,47 +1,39 @@
 package main
 
 import (
-	"bytes"
-	"cmp"
+	"fmt"
 	"go/ast"
 	"go/types"
-	"os"
-	"strings"
+	"io"
+	"slices"
 
 	"golang.org/x/tools/go/packages"
 )
 
-// The limit on files alone would only spread a large type or package over more files.
+// The limit on files alone would only spread a large type over more files.
 const (
-	maxMethods      = 90
-	maxPartMethods  = 50 // in the packages of [composites]
-	maxPackageLines = 7_000
+	maxMethods     = 90
+	maxPartMethods = 50 // in the packages of [composites]
 )
 
-// largePackages may have more lines. Each has one job, and a split would export more than it hides.
-var largePackages = map[string]int{"engine/core": 10_000, "state/pebblestate": 10_000, "operators/order": 10_000}
-
-// checkPackageLines limits the lines that are written by hand, without those of tests.
-func (c *checker) checkPackageLines(p *packages.Package) error {
-	lines := 0
-	for _, file := range p.Syntax {
-		if !ast.IsGenerated(file) {
-			lines += p.Fset.File(file.Pos()).LineCount()
+// reportSizes prints each package's hand-written lines without tests, largest first. No size is a fault, because
+// a limit would draw packages by size instead of by concept.
+func reportSizes(w io.Writer, dir string) error {
+	pkgs, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedSyntax}, "./...")
+	if err != nil {
+		return err
+	}
+	lines := map[*packages.Package]int{}
+	for _, p := range pkgs {
+		for _, file := range p.Syntax {
+			if !ast.IsGenerated(file) {
+				lines[p] += p.Fset.File(file.Pos()).LineCount()
+			}
 		}
 	}
-	for _, path := range p.IgnoredFiles { // those of other systems and build tags
-		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-			continue
-		}
-		source, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		lines += bytes.Count(source, []byte("\n"))
-	}
-	pkg := relativePath(p)
-	if limit := cmp.Or(largePackages[pkg], maxPackageLines); lines > limit {
-		c.faultf("%s has %d lines: split it, the limit is %d", pkg, lines, limit)
+	slices.SortStableFunc(pkgs, func(a, b *packages.Package) int { return lines[b] - lines[a] })
+	for _, p := range pkgs {
+		fmt.Fprintf(w, "%6d %s\n", lines[p], relativePath(p))
 	}
 	return nil
 }
