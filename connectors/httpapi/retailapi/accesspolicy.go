@@ -4,25 +4,27 @@ import (
 	"context"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/action"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
-// accessPolicy is the [access.Policy] of the shipped types. It treats all others as [access.Closed] does.
-// Its rules for event and record types are in typerules.go.
+// accessPolicy is the [access.Policy] of the shipped types. It applies each type's [accessEntry], and treats
+// a type without one as [access.Closed] does. typerules.go combines the entries with the roles of topics.
 type accessPolicy struct {
-	stages *backend.Stages
-	homes  *homeFinder
+	stages  *backend.Stages
+	homes   *homeFinder
+	entries accessTable
 }
 
 func newAccessPolicy(_ *topology.Plan, stages *backend.Stages) access.Policy {
-	return &accessPolicy{stages: stages, homes: &homeFinder{stages: stages}}
+	return &accessPolicy{stages: stages, homes: &homeFinder{stages: stages}, entries: newAccessTable(accessEntries)}
 }
 
 // IsDerived implements [access.Policy].
@@ -30,51 +32,112 @@ func (p *accessPolicy) IsDerived(variant, of *operators.Event) bool { return isR
 
 // NewEventCheck implements [access.Policy].
 func (p *accessPolicy) NewEventCheck(c *access.Caller) access.EventCheck {
-	check := &eventCheck{stages: p.stages, caller: c, owned: map[subject]bool{},
+	check := &eventCheck{stages: p.stages, entries: p.entries, caller: c, owned: map[subject]bool{},
 		links: linkCheck{homes: p.homes, holders: map[string]*holder{}}}
-	if !c.IsTenant() {
-		return check.checkEvent
+	if c.IsTenant() {
+		check.sender = tenancy.NewSender(c, p.stages)
 	}
-	sender := tenancy.NewSender(c, p.stages)
-	return func(ctx context.Context, e *operators.Event) ([]string, error) {
-		dropped, err := sender.AdoptEvent(ctx, e) // first, since it says what the event's names stand for
-		if err != nil {
-			return nil, err
-		}
-		var more []string
-		if c.IsLimited() {
-			more, err = check.checkEvent(ctx, e)
-		} else {
-			more, err = check.links.dropOtherCustomers(ctx, e.Payload.Value)
-		}
-		return append(dropped, more...), err
-	}
-}
-
-// DivideRecord implements [access.Policy].
-func (p *accessPolicy) DivideRecord(ctx context.Context, payload state.Visitable) (access.RecordParts, error) {
-	return tenancy.DivideRecord(ctx, p.stages, payload)
+	return check.checkEvent
 }
 
 // ListRecordOwners implements [access.Policy].
 func (p *accessPolicy) ListRecordOwners(payload state.Visitable) []string {
-	return listRecordOwners(payload)
+	a, _ := findAccess[recordAccess](p.entries, payload)
+	return a.owners
 }
 
-// CheckOwner implements [access.Policy].
+// NarrowRecord implements [access.Policy].
+func (p *accessPolicy) NarrowRecord(c *access.Caller, payload state.Visitable) state.Visitable {
+	if a, _ := findAccess[recordAccess](p.entries, payload); a.forLocations != nil {
+		return a.forLocations(view{c})
+	}
+	return payload
+}
+
+// DivideRecord implements [access.Policy].
+func (p *accessPolicy) DivideRecord(ctx context.Context, payload state.Visitable) (access.RecordParts, error) {
+	return tenancy.DivideRecord(ctx, p.stages, payload, func(part state.Visitable) tenancy.Record {
+		a, _ := findAccess[recordAccess](p.entries, part)
+		return a.forBrands
+	})
+}
+
+func (p *accessPolicy) newReading(ctx context.Context, filters map[string][]string) reading {
+	return reading{orderView{viewOf(ctx), p.stages}, ctx, filters}
+}
+
+// CheckOwner implements [access.Policy]. It checks the brand first: another brand's order must get 404,
+// while the 403 for another location's order reveals that the order exists.
 func (p *accessPolicy) CheckOwner(ctx context.Context, what string, answer state.Visitable) error {
-	if access.CallerOf(ctx).IsTenant() {
-		if err := tenancy.Of(ctx, p.stages).CheckOwner(ctx, what, answer); err != nil {
+	c := access.CallerOf(ctx)
+	if c.HasAllRights() {
+		return nil
+	}
+	a, found := findAccess[answerAccess](p.entries, answer)
+	if !found { // a user's stage may answer for its decisions and alerts
+		return c.CheckRule(what, access.AllRightsOnly)
+	}
+	if c.IsTenant() {
+		if a.brandOwner == nil {
+			return c.RequireAllBrands(what)
+		}
+		if err := a.brandOwner(p.newReading(ctx, nil)); err != nil {
 			return err
 		}
 	}
-	return checkOwner(ctx, p.stages, what, answer)
+	if a.order == "" || c.HasLocation(a.owners...) {
+		return c.RequireOwner(what, a.owners...)
+	}
+	whole, err := readOrder(ctx, p.stages, a.order)
+	if err != nil {
+		return err
+	}
+	return c.RequireOwner(what, listOrderOwners(whole)...)
+}
+
+// NarrowAnswer implements [access.Policy].
+func (p *accessPolicy) NarrowAnswer(ctx context.Context, answer state.Visitable) (state.Visitable, error) {
+	return p.applyViews(p.newReading(ctx, nil), answer)
+}
+
+// applyViews narrows by location first, and then takes the brand's part of what is left.
+func (p *accessPolicy) applyViews(r reading, answer state.Visitable) (_ state.Visitable, err error) {
+	if r.IsLimited() {
+		if a, _ := findAccess[answerAccess](p.entries, answer); a.forLocations != nil {
+			answer, err = a.forLocations(r)
+		}
+	}
+	if err == nil && r.IsTenant() {
+		if a, _ := findAccess[answerAccess](p.entries, answer); a.forBrands != nil {
+			return a.forBrands(r)
+		}
+	}
+	return answer, err
+}
+
+// NarrowPage implements [access.Policy]. It narrows several items at a time, because a view may query the cluster.
+func (p *accessPolicy) NarrowPage(ctx context.Context, q *connectors.PageQuestion, items []state.Visitable) ([]state.Visitable, error) {
+	if c := access.CallerOf(ctx); !c.IsLimited() && !c.IsTenant() {
+		return items, nil
+	}
+	narrowed := make([]state.Visitable, len(items))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(questionsAtOnce)
+	for i, item := range items {
+		group.Go(func() (err error) {
+			narrowed[i], err = p.applyViews(p.newReading(ctx, q.Filters), item)
+			return err
+		})
+	}
+	err := group.Wait()
+	return slices.DeleteFunc(narrowed, func(item state.Visitable) bool { return item == nil }), err
 }
 
 // NarrowList implements [access.Policy]. A customer in a filter stands for every name that they have had.
 func (p *accessPolicy) NarrowList(ctx context.Context, list *operators.List, q *connectors.PageQuestion) (customers []string, err error) {
-	c, item := access.CallerOf(ctx), list.NewItem()
-	if !isShipped(item) { // its filters mean what the user's operator says
+	c := access.CallerOf(ctx)
+	a, found := findAccess[answerAccess](p.entries, list.NewItem())
+	if !found { // its filters mean what the user's operator says
 		return nil, c.CheckRule("list "+list.Name, access.AllRightsOnly)
 	}
 	if c.IsTenant() {
@@ -82,8 +145,8 @@ func (p *accessPolicy) NarrowList(ctx context.Context, list *operators.List, q *
 			return nil, err
 		}
 	}
-	if _, ofAlerts := item.(*action.AlertItem); ofAlerts {
-		if err := narrowAlerts(c, q.Filters); err != nil {
+	if a.narrowFilters != nil {
+		if err := a.narrowFilters(c, q.Filters); err != nil {
 			return nil, err
 		}
 	}
@@ -108,17 +171,4 @@ func (p *accessPolicy) NarrowList(ctx context.Context, list *operators.List, q *
 		q.Filters[operators.FilterCustomer] = append(q.Filters[operators.FilterCustomer], names...)
 	}
 	return customers, nil
-}
-
-// narrowAlerts hides the alerts about customers from a caller that may not read customers.
-func narrowAlerts(c *access.Caller, filters map[string][]string) error {
-	switch {
-	case c.HasRole(access.RoleCustomers):
-	case c.HasRole(access.RoleGuide): // see hideCustomerMessages
-	case slices.Contains(filters["about"], action.AboutCustomer):
-		return c.RequireRole("a list of alerts about customers", access.RoleCustomers)
-	case filters["about"] == nil:
-		filters["about"] = []string{action.AboutStock, action.AboutStore}
-	}
-	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
@@ -11,6 +12,9 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
 
@@ -33,6 +37,54 @@ func addAlertRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/alerts/{id}", Rule: rule,
 		ID: "get-alert", Summary: "An alert with its full explanation",
 		Response: r.Schemas.DescribeAnswer(parts.Plan.Query("action", "alert"), "Alert")}, a.getAlert)
+}
+
+var alertEntries = []accessEntry{
+	entryFor(func(e *event.AlertAcknowledged) eventAccess { return describeAlertEvent(&e.Alert, &e.Staff) }),
+	entryFor(func(e *event.AlertOutcome) eventAccess { return describeAlertEvent(&e.Alert, &e.Staff) }),
+	entryFor(func(r *event.ActionOffered) recordAccess {
+		return recordAccess{namesCustomer: true, owners: []string{r.To.Location}}
+	}),
+	fixedEntry(recordAccess{namesCustomer: true}, &event.ActionSuppressed{}, &event.ActionWithdrawn{}),
+	entryFor(func(r *event.StockAlert) recordAccess { return recordAt(r.Location) }),
+	entryFor(func(r *event.ExecutionAlert) recordAccess { return recordAt(r.Location) }),
+	entryFor(func(r *event.AlertRevised) recordAccess { return recordAt(r.Location) }),
+	entryFor(func(r *worklist.Worklist) recordAccess { return recordAt(r.Location) }),
+	entryFor(func(a *worklist.Worklist) answerAccess { return answerAt(a.Location) }),
+	entryFor(func(a *rates.PlaceScores) answerAccess { return answerAt(a.Location) }),
+	entryFor(func(a *action.Alert) answerAccess {
+		return answerAccess{
+			owners:       listAlertOwners(a),
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowAlert(*a), nil },
+		}
+	}),
+	entryFor(func(a *action.AlertItem) answerAccess {
+		return answerAccess{
+			narrowFilters: narrowAlerts,
+			forLocations:  func(r reading) (state.Visitable, error) { return r.narrowAlertItem(*a), nil },
+		}
+	}),
+}
+
+func describeAlertEvent(alert, staff *string) eventAccess {
+	return eventAccess{
+		job:   access.RoleGuide,
+		owner: func(s sending) error { return s.checkAlert(s.ctx, *alert) },
+		guide: func(s sending) ([]string, error) { return nil, s.requireOwnName(*staff, access.RoleAct) },
+	}
+}
+
+// narrowAlerts hides the alerts about customers from a caller that may not read customers.
+func narrowAlerts(c *access.Caller, filters map[string][]string) error {
+	switch {
+	case c.HasRole(access.RoleCustomers):
+	case c.HasRole(access.RoleGuide): // see narrowAlertItem
+	case slices.Contains(filters["about"], action.AboutCustomer):
+		return c.RequireRole("a list of alerts about customers", access.RoleCustomers)
+	case filters["about"] == nil:
+		filters["about"] = []string{action.AboutStock, action.AboutStore}
+	}
+	return nil
 }
 
 type alertInput struct {

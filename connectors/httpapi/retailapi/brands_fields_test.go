@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
+	"anabranch.dev/connectors/httpapi/retailapi"
 )
 
 // brandFields says what becomes of each text in an event that a brand sends, by the last part of its path.
@@ -29,7 +29,7 @@ func TestEveryFieldHasARule(t *testing.T) {
 		}
 	}
 	for _, in := range newPlan(t).Inputs {
-		if !tenancy.MaySend(in.Port.New()) {
+		if !retailapi.MaySend(in.Port.New()) {
 			continue
 		}
 		_, schema := describePayload(t, in.Port.New())

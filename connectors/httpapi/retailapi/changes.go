@@ -55,6 +55,53 @@ func addChangeRoutes(r *route.Router, parts backend.Parts) {
 	}
 }
 
+var reservationEntries = []accessEntry{
+	entryFor(func(e *event.ReservationPlaced) eventAccess {
+		return eventAccess{
+			brand:    func(s sending) error { return s.sender.AdoptReservation(s.ctx, e) },
+			location: e.Location,
+			check:    func(s sending) error { return s.checkOrigin(s.ctx, order.ReservationPrefix+e.Reservation, true) },
+		}
+	}),
+	entryFor(func(e *event.ReservationCancelled) eventAccess {
+		return eventAccess{
+			brand: func(s sending) error { return s.sender.QualifyAll(&e.Reservation) },
+			owner: func(s sending) error { return s.checkOrigin(s.ctx, order.ReservationPrefix+e.Reservation, false) },
+		}
+	}),
+	entryFor(func(r *event.ReservationDecided) recordAccess {
+		return recordAccess{
+			owners: listDecidedOwners(r.Lines),
+			forLocations: func(v view) state.Visitable {
+				part := *r
+				part.Lines = v.narrowDecided(r.Lines)
+				return &part
+			},
+			forBrands: tenancy.DescribeReservationRecord(r, r.Reservation),
+		}
+	}),
+	entryFor(func(r *event.ReservationReleased) recordAccess {
+		return recordAccess{
+			owners: listReleasedOwners(r.Lines),
+			forLocations: func(v view) state.Visitable {
+				part := *r
+				part.Lines = v.narrowReleased(r.Lines)
+				return &part
+			},
+			forBrands: tenancy.DescribeReservationRecord(r, r.Reservation),
+		}
+	}),
+	entryFor(func(a *order.ReservationState) answerAccess {
+		key := order.ReservationPrefix + a.Reservation
+		return answerAccess{
+			order:        key,
+			brandOwner:   func(r reading) error { return r.tenant().CheckOrder(r.ctx, key, nil) },
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowReservation(r.ctx, *a) },
+			forBrands:    func(r reading) (state.Visitable, error) { return tenancy.NarrowReservation(*a), nil },
+		}
+	}),
+}
+
 type editInput struct {
 	backend.EventBody
 	Order string `path:"order" doc:"the order's number; the body need not repeat it"`

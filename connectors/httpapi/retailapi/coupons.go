@@ -40,6 +40,41 @@ func addCouponRoutes(r *route.Router, parts backend.Parts) {
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.RegisterSchema("CouponCheck", contract.OutputSchema(new(coupon.Check)))}, a.checkCoupon)
 }
 
+var couponEntries = []accessEntry{
+	entryFor(func(e *event.CouponClaimed) eventAccess { return customerEventAt(e.Location, &e.Customer) }),
+	entryFor(func(e *event.CouponRedeemed) eventAccess {
+		return eventAccess{
+			rule:     access.Allow(access.ScopeOwn, access.RoleOrders),
+			job:      access.RoleGuide,
+			location: e.Location,
+			check: func(s sending) error {
+				if e.Order == "" {
+					return nil
+				}
+				return s.checkShare(s.ctx, e.Order, true) // the coupon follows that order, and is accepted for it again
+			},
+			guide: func(s sending) ([]string, error) { return s.limitGuideRedemption(e) },
+			links: customerLinks(&e.Customer),
+		}
+	}),
+	entryFor(func(r *event.CouponGranted) recordAccess {
+		return recordAccess{namesCustomer: true, owners: []string{r.Location}}
+	}),
+	entryFor(func(r *event.CouponRefused) recordAccess {
+		return recordAccess{namesCustomer: true, owners: []string{r.Location}}
+	}),
+	fixedEntry(recordAccess{namesCustomer: true}, &event.CouponFlagged{}, &event.CouponsBundled{}),
+	fixedEntry(recordAccess{}, &event.CouponMoved{}),
+	entryFor(func(r *event.Redemption) recordAccess { return recordAt(r.Location) }),
+	entryFor(func(a *event.Redemption) answerAccess { return answerAt(a.Location) }),
+	entryFor(func(a *coupon.State) answerAccess {
+		return answerAccess{
+			owners:       listCouponOwners(a),
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowCoupon(*a), nil },
+		}
+	}),
+}
+
 // checkCoupon only reads. It is a POST so that the code stays out of URLs, which proxies log.
 func (a *couponAPI) checkCoupon(ctx context.Context, in *quoteInput) (*route.RawResponse, error) {
 	const what = "check"

@@ -42,6 +42,25 @@ func addDecisionRoutes(r *route.Router, parts backend.Parts) {
 		})
 }
 
+var decisionEntries = []accessEntry{
+	entryFor(func(a *order.DecisionState) answerAccess {
+		return answerAccess{
+			owners:       []string{a.Decision.Origin.Location},
+			order:        a.Order,
+			brandOwner:   func(r reading) error { return r.tenant().CheckDecision(r.ctx, a) },
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowDecision(r.ctx, *a) },
+			forBrands:    func(r reading) (state.Visitable, error) { return r.tenant().NarrowDecision(r.ctx, *a) },
+		}
+	}),
+	entryFor(func(a *order.DecisionItem) answerAccess {
+		return answerAccess{forBrands: func(r reading) (state.Visitable, error) {
+			part := *a
+			part.Cost, part.Currency = 0, ""
+			return &part, nil
+		}}
+	}),
+}
+
 type decisionInput struct {
 	route.ReadInput
 	ID     string `path:"id" doc:"decision id"`

@@ -3,10 +3,15 @@ package retailapi
 import (
 	"context"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/coupon"
+	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/proposal"
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
 )
@@ -19,6 +24,28 @@ func addShelfRules(r *route.Router, _ backend.Parts) {
 	r.AllowLookup(route.Lookup{Path: "/v1/shelves/{location}", Rule: rule, Complete: completeShelfQuestion})
 	r.AllowLookup(route.Lookup{Path: "/v1/counts/{session}", Rule: rule, Complete: completeShelfQuestion, Schema: "CountSession"})
 	r.AllowList("counts", rule)
+}
+
+var shelfEntries = []accessEntry{
+	entryFor(func(e *event.CountStarted) eventAccess {
+		return eventAccess{
+			location: e.Location,
+			check: func(s sending) error {
+				for _, reader := range e.Readers {
+					if err := s.checkReader(s.ctx, reader, true); err != nil {
+						return err
+					}
+				}
+				return s.checkCount(s.ctx, e.Session, true)
+			},
+		}
+	}),
+	entryFor(func(e *event.CountEnded) eventAccess {
+		return eventAccess{owner: func(s sending) error { return s.checkCount(s.ctx, e.Session, false) }}
+	}),
+	entryFor(func(a *shelf.ShelfAnswer) answerAccess { return answerAt(a.Location) }),
+	entryFor(func(a *shelf.CountAnswer) answerAccess { return answerAt(a.Count.Location) }),
+	fixedEntry(answerAccess{}, &shelf.Count{}),
 }
 
 func completeShelfQuestion(_ context.Context, question state.Visitable) {
@@ -35,6 +62,13 @@ func addCreditRules(r *route.Router, _ backend.Parts) {
 	r.AllowList("staff", access.Allow(access.ScopeOwn, access.RoleAct))
 }
 
+var creditEntries = []accessEntry{
+	fixedEntry(eventAccess{}, &event.Staff{}),
+	fixedEntry(recordAccess{}, &event.CreditBooked{}, &event.PointsBooked{}),
+	fixedEntry(recordAccess{namesCustomer: true}, &event.ReferrerNamed{}),
+	fixedEntry(answerAccess{}, &credit.SaleAnswer{}, &credit.AccountAnswer{}, &credit.CreditItem{}, &event.Staff{}),
+}
+
 func addProposalRules(r *route.Router, parts backend.Parts) {
 	r.AllowList("proposals", access.Allow(access.ScopeOwn, access.RoleAct))
 	campaigns := access.Allow(access.ScopeNone, access.RoleAct).OrJob(access.RoleMarketer).ForBrands(access.ScopeOwn)
@@ -43,4 +77,44 @@ func addProposalRules(r *route.Router, parts backend.Parts) {
 			return tenancy.Of(ctx, parts.Stages).ResolveCampaign(ctx, name)
 		}})
 	r.AllowList("campaigns", campaigns)
+}
+
+var proposalEntries = []accessEntry{
+	entryFor(func(e *event.ProposalAnswered) eventAccess {
+		return eventAccess{owner: func(s sending) error {
+			if e.Kind == event.ProposalTransfer && e.Outcome == event.ProposalDeclined && s.caller.HasLocation(e.From) {
+				return nil // a place may refuse to give its goods away
+			}
+			return s.caller.RequireLocation(s.eventType, e.Location)
+		}}
+	}),
+	entryFor(func(e *event.Campaign) eventAccess {
+		return eventAccess{
+			job:   access.RoleMarketer,
+			brand: func(s sending) error { return s.sender.AdoptCampaign(s.ctx, e) },
+		}
+	}),
+	entryFor(func(e *event.CampaignSpent) eventAccess {
+		return eventAccess{
+			job:   access.RoleMarketer,
+			brand: func(s sending) error { return s.sender.AdoptSpending(s.ctx, e) },
+		}
+	}),
+	entryFor(func(r *event.TransferSuggested) recordAccess {
+		return recordAccess{
+			owners:       []string{r.Location, r.To},
+			forLocations: func(v view) state.Visitable { return v.narrowSuggestion(*r) },
+		}
+	}),
+	entryFor(func(r *event.AssortmentSuggested) recordAccess { return recordAt(r.Location) }),
+	fixedEntry(recordAccess{}, &event.PriceSuggested{}),
+	entryFor(func(a *coupon.CampaignAnswer) answerAccess {
+		return answerAccess{brandOwner: func(r reading) error {
+			if !r.HasBrand(a.Owner) {
+				return connectors.ErrNotFound
+			}
+			return nil
+		}}
+	}),
+	fixedEntry(answerAccess{}, &proposal.ProposalItem{}, &event.Campaign{}),
 }

@@ -5,10 +5,10 @@
 // only if the plan has the operator that answers it. Nothing here keeps state between requests, except
 // for reports, which the server owns while they run. A raw identifier is never repeated in an answer.
 //
-// What a route's rule can't decide is in accesspolicy.go: who may send each type of event (typerules.go,
-// eventaccess.go), to which locations a record or an answer belongs (ownership.go), and how much of it each
-// of them sees (view.go). testdata/mentions.txt has the rule of each field. A user's own types need all rights,
-// whatever their names are.
+// What a route's rule can't decide is in one [accessEntry] for each type, beside its feature's routes: who may send
+// or follow the type, which locations own a value, and how much of it a location or a brand sees. [accessPolicy]
+// applies the entries. A type without an entry, such as a user's own, needs all rights, whatever its name is.
+// testdata/mentions.txt and testdata/brands.txt are written by hand, as an independent check.
 //
 // The names of body types become schema names in the OpenAPI document, so they must not change.
 //

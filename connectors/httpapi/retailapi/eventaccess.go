@@ -8,11 +8,11 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/operators/shelf"
 )
@@ -25,12 +25,14 @@ func isRespelling(e, of *operators.Event) bool {
 		wire.IsVariantOf(e, of, link.Identifiers[0])
 }
 
-// eventCheck checks the events of one body, for a caller that is limited to locations.
+// eventCheck checks the events of one body, for a caller that is limited to locations or brands.
 type eventCheck struct {
-	stages *backend.Stages
-	caller *access.Caller
-	owned  map[subject]bool // found to be the caller's, or begun by an earlier event of the body
-	links  linkCheck
+	stages  *backend.Stages
+	entries accessTable
+	caller  *access.Caller
+	sender  *tenancy.Sender  // nil unless the caller is limited to brands
+	owned   map[subject]bool // found to be the caller's, or begun by an earlier event of the body
+	links   linkCheck
 }
 
 // subject is an order, a count or a reader that an event names.
@@ -39,107 +41,53 @@ type subject struct{ kind, key string }
 // String names the subject in a refusal.
 func (s subject) String() string { return s.kind + " " + s.key }
 
-// checkEvent is an [access.EventCheck].
+// checkEvent is an [access.EventCheck]. It runs the steps of the event's entry.
 func (k *eventCheck) checkEvent(ctx context.Context, e *operators.Event) (dropped []string, err error) {
-	if err := k.admitEvent(ctx, e); err != nil {
-		return nil, err
+	a, found := findAccess[eventAccess](k.entries, e.Payload.Value)
+	if !found {
+		return nil, k.caller.CheckRule(e.Type, access.AllRightsOnly)
 	}
-	dropped, err = k.limitGuide(e)
-	if err != nil {
-		return nil, err
+	s := sending{k, ctx, e.Type}
+	if k.caller.IsTenant() { // first, since it says what the event's names stand for
+		if a.brand == nil {
+			return nil, k.caller.RequireAllBrands(e.Type)
+		}
+		dropped, err = k.sender.AdoptEvent(e, func() error { return a.brand(s) })
+		if err != nil {
+			return nil, err
+		}
 	}
-	others, err := k.links.dropOtherCustomers(ctx, e.Payload.Value)
-	if err != nil {
-		return nil, err
+	trimLinks := func(sending) ([]string, error) { return k.links.dropOtherCustomers(ctx, a.links) }
+	trims := []trimStep{trimLinks}
+	if k.caller.IsLimited() {
+		if err := s.checkLocation(&a); err != nil {
+			return nil, err
+		}
+		trims = []trimStep{a.guide, trimLinks, a.trim}
 	}
-	dropped = append(dropped, others...)
-	var more []string
-	switch v := e.Payload.Value.(type) {
-	case *event.SaleCompleted:
-		more, err = k.trimSale(ctx, v)
-	case *event.FeedbackGiven:
-		more, err = k.trimComplaint(ctx, v.Kind, &v.Order)
-	case *event.SocialPosted:
-		more, err = k.trimComplaint(ctx, v.Kind, &v.Order)
-	case *event.ServiceContacted:
-		more, err = k.trimComplaint(ctx, v.Kind, &v.Order)
+	for _, trim := range trims {
+		if trim == nil {
+			continue
+		}
+		more, err := trim(s)
+		if err != nil {
+			return nil, err
+		}
+		dropped = append(dropped, more...)
 	}
-	return append(dropped, more...), err
+	return dropped, nil
 }
 
-func (k *eventCheck) admitEvent(ctx context.Context, e *operators.Event) error {
-	switch v := e.Payload.Value.(type) { // those that their own location does not decide
-	case *event.OrderCancelled:
-		return k.checkOrigin(ctx, v.Order, false)
-	case *event.OrderIntervened:
-		return k.checkOrigin(ctx, v.Order, false)
-	case *event.ReservationCancelled:
-		return k.checkOrigin(ctx, order.ReservationPrefix+v.Reservation, false)
-	case *event.AlertAcknowledged:
-		return k.checkAlert(ctx, v.Alert)
-	case *event.AlertOutcome:
-		return k.checkAlert(ctx, v.Alert)
-	case *event.ProposalAnswered:
-		if v.Kind == event.ProposalTransfer && v.Outcome == event.ProposalDeclined && k.caller.HasLocation(v.From) {
-			return nil // a place may refuse to give its goods away
-		}
-	case *event.CountEnded:
-		return k.checkCount(ctx, v.Session, false)
-	case *event.TagRead:
-		return k.checkReader(ctx, v.Reader, false)
-	case *event.TagsRead:
-		if v.Session != "" {
-			if err := k.checkCount(ctx, v.Session, false); err != nil {
-				return err
-			}
-		}
-		return k.checkReader(ctx, v.Reader, v.Session != "")
+func (s sending) checkLocation(a *eventAccess) (err error) {
+	if a.owner != nil {
+		err = a.owner(s)
+	} else {
+		err = s.caller.RequireLocation(s.eventType, a.location)
 	}
-	if err := k.caller.RequireLocation(e.Type, readLocation(e.Payload.Value)); err != nil {
+	if err != nil || a.check == nil {
 		return err
 	}
-	return k.checkSubjects(ctx, e)
-}
-
-// checkSubjects refuses an event at the caller's location that would change what is another's. A return is
-// not among them, because goods may come back at any shop.
-func (k *eventCheck) checkSubjects(ctx context.Context, e *operators.Event) error {
-	switch v := e.Payload.Value.(type) {
-	case *event.OrderPlaced:
-		return k.checkPlacing(ctx, v.Order, v.Reservation)
-	case *event.OrderHeader:
-		return k.checkPlacing(ctx, v.Order, v.Reservation)
-	case *event.ReservationPlaced:
-		return k.checkOrigin(ctx, order.ReservationPrefix+v.Reservation, true)
-	case *event.OrderShipped:
-		return k.checkShipment(ctx, v, false)
-	case *event.OrderCollected:
-		return k.checkShipment(ctx, &event.OrderShipped{Order: v.Order, Location: v.Location, Lines: v.Lines, Substitutes: v.Substitutes}, true)
-	case *event.ShipmentVoided:
-		return k.checkVoid(ctx, v)
-	case *event.OrderRejected:
-		return k.checkShare(ctx, v.Order, false)
-	case *event.OrderProgress:
-		return k.checkShare(ctx, v.Order, false)
-	case *event.CouponRedeemed:
-		if v.Order != "" { // the coupon follows that order, and is accepted for it again
-			return k.checkShare(ctx, v.Order, true)
-		}
-	case *event.ServiceContacted:
-		return k.checkCase(ctx, v)
-	case *event.StockReceived:
-		return k.checkArrival(ctx, v)
-	case *event.StockTransferred:
-		return k.checkDispatch(ctx, v)
-	case *event.CountStarted:
-		for _, reader := range v.Readers {
-			if err := k.checkReader(ctx, reader, true); err != nil {
-				return err
-			}
-		}
-		return k.checkCount(ctx, v.Session, true)
-	}
-	return nil
+	return a.check(s)
 }
 
 // checkSubject refuses a caller that has none of the locations that read finds. An unknown subject is
@@ -170,7 +118,8 @@ func (k *eventCheck) checkAlert(ctx context.Context, id string) error {
 		if err != nil {
 			return nil, err
 		}
-		return listOwners(alert), nil
+		a, _ := findAccess[answerAccess](k.entries, alert) // a user's alert has no owners
+		return a.owners, nil
 	})
 }
 
@@ -180,7 +129,7 @@ func (k *eventCheck) checkCount(ctx context.Context, session string, mayBeNew bo
 		if err != nil {
 			return nil, err
 		}
-		return listOwners(answer), nil
+		return []string{answer.Count.Location}, nil
 	})
 }
 

@@ -1,10 +1,10 @@
 package retailapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
-	"reflect"
 	"slices"
 
 	"anabranch.dev/connectors"
@@ -13,7 +13,6 @@ import (
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/state"
 )
 
 // linkCheck keeps the events of one body from joining two known customers. Identifiers that come together
@@ -21,6 +20,19 @@ import (
 type linkCheck struct {
 	homes   *homeFinder
 	holders map[string]*holder // by the key of an identifier
+}
+
+// linkFields points to the fields of an event whose identifiers will be linked.
+type linkFields struct {
+	name         string // of identifiers, in the response's list of dropped fields
+	identifiers  *[]event.Identifier
+	paymentToken *string // may be nil
+}
+
+func customerLinks(customer *[]event.Identifier) linkFields { return buyerLinks(customer, nil) }
+
+func buyerLinks(customer *[]event.Identifier, paymentToken *string) linkFields {
+	return linkFields{"customer", customer, paymentToken}
 }
 
 // holder is who has some identifiers once the body's earlier events are applied. Otherwise two
@@ -37,12 +49,11 @@ func namesPerson(key string) bool { return !slices.Contains(anonymousTypes, iden
 
 // dropOtherCustomers leaves an event with the identifiers of at most one known customer. The strongest identifier always
 // stays, so the event counts for the same person, and a retry is still recognised.
-func (k *linkCheck) dropOtherCustomers(ctx context.Context, payload state.Visitable) (dropped []string, err error) {
-	named, token := findField[[]event.Identifier](payload, "Customer"), findField[string](payload, "PaymentToken")
-	field := "customer"
-	if link, isLink := payload.(*event.IdentityLinked); isLink {
-		named, field = &link.Identifiers, "identifiers"
+func (k *linkCheck) dropOtherCustomers(ctx context.Context, fields linkFields) (dropped []string, err error) {
+	if fields.identifiers == nil {
+		return nil, nil
 	}
+	named, token := fields.identifiers, cmp.Or(fields.paymentToken, new(string))
 	all := identity.BuyerIdentifiers(*named, *token)
 	if len(all) < 2 || !identity.CanStore(all) { // it links nothing
 		return nil, nil
@@ -59,7 +70,7 @@ func (k *linkCheck) dropOtherCustomers(ctx context.Context, payload state.Visita
 		}
 		if at := slices.Index(*named, id); at >= 0 {
 			*named = slices.Concat((*named)[:at], (*named)[at+1:])
-			dropped = append(dropped, field)
+			dropped = append(dropped, fields.name)
 		}
 		if id.Value == *token {
 			*token = ""
@@ -67,14 +78,6 @@ func (k *linkCheck) dropOtherCustomers(ctx context.Context, payload state.Visita
 		}
 	}
 	return dropped, nil
-}
-
-// findField returns a field of an event, or an empty value if its type has none of that name.
-func findField[T any](payload state.Visitable, name string) *T {
-	if field := reflect.ValueOf(payload).Elem().FieldByName(name); field.IsValid() {
-		return field.Addr().Interface().(*T)
-	}
-	return new(T)
 }
 
 // joinHolders returns the holder that has the identifiers of both.

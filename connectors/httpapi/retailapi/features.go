@@ -2,6 +2,7 @@ package retailapi
 
 import (
 	"net/http"
+	"slices"
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -45,6 +46,11 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 		{AddRoutes: addProposalRules},
 	}
 }
+
+// accessEntries holds the entries of all features.
+var accessEntries = slices.Concat(referenceEntries, stockEntries, tagEntries, orderEntries, reservationEntries,
+	decisionEntries, couponEntries, customerEntries, alertEntries, policyEntries, shelfEntries,
+	creditEntries, serviceEntries, proposalEntries)
 
 func newDomain() *httpapi.Domain {
 	return &httpapi.Domain{

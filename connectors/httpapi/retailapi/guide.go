@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/guideapi"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -46,30 +45,22 @@ func addGuideRoutes(r *route.Router, parts backend.Parts) {
 	})
 }
 
-// limitGuide keeps a guide from acting in a colleague's name, and from naming customers. Identifiers that come
-// together are linked, so a guide could add their own phone to a stranger, who would then be in the store.
-func (k *eventCheck) limitGuide(e *operators.Event) (dropped []string, err error) {
-	switch v := e.Payload.Value.(type) {
-	case *event.AlertAcknowledged:
-		return nil, k.requireOwnName(e.Type, v.Staff, access.RoleAct)
-	case *event.AlertOutcome:
-		return nil, k.requireOwnName(e.Type, v.Staff, access.RoleAct)
-	case *event.CouponRedeemed:
-		if k.caller.ActsOnlyAs(access.RoleGuide, access.RoleOrders) && len(v.Customer) > 0 {
-			v.Customer, dropped = nil, []string{"customer"}
-		}
-		return dropped, k.requireOwnName(e.Type, v.Staff, access.RoleOrders)
+// limitGuideRedemption keeps a guide from acting in a colleague's name, and from naming customers. Identifiers that
+// come together are linked, so a guide could add their own phone to a stranger, who would then be in the store.
+func (s sending) limitGuideRedemption(e *event.CouponRedeemed) (dropped []string, err error) {
+	if s.caller.ActsOnlyAs(access.RoleGuide, access.RoleOrders) && len(e.Customer) > 0 {
+		e.Customer, dropped = nil, []string{"customer"}
 	}
-	return nil, nil
+	return dropped, s.requireOwnName(e.Staff, access.RoleOrders)
 }
 
 // requireOwnName lets a guide name another employee only with the basic role that sends the event.
-func (k *eventCheck) requireOwnName(eventType, staff string, basic access.Role) error {
-	if staff == "" || staff == k.caller.Staff || !k.caller.ActsOnlyAs(access.RoleGuide, basic) {
+func (s sending) requireOwnName(staff string, basic access.Role) error {
+	if staff == "" || staff == s.caller.Staff || !s.caller.ActsOnlyAs(access.RoleGuide, basic) {
 		return nil
 	}
 	return problem.New(http.StatusForbidden, problem.CodeRoleMissing,
-		eventType+" needs the role "+string(basic)+" to name another employee than the staff of token "+k.caller.Name)
+		s.eventType+" needs the role "+string(basic)+" to name another employee than the staff of token "+s.caller.Name)
 }
 
 // isGuideOnly reports whether the caller reads alerts about customers only as a guide. An alert is kept for days,
@@ -84,13 +75,10 @@ func hideCustomerFacts(a *action.Alert) *action.Alert {
 	return &action.Alert{ID: a.ID, Time: a.Time, State: a.State, Outcome: a.Outcome, Staff: a.Staff, Offer: offer, Levels: a.Levels}
 }
 
-// hideCustomerMessages does the same for a page of alerts.
-func hideCustomerMessages(items []state.Visitable) {
-	for i := range items {
-		if item, isAlert := items[i].(*action.AlertItem); isAlert && item.About == action.AboutCustomer {
-			hidden := *item
-			hidden.Message = ""
-			items[i] = &hidden
-		}
+// narrowAlertItem hides the message of a listed alert about a customer from a guide.
+func (v view) narrowAlertItem(item action.AlertItem) *action.AlertItem {
+	if v.isGuideOnly() && item.About == action.AboutCustomer {
+		item.Message = ""
 	}
+	return &item
 }

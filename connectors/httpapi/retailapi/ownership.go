@@ -2,49 +2,15 @@ package retailapi
 
 import (
 	"context"
-	"reflect"
 	"slices"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
-	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/rfid"
-	"anabranch.dev/operators/shelf"
-	"anabranch.dev/operators/worklist"
-	"anabranch.dev/state"
 )
-
-// checkOwner refuses a limited caller an answer that belongs to none of its locations.
-func checkOwner(ctx context.Context, stages *backend.Stages, what string, answer state.Visitable) error {
-	c := access.CallerOf(ctx)
-	if !c.HasAllRights() && !isShipped(answer) { // a user's stage may answer for its decisions and alerts
-		return c.CheckRule(what, access.AllRightsOnly)
-	}
-	if !c.IsLimited() || c.HasLocation(listOwners(answer)...) {
-		return nil
-	}
-	var key string // of an order, of which the answer shows only a part
-	switch v := answer.(type) {
-	case *order.State:
-		key = v.Order
-	case *order.DecisionState:
-		key = v.Order
-	case *order.ReservationState:
-		key = order.ReservationPrefix + v.Reservation
-	default:
-		return c.RequireOwner(what)
-	}
-	whole, err := readOrder(ctx, stages, key)
-	if err != nil {
-		return err
-	}
-	return c.RequireOwner(what, listOwners(whole)...)
-}
 
 // readOrder reads an order or a reservation with its decisions.
 func readOrder(ctx context.Context, stages *backend.Stages, key string) (*order.State, error) {
@@ -53,38 +19,6 @@ func readOrder(ctx context.Context, stages *backend.Stages, key string) (*order.
 	}
 	s, _, err := backend.Query[order.State](ctx, stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
 	return s, err
-}
-
-// listOwners returns the locations that an answer belongs to. One of another type belongs to none.
-func listOwners(answer state.Visitable) []string {
-	switch v := answer.(type) {
-	case *order.State:
-		return listOrderOwners(v)
-	case *order.DecisionState:
-		return []string{v.Decision.Origin.Location}
-	case *action.Alert:
-		if v.Stock != nil {
-			return []string{v.Stock.Location}
-		}
-		if v.Execution != nil {
-			return []string{v.Execution.Location}
-		}
-		owners := []string{v.Offer.To.Location}
-		for _, l := range v.Levels {
-			owners = append(owners, l.To.Location)
-		}
-		return owners
-	case *coupon.State:
-		if v.Redemption != nil {
-			return []string{v.Place, v.Redemption.Location}
-		}
-		return []string{v.Place}
-	case *shelf.CountAnswer:
-		return []string{v.Count.Location}
-	case *shelf.ShelfAnswer, *rates.PlaceScores, *rfid.TagStatus, *event.Redemption, *worklist.Worklist:
-		return []string{readLocation(v)}
-	}
-	return nil
 }
 
 // listOrderOwners returns where an order was placed, where it is collected, and the places that serve or have served it.
@@ -114,59 +48,59 @@ func listServers(s *order.State) (owners []string) {
 		}
 	}
 	for i := range s.History {
-		owners = append(owners, listRecordOwners(&s.History[i])...)
+		owners = append(owners, listChangeOwners(&s.History[i])...)
 	}
 	return slices.DeleteFunc(owners, func(location string) bool { return location == "" })
 }
 
-// listRecordOwners returns the locations that an outgoing record names as those it is about.
-func listRecordOwners(payload state.Visitable) []string {
-	owners := []string{readLocation(payload)}
-	addParts := func(parts []event.Part) {
-		for _, p := range parts {
-			owners = append(owners, p.Location)
+func listAllocationOwners(r *event.AllocationDecided) []string {
+	owners := append(listDecidedOwners(r.Lines), r.Origin.Location)
+	for _, d := range r.Deliveries { // the lines of their places may be in an earlier record
+		if !d.Backordered {
+			owners = append(owners, d.Location)
 		}
-	}
-	var decided []event.DecidedLine
-	var released []event.ReleasedLine
-	switch v := payload.(type) {
-	case *event.AllocationDecided:
-		owners, decided = append(owners, v.Origin.Location), v.Lines
-		for _, d := range v.Deliveries { // the lines of their places may be in an earlier record
-			if !d.Backordered {
-				owners = append(owners, d.Location)
-			}
-		}
-	case *event.ReservationDecided:
-		decided = v.Lines
-	case *event.AllocationReleased:
-		released = v.Lines
-	case *event.ReservationReleased:
-		released = v.Lines
-	case *event.OrderChanged:
-		for _, l := range v.Lines {
-			addParts(l.Parts)
-		}
-	case *event.TransferSuggested:
-		owners = append(owners, v.To)
-	case *event.ActionOffered:
-		owners = append(owners, v.To.Location)
-	}
-	for _, l := range decided {
-		addParts(l.Parts)
-	}
-	for _, l := range released {
-		addParts(l.Parts)
 	}
 	return owners
 }
 
-// readLocation returns a struct's field Location, or "" if it has none.
-func readLocation(v state.Visitable) string {
-	if s := reflect.Indirect(reflect.ValueOf(v)); s.Kind() == reflect.Struct {
-		if field := s.FieldByName("Location"); field.Kind() == reflect.String {
-			return field.String()
+func listDecidedOwners(lines []event.DecidedLine) []string {
+	return listPartOwners(lines, func(l *event.DecidedLine) []event.Part { return l.Parts })
+}
+
+func listReleasedOwners(lines []event.ReleasedLine) []string {
+	return listPartOwners(lines, func(l *event.ReleasedLine) []event.Part { return l.Parts })
+}
+
+func listChangeOwners(r *event.OrderChanged) []string {
+	return append(listPartOwners(r.Lines, func(l *event.ChangedLine) []event.Part { return l.Parts }), r.Location)
+}
+
+func listPartOwners[L any](lines []L, partsOf func(*L) []event.Part) (owners []string) {
+	for i := range lines {
+		for _, p := range partsOf(&lines[i]) {
+			owners = append(owners, p.Location)
 		}
 	}
-	return ""
+	return owners
+}
+
+func listAlertOwners(a *action.Alert) []string {
+	if a.Stock != nil {
+		return []string{a.Stock.Location}
+	}
+	if a.Execution != nil {
+		return []string{a.Execution.Location}
+	}
+	owners := []string{a.Offer.To.Location}
+	for _, l := range a.Levels {
+		owners = append(owners, l.To.Location)
+	}
+	return owners
+}
+
+func listCouponOwners(s *coupon.State) []string {
+	if s.Redemption != nil {
+		return []string{s.Place, s.Redemption.Location}
+	}
+	return []string{s.Place}
 }

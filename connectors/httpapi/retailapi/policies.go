@@ -56,6 +56,12 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 	}
 }
 
+var policyEntries = []accessEntry{
+	fixedEntry(eventAccess{rule: access.OperatorsOnly}, &event.PolicyPublished{}),
+	fixedEntry(recordAccess{}, &policy.FeatureOff{}),
+	fixedEntry(answerAccess{}, &policy.Answer{}),
+}
+
 // publishPolicy responds with the version then in force. A body without an id is always a new
 // proposal, even if it repeats an earlier one.
 func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {

@@ -9,6 +9,8 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/serviceapi"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/service"
 	"anabranch.dev/state"
 )
 
@@ -35,4 +37,20 @@ func addServiceRoutes(r *route.Router, parts backend.Parts) {
 		}
 	}
 	serviceapi.AddRoutes(r, parts, finders)
+}
+
+var serviceEntries = []accessEntry{
+	entryFor(func(e *event.ServiceContacted) eventAccess {
+		return eventAccess{
+			location: e.Location,
+			check:    func(s sending) error { return s.checkCase(s.ctx, e) },
+			links:    customerLinks(&e.Customer),
+			trim:     func(s sending) ([]string, error) { return s.trimComplaint(s.ctx, e.Kind, &e.Order) },
+		}
+	}),
+	fixedEntry(eventAccess{}, &event.ServiceResolved{}, &event.ServiceTransferred{}, &event.AgentStatus{},
+		&event.AgentDedicated{}),
+	fixedEntry(recordAccess{namesCustomer: true}, &event.ContactQueued{}, &event.ContactAssigned{}),
+	fixedEntry(recordAccess{}, &event.ContactEnded{}),
+	fixedEntry(answerAccess{}, &service.Overview{}, &service.AgentView{}, &service.ContactItem{}),
 }

@@ -14,19 +14,25 @@ import (
 
 // isShipped tells the types of the shipped operators from a user's, whose ports may have the same names.
 func isShipped(v state.Visitable) bool {
-	return access.IsShippedEvent(v) || shippedTypes()[reflect.TypeOf(v)]
+	return access.IsShippedEvent(v) || shipped().types[reflect.TypeOf(v)]
 }
 
-// shippedTypes returns the types that the retail plan takes in or shows. They are read from that plan,
+type shippedTypes struct {
+	types  map[reflect.Type]bool
+	events map[string]state.Visitable // an empty payload for each event name
+}
+
+// shipped returns the types that the retail plan takes in or shows. They are read from that plan,
 // so it does not matter which package declares a type, and a new query or list needs no entry here.
-var shippedTypes = sync.OnceValue(func() map[reflect.Type]bool {
+var shipped = sync.OnceValue(func() shippedTypes {
 	plan, err := retail.Plan()
 	if err != nil { // it depends on no input, so the program itself is broken
 		panic(fmt.Errorf("retailapi: build the retail plan: %w", err))
 	}
-	types := map[reflect.Type]bool{}
+	types, events := map[reflect.Type]bool{}, map[string]state.Visitable{}
 	for _, in := range plan.Inputs {
 		types[reflect.TypeOf(in.Port.New())] = true
+		events[in.Type] = in.Port.New()
 	}
 	for _, sink := range plan.Sinks {
 		types[reflect.TypeOf(sink.Port.New())] = true
@@ -41,7 +47,7 @@ var shippedTypes = sync.OnceValue(func() map[reflect.Type]bool {
 			}
 		}
 	}
-	return types
+	return shippedTypes{types, events}
 })
 
 // findShipped returns a query of a shipped operator, or nil. A plan without it gets none of the routes that ask it.

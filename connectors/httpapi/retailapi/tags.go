@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid"
 )
 
@@ -29,6 +30,27 @@ func addTagRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/tags/{epc}", Rule: access.Allow(access.ScopeOwn, access.RoleStock),
 		ID: "get-tag", Summary: "What a tag is attached to, and where it is or was last seen",
 		Response: r.Schemas.DescribeAnswer(q, "TagStatus")}, a.getTag)
+}
+
+var tagEntries = []accessEntry{
+	entryFor(func(e *event.TagRead) eventAccess {
+		return eventAccess{owner: func(s sending) error { return s.checkReader(s.ctx, e.Reader, false) }}
+	}),
+	entryFor(func(e *event.TagsRead) eventAccess {
+		return eventAccess{owner: func(s sending) error {
+			if e.Session != "" {
+				if err := s.checkCount(s.ctx, e.Session, false); err != nil {
+					return err
+				}
+			}
+			return s.checkReader(s.ctx, e.Reader, e.Session != "")
+		}}
+	}),
+	fixedEntry(eventAccess{}, &event.Reader{}, &event.TagDescribed{}),
+	fixedEntry(eventAccess{rule: access.Allow(access.ScopeNone, access.RoleAct)}, &event.EPCISEvent{}),
+	entryFor(func(r *event.DeliveryConfirmed) recordAccess { return recordAt(r.Location) }),
+	entryFor(func(a *rfid.TagStatus) answerAccess { return answerAt(a.Location) }),
+	fixedEntry(answerAccess{}, &event.Reader{}),
 }
 
 type tagInput struct {

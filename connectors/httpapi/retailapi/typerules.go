@@ -1,12 +1,7 @@
 package retailapi
 
 import (
-	"reflect"
-	"slices"
-
 	"anabranch.dev/connectors/httpapi/access"
-	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
-	"anabranch.dev/operators/event"
 	"anabranch.dev/topology"
 )
 
@@ -15,7 +10,8 @@ func allowOwn(roles ...access.Role) access.Rule {
 	return access.Allow(access.ScopeOwn, roles...).ForBrands(access.ScopeOwn)
 }
 
-// inputRules says who may send the shipped event types of each topic.
+// inputRules says who may send the shipped event types of each topic, unless a type's entry has its own rule.
+// A Go type alone can't decide the role: an import or a user's topic may carry the same type, and needs all rights.
 var inputRules = map[string]access.Rule{
 	"sales":        access.Allow(access.ScopeOwn, access.RoleOrders),
 	"stock":        access.Allow(access.ScopeOwn, access.RoleAct),
@@ -27,41 +23,22 @@ var inputRules = map[string]access.Rule{
 	"reference":    access.OperatorsOnly,
 }
 
-// eventRules holds the event types whose rule is not that of their topic.
-var eventRules = map[string]access.Rule{
-	"coupon.redeemed":  access.Allow(access.ScopeOwn, access.RoleOrders),
-	"subject.erased":   access.OperatorsOnly,
-	"policy.published": access.OperatorsOnly,
-	"stock.valued":     access.OperatorsOnly,
-	event.TypeEPCIS:    access.Allow(access.ScopeNone, access.RoleAct),
-}
-
-// jobEvents lists the event types that a job role may send too. [eventCheck.limitGuide] narrows those of a guide.
-var jobEvents = []struct {
-	job   access.Role
-	types []string
-}{
-	{access.RoleGuide, []string{"order.picking", "order.ready", "order.collected", "order.shipped", "order.rejected",
-		"return.received", "coupon.redeemed", "alert.acknowledged", "alert.outcome"}},
-	{access.RoleMarketer, []string{"campaign", "campaign.spent"}},
-}
-
 // FindEventRule implements [access.Policy].
-func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
-	payload := input.Port.New()
-	r, known := eventRules[input.Type]
-	if !known {
-		r, known = inputRules[input.Topic]
+func (p *accessPolicy) FindEventRule(input *topology.Input) access.Rule {
+	a, found := findAccess[eventAccess](p.entries, input.Port.New())
+	// An entry's roles apply to the shipped event names only. A user's port may reuse the Go type under another name.
+	named, _ := findAccess[eventAccess](p.entries, shipped().events[input.Type])
+	r := named.rule
+	if r.Roles == nil {
+		r = inputRules[input.Topic]
 	}
-	if !known || !isShipped(payload) {
+	if !found || r.Roles == nil {
 		return access.AllRightsOnly
 	}
-	for _, granted := range jobEvents {
-		if slices.Contains(granted.types, input.Type) {
-			r = r.OrJob(granted.job)
-		}
+	if named.job != "" {
+		r = r.OrJob(named.job)
 	}
-	if tenancy.MaySend(payload) {
+	if a.brand != nil {
 		return r.ForBrands(access.ScopeOwn)
 	}
 	return r
@@ -80,16 +57,16 @@ var outputRules = map[string]access.Rule{
 }
 
 // FindRecordRule implements [access.Policy]. A type that can name a customer also needs that role.
-func (*accessPolicy) FindRecordRule(sink *topology.SinkLink) access.Rule {
-	payload := sink.Port.New()
+func (p *accessPolicy) FindRecordRule(sink *topology.SinkLink) access.Rule {
+	a, found := findAccess[recordAccess](p.entries, sink.Port.New())
 	r, known := outputRules[sink.Topic]
-	if !known || !isShipped(payload) {
+	if !known || !found {
 		return access.AllRightsOnly
 	}
-	if _, named := reflect.TypeOf(payload).Elem().FieldByName("Customer"); named && !r.RevealsCustomers() {
+	if a.namesCustomer && !r.RevealsCustomers() {
 		r.Also = []access.Role{access.RoleCustomers}
 	}
-	if tenancy.MayFollow(payload) {
+	if a.forBrands.MayFollow() {
 		return r.ForBrands(access.ScopeOwn)
 	}
 	return r

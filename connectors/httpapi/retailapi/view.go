@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
-	"anabranch.dev/state"
 )
 
 // view takes out of answers and records what they say of other locations than a caller's. It works on
@@ -30,67 +29,15 @@ func selectItems[T any](items []T, keep func(*T) bool) (kept []T) {
 	return kept
 }
 
-// NarrowAnswer implements [access.Policy].
-func (p *accessPolicy) NarrowAnswer(ctx context.Context, answer state.Visitable) (state.Visitable, error) {
-	answer, err := p.narrowToLocations(ctx, answer)
-	if err != nil || !access.CallerOf(ctx).IsTenant() {
-		return answer, err
+// narrowAllocation shows the order's origin the whole record. The live feed does not query the cluster,
+// so the order's other records, which don't name the origin, are narrowed for the origin too.
+func (v view) narrowAllocation(whole *event.AllocationDecided) *event.AllocationDecided {
+	if v.HasLocation(whole.Origin.Location) {
+		return whole
 	}
-	return tenancy.Of(ctx, p.stages).NarrowAnswer(ctx, answer)
-}
-
-func (p *accessPolicy) narrowToLocations(ctx context.Context, answer state.Visitable) (state.Visitable, error) {
-	v := viewOf(ctx)
-	if !v.IsLimited() {
-		return answer, nil
-	}
-	switch a := answer.(type) {
-	case *order.State:
-		return orderView{v, p.stages}.narrowOrder(ctx, *a)
-	case *order.DecisionState:
-		return orderView{v, p.stages}.narrowDecision(ctx, *a)
-	case *order.ReservationState:
-		return orderView{v, p.stages}.narrowReservation(ctx, *a)
-	case *action.Alert:
-		return v.narrowAlert(*a), nil
-	case *coupon.State:
-		return v.narrowCoupon(*a), nil
-	}
-	return answer, nil
-}
-
-// NarrowRecord implements [access.Policy]. It asks the cluster nothing, so only a record that names
-// the order's origin is whole for that.
-func (*accessPolicy) NarrowRecord(c *access.Caller, payload state.Visitable) state.Visitable {
-	v := view{c}
-	switch record := payload.(type) {
-	case *event.AllocationDecided:
-		if c.HasLocation(record.Origin.Location) {
-			return payload
-		}
-		part := *record
-		part.Lines, part.Deliveries = v.narrowDecided(part.Lines), v.narrowDeliveries(part.Deliveries)
-		return &part
-	case *event.ReservationDecided:
-		part := *record
-		part.Lines = v.narrowDecided(part.Lines)
-		return &part
-	case *event.AllocationReleased:
-		part := *record
-		part.Lines = v.narrowReleased(part.Lines)
-		return &part
-	case *event.ReservationReleased:
-		part := *record
-		part.Lines = v.narrowReleased(part.Lines)
-		return &part
-	case *event.OrderChanged:
-		part := *record
-		part.Lines = v.narrowChanged(&part)
-		return &part
-	case *event.TransferSuggested:
-		return v.narrowSuggestion(*record)
-	}
-	return payload
+	part := *whole
+	part.Lines, part.Deliveries = v.narrowDecided(part.Lines), v.narrowDeliveries(part.Deliveries)
+	return &part
 }
 
 // narrowStock keeps what every place has and expects, by which an associate finds goods.

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
@@ -123,33 +121,6 @@ func (v orderView) narrowReservation(ctx context.Context, r order.ReservationSta
 	return &r, nil
 }
 
-// NarrowPage implements [access.Policy]. Only an order's item sums up what may be another location's.
-func (p *accessPolicy) NarrowPage(ctx context.Context, q *connectors.PageQuestion, items []state.Visitable) ([]state.Visitable, error) {
-	v := orderView{viewOf(ctx), p.stages}
-	if v.IsTenant() {
-		items = tenancy.NarrowPage(items)
-	}
-	if !v.IsLimited() {
-		return items, nil
-	}
-	narrowed := slices.Clone(items)
-	if v.isGuideOnly() {
-		hideCustomerMessages(narrowed)
-	}
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i := range items {
-		if item, isOrder := items[i].(*order.OrderItem); isOrder && v.mayHaveForeignLines(item) {
-			group.Go(func() (err error) {
-				narrowed[i], err = v.narrowItem(ctx, *item, q.Filters["sku"])
-				return err
-			})
-		}
-	}
-	err := group.Wait()
-	return slices.DeleteFunc(narrowed, func(item state.Visitable) bool { return item == nil }), err
-}
-
 // mayHaveForeignLines spares most items a lookup of their order.
 func (v orderView) mayHaveForeignLines(item *order.OrderItem) bool {
 	if v.HasLocation(item.Location) || item.Lines == 1 {
@@ -160,6 +131,9 @@ func (v orderView) mayHaveForeignLines(item *order.OrderItem) bool {
 
 // narrowItem sums the caller's lines. It returns nil if the filter skus has matched only others, which it would reveal.
 func (v orderView) narrowItem(ctx context.Context, item order.OrderItem, skus []string) (state.Visitable, error) {
+	if !v.mayHaveForeignLines(&item) {
+		return &item, nil
+	}
 	s, share, err := v.readPart(ctx, item.Order)
 	if errors.Is(err, connectors.ErrNotFound) { // it has just expired
 		return nil, nil

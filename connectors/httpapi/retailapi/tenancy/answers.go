@@ -20,25 +20,17 @@ import (
 //
 // No tenant sees what serving an order costs. That is the retailer's secret, and its terms are learned from the orders of all.
 
-// CheckOwner returns [connectors.ErrNotFound] for an answer of which nothing is the tenant's.
-func (t *Tenant) CheckOwner(ctx context.Context, what string, answer state.Visitable) error {
-	var key string
-	var skus []string
-	switch a := answer.(type) {
-	case *order.State:
-		key, skus = a.Order, listSKUs(a.Lines, skuOfLine)
-	case *order.DecisionState:
-		key, skus = a.Order, listSKUs(a.Lines, func(l *order.LineExplanation) string { return l.SKU })
-	case *order.ReservationState:
-		key = order.ReservationPrefix + a.Reservation
-	case *coupon.CampaignAnswer:
-		if !t.caller.HasBrand(a.Owner) {
-			return connectors.ErrNotFound
-		}
-		return nil
-	default:
-		return t.caller.RequireAllBrands(what)
-	}
+// CheckOrder returns [connectors.ErrNotFound] for an order or a reservation of which nothing is the tenant's.
+func (t *Tenant) CheckOrder(ctx context.Context, key string, lines []order.Line) error {
+	return t.requireOrder(ctx, key, listSKUs(lines, skuOfLine))
+}
+
+// CheckDecision is [Tenant.CheckOrder] for the lines of one decision.
+func (t *Tenant) CheckDecision(ctx context.Context, d *order.DecisionState) error {
+	return t.requireOrder(ctx, d.Order, listSKUs(d.Lines, func(l *order.LineExplanation) string { return l.SKU }))
+}
+
+func (t *Tenant) requireOrder(ctx context.Context, key string, skus []string) error {
 	isOwn, err := t.hasOrder(ctx, key, skus)
 	if err == nil && !isOwn {
 		return connectors.ErrNotFound
@@ -46,19 +38,10 @@ func (t *Tenant) CheckOwner(ctx context.Context, what string, answer state.Visit
 	return err
 }
 
-// NarrowAnswer returns the tenant's part of an answer that [Tenant.CheckOwner] has admitted.
-func (t *Tenant) NarrowAnswer(ctx context.Context, answer state.Visitable) (state.Visitable, error) {
-	switch a := answer.(type) {
-	case *order.State:
-		return t.narrowOrder(ctx, *a)
-	case *order.DecisionState:
-		return t.narrowDecision(ctx, *a)
-	case *order.ReservationState:
-		part := *a
-		part.Decisions = hideCosts(part.Decisions)
-		return &part, nil
-	}
-	return answer, nil
+// NarrowReservation returns a reservation without its costs.
+func NarrowReservation(r order.ReservationState) *order.ReservationState {
+	r.Decisions = hideCosts(r.Decisions)
+	return &r
 }
 
 // NarrowCampaignQuestion has a campaign answer with the tenant's coupons alone. It may have counted for other
@@ -122,7 +105,8 @@ func (t *Tenant) SelectLines(ctx context.Context, lines []order.Line) ([]order.L
 	return lines, nil
 }
 
-func (t *Tenant) narrowOrder(ctx context.Context, s order.State) (_ *order.State, err error) {
+// NarrowOrder returns the tenant's part of an order that [Tenant.CheckOrder] has admitted.
+func (t *Tenant) NarrowOrder(ctx context.Context, s order.State) (_ *order.State, err error) {
 	if s.Lines, err = t.SelectLines(ctx, s.Lines); err != nil {
 		return nil, err
 	}
@@ -183,7 +167,8 @@ func hideCost(d order.DecisionRow) order.DecisionRow {
 		Policy: d.Policy, Origin: d.Origin, Decimals: d.Decimals, Deliveries: hideDeliveryPrices(d.Deliveries)}
 }
 
-func (t *Tenant) narrowDecision(ctx context.Context, d order.DecisionState) (*order.DecisionState, error) {
+// NarrowDecision returns the tenant's part of a decision that [Tenant.CheckDecision] has admitted.
+func (t *Tenant) NarrowDecision(ctx context.Context, d order.DecisionState) (*order.DecisionState, error) {
 	skuOf := func(l *order.LineExplanation) string { return l.SKU }
 	if err := t.loadOwners(ctx, listSKUs(d.Lines, skuOf)); err != nil {
 		return nil, err

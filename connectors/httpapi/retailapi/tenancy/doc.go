@@ -5,7 +5,7 @@
 // what is not the tenant's is refused in the same words as what does not exist. So no view may depend on whether an
 // order has lines of others: it depends only on who has placed the order.
 //
-// The package keeps nothing between requests. Routes and types that it does not know are refused.
+// The package keeps nothing between requests. The access entries of package retailapi choose its function for each type.
 //
 // Start at [Tenant]. events.go has what a tenant sends, answers.go and records.go what it sees, and lists.go its pages.
 package tenancy

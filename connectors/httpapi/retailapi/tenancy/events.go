@@ -29,20 +29,14 @@ func NewSender(c *access.Caller, stages *backend.Stages) *Sender {
 	return &Sender{Tenant: newTenant(c, stages), campaigns: map[string]string{}}
 }
 
-// MaySend reports whether a tenant may send events of a type.
-func MaySend(e state.Visitable) bool { return new(Sender).findRule(e) != nil }
-
-// AdoptEvent is an [access.EventCheck]. It gives each name in the event its stored form.
-func (s *Sender) AdoptEvent(ctx context.Context, e *operators.Event) (dropped []string, err error) {
-	adopt := s.findRule(e.Payload.Value)
-	if adopt == nil {
-		return nil, s.caller.RequireAllBrands(e.Type)
-	}
+// AdoptEvent gives each name in an event its stored form, and returns the fields that the event has lost.
+// adopt calls the sender's method for the event's type. TestEveryFieldHasARule lists what becomes of each field.
+func (s *Sender) AdoptEvent(e *operators.Event, adopt func() error) (dropped []string, err error) {
 	if e.Change != nil { // its table and key would order it among the rows of others
 		return nil, s.caller.RequireAllBrands("a change record of a database")
 	}
 	s.dropped, s.prefixes = nil, nil
-	if err := adopt(ctx, e.Type); err != nil {
+	if err := adopt(); err != nil {
 		return nil, err
 	}
 	s.adoptSource(e)
@@ -58,62 +52,8 @@ func (s *Sender) adoptSource(e *operators.Event) {
 	}
 }
 
-// rule adopts one event of a type.
-type rule func(ctx context.Context, eventType string) error
-
-// findRule returns nil for a type that no tenant may send. TestEveryFieldHasARule lists what becomes of each field.
-//
-// The documents of stock events keep their numbers: they are unique only within their SKU, which is the tenant's.
-func (s *Sender) findRule(payload state.Visitable) rule {
-	switch e := payload.(type) {
-	case *event.Product:
-		return ruleOf(e, s.adoptProduct)
-	case *event.Campaign:
-		return ruleOf(e, s.adoptCampaign)
-	case *event.CampaignSpent:
-		return func(ctx context.Context, _ string) error { return s.adoptCampaignName(ctx, s.Tenant, &e.Campaign) }
-	case *event.Price:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockCounted:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockReceived:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockOrdered:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockTransferred:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockAdjusted:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockWithheld:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockReleased:
-		return s.ruleOfSKU(&e.SKU)
-	case *event.StockAsked:
-		return ruleOf(e, s.adoptEnquiry)
-	case *event.Click:
-		return ruleOf(e, s.adoptClick)
-	case *event.AdShown:
-		return ruleOf(e, s.adoptAd)
-	case *event.FeedbackGiven:
-		return ruleOf(e, s.adoptFeedback)
-	case *event.IdentityLinked: // links are shared; the caller keeps it from joining two known customers
-		return func(context.Context, string) error { return nil }
-	case *event.ConsentChanged:
-		return ruleOf(e, s.adoptConsent)
-	}
-	return s.findRuleOfTrade(payload)
-}
-
-func ruleOf[E any](e *E, adopt func(context.Context, *E) error) rule {
-	return func(ctx context.Context, _ string) error { return adopt(ctx, e) }
-}
-
-func (s *Sender) ruleOfSKU(sku *string) rule {
-	return func(ctx context.Context, _ string) error { return s.ResolveSKUs(ctx, sku) }
-}
-
-// qualifyAll gives some names that the tenant makes their stored form.
-func (t *Tenant) qualifyAll(names ...*string) error {
+// QualifyAll gives some names that the tenant makes their stored form.
+func (t *Tenant) QualifyAll(names ...*string) error {
 	for _, name := range names {
 		*name = t.Qualify(*name)
 		if len(*name) > state.MaxKeyBytes {
@@ -144,8 +84,8 @@ func (s *Sender) limitToOwner(what, brand, name string) (*Tenant, error) {
 	return s.limitTo(brand), nil
 }
 
-// adoptProduct takes a name that is none of the tenant's products yet for a new one, whoever else has such an SKU.
-func (s *Sender) adoptProduct(ctx context.Context, e *event.Product) error {
+// AdoptProduct takes a name that is none of the tenant's products yet for a new one, whoever else has such an SKU.
+func (s *Sender) AdoptProduct(ctx context.Context, e *event.Product) error {
 	what := "product " + e.SKU
 	if err := s.loadMeanings(ctx, []string{e.SKU}); err != nil {
 		return err
@@ -183,7 +123,7 @@ func (t *Tenant) findOrMakeSKU(ctx context.Context, name string) (string, error)
 	}
 	sku, isFound, err := t.findSKU(name)
 	if err == nil && !isFound {
-		err = t.qualifyAll(&sku)
+		err = t.QualifyAll(&sku)
 	}
 	return sku, err
 }
@@ -203,7 +143,8 @@ func (t *Tenant) adoptRelatives(ctx context.Context, e *event.Product) (err erro
 	return nil
 }
 
-func (s *Sender) adoptCampaign(ctx context.Context, e *event.Campaign) error {
+// AdoptCampaign accepts only a campaign that the tenant runs itself, for one brand.
+func (s *Sender) AdoptCampaign(ctx context.Context, e *event.Campaign) error {
 	what := "campaign " + e.Campaign
 	if len(e.Brands) > 1 {
 		return s.caller.RefuseBrand(what + " is for several brands, so it would be the retailer's")
@@ -222,14 +163,20 @@ func (s *Sender) adoptCampaign(ctx context.Context, e *event.Campaign) error {
 	return nil
 }
 
-func (s *Sender) adoptEnquiry(ctx context.Context, e *event.StockAsked) error {
+// AdoptSpending resolves the campaign on which money was spent.
+func (s *Sender) AdoptSpending(ctx context.Context, e *event.CampaignSpent) error {
+	return s.adoptCampaignName(ctx, s.Tenant, &e.Campaign)
+}
+
+// AdoptEnquiry resolves the SKU, and drops the employee.
+func (s *Sender) AdoptEnquiry(ctx context.Context, e *event.StockAsked) error {
 	s.drop("staff", &e.Staff)
 	return s.ResolveSKUs(ctx, &e.SKU)
 }
 
-// adoptTouch adopts what a customer has seen or done. It refuses nothing for its names, since an analytics tool
+// AdoptTouch adopts what a customer has seen or done. It refuses nothing for its names, since an analytics tool
 // sends its batch only once: a brand that is spelt otherwise, or a product that is yet to be described, must not lose it.
-func (s *Sender) adoptTouch(ctx context.Context, sku, brand, campaign *string) (err error) {
+func (s *Sender) AdoptTouch(ctx context.Context, sku, brand, campaign *string) (err error) {
 	if !s.caller.HasBrand(*brand) {
 		s.drop("brand", brand)
 	}
@@ -266,31 +213,29 @@ func (s *Sender) adoptCampaignName(ctx context.Context, owner *Tenant, name *str
 	return nil
 }
 
-func (s *Sender) adoptClick(ctx context.Context, e *event.Click) error {
-	if err := s.adoptTouch(ctx, &e.SKU, &e.Brand, &e.Campaign); err != nil || e.UTM == nil {
+// AdoptClick is [Sender.AdoptTouch], and also resolves the UTM campaign.
+func (s *Sender) AdoptClick(ctx context.Context, e *event.Click) error {
+	if err := s.AdoptTouch(ctx, &e.SKU, &e.Brand, &e.Campaign); err != nil || e.UTM == nil {
 		return err
 	}
 	return s.adoptCampaignName(ctx, s.limitTo(e.Brand), &e.UTM.Campaign)
 }
 
-func (s *Sender) adoptAd(ctx context.Context, e *event.AdShown) error {
-	return s.adoptTouch(ctx, &e.SKU, &e.Brand, &e.Campaign)
-}
-
-// adoptFeedback names only an order of the tenant's own, since a complaint counts against all who have served it.
-func (s *Sender) adoptFeedback(ctx context.Context, e *event.FeedbackGiven) error {
+// AdoptFeedback names only an order of the tenant's own, since a complaint counts against all who have served it.
+func (s *Sender) AdoptFeedback(ctx context.Context, e *event.FeedbackGiven) error {
 	if e.SKU == "" {
 		return s.caller.RefuseBrand("feedback without an SKU is about no brand")
 	}
 	s.drop("staff", &e.Staff)
 	s.drop("case", &e.Case)
-	if err := s.qualifyAll(&e.Order); err != nil {
+	if err := s.QualifyAll(&e.Order); err != nil {
 		return err
 	}
 	return s.ResolveSKUs(ctx, &e.SKU)
 }
 
-func (s *Sender) adoptConsent(_ context.Context, e *event.ConsentChanged) error {
+// AdoptConsent accepts only one identifier's consent to marketing by the tenant's brand.
+func (s *Sender) AdoptConsent(e *event.ConsentChanged) error {
 	switch {
 	case len(e.Identifiers) > 1:
 		return s.caller.RefuseBrand(fmt.Sprintf("a consent has %d identifiers; send one for each", len(e.Identifiers)))

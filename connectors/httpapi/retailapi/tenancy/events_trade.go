@@ -13,55 +13,25 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/rfid"
-	"anabranch.dev/state"
 )
 
 // This file adopts the events of orders, reservations and tills. A tenant may do anything with an order that it has
 // placed. In one of the retailer's it may act only on lines of its own, which the event must name.
 
-func (s *Sender) findRuleOfTrade(payload state.Visitable) rule {
-	switch e := payload.(type) {
-	case *event.OrderPlaced:
-		return ruleOf(e, s.AdoptOrder)
-	case *event.OrderIntervened:
-		return func(context.Context, string) error { return s.qualifyAll(&e.Order) }
-	case *event.OrderProgress:
-		return func(ctx context.Context, eventType string) error { return s.adoptProgress(ctx, eventType, e) }
-	case *event.OrderCancelled:
-		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, nil})
-	case *event.OrderRejected:
-		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, nil})
-	case *event.OrderShipped:
-		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, e.Substitutes})
-	case *event.OrderCollected:
-		return ruleOf(e, s.adoptHandover)
-	case *event.ShipmentVoided:
-		return s.ruleOfDocument(document{&e.Order, &e.Document, e.Lines, nil})
-	case *event.ReturnReceived:
-		return ruleOf(e, s.adoptReturn)
-	case *event.SaleCompleted:
-		return ruleOf(e, s.adoptSale)
-	case *event.ReservationPlaced:
-		return ruleOf(e, s.adoptReservation)
-	case *event.ReservationCancelled:
-		return func(context.Context, string) error { return s.qualifyAll(&e.Reservation) }
-	}
-	return nil
-}
-
 // AdoptOrder gives the names in an order of the tenant's their stored form.
 func (s *Sender) AdoptOrder(ctx context.Context, e *event.OrderPlaced) error {
 	s.drop("staff", &e.Staff)
 	owner := s.limitToMaker(e.Order)
-	if err := owner.qualifyAll(&e.Order, &e.Reservation); err != nil {
+	if err := owner.QualifyAll(&e.Order, &e.Reservation); err != nil {
 		return err
 	}
 	s.placed[e.Order] = true
 	return owner.adoptOwnLines(ctx, e.Lines)
 }
 
-func (s *Sender) adoptReservation(ctx context.Context, e *event.ReservationPlaced) error {
-	if err := s.qualifyAll(&e.Reservation); err != nil {
+// AdoptReservation gives the names in a reservation their stored form.
+func (s *Sender) AdoptReservation(ctx context.Context, e *event.ReservationPlaced) error {
+	if err := s.QualifyAll(&e.Reservation); err != nil {
 		return err
 	}
 	return s.limitToMaker(e.Reservation).adoptOwnLines(ctx, e.Lines)
@@ -103,58 +73,48 @@ func (t *Tenant) checkParts(ctx context.Context, lines []event.Line) error {
 
 func skuOfSent(l *event.Line) string { return l.SKU }
 
-// document is what the events that change an order have in common.
-type document struct {
-	order, number *string
-	lines         []event.Line
-	substitutes   []event.Substitute
-}
-
-func (s *Sender) ruleOfDocument(d document) rule {
-	return func(ctx context.Context, _ string) error { return s.adoptDocument(ctx, d) }
-}
-
-func (s *Sender) adoptDocument(ctx context.Context, d document) (err error) {
-	if *d.order, err = s.ResolveOrder(ctx, *d.order); err != nil {
+// AdoptDocument adopts, in place, the fields that the events which change an order have in common.
+func (s *Sender) AdoptDocument(ctx context.Context, orderKey, number *string, lines []event.Line, substitutes ...event.Substitute) (err error) {
+	if *orderKey, err = s.ResolveOrder(ctx, *orderKey); err != nil {
 		return err
 	}
-	if err := s.qualifyAll(d.number); err != nil {
+	if err := s.QualifyAll(number); err != nil {
 		return err
 	}
 	var skus []*string
-	for i := range d.substitutes {
-		skus = append(skus, &d.substitutes[i].SKU, &d.substitutes[i].Replaces)
+	for i := range substitutes {
+		skus = append(skus, &substitutes[i].SKU, &substitutes[i].Replaces)
 	}
-	if *d.order == "" || s.hasMade(*d.order) {
-		owner := s.limitToMaker(cmp.Or(*d.order, *d.number))
-		if err := owner.adoptOwnLines(ctx, d.lines); err != nil {
+	if *orderKey == "" || s.hasMade(*orderKey) {
+		owner := s.limitToMaker(cmp.Or(*orderKey, *number))
+		if err := owner.adoptOwnLines(ctx, lines); err != nil {
 			return err
 		}
 		return owner.ResolveSKUs(ctx, skus...)
 	}
-	for i := range d.lines {
-		skus = append(skus, &d.lines[i].SKU)
+	for i := range lines {
+		skus = append(skus, &lines[i].SKU)
 	}
 	if len(skus) == 0 {
-		return s.caller.RefuseBrand("order " + *d.order + " is the retailer's, so the event must name its lines")
+		return s.caller.RefuseBrand("order " + *orderKey + " is the retailer's, so the event must name its lines")
 	}
 	if err := s.ResolveSKUs(ctx, skus...); err != nil {
 		return err
 	}
-	return s.checkParts(ctx, d.lines)
+	return s.checkParts(ctx, lines)
 }
 
-// adoptHandover is only for the tenant's own orders, since a handover may have all goods of an order sent to its store.
-func (s *Sender) adoptHandover(ctx context.Context, e *event.OrderCollected) error {
-	if err := s.adoptDocument(ctx, document{&e.Order, &e.Document, e.Lines, e.Substitutes}); err != nil || s.hasMade(e.Order) {
+// AdoptHandover is only for the tenant's own orders, since a handover may have all goods of an order sent to its store.
+func (s *Sender) AdoptHandover(ctx context.Context, e *event.OrderCollected) error {
+	if err := s.AdoptDocument(ctx, &e.Order, &e.Document, e.Lines, e.Substitutes...); err != nil || s.hasMade(e.Order) {
 		return err
 	}
 	return s.caller.RefuseBrand("order " + e.Order + " is the retailer's, who hands it over")
 }
 
-// adoptProgress lets a tenant accept an order of the retailer's at a place that holds goods of its lines.
+// AdoptProgress lets a tenant accept an order of the retailer's at a place that holds goods of its lines.
 // That the whole order is ready, only the retailer can say.
-func (s *Sender) adoptProgress(ctx context.Context, eventType string, e *event.OrderProgress) (err error) {
+func (s *Sender) AdoptProgress(ctx context.Context, eventType string, e *event.OrderProgress) (err error) {
 	if e.Order, err = s.ResolveOrder(ctx, e.Order); err != nil || s.hasMade(e.Order) {
 		return err
 	}
@@ -174,19 +134,21 @@ func (s *Sender) adoptProgress(ctx context.Context, eventType string, e *event.O
 	return nil
 }
 
-func (s *Sender) adoptReturn(ctx context.Context, e *event.ReturnReceived) error {
-	if err := s.qualifyAll(&e.Receipt); err != nil {
+// AdoptReturn is [Sender.AdoptDocument], and also adopts the receipt and the tags.
+func (s *Sender) AdoptReturn(ctx context.Context, e *event.ReturnReceived) error {
+	if err := s.QualifyAll(&e.Receipt); err != nil {
 		return err
 	}
-	if err := s.adoptDocument(ctx, document{&e.Order, &e.Document, e.Lines, nil}); err != nil {
+	if err := s.AdoptDocument(ctx, &e.Order, &e.Document, e.Lines); err != nil {
 		return err
 	}
 	return s.dropOtherTags(ctx, e.EPCs)
 }
 
-func (s *Sender) adoptSale(ctx context.Context, e *event.SaleCompleted) error {
+// AdoptSale gives the names in a receipt their stored form, and drops the employee and the tags of other brands.
+func (s *Sender) AdoptSale(ctx context.Context, e *event.SaleCompleted) error {
 	s.drop("staff", &e.Staff)
-	if err := s.qualifyAll(&e.Receipt); err != nil {
+	if err := s.QualifyAll(&e.Receipt); err != nil {
 		return err
 	}
 	if err := s.limitToMaker(e.Receipt).adoptOwnLines(ctx, e.Lines); err != nil {

@@ -7,11 +7,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/tenant"
-	"anabranch.dev/state"
 )
 
 // The index itself selects a tenant's items and their lines. Filtering its pages afterwards would leave them as
@@ -86,22 +83,4 @@ func (t *Tenant) listGivenSKUs(ctx context.Context, consistency connectors.Consi
 		}
 		q.After = page.Next
 	}
-}
-
-// NarrowPage takes the costs out of a page's items, and gives customers the ids by which their brand knows them.
-func NarrowPage(items []state.Visitable) []state.Visitable {
-	narrowed := slices.Clone(items)
-	for i, item := range items {
-		switch whole := item.(type) {
-		case *order.DecisionItem:
-			part := *whole
-			part.Cost, part.Currency = 0, ""
-			narrowed[i] = &part
-		case *customer.Item:
-			part := *whole
-			part.Customer = part.BrandCustomer
-			narrowed[i] = &part
-		}
-	}
-	return narrowed
 }

@@ -10,61 +10,59 @@ import (
 	"anabranch.dev/state"
 )
 
-// record is what the live feed must know of a record to give each tenant its part.
-type record struct {
+// Record is what the live feed must know of a record to give each tenant its part.
+type Record struct {
 	skus   []string
 	narrow func(t *Tenant) state.Visitable // returns nil if nothing is the tenant's
 }
 
-// MayFollow reports whether a tenant gets records of a type.
-func MayFollow(payload state.Visitable) bool { return describeRecord(payload).narrow != nil }
+// MayFollow reports whether a tenant gets records of this type. It is false for the zero value.
+func (r Record) MayFollow() bool { return r.narrow != nil }
 
 // DivideRecord looks up the brands of a record's goods, once for all who read it. It reads stale, so it needs no leader.
-func DivideRecord(ctx context.Context, stages *backend.Stages, payload state.Visitable) (access.RecordParts, error) {
-	r, products := describeRecord(payload), newCatalogue(stages, connectors.Stale)
+func DivideRecord(ctx context.Context, stages *backend.Stages, payload state.Visitable,
+	describe func(state.Visitable) Record) (access.RecordParts, error) {
+	r, products := describe(payload), newCatalogue(stages, connectors.Stale)
 	if err := products.load(ctx, r.skus); err != nil {
 		return nil, err
 	}
 	return func(c *access.Caller, payload state.Visitable) state.Visitable {
-		if narrow := describeRecord(payload).narrow; narrow != nil {
+		if narrow := describe(payload).narrow; narrow != nil {
 			return narrow(&Tenant{caller: c, products: products})
 		}
 		return nil
 	}, nil
 }
 
-func describeRecord(payload state.Visitable) record {
-	switch r := payload.(type) {
-	case *event.StockLevel:
-		return describeStockRecord(r, r.SKU)
-	case *event.StockMoved:
-		return describeStockRecord(r, r.SKU)
-	case *event.AllocationDecided:
-		skus := listSKUs(r.Lines, skuOfDecided)
-		for _, l := range r.Lines {
-			if l.Bundle != nil {
-				skus = append(skus, l.Bundle.SKU)
-			}
+// DescribeAllocation gives each tenant its lines of a decision.
+func DescribeAllocation(r *event.AllocationDecided) Record {
+	skus := listSKUs(r.Lines, skuOfDecided)
+	for _, l := range r.Lines {
+		if l.Bundle != nil {
+			skus = append(skus, l.Bundle.SKU)
 		}
-		return record{skus, func(t *Tenant) state.Visitable { return t.narrowDecided(*r) }}
-	case *event.AllocationReleased:
-		return record{listSKUs(r.Lines, skuOfReleased), func(t *Tenant) state.Visitable { return t.narrowReleased(*r) }}
-	case *event.OrderChanged:
-		return record{listSKUs(r.Lines, skuOfChanged), func(t *Tenant) state.Visitable { return t.narrowChange(*r) }}
-	case *event.ReservationDecided:
-		return describeReservationRecord(r, r.Reservation)
-	case *event.ReservationReleased:
-		return describeReservationRecord(r, r.Reservation)
 	}
-	return record{}
+	return Record{skus, func(t *Tenant) state.Visitable { return t.narrowDecided(*r) }}
 }
 
-func describeStockRecord(whole state.Visitable, sku string) record {
-	return record{[]string{sku}, func(t *Tenant) state.Visitable { return showIf(t.hasSKU(sku), whole) }}
+// DescribeRelease gives each tenant its released lines.
+func DescribeRelease(r *event.AllocationReleased) Record {
+	return Record{listSKUs(r.Lines, skuOfReleased), func(t *Tenant) state.Visitable { return t.narrowReleased(*r) }}
 }
 
-func describeReservationRecord(whole state.Visitable, number string) record {
-	return record{narrow: func(t *Tenant) state.Visitable { return showIf(t.hasMade(number), whole) }}
+// DescribeChange gives each tenant its changed lines.
+func DescribeChange(r *event.OrderChanged) Record {
+	return Record{listSKUs(r.Lines, skuOfChanged), func(t *Tenant) state.Visitable { return t.narrowChange(*r) }}
+}
+
+// DescribeStockRecord gives the whole record to the SKU's brand.
+func DescribeStockRecord(whole state.Visitable, sku string) Record {
+	return Record{[]string{sku}, func(t *Tenant) state.Visitable { return showIf(t.hasSKU(sku), whole) }}
+}
+
+// DescribeReservationRecord gives the whole record to the brand that has placed the reservation.
+func DescribeReservationRecord(whole state.Visitable, number string) Record {
+	return Record{narrow: func(t *Tenant) state.Visitable { return showIf(t.hasMade(number), whole) }}
 }
 
 func showIf(isOwn bool, part state.Visitable) state.Visitable {
