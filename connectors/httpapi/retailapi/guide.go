@@ -1,49 +1,56 @@
 package retailapi
 
 import (
-	"context"
 	"net/http"
+	"reflect"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/connectors/httpapi/retailapi/guideapi"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/state"
 )
 
-// This file says where the role guide gets less of a shared route or event than the basic roles do.
-// The routes that only it has are in package guideapi.
+// guideAPI serves the routes below /v1/guide: a store's open orders and alerts with the most urgent first, and
+// a customer's card and consent. All need the role guide, and refuse a token that is limited to brands.
+//
+// A guide reads no profile. Whatever is said here of a person has passed the one check in guide_customeraccess.go,
+// which is linearizable and fails closed, and is audited before it is answered. The answers are built field by
+// field, so that a new field of a profile or an alert is not shown by accident.
+type guideAPI struct {
+	people  *personFinder
+	cluster connectors.Cluster
+	stages  *backend.Stages
+	audit   access.AuditFunc
+}
 
 func addGuideRoutes(r *route.Router, parts backend.Parts) {
 	if !hasStockAndOrders(parts.Plan) {
 		return
 	}
-	guideapi.AddOrderRoute(r, parts)
+	people := newPersonFinder(parts.Stages, parts.Intake)
+	a := &guideAPI{people: people, cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit}
+	route.Add(r, route.Route{Pattern: "GET /v1/guide/orders", Rule: guidesOnly,
+		ID: "list-guide-orders", Summary: "The orders that a store has to pick, ship or hand over, the most urgent first"}, a.listOrders)
 	if q := findShipped(parts.Plan, "account", "staff"); q != nil {
-		guideapi.AddCreditRoute(r, parts, q)
+		addGuideCreditRoute(r, parts, q)
 	}
 	if !hasActions(parts.Plan) {
 		return
 	}
-	people, stages := newPersonFinder(parts.Stages, parts.Intake), parts.Stages
-	guideapi.AddCustomerRoutes(r, parts, guideapi.Finders{
-		FindCustomer: func(ctx context.Context, identifierType, value string) (*guideapi.Customer, error) {
-			p, err := people.findPerson(ctx, identifierType, value, profileOnly, connectors.Linearizable)
-			if err != nil {
-				return nil, err
-			}
-			return &guideapi.Customer{View: p.View, Home: p.home, Key: p.key, Index: p.index}, nil
-		},
-		FindShortlist: (&recommendationAPI{stages: stages}).findShortlist,
-		FindAlert: func(ctx context.Context, id string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
-			return findAlert(ctx, stages, id, consistency)
-		},
-	})
+	const onlyServed = "The customer must be in one of the token's stores now, or be its employee's own. Everybody else gets the same 404."
+	route.Add(r, route.Route{Pattern: "GET /v1/guide/alerts", Rule: guidesOnly,
+		ID: "list-guide-alerts", Summary: "The alerts that wait for a store's guides, the most urgent first"}, a.listAlerts)
+	route.Add(r, route.Route{Pattern: "POST /v1/guide/cards", Rule: guidesOnly, ReadsOnly: true,
+		ID: "open-customer-card", Summary: "What a customer has looked at, what is in stock for them, and their consent", Description: onlyServed,
+		Request: r.Schemas.DescribeType(reflect.TypeFor[guideCardRequest]())}, a.openCard)
+	route.Add(r, route.Route{Pattern: "POST /v1/guide/consents", Rule: guidesOnly,
+		ID: "record-consent", Summary: "Record what a customer has told a guide that they allow or refuse", Description: onlyServed}, a.recordConsent)
 }
+
+// The rest of this file says where a guide gets less of a shared route or event than the basic roles do.
 
 // limitGuideRedemption keeps a guide from acting in a colleague's name, and from naming customers. Identifiers that
 // come together are linked, so a guide could add their own phone to a stranger, who would then be in the store.
@@ -64,7 +71,7 @@ func (s sending) requireOwnName(staff string, basic access.Role) error {
 }
 
 // isGuideOnly reports whether the caller reads alerts about customers only as a guide. An alert is kept for days,
-// so a guide learns what it says of the person only from guideapi, which asks whether they are still there.
+// so a guide learns what it says of the person only from [guideAPI], which asks whether they are still there.
 func (v view) isGuideOnly() bool {
 	return v.ActsOnlyAs(access.RoleGuide, access.RoleAct, access.RoleCustomers)
 }

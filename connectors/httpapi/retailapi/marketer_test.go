@@ -10,7 +10,6 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi"
-	"anabranch.dev/connectors/httpapi/retailapi/marketerapi"
 	"anabranch.dev/connectors/report/audience"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/index/indextest"
@@ -147,7 +146,7 @@ func (s marketedShop) addShoppers(from, until int) {
 }
 
 func (s marketedShop) estimate(draft string) *audience.Audience {
-	var check marketerapi.ConditionCheck
+	var check retailapi.ConditionCheck
 	s.Check(json.Unmarshal(s.ask("POST condition-checks", `{"when":"customer.favourites > 0",`+draft+`}`, "^200"), &check))
 	return check.Audience
 }

@@ -15,7 +15,6 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/connectors/httpapi/retailapi/marketerapi"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/feature"
@@ -33,10 +32,10 @@ type policyAPI struct {
 }
 
 func addPolicyRoutes(r *route.Router, parts backend.Parts) {
-	rule := access.OperatorsOnly.OrJob(access.RoleMarketer) // each handler asks marketerapi how far that role goes
+	rule := access.OperatorsOnly.OrJob(access.RoleMarketer) // marketer_policyrights.go says how far that role goes
 	r.AllowLookup(route.Lookup{Path: "/v1/policies/{name}", Rule: rule,
 		ResolveKey: func(ctx context.Context, name string) (string, error) {
-			return name, marketerapi.CheckPolicyName(ctx, name)
+			return name, checkPolicyName(ctx, name)
 		}})
 	q := findShipped(parts.Plan, "policy", "policy")
 	if q == nil {
@@ -52,7 +51,7 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/policies", Rule: rule,
 		ID: "list-policies", Summary: "All policies, each with its version in force"}, a.listPolicies)
 	if hasActions(parts.Plan) {
-		marketerapi.AddConditionRoutes(r, parts)
+		addConditionRoutes(r, parts)
 	}
 }
 
@@ -69,7 +68,7 @@ func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*
 	if err != nil {
 		return nil, err
 	}
-	if err := marketerapi.AdmitPolicy(ctx, a.stages, p); err != nil {
+	if err := admitPolicy(ctx, a.stages, p); err != nil {
 		return nil, err
 	}
 	p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
@@ -119,7 +118,7 @@ func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*ro
 		return nil, err
 	}
 	// It gets a copy, so that the answer has no expected_version that the document lacks.
-	if err := marketerapi.AdmitPolicy(ctx, a.stages, new(*p)); err != nil {
+	if err := admitPolicy(ctx, a.stages, new(*p)); err != nil {
 		return nil, err
 	}
 	// A publication ignores unknown fields, so a mistyped setting would silently be zero.
@@ -186,7 +185,7 @@ func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*rou
 	out := &route.Response[policiesBody]{Body: policiesBody{Policies: []policySummary{}}}
 	for field := range reflect.TypeFor[event.Policy]().Fields() { // each policy has a section of its name
 		name := field.Tag.Get("v")
-		if policy.Default(name) == nil || marketerapi.CheckPolicyName(ctx, name) != nil {
+		if policy.Default(name) == nil || checkPolicyName(ctx, name) != nil {
 			continue
 		}
 		answer, index, err := backend.Query[policy.Answer](ctx, a.stages, "policy", "policy", name, &policy.Question{}, in.Consistency)

@@ -70,7 +70,7 @@ func (a *recommendationAPI) getRecommendations(ctx context.Context, in *recommen
 	if q.Location == "" && p.Profile.Presence != nil {
 		q.Location = p.Profile.Presence.Location
 	}
-	list, err := a.findShortlist(ctx, q, in.Consistency)
+	list, err := findShortlist(ctx, a.stages, q, in.Consistency)
 	if err != nil {
 		return nil, err
 	}
@@ -87,10 +87,10 @@ func (a *recommendationAPI) getRecommendations(ctx context.Context, in *recommen
 }
 
 // findShortlist follows aliases, because a merge may have come after the profile was read.
-func (a *recommendationAPI) findShortlist(ctx context.Context, q *action.ShortlistQuestion, consistency connectors.Consistency) (*action.Shortlist, error) {
+func findShortlist(ctx context.Context, stages *backend.Stages, q *action.ShortlistQuestion, consistency connectors.Consistency) (*action.Shortlist, error) {
 	customer := q.Profile.Customer
 	for range maxAliases {
-		list, _, err := backend.Query[action.Shortlist](ctx, a.stages, "action", "shortlist", customer, q, consistency)
+		list, _, err := backend.Query[action.Shortlist](ctx, stages, "action", "shortlist", customer, q, consistency)
 		if err != nil {
 			return nil, problem.Of("recommendations for "+customer, err)
 		}

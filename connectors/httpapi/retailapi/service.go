@@ -1,18 +1,29 @@
 package retailapi
 
 import (
-	"context"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
-	"anabranch.dev/connectors/httpapi/retailapi/serviceapi"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/service"
-	"anabranch.dev/state"
 )
+
+// serviceAPI serves the routes with which agents and supervisors work: an agent's own contacts, a contact
+// with its customer, and resolving, transferring and setting a status. All refuse a token that is limited to
+// locations or brands, since one desk serves them all.
+//
+// Neither role sends events or names a customer. Each write makes its event here, and a customer is reached only
+// through a contact that has passed the linearizable check in service_contactaccess.go. The answers are built field by
+// field, so that a new field of a profile is not shown by accident, and are audited before they are given.
+type serviceAPI struct {
+	cluster   connectors.Cluster
+	stages    *backend.Stages
+	audit     access.AuditFunc
+	homes     *homeFinder
+	hasAlerts bool // false if the topology has no actions
+}
 
 func addServiceRoutes(r *route.Router, parts backend.Parts) {
 	rule := access.Allow(access.ScopeNone, access.RoleAct).OrJob(access.RoleSupervisor)
@@ -22,21 +33,25 @@ func addServiceRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "contact", "contact") == nil {
 		return
 	}
-	homes := &homeFinder{stages: parts.Stages}
-	finders := serviceapi.Finders{FindCustomer: func(ctx context.Context, key string) (*customer.View, error) {
-		p, err := homes.findByKey(ctx, key, profileOnly, connectors.Linearizable)
-		if err != nil {
-			return nil, err
-		}
-		return p.View, nil
-	}}
-	if hasActions(parts.Plan) {
-		finders.FindAlert = func(ctx context.Context, id string) (state.Visitable, error) {
-			alert, _, err := findAlert(ctx, parts.Stages, id, connectors.Linearizable)
-			return alert, err
-		}
-	}
-	serviceapi.AddRoutes(r, parts, finders)
+	const onlyOwn = "Without the role supervisor, the contact must be that of the token's employee."
+	rule = access.Allow(access.ScopeNone, access.RoleAgent, access.RoleSupervisor)
+	a := &serviceAPI{cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit,
+		homes: &homeFinder{stages: parts.Stages}, hasAlerts: hasActions(parts.Plan)}
+	route.Add(r, route.Route{Pattern: "GET /v1/service/work", Rule: rule,
+		ID: "get-own-contacts", Summary: "The status and the contacts of the agent who holds the token"}, a.getWork)
+	route.Add(r, route.Route{Pattern: "GET /v1/service/targets", Rule: rule,
+		ID: "list-transfer-targets", Summary: "The agents and skill groups to which a contact can be transferred"}, a.listTargets)
+	route.Add(r, route.Route{Pattern: "POST /v1/agents/{id}/status", Rule: rule,
+		ID: "change-agent-status", Summary: "Change a part of an agent's status, and keep the rest",
+		Description: "Without the role supervisor, a token sets only whether its own employee is available."}, a.changeStatus)
+	route.Add(r, route.Route{Pattern: "GET /v1/contacts/{contact}", Rule: rule,
+		ID: "get-contact", Summary: "A service contact, with its customer while it is going on", Description: onlyOwn}, a.getContact)
+	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/resolve", Rule: rule,
+		ID: "resolve-contact", Summary: "End a contact, and close its case", Description: onlyOwn}, a.resolveContact)
+	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/transfer", Rule: rule,
+		ID: "transfer-contact", Summary: "Pass a contact on to an agent or a skill group", Description: onlyOwn}, a.transferContact)
+	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/acknowledge", Rule: rule,
+		ID: "acknowledge-contact-alert", Summary: "Take on an alert of a contact, so that it does not escalate", Description: onlyOwn}, a.acknowledgeAlert)
 }
 
 var serviceEntries = []accessEntry{
@@ -53,4 +68,9 @@ var serviceEntries = []accessEntry{
 	fixedEntry(recordAccess{namesCustomer: true}, &event.ContactQueued{}, &event.ContactAssigned{}),
 	fixedEntry(recordAccess{}, &event.ContactEnded{}),
 	fixedEntry(answerAccess{}, &service.Overview{}, &service.AgentView{}, &service.ContactItem{}),
+}
+
+// requireLevel keeps questions from nodes that may not know them yet.
+func (a *serviceAPI) requireLevel() error {
+	return requireLevel(a.stages, feature.ContactTransfers, "working on contacts needs")
 }

@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"context"
@@ -23,7 +23,7 @@ type resolveInput struct {
 	Body ContactResolution
 }
 
-func (a *api) resolveContact(ctx context.Context, in *resolveInput) (*outcomeResponse, error) {
+func (a *serviceAPI) resolveContact(ctx context.Context, in *resolveInput) (*outcomeResponse, error) {
 	served, err := a.requireServedContact(ctx, in.ContactInput)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (a *api) resolveContact(ctx context.Context, in *resolveInput) (*outcomeRes
 		resolved.Customer = []event.Identifier{event.IdentifierOf(served.Identifier)}
 	}
 	at := max(state.TimeOf(time.Now()), served.Heard)
-	answer, err := a.submitWrite(ctx, write{request: in, eventType: "service.resolved", payload: resolved, source: served.Source, at: at})
+	answer, err := a.submitWrite(ctx, serviceWrite{request: in, eventType: "service.resolved", payload: resolved, source: served.Source, at: at})
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (a *api) resolveContact(ctx context.Context, in *resolveInput) (*outcomeRes
 
 // confirmResolution returns a problem unless the contact ends as resolved. A repeat looks only once: the time
 // of the first request is not known, so nothing would show that a message has overtaken it.
-func (a *api) confirmResolution(ctx context.Context, served *servedContact, at state.Time, isRepeat bool) error {
+func (a *serviceAPI) confirmResolution(ctx context.Context, served *servedContact, at state.Time, isRepeat bool) error {
 	after, err := a.awaitContact(ctx, served.name, served.Source, func(v *service.ContactView) bool {
 		return isRepeat || v.State == service.EndResolved || v.Heard > at
 	})

@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"cmp"
@@ -35,9 +35,9 @@ type ContactPlace struct {
 // searchedAlerts is how many of the newest alerts of one agent about one customer are searched.
 const searchedAlerts = 20
 
-func (a *api) listAlerts(ctx context.Context, served *servedContact, person *customer.View) ([]ContactAlert, error) {
+func (a *serviceAPI) listAlerts(ctx context.Context, served *servedContact, person *customer.View) ([]ContactAlert, error) {
 	alerts := []ContactAlert{}
-	if served.Agent == "" || a.finders.FindAlert == nil {
+	if served.Agent == "" || !a.hasAlerts {
 		return alerts, nil
 	}
 	page, err := a.stages.ReadPage(ctx, connectors.PageQuestion{List: "alerts", Limit: searchedAlerts, Consistency: connectors.Linearizable,
@@ -59,18 +59,18 @@ func (a *api) listAlerts(ctx context.Context, served *servedContact, person *cus
 			return nil, err
 		}
 		if alert != nil {
-			alerts = append(alerts, describeAlert(alert, listed.State))
+			alerts = append(alerts, describeContactAlert(alert, listed.State))
 		}
 	}
 	return alerts, nil
 }
 
 // findAlertOf returns an alert if a contact has raised it for its present agent, and otherwise nil.
-func (a *api) findAlertOf(ctx context.Context, served *servedContact, id string) (*action.Alert, error) {
-	if served.Agent == "" || a.finders.FindAlert == nil {
+func (a *serviceAPI) findAlertOf(ctx context.Context, served *servedContact, id string) (*action.Alert, error) {
+	if served.Agent == "" || !a.hasAlerts {
 		return nil, nil
 	}
-	answer, err := a.finders.FindAlert(ctx, id)
+	answer, _, err := findAlert(ctx, a.stages, id, connectors.Linearizable)
 	if errors.Is(err, connectors.ErrNotFound) {
 		return nil, nil
 	}
@@ -87,7 +87,7 @@ func (a *api) findAlertOf(ctx context.Context, served *servedContact, id string)
 	return alert, nil
 }
 
-func describeAlert(alert *action.Alert, state string) ContactAlert {
+func describeContactAlert(alert *action.Alert, state string) ContactAlert {
 	offer := &alert.Offer
 	shown := ContactAlert{ID: alert.ID, State: state, Action: offer.Action, Message: offer.Message, SKU: offer.Facts.SKU, Places: []ContactPlace{}}
 	if offer.Facts.StockHere > 0 && alert.Trigger.Location != "" {
@@ -112,7 +112,7 @@ type acknowledgeInput struct {
 	Body ContactAcknowledgement
 }
 
-func (a *api) acknowledgeAlert(ctx context.Context, in *acknowledgeInput) (*outcomeResponse, error) {
+func (a *serviceAPI) acknowledgeAlert(ctx context.Context, in *acknowledgeInput) (*outcomeResponse, error) {
 	served, err := a.requireServedContact(ctx, in.ContactInput)
 	if err != nil {
 		return nil, err
@@ -125,5 +125,5 @@ func (a *api) acknowledgeAlert(ctx context.Context, in *acknowledgeInput) (*outc
 		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "the contact has no such alert for its agent")
 	}
 	acknowledged := &event.AlertAcknowledged{Alert: alert.ID, Staff: access.CallerOf(ctx).Staff}
-	return a.submitWrite(ctx, write{request: in, eventType: "alert.acknowledged", payload: acknowledged})
+	return a.submitWrite(ctx, serviceWrite{request: in, eventType: "alert.acknowledged", payload: acknowledged})
 }

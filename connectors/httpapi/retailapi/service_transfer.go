@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"cmp"
@@ -31,7 +31,7 @@ type transferInput struct {
 
 // transferContact leaves it to the desk whether the contact is the agent's. Only there can't it move between
 // the check and the transfer, and a repeated request is recognised although the contact is no longer theirs.
-func (a *api) transferContact(ctx context.Context, in *transferInput) (*outcomeResponse, error) {
+func (a *serviceAPI) transferContact(ctx context.Context, in *transferInput) (*outcomeResponse, error) {
 	transfer, err := buildTransfer(access.CallerOf(ctx), in)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func (a *api) transferContact(ctx context.Context, in *transferInput) (*outcomeR
 	if err != nil {
 		return nil, err
 	}
-	answer, err := a.submitWrite(ctx, write{request: in, eventType: "service.transferred", payload: transfer})
+	answer, err := a.submitWrite(ctx, serviceWrite{request: in, eventType: "service.transferred", payload: transfer})
 	if err != nil || before == nil {
 		return answer, err
 	}
@@ -55,7 +55,7 @@ func (a *api) transferContact(ctx context.Context, in *transferInput) (*outcomeR
 
 // awaitDecision waits until a contact is where the desk has put it. A repeated request could not wait
 // for a change instead, since the first may have made it long ago.
-func (a *api) awaitDecision(ctx context.Context, name, source string) error {
+func (a *serviceAPI) awaitDecision(ctx context.Context, name, source string) error {
 	ticket, _, err := backend.Query[service.Ticket](ctx, a.stages, "desk", "ticket", event.DeskKey, service.NewRef(name, source), connectors.Linearizable)
 	if errors.Is(err, connectors.ErrNotFound) { // it has ended, or is with the robot
 		return nil
@@ -112,7 +112,7 @@ type targetsInput struct {
 	Limit  int    `query:"limit" minimum:"1" maximum:"100" default:"6" doc:"the most agents, and the most skills"`
 }
 
-func (a *api) listTargets(ctx context.Context, in *targetsInput) (*route.Response[TransferTargets], error) {
+func (a *serviceAPI) listTargets(ctx context.Context, in *targetsInput) (*route.Response[TransferTargets], error) {
 	if err := a.requireLevel(); err != nil {
 		return nil, err
 	}

@@ -1,10 +1,9 @@
-package guideapi
+package retailapi
 
 import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"reflect"
 	"slices"
 	"time"
 
@@ -17,27 +16,6 @@ import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
 )
-
-// customerAPI answers what may be about a person.
-type customerAPI struct {
-	finders Finders
-	cluster connectors.Cluster
-	stages  *backend.Stages
-	audit   access.AuditFunc
-}
-
-// AddCustomerRoutes adds the routes of alerts, cards and consents.
-func AddCustomerRoutes(r *route.Router, parts backend.Parts, finders Finders) {
-	const onlyServed = "The customer must be in one of the token's stores now, or be its employee's own. Everybody else gets the same 404."
-	a := &customerAPI{finders: finders, cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit}
-	route.Add(r, route.Route{Pattern: "GET /v1/guide/alerts", Rule: guidesOnly,
-		ID: "list-guide-alerts", Summary: "The alerts that wait for a store's guides, the most urgent first"}, a.listAlerts)
-	route.Add(r, route.Route{Pattern: "POST /v1/guide/cards", Rule: guidesOnly, ReadsOnly: true,
-		ID: "open-customer-card", Summary: "What a customer has looked at, what is in stock for them, and their consent", Description: onlyServed,
-		Request: r.Schemas.DescribeType(reflect.TypeFor[guideCardRequest]())}, a.openCard)
-	route.Add(r, route.Route{Pattern: "POST /v1/guide/consents", Rule: guidesOnly,
-		ID: "record-consent", Summary: "Record what a customer has told a guide that they allow or refuse", Description: onlyServed}, a.recordConsent)
-}
 
 // guideCardRequest is a body so that the identifier stays out of URLs, which proxies log.
 type guideCardRequest struct {
@@ -97,7 +75,7 @@ const (
 	shownPlaces      = 3
 )
 
-func (a *customerAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.Response[GuideCard], error) {
+func (a *guideAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.Response[GuideCard], error) {
 	var q guideCardRequest
 	if json.Unmarshal(in.RawBody, &q) != nil { // its error may quote the identifier
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, `the body can't be read: want {"type":…,"value":…,"location":…}`)
@@ -106,14 +84,14 @@ func (a *customerAPI) openCard(ctx context.Context, in *backend.EventBody) (*rou
 	if err != nil {
 		return nil, err
 	}
-	served, err := a.finders.requireServedCustomer(ctx, q.Type, q.Value)
+	served, err := a.requireServedCustomer(ctx, q.Type, q.Value)
 	if err != nil {
 		return nil, err
 	}
 	if err := a.audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
 		return nil, err
 	}
-	card := describeCustomer(served)
+	card := describeCard(served)
 	if card.AllowsAdvice {
 		if card.Interests, err = a.listInterests(ctx, served, store); err != nil {
 			return nil, problem.Of("stock", err)
@@ -122,10 +100,10 @@ func (a *customerAPI) openCard(ctx context.Context, in *backend.EventBody) (*rou
 			return nil, problem.Of("stock", err)
 		}
 	}
-	return &route.Response[GuideCard]{Index: served.Index, Body: card}, nil
+	return &route.Response[GuideCard]{Index: served.index, Body: card}, nil
 }
 
-func describeCustomer(served *servedCustomer) GuideCard {
+func describeCard(served *servedCustomer) GuideCard {
 	card := GuideCard{Customer: served.Profile.Customer, IsOwn: served.isOwn, Interests: []GuideInterest{}, Suggestions: []GuideSuggestion{}}
 	if at := served.presence; at != nil {
 		card.InStore, card.Zone, card.Since = at.Location, at.Zone, route.WallTime(at.Since)
@@ -174,7 +152,7 @@ func nameInterest(x *event.Interest) string {
 	return ""
 }
 
-func (a *customerAPI) listInterests(ctx context.Context, served *servedCustomer, store string) ([]GuideInterest, error) {
+func (a *guideAPI) listInterests(ctx context.Context, served *servedCustomer, store string) ([]GuideInterest, error) {
 	shown := slices.DeleteFunc(slices.Clone(served.Profile.Interests), func(x event.Interest) bool {
 		return x.SKU == "" || nameInterest(&x) == "" || !served.allowsAdvice(x.Brand)
 	})
@@ -202,8 +180,8 @@ func listPlaces(pools []event.StockNear) []GuidePlace {
 	return keepFirst(places, shownPlaces)
 }
 
-func (a *customerAPI) listSuggestions(ctx context.Context, served *servedCustomer, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
-	list, err := a.finders.FindShortlist(ctx, &action.ShortlistQuestion{Profile: served.Profile, Location: store}, connectors.Stale)
+func (a *guideAPI) listSuggestions(ctx context.Context, served *servedCustomer, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
+	list, err := findShortlist(ctx, a.stages, &action.ShortlistQuestion{Profile: served.Profile, Location: store}, connectors.Stale)
 	if err != nil {
 		return nil, err
 	}
@@ -218,7 +196,7 @@ func (a *customerAPI) listSuggestions(ctx context.Context, served *servedCustome
 }
 
 // findStock reads stale, since a card promises nothing and may ask for dozens of items.
-func (a *customerAPI) findStock(ctx context.Context, want *event.StockRequested) (*event.StockFound, error) {
+func (a *guideAPI) findStock(ctx context.Context, want *event.StockRequested) (*event.StockFound, error) {
 	found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, connectors.Stale)
 	return found, err
 }

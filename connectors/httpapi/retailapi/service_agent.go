@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"context"
@@ -34,7 +34,7 @@ type AgentWork struct {
 }
 
 // readAgent describes an agent who has never signed in as away.
-func (a *api) readAgent(ctx context.Context, staff string, consistency connectors.Consistency) (*service.AgentView, uint64, error) {
+func (a *serviceAPI) readAgent(ctx context.Context, staff string, consistency connectors.Consistency) (*service.AgentView, uint64, error) {
 	if err := a.requireLevel(); err != nil {
 		return nil, 0, err
 	}
@@ -48,7 +48,7 @@ func (a *api) readAgent(ctx context.Context, staff string, consistency connector
 	return agent, index, nil
 }
 
-func (a *api) getWork(ctx context.Context, in *route.ReadInput) (*route.Response[AgentWork], error) {
+func (a *serviceAPI) getWork(ctx context.Context, in *route.ReadInput) (*route.Response[AgentWork], error) {
 	staff, err := requireStaff(access.CallerOf(ctx))
 	if err != nil {
 		return nil, err
@@ -66,11 +66,8 @@ func (a *api) getWork(ctx context.Context, in *route.ReadInput) (*route.Response
 		Handled: agent.Handled, Resolved: agent.Resolved, LedSales: agent.LedSales, Contacts: contacts}}, nil
 }
 
-// questionsAtOnce are asked together, so that they share the check of leadership.
-const questionsAtOnce = 32
-
 // listHeldContacts leaves out a contact that has not heard of its agent yet, since it would not open for them.
-func (a *api) listHeldContacts(ctx context.Context, agent *service.AgentView, consistency connectors.Consistency) ([]ServiceContact, error) {
+func (a *serviceAPI) listHeldContacts(ctx context.Context, agent *service.AgentView, consistency connectors.Consistency) ([]ServiceContact, error) {
 	var names []string
 	for _, line := range agent.Contacts {
 		if !slices.Contains(names, line.Contact) {
@@ -108,13 +105,13 @@ type AgentChange struct {
 	Skills    []string `json:"skills,omitzero" required:"false" nullable:"false" maxItems:"32" doc:"all of them; an empty list removes them"`
 }
 
-type statusInput struct {
+type agentStatusInput struct {
 	ID string `path:"id" doc:"the agent"`
 	WriteInput
 	Body AgentChange
 }
 
-func (a *api) changeStatus(ctx context.Context, in *statusInput) (*outcomeResponse, error) {
+func (a *serviceAPI) changeStatus(ctx context.Context, in *agentStatusInput) (*outcomeResponse, error) {
 	c, change := access.CallerOf(ctx), &in.Body
 	setsTerms := change.Suspended != nil || change.Capacity != nil || change.Skills != nil
 	if setsTerms || !mayActFor(c, in.ID) {
@@ -133,7 +130,7 @@ func (a *api) changeStatus(ctx context.Context, in *statusInput) (*outcomeRespon
 		return nil, err
 	}
 	at := max(state.TimeOf(time.Now()), agent.Updated) // the clock of the last sender may be ahead
-	return a.submitWrite(ctx, write{request: in, eventType: "agent.status", payload: change.buildStatus(in.ID), at: at})
+	return a.submitWrite(ctx, serviceWrite{request: in, eventType: "agent.status", payload: change.buildStatus(in.ID), at: at})
 }
 
 func (change *AgentChange) buildStatus(staff string) *event.AgentStatus {

@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"context"
@@ -34,7 +34,7 @@ func mayActFor(c *access.Caller, agent string) bool {
 }
 
 // readNamesakes returns all contacts of a name, and checks no rights.
-func (a *api) readNamesakes(ctx context.Context, name string, consistency connectors.Consistency) ([]service.ContactView, uint64, error) {
+func (a *serviceAPI) readNamesakes(ctx context.Context, name string, consistency connectors.Consistency) ([]service.ContactView, uint64, error) {
 	if err := a.requireLevel(); err != nil {
 		return nil, 0, err
 	}
@@ -53,7 +53,7 @@ func (a *api) readNamesakes(ctx context.Context, name string, consistency connec
 
 // findServedContact returns the contact that a request names, or nil if it is unknown or a colleague's.
 // An agent also finds a case that has ended with them, which no longer names a customer.
-func (a *api) findServedContact(ctx context.Context, in ContactInput) (*servedContact, error) {
+func (a *serviceAPI) findServedContact(ctx context.Context, in ContactInput) (*servedContact, error) {
 	all, index, err := a.readNamesakes(ctx, in.Contact, connectors.Linearizable)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (a *api) findServedContact(ctx context.Context, in ContactInput) (*servedCo
 }
 
 // requireServedContact does not tell an unknown contact from a colleague's.
-func (a *api) requireServedContact(ctx context.Context, in ContactInput) (*servedContact, error) {
+func (a *serviceAPI) requireServedContact(ctx context.Context, in ContactInput) (*servedContact, error) {
 	served, err := a.findServedContact(ctx, in)
 	if served == nil && err == nil {
 		err = problem.New(http.StatusNotFound, problem.CodeNotFound, "the contact is not known, has ended, or is not this agent's now")

@@ -1,4 +1,4 @@
-package guideapi
+package retailapi
 
 import (
 	"context"
@@ -10,42 +10,21 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/operators/action"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// Customer is all that a customer's home knows of them.
-type Customer struct {
-	*customer.View
-	Home  string
-	Key   string // of one of their identifiers
-	Index uint64
-}
-
-// Finders are the lookups that the other retail routes use too. They check no rights.
-type Finders struct {
-	// FindCustomer must read linearizably. Its errors are problems.
-	FindCustomer  func(ctx context.Context, identifierType, value string) (*Customer, error)
-	FindShortlist func(context.Context, *action.ShortlistQuestion, connectors.Consistency) (*action.Shortlist, error)
-	FindAlert     func(ctx context.Context, id string, consistency connectors.Consistency) (state.Visitable, uint64, error)
-}
-
-// typeCustomer is the identifier type of a customer's id.
-const typeCustomer = "customer"
-
 // servedCustomer is a customer whom the caller may serve now.
 type servedCustomer struct {
-	*Customer
+	*person
 	presence *event.Presence // nil unless they are in one of the caller's stores
 	isOwn    bool
 }
 
 // findServedCustomer returns a customer who is in one of the caller's stores or is the caller's own, and otherwise nil.
 // It does not tell a stranger from an employee, an erased person or a customer who is elsewhere.
-func (f Finders) findServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
-	found, err := f.FindCustomer(ctx, identifierType, value)
+func (a *guideAPI) findServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
+	found, err := a.people.findPerson(ctx, identifierType, value, profileOnly, connectors.Linearizable)
 	if err != nil {
 		p, isProblem := errors.AsType[*problem.Problem](err)
 		switch {
@@ -58,7 +37,7 @@ func (f Finders) findServedCustomer(ctx context.Context, identifierType, value s
 		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "customers can't be read now; ask again")
 	}
 	c := access.CallerOf(ctx)
-	served := &servedCustomer{Customer: found, isOwn: isOwnCustomer(c, found.Timeline, state.TimeOf(time.Now()))}
+	served := &servedCustomer{person: found, isOwn: isOwnCustomer(c, found.Timeline, state.TimeOf(time.Now()))}
 	if at := found.Profile.Presence; at != nil && at.Location != "" && c.HasLocation(at.Location) {
 		served.presence = at
 	}
@@ -69,8 +48,8 @@ func (f Finders) findServedCustomer(ctx context.Context, identifierType, value s
 }
 
 // requireServedCustomer is findServedCustomer for a request that is about this customer.
-func (f Finders) requireServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
-	served, err := f.findServedCustomer(ctx, identifierType, value)
+func (a *guideAPI) requireServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
+	served, err := a.findServedCustomer(ctx, identifierType, value)
 	if served != nil || err != nil {
 		return served, err
 	}

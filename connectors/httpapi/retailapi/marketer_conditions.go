@@ -1,4 +1,4 @@
-package marketerapi
+package retailapi
 
 import (
 	"cmp"
@@ -23,15 +23,15 @@ import (
 // samplesAtOnce is how many samples a node reads at a time. Further requests wait for their turn, until they time out.
 const samplesAtOnce = 2
 
-// conditionAPI helps to write conditions.
+// conditionAPI helps to write conditions. No response identifies a customer.
 type conditionAPI struct {
 	plan    *topology.Plan
 	cluster connectors.Cluster
 	turns   chan struct{} // has an element for each sample that is being read
 }
 
-// AddConditionRoutes adds the routes of conditions, for a plan with the shipped customers and actions.
-func AddConditionRoutes(r *route.Router, parts backend.Parts) {
+// addConditionRoutes adds the routes of conditions, for a plan with the shipped customers and actions.
+func addConditionRoutes(r *route.Router, parts backend.Parts) {
 	a := &conditionAPI{plan: parts.Plan, cluster: parts.Cluster, turns: make(chan struct{}, samplesAtOnce)}
 	rule := access.Allow(access.ScopeNone, access.RoleMarketer)
 	route.Add(r, route.Route{Pattern: "GET /v1/condition-terms", Rule: rule,
@@ -81,13 +81,13 @@ type ConditionCheck struct {
 	Audience  *audience.Audience `json:"audience,omitempty"`
 }
 
-type checkInput struct {
+type conditionInput struct {
 	route.ReadInput
 	Body ConditionDraft
 }
 
 // checkCondition answers 200 whatever is wrong with the condition itself, since finding that is its job.
-func (a *conditionAPI) checkCondition(ctx context.Context, in *checkInput) (*route.Response[ConditionCheck], error) {
+func (a *conditionAPI) checkCondition(ctx context.Context, in *conditionInput) (*route.Response[ConditionCheck], error) {
 	if fault := in.Body.findConsentFault(); fault != "" {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, fault)
 	}

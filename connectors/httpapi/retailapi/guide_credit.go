@@ -1,4 +1,4 @@
-package guideapi
+package retailapi
 
 import (
 	"context"
@@ -12,15 +12,15 @@ import (
 	"anabranch.dev/operators/credit"
 )
 
-// creditAPI shows an employee their own account.
-type creditAPI struct {
+// guideCreditAPI shows an employee their own account.
+type guideCreditAPI struct {
 	stages *backend.Stages
 	query  *operators.QueryPort
 }
 
-// AddCreditRoute adds the route of the caller's own credit. query is that of any employee's.
-func AddCreditRoute(r *route.Router, parts backend.Parts, query *operators.QueryPort) {
-	a := &creditAPI{stages: parts.Stages, query: query}
+// addGuideCreditRoute adds the route of the caller's own credit. query is that of any employee's.
+func addGuideCreditRoute(r *route.Router, parts backend.Parts, query *operators.QueryPort) {
+	a := &guideCreditAPI{stages: parts.Stages, query: query}
 	route.Add(r, route.Route{Pattern: "GET /v1/guide/credit", Rule: guidesOnly,
 		ID: "get-own-credit", Summary: "The credit and the points of the employee who holds the token",
 		Response: r.Schemas.DescribeAnswer(query, "Staff")}, a.getCredit)
@@ -31,7 +31,7 @@ type creditInput struct {
 	From string `query:"from" format:"date" doc:"the first day, such as 2026-11-01; default: the oldest that is kept"`
 }
 
-func (a *creditAPI) getCredit(ctx context.Context, in *creditInput) (*route.RawResponse, error) {
+func (a *guideCreditAPI) getCredit(ctx context.Context, in *creditInput) (*route.RawResponse, error) {
 	c := access.CallerOf(ctx)
 	if c.Staff == "" {
 		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "token "+c.Name+" has no credit of its own, because it has no staff id")

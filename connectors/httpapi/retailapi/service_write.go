@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"cmp"
@@ -38,8 +38,8 @@ const outcomeDuplicate = "duplicate"
 
 type outcomeResponse = route.Response[ServiceOutcome]
 
-// write is an event that is made for a request.
-type write struct {
+// serviceWrite is an event that is made for a request.
+type serviceWrite struct {
 	request   any // the handler's input, with its key
 	eventType string
 	payload   state.Visitable
@@ -47,7 +47,7 @@ type write struct {
 	at        state.Time // default: now
 }
 
-func (a *api) submitWrite(ctx context.Context, w write) (*outcomeResponse, error) {
+func (a *serviceAPI) submitWrite(ctx context.Context, w serviceWrite) (*outcomeResponse, error) {
 	// The whole request is a part of the id, so that a key which is used again can't swallow another wish.
 	request, err := json.Marshal([]any{access.CallerOf(ctx).Name, w.request})
 	if err != nil {
@@ -90,7 +90,7 @@ const awaitInterval = 10 * time.Millisecond
 
 // awaitContact waits until a write has reached a contact, which may be in another group. It returns the
 // contact as it is then, or nil if it is gone.
-func (a *api) awaitContact(ctx context.Context, name, source string, isReached func(*service.ContactView) bool) (*service.ContactView, error) {
+func (a *serviceAPI) awaitContact(ctx context.Context, name, source string, isReached func(*service.ContactView) bool) (*service.ContactView, error) {
 	for {
 		all, _, err := a.readNamesakes(ctx, name, connectors.Linearizable)
 		if err != nil {

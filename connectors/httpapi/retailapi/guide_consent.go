@@ -1,4 +1,4 @@
-package guideapi
+package retailapi
 
 import (
 	"context"
@@ -37,8 +37,8 @@ type GuideConsentOutcome struct {
 }
 
 // recordConsent makes the event itself, because a guide knows no identifier of the customer and must not name any.
-func (a *customerAPI) recordConsent(ctx context.Context, in *consentInput) (*route.Response[GuideConsentOutcome], error) {
-	served, err := a.finders.requireServedCustomer(ctx, typeCustomer, in.Body.Customer)
+func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.Response[GuideConsentOutcome], error) {
+	served, err := a.requireServedCustomer(ctx, typeCustomer, in.Body.Customer)
 	if err != nil {
 		return nil, err
 	}
@@ -65,8 +65,8 @@ func (a *customerAPI) recordConsent(ctx context.Context, in *consentInput) (*rou
 }
 
 // findStrongestIdentifier returns the identifier that keeps a consent with the person if the customer is ever split.
-func (a *customerAPI) findStrongestIdentifier(ctx context.Context, served *servedCustomer) (event.Identifier, error) {
-	members, _, err := backend.Query[customer.Members](ctx, a.stages, "customer", "members", served.Home, &customer.Question{Identifier: served.Key}, connectors.Linearizable)
+func (a *guideAPI) findStrongestIdentifier(ctx context.Context, served *servedCustomer) (event.Identifier, error) {
+	members, _, err := backend.Query[customer.Members](ctx, a.stages, "customer", "members", served.home, &customer.Question{Identifier: served.key}, connectors.Linearizable)
 	if err != nil || len(members.Keys) == 0 { // the cause would name a pseudonym
 		return event.Identifier{}, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the consent is not recorded, because the customer can't be read now; ask again")
 	}

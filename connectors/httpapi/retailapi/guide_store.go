@@ -1,4 +1,4 @@
-package guideapi
+package retailapi
 
 import (
 	"context"
@@ -34,9 +34,6 @@ func chooseStore(c *access.Caller, named string) (string, error) {
 	}
 	return named, backend.CheckKey("location", named)
 }
-
-// questionsAtOnce are asked together, so that they share the check of leadership.
-const questionsAtOnce = 32
 
 // readEach calls read for all items, several at a time, and returns the results that are not nil in the items' order.
 func readEach[T, R any](ctx context.Context, items []T, read func(context.Context, T) (*R, error)) ([]R, error) {

@@ -1,4 +1,4 @@
-package marketerapi
+package retailapi
 
 import (
 	"bytes"
@@ -18,19 +18,19 @@ import (
 	"anabranch.dev/operators/policy"
 )
 
-// CheckPolicyName refuses a caller of the policies' routes who may not read or change this one.
+// checkPolicyName refuses a caller of the policies' routes who may not read or change this one.
 // The policy's operator refuses a document with the section of another name, whoever sends it.
-func CheckPolicyName(ctx context.Context, name string) error {
+func checkPolicyName(ctx context.Context, name string) error {
 	if name == policy.NameSegments || name == policy.NameActions {
 		return nil
 	}
 	return access.CallerOf(ctx).RequireRole("the policy "+name, access.RoleOperate)
 }
 
-// AdmitPolicy refuses a document that changes more than its caller may. It ties a marketer's action policy to the version
+// admitPolicy refuses a document that changes more than its caller may. It ties a marketer's action policy to the version
 // that it was compared with, or else it could undo a cap that is published in the meantime.
-func AdmitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPublished) error {
-	if err := CheckPolicyName(ctx, p.Name); err != nil {
+func admitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPublished) error {
+	if err := checkPolicyName(ctx, p.Name); err != nil {
 		return err
 	}
 	c := access.CallerOf(ctx)

@@ -1,4 +1,4 @@
-package serviceapi
+package retailapi
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
@@ -74,7 +75,7 @@ const (
 	shownFacts  = 20
 )
 
-func (a *api) getContact(ctx context.Context, in *ContactInput) (*route.Response[ContactCard], error) {
+func (a *serviceAPI) getContact(ctx context.Context, in *ContactInput) (*route.Response[ContactCard], error) {
 	served, err := a.requireServedContact(ctx, *in)
 	if err != nil {
 		return nil, err
@@ -93,7 +94,7 @@ func (a *api) getContact(ctx context.Context, in *ContactInput) (*route.Response
 		if err := a.audit.RecordCustomers(ctx, person.Profile.Customer); err != nil {
 			return nil, err
 		}
-		card.Customer = describeCustomer(person)
+		card.Customer = describeContactCustomer(person)
 		// Alerts come from the index of lists, which may be off or being rebuilt while a customer is on the line.
 		if alerts, err := a.listAlerts(ctx, served, person); err != nil {
 			card.AlertsError = problem.Of("alerts", err).Detail
@@ -105,18 +106,18 @@ func (a *api) getContact(ctx context.Context, in *ContactInput) (*route.Response
 }
 
 // findCustomer returns nil for a contact that is nobody's.
-func (a *api) findCustomer(ctx context.Context, served *servedContact) (*customer.View, error) {
+func (a *serviceAPI) findCustomer(ctx context.Context, served *servedContact) (*customer.View, error) {
 	if served.Identifier == "" {
 		return nil, nil
 	}
-	person, err := a.finders.FindCustomer(ctx, served.Identifier)
+	person, err := a.homes.findByKey(ctx, served.Identifier, profileOnly, connectors.Linearizable)
 	if p, isProblem := errors.AsType[*problem.Problem](err); isProblem && p.Status == http.StatusNotFound {
 		return nil, nil
 	}
 	if err != nil { // the cause would show a part of a pseudonym
 		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the contact's customer can't be read now; ask again")
 	}
-	return person, nil
+	return person.View, nil
 }
 
 func describeContact(name string, v *service.ContactView) ServiceContact {
@@ -125,7 +126,7 @@ func describeContact(name string, v *service.ContactView) ServiceContact {
 		Kind: v.Kind, Medium: v.Medium, Skill: v.Skill, Order: v.Order, SKU: v.SKU}
 }
 
-func describeCustomer(person *customer.View) *ContactCustomer {
+func describeContactCustomer(person *customer.View) *ContactCustomer {
 	p := &person.Profile
 	shown := &ContactCustomer{Customer: p.Customer, Tier: p.Value.Tier, Purchases: p.Purchases,
 		Cases: append([]string{}, p.Cases...), Orders: []ContactFact{}, Timeline: []ContactFact{}}

@@ -1,4 +1,4 @@
-package guideapi
+package retailapi
 
 import (
 	"cmp"
@@ -18,19 +18,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// orderAPI lists what a store has to pick, ship and hand over.
-type orderAPI struct {
-	stages *backend.Stages
-}
-
-// AddOrderRoute adds the route of a store's open orders.
-func AddOrderRoute(r *route.Router, parts backend.Parts) {
-	a := &orderAPI{stages: parts.Stages}
-	route.Add(r, route.Route{Pattern: "GET /v1/guide/orders", Rule: guidesOnly,
-		ID: "list-guide-orders", Summary: "The orders that a store has to pick, ship or hand over, the most urgent first"}, a.listOrders)
-}
-
-type ordersInput struct {
+type guideOrdersInput struct {
 	WorkInput
 	Prefix string `query:"prefix" doc:"only orders whose number begins with this, in upper or lower case"`
 }
@@ -70,7 +58,7 @@ const (
 // rankedOrders bounds the orders that are read for one answer, since no index has their deadlines.
 const rankedOrders = 200
 
-func (a *orderAPI) listOrders(ctx context.Context, in *ordersInput) (*route.Response[GuideOrders], error) {
+func (a *guideAPI) listOrders(ctx context.Context, in *guideOrdersInput) (*route.Response[GuideOrders], error) {
 	store, err := chooseStore(access.CallerOf(ctx), in.Location)
 	if err != nil {
 		return nil, err
@@ -87,7 +75,7 @@ func (a *orderAPI) listOrders(ctx context.Context, in *ordersInput) (*route.Resp
 		if err != nil {
 			return nil, err
 		}
-		return describeOrder(s, store), nil
+		return describeGuideOrder(s, store), nil
 	})
 	if err != nil {
 		return nil, problem.Of("orders", err)
@@ -99,7 +87,7 @@ func (a *orderAPI) listOrders(ctx context.Context, in *ordersInput) (*route.Resp
 
 // findCandidates returns the numbers of a store's newest open orders, and their page. If there are more, it adds
 // those at risk: a list begins with the newest, but the oldest are the most urgent.
-func (a *orderAPI) findCandidates(ctx context.Context, store string, in *ordersInput) (numbers []string, page connectors.Page, err error) {
+func (a *guideAPI) findCandidates(ctx context.Context, store string, in *guideOrdersInput) (numbers []string, page connectors.Page, err error) {
 	q := connectors.PageQuestion{List: "orders", Prefix: in.Prefix, Limit: rankedOrders, Consistency: in.Consistency,
 		Filters: map[string][]string{operators.FilterLocation: {store}, "state": {"reserved"}}}
 	page, err = a.stages.ReadPage(ctx, q)
@@ -124,8 +112,8 @@ func (a *orderAPI) findCandidates(ctx context.Context, store string, in *ordersI
 	return slices.Compact(numbers), page, nil
 }
 
-// describeOrder returns nil if the store has nothing to do for an order. It says nothing of other places.
-func describeOrder(s *order.State, store string) *GuideOrder {
+// describeGuideOrder returns nil if the store has nothing to do for an order. It says nothing of other places.
+func describeGuideOrder(s *order.State, store string) *GuideOrder {
 	o := &GuideOrder{Order: s.Order, Placed: route.WallTime(s.Placed), IsPickup: s.Pickup != nil && s.Pickup.Location == store, Lines: []GuideLine{}}
 	isHeldElsewhere := false
 	for _, l := range s.Lines {

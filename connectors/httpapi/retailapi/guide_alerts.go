@@ -1,4 +1,4 @@
-package guideapi
+package retailapi
 
 import (
 	"cmp"
@@ -52,7 +52,7 @@ const (
 var urgentKinds = []string{event.AlertUnsoldExit, event.AlertAcceptOverdue, event.AlertReadyOverdue, event.AlertShipOverdue,
 	event.AlertOutOfStock, event.AlertCollectOverdue, event.AlertDeliveryMismatch, event.AlertMisplaced, event.AlertDiscrepancy}
 
-func (a *customerAPI) listAlerts(ctx context.Context, in *WorkInput) (*route.Response[GuideAlerts], error) {
+func (a *guideAPI) listAlerts(ctx context.Context, in *WorkInput) (*route.Response[GuideAlerts], error) {
 	c := access.CallerOf(ctx)
 	store, err := chooseStore(c, in.Location)
 	if err != nil {
@@ -78,7 +78,7 @@ func (a *customerAPI) listAlerts(ctx context.Context, in *WorkInput) (*route.Res
 }
 
 // listWaiting reads the alerts about customers by themselves, so that a flood of others can't hide one.
-func (a *customerAPI) listWaiting(ctx context.Context, store string, consistency connectors.Consistency) (items []*action.AlertItem, index uint64, err error) {
+func (a *guideAPI) listWaiting(ctx context.Context, store string, consistency connectors.Consistency) (items []*action.AlertItem, index uint64, err error) {
 	for _, q := range []connectors.PageQuestion{
 		{Filters: map[string][]string{"about": {action.AboutStock, action.AboutStore}, "state": {action.StateOpen}}},
 		{Filters: map[string][]string{"about": {action.AboutCustomer}, "state": {action.StateOpen, action.StateAcknowledged}},
@@ -116,17 +116,17 @@ func rankAlert(item *action.AlertItem, staff string) int {
 	return firstOfStock + len(urgentKinds)
 }
 
-func (a *customerAPI) describeAlert(ctx context.Context, item *action.AlertItem, consistency connectors.Consistency) (*GuideAlert, error) {
+func (a *guideAPI) describeAlert(ctx context.Context, item *action.AlertItem, consistency connectors.Consistency) (*GuideAlert, error) {
 	shown := &GuideAlert{ID: item.ID, Time: route.WallTime(item.Time), State: item.State, About: item.About, Kind: item.Kind, Staff: item.Staff}
 	var served *servedCustomer
 	if item.About == action.AboutCustomer {
 		var err error
-		if served, err = a.finders.findServedCustomer(ctx, typeCustomer, item.Customer); served == nil {
+		if served, err = a.findServedCustomer(ctx, typeCustomer, item.Customer); served == nil {
 			return shown, err
 		}
 		shown.Customer = served.Profile.Customer
 	}
-	answer, _, err := a.finders.FindAlert(ctx, item.ID, consistency)
+	answer, _, err := findAlert(ctx, a.stages, item.ID, consistency)
 	if errors.Is(err, connectors.ErrNotFound) { // it has just been forgotten
 		return nil, nil
 	}
