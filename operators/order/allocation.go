@@ -6,8 +6,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/consignment"
-	"anabranch.dev/operators/order/couponuse"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
@@ -64,7 +62,7 @@ type Allocation struct {
 	// For places that can't serve, and pickups that are shipped to their store.
 	Deletions operators.Broadcast[reference.Deletion] `name:"deleted_locations"`
 	Consign   operators.Out[event.ConsignmentMoved]   `name:"consignment.moved" since:"feature.ShipToStore"`
-	consigned operators.Table[consignment.Goods]      `name:"consigned" lifetime:"Lifetime"`
+	consigned operators.Table[consignedGoods]         `name:"consigned" lifetime:"Lifetime"`
 
 	// With the capacities.
 	CapacityAnswered operators.In[event.AvailabilityAnswered]   `name:"capacity.answered" call:"takeCapacityAnswer"`
@@ -118,9 +116,9 @@ type Allocation struct {
 	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.Deadlines"` // key decision id
 	misses          operators.Table[deadline.Miss]       `name:"misses" lifetime:"Lifetime"`
 	// For coupons.
-	CouponUsed operators.In[event.CouponUse]                         `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
-	Coupons    couponuse.Book                                        `opts:"part"`
-	fateQuery  operators.Query[operators.NoQuestion, couponuse.Fate] `name:"fate" call:"reader.answerFate"`
+	CouponUsed operators.In[event.CouponUse]               `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
+	Coupons    couponBook                                  `opts:"part"`
+	fateQuery  operators.Query[operators.NoQuestion, Fate] `name:"fate" call:"reader.answerFate"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`

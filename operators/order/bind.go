@@ -2,10 +2,8 @@ package order
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/deadline"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/statistics/journal"
@@ -47,7 +45,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
 	o.shared.data.deadlines = a.reader.deadlines
 	o.shared.data.network.Atlas.Deletions = a.Deletions
-	o.consignments = consignment.Book{Rows: &o.rows, Goods: a.consigned, Parcels: a.parcels, Progress: a.progress, Moved: a.Consign}
+	o.consignments = consignmentBook{rows: &o.rows, goods: a.consigned, parcels: a.parcels, progress: a.progress, Moved: a.Consign}
 
 	o.coupons = &a.Coupons
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
@@ -81,7 +79,7 @@ func (o *Order) bindParts(a *Allocation) {
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
 		stepTimer: a.stepTimer}
 
-	o.matcher = linematch.Matcher{Rows: &o.rows, Documents: &a.documentLog}
+	o.matcher = matcher{call: c, rows: &o.rows, documentLog: &a.documentLog}
 	o.versionLog = versionLog{call: c, sentLines: a.sentLines, rows: &o.rows, parking: &a.parking, documentLog: &a.documentLog,
 		documents: a.documents, versions: a.versions}
 	o.canceller = canceller{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, releaser: &o.releaser,
@@ -114,7 +112,8 @@ func (o *Order) bindParts(a *Allocation) {
 		watcher: &o.watcher, picking: &o.picking, Locations: a.Locations}
 	o.enforcer = enforcer{watcher: &o.watcher, changes: &o.changes, mover: &o.mover, parking: &a.parking, Alert: a.Alert,
 		AlertRegistered: a.AlertRegistered, PlaceServed: a.PlaceServed, PlaceObserved: a.PlaceObserved}
-	o.importer = importer{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes,
+	o.pastSales = pastSales{call: c, rows: &o.rows, marks: &a.Marks, writer: &o.reporter.counter.Writer}
+	o.importer = importer{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, sales: &o.pastSales,
 		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,
 		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, marks: &a.Marks, shortages: a.shortages,

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -21,7 +20,7 @@ type canceller struct {
 	totals   *totalSender
 	notifier *notifier
 	releaser *releaser
-	matcher  *linematch.Matcher
+	matcher  *matcher
 
 	removals operators.Table[Removal]
 }
@@ -29,7 +28,7 @@ type canceller struct {
 // applyCancel cancels unshipped units: backordered first, then reserved, newest first, then failed
 // and expired.
 func (cn *canceller) applyCancel(p *Parked) error {
-	lines, given, err := cn.matcher.MatchLines(cn.c, p)
+	lines, given, err := cn.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}

@@ -5,15 +5,11 @@
 // The other children have one job each:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
-//   - pastsales counts an imported order in the reports of sales.
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
-//   - linematch finds the lines that a later event or a new version means.
-//   - consignment follows the goods that are shipped to the store of a pickup.
 //   - importmark says whether an imported row is new, known or a conflict.
 //   - money says what its units are worth once the discounts are spread over them.
-//   - couponuse tells its coupons when it comes to nothing.
 //   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
 // # The life of an order
@@ -44,7 +40,8 @@
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
 // sentlines.go completes an order that arrives as one row for each line.
 // quote.go runs steps 1 to 6 without storing or sending anything.
-// imported.go takes in what another system has sold and served.
+// imported.go takes in what another system has sold and served, and pastsales.go counts it in the reports.
+// match.go finds the lines that a later event means. coupons.go gives the coupons of a void order back.
 //
 // # Invariants
 //

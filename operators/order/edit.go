@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
@@ -31,7 +30,7 @@ type editor struct {
 	notifier *notifier
 	releaser *releaser
 	saga     *saga
-	matcher  *linematch.Matcher
+	matcher  *matcher
 	handover *handover
 	watcher  *watcher
 
@@ -65,11 +64,11 @@ func (ed *editor) applyEdit(p *Parked) error {
 	if err != nil {
 		return err
 	}
-	linematch.KeepShipped(edits, ed.level >= feature.ShipmentsAsSent)
+	keepShipped(edits, ed.level >= feature.ShipmentsAsSent)
 	b := editBatch{releaseBatch: ed.releaser.newReleaseBatch(), removals: ed.removals, edit: p, released: ed.totals.newTotal(trade.OutcomeReleased)}
 	var before, after trade.Worth
 	for i := range edits {
-		l := &edits[i].Line
+		l := &edits[i].line
 		before.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
 		if err := b.editLine(&edits[i]); err != nil {
 			return err
@@ -80,10 +79,10 @@ func (ed *editor) applyEdit(p *Parked) error {
 		return err
 	}
 	ed.rows.NoteRemovedBundles(p.Lines)
-	linematch.NumberLines(edits)
+	numberLines(edits)
 	waits := false
 	for i := range edits {
-		l := &edits[i].Line
+		l := &edits[i].line
 		ed.rows.SetLine(l)
 		ed.rows.AddDemand(l, l.Quantity-l.Accounted(), false)
 		waits = waits || l.Backordered > 0
@@ -125,7 +124,7 @@ func (ed *editor) applyEdit(p *Parked) error {
 }
 
 // listEdits pairs the order's lines with those of a new version. Goods and lines without stock are never a pair.
-func (ed *editor) listEdits(p *Parked) ([]linematch.Edit, error) {
+func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 	lines := ed.rows.CopyLines()
 	switch cancelled := isCancelled(ed.rows.ListLines(nil)); {
 	case ed.head.IsReservation():
@@ -145,7 +144,7 @@ func (ed *editor) listEdits(p *Parked) ([]linematch.Edit, error) {
 			wanted = resolved
 		}
 		if ed.head.ReadExtras().Bundles {
-			wanted = ed.matcher.KeepRecipes(ed.level, wanted, p.Lines)
+			wanted = ed.matcher.keepRecipes(wanted, p.Lines)
 		}
 	}
 	for _, w := range wanted { // the order's own recipes may have more of a part than the product's
@@ -153,21 +152,21 @@ func (ed *editor) listEdits(p *Parked) ([]linematch.Edit, error) {
 			return nil, err
 		}
 	}
-	var edits []linematch.Edit
+	var edits []lineEdit
 	for _, withoutStock := range []bool{false, true} {
-		edits = append(edits, linematch.PairLines(
+		edits = append(edits, pairLines(
 			slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return l.WithoutStock != withoutStock }),
 			slices.DeleteFunc(slices.Clone(wanted), func(w event.ResolvedLine) bool { return w.WithoutStock != withoutStock }))...)
 	}
-	slices.SortStableFunc(edits, func(a, b linematch.Edit) int { return cmp.Compare(uint64(a.Line.Line-1), uint64(b.Line.Line-1)) }) // new ones last
+	slices.SortStableFunc(edits, func(a, b lineEdit) int { return cmp.Compare(uint64(a.line.Line-1), uint64(b.line.Line-1)) }) // new ones last
 	for i := range edits {
 		e := &edits[i]
-		if was := e.Line.Bundle; was != nil && e.Want.Bundle != nil && e.Line.Shipped > 0 && ed.level >= feature.WideSums {
-			e.Want.Bundle = new(*e.Want.Bundle)
-			e.Want.Bundle.UnitPrice = was.UnitPrice // the part keeps its own price, and with that its share
+		if was := e.line.Bundle; was != nil && e.want.Bundle != nil && e.line.Shipped > 0 && ed.level >= feature.WideSums {
+			e.want.Bundle = new(*e.want.Bundle)
+			e.want.Bundle.UnitPrice = was.UnitPrice // the part keeps its own price, and with that its share
 		}
-		if e.Want.SKU != "" {
-			ed.head.MarkLine(&e.Line, &e.Want)
+		if e.want.SKU != "" {
+			ed.head.MarkLine(&e.line, &e.want)
 		}
 	}
 	return edits, nil

@@ -3,7 +3,6 @@ package order
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 )
 
@@ -18,14 +17,14 @@ type editBatch struct {
 }
 
 // editLine sets a line's quantity and price. Units that need an attempt are left unaccounted.
-func (b *editBatch) editLine(e *linematch.Edit) error {
-	l, before := &e.Line, e.Line
+func (b *editBatch) editLine(e *lineEdit) error {
+	l, before := &e.line, e.line
 	l.NoteFailed(b.level)
-	if e.Want.SKU != "" && e.Want.Decimals != l.Decimals {
-		return operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", e.Want.Line.Line, e.Want.Decimals, l.Decimals)
+	if e.want.SKU != "" && e.want.Decimals != l.Decimals {
+		return operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", e.want.Line.Line, e.want.Decimals, l.Decimals)
 	}
 	// Cancelled units go first: a shop may report one removal both ways.
-	fewer := max(0, l.Quantity-e.Want.Quantity)
+	fewer := max(0, l.Quantity-e.want.Quantity)
 	fewer -= orderrow.TakeUnits(&l.Cancelled, fewer)
 	l.Substituted = min(l.Substituted, l.Cancelled)
 	b.recordRemoval(l.SKU, fewer)
@@ -37,9 +36,9 @@ func (b *editBatch) editLine(e *linematch.Edit) error {
 	l.AddFormer(b.c, b.taken, false)
 	// The next attempt counts the failed units anew.
 	addDifference(&b.failed, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
-	l.Quantity, l.Failed = e.Want.Quantity, 0
-	if e.Want.SKU != "" && l.Shipped == 0 {
-		l.UnitPrice = e.Want.UnitPrice
+	l.Quantity, l.Failed = e.want.Quantity, 0
+	if e.want.SKU != "" && l.Shipped == 0 {
+		l.UnitPrice = e.want.UnitPrice
 	}
 	addDifference(&b.ordered, &before, l)
 
@@ -49,7 +48,7 @@ func (b *editBatch) editLine(e *linematch.Edit) error {
 	}
 	b.removed = before.AppendNotice(b.removed, bought, before.UnitPrice)
 	if buys > 0 {
-		b.added = append(b.added, event.Line{Line: e.Want.Line.Line, SKU: l.SKU, Quantity: buys, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+		b.added = append(b.added, event.Line{Line: e.want.Line.Line, SKU: l.SKU, Quantity: buys, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 	}
 	return nil
 }

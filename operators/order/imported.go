@@ -10,10 +10,8 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/pastsales"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
@@ -28,10 +26,10 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 	if how == "" || c.Level() < feature.HistoryCounts {
 		return order.importRow(e, known)
 	}
-	sales := order.importer.newSalesCounter()
-	sales.AdoptOrder(how == ImportedOpen, order.importer.readPastShipped)
+	sales := &order.pastSales
+	sales.adoptOrder(how == ImportedOpen, order.importer.readPastShipped)
 	if e.Shipped != nil {
-		sales.RecountShipment(newPastShipment(c, e.Shipped))
+		sales.recountShipment(newPastShipment(c, e.Shipped))
 	}
 	err := order.importRow(e, known)
 	if errors.Is(err, operators.ErrDuplicate) {
@@ -75,7 +73,8 @@ type importer struct {
 	changes      *changeLog
 	notifier     *notifier
 	reporter     *reporter
-	matcher      *linematch.Matcher
+	matcher      *matcher
+	sales        *pastSales
 	placer       *placer
 	returns      *orderReturns
 	parking      *parking
@@ -90,10 +89,6 @@ type importer struct {
 	shortages   operators.Table[Shortage]
 	Policies    operators.Broadcast[event.Policy]
 	expiryTimer operators.Timer
-}
-
-func (im *importer) newSalesCounter() pastsales.Counter {
-	return pastsales.Counter{Call: im.c, Rows: im.rows, Marks: im.marks, Writer: &im.reporter.counter.Writer}
 }
 
 func (im *importer) importPlacement(imported *event.OrderImported, known bool) error {
@@ -131,7 +126,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 		im.reportPastDemand(l, location, l.Quantity, 1)
 	}
 	sum.emit()
-	im.newSalesCounter().CountChange(nil)
+	im.sales.countChange(nil)
 	if t.Location != "" {
 		im.Counted.Emit(c, t.Location, event.CountOrder(t.Location, t.Channel, im.head.Placed, t.Customer))
 	}
@@ -192,11 +187,10 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	sum := im.totals.newTotal(outcome)
 	var changed []event.Line
 	var sent []event.ChangedLine
-	var moved []pastsales.Units
-	var worth pastsales.Worth
-	sales := im.newSalesCounter()
+	var moved []unitRange
+	var worth shippedWorth
 	if p.Kind == kindCancelled {
-		worth = sales.ReadWorth()
+		worth = im.sales.readWorth()
 	}
 	for _, g := range given {
 		l, _ := im.rows.ReadLine(g.Line)
@@ -210,7 +204,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 		changed = l.AppendNotice(changed, units, price)
 		if p.Kind == kindShipped && units > 0 {
 			named := im.readPastShipped(&l)
-			moved = append(moved, pastsales.Units{Line: l.Line, From: named - units, Until: named})
+			moved = append(moved, unitRange{line: l.Line, from: named - units, until: named})
 		}
 		if p.Kind == kindShipped && units > 0 && !l.WithoutStock {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
@@ -223,9 +217,9 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	switch {
 	case p.Kind == kindCancelled:
 		money.NoteCancellation(im.level, im.rows, changed, changed)
-		sales.CountChange(worth)
+		im.sales.countChange(worth)
 	case im.level >= feature.HistoryCounts:
-		sales.MoveShipped(p, moved)
+		im.sales.moveShipped(p, moved)
 	case policy.CountsSales(im.c, im.Policies):
 		im.reporter.counter.CountShipment(im.c, p.Time, sent, changed, 1)
 	}
@@ -235,7 +229,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 // matchPastLines finds a document's lines by their SKUs. Without any it returns all, with 0 for "whatever is left".
 func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if len(p.Lines) == 0 {
-		lines, given, err := im.matcher.MatchLines(im.c, p)
+		lines, given, err := im.matcher.matchLines(p)
 		hasShipped := func(l Line) bool { return im.readPastShipped(&l) > 0 }
 		if p.Kind == kindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
 			// What has shipped keeps its share of the discounts.
@@ -247,8 +241,8 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if p.Kind == kindCancelled && im.head.ReadExtras().Imported == ImportedOpen {
 		room = kindCancelled
 	}
-	given, _ := im.matcher.ReadSigns(im.level, p)
-	return im.matcher.SpreadLines(im.level, orderrow.ExpandBundles(im.level, im.rows, given, room), room)
+	given, _ := im.matcher.readSigns(p)
+	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, im.rows, given, room), room)
 }
 
 // cancelPastUnits leaves what an open order holds or has shipped as it is.

@@ -33,8 +33,7 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 	wanted, sum := map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line
-	sales := im.newSalesCounter()
-	worth := sales.ReadWorth()
+	worth := im.sales.readWorth()
 	for _, l := range im.rows.CopyLines() {
 		sent := l.DescribeSent()
 		at, named := positions[sent.Line]
@@ -62,7 +61,7 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		im.rows.SetLine(&l)
 	}
 	sum.emit()
-	sales.CountChange(worth)
+	im.sales.countChange(worth)
 	if len(shipped) > 0 {
 		im.reporter.noteShippers(shipped, 1)
 		im.changes.recordChange(event.OrderChanged{Change: event.ChangeShipped, At: im.head.Placed, Because: "imported", Lines: shipped})

@@ -6,9 +6,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/consignment"
-	"anabranch.dev/operators/order/couponuse"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -32,8 +29,8 @@ type Order struct {
 	releaser releaser
 	watcher  watcher
 
-	consignments consignment.Book
-	coupons      *couponuse.Book
+	consignments consignmentBook
+	coupons      *couponBook
 
 	// The attempt.
 	requester requester
@@ -42,7 +39,7 @@ type Order struct {
 	saga      saga
 
 	// Versions, and the events of a decided order.
-	matcher     linematch.Matcher
+	matcher     matcher
 	versionLog  versionLog
 	canceller   canceller
 	handover    handover
@@ -53,6 +50,7 @@ type Order struct {
 	voider      voider
 	returns     orderReturns
 	reallocator reallocator
+	pastSales   pastSales
 	importer    importer
 	mover       mover
 	intervener  intervener

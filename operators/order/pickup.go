@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
@@ -47,7 +46,7 @@ type picking struct {
 	releaser *releaser
 	watcher  *watcher
 
-	consignments *consignment.Book
+	consignments *consignmentBook
 	progress     operators.Table[Progress]
 }
 
@@ -56,9 +55,9 @@ type picking struct {
 func (pk *picking) applyProgress(p *Parked) error {
 	newest, ready := map[string]int64{}, p.Kind == kindPicked
 	x, hasArrived := pk.head.ReadExtras(), false
-	isOvertaken := x.Consigned > 0 && pk.consignments.HasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival
+	isOvertaken := x.Consigned > 0 && pk.consignments.hasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival
 	if ready && x.Consigned > 0 && !isOvertaken {
-		hasArrived = pk.consignments.Receive(pk.c, cmp.Or(p.Location, x.Store), p.Time)
+		hasArrived = pk.consignments.receiveGoods(pk.c, cmp.Or(p.Location, x.Store), p.Time)
 	}
 	awaitsGoods := isOvertaken || pk.rows.AwaitsSource()
 	var locations []string
@@ -74,7 +73,7 @@ func (pk *picking) applyProgress(p *Parked) error {
 			}
 		}
 	}
-	if len(locations) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.HasSentFrom(pk.c, p.Location)) {
+	if len(locations) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.hasSentFrom(pk.c, p.Location)) {
 		return nil
 	}
 	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -22,7 +21,7 @@ type reallocator struct {
 	releaser *releaser
 	reporter *reporter
 	saga     *saga
-	matcher  *linematch.Matcher
+	matcher  *matcher
 
 	AskBackorder operators.Out[event.BackorderRequested]
 	PlaceServed  operators.Out[event.PlaceServed]
@@ -32,7 +31,7 @@ type reallocator struct {
 
 // applyRejection excludes a place that can't serve the order and starts another attempt.
 func (ra *reallocator) applyRejection(p *Parked) error {
-	lines, given, err := ra.matcher.MatchLines(ra.c, p)
+	lines, given, err := ra.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}

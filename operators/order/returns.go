@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
@@ -194,7 +193,7 @@ type orderReturns struct {
 	totals       *totalSender
 	notifier     *notifier
 	reporter     *reporter
-	matcher      *linematch.Matcher
+	matcher      *matcher
 	returnBooker *returnBooker
 
 	Products operators.Broadcast[event.Product]
@@ -203,7 +202,7 @@ type orderReturns struct {
 
 // applyReturn takes goods of an order back: at most what was shipped and has not come back.
 func (rt *orderReturns) applyReturn(p *Parked) error {
-	lines, given, err := rt.matcher.MatchLines(rt.c, p)
+	lines, given, err := rt.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}
@@ -258,7 +257,7 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 	return nil
 }
 
-// listDeductions returns the lines of a return that [linematch.Matcher.ReadSigns] leaves out, since the order has none for them.
+// listDeductions returns the lines of a return that [matcher.readSigns] leaves out, since the order has none for them.
 func (rt *orderReturns) listDeductions(p *Parked) ([]event.Line, error) {
 	if !trade.HasMinusSign(rt.level, p.Lines) {
 		return nil, nil

@@ -9,9 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
-	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -31,10 +29,10 @@ type shipping struct {
 	reporter    *reporter
 	releaser    *releaser
 	watcher     *watcher
-	matcher     *linematch.Matcher
+	matcher     *matcher
 	documentLog *documentLog
 
-	consignments   *consignment.Book
+	consignments   *consignmentBook
 	SettleCapacity operators.Out[event.HoldSettled]
 	Locations      operators.Broadcast[event.Location]
 	Products       operators.Broadcast[event.Product]
@@ -87,7 +85,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	}
 
 	if x := sh.head.ReadExtras(); x.Consigned > 0 && slices.ContainsFunc(s.sent.claims, func(k claimParts) bool { return x.IsOnItsWay(k.attempt) }) {
-		sh.consignments.Receive(sh.c, x.Store, p.Time) // what is handed over has arrived
+		sh.consignments.receiveGoods(sh.c, x.Store, p.Time) // what is handed over has arrived
 	}
 	if !planted.Is("allocation: goods that were not reserved stay on the shelf") || s.unreserved == nil {
 		s.sent.settleParts(p)
@@ -142,7 +140,7 @@ func (sh *shipping) applyCumulative(p *Parked) error {
 // is, it means what was reserved there before, or else the whole order, provided that nothing of it has left yet.
 func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 	p := s.p
-	lines, given, err := sh.matcher.MatchLines(sh.c, p)
+	lines, given, err := sh.matcher.matchLines(p)
 	if err != nil {
 		return nil, err
 	}

@@ -66,7 +66,7 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 // replaceUnits cancels units of an SKU that a substitute replaces, first those at the shipment's location. It
 // returns their reserved parts and their price.
 func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []event.HoldPart, paid state.Decimal, err error) {
-	given, err := sh.matcher.SpreadLines(sh.level, []event.Line{{SKU: sku, Quantity: units}}, kindShipped)
+	given, err := sh.matcher.spreadLines([]event.Line{{SKU: sku, Quantity: units}}, kindShipped)
 	if err != nil {
 		return nil, 0, operators.Rejectf(CodeLineUnknown, "the order has no SKU %q to replace", sku)
 	}

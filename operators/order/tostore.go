@@ -8,48 +8,47 @@ import (
 	"anabranch.dev/state"
 )
 
-// sendToStore books a shipment to the store of a pickup; see package consignment.
+// sendToStore books a shipment to the store of a pickup; see consignment.go.
 func (sh *shipping) sendToStore(p *Parked) error {
 	if len(p.Substitutes) > 0 {
 		return operators.Rejectf(CodeSubstituteInvalid, "send substitutes to the store with stock.transferred, and name them in order.collected")
 	}
-	lines, given, err := sh.matcher.MatchLines(sh.c, p)
+	lines, given, err := sh.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}
-	store, sent, replaced := sh.head.ReadExtras().Store, sh.releaser.newReleaseBatch(), sh.releaser.newReleaseBatch()
+	store := sh.head.ReadExtras().Store
 	kept := max(sh.shared.load().policy.Allocation.ReservationTTL, 7*state.Day) // a short reservation must not end on the road
 	expires := max(operators.Present(sh.c)+kept, sh.head.PromisedBy+kept, sh.head.Expiry)
-	k := sh.consignments.NewPacker(sh.c, p, sh.Locations.Get(sh.c, store), expires)
-	k.TakeSent, k.TakeReplaced, k.CancelBackorder = sent.takeParts, replaced.takeParts, sh.releaser.cancelBackorder
-	exceeded := k.Pack(lines, given)
+	k := sh.newPacker(p, sh.Locations.Get(sh.c, store), expires)
+	exceeded := k.packLines(lines, given)
 	switch {
 	case exceeded != 0:
 		return operators.Rejectf(CodeShipExceeds, "line %d: more than was to be sent to %s; book the rest with stock.transferred", exceeded, store)
-	case len(k.Lines) == 0 && p.Cumulative:
+	case len(k.lines) == 0 && p.Cumulative:
 		return nil
-	case len(k.Lines) == 0:
+	case len(k.lines) == 0:
 		return operators.Rejectf(CodeShipExceeds, "nothing is left to be sent to %s; report the handover as order.collected", store)
 	}
-	sh.consignments.Send(sh.c, k, intake.TrimDocument(p.Document), p.Time)
-	sent.sendParcels(p.Document)
-	sent.creditPlaces()
-	sh.watcher.noteShipment(sent)
-	replaced.releaseParts(reasonElsewhere)
-	if len(sent.attempts) > 0 && p.Location != "" {
-		sh.reporter.observeDeadline(p.Location, sent.attempts[0].attempt, 0, p.Time)
+	sh.consignments.sendGoods(sh.c, k, intake.TrimDocument(p.Document), p.Time)
+	k.sent.sendParcels(p.Document)
+	k.sent.creditPlaces()
+	sh.watcher.noteShipment(k.sent)
+	k.replaced.releaseParts(reasonElsewhere)
+	if len(k.sent.attempts) > 0 && p.Location != "" {
+		sh.reporter.observeDeadline(p.Location, k.sent.attempts[0].attempt, 0, p.Time)
 	}
-	if k.IsAwaited { // what the store holds waits for them
+	if k.isAwaited { // what the store holds waits for them
 		sh.releaser.setExpiry(expires)
 	}
 	revived := sh.totals.newTotal(trade.OutcomeAllocated)
-	for _, l := range k.Revived {
+	for _, l := range k.revived {
 		revived.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
 	revived.emit()
 	sh.changes.publishChange(event.OrderChanged{Change: event.ChangeSentToStore, At: p.Time, Document: p.Document, Location: store,
-		Lines: k.Lines, Transfer: event.NameConsignment(sh.c.Key(), k.AtStore.Attempt)})
-	return sh.notifier.notifyCustomer(&Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.Unlost)
+		Lines: k.lines, Transfer: event.NameConsignment(sh.c.Key(), k.atStore.Attempt)})
+	return sh.notifier.notifyCustomer(&Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.unlost)
 }
 
 // isConsignment reports whether the last shipment with a document went to the store.
@@ -62,7 +61,7 @@ func (vd *voider) isConsignment(document string) (is bool) {
 
 // voidConsignment puts goods that were on their way back on their shelves, and allocates them again.
 func (vd *voider) voidConsignment(p *Parked) error {
-	claims, source := vd.consignments.Void(vd.c, p.Document, p.Time)
+	claims, source := vd.consignments.voidGoods(vd.c, p.Document, p.Time)
 	if len(claims) == 0 {
 		return operators.Rejectf(CodeVoidExceeds, "shipment %q has arrived at the store", p.Document)
 	}

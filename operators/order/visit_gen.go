@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
@@ -130,7 +129,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Shortfall = operators.On(d, "shortfall.found", o.handleShortfall)
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.handleSupply)
 	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
-	o.consigned = operators.Keeps[consignment.Goods](d, "consigned", operators.Lifetime(Lifetime))
+	o.consigned = operators.Keeps[consignedGoods](d, "consigned", operators.Lifetime(Lifetime))
 	o.CapacityAnswered = operators.On(d, "capacity.answered", o.takeCapacityAnswer)
 	o.CapacityHeld = operators.On(d, "capacity.hold.answered", o.takeCapacityHold)
 	o.ReturnMatched = operators.On(d, "return.matched", o.bookMatchedReturn)
@@ -212,6 +211,13 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 }
 
 // Declare implements [operators.Operator].
+func (o *couponBook) Declare(d *operators.Declaration) {
+	o.Changed = operators.Emits[event.CouponUse](d, "use.changed")
+	o.Changed.Since = feature.CouponReturns
+	o.uses = operators.Keeps[event.CouponUse](d, "coupon_uses", operators.MaxRows(maxCouponUses), operators.Lifetime(event.CouponsKept))
+}
+
+// Declare implements [operators.Operator].
 func (o *Requests) Declare(d *operators.Declaration) {
 	o.Made = operators.On(d, "request.made", o.registerRequest)
 	o.Made.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.RequestMade); return e.Key }}
@@ -219,6 +225,36 @@ func (o *Requests) Declare(d *operators.Declaration) {
 	o.Clock.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.ClockMoved); return e.Key }}
 	o.Clock.Since = feature.Imports
 	o.contents = operators.Keeps[RequestContent](d, "contents", operators.MaxRows(1), operators.Lifetime(RequestLifetime))
+}
+
+func (x *consignedGoods) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).Int(x.Claim).String(x.Store).Structs(e, len(x.From), func(i int) state.Visitable { return &x.From[i] }).Int(int64(x.Sent)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Int(&x.Claim).String(&x.Store)
+		state.VisitStructs(v, "from", &x.From)
+		d.Fields(1).Int((*int64)(&x.Sent))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33+len(x.SKU)+len(x.Store)).AddStructs(len(x.From), func(i int) state.Visitable { return &x.From[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("claim", &x.Claim)
+		v.String("store", &x.Store)
+		state.VisitStructs(v, "from", &x.From)
+		v.Time("sent", &x.Sent)
+	}
+}
+
+func (x *Fate) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Void))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Void)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("void", &x.Void)
+	}
 }
 
 func (x *Explanation) Visit(v state.Visitor) {

@@ -7,9 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/consignment"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/linematch"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 )
@@ -53,11 +51,11 @@ type voider struct {
 	reporter    *reporter
 	releaser    *releaser
 	saga        *saga
-	matcher     *linematch.Matcher
+	matcher     *matcher
 	documentLog *documentLog
 	decisionLog *decisionLog
 
-	consignments *consignment.Book
+	consignments *consignmentBook
 	MoveGoods    operators.Out[event.GoodsMoved]
 	documents    operators.Table[Document]
 }
@@ -146,7 +144,7 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 func (vd *voider) checkVoid(p *Parked) error {
 	meant := *p
 	if len(p.Lines) > 0 {
-		_, given, err := vd.matcher.MatchLines(vd.c, p)
+		_, given, err := vd.matcher.matchLines(p)
 		if err != nil {
 			return err
 		}
@@ -213,7 +211,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 	if len(p.Lines) == 0 && others {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
 	}
-	lines, given, err := vd.matcher.MatchLines(vd.c, p)
+	lines, given, err := vd.matcher.matchLines(p)
 	if err != nil {
 		return nil, err
 	}

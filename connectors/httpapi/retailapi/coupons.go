@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/couponuse"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 )
 
@@ -102,7 +102,7 @@ func (a *couponAPI) findVoidOrder(ctx context.Context, id string) string {
 	if err != nil || answer.Unfollowed == "" {
 		return ""
 	}
-	fate, _, err := backend.Query[couponuse.Fate](ctx, a.stages, "allocation", "fate", answer.Unfollowed, &operators.NoQuestion{}, connectors.Linearizable)
+	fate, _, err := backend.Query[order.Fate](ctx, a.stages, "allocation", "fate", answer.Unfollowed, &operators.NoQuestion{}, connectors.Linearizable)
 	if err != nil || !fate.Void {
 		return ""
 	}

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/couponuse"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 )
 
@@ -30,7 +30,7 @@ func TestCouponCheck(t *testing.T) {
 			if q, is := q.(*coupon.CheckQuestion); is {
 				return &coupon.CheckAnswer{Check: coupon.Check{Accepted: key == id && q.VoidOrder == "O1"}, Unfollowed: "O1"}, 1, nil
 			}
-			return &couponuse.Fate{Void: void && key == "O1"}, 1, nil
+			return &order.Fate{Void: void && key == "O1"}, 1, nil
 		}}
 		w := call(t, newHandler(t, c, nil), "POST", "/v1/coupon-checks", fmt.Sprintf(`{"code":%q}`, pseudonyms.CouponCode(id)))
 		if want := fmt.Sprint(`"accepted":`, void); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), want) || len(c.Submitted) > 0 {

@@ -1,5 +1,5 @@
 // Package counting tells the reports what becomes of a live order: what it sells, how it is decided, who rejects it and
-// whether its promise is kept. It changes nothing that an order decides by. Package pastsales counts imported orders.
+// whether its promise is kept. It changes nothing that an order decides by. ../pastsales.go counts imported orders.
 //
 // Start at [Counter]. Its callers check that counting is switched on.
 package counting

@@ -1,10 +1,9 @@
-package consignment
+package order
 
 import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
@@ -12,43 +11,38 @@ import (
 	"anabranch.dev/state"
 )
 
-// TakeFunc takes up to some units off a line's parts that match, and returns how many.
-type TakeFunc func(l *orderrow.Line, units int64, newest bool, matches func(*orderrow.ReservedPart) bool) int64
+// packer turns the lines of one shipment into a consignment.
+type packer struct {
+	*call
+	sent, replaced *releaseBatch // the reserved parts that leave, and those that other goods replace
 
-// Packer turns the lines of one shipment into a consignment.
-type Packer struct {
-	// How the order ends what it holds or waits for. The caller sets these.
-	TakeSent, TakeReplaced TakeFunc
-	CancelBackorder        func(l *orderrow.Line, units int64) int64
+	atStore orderrow.ReservedPart // what the parts become, without quantity and decision
+	lines   []event.ChangedLine   // what has left where
+	revived []event.Line          // of that, what was reserved nowhere and now is
+	unlost  []event.Line          // of that, what had failed
 
-	AtStore orderrow.ReservedPart // what the parts become, without quantity and decision
-	Lines   []event.ChangedLine   // what has left where
-	Revived []event.Line          // of that, what was reserved nowhere and now is
-	Unlost  []event.Line          // of that, what had failed
+	isAwaited bool // the order wants some of it
 
-	IsAwaited bool // the order wants some of it
-
-	c        operators.Context
-	book     *Book
-	head     *orderrow.Head
+	book     *consignmentBook
 	shipment *intake.Parked
 	skus     []string
 	parts    map[string][]event.ConsignedPart // by SKU
 }
 
-// NewPacker begins the order's next consignment. store is nil if it is not described any more.
-func (b *Book) NewPacker(c operators.Context, shipment *intake.Parked, store *event.Location, expires state.Time) *Packer {
-	x := b.Rows.Head.ReadExtras()
-	k := &Packer{c: c, book: b, head: b.Rows.Head, shipment: shipment, parts: map[string][]event.ConsignedPart{}}
-	k.AtStore = orderrow.ReservedPart{Attempt: event.ConsignmentClaims + x.Consigned + 1, Round: 1, Location: x.Store, Pool: "store", Expires: expires}
+// newPacker begins the order's next consignment. store is nil if it is not described any more.
+func (sh *shipping) newPacker(shipment *intake.Parked, store *event.Location, expires state.Time) *packer {
+	x := sh.head.ReadExtras()
+	k := &packer{call: sh.call, book: sh.consignments, shipment: shipment, parts: map[string][]event.ConsignedPart{}}
+	k.sent, k.replaced = sh.releaser.newReleaseBatch(), sh.releaser.newReleaseBatch()
+	k.atStore = orderrow.ReservedPart{Attempt: event.ConsignmentClaims + x.Consigned + 1, Round: 1, Location: x.Store, Pool: "store", Expires: expires}
 	if store != nil && len(store.Pools) > 0 {
-		k.AtStore.Pool = store.Pools[0]
+		k.atStore.Pool = store.Pools[0]
 	}
 	return k
 }
 
-// Pack takes the given units of some lines, and stores these. It returns the number of a line that has fewer to send, or 0.
-func (k *Packer) Pack(lines []orderrow.Line, given []event.Line) (exceeded int64) {
+// packLines takes the given units of some lines, and stores these. It returns the number of a line that has fewer to send, or 0.
+func (k *packer) packLines(lines []orderrow.Line, given []event.Line) (exceeded int64) {
 	countMeant := k.guessUnits(lines)
 	for i := range lines {
 		l, units := &lines[i], given[i].Quantity
@@ -56,12 +50,12 @@ func (k *Packer) Pack(lines []orderrow.Line, given []event.Line) (exceeded int64
 		case len(k.shipment.Lines) == 0:
 			units = countMeant(l)
 		case k.shipment.Cumulative:
-			units = min(units-l.Shipped-sumParts(l, isConsigned), countMeant(l))
+			units = min(units-l.Shipped-sumMatching(l, isConsigned), countMeant(l))
 		}
 		if l.WithoutStock || units <= 0 {
 			continue
 		}
-		k.Lines = append(k.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: units})
+		k.lines = append(k.lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: units})
 		units -= k.packReserved(l, units)
 		if units > 0 && k.shipment.Location != "" {
 			units -= k.packUnreserved(l, units)
@@ -69,15 +63,15 @@ func (k *Packer) Pack(lines []orderrow.Line, given []event.Line) (exceeded int64
 		if units > 0 {
 			return l.Line
 		}
-		k.book.Rows.SetLine(l)
+		k.book.rows.SetLine(l)
 	}
 	return 0
 }
 
 // guessUnits says what a shipment without lines means: what is reserved at its location, or else what was, or
 // else all that is to be sent, provided that nothing has been yet.
-func (k *Packer) guessUnits(lines []orderrow.Line) func(*orderrow.Line) int64 {
-	reserved := func(l *orderrow.Line) int64 { return sumParts(l, k.isAtSource) }
+func (k *packer) guessUnits(lines []orderrow.Line) func(*orderrow.Line) int64 {
+	reserved := func(l *orderrow.Line) int64 { return sumMatching(l, k.isAtSource) }
 	former := func(l *orderrow.Line) int64 { return min(l.FormerAt(k.shipment.Location), l.Quantity) }
 	isAny := func(units func(*orderrow.Line) int64) bool {
 		return slices.ContainsFunc(lines, func(l orderrow.Line) bool { return units(&l) > 0 })
@@ -88,20 +82,20 @@ func (k *Packer) guessUnits(lines []orderrow.Line) func(*orderrow.Line) int64 {
 	case isAny(former) || k.head.ReadExtras().Consigned > 0:
 		return former
 	}
-	return func(l *orderrow.Line) int64 { return sumParts(l, k.isUnsent) }
+	return func(l *orderrow.Line) int64 { return sumMatching(l, k.isUnsent) }
 }
 
 func isConsigned(p *orderrow.ReservedPart) bool { return p.Attempt > event.ConsignmentClaims }
 
-func (k *Packer) isUnsent(p *orderrow.ReservedPart) bool {
+func (k *packer) isUnsent(p *orderrow.ReservedPart) bool {
 	return k.head.FindLeg(p) == orderrow.ToBeSent
 }
 
-func (k *Packer) isAtSource(p *orderrow.ReservedPart) bool {
+func (k *packer) isAtSource(p *orderrow.ReservedPart) bool {
 	return k.isUnsent(p) && (k.shipment.Location == "" || k.shipment.Location == p.Location)
 }
 
-func sumParts(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (units int64) {
+func sumMatching(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (units int64) {
 	for i := range l.Parts {
 		if matches(&l.Parts[i]) {
 			units += l.Parts[i].Quantity
@@ -111,18 +105,18 @@ func sumParts(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (unit
 }
 
 // takeEach takes up to some units of the parts that match, and returns what it took of each.
-func takeEach(take TakeFunc, l *orderrow.Line, units int64, matches func(*orderrow.ReservedPart) bool) (taken []orderrow.ReservedPart) {
+func takeEach(u *releaseBatch, l *orderrow.Line, units int64, matches func(*orderrow.ReservedPart) bool) (taken []orderrow.ReservedPart) {
 	for _, p := range l.Parts {
 		if units > 0 && matches(&p) {
-			p.Quantity = take(l, min(units, p.Quantity), false, func(q *orderrow.ReservedPart) bool { return *q == p })
+			p.Quantity = u.takeParts(l, min(units, p.Quantity), false, func(q *orderrow.ReservedPart) bool { return *q == p })
 			taken, units = append(taken, p), units-p.Quantity
 		}
 	}
 	return taken
 }
 
-func (k *Packer) packReserved(l *orderrow.Line, units int64) (packed int64) {
-	for _, p := range takeEach(k.TakeSent, l, units, k.isAtSource) {
+func (k *packer) packReserved(l *orderrow.Line, units int64) (packed int64) {
+	for _, p := range takeEach(k.sent, l, units, k.isAtSource) {
 		k.addGoods(l, p.Place(), event.ConsignedPart{Attempt: p.Attempt})
 		k.reserveAtStore(l, p.Quantity, p.DecidedBy())
 		packed += p.Quantity
@@ -132,23 +126,23 @@ func (k *Packer) packReserved(l *orderrow.Line, units int64) (packed int64) {
 
 // packUnreserved packs units that are not reserved at the shipment's location. They replace those that are yet to be sent
 // from elsewhere, backordered, expired or failed. Further ones are spare, if the location was once asked for them.
-func (k *Packer) packUnreserved(l *orderrow.Line, units int64) (packed int64) {
+func (k *packer) packUnreserved(l *orderrow.Line, units int64) (packed int64) {
 	from := event.Part{Location: k.shipment.Location, Pool: k.shipment.Pool}
 	notePool := func(pool string, _ int64) { from.Pool = cmp.Or(from.Pool, pool) }
 	former := l.TakeFormer(from.Location, units, false, notePool)
 	former += l.TakeFormer(from.Location, units-former, true, notePool)
 
 	var replaced int64
-	for _, p := range takeEach(k.TakeReplaced, l, units, k.isUnsent) { // their place may send them all the same
+	for _, p := range takeEach(k.replaced, l, units, k.isUnsent) { // their place may send them all the same
 		l.AddFormer(k.c, []event.HoldPart{{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity}}, false)
 		replaced += p.Quantity
 	}
-	wanted := replaced + k.CancelBackorder(l, units-replaced)
+	wanted := replaced + k.sent.cancelBackorder(l, units-replaced)
 	wanted += orderrow.TakeUnits(&l.Expired, units-wanted)
 	failed := l.TakeFailed(k.c.Level(), units-wanted)
 	wanted += failed
-	k.Revived = l.AppendNotice(k.Revived, wanted-replaced, l.UnitPrice)
-	k.Unlost = l.AppendNotice(k.Unlost, failed, l.UnitPrice)
+	k.revived = l.AppendNotice(k.revived, wanted-replaced, l.UnitPrice)
+	k.unlost = l.AppendNotice(k.unlost, failed, l.UnitPrice)
 
 	if wanted > 0 {
 		from.Quantity = wanted
@@ -158,35 +152,35 @@ func (k *Packer) packUnreserved(l *orderrow.Line, units int64) (packed int64) {
 	if former > wanted {
 		from.Quantity = former - wanted
 		k.addGoods(l, from, event.ConsignedPart{IsSpare: true})
-		k.Lines[len(k.Lines)-1].Cancelled = from.Quantity
+		k.lines[len(k.lines)-1].Cancelled = from.Quantity
 	}
 	return max(wanted, former)
 }
 
 // addGoods completes a part by where it is from, and adds it to the current line.
-func (k *Packer) addGoods(l *orderrow.Line, from event.Part, p event.ConsignedPart) {
+func (k *packer) addGoods(l *orderrow.Line, from event.Part, p event.ConsignedPart) {
 	if k.parts[l.SKU] == nil {
 		k.skus = append(k.skus, l.SKU)
 	}
 	p.From = event.HoldPart{Line: l.Line, Location: from.Location, Pool: from.Pool, Quantity: from.Quantity}
 	k.parts[l.SKU] = append(k.parts[l.SKU], p)
-	shown := &k.Lines[len(k.Lines)-1]
+	shown := &k.lines[len(k.lines)-1]
 	shown.Parts = trade.AddPart(shown.Parts, from)
 }
 
-func (k *Packer) reserveAtStore(l *orderrow.Line, units, decision int64) {
-	part := k.AtStore
+func (k *packer) reserveAtStore(l *orderrow.Line, units, decision int64) {
+	part := k.atStore
 	part.Quantity, part.Decision = units, decision
 	l.Parts = append(slices.Clip(l.Parts), part)
 	k.head.Reserved += units
-	k.IsAwaited = true
+	k.isAwaited = true
 	// Whatever ends the part takes it out of the store's parcel, if the same decision has one there.
 	row := orderrow.ParcelRow(decision, part.Location)
-	switch parcel, isLimited := k.book.Parcels.Get(k.c, row); {
+	switch parcel, isLimited := k.book.parcels.Get(k.c, row); {
 	case isLimited && parcel.Reserved == 0 && !parcel.Shipped: // it has given its capacity back
-		k.book.Parcels.Delete(k.c, row)
+		k.book.parcels.Delete(k.c, row)
 	case isLimited:
 		parcel.Reserved += units
-		k.book.Parcels.Set(k.c, row, parcel)
+		k.book.parcels.Set(k.c, row, parcel)
 	}
 }

@@ -1,4 +1,4 @@
-package linematch
+package order
 
 import (
 	"cmp"
@@ -9,26 +9,26 @@ import (
 	"anabranch.dev/state"
 )
 
-// Edit is a line as it is, and what the new version wants of it.
-type Edit struct {
-	Line orderrow.Line      // without a number if it is new
-	Want event.ResolvedLine // zero if the line is removed
+// lineEdit is a line as it is, and what the new version wants of it.
+type lineEdit struct {
+	line orderrow.Line      // without a number if it is new
+	want event.ResolvedLine // zero if the line is removed
 }
 
-// PairLines pairs lines by number and SKU, then by SKU alone: many shops renumber the lines after
+// pairLines pairs lines by number and SKU, then by SKU alone: many shops renumber the lines after
 // a removed one.
-func PairLines(lines []orderrow.Line, wanted []event.ResolvedLine) []Edit {
+func pairLines(lines []orderrow.Line, wanted []event.ResolvedLine) []lineEdit {
 	unpaired := make(map[int64]event.ResolvedLine, len(wanted))
 	for _, w := range wanted {
 		unpaired[w.Line.Line] = w
 	}
-	edits, bySKU := make([]Edit, len(lines)), map[string][]int{}
+	edits, bySKU := make([]lineEdit, len(lines)), map[string][]int{}
 	for i, l := range lines {
-		edits[i].Line = l
+		edits[i].line = l
 		switch w := unpaired[l.Line]; {
 		case l.Quantity == 0: // last choice: it holds nothing
 		case w.SKU == l.SKU:
-			edits[i].Want = w
+			edits[i].want = w
 			delete(unpaired, l.Line)
 		default:
 			bySKU[l.SKU] = append(bySKU[l.SKU], i)
@@ -44,42 +44,42 @@ func PairLines(lines []orderrow.Line, wanted []event.ResolvedLine) []Edit {
 			continue
 		}
 		if free := bySKU[w.SKU]; len(free) > 0 {
-			edits[free[0]].Want, bySKU[w.SKU] = w, free[1:]
+			edits[free[0]].want, bySKU[w.SKU] = w, free[1:]
 			continue
 		}
-		edits = append(edits, Edit{Line: orderrow.Line{SKU: w.SKU, Decimals: w.Decimals}, Want: w})
+		edits = append(edits, lineEdit{line: orderrow.Line{SKU: w.SKU, Decimals: w.Decimals}, want: w})
 	}
 	return edits
 }
 
-// KeepShipped raises wanted quantities to what has shipped. The excess counts towards other lines
+// keepShipped raises wanted quantities to what has shipped. The excess counts towards other lines
 // of the SKU, so that merging or splitting lines sends nothing twice. With notesExcess, the lines note what is left of it.
-func KeepShipped(edits []Edit, notesExcess bool) {
+func keepShipped(edits []lineEdit, notesExcess bool) {
 	excess, raised := map[string]int64{}, make([]int64, len(edits))
 	for i := range edits {
 		e := &edits[i]
-		raised[i] = max(0, e.Line.Shipped-e.Want.Quantity)
-		excess[e.Line.SKU] += raised[i]
-		e.Want.Quantity = max(e.Want.Quantity, e.Line.Shipped)
+		raised[i] = max(0, e.line.Shipped-e.want.Quantity)
+		excess[e.line.SKU] += raised[i]
+		e.want.Quantity = max(e.want.Quantity, e.line.Shipped)
 	}
 	for i := range edits {
 		e := &edits[i]
-		excess[e.Line.SKU] -= orderrow.TakeUnits(&e.Want.Quantity, min(excess[e.Line.SKU], e.Want.Quantity-e.Line.Shipped))
+		excess[e.line.SKU] -= orderrow.TakeUnits(&e.want.Quantity, min(excess[e.line.SKU], e.want.Quantity-e.line.Shipped))
 	}
 	for i := 0; notesExcess && i < len(edits); i++ {
-		l := &edits[i].Line
+		l := &edits[i].line
 		l.Excess = min(raised[i], excess[l.SKU])
 		excess[l.SKU] -= l.Excess
 	}
 }
 
-// NumberLines gives each new line the sender's number, displacing a removed line, or else the
+// numberLines gives each new line the sender's number, displacing a removed line, or else the
 // lowest free one. Other lines keep theirs: holds and published decisions name them.
-func NumberLines(edits []Edit) {
+func numberLines(edits []lineEdit) {
 	owners := map[int64]*orderrow.Line{}
 	for i := range edits { // new lines come last
-		l := &edits[i].Line
-		number := cmp.Or(l.Line, edits[i].Want.Line.Line)
+		l := &edits[i].line
+		number := cmp.Or(l.Line, edits[i].want.Line.Line)
 		if owner := owners[number]; owner != nil {
 			if owner.Quantity > 0 {
 				continue
@@ -90,7 +90,7 @@ func NumberLines(edits []Edit) {
 	}
 	free := int64(1)
 	for i := range edits {
-		for l := &edits[i].Line; l.Line == 0; free++ {
+		for l := &edits[i].line; l.Line == 0; free++ {
 			if owners[free] == nil {
 				l.Line = free
 			}
@@ -98,14 +98,14 @@ func NumberLines(edits []Edit) {
 	}
 }
 
-// KeepRecipes replaces the parts of a new version's bundles by those that the order has for them: a change of the
+// keepRecipes replaces the parts of a new version's bundles by those that the order has for them: a change of the
 // product is no change of the order.
-func (m *Matcher) KeepRecipes(level uint8, wanted []event.ResolvedLine, sent []event.Line) []event.ResolvedLine {
+func (m *matcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Line) []event.ResolvedLine {
 	var last int64
 	for _, w := range wanted {
 		last = max(last, w.Line.Line)
 	}
-	parts := orderrow.ListParts(m.Rows)
+	parts := orderrow.ListParts(m.rows)
 	for _, g := range sent {
 		recipe := orderrow.FindRecipe(parts, g)
 		if len(recipe) == 0 || recipe[0].Bundle.UnitPrice == 0 && g.UnitPrice != 0 { // free parts say nothing of how to share a price
@@ -116,10 +116,10 @@ func (m *Matcher) KeepRecipes(level uint8, wanted []event.ResolvedLine, sent []e
 		})
 		var whole state.Decimal
 		if g.UnitPrice != recipe[0].Bundle.UnitPrice { // or else rounding could change the prices of its parts
-			whole = orderrow.PriceRecipe(level, recipe)
+			whole = orderrow.PriceRecipe(m.level, recipe)
 		}
 		for i, l := range recipe {
-			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(level, whole, g.UnitPrice)}
+			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(m.level, whole, g.UnitPrice)}
 			if i > 0 {
 				last++
 				part.Line = last

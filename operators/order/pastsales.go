@@ -1,18 +1,9 @@
-// Package pastsales counts an imported order in the reports of sales, from feature.HistoryCounts on.
-//
-// When an order's row comes, nobody knows whether shipments will follow. So all that counts as shipped is counted at
-// once, on the day of the order and without a fulfiller. A shipment then moves its units to its own day and location,
-// and a cancellation or the list of open orders takes units back. After every row, the reports hold each shipped
-// unit exactly once.
-//
-// Start at [Counter]. recount.go has the orders that were imported below that level.
-package pastsales
+package order
 
 import (
 	"slices"
 
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
@@ -22,67 +13,76 @@ import (
 	"anabranch.dev/state"
 )
 
-// Counter counts for one call at one order.
-type Counter struct {
-	Call   operators.Context
-	Rows   *orderrow.Rows
-	Marks  *importmark.Book
-	Writer *journal.Writer
+// This file counts an imported order in the reports of sales, from feature.HistoryCounts on.
+//
+// When an order's row comes, nobody knows whether shipments will follow. So all that counts as shipped is counted at
+// once, on the day of the order and without a fulfiller. A shipment then moves its units to its own day and location,
+// and a cancellation or the list of open orders takes units back. After every row, the reports hold each shipped
+// unit exactly once.
+//
+// pastsales_recount.go has the orders that were imported below that level.
+
+// pastSales counts the sales of an imported order.
+type pastSales struct {
+	*call
+	rows   *orderrow.Rows
+	marks  *importmark.Book
+	writer *journal.Writer
 }
 
-// Units are those of a line after the first From, up to Until. Their position decides how they are rounded.
-type Units struct{ Line, From, Until int64 }
+// unitRange is the units of a line in the positions (from, until]. Their position decides how they are rounded.
+type unitRange struct{ line, from, until int64 }
 
-// Worth is what the shipped units of each line count for, by the line's number.
-type Worth map[int64]event.StatisticItem
+// shippedWorth is what the shipped units of each line count for, by the line's number.
+type shippedWorth map[int64]event.StatisticItem
 
-// ReadWorth is to be called before a change to what counts as shipped, and [Counter.CountChange] after it.
-func (k Counter) ReadWorth() Worth {
-	if k.Call.Level() < feature.HistoryCounts {
+// readWorth is to be called before a change to what counts as shipped, and [pastSales.countChange] after it.
+func (k *pastSales) readWorth() shippedWorth {
+	if k.level < feature.HistoryCounts {
 		return nil
 	}
-	worth, spread := Worth{}, k.loadSpread()
-	for _, l := range k.Rows.ListLines(nil) {
+	worth, spread := shippedWorth{}, k.loadSpread()
+	for _, l := range k.rows.ListLines(nil) {
 		worth[l.Line] = priceUnits(spread, l, l.Shipped)
 	}
 	return worth
 }
 
-// CountChange counts by how much the order's worth differs from before, which is nil for a new order.
-func (k Counter) CountChange(before Worth) {
-	after := k.ReadWorth()
+// countChange counts by how much the order's worth differs from before, which is nil for a new order.
+func (k *pastSales) countChange(before shippedWorth) {
+	after := k.readWorth()
 	if after == nil {
 		return
 	}
 	var items []event.StatisticItem
-	for _, l := range k.Rows.ListLines(nil) {
+	for _, l := range k.rows.ListLines(nil) {
 		items = append(items, subtractItem(after[l.Line], before[l.Line]))
 	}
-	k.emitItems("", "", k.Rows.Head.Placed, items)
+	k.emitItems("", "", k.rows.Head.Placed, items)
 }
 
-// MoveShipped moves units to the day and the location of their shipment.
-func (k Counter) MoveShipped(p *intake.Parked, shipped []Units) {
+// moveShipped moves units to the day and the location of their shipment.
+func (k *pastSales) moveShipped(p *intake.Parked, shipped []unitRange) {
 	spread := k.loadSpread()
 	var undone []event.StatisticItem
 	for _, u := range shipped {
-		l, _ := k.Rows.ReadLine(u.Line)
-		undone = append(undone, priceBetween(spread, &l, u.Until, u.From))
+		l, _ := k.rows.ReadLine(u.line)
+		undone = append(undone, priceBetween(spread, &l, u.until, u.from))
 		if spread != nil { // the total of what has shipped learns the parcel's discounts from this
-			spread.CountParcel(u.Line, u.Until-u.From, 1)
+			spread.CountParcel(u.line, u.until-u.from, 1)
 		}
 	}
-	k.emitItems("", "", k.Rows.Head.Placed, undone)
+	k.emitItems("", "", k.rows.Head.Placed, undone)
 	k.countParcel("", p, shipped)
 }
 
 // countParcel counts goods where they have left. Fees have no fulfiller.
-func (k Counter) countParcel(kind string, p *intake.Parked, shipped []Units) {
+func (k *pastSales) countParcel(kind string, p *intake.Parked, shipped []unitRange) {
 	spread := k.loadSpread()
 	var goods, fees []event.StatisticItem
 	for _, u := range shipped {
-		l, _ := k.Rows.ReadLine(u.Line)
-		item := priceBetween(spread, &l, u.From, u.Until)
+		l, _ := k.rows.ReadLine(u.line)
+		item := priceBetween(spread, &l, u.from, u.until)
 		if l.WithoutStock {
 			fees = append(fees, item)
 		} else {
@@ -93,13 +93,13 @@ func (k Counter) countParcel(kind string, p *intake.Parked, shipped []Units) {
 	k.emitItems(kind, "", p.Time, fees)
 }
 
-func (k Counter) loadSpread() *money.Spread { return money.Load(k.Call.Level(), k.Rows) }
+func (k *pastSales) loadSpread() *money.Spread { return money.Load(k.level, k.rows) }
 
-func (k Counter) emitItems(kind, fulfiller string, at state.Time, items []event.StatisticItem) {
-	h := k.Rows.Head
+func (k *pastSales) emitItems(kind, fulfiller string, at state.Time, items []event.StatisticItem) {
+	h := k.rows.Head
 	s := event.Statistic{Subject: event.StatisticSales, Kind: kind, Location: fulfiller, Origin: h.Location, Channel: h.Channel, Currency: h.Currency}
 	items = slices.DeleteFunc(items, func(item event.StatisticItem) bool { return item.Count == 0 && item.Amount == 0 && item.Discount == 0 })
-	k.Writer.CountSales(k.Call, &s, at, items)
+	k.writer.CountSales(k.c, &s, at, items)
 }
 
 // priceUnits returns what the first units of a line count for. A discount that is spread counts with its goods.

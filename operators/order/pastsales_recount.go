@@ -1,4 +1,4 @@
-package pastsales
+package order
 
 import (
 	"anabranch.dev/operators"
@@ -16,42 +16,42 @@ import (
 // nameDueRow names the mark that holds how many units of a line await the recount of their shipments.
 func nameDueRow(line int64) string { return "recount/" + operators.RowNumber(uint64(line)) }
 
-// AdoptOrder counts the units without a shipment of an order that was imported below the level. It does nothing for any
+// adoptOrder counts the units without a shipment of an order that was imported below the level. It does nothing for any
 // other order, or a second time. countNamed returns how many units of a line imported shipments have named.
-func (k Counter) AdoptOrder(isOpen bool, countNamed func(*orderrow.Line) int64) {
-	isDue := k.Marks.ClaimOrderRecount(k.Call)
+func (k *pastSales) adoptOrder(isOpen bool, countNamed func(*orderrow.Line) int64) {
+	isDue := k.marks.ClaimOrderRecount(k.c)
 	if !isDue {
 		return
 	}
 	spread := k.loadSpread()
 	var items []event.StatisticItem
-	for _, l := range k.Rows.ListLines(nil) {
+	for _, l := range k.rows.ListLines(nil) {
 		named := countNamed(l)
 		if named > 0 {
-			k.Marks.Rows.Set(k.Call, nameDueRow(l.Line), importmark.Mark{Content: uint64(named)})
+			k.marks.Rows.Set(k.c, nameDueRow(l.Line), importmark.Mark{Content: uint64(named)})
 		}
-		mayHaveShippedLive := isOpen && l.ShippedAt > k.Rows.Head.Placed
+		mayHaveShippedLive := isOpen && l.ShippedAt > k.rows.Head.Placed
 		if named < l.Shipped && !mayHaveShippedLive {
 			items = append(items, priceBetween(spread, l, named, l.Shipped))
 		}
 	}
-	k.emitItems("", "", k.Rows.Head.Placed, items)
+	k.emitItems("", "", k.rows.Head.Placed, items)
 }
 
-// RecountShipment offers the reports a known shipment, if it was imported below the level and comes again for the
+// recountShipment offers the reports a known shipment, if it was imported below the level and comes again for the
 // first time. Its units go to the lines that await some, because returns may since have used up the room that
 // matched them at first.
-func (k Counter) RecountShipment(p *intake.Parked) {
-	isDue := k.Marks.ClaimDocumentRecount(k.Call, p)
+func (k *pastSales) recountShipment(p *intake.Parked) {
+	isDue := k.marks.ClaimDocumentRecount(k.c, p)
 	if !isDue {
 		return
 	}
 	// A bundle's parts each take their own share of its quantity.
 	type part struct{ sent, sku string }
 	sent, taken := trade.SumBySKU(p.Lines), map[part]int64{}
-	var shipped []Units
-	for _, l := range k.Rows.ListLines(nil) {
-		due, _ := k.Marks.Rows.Get(k.Call, nameDueRow(l.Line))
+	var shipped []unitRange
+	for _, l := range k.rows.ListLines(nil) {
+		due, _ := k.marks.Rows.Get(k.c, nameDueRow(l.Line))
 		left, known := int64(due.Content), l.DescribeSent()
 		units := left // a shipment without lines has all that is left
 		if len(p.Lines) > 0 {
@@ -59,8 +59,8 @@ func (k Counter) RecountShipment(p *intake.Parked) {
 		}
 		if units > 0 {
 			taken[part{known.SKU, l.SKU}] += units
-			k.Marks.Rows.Set(k.Call, nameDueRow(l.Line), importmark.Mark{Content: uint64(left - units)})
-			shipped = append(shipped, Units{l.Line, left - units, left})
+			k.marks.Rows.Set(k.c, nameDueRow(l.Line), importmark.Mark{Content: uint64(left - units)})
+			shipped = append(shipped, unitRange{l.Line, left - units, left})
 		}
 	}
 	k.countParcel(event.KindRecount, p, shipped)

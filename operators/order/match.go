@@ -1,5 +1,4 @@
-// Package linematch finds the lines of an order that a later event or a new version means, however their sender numbers and bundles them.
-package linematch
+package order
 
 import (
 	"cmp"
@@ -14,49 +13,50 @@ import (
 	"anabranch.dev/operators/order/trade"
 )
 
-// Matcher finds the lines of an order that an event means.
-type Matcher struct {
-	Rows      *orderrow.Rows
-	Documents *intake.DocumentLog
+// matcher finds the lines of an order that an event or a new version means, however their sender numbers and
+// bundles them.
+type matcher struct {
+	*call
+	rows        *orderrow.Rows
+	documentLog *intake.DocumentLog
 }
 
-// MatchLines returns the order lines that an event names, or all, in row order, with the event's
+// matchLines returns the order lines that an event names, or all, in row order, with the event's
 // version of each. There, quantity 0 means all that is left, and the price defaults to the
 // order's, except in a return.
-func (m *Matcher) MatchLines(c operators.Context, p *intake.Parked) (lines []orderrow.Line, given []event.Line, err error) {
+func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
-		n := m.Rows.CountLines()
+		n := m.rows.CountLines()
 		lines, given = make([]orderrow.Line, 0, n), make([]event.Line, 0, n)
-		for _, l := range m.Rows.ListLines(make([]*orderrow.Line, 0, n)) {
+		for _, l := range m.rows.ListLines(make([]*orderrow.Line, 0, n)) {
 			lines = append(lines, *l)
 			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		}
 		return lines, given, nil
 	}
-	level := c.Level()
-	if err := event.CheckLines(p.Lines, event.MinNamedPrice(level)); err != nil {
+	if err := event.CheckLines(p.Lines, event.MinNamedPrice(m.level)); err != nil {
 		return nil, nil, err
 	}
 	lines = make([]orderrow.Line, 0, len(p.Lines))
-	given, bySKU := m.ReadSigns(level, p)
-	bySKU = bySKU || m.Rows.Head.ReadExtras().Bundles
+	given, bySKU := m.readSigns(p)
+	bySKU = bySKU || m.rows.Head.ReadExtras().Bundles
 	if bySKU {
-		given, err = m.spreadDocument(c, orderrow.ExpandBundles(level, m.Rows, given, p.Kind), p)
-	} else if m.Rows.IsEdited() {
+		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, m.rows, given, p.Kind), p)
+	} else if m.rows.IsEdited() {
 		m.resolveLines(given)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	// An import numbers lines by their rows, and may split one. So the sender's numbers need not fit.
-	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (m.Rows.Head.ReadExtras().Imported == "" || level < feature.ImportDetails || m.Rows.IsEdited())
-	spread := bySKU || level < feature.ShipmentsAsSent || needsNumbers
+	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (m.rows.Head.ReadExtras().Imported == "" || m.level < feature.ImportDetails || m.rows.IsEdited())
+	spread := bySKU || m.level < feature.ShipmentsAsSent || needsNumbers
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
-		l, known := m.Rows.ReadLine(given[i].Line)
+		l, known := m.rows.ReadLine(given[i].Line)
 		known = known && l.SKU == given[i].SKU
 		if !spread && (!known || given[i].Quantity > l.RoomFor(p.Kind)) {
-			given, err = m.spreadDocument(c, given, p)
+			given, err = m.spreadDocument(given, p)
 			if err != nil {
 				return nil, nil, err
 			}
@@ -77,29 +77,29 @@ func (m *Matcher) MatchLines(c operators.Context, p *intake.Parked) (lines []ord
 	return lines, given, nil
 }
 
-// ReadSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
-func (m *Matcher) ReadSigns(level uint8, p *intake.Parked) (given []event.Line, bySKU bool) {
+// readSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
+func (m *matcher) readSigns(p *intake.Parked) (given []event.Line, bySKU bool) {
 	given = slices.Clone(p.Lines)
-	if p.Kind == intake.KindCancelled && trade.HasMinusSign(level, p.Lines) {
-		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(m.Rows), false), true
+	if p.Kind == intake.KindCancelled && trade.HasMinusSign(m.level, p.Lines) {
+		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(m.rows), false), true
 	}
-	if p.Kind == intake.KindReturned && trade.HasMinusSign(level, p.Lines) {
-		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(m.Rows))
+	if p.Kind == intake.KindReturned && trade.HasMinusSign(m.level, p.Lines) {
+		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(m.rows))
 		bySKU = true
 	}
 	if p.Kind == intake.KindReturned {
-		hasDropped := money.DropChanceNumbers(level, m.Rows, given)
+		hasDropped := money.DropChanceNumbers(m.level, m.rows, given)
 		bySKU = bySKU || hasDropped
-		given = money.NumberBundles(level, m.Rows, given)
+		given = money.NumberBundles(m.level, m.rows, given)
 	}
 	return given, bySKU
 }
 
-// spreadDocument is [Matcher.SpreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
+// spreadDocument is [matcher.spreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
 // and number its lines differently, so a shipment or return is also remembered by the lines that it was found to mean.
-func (m *Matcher) spreadDocument(c operators.Context, given []event.Line, p *intake.Parked) ([]event.Line, error) {
+func (m *matcher) spreadDocument(given []event.Line, p *intake.Parked) ([]event.Line, error) {
 	meant, err := *p, error(nil)
-	meant.Lines, err = m.SpreadLines(c.Level(), given, p.Kind)
+	meant.Lines, err = m.spreadLines(given, p.Kind)
 	if err != nil || len(given) == 0 || p.Kind != intake.KindShipped && p.Kind != intake.KindReturned {
 		return meant.Lines, err
 	}
@@ -107,27 +107,27 @@ func (m *Matcher) spreadDocument(c operators.Context, given []event.Line, p *int
 	if content == intake.HashDocument(p) || p.IsFurtherRow {
 		return meant.Lines, nil
 	}
-	if m.Documents.HasReport(c, p.Kind, p.Document, content) {
+	if m.documentLog.HasReport(m.c, p.Kind, p.Document, content) {
 		return nil, operators.ErrDuplicate
 	}
-	m.Documents.Rows.Set(c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), trade.Document{Time: p.Time, Content: content})
+	m.documentLog.Rows.Set(m.c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), trade.Document{Time: p.Time, Content: content})
 	return meant.Lines, nil
 }
 
-// SpreadLines finds an event's lines by their SKU, since parcels and returns number their own. Units go
+// spreadLines finds an event's lines by their SKU, since parcels and returns number their own. Units go
 // first to the line of the same number, then to the SKU's other lines, as far as these have room. What is
 // left stays with the first choice. The result is by number.
-func (m *Matcher) SpreadLines(level uint8, given []event.Line, kind string) (spread []event.Line, err error) {
-	lines, bySKU := m.Rows.ListLines(nil), map[string][]int{}
+func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.Line, err error) {
+	lines, bySKU := m.rows.ListLines(nil), map[string][]int{}
 	found := make([]event.Line, len(lines))
 	for i, l := range lines {
 		bySKU[l.SKU] = append(bySKU[l.SKU], i)
 	}
-	isLikeReceipt := kind == intake.KindReturned && level >= feature.SpreadDiscounts
+	isLikeReceipt := kind == intake.KindReturned && m.level >= feature.SpreadDiscounts
 	if isLikeReceipt {
 		bySKU = money.IndexReturnable(lines)
 	}
-	blender := money.Blender{Level: level, Rows: m.Rows}
+	blender := money.Blender{Level: m.level, Rows: m.rows}
 	move := func(g *event.Line, to int, units int64) {
 		units = orderrow.TakeUnits(&g.Quantity, units)
 		if units > 0 {
@@ -147,7 +147,7 @@ func (m *Matcher) SpreadLines(level uint8, given []event.Line, kind string) (spr
 		}
 		at, numbered := slices.BinarySearchFunc(lines, g.Line, func(l *orderrow.Line, number int64) int { return cmp.Compare(l.Line, number) })
 		// Where a discount has the SKU of its goods, the sign of a price says more than a number.
-		isPriced := g.UnitPrice != 0 && level >= feature.SignedRefunds
+		isPriced := g.UnitPrice != 0 && m.level >= feature.SignedRefunds
 		hasSameSign := func(k int) bool { return (lines[k].UnitPrice < 0) == (isPriced && g.UnitPrice < 0) }
 		if numbered && lines[at].SKU == g.SKU && (!isPriced || hasSameSign(at)) {
 			fill(g, at)
@@ -168,17 +168,17 @@ func (m *Matcher) SpreadLines(level uint8, given []event.Line, kind string) (spr
 		move(g, first[i], g.Quantity)
 	}
 	spread = slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 })
-	return spread, trade.CheckMatchedUnits(level, spread)
+	return spread, trade.CheckMatchedUnits(m.level, spread)
 }
 
 // resolveLines corrects the line numbers of an event about an edited order, whose sender may
 // count differently by now. A number with another SKU, or of a removed line, means the SKU's
 // first line that the event does not name.
-func (m *Matcher) resolveLines(given []event.Line) {
-	for _, e := range PairLines(m.Rows.CopyLines(), trade.ListResolved(nil, given)) {
-		if e.Want.SKU != "" {
-			given[0] = e.Want.Line
-			given[0].Line = e.Line.Line // 0, which no line has, if there is none
+func (m *matcher) resolveLines(given []event.Line) {
+	for _, e := range pairLines(m.rows.CopyLines(), trade.ListResolved(nil, given)) {
+		if e.want.SKU != "" {
+			given[0] = e.want.Line
+			given[0].Line = e.line.Line // 0, which no line has, if there is none
 			given = given[1:]
 		}
 	}
