@@ -3,6 +3,7 @@ package order
 import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
@@ -70,12 +71,12 @@ type RuleCost = sourcing.RuleCost
 
 // These are the types that orders share with till sales.
 type (
-	Document  = trade.Document
+	Document  = intake.Document
 	GoodsLine = trade.GoodsLine
 )
 
 // CodeImportConflict refuses a row that contradicts what the cluster has under its number.
-const CodeImportConflict = trade.CodeImportConflict
+const CodeImportConflict = importmark.CodeImportConflict
 
 // These are the types of events that are yet to be applied, and the parts that keep them.
 type (

@@ -11,7 +11,6 @@ import (
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
@@ -211,7 +210,7 @@ const (
 	// Limit (retention): The explanation of a decision about an order.
 	// Beyond: The decision cannot be explained.
 	ExplanationLifetime = 7 * state.Day
-	DocumentLifetime    = trade.DocumentLifetime
+	DocumentLifetime    = intake.DocumentLifetime
 	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
 )
 

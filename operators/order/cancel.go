@@ -77,7 +77,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 	}
 
 	u.releaseParts(reasonCancelled)
-	if err := trade.CheckMatchedWorth(cn.level, given); err != nil {
+	if err := checkMatchedWorth(cn.level, given); err != nil {
 		return err
 	}
 	money.NoteCancellation(cn.level, cn.rows, cancelled, changed)

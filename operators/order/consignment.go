@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -42,7 +41,7 @@ func (b *consignmentBook) sendGoods(c operators.Context, k *packer, document str
 	for i, sku := range k.skus {
 		g := consignedGoods{SKU: sku, Claim: k.atStore.Attempt, Store: k.atStore.Location, Sent: at}
 		for _, p := range k.parts[sku] {
-			g.From = trade.AddPart(g.From, event.Part{Location: p.From.Location, Pool: p.From.Pool, Quantity: p.From.Quantity})
+			g.From = orderrow.AddPart(g.From, event.Part{Location: p.From.Location, Pool: p.From.Pool, Quantity: p.From.Quantity})
 		}
 		b.goods.Set(c, operators.RowKey(document)+operators.RowNumber(uint64(g.Claim))+operators.RowNumber(uint64(i)), g)
 		b.Moved.Emit(c, sku, &event.ConsignmentMoved{Order: c.Key(), Claim: g.Claim, Step: event.ConsignmentSent,

@@ -295,7 +295,7 @@ func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.Allocati
 	if d.head.IsReservation() { // its records have no dates
 		e.Deliveries = nil
 	}
-	return trade.SplitDecision(e, d.extras.Owner)
+	return splitDecision(e, d.extras.Owner)
 }
 
 // emitRecord publishes a record of the decision, and returns its id.

@@ -12,7 +12,6 @@ import (
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
-	"anabranch.dev/operators/order/trade"
 )
 
 // Explanation is a row of packed facts.
@@ -68,7 +67,7 @@ func (d *decision) storeDecision(lines []byte) {
 	if d.level < feature.CompactOrders {
 		row := d.row
 		row.Plan, row.Lines = bytes.Clone(row.Plan), bytes.Clone(lines)
-		d.legacyDecisions.Set(d.c, trade.ZeroPad(row.Attempt, 6), row)
+		d.legacyDecisions.Set(d.c, orderrow.AttemptRow(row.Attempt), row)
 		return
 	}
 	row := d.decisionRows.New()
@@ -106,7 +105,7 @@ func (dl *decisionLog) listDecisionsUpTo(r operators.Reader, head *Head, last in
 }
 
 func (dl *decisionLog) readDeliveries(r operators.Reader, d *Decision) (list []event.Delivery) {
-	dl.deliveries.Each(r, trade.ZeroPad(d.Attempt, 6), func(_ string, row *Deliveries) { list = append(list, row.List...) })
+	dl.deliveries.Each(r, orderrow.AttemptRow(d.Attempt), func(_ string, row *Deliveries) { list = append(list, row.List...) })
 	return list
 }
 
@@ -121,7 +120,7 @@ func (dl *decisionLog) renderDecisions(r operators.Reader, h *Head) (rows []Deci
 
 func (dl *decisionLog) explainDecision(r operators.Reader, d *Decision, h *Head) *DecisionState {
 	var further [][]byte
-	dl.explanations.Each(r, trade.ZeroPad(d.Attempt, 6)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
+	dl.explanations.Each(r, orderrow.AttemptRow(d.Attempt)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
 	a := &DecisionState{Order: r.Key()}
 	a.Decision, a.Lines = d.RenderWithLines(h.DescribeSubject(), further)
 	a.Decision.Deliveries = dl.readDeliveries(r, d)

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -70,7 +69,7 @@ func (d *decision) findReadyAtStore() state.Time {
 const deliveriesPerRow = 256
 
 func (d *decision) storeDeliveries() {
-	perRow, row := deliveriesPerRow, trade.ZeroPad(d.head.Attempt, 6)
+	perRow, row := deliveriesPerRow, orderrow.AttemptRow(d.head.Attempt)
 	if d.level < feature.PlaceSearch {
 		perRow = len(d.dates)
 	}

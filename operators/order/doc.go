@@ -10,7 +10,7 @@
 //   - intake recognises repeated events, and parks those that must wait.
 //   - importmark says whether an imported row is new, known or a conflict.
 //   - money says what its units are worth once the discounts are spread over them.
-//   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
+//   - till books the sales of tills, and trade has the rules for goods and refunds that they share with orders.
 //
 // # The life of an order
 //

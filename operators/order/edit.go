@@ -66,16 +66,16 @@ func (ed *editor) applyEdit(p *Parked) error {
 	}
 	keepShipped(edits, ed.level >= feature.ShipmentsAsSent)
 	b := editBatch{releaseBatch: ed.releaser.newReleaseBatch(), removals: ed.removals, edit: p, released: ed.totals.newTotal(trade.OutcomeReleased)}
-	var before, after trade.Worth
+	var before, after worthSum
 	for i := range edits {
 		l := &edits[i].line
-		before.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
+		before.addLine(l.UnitPrice, l.Quantity, l.Decimals)
 		if err := b.editLine(&edits[i]); err != nil {
 			return err
 		}
-		after.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
+		after.addLine(l.UnitPrice, l.Quantity, l.Decimals)
 	}
-	if err := after.CheckGrowth(ed.level, before); err != nil {
+	if err := after.checkGrowth(ed.level, before); err != nil {
 		return err
 	}
 	ed.rows.NoteRemovedBundles(p.Lines)
@@ -148,7 +148,7 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 		}
 	}
 	for _, w := range wanted { // the order's own recipes may have more of a part than the product's
-		if err := trade.CheckMatchedUnits(ed.level, []event.Line{w.Line}); err != nil {
+		if err := checkMatchedUnits(ed.level, []event.Line{w.Line}); err != nil {
 			return nil, err
 		}
 	}
@@ -209,7 +209,7 @@ func (ed *editor) reconsiderParts(p *Parked) {
 		var staying []event.Part
 		for _, part := range l.Parts {
 			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.IsPicked(part.Location, part.DecidedBy()) {
-				picked, staying = append(picked, part), trade.AddPart(staying, part.Place())
+				picked, staying = append(picked, part), orderrow.AddPart(staying, part.Place())
 			} else {
 				free = append(free, part)
 			}

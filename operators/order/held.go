@@ -98,7 +98,7 @@ func (a *attempt) keepHeld() {
 		open := make([]int64, len(lines))
 		for j := range lines {
 			for _, p := range lines[j].Parts {
-				planned, open[j] = trade.AddPart(planned, p), open[j]+p.Quantity
+				planned, open[j] = orderrow.AddPart(planned, p), open[j]+p.Quantity
 			}
 		}
 		for j := range lines {
@@ -228,10 +228,10 @@ func (a *attempt) sumHeldAt(location string) map[int64]int64 {
 func (d *decision) writeKept(line *Line, want *Demand, expires state.Time) (parts []event.Part) {
 	for _, k := range want.Kept {
 		k.Decision, k.Expires = d.head.Attempt, expires
-		line.Parts, parts = append(line.Parts, k), trade.AddPart(parts, k.Place())
+		line.Parts, parts = append(line.Parts, k), orderrow.AddPart(parts, k.Place())
 	}
 	for _, p := range want.Parts {
-		parts = trade.AddPart(parts, p)
+		parts = orderrow.AddPart(parts, p)
 	}
 	return parts
 }

@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 )
 
 // How many lines a row of the history holds, and how much they may weigh. A change of more takes several entries.
@@ -94,7 +93,7 @@ func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 	if cl.level < feature.LargeShipments {
 		return len(lines)
 	}
-	n, _ := trade.CountFitting(lines, changeRoom, trade.WeighChanged)
+	n, _ := countFitting(lines, changeRoom, weighChanged)
 	return n
 }
 
@@ -109,7 +108,7 @@ func (cl *changeLog) publishChange(e event.OrderChanged) {
 	for rest := e.Lines; ; {
 		record, n := e, len(rest)
 		if cl.level >= feature.LargeShipments {
-			n, _ = trade.CountFitting(rest, trade.RecordRoom, trade.WeighChanged)
+			n, _ = countFitting(rest, recordRoom, weighChanged)
 		}
 		record.Lines, rest = rest[:n], rest[n:]
 		cl.Changed.Emit(cl.c, e.Order, &record)

@@ -111,7 +111,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 	// Without a source, a producer's order.placed is a duplicate unless it says edit or reopen.
 	im.head.Attempt, im.head.Extras = 1, &Extras{Imported: ImportedPast}
 	im.head.BeginOrder(&t, c.EventTime(), len(resolved))
-	sum, open := im.totals.newTotal(trade.OutcomeOrdered), trade.IndexOpenLines(imported)
+	sum, open := im.totals.newTotal(trade.OutcomeOrdered), importmark.IndexOpenLines(imported)
 	for i := range resolved {
 		r := &resolved[i]
 		l := new(orderrow.NewLine(&r.Line))
@@ -121,7 +121,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 		location := t.Location
 		if at, isOpen := open[l.DescribeSent().Line]; isOpen {
-			location = cmp.Or(trade.FindOpenLocation(&imported.Open[at]), location)
+			location = cmp.Or(findOpenLocation(&imported.Open[at]), location)
 		}
 		im.reportPastDemand(l, location, l.Quantity, 1)
 	}
@@ -210,7 +210,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
 		}
 	}
-	if err := trade.CheckMatchedWorth(im.level, given); err != nil {
+	if err := checkMatchedWorth(im.level, given); err != nil {
 		return err
 	}
 	sum.emit()

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/rehearsal"
@@ -50,10 +51,10 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		if l.WithoutStock {
 			l.Unshipped, l.Expired, open = l.Expired, 0, new(event.OpenLine)
 		}
-		for _, p := range trade.ScaleParts(open.Reserved, sent.Each) {
+		for _, p := range scaleParts(open.Reserved, sent.Each) {
 			wanted[l.SKU] = append(wanted[l.SKU], event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 		}
-		if parts := trade.ScaleParts(open.Shipped, sent.Each); len(parts) > 0 {
+		if parts := scaleParts(open.Shipped, sent.Each); len(parts) > 0 {
 			shipped = append(shipped, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: orderrow.SumParts(parts), Parts: parts})
 		}
 		sum.addLine(more, l.UnitPrice, l.Decimals)
@@ -97,7 +98,7 @@ func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported
 func (im *importer) applyImportedHold(e *event.HoldImported) {
 	h := &im.head
 	if h.Expiry == 0 {
-		h.Expiry = (im.c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(trade.HashID(im.c.Key()))*state.Second%(28*state.Day)
+		h.Expiry = (im.c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(intake.HashID(im.c.Key()))*state.Second%(28*state.Day)
 	}
 	for i, p := range e.Wanted {
 		l, _ := im.rows.ReadLine(p.Line)
@@ -163,4 +164,23 @@ func (rh *rehearser) grantHold(c operators.Context, sent operators.Emitted) erro
 		return rh.ImportHeld.Handle(c, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: e.Wanted})
 	}
 	return nil
+}
+
+// findOpenLocation returns the first location that a line of an imported open order names, or "".
+func findOpenLocation(l *event.OpenLine) string {
+	if parts := slices.Concat(l.Reserved, l.Shipped); len(parts) > 0 {
+		return parts[0].Location
+	}
+	return ""
+}
+
+// scaleParts returns the parts that name a location, one for each place, in units of a bundle's part.
+func scaleParts(parts []event.Part, each int64) (scaled []event.Part) {
+	for _, p := range parts {
+		p.Quantity *= each
+		if p.Location != "" && p.Quantity > 0 {
+			scaled = orderrow.AddPart(scaled, p)
+		}
+	}
+	return scaled
 }

@@ -110,7 +110,7 @@ func (m *matcher) spreadDocument(given []event.Line, p *intake.Parked) ([]event.
 	if m.documentLog.HasReport(m.c, p.Kind, p.Document, content) {
 		return nil, operators.ErrDuplicate
 	}
-	m.documentLog.Rows.Set(m.c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), trade.Document{Time: p.Time, Content: content})
+	m.documentLog.Rows.Set(m.c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), intake.Document{Time: p.Time, Content: content})
 	return meant.Lines, nil
 }
 
@@ -168,7 +168,7 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 		move(g, first[i], g.Quantity)
 	}
 	spread = slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 })
-	return spread, trade.CheckMatchedUnits(m.level, spread)
+	return spread, checkMatchedUnits(m.level, spread)
 }
 
 // resolveLines corrects the line numbers of an event about an edited order, whose sender may

@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -113,7 +112,7 @@ func (rp *reporter) observeDeadline(location string, attempt int64, began, done 
 	if rp.level >= feature.Deadlines && rp.rows.ReadProgress(location).Blamed >= max(1, attempt) { // it has counted as late already
 		return
 	}
-	due, rows := rp.head.PromisedBy, trade.ZeroPad(attempt, 6)
+	due, rows := rp.head.PromisedBy, orderrow.AttemptRow(attempt)
 	if rp.level < feature.SteppedScans || attempt == 0 { // the last of all attempts counts
 		rows = ""
 	}

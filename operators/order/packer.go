@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -165,7 +164,7 @@ func (k *packer) addGoods(l *orderrow.Line, from event.Part, p event.ConsignedPa
 	p.From = event.HoldPart{Line: l.Line, Location: from.Location, Pool: from.Pool, Quantity: from.Quantity}
 	k.parts[l.SKU] = append(k.parts[l.SKU], p)
 	shown := &k.lines[len(k.lines)-1]
-	shown.Parts = trade.AddPart(shown.Parts, from)
+	shown.Parts = orderrow.AddPart(shown.Parts, from)
 }
 
 func (k *packer) reserveAtStore(l *orderrow.Line, units, decision int64) {

@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
@@ -56,7 +57,7 @@ func (pc *placer) recordOrder(e *event.OrderPlaced) error {
 	pc.head.Request = c.Request()
 	cause := c.Cause()
 	if pc.level >= feature.OrderEdits {
-		pc.head.Source, pc.head.Event = cause.Source, trade.HashID(cause.ID)
+		pc.head.Source, pc.head.Event = cause.Source, intake.HashID(cause.ID)
 	}
 	if pc.shared.load().creditOn && !pc.head.IsReservation() {
 		pc.head.EditExtras().Credited = true

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -241,7 +240,7 @@ func (u *releaseBatch) listRecords() []attemptLines {
 	records := make([]attemptLines, 0, len(u.attempts))
 	for _, t := range u.attempts {
 		for rest := t.lines; len(rest) > 0; {
-			n, _ := trade.CountFitting(rest, trade.RecordRoom, trade.WeighReleased)
+			n, _ := countFitting(rest, recordRoom, weighReleased)
 			records, rest = append(records, attemptLines{t.attempt, rest[:n]}), rest[n:]
 		}
 	}
@@ -316,7 +315,7 @@ func (u *releaseBatch) listChanged() (lines []event.ChangedLine) {
 				lines = append(lines, event.ChangedLine{Line: p.Line, SKU: k.sku})
 			}
 			lines[at].Quantity += p.Quantity
-			lines[at].Parts = trade.AddPart(lines[at].Parts, event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
+			lines[at].Parts = orderrow.AddPart(lines[at].Parts, event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 		}
 	}
 	slices.SortFunc(lines, func(a, b event.ChangedLine) int { return int(a.Line - b.Line) })

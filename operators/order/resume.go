@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -108,7 +109,7 @@ const CodeParkedExpired = "parked_expired"
 // refuseExpired keeps the redrive of a parked event from counting as applied once its rows may have expired. A
 // younger one without rows has been corrected.
 func refuseExpired(c operators.Context, event string) error {
-	if c.Level() < feature.ShipmentsAsSent || event >= trade.ZeroPad(int64(c.LogTime()-ParkedLifetime), 19) {
+	if c.Level() < feature.ShipmentsAsSent || event >= intake.ZeroPad(int64(c.LogTime()-ParkedLifetime), 19) {
 		return nil
 	}
 	return operators.Rejectf(CodeParkedExpired, "the event is more than %d days old and no longer kept", ParkedLifetime/state.Day)

@@ -59,7 +59,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 	return &Parked{
 		Kind: kindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
-		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: trade.ListReturnedTags(c, e), WithoutOrder: e.Order == "",
+		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), WithoutOrder: e.Order == "",
 	}
 }
 
@@ -163,14 +163,14 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, origin string
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
 	}
-	epcs := trade.GroupEPCs(p.Tags)
+	epcs := groupEPCs(p.Tags)
 	for rest := goods; len(rest) > 0; {
 		named, n := event.Line{SKU: cmp.Or(rest[0].Bundle, rest[0].SKU)}, 0
 		for ; n == 0 || n < len(rest) && rest[0].Bundle != "" && rest[n].Bundle == rest[0].Bundle; n++ {
 			named.Quantity += rest[n].Quantity
 		}
 		m.IsLate = sold != 0 && c.Level() >= feature.LateReturns && trade.IsLate(c, rb.Products, rb.Policies, named.SKU, sold, c.EventTime())
-		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.TakeEPCs(&named))
+		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.takeEPCs(&named))
 		rest = rest[n:]
 	}
 	trade.EmitGoodsTotal(c, rb.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
@@ -179,10 +179,10 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, origin string
 }
 
 // moveBack moves a line's goods to the place that received them.
-func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, isLate bool, epcs trade.ReturnedEPCs) {
+func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, isLate bool, epcs returnedEPCs) {
 	rb.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
 		SKU: l.SKU, Kind: "return", Document: c.Key() + "/" + p.Document, Line: l.Line, IsLate: isLate,
-		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.TakeEPCs(l),
+		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.takeEPCs(l),
 	})
 }
 
@@ -209,7 +209,7 @@ func (rt *orderReturns) applyReturn(p *Parked) error {
 	if len(lines) == 0 && !rt.rows.HasShipped() {
 		return operators.Rejectf(CodeReturnExceeds, "it has only deductions, and nothing has shipped")
 	}
-	epcs := trade.GroupEPCs(p.Tags)
+	epcs := groupEPCs(p.Tags)
 	for i := range lines {
 		l := &lines[i]
 		if err := rt.checkReturn(l, given[i].Quantity, p.Time); err != nil {
@@ -231,7 +231,7 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 		listed = lines[i].AppendNotice(listed, g.Quantity, price)
 		sum.addLine(g.Quantity, price, lines[i].Decimals)
 	}
-	if err := trade.CheckMatchedWorth(rt.level, listed); err != nil {
+	if err := checkMatchedWorth(rt.level, listed); err != nil {
 		return err
 	}
 	deductions, err := rt.listDeductions(p)

@@ -69,7 +69,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		changed, err = sh.shipSubstitutes(&s, changed)
 	}
 	if err == nil && s.hasExcess {
-		err = sh.rows.CheckWorth()
+		err = sh.checkWorth()
 	}
 	if err != nil {
 		return err
@@ -107,33 +107,6 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		}
 	}
 	return sh.notifier.notifyCustomer(p, event.FactShipped, changed)
-}
-
-// applyCumulative books those goods of a shipment that earlier ones have not.
-func (sh *shipping) applyCumulative(p *Parked) error {
-	var tally trade.ShipmentTally
-	lines, followsCancellation := sh.rows.ListLines(nil), sh.documentLog.LatestCancellation(sh.c) < p.Time
-	for _, l := range lines {
-		tally.AddLine(event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}, l.Shipped, l.Reserved()+l.Unshipped)
-		for _, part := range l.Parts {
-			tally.AddPlace(part.Location, 0)
-		}
-		for _, part := range l.Former {
-			tally.AddPlace(part.Location, part.Quantity)
-		}
-		if followsCancellation {
-			tally.DropFormer(l.Cancelled)
-		}
-	}
-	rest := *p
-	rest.Lines, rest.Location = tally.ListUnbooked(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, kindShipped), p.Location)
-	switch {
-	case len(rest.Lines)+len(rest.Substitutes) > 0:
-		return sh.applyShipment(&rest)
-	case slices.ContainsFunc(lines, func(l *Line) bool { return l.Shipped > 0 }):
-		return nil
-	}
-	return sh.applyShipment(p) // it says why none of the goods can be booked
 }
 
 // shipLines ships the lines that the event names. Without any it means what is reserved at its location. If nothing

@@ -48,7 +48,7 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 		if !known {
 			return nil, operators.Rejectf(CodeShipExceeds, "substitute %s: name the location that it left from", sub.SKU)
 		}
-		price, err := trade.PriceSubstitute(sh.level, &sub, paid)
+		price, err := priceSubstitute(sh.level, &sub, paid)
 		if err != nil {
 			return nil, err
 		}

@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -66,7 +65,7 @@ type repeat struct {
 // describeRepeat compares an event with the order and its versions. It only reads.
 func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	cause, h := vl.c.Cause(), &vl.head
-	r.terms, r.id = terms.Of(e), trade.HashID(cause.ID)
+	r.terms, r.id = terms.Of(e), intake.HashID(cause.ID)
 	r.SaysEdit, r.SaysReopen, r.Awaited = e.Edit, e.Reopen, vl.c.Request() != ""
 	r.SameSource, r.SameEvent = cause.Source == h.Source, r.id == h.Event || vl.hasSeen(kindVersionID, r.id)
 	if r.IsResent() {

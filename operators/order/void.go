@@ -153,9 +153,9 @@ func (vd *voider) checkVoid(p *Parked) error {
 	sent, found, unlisted := intake.HashDocument(p), intake.HashDocument(&meant), intake.HashDocument(&Parked{})
 	anyGoods := len(p.Lines) == 0 || vd.listsSubstitutedParcel(&meant)
 	for _, d := range vd.documentLog.ListDocuments(vd.c, kindShipped, p.Document) {
-		goods, place := d.Content|trade.PlaceBits, d.Content&trade.PlaceBits
-		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|trade.PlaceBits || goods == found|trade.PlaceBits) &&
-			(p.Location == "" || place == trade.PlaceBits || place == sent&trade.PlaceBits) {
+		goods, place := d.Content|intake.PlaceBits, d.Content&intake.PlaceBits
+		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|intake.PlaceBits || goods == found|intake.PlaceBits) &&
+			(p.Location == "" || place == intake.PlaceBits || place == sent&intake.PlaceBits) {
 			return nil
 		}
 	}
@@ -224,7 +224,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 		for _, l := range vd.decisionLog.explainDecision(vd.c, d, &vd.head).Lines {
 			for _, part := range l.Parts {
 				if p.Location == "" || p.Location == part.Location {
-					allocated[l.Line] = trade.AddPart(allocated[l.Line], part)
+					allocated[l.Line] = orderrow.AddPart(allocated[l.Line], part)
 				}
 			}
 		}

@@ -11,7 +11,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -180,7 +179,7 @@ func (w *watcher) readExplanation(r operators.Reader, e *event.AllocationDecided
 	}
 	w.note.Facts = row.Facts
 	if len(e.Lines) > 1 && w.explanations.HasRows(r) {
-		w.explanations.Each(r, trade.ZeroPad(e.Attempt, 6)+"/", func(_ string, further *order.Explanation) {
+		w.explanations.Each(r, orderrow.AttemptRow(e.Attempt)+"/", func(_ string, further *order.Explanation) {
 			w.note.Further = append(w.note.Further, facts{further.Facts})
 		})
 	}

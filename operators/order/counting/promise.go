@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
@@ -133,7 +132,7 @@ func (k *Counter) findDue(c operators.Context, location string) state.Time {
 }
 
 func (k *Counter) findDelivery(c operators.Context, attempt int64, location string) (found *event.Delivery) {
-	k.Deliveries.Each(c, trade.ZeroPad(attempt, 6), func(_ string, row *orderrow.Deliveries) {
+	k.Deliveries.Each(c, orderrow.AttemptRow(attempt), func(_ string, row *orderrow.Deliveries) {
 		for i := range row.List {
 			if d := &row.List[i]; d.Location == location && d.ShipsBy != 0 && !d.Backordered {
 				found = d

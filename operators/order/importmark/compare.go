@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -48,9 +47,9 @@ func compareMarks(kind, number string, stored, sent *Mark) error {
 func (c *comparison) rejectRow(kind, number, how string) error {
 	differences := operators.Public(strings.Join(c.differences, ", "))
 	if number == "" {
-		return operators.Rejectf(trade.CodeImportConflict, "such a %s %s with %s; if this is a further one, give it a document number", kind, operators.Public(how), differences)
+		return operators.Rejectf(CodeImportConflict, "such a %s %s with %s; if this is a further one, give it a document number", kind, operators.Public(how), differences)
 	}
-	return operators.Rejectf(trade.CodeImportConflict, "%s %s %s with %s; an import corrects nothing", kind, number, operators.Public(how), differences)
+	return operators.Rejectf(CodeImportConflict, "%s %s %s with %s; an import corrects nothing", kind, number, operators.Public(how), differences)
 }
 
 func (c *comparison) addDifference(format string, args ...any) {
@@ -135,3 +134,10 @@ func CompareLive(c operators.Context, kind, number string, live Summary, currenc
 	}
 	return found.rejectRow(kind, number, "has come as a live event")
 }
+
+// CodeImportConflict refuses a row that contradicts what the cluster has under its number.
+//
+// Dead letter: A row of an import contradicts what the cluster has under its number. The command lists it, and
+// there is no dead letter.
+// Remedy: Make the change by a live event.
+const CodeImportConflict = "import_conflict"

@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
@@ -43,7 +43,7 @@ func (b *Book) MarkReceiptReturn(c operators.Context, e *event.ReturnReceived) e
 }
 
 func (b *Book) markDocument(c operators.Context, p *intake.Parked, d *Details) error {
-	row := trade.NameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines)
+	row := nameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines)
 	if b.Rows.Stored(c, row) != nil { // a mark without details is in no family
 		return operators.ErrDuplicate
 	}
@@ -66,7 +66,7 @@ func (b *Book) markDocument(c operators.Context, p *intake.Parked, d *Details) e
 // HasDocument reports whether an equal document without a number was imported for a time.
 func (b *Book) HasDocument(c operators.Context, p *intake.Parked, at state.Time) bool {
 	family := nameFamily(p.Kind, "", describeLines(p.Lines))
-	return b.Rows.Stored(c, family+trade.NameImportMark(p.Kind, "", p.Location, at, p.Lines)) != nil
+	return b.Rows.Stored(c, family+nameImportMark(p.Kind, "", p.Location, at, p.Lines)) != nil
 }
 
 func nameFamily(kind, number string, d *Details) string {
@@ -131,4 +131,10 @@ func hashPrices(lines, ordered []event.Line) uint64 {
 		}
 	}
 	return shortenHash(sum)
+}
+
+// nameImportMark returns the row that marks a cancellation, shipment or return as imported.
+func nameImportMark(kind, number, location string, at state.Time, lines []event.Line) string {
+	goods := terms.HashQuantities(lines) // without prices, which one export may have and another lack
+	return operators.RowNumber(event.HashContent([]int64{int64(goods)}, kind, location, cmp.Or(number, at.String())))
 }

@@ -5,7 +5,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -17,7 +16,7 @@ func (b *Book) ClaimOrderRecount(c operators.Context) bool { return b.claimRecou
 
 // ClaimDocumentRecount claims that of a shipment.
 func (b *Book) ClaimDocumentRecount(c operators.Context, p *intake.Parked) bool {
-	return b.claimRecount(c, trade.NameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines))
+	return b.claimRecount(c, nameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines))
 }
 
 // ClaimSaleRecount claims that of a receipt, and returns the time with which it was first imported.

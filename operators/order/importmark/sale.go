@@ -5,7 +5,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -34,7 +33,7 @@ func (b *Book) MarkSale(c operators.Context, e *event.SaleCompleted) error {
 	case stored.Content == sent.Content:
 		return operators.ErrDuplicate
 	}
-	return operators.Rejectf(trade.CodeImportConflict, "receipt %s of that time was imported with other lines", e.Receipt)
+	return operators.Rejectf(CodeImportConflict, "receipt %s of that time was imported with other lines", e.Receipt)
 }
 
 // findSale returns the mark of the sale that is meant, or nil if the number is used again.

@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -39,7 +38,7 @@ const rowPlacedAsState = "placed as state/"
 // NotePlacement remembers whether an order's first version says reopen.
 func (dl *DocumentLog) NotePlacement(c operators.Context, saysReopen bool) {
 	if saysReopen && c.Level() >= feature.TableChanges {
-		dl.Rows.Set(c, rowPlacedAsState, trade.Document{Time: c.EventTime()})
+		dl.Rows.Set(c, rowPlacedAsState, Document{Time: c.EventTime()})
 	}
 }
 
@@ -54,10 +53,10 @@ func (dl *DocumentLog) KeepsCancellation(c operators.Context, r terms.Repeat, is
 }
 
 func (dl *DocumentLog) recordClosing(c operators.Context, p *Parked) {
-	dl.Rows.Set(c, rowClosed, trade.Document{Time: max(p.Time, dl.LatestClosing(c))})
+	dl.Rows.Set(c, rowClosed, Document{Time: max(p.Time, dl.LatestClosing(c))})
 	dl.noteCancellation(c, p.Time)
 	if dl.Rows.Stored(c, DocumentRow(KindReopened, "")) != nil { // customers count each number once
-		p.Document += "#" + operators.RowNumber(uint64(p.Time)^trade.HashID(c.Cause().ID))
+		p.Document += "#" + operators.RowNumber(uint64(p.Time)^HashID(c.Cause().ID))
 	}
 }
 

@@ -6,14 +6,13 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
 // DocumentLog remembers the cancellations, shipments, rejections and returns of an order, to recognise them when they come again.
 type DocumentLog struct {
 	Parking *Parking
-	Rows    operators.Table[trade.Document]
+	Rows    operators.Table[Document]
 }
 
 // AdmitDocument records an event's document, unless it is a repeat.
@@ -66,7 +65,7 @@ func (dl *DocumentLog) RecordDocument(c operators.Context, row string, p *Parked
 }
 
 func (dl *DocumentLog) recordHashed(c operators.Context, row string, p *Parked, content uint64) {
-	d := trade.Document{Time: c.EventTime()}
+	d := Document{Time: c.EventTime()}
 	if c.Level() >= feature.DocumentContent {
 		d.Content = content
 	}
@@ -80,9 +79,9 @@ func (dl *DocumentLog) recordHashed(c operators.Context, row string, p *Parked, 
 func HashDocument(p *Parked) uint64 {
 	lines := p.Lines
 	if p.WithoutOrder {
-		lines = trade.DropLineNumbers(lines)
+		lines = DropLineNumbers(lines)
 	}
-	return trade.HashDocument(lines, p.Substitutes, p.Location, p.Pool)
+	return HashGoods(lines, p.Substitutes, p.Location, p.Pool)
 }
 
 // isSameParcel reports whether a shipment has the number and lines of an earlier one, and only one
@@ -91,9 +90,9 @@ func (dl *DocumentLog) isSameParcel(c operators.Context, row string, p *Parked, 
 	if p.Kind != KindShipped || len(p.Lines) == 0 || dl.Parking.isCorrection(c, p) {
 		return false
 	}
-	matches := func(d *trade.Document) bool { return d.Content != content && trade.IsSameContent(d.Content, content) }
+	matches := func(d *Document) bool { return d.Content != content && isSameContent(d.Content, content) }
 	found := matches(dl.Rows.Stored(c, row))
-	dl.Rows.Scan(c, goodsPrefix(row, content), func(key string, d *trade.Document) bool {
+	dl.Rows.Scan(c, goodsPrefix(row, content), func(key string, d *Document) bool {
 		found = found || matches(d) && key == row+"#"+operators.RowNumber(d.Content)
 		return !found
 	})
@@ -103,22 +102,22 @@ func (dl *DocumentLog) isSameParcel(c operators.Context, row string, p *Parked, 
 // goodsPrefix begins the rows of those further documents of a number that have the same goods, at any place. A sender
 // may give all parcels of an order one number.
 func goodsPrefix(row string, content uint64) string {
-	const goodsDigits = 10 // the others are the [trade.PlaceBits]
+	const goodsDigits = 10 // the others are the [PlaceBits]
 	return row + "#" + operators.RowNumber(content)[:goodsDigits]
 }
 
 // scanNumber visits the first document of a number, and then those further ones whose rows have a prefix, until fn returns false.
-func (dl *DocumentLog) scanNumber(c operators.Context, row, prefix string, fn func(*trade.Document) bool) {
+func (dl *DocumentLog) scanNumber(c operators.Context, row, prefix string, fn func(*Document) bool) {
 	if first := dl.Rows.Stored(c, row); first != nil && !fn(first) {
 		return
 	}
-	dl.Rows.Scan(c, prefix, func(key string, d *trade.Document) bool { return TrimDocument(key) != row || fn(d) })
+	dl.Rows.Scan(c, prefix, func(key string, d *Document) bool { return TrimDocument(key) != row || fn(d) })
 }
 
 // ListDocuments returns the documents with a number, whatever their content.
-func (dl *DocumentLog) ListDocuments(c operators.Context, kind, number string) (list []trade.Document) {
+func (dl *DocumentLog) ListDocuments(c operators.Context, kind, number string) (list []Document) {
 	row := DocumentRow(kind, TrimDocument(number))
-	dl.scanNumber(c, row, row+"#", func(d *trade.Document) bool {
+	dl.scanNumber(c, row, row+"#", func(d *Document) bool {
 		list = append(list, *d)
 		return true
 	})
@@ -136,7 +135,7 @@ func (dl *DocumentLog) LatestDocument(c operators.Context, kind, number string) 
 // IsReportedTwice reports whether two shipments have a number, and neither was voided.
 func (dl *DocumentLog) IsReportedTwice(c operators.Context, number string) bool {
 	row, voided, reports := DocumentRow(KindShipped, TrimDocument(number)), dl.LatestDocument(c, KindVoided, number), 0
-	dl.scanNumber(c, row, row+"#", func(d *trade.Document) bool {
+	dl.scanNumber(c, row, row+"#", func(d *Document) bool {
 		if d.Time > voided {
 			reports++
 		}
@@ -156,8 +155,8 @@ func (dl *DocumentLog) HasReport(c operators.Context, kind, number string, conte
 	if c.Level() >= feature.SteppedScans {
 		prefix = goodsPrefix(row, content)
 	}
-	dl.scanNumber(c, row, prefix, func(d *trade.Document) bool {
-		found = d.Time > voided && trade.IsSameContent(d.Content, content)
+	dl.scanNumber(c, row, prefix, func(d *Document) bool {
+		found = d.Time > voided && isSameContent(d.Content, content)
 		return !found
 	})
 	return found
@@ -175,13 +174,13 @@ func (dl *DocumentLog) LatestCancellation(c operators.Context) (latest state.Tim
 		unnumbered, _ := dl.Rows.Get(c, DocumentRow(KindCancelled, "")) // a reservation notes its end there
 		return max(last.Time, unnumbered.Time)
 	}
-	dl.Rows.Each(c, DocumentRow(KindCancelled, ""), func(_ string, d *trade.Document) { latest = max(latest, d.Time) })
+	dl.Rows.Each(c, DocumentRow(KindCancelled, ""), func(_ string, d *Document) { latest = max(latest, d.Time) })
 	return latest
 }
 
 func (dl *DocumentLog) noteCancellation(c operators.Context, at state.Time) {
 	if dl.Rows.Count(c) > fewDocuments || dl.Rows.Stored(c, rowLastCancelled) != nil {
-		dl.Rows.Set(c, rowLastCancelled, trade.Document{Time: max(at, dl.LatestCancellation(c))})
+		dl.Rows.Set(c, rowLastCancelled, Document{Time: max(at, dl.LatestCancellation(c))})
 	}
 }
 

@@ -1,13 +1,11 @@
 package intake
 
-import "anabranch.dev/operators/order/trade"
-
 // The kinds of documents and parked events that this package tells apart. An order has more.
 const (
 	KindCancelled = "cancelled"
 	KindShipped   = "shipped"
 	KindRejected  = "rejected"
-	KindReturned  = trade.KindReturned
+	KindReturned  = "returned" // whether it names an order or a receipt
 	KindVoided    = "voided"
 	KindShortfall = "shortfall"
 	KindReady     = "ready" // supply

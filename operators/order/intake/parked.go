@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -85,12 +84,12 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 	if events >= maxParked && !strings.HasPrefix(p.Kind, KindNotice) {
 		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
 	}
-	row := trade.ZeroPad(int64(max(p.Time, p.Behind)), 19) + "/" + trade.ZeroPad(number+1, 10)
+	row := ZeroPad(int64(max(p.Time, p.Behind)), 19) + "/" + ZeroPad(number+1, 10)
 	parked := *p
 	parked.Since, parked.Tags, parked.Behind = c.LogTime(), nil, 0
 	chunk := pk.storeChunks(c, row, 0, &parked)
 	for tags := range slices.Chunk(p.Tags, parkedTags) {
-		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), Parked{Tags: tags})
+		pk.Rows.Set(c, row+"/"+ZeroPad(chunk, 3), Parked{Tags: tags})
 		chunk++
 	}
 	if !known {
@@ -113,7 +112,7 @@ func (pk *Parking) storeChunks(c operators.Context, event string, chunk int64, p
 			row.Parts = parts[:min(parkedLines, len(parts))]
 		}
 		lines, parts = lines[len(row.Lines):], parts[len(row.Parts):]
-		pk.Rows.Set(c, event+"/"+trade.ZeroPad(next, 3), row)
+		pk.Rows.Set(c, event+"/"+ZeroPad(next, 3), row)
 	}
 	return next
 }
@@ -164,7 +163,7 @@ func (pk *Parking) mergeParked(c operators.Context, p *Parked) bool {
 	}
 	// It fills up the last row, so that thousands of them leave few rows to count.
 	chunk := int64(len(pk.Rows.Keys(c, same+"/"))) - 1
-	last, _ := pk.Rows.Get(c, same+"/"+trade.ZeroPad(chunk, 3))
+	last, _ := pk.Rows.Get(c, same+"/"+ZeroPad(chunk, 3))
 	merged := *p
 	if last.Kind == p.Kind && len(last.Lines)+len(last.Parts) < parkedLines {
 		merged = last
@@ -195,7 +194,7 @@ func (pk *Parking) mergeAsRow(c operators.Context, p *Parked) bool {
 	if same == "" {
 		return false
 	}
-	pk.Rows.Set(c, same+"/"+trade.ZeroPad(chunks, 3), *p)
+	pk.Rows.Set(c, same+"/"+ZeroPad(chunks, 3), *p)
 	return true
 }
 

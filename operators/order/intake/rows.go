@@ -4,7 +4,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/order/trade"
 )
 
 // kindRow is the kind of a document whose content is the line number of the first row with some goods.
@@ -23,7 +22,7 @@ func (dl *DocumentLog) RecordRow(c operators.Context, kind, document string, lin
 	change := operators.ChangeOf(c)
 	first, isKnown := dl.Rows.Get(c, row)
 	if !isKnown {
-		dl.Rows.Set(c, row, trade.Document{Time: change.Written, Content: line})
+		dl.Rows.Set(c, row, Document{Time: change.Written, Content: line})
 		return false
 	}
 	// A redelivered row may have another position, so positions tell rows apart only within one record.

@@ -8,6 +8,30 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *Document) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+		if e.Level() >= feature.DocumentContent {
+			e.End(e.Fields(1).Uint(x.Content))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+		if d.Level() >= feature.DocumentContent {
+			d.Fields(1).Uint(&x.Content)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+		if b.Level() >= feature.DocumentContent {
+			b.Add(9)
+		}
+	} else {
+		v.Time("time", &x.Time)
+		if v.Level() >= feature.DocumentContent {
+			v.Uint("content", &x.Content)
+		}
+	}
+}
+
 func (x *Parked) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).String(x.Kind).Bool(x.Told).Int(int64(x.Time)).Int(int64(x.Since)).String(x.Document).String(x.Location).String(x.Pool).String(x.Channel).

@@ -82,3 +82,12 @@ func SumParts(parts []event.Part) int64 {
 	}
 	return n
 }
+
+// AddPart adds a part's units to the one of the same place, or else appends it.
+func AddPart(parts []event.Part, p event.Part) []event.Part {
+	if at := slices.IndexFunc(parts, func(q event.Part) bool { return q.Location == p.Location && q.Pool == p.Pool }); at >= 0 {
+		parts[at].Quantity += p.Quantity
+		return parts
+	}
+	return append(parts, p)
+}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
 )
 
 // What the list methods return must not be changed, and is valid until the next item of its kind is set.
@@ -95,7 +94,7 @@ func (w *Rows) ListReserved() (lines []event.ChangedLine) {
 	for _, l := range w.ListLines(nil) {
 		reserved := event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Reserved()}
 		for i := range l.Parts {
-			reserved.Parts = trade.AddPart(reserved.Parts, l.Parts[i].Place())
+			reserved.Parts = AddPart(reserved.Parts, l.Parts[i].Place())
 		}
 		if reserved.Quantity > 0 {
 			lines = append(lines, reserved)

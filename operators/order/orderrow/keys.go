@@ -1,6 +1,6 @@
 package orderrow
 
-import "anabranch.dev/operators/order/trade"
+import "anabranch.dev/operators/order/intake"
 
 // Row keys. Numbers have a fixed width so that rows are in their order.
 const (
@@ -22,10 +22,13 @@ func DecisionRow(attempt int64) string {
 	if attempt == 1 {
 		return ""
 	}
-	return trade.ZeroPad(attempt, 6)
+	return AttemptRow(attempt)
 }
 
-func LineRow(line int64) string { return trade.ZeroPad(line, 10) }
+// AttemptRow begins the keys of the rows that belong to one attempt.
+func AttemptRow(attempt int64) string { return intake.ZeroPad(attempt, 6) }
+
+func LineRow(line int64) string { return intake.ZeroPad(line, 10) }
 
 func DemandRow(sku string, line int64) string { return DemandPrefix(sku) + LineRow(line) }
 
@@ -34,9 +37,9 @@ func DemandRow(sku string, line int64) string { return DemandPrefix(sku) + LineR
 func DemandPrefix(sku string) string { return sku + "\x00" }
 
 func ParcelRow(attempt int64, location string) string {
-	return trade.ZeroPad(attempt, 6) + "/" + location
+	return AttemptRow(attempt) + "/" + location
 }
 
 func ExplanationRow(attempt, chunk int64) string {
-	return trade.ZeroPad(attempt, 6) + "/" + trade.ZeroPad(chunk, 6)
+	return AttemptRow(attempt) + "/" + intake.ZeroPad(chunk, 6)
 }

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -219,18 +218,6 @@ func (w *Rows) AddHeld(sku string, line int64, part ReservedPart) {
 	d.Held = append(slices.Clip(d.Held), part)
 	w.SetDemand(&d)
 	w.Head.EditExtras().Held = true
-}
-
-// CheckWorth refuses an event that has added units to the order, if it is now worth too much.
-func (w *Rows) CheckWorth() error {
-	if w.level < feature.WideSums { // reading the lines would count as work
-		return nil
-	}
-	var worth trade.Worth
-	for _, l := range w.ListLines(nil) {
-		worth.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
-	}
-	return worth.CheckGrowth(w.level, trade.Worth{})
 }
 
 // HasDemand reports whether any units wait for an attempt.

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/rehearsal"
@@ -68,7 +69,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, booked.Lines[i].SKU))
 	}
 	until := max(c.EventTime()+findRetention(c.Level(), days), c.LogTime()+ReceiptLifetime)
-	until += state.Time(trade.HashID(c.Key())) * state.Second % state.Day
+	until += state.Time(intake.HashID(c.Key())) * state.Second % state.Day
 	o.storeContents(c, e, booked.Lines, noteBundles(resolved), until)
 	if buyer := identity.Anchor(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); buyer != nil {
 		o.Kept.Emit(c, event.IdentifierKey(*buyer), &event.ActivityRecorded{Identifiers: []event.Identifier{*buyer},

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -195,7 +196,7 @@ func (o *Sales) storeContents(c operators.Context, e *event.SaleCompleted, lines
 		if notes != nil {
 			content.Notes, notes = notes[:len(lines)], notes[len(lines):]
 		}
-		o.contents.Set(c, prefix+trade.ZeroPad(chunk, 3), content)
+		o.contents.Set(c, prefix+intake.ZeroPad(chunk, 3), content)
 		chunk++
 	}
 	o.expiryTimer.Set(c, prefix, until)
@@ -221,7 +222,7 @@ func (o *Sales) keepForLateReturns(c operators.Context, r *Receipt) {
 		return
 	}
 	prefix := r.Time.String() + "/"
-	o.contents.Set(c, prefix+trade.ZeroPad(0, 3), *r.Content)
+	o.contents.Set(c, prefix+intake.ZeroPad(0, 3), *r.Content)
 	o.expiryTimer.Set(c, prefix, c.LogTime()+lateReturnDays*state.Day)
 }
 

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -81,7 +82,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		return o.checkPeriod(c, e.Lines, sale.time)
 	}
 	// A repeat that is sent before the first is answered is not known at the return's own key yet.
-	content := trade.HashDocument(trade.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
+	content := intake.HashGoods(intake.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
 	row := operators.RowNumber(event.HashContent([]int64{int64(content)}, e.Document))
 	if o.returns.Stored(c, row) != nil {
 		return operators.ErrDuplicate
@@ -98,7 +99,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 	if err := cmp.Or(err, o.checkPeriod(c, e.Lines, sale.time)); err != nil {
 		return err
 	}
-	o.returns.Set(c, row, trade.Document{Time: c.EventTime()})
+	o.returns.Set(c, row, intake.Document{Time: c.EventTime()})
 	o.storeReturned(c, sale)
 	o.stateRefund(c, sale, credit)
 	if operators.Scratch[salesScratch](c).scores.IsOn(c, o.Policies) && !operators.IsImport(c) {

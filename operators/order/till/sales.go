@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/importmark"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
@@ -51,11 +52,11 @@ type Sales struct {
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
 
-	receipts     operators.Table[Receipt]        `name:"receipts" lifetime:"ReceiptLifetime" opts:"main"`
-	contents     operators.Table[ReceiptContent] `name:"contents" rows:"maxContentRows"`            // by time of sale and chunk
-	returns      operators.Table[trade.Document] `name:"returns" lifetime:"trade.DocumentLifetime"` // by a hash of number and content
-	expiryTimer  operators.Timer                 `name:"expiry" call:"deleteContents"`              // id: the prefix of a sale's contents
-	receiptTimer operators.Timer                 `name:"receipt" call:"expireReceipt"`              // of a receipt that was stored with its content
+	receipts     operators.Table[Receipt]         `name:"receipts" lifetime:"ReceiptLifetime" opts:"main"`
+	contents     operators.Table[ReceiptContent]  `name:"contents" rows:"maxContentRows"`             // by time of sale and chunk
+	returns      operators.Table[intake.Document] `name:"returns" lifetime:"intake.DocumentLifetime"` // by a hash of number and content
+	expiryTimer  operators.Timer                  `name:"expiry" call:"deleteContents"`               // id: the prefix of a sale's contents
+	receiptTimer operators.Timer                  `name:"receipt" call:"expireReceipt"`               // of a receipt that was stored with its content
 }
 
 // No limit: it allows for a sale or return of the most lines, each of which tells its SKU and its buyer.

@@ -6,7 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
@@ -49,7 +49,7 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.Main(), operators.Lifetime(ReceiptLifetime))
 	o.contents = operators.Keeps[ReceiptContent](d, "contents", operators.MaxRows(maxContentRows))
-	o.returns = operators.Keeps[trade.Document](d, "returns", operators.Lifetime(trade.DocumentLifetime))
+	o.returns = operators.Keeps[intake.Document](d, "returns", operators.Lifetime(intake.DocumentLifetime))
 	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.deleteContents)
 	o.receiptTimer = operators.OnTimer(d, "receipt", operators.LogClock, o.expireReceipt)
 }

@@ -1,10 +1,10 @@
-// Package trade has the bookkeeping that orders and till sales share: a line of goods as stock, totals and
-// reports see it (goods.go), the documents by which a repeated event is recognised (document.go), and what an
-// order may be worth (worth.go). It also sums up cumulative shipments (tally.go) and imported open orders (open.go),
-// and reads the signs (refund.go) and the tags (tags.go) of a return. basket.go spreads the discounts of a purchase over
-// its lines, and payback.go says what a return of them pays back.
+// Package trade has the rules for sold and returned goods that orders and till sales share.
 //
-// It has no stage and no table. It sends only through the ports that it is handed. Its hashes are stored, so they never change.
+//   - goods.go has a line of goods as stock, totals and reports see it. brands.go sums such lines by brand.
+//   - basket.go spreads the discounts of a purchase over its lines.
+//   - refund.go reads the signs of a return, and payback.go computes its refund.
+//
+// It has no stage and no table. It sends only through the ports that it is handed.
 package trade
 
 //go:generate go run anabranch.dev/internal/visitgen .

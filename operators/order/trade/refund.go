@@ -200,3 +200,17 @@ func CheckDeductions(c operators.Context, products operators.Broadcast[event.Pro
 	}
 	return nil
 }
+
+// Codes that orders and receipts both refuse an event with.
+const (
+	// Dead letter: The order has no such SKU, or a cancellation or rejection has it under another line number. Or a
+	// return's receipt has not sold the SKU.
+	// Remedy: Fix the sender.
+	CodeLineUnknown = "line_unknown"
+	// Dead letter: More is returned than was shipped or sold and not yet returned.
+	// Remedy: Look for the shipment, and redrive once it is applied. For a receipt, correct the return.
+	CodeReturnExceeds = "return_exceeds"
+	// Dead letter: Before an upgrade, a return came after its period.
+	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
+	CodeReturnLate = "return_late"
+)

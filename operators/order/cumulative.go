@@ -1,13 +1,14 @@
-package trade
+package order
 
 import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 )
 
-// ShipmentTally works out what a cumulative shipment adds to the shipments of its order.
-type ShipmentTally struct {
+// shipmentTally works out what a cumulative shipment adds to the shipments of its order.
+type shipmentTally struct {
 	lines   []talliedLine
 	place   string
 	isSplit bool // the order has or had units at more than one location
@@ -18,24 +19,24 @@ type talliedLine struct {
 	shipped, reserved, former int64
 }
 
-// AddLine adds a line of the order, whose quantity is left at 0.
-func (t *ShipmentTally) AddLine(l event.Line, shipped, reserved int64) {
+// addLine adds a line of the order, whose quantity is left at 0.
+func (t *shipmentTally) addLine(l event.Line, shipped, reserved int64) {
 	t.lines = append(t.lines, talliedLine{line: l, shipped: shipped, reserved: reserved})
 }
 
-// AddPlace adds a location of the last line, with the units whose reservation there has ended.
-func (t *ShipmentTally) AddPlace(location string, former int64) {
+// addPlace adds a location of the last line, with the units whose reservation there has ended.
+func (t *shipmentTally) addPlace(location string, former int64) {
 	t.lines[len(t.lines)-1].former += former
 	t.place, t.isSplit = location, t.isSplit || t.place != "" && t.place != location
 }
 
-// DropFormer takes out units of the last line that were cancelled before the shipment, and so were not where it left.
-func (t *ShipmentTally) DropFormer(units int64) { t.lines[len(t.lines)-1].former -= units }
+// dropFormer takes out units of the last line that were cancelled before the shipment, and so were not where it left.
+func (t *shipmentTally) dropFormer(units int64) { t.lines[len(t.lines)-1].former -= units }
 
-// ListUnbooked returns the reported units that have not shipped yet, by the order's lines, and the location to book them
+// listUnbooked returns the reported units that have not shipped yet, by the order's lines, and the location to book them
 // at. Without a location it leaves out those whose origin is unknown. It is known for reserved units, and for those that
 // were reserved if the order has only ever had one location: a shipment may come after the cancellation that followed it.
-func (t *ShipmentTally) ListUnbooked(reported []event.Line, location string) (unbooked []event.Line, from string) {
+func (t *shipmentTally) listUnbooked(reported []event.Line, location string) (unbooked []event.Line, from string) {
 	if unordered := t.listUnordered(reported); location != "" && len(unordered) > 0 {
 		return unordered, location // They get the whole shipment refused, as they would any other.
 	}
@@ -78,7 +79,7 @@ func (t *ShipmentTally) ListUnbooked(reported []event.Line, location string) (un
 }
 
 // listUnordered returns the reported lines whose SKU the order lacks, or has with other decimals.
-func (t *ShipmentTally) listUnordered(reported []event.Line) []event.Line {
+func (t *shipmentTally) listUnordered(reported []event.Line) []event.Line {
 	type unit struct {
 		sku      string
 		decimals int64
@@ -88,4 +89,31 @@ func (t *ShipmentTally) listUnordered(reported []event.Line) []event.Line {
 		ordered[unit{l.line.SKU, l.line.Decimals}] = true
 	}
 	return slices.DeleteFunc(slices.Clone(reported), func(l event.Line) bool { return ordered[unit{l.SKU, l.Decimals}] })
+}
+
+// applyCumulative books those goods of a shipment that earlier ones have not.
+func (sh *shipping) applyCumulative(p *Parked) error {
+	var tally shipmentTally
+	lines, followsCancellation := sh.rows.ListLines(nil), sh.documentLog.LatestCancellation(sh.c) < p.Time
+	for _, l := range lines {
+		tally.addLine(event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}, l.Shipped, l.Reserved()+l.Unshipped)
+		for _, part := range l.Parts {
+			tally.addPlace(part.Location, 0)
+		}
+		for _, part := range l.Former {
+			tally.addPlace(part.Location, part.Quantity)
+		}
+		if followsCancellation {
+			tally.dropFormer(l.Cancelled)
+		}
+	}
+	rest := *p
+	rest.Lines, rest.Location = tally.listUnbooked(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, kindShipped), p.Location)
+	switch {
+	case len(rest.Lines)+len(rest.Substitutes) > 0:
+		return sh.applyShipment(&rest)
+	case slices.ContainsFunc(lines, func(l *Line) bool { return l.Shipped > 0 }):
+		return nil
+	}
+	return sh.applyShipment(p) // it says why none of the goods can be booked
 }

@@ -1,14 +1,11 @@
-package trade
+package intake
 
 import (
-	"cmp"
 	"hash/fnv"
 	"slices"
 	"strconv"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
@@ -25,33 +22,12 @@ type Document struct {
 // Beyond: A repeat is not recognised, and a shipment cannot be voided.
 const DocumentLifetime = 31 * state.Day
 
-// KindReturned is the kind of a return's document, whether it names an order or a receipt.
-const KindReturned = "returned"
-
-// Codes that orders and receipts both refuse an event with.
-const (
-	// Dead letter: The order has no such SKU, or a cancellation or rejection has it under another line number. Or a
-	// return's receipt has not sold the SKU.
-	// Remedy: Fix the sender.
-	CodeLineUnknown = "line_unknown"
-	// Dead letter: More is returned than was shipped or sold and not yet returned.
-	// Remedy: Look for the shipment, and redrive once it is applied. For a receipt, correct the return.
-	CodeReturnExceeds = "return_exceeds"
-	// Dead letter: Before an upgrade, a return came after its period.
-	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
-	CodeReturnLate = "return_late"
-	// Dead letter: A row of an import contradicts what the cluster has under its number. The command lists it, and
-	// there is no dead letter.
-	// Remedy: Make the change by a live event.
-	CodeImportConflict = "import_conflict"
-)
-
 // PlaceBits of a document's hash stand for its place. All are set if it names none.
 const PlaceBits = 1<<24 - 1
 
-// HashDocument hashes which goods an event moves and where, in any order of its lines. The upper 40 bits
+// HashGoods hashes which goods an event moves and where, in any order of its lines. The upper 40 bits
 // stand for the goods, and the lower 24 for the place, so that either can be compared without the other.
-func HashDocument(lines []event.Line, substitutes []event.Substitute, location, pool string) uint64 {
+func HashGoods(lines []event.Line, substitutes []event.Substitute, location, pool string) uint64 {
 	var sum uint64
 	for _, l := range lines {
 		sum += event.HashContent([]int64{l.Line, l.Quantity}, l.SKU)
@@ -72,7 +48,7 @@ func HashDocument(lines []event.Line, substitutes []event.Substitute, location, 
 // noGoodsHash is that of a document without lines, as most shipments and cancellations are.
 var noGoodsHash = event.HashContent([]int64{0}) | PlaceBits
 
-// DropLineNumbers returns a copy of lines for [HashDocument], of a return whose numbers refer to no order.
+// DropLineNumbers returns a copy of lines for [HashGoods], of a return whose numbers refer to no order.
 func DropLineNumbers(lines []event.Line) []event.Line {
 	lines = slices.Clone(lines)
 	for i := range lines {
@@ -81,14 +57,8 @@ func DropLineNumbers(lines []event.Line) []event.Line {
 	return lines
 }
 
-// IsSameContent reports whether two hashes are of the same goods, and of the same place unless one names none.
-func IsSameContent(a, b uint64) bool { return a == b || a|PlaceBits == b || a == b|PlaceBits }
-
-// NameImportMark returns the row that marks a cancellation, shipment or return as imported.
-func NameImportMark(kind, number, location string, at state.Time, lines []event.Line) string {
-	goods := terms.HashQuantities(lines) // without prices, which one export may have and another lack
-	return operators.RowNumber(event.HashContent([]int64{int64(goods)}, kind, location, cmp.Or(number, at.String())))
-}
+// isSameContent reports whether two hashes are of the same goods, and of the same place unless one names none.
+func isSameContent(a, b uint64) bool { return a == b || a|PlaceBits == b || a == b|PlaceBits }
 
 // HashID hashes an id or a key. It is short, since every order stores it and it tells only that order's events apart.
 func HashID(id string) uint64 {

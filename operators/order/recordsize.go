@@ -1,4 +1,4 @@
-package trade
+package order
 
 import (
 	"math"
@@ -17,14 +17,14 @@ import (
 // maxRecordBytes is what the core takes: it sets some aside for the envelope.
 const maxRecordBytes = state.MaxOutboxBytes - 4<<10
 
-// RecordRoom is the weight of the lines in one record. The rest is left to its other fields.
+// recordRoom is the weight of the lines in one record. The rest is left to its other fields.
 //
 // Limit (orders, bytes): The lines in one record about an order, as they are stored.
 // Beyond (steps): Further records of the same type have the rest. Those of a decision count up in `page`, and all but the last say `more`.
-const RecordRoom = maxRecordBytes - 4<<10
+const recordRoom = maxRecordBytes - 4<<10
 
-// CountFitting returns how many of the first items fit into room, and the room that is left. The first always does.
-func CountFitting[T any](items []T, room int, weigh func(*T) int) (n, left int) {
+// countFitting returns how many of the first items fit into room, and the room that is left. The first always does.
+func countFitting[T any](items []T, room int, weigh func(*T) int) (n, left int) {
 	for ; n < len(items); n++ {
 		weight := weigh(&items[n])
 		if n > 0 && weight > room {
@@ -61,7 +61,7 @@ func weighNumber(n int64) int {
 	return 9
 }
 
-func weighParts(parts []event.Part) int {
+func weighRecordParts(parts []event.Part) int {
 	weight := 1
 	if len(parts) >= 16 {
 		weight = 3
@@ -73,14 +73,14 @@ func weighParts(parts []event.Part) int {
 	return weight
 }
 
-// WeighReleased returns the weight of a line.
-func WeighReleased(l *event.ReleasedLine) int { return 16 + len(l.SKU) + weighParts(l.Parts) }
+// weighReleased returns the weight of a line.
+func weighReleased(l *event.ReleasedLine) int { return 16 + len(l.SKU) + weighRecordParts(l.Parts) }
 
-// WeighChanged returns the weight of a line.
-func WeighChanged(l *event.ChangedLine) int { return 32 + len(l.SKU) + weighParts(l.Parts) }
+// weighChanged returns the weight of a line.
+func weighChanged(l *event.ChangedLine) int { return 32 + len(l.SKU) + weighRecordParts(l.Parts) }
 
 func weighDecided(l *event.DecidedLine) int {
-	weight := 1 + weighNumber(l.Line) + weighText(l.SKU) + weighNumber(l.Quantity) + weighText(l.Outcome) + weighText(l.Reason) + weighParts(l.Parts)
+	weight := 1 + weighNumber(l.Line) + weighText(l.SKU) + weighNumber(l.Quantity) + weighText(l.Outcome) + weighText(l.Reason) + weighRecordParts(l.Parts)
 	if l.WithoutStock || l.Bundle != nil {
 		weight += 2
 	}
@@ -92,13 +92,13 @@ func weighDecided(l *event.DecidedLine) int {
 
 func weighDelivery(d *event.Delivery) int { return 56 + len(d.Location) + len(d.Service) }
 
-// SplitDecision takes from a decision what one record has no room for, and returns that as the next record, or nil.
+// splitDecision takes from a decision what one record has no room for, and returns that as the next record, or nil.
 // The cost stays with the first, so that a sum over records is right. owner is that of a reservation, whose record names it.
-func SplitDecision(e *event.AllocationDecided, owner string) (rest *event.AllocationDecided) {
+func splitDecision(e *event.AllocationDecided, owner string) (rest *event.AllocationDecided) {
 	const numbers = 256 // of the other fields, with all their headers
 	others := numbers + len(e.Order) + len(owner) + len(e.Because) + len(e.Origin.Channel) + len(e.Origin.Location) + len(e.Origin.Staff)
-	lines, room := CountFitting(e.Lines, maxRecordBytes-others, weighDecided)
-	dates, left := CountFitting(e.Deliveries, room, weighDelivery)
+	lines, room := countFitting(e.Lines, maxRecordBytes-others, weighDecided)
+	dates, left := countFitting(e.Deliveries, room, weighDelivery)
 	if lines < len(e.Lines) || lines > 0 && left < 0 {
 		dates = 0
 	}

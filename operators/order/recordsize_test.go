@@ -1,4 +1,4 @@
-package trade_test
+package order
 
 import (
 	"slices"
@@ -7,7 +7,6 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -28,7 +27,7 @@ func TestSplitDecision(t *testing.T) {
 			return &event.AllocationDecided{Order: "O1", Attempt: 1, Lines: slices.Repeat([]event.DecidedLine{line}, lines), Cost: event.Cost{Currency: "EUR", Total: state.One}}
 		}
 		fitting := (most - slack) / (measure(decide(2)) - measure(decide(1)))
-		if trade.SplitDecision(decide(fitting), "") != nil {
+		if splitDecision(decide(fitting), "") != nil {
 			t.Errorf("%s: a decision of %d bytes is divided; want one record", name, measure(decide(fitting)))
 		}
 		for _, lines := range []int{fitting, 2*fitting + 100} {
@@ -36,7 +35,7 @@ func TestSplitDecision(t *testing.T) {
 			e.Deliveries = slices.Repeat([]event.Delivery{{Location: long, Service: long}}, 1_500)
 			gotLines, gotDates, cost := 0, 0, state.Decimal(0)
 			for page := int64(0); e != nil; page++ {
-				rest := trade.SplitDecision(e, "")
+				rest := splitDecision(e, "")
 				if measure(e) > most || e.Page != page || e.More != (rest != nil) {
 					t.Errorf("%s: record %d has %d bytes, page %d and more %t", name, page, measure(e), e.Page, e.More)
 				}

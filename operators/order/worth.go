@@ -1,0 +1,92 @@
+package order
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// The door checks each document by itself. But an order puts the prices of one document together with the
+// quantities of another: a shipment names no price, and an edit keeps the price of what has shipped. This file
+// checks the result, so that every amount of one order fits into a Decimal.
+
+const (
+	// maxWorthUnits leaves the largest order room to be shipped as substitutes, which it lists beside what they replace.
+	//
+	// Limit (orders): The worth of an order together with its excess and substitutes, and with what it had shipped
+	// before an edit, in units of its currency.
+	// Beyond (refusal): The shipment, edit, cancellation or return is refused, also in an import, with `amount_absurd`.
+	maxWorthUnits = 20_000_000_000
+	// maxWorth is that limit as an amount.
+	maxWorth = maxWorthUnits * state.One
+)
+
+// worthSum adds up lines, each without its sign. The zero value has none.
+type worthSum struct{ sum state.WideDecimal }
+
+// addLine adds a quantity at a price.
+func (w *worthSum) addLine(unitPrice state.Decimal, quantity, decimals int64) {
+	w.sum = w.sum.Add(event.WideAmount(max(unitPrice, -unitPrice), quantity, decimals))
+}
+
+// checkGrowth refuses an event that makes an order worth more than [maxWorth]. An order that an earlier level has
+// let grow beyond it can still be served and corrected.
+func (w worthSum) checkGrowth(level uint8, before worthSum) error {
+	if level < feature.WideSums || !w.sum.Exceeds(maxWorth.Widen()) || !w.sum.Exceeds(before.sum) {
+		return nil
+	}
+	return operators.Rejectf(event.CodeAmount, "with these quantities at its prices, the order would be worth %s, at most %s", w.sum, maxWorth)
+}
+
+// checkMatchedUnits checks a document's quantities again once its lines have become those of its order. That has
+// multiplied the quantities of bundles, and may have joined lines of one SKU.
+func checkMatchedUnits(level uint8, lines []event.Line) error {
+	for _, l := range lines {
+		if level >= feature.WideSums && l.Quantity > event.MaxQuantity {
+			return operators.Rejectf(event.CodeQuantityLarge, "line %d of the order: quantity %d, at most %d", l.Line, l.Quantity, event.MaxQuantity)
+		}
+	}
+	return nil
+}
+
+// checkMatchedWorth checks the worth of a document whose own prices count, once its lines have become those of its order.
+// Lines that were joined have the price of the last.
+func checkMatchedWorth(level uint8, lines []event.Line) error {
+	if level < feature.WideSums {
+		return nil
+	}
+	var worth worthSum
+	for _, l := range lines {
+		worth.addLine(l.UnitPrice, l.Quantity, l.Decimals)
+	}
+	if worth.sum.Exceeds(maxWorth.Widen()) {
+		return operators.Rejectf(event.CodeAmount, "as lines of its order it would be worth %s, at most %s; give each SKU one price, send it in parts, or void a mistyped shipment", worth.sum, maxWorth)
+	}
+	return nil
+}
+
+// priceSubstitute returns a substitute's unit price: its own, or that at which it costs what was paid for the replaced goods.
+func priceSubstitute(level uint8, sub *event.Substitute, paid state.Decimal) (state.Decimal, error) {
+	if sub.UnitPrice != 0 {
+		return sub.UnitPrice, nil
+	}
+	exact := (paid / state.Decimal(sub.Quantity)).Times(event.Scale(sub.Decimals))
+	if level >= feature.WideSums && exact.Exceeds(maxWorth.Widen()) {
+		return 0, operators.Rejectf(event.CodeAmount, "substitute %s: a whole unit would cost %s, at most %s", sub.SKU, exact, maxWorth)
+	}
+	price, _ := exact.Narrow() // it wraps only at an earlier level
+	return price, nil
+}
+
+// checkWorth refuses an event that has added units to the order, if it is now worth too much.
+func (sh *shipping) checkWorth() error {
+	if sh.level < feature.WideSums { // reading the lines would count as work
+		return nil
+	}
+	var worth worthSum
+	for _, l := range sh.rows.ListLines(nil) {
+		worth.addLine(l.UnitPrice, l.Quantity, l.Decimals)
+	}
+	return worth.checkGrowth(sh.level, worthSum{})
+}
