@@ -37,9 +37,7 @@ func (sg *saga) beginFirstCall(buyer Buyer, beginsAttempt bool) {
 
 // beginAttempt starts an attempt to serve the order's demands. It asks each SKU once, for all its lines.
 func (sg *saga) beginAttempt() {
-	sg.head.Attempt++
-	sg.head.Round, sg.head.Refused, sg.head.Pending = 0, 0, 0
-	sg.head.State, sg.head.Started = Asking, sg.c.LogTime()
+	sg.head.BeginAttempt(sg.c.LogTime())
 	if sg.head.Attempt == maxInferredAttempts+1 && sg.level >= feature.SteppedScans {
 		sg.head.EditExtras().ListsShipments = true
 	}
@@ -101,7 +99,7 @@ func (sg *saga) finishFirstCall() {
 		sg.applyAnswer(first.answers[i])
 	}
 	sg.first = nil
-	if sg.head.State == Decided {
+	if sg.head.IsDecided() {
 		return
 	}
 	sg.setOrderTimer()
@@ -127,11 +125,15 @@ func (o *Allocation) takeCapacityHold(c operators.Context, e *event.HoldAnswered
 
 func (o *Allocation) takeAnswer(c operators.Context, a answer) error {
 	order, _ := o.openOrder(c)
-	changed := order.saga.applyAnswer(a)
-	if changed {
-		order.save()
-	}
+	order.takeAnswer(a)
 	return nil
+}
+
+func (o *Order) takeAnswer(a answer) {
+	changed := o.saga.applyAnswer(a)
+	if changed {
+		o.save()
+	}
 }
 
 // answer is an [event.AvailabilityAnswered] or an [event.HoldAnswered] of a resource.
@@ -155,7 +157,7 @@ func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) boo
 	if orderrow.IsStock(row) {
 		in = Asking
 	}
-	if sg.head.State != in || sg.head.Attempt != e.Attempt {
+	if sg.head.Phase != in || sg.head.Attempt != e.Attempt {
 		return false
 	}
 	if s := sg.rows.Search; s != nil && in == Asking && s.Question != e.Round {
@@ -194,7 +196,7 @@ func (sg *saga) scheduleAttempt() {
 		sg.beginAttempt()
 		return
 	}
-	sg.head.State = Starting
+	sg.head.BecomeStarting()
 	sg.Resume.Emit(sg.c, sg.c.Key(), &Resumed{Row: resumeBegin})
 }
 
@@ -205,7 +207,7 @@ func (sg *saga) fixPresent() {
 		return
 	}
 	if now := operators.Present(sg.c); now != sg.head.Started {
-		sg.head.EditExtras().Now = now
+		sg.head.CountDatesFrom(now)
 	}
 }
 

@@ -23,11 +23,12 @@ type attempt struct {
 	parcels    operators.Table[Parcel]
 	rejections operators.Table[Rejection]
 
-	c      operators.Context
-	level  uint8
-	head   *Head
-	extras *Extras // as they were when it was loaded
-	policy *event.Policy
+	c       operators.Context
+	level   uint8
+	head    *Head
+	extras  *Extras          // as they were when it was loaded
+	running orderrow.Attempt // likewise
+	policy  *event.Policy
 
 	market sourcing.Market
 	skus   []skuDemand // in order of SKU, as the market's
@@ -64,8 +65,6 @@ var (
 
 // loadRows gathers the attempt's rows, and has the market assessed under its policy.
 func (a *attempt) loadRows(undecided sourcing.Undecided) *attempt {
-	a.c, a.level, a.head = a.shared.c, a.shared.level, a.rows.Head
-	a.extras = a.head.ReadExtras()
 	a.timedOut, a.explained, a.tallied, a.used = false, false, false, a.used[:0]
 	a.fillRequest(undecided)
 	a.fillSKUs()
@@ -73,19 +72,24 @@ func (a *attempt) loadRows(undecided sourcing.Undecided) *attempt {
 	return a
 }
 
+// fillRequest reads the order's head, and describes the order to the market.
 func (a *attempt) fillRequest(undecided sourcing.Undecided) {
+	a.c, a.level, a.head = a.shared.c, a.shared.level, a.rows.Head
+	a.extras, a.running = a.head.ReadExtras(), a.head.ReadAttempt()
 	r, h, x := &a.market.Request, a.head, a.extras
 	h.ReadTerms(&r.Terms)
 	r.Order, r.Policy, r.Level, r.Undecided = a, a.policy.Allocation, a.level, undecided
 	r.KnownBuyer, r.LineCount, r.IsReservation = h.Known, h.Lines, h.IsReservation()
-	r.HoldsUnits, r.Store, r.Preferred = x.Held, x.Store, x.Preferred
-	r.Started, r.Now = h.Started, cmp.Or(x.Now, h.Started)
-	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.State != Asking
+	r.HoldsUnits, r.Store, r.Preferred = a.holdsUnits(), x.Store, a.running.Preferred
+	r.Started, r.Now = h.Started, cmp.Or(a.running.Now, h.Started)
+	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.Phase != Asking
 	r.Move = nil
-	if x.Move != nil {
-		a.narrowToMove(x.Move)
+	if a.running.Move != nil {
+		a.narrowToMove(a.running.Move)
 	}
 }
+
+func (a *attempt) holdsUnits() bool { return a.running.Purpose == orderrow.ToReconsider }
 
 func (a *attempt) fillSKUs() {
 	a.resources = a.rows.ListResources(a.resources[:0], orderrow.KindStock)
@@ -114,7 +118,7 @@ func (a *attempt) fillSKUs() {
 	if a.rows.Search != nil {
 		a.fillSearch()
 	}
-	for i := 0; a.extras.Held && i < n; i++ {
+	for i := 0; a.holdsUnits() && i < n; i++ {
 		a.skus[i].Available = a.skus[i].withHeld()
 	}
 }
@@ -171,11 +175,11 @@ func (a *attempt) ReadLoads(key string) (loads placeset.Loads, isAsked bool) {
 
 // IsRejectedBy implements [sourcing.Order].
 func (a *attempt) IsRejectedBy(location string) bool {
-	if m := a.extras.Move; m != nil && m.Author == "" && a.rows.ReadProgress(location).Blamed > 0 { // it is overdue itself
+	if m := a.running.Move; m != nil && m.Author == "" && a.rows.ReadProgress(location).Blamed > 0 { // it is overdue itself
 		return true
 	}
 	r := a.rejections.Stored(a.c, location)
-	return r != nil && !(r.IsMove && (a.extras.Readmits || location == a.extras.Preferred))
+	return r != nil && !(r.IsMove && (a.running.Readmits || location == a.running.Preferred))
 }
 
 // HasOwnParcel implements [sourcing.Order].

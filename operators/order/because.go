@@ -17,7 +17,7 @@ func (d *decision) describeDecision() string {
 	if !d.market.Priced || !d.sparesStock() {
 		text = d.describeOutcome(d.allocated, d.backordered, d.open)
 	}
-	switch move := d.extras.Move; {
+	switch move := d.running.Move; {
 	case move == nil:
 	case move.To != "":
 		text = move.Describe()
@@ -67,7 +67,7 @@ func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
 func (a *attempt) describeSources() string {
 	used := a.usedPlaces()
 	switch x := a.extras; {
-	case x.Held && slices.ContainsFunc(used, func(k int) bool { return sourcing.IsTooLate(a.market.Places[k].Why) }):
+	case a.holdsUnits() && slices.ContainsFunc(used, func(k int) bool { return sourcing.IsTooLate(a.market.Places[k].Why) }):
 		return "kept, although no place can keep the promise"
 	case a.market.SeeksStore():
 		return "pickup at the nearest store that has everything"
@@ -75,7 +75,7 @@ func (a *attempt) describeSources() string {
 		return "pickup, shipped to its store"
 	case x.Pickup != nil:
 		return "pickup at its store"
-	case x.Preferred != "" && len(used) == 1 && a.market.Places[used[0]].Location == x.Preferred:
+	case a.running.Preferred != "" && len(used) == 1 && a.market.Places[used[0]].Location == a.running.Preferred:
 		return "where its voided shipment is"
 	}
 	if len(used) > 1 {
@@ -92,7 +92,7 @@ func (a *attempt) describeSources() string {
 
 // sparesStock reports whether a place that has everything would cost less than the assigned parts, but for its bid prices.
 func (d *decision) sparesStock() bool {
-	if d.timedOut || d.backordered > 0 || d.open > 0 || d.extras.Pickup != nil || d.extras.Preferred != "" {
+	if d.timedOut || d.backordered > 0 || d.open > 0 || d.extras.Pickup != nil || d.running.Preferred != "" {
 		return false
 	}
 	return d.market.CanFillForLess(d.row.Cost.Total - d.row.Cost.Terms.Opportunity)

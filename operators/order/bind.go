@@ -15,7 +15,7 @@ import (
 func (o *Allocation) declareMore(*operators.Declaration) {
 	isDecided := func(r operators.Reader) bool {
 		head := o.heads.Stored(r, orderrow.HeadKey)
-		return head != nil && head.Expand().State == Decided
+		return head != nil && head.Expand().Phase == Decided
 	}
 	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}

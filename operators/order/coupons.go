@@ -104,7 +104,7 @@ func (o *Allocation) addCoupon(c operators.Context, e *event.CouponUse) error {
 // reportToCoupons says nothing during an attempt, so an order that is sourced again keeps its coupons.
 func (o *Order) reportToCoupons(known bool) {
 	switch {
-	case o.level < feature.CouponReturns || known && o.head.State != Decided || !o.coupons.hasUses(o.r):
+	case o.level < feature.CouponReturns || known && !o.head.IsDecided() || !o.coupons.hasUses(o.r):
 	case known:
 		o.coupons.reportDecided(o.c, o.rows.ListLines(nil), o.parking)
 	default:

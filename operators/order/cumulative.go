@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 )
 
@@ -108,7 +109,7 @@ func (sh *shipping) applyCumulative(p *Parked) error {
 		}
 	}
 	rest := *p
-	rest.Lines, rest.Location = tally.listUnbooked(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, kindShipped), p.Location)
+	rest.Lines, rest.Location = tally.listUnbooked(orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, intake.KindShipped), p.Location)
 	switch {
 	case len(rest.Lines)+len(rest.Substitutes) > 0:
 		return sh.applyShipment(&rest)

@@ -87,7 +87,7 @@ func (d *decision) decideAttempt(a *attempt) {
 		d.sums[i].begin(d.totals, name)
 	}
 	d.settleClaims()
-	if move := a.extras.Move; move != nil {
+	if move := a.running.Move; move != nil {
 		if len(d.usedPlaces()) == 0 {
 			d.abandonMove(move)
 			return
@@ -101,10 +101,10 @@ func (d *decision) decideAttempt(a *attempt) {
 	} else if a.extras.Hold != nil {
 		expires = max(expires, a.extras.Hold.Until)
 	}
-	if a.extras.Held {
+	if a.holdsUnits() {
 		d.releaseHeld()
 	}
-	if _, isQuote := d.c.(*quoteRun); !isQuote && d.reporter.countsFulfilment() {
+	if !d.shared.isQuote && d.reporter.countsFulfilment() {
 		d.isCounted = true
 		d.reporter.counter.BeginDecision()
 	}
@@ -289,7 +289,7 @@ func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.Allocati
 	if len(e.Lines) <= alwaysFit && len(e.Deliveries) <= alwaysFit || d.level < feature.LargeShipments {
 		return nil
 	}
-	if _, isQuote := d.c.(*quoteRun); isQuote { // it makes no record
+	if d.shared.isQuote { // it makes no record
 		return nil
 	}
 	if d.head.IsReservation() { // its records have no dates
@@ -316,17 +316,14 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 		d.orderTimer.Clear(d.c, timerOrder)
 		d.stepTimer.Clear(d.c, timerStep)
 	}
-	if d.head.Extras != nil {
-		d.finishExtras()
+	if d.market.SeeksStore() && len(d.usedPlaces()) > 0 { // the pickup stays at the store that was found
+		d.head.EditExtras().Store = d.market.Places[d.usedPlaces()[0]].Location
 	}
 	if len(d.waiting) > 0 && d.level >= feature.FittingWakes { // once is enough, since supply starts an attempt for one SKU
 		d.waiting[0].FullDays = listFullDays(d.rows, &d.market, d.waiting[0].SKU)
 	}
 	d.rows.ClearAttempt()
-	d.head.State, d.head.Pending, d.head.Refused = Decided, 0, 0
-	if d.c.Level() >= feature.ShortHeads {
-		d.head.Started = 0 // only a running attempt needs it, and the head is stored for over a year
-	}
+	d.head.BecomeDecided(d.level)
 	if d.allocated > 0 && (d.head.Expiry == 0 || expires < d.head.Expiry) {
 		d.head.Expiry = expires
 		d.expiryTimer.Set(d.c, timerExpiry, due)
@@ -353,17 +350,4 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
 	}
 	d.parking.ResumeParked(d.c)
-}
-
-// finishExtras binds a pickup to the store that was found, and clears what only the attempt has needed.
-func (d *decision) finishExtras() {
-	x := d.head.EditExtras()
-	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
-		x.Store = d.market.Places[used[0]].Location
-	}
-	x.Held, x.Preferred, x.Now, x.IsDelayed = false, "", 0, false
-	x.Move, x.Readmits = nil, false
-	if *x == (Extras{}) {
-		d.head.Extras = nil
-	}
 }

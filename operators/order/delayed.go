@@ -12,15 +12,14 @@ const delayedWait = 5 * state.Second
 // postponeAttempt takes back an attempt that has no open claims. The step timer leads on to [saga.resumeAttempt].
 func (sg *saga) postponeAttempt() {
 	sg.rows.ForgetAnswers()
-	sg.head.State, sg.head.Pending = Starting, 0
-	sg.head.Attempt--
+	sg.head.PostponeAttempt()
 	sg.stepTimer.Set(sg.c, timerStep, sg.c.LogTime()+delayedWait)
 }
 
 // resumeAttempt begins a postponed attempt again. Its rounds count on, since resources remember the claims of the earlier ones.
 func (sg *saga) resumeAttempt() {
 	round := sg.head.Round
-	sg.head.EditExtras().IsDelayed = false
+	sg.head.EndDelay()
 	sg.beginAttempt()
 	sg.head.Round = round
 }

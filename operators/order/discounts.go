@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/trade"
 )
@@ -27,10 +28,10 @@ func (o *Order) settleDiscounts() {
 		return
 	}
 	// To the buyer's history, a part of a discount is cancelled, or is given again on the day of the order.
-	p := &Parked{Kind: kindNotice + "order.cancelled", Time: o.c.EventTime(), Document: "discount " + strconv.FormatInt(by.Number, 10),
+	p := &Parked{Kind: intake.KindNotice + "order.cancelled", Time: o.c.EventTime(), Document: "discount " + strconv.FormatInt(by.Number, 10),
 		Lines: []event.Line{{Quantity: 1, UnitPrice: min(by.Spent, -by.Spent)}}}
 	if by.Spent < 0 {
-		p.Kind, p.Time = kindNotice+factPlaced, o.head.Placed
+		p.Kind, p.Time = intake.KindNotice+factPlaced, o.head.Placed
 	}
 	o.notifier.emitFacts(p)
 }

@@ -43,6 +43,12 @@
 // imported.go takes in what another system has sold and served, and pastsales.go counts it in the reports.
 // match.go finds the lines that a later event means. coupons.go gives the coupons of a void order back.
 //
+// # States
+//
+// An order has an [orderrow.Kind] and an [orderrow.Phase], and while an attempt runs an [orderrow.Attempt].
+// orderrow/phase.go has all transitions. judgeEvent (verdict.go) says whether an event is applied, parked or refused.
+// docs/internals/retail.md shows both as tables.
+//
 // # Invariants
 //
 // Every ordered unit is in exactly one state of its [Line], such as waiting, reserved or shipped.

@@ -13,32 +13,32 @@ import (
 
 // cancelOrder leads to [canceller.applyCancel], once the order is decided.
 func (o *Allocation) cancelOrder(c operators.Context, e *event.OrderCancelled) error {
-	return o.applyOrPark(c, &Parked{Kind: kindCancelled, Document: e.Document, Lines: e.Lines, IfOpen: e.IfOpen})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindCancelled, Document: e.Document, Lines: e.Lines, IfOpen: e.IfOpen})
 }
 
 // shipOrder leads to [shipping.applyShipment], once the order is decided.
 func (o *Allocation) shipOrder(c operators.Context, e *event.OrderShipped) error {
-	return o.applyOrPark(c, &Parked{Kind: kindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative})
 }
 
 func (o *Allocation) rejectAllocation(c operators.Context, e *event.OrderRejected) error {
 	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
-	return o.applyOrPark(c, &Parked{Kind: kindRejected, Document: e.Document, Location: e.Location, Reason: e.Reason, Lines: e.Lines})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindRejected, Document: e.Document, Location: e.Location, Reason: e.Reason, Lines: e.Lines})
 }
 
 func (o *Allocation) handleShortfall(c operators.Context, e *event.ShortfallFound) error {
-	row := intake.DocumentRow(kindShortfall, operators.RowKey(strconv.FormatInt(e.Attempt, 10), e.SKU, strconv.FormatInt(e.Left, 10)))
+	row := intake.DocumentRow(intake.KindShortfall, operators.RowKey(strconv.FormatInt(e.Attempt, 10), e.SKU, strconv.FormatInt(e.Left, 10)))
 	if _, known := o.documents.Get(c, row); known {
 		return operators.ErrDuplicate
 	}
 	o.documents.Set(c, row, Document{Time: c.EventTime()})
-	return o.applyOrPark(c, &Parked{Kind: kindShortfall, Attempt: e.Attempt, SKU: e.SKU, Parts: e.Parts})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindShortfall, Attempt: e.Attempt, SKU: e.SKU, Parts: e.Parts})
 }
 
 func (o *Allocation) handleSupply(c operators.Context, e *event.BackorderReady) error {
-	return o.applyOrPark(c, &Parked{Kind: kindReady, SKU: e.SKU, Lines: []event.Line{{Line: e.Line, SKU: e.SKU}}})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindReady, SKU: e.SKU, Lines: []event.Line{{Line: e.Line, SKU: e.SKU}}})
 }
 
 // applyOrPark drops an event that repeats an earlier one, parks it if the order has not come or is
@@ -58,17 +58,13 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 		newest, _ := o.versions.Get(c, orderrow.VersionKey)
 		p.Behind = newest.Time
 	}
-	order, known := o.openOrder(c)
-	if !known || order.head.State != Decided {
-		if err := o.parking.ParkEvent(c, p, known); err != nil {
-			return err
-		}
-		order.reportToCoupons(known)
-		return nil
+	order, _ := o.openOrder(c)
+	if h := &order.head; !h.IsDecided() || isRefusedAtOnce(h.Kind(), h.Phase, p.Kind) {
+		return order.Apply(p) // which parks or refuses it
 	}
 	// A timer has just decided the order, and its parked events follow in the next entry. What undoes or repeats one must not pass it.
 	// Once they may take several steps, no event does.
-	undoes := (p.Renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent
+	undoes := (p.Renewed || p.Kind == intake.KindVoided || p.Kind == intake.KindReturned) && order.level >= feature.ShipmentsAsSent
 	if o.parking.HasQueue(c) || undoes && o.parking.CountParked(c) > 0 {
 		return o.parking.JoinQueue(c, p)
 	}
@@ -77,7 +73,7 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 
 // hasDocument reports whether repeats of a kind of event are recognised by number and content.
 func hasDocument(kind string) bool {
-	return kind == kindShipped || kind == kindCancelled || kind == kindReturned || kind == kindRejected
+	return kind == intake.KindShipped || kind == intake.KindCancelled || kind == intake.KindReturned || kind == intake.KindRejected
 }
 
 func checkDocument(p *Parked) error {
@@ -106,20 +102,4 @@ const (
 	// Dead letter: The event's order did not arrive within 7 days, or an order says `edit` and is not known.
 	// Remedy: Find the order. If it is older than the cluster, book the movement with a stock event.
 	CodeOrderUnknown = "order_unknown"
-)
-
-// Kinds of documents and parked events.
-const (
-	kindCancelled = intake.KindCancelled
-	kindShipped   = intake.KindShipped
-	kindRejected  = intake.KindRejected
-	kindReturned  = intake.KindReturned
-	kindVoided    = intake.KindVoided
-	kindEdited    = "edited"
-	kindShortfall = intake.KindShortfall
-	kindReady     = intake.KindReady // supply
-	kindPicking   = intake.KindPicking
-	kindPicked    = intake.KindPicked
-
-	kindIntervened = intake.KindIntervened
 )

@@ -195,7 +195,7 @@ func (d *decision) releaseHeld() {
 // findOwnParcel returns the row of a parcel that has nothing but held units, or "". It serves the attempt, which so
 // needs no capacity of that place.
 func (a *attempt) findOwnParcel(location string) string {
-	if !a.extras.Held || !a.parcels.HasRows(a.c) {
+	if !a.holdsUnits() || !a.parcels.HasRows(a.c) {
 		return ""
 	}
 	held := a.sumHeldAt(location)

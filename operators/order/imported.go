@@ -22,12 +22,11 @@ import (
 
 func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) error {
 	order, known := o.openOrder(c)
-	how := order.head.ReadExtras().Imported
-	if how == "" || c.Level() < feature.HistoryCounts {
+	if !order.head.IsImported() || c.Level() < feature.HistoryCounts {
 		return order.importRow(e, known)
 	}
 	sales := &order.pastSales
-	sales.adoptOrder(how == ImportedOpen, order.importer.readPastShipped)
+	sales.adoptOrder(order.head.Kind() == orderrow.OpenOrder, order.importer.readPastShipped)
 	if e.Shipped != nil {
 		sales.recountShipment(newPastShipment(c, e.Shipped))
 	}
@@ -39,13 +38,13 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 }
 
 func newPastShipment(c operators.Context, s *event.OrderShipped) *Parked {
-	return &Parked{Kind: kindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
+	return &Parked{Kind: intake.KindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
 }
 
 func (o *Order) importRow(e *event.OrderImported, known bool) error {
 	switch {
 	case e.Cancelled != nil:
-		return o.importDocument(&Parked{Kind: kindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
+		return o.importDocument(&Parked{Kind: intake.KindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
 	case e.Shipped != nil:
 		return o.importDocument(newPastShipment(o.c, e.Shipped), known)
 	case e.Returned != nil:
@@ -58,7 +57,7 @@ func (o *Order) importRow(e *event.OrderImported, known bool) error {
 	if err != nil {
 		return err
 	}
-	if o.head.State == Decided {
+	if o.head.IsDecided() {
 		o.importer.parking.ResumeParked(o.c)
 	}
 	o.save()
@@ -152,7 +151,7 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 		recorded, _ := im.documentLog.Rows.Get(c, row)
 		used = recorded.Time == p.Time || !im.marks.HasDocument(c, p, recorded.Time)
 	}
-	if used || known && !p.WithoutOrder && im.head.ReadExtras().Imported == "" { // live events have told it, or will
+	if used || known && !p.WithoutOrder && !im.head.IsImported() { // live events have told it, or will
 		return operators.ErrDuplicateNoted
 	}
 	if p.Time > c.LogTime()-DocumentLifetime { // a topic may still bring it
@@ -166,7 +165,7 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 		return nil
 	case !known:
 		return operators.Rejectf(CodeOrderUnknown, "order %s has not been imported", c.Key())
-	case im.head.State != Decided:
+	case !im.head.IsDecided():
 		return operators.Rejectf(CodeImportConflict, "order %s is being decided; import the row again", c.Key())
 	}
 	return im.applyPastDocument(p)
@@ -179,9 +178,9 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	}
 	fact, outcome, apply := "order.cancelled", trade.OutcomeCancelled, im.cancelPastUnits
 	switch p.Kind {
-	case kindReturned:
+	case intake.KindReturned:
 		return im.returnPastLines(p, given)
-	case kindShipped:
+	case intake.KindShipped:
 		fact, outcome, apply = event.FactShipped, trade.OutcomeShipped, im.shipPastUnits
 	}
 	sum := im.totals.newTotal(outcome)
@@ -189,7 +188,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	var sent []event.ChangedLine
 	var moved []unitRange
 	var worth shippedWorth
-	if p.Kind == kindCancelled {
+	if p.Kind == intake.KindCancelled {
 		worth = im.sales.readWorth()
 	}
 	for _, g := range given {
@@ -202,11 +201,11 @@ func (im *importer) applyPastDocument(p *Parked) error {
 		price := cmp.Or(g.UnitPrice, l.UnitPrice)
 		sum.addLine(units, price, l.Decimals)
 		changed = l.AppendNotice(changed, units, price)
-		if p.Kind == kindShipped && units > 0 {
+		if p.Kind == intake.KindShipped && units > 0 {
 			named := im.readPastShipped(&l)
 			moved = append(moved, unitRange{line: l.Line, from: named - units, until: named})
 		}
-		if p.Kind == kindShipped && units > 0 && !l.WithoutStock {
+		if p.Kind == intake.KindShipped && units > 0 && !l.WithoutStock {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
 		}
 	}
@@ -215,7 +214,7 @@ func (im *importer) applyPastDocument(p *Parked) error {
 	}
 	sum.emit()
 	switch {
-	case p.Kind == kindCancelled:
+	case p.Kind == intake.KindCancelled:
 		money.NoteCancellation(im.level, im.rows, changed, changed)
 		im.sales.countChange(worth)
 	case im.level >= feature.HistoryCounts:
@@ -231,15 +230,15 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 	if len(p.Lines) == 0 {
 		lines, given, err := im.matcher.matchLines(p)
 		hasShipped := func(l Line) bool { return im.readPastShipped(&l) > 0 }
-		if p.Kind == kindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
+		if p.Kind == intake.KindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
 			// What has shipped keeps its share of the discounts.
 			given = slices.DeleteFunc(given, func(g event.Line) bool { return g.UnitPrice < 0 })
 		}
 		return given, err
 	}
-	room := kindReturned // the units count as shipped already
-	if p.Kind == kindCancelled && im.head.ReadExtras().Imported == ImportedOpen {
-		room = kindCancelled
+	room := intake.KindReturned // the units count as shipped already
+	if p.Kind == intake.KindCancelled && im.head.Kind() == orderrow.OpenOrder {
+		room = intake.KindCancelled
 	}
 	given, _ := im.matcher.readSigns(p)
 	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, im.rows, given, room), room)
@@ -249,7 +248,7 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 func (im *importer) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, error) {
 	from, left := &l.Shipped, l.Shipped-l.Returned
 	switch {
-	case im.head.ReadExtras().Imported == ImportedOpen:
+	case im.head.Kind() == orderrow.OpenOrder:
 		from, left = &l.Expired, l.Expired
 		if units > left && units <= l.Cancelled { // its row has said so too
 			return 0, nil
@@ -283,7 +282,7 @@ func (im *importer) readPastShipped(l *Line) int64 {
 // shipPastUnits dates units that count as shipped already, and moves their demand to where they left.
 func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error) {
 	before := im.readPastShipped(l)
-	if im.head.ReadExtras().Imported == ImportedOpen && (units > l.Shipped || !im.rows.HasShipped()) {
+	if im.head.Kind() == orderrow.OpenOrder && (units > l.Shipped || !im.rows.HasShipped()) {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
 	}
 	if units > l.Shipped {
@@ -297,7 +296,7 @@ func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error
 	if units < l.Shipped || l.ShippedAt == im.head.Placed {
 		im.marks.Rows.Set(im.c, orderrow.LineRow(l.Line), importmark.Mark{Content: uint64(before + units)})
 	}
-	if p.Location != "" && p.Location != im.head.Location && im.head.ReadExtras().Imported == ImportedPast {
+	if p.Location != "" && p.Location != im.head.Location && im.head.Kind() == orderrow.PastOrder {
 		im.reportPastDemand(l, im.head.Location, -units, -1)
 		im.reportPastDemand(l, p.Location, units, 1)
 	}

@@ -26,7 +26,7 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 	if err := im.marks.MarkOpenLines(im.c, e); err != nil {
 		return err
 	}
-	if im.head.ReadExtras().Imported != ImportedPast || im.rows.IsEdited() || im.head.ReadExtras().Changes > 0 {
+	if im.head.Kind() != orderrow.PastOrder || im.rows.IsEdited() || im.head.ReadExtras().Changes > 0 {
 		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
 	}
 	im.head.EditExtras().Imported = ImportedOpen
@@ -67,8 +67,10 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		im.reporter.noteShippers(shipped, 1)
 		im.changes.recordChange(event.OrderChanged{Change: event.ChangeShipped, At: im.head.Placed, Because: "imported", Lines: shipped})
 	}
+	if len(wanted) > 0 {
+		im.head.BecomeImporting(len(wanted))
+	}
 	for _, sku := range slices.Sorted(maps.Keys(wanted)) {
-		im.head.State, im.head.Pending = Importing, im.head.Pending+1
 		im.ImportHold.Emit(im.c, sku, &event.HoldImported{Order: im.c.Key(), Wanted: wanted[sku]})
 	}
 	return im.notifier.notifyCustomer(&Parked{Time: im.head.Placed, Document: "imported"}, "order.cancelled", cancelled)
@@ -86,7 +88,7 @@ type Shortage struct {
 
 func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported) error {
 	order, _ := o.openOrder(c)
-	if order.head.State != Importing {
+	if order.head.Phase != Importing {
 		return operators.ErrDuplicate
 	}
 	order.importer.applyImportedHold(e)
@@ -127,7 +129,7 @@ func (im *importer) finishImport() {
 		sum.addLine(l.Reserved(), l.UnitPrice, l.Decimals)
 	}
 	sum.emit()
-	im.head.State = Decided
+	im.head.BecomeDecided(im.level)
 	if im.head.Reserved == 0 {
 		im.head.Expiry = 0
 	} else {
@@ -144,7 +146,7 @@ type ImportState struct {
 
 func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (*ImportState, error) {
 	head := o.heads.Stored(r, orderrow.HeadKey)
-	a := &ImportState{Waiting: head != nil && head.State == Importing}
+	a := &ImportState{Waiting: head != nil && head.Phase == Importing}
 	o.shortages.Each(r, "", func(_ string, s *Shortage) { a.Shortages = append(a.Shortages, *s) })
 	return a, nil
 }

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -25,14 +26,7 @@ func (o *Allocation) intervene(c operators.Context, e *event.OrderIntervened) er
 	if fault := e.FindFault(); fault != "" {
 		return refuseIntervention(fault)
 	}
-	head := o.heads.Stored(c, orderrow.HeadKey)
-	switch {
-	case head == nil || head.IsReservation(): // a person has seen the order, so this can't have overtaken it
-		return operators.Rejectf(CodeOrderUnknown, "there is no order %s", c.Key())
-	case head.ReadExtras().Imported == ImportedPast:
-		return refuseIntervention("it was imported as history")
-	}
-	p := &Parked{Kind: kindIntervened, Document: c.Cause().ID, Intervention: new(*e)}
+	p := &Parked{Kind: intake.KindIntervened, Document: c.Cause().ID, Intervention: new(*e)}
 	p.Intervention.Lines = nil // a parked event spreads its parts over rows
 	for _, l := range e.Lines {
 		p.Parts = append(p.Parts, event.HoldPart{Line: l.Line, Quantity: l.Quantity})

@@ -32,7 +32,7 @@ func (o *Allocation) Lists() []operators.List {
 	}, {
 		Name: "decisions", Help: "Allocation decisions of the last 7 days", Read: o.lister.addDecisionItems,
 		NewItem: func() state.Visitable { return new(DecisionItem) },
-		Filters: []operators.Filter{{Name: "outcome", Help: "of the decision", Values: []string{Decided, event.Failed}}, locationFilter},
+		Filters: []operators.Filter{{Name: "outcome", Help: "of the decision", Values: []string{outcomeDecided, event.Failed}}, locationFilter},
 	}}
 }
 
@@ -78,7 +78,7 @@ type lister struct {
 func (ls *lister) readListed(r operators.Reader) (h *Head, lines []Line) {
 	h = ls.tables.Heads.Stored(r, orderrow.HeadKey)
 	switch {
-	case h == nil || h.Extras != nil && h.Extras.Owner != "":
+	case h == nil || h.IsReservation():
 		return nil, nil
 	case h.Small != nil:
 		return h, h.Small.Lines
@@ -197,6 +197,8 @@ func tagRisks(to operators.Listing, found deadline.Findings) []string {
 	return found.Risks
 }
 
+const outcomeDecided = "decided"
+
 // DecisionItem is a decision in a list.
 type DecisionItem struct {
 	ID       string        `v:"id"`
@@ -217,7 +219,7 @@ func (ls *lister) addDecisionItems(r operators.Reader, to operators.Listing) {
 	}
 	serving := ls.listServing(r, h, lines)
 	for _, d := range ls.decisionLog.listDecisions(r, h) {
-		outcome := Decided
+		outcome := outcomeDecided
 		if d.Failed {
 			outcome = event.Failed
 		}

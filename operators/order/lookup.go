@@ -49,7 +49,7 @@ func (o *reader) answerOrder(r operators.Reader, q *Question) (*State, error) {
 		return nil, nil
 	}
 	head := order.Head
-	a := &State{Order: r.Key(), State: head.State, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed, Reserved: head.Reserved}
+	a := &State{Order: r.Key(), State: head.Phase, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed, Reserved: head.Reserved}
 	var t terms.Terms
 	head.ReadTerms(&t)
 	a.StoreTerms(&t)
@@ -153,7 +153,7 @@ func describeFate(w *orderrow.Rows, gone string) string {
 		}
 	}
 	switch {
-	case w.Head.State != Decided:
+	case !w.Head.IsDecided():
 		return Deciding
 	case w.Head.Reserved > 0:
 		return "reserved"

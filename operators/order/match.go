@@ -49,7 +49,7 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		return nil, nil, err
 	}
 	// An import numbers lines by their rows, and may split one. So the sender's numbers need not fit.
-	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (m.rows.Head.ReadExtras().Imported == "" || m.level < feature.ImportDetails || m.rows.IsEdited())
+	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (!m.rows.Head.IsImported() || m.level < feature.ImportDetails || m.rows.IsEdited())
 	spread := bySKU || m.level < feature.ShipmentsAsSent || needsNumbers
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {

@@ -39,7 +39,7 @@ func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart) (obstacle st
 	for i := range demands {
 		mv.rows.SetDemand(&demands[i])
 	}
-	mv.head.EditExtras().Move = m
+	mv.head.SetAttempt(orderrow.Attempt{Purpose: orderrow.ToMove, Move: m})
 	mv.saga.scheduleAttempt()
 	return ""
 }
@@ -116,8 +116,8 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 // mayReadmit reports whether an attempt that lacks units has yet to try the places that units were moved away from.
 // Those are better than no place at all.
 func (a *attempt) mayReadmit() bool {
-	m := a.extras.Move
-	return a.extras.WasMoved() && !a.extras.Readmits && (m == nil || m.TakesUnreserved && m.To == "")
+	m := a.running.Move
+	return a.extras.WasMoved() && !a.running.Readmits && (m == nil || m.TakesUnreserved && m.To == "")
 }
 
 // revival collects the failed units that count as bought again.

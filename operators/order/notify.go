@@ -154,7 +154,7 @@ func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line)
 		return nil
 	}
 	rest := *p
-	rest.Kind, rest.Lines = kindNotice+kind, changed
+	rest.Kind, rest.Lines = intake.KindNotice+kind, changed
 	if len(changed) <= maxInlineNotices {
 		nt.emitFacts(&rest)
 		return nil
@@ -170,16 +170,13 @@ func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line)
 // since the event's own call also messages each SKU. As with [maxInline], later levels could do without.
 const maxInlineNotices = 2_000
 
-// kindNotice prefixes the kind of a parked notification.
-const kindNotice = intake.KindNotice
-
 // factPlaced is the kind of fact for units that an edit adds.
 const factPlaced = "order.placed"
 
 // notifyRefund reports returned lines with what was paid back, which need not be a multiple of their units.
 func (nt *notifier) notifyRefund(p *Parked, goods []trade.RefundLine) {
 	notice := *p
-	notice.Kind, notice.Lines = kindNotice+"return.received", nil
+	notice.Kind, notice.Lines = intake.KindNotice+"return.received", nil
 	var amounts []state.Decimal
 	for _, g := range goods {
 		if !g.IsEmpty() {
@@ -196,7 +193,7 @@ func (nt *notifier) emitFacts(p *Parked, amounts ...state.Decimal) {
 	if !nt.head.Known || nt.hasOutlivedBuyer(p.Time) {
 		return
 	}
-	kind, out, to := strings.TrimPrefix(p.Kind, kindNotice), nt.OrderChanged, event.OrderKey(nt.c.Key())
+	kind, out, to := strings.TrimPrefix(p.Kind, intake.KindNotice), nt.OrderChanged, event.OrderKey(nt.c.Key())
 	var who []event.Identifier
 	if buyer := nt.buyerKeys.Stored(nt.c, ""); buyer != nil {
 		out, to, who = nt.Activity, buyer.Key, []event.Identifier{event.IdentifierOf(buyer.Key)}
@@ -262,5 +259,5 @@ func (nt *notifier) itemAt(l *event.Line, amount state.Decimal) event.FactItem {
 // hasOutlivedBuyer reports whether a past order would have forgotten its buyer by a time, had it come as a live event.
 func (nt *notifier) hasOutlivedBuyer(at state.Time) bool {
 	const grain = event.BuyerRetention / 32 // by which the core rounds a row's expiry up
-	return nt.head.ReadExtras().Imported == ImportedPast && at/grain > (nt.head.Placed+event.BuyerRetention)/grain
+	return nt.head.Kind() == orderrow.PastOrder && at/grain > (nt.head.Placed+event.BuyerRetention)/grain
 }

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 )
@@ -68,6 +69,7 @@ type call struct {
 	head  Head
 
 	first         *firstCall // nil unless this call places the order
+	isQuote       bool       // the order is a dry run; see [Allocation.openQuote]
 	sharedChecked bool       // see [sharedCache.load]
 }
 
@@ -77,35 +79,33 @@ func (o *Allocation) openOrder(c operators.Context) (_ *Order, known bool) {
 	if order.rows.Head == nil {
 		order.bindParts(o)
 	}
-	order.c, order.r, order.level, order.first, order.sharedChecked = c, c, c.Level(), nil, false
+	order.c, order.r, order.level = c, c, c.Level()
+	order.first, order.isQuote, order.sharedChecked = nil, false, false
 	return order, order.rows.Load(c, order.r, order.level)
 }
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
-	if o.head.ReadExtras().WithoutStock && o.head.State == Decided {
+	if o.head.ReadExtras().WithoutStock && o.head.IsDecided() {
 		o.settleDiscounts()
 	}
-	if o.head.ReadExtras().Credited && o.head.State == Decided {
+	if o.head.ReadExtras().Credited && o.head.IsDecided() {
 		o.reporter.stateSale()
 	}
 	o.reportToCoupons(true)
 	o.rows.Store()
 }
 
-// Apply applies an event to a decided order, without asking an [Interceptor].
-func (o *Order) Apply(p *Parked) error {
-	if o.head.IsReservation() && (hasDocument(p.Kind) || p.Kind == kindVoided || p.Kind == kindPicking || p.Kind == kindPicked) {
-		return operators.Rejectf(CodeOrderUnknown, "%s is a reservation: place an order that takes it over", o.c.Key())
-	}
+// dispatchEvent hands an event about a decided order to the part that applies it, and stores the order.
+func (o *Order) dispatchEvent(p *Parked) error {
 	var err error
 	switch p.Kind {
-	case kindCancelled:
+	case intake.KindCancelled:
 		if p.IfOpen && o.versionLog.hasOvertaken(p) {
 			return nil
 		}
 		err = o.canceller.applyCancel(p)
-	case kindShipped:
+	case intake.KindShipped:
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
 		} else if x := o.head.ReadExtras(); x.Pickup.MayBeShipped() && p.Location != x.Store {
@@ -115,29 +115,29 @@ func (o *Order) Apply(p *Parked) error {
 		} else {
 			err = o.shipping.applyShipment(p)
 		}
-	case kindVoided:
+	case intake.KindVoided:
 		err = o.voider.applyVoid(p)
-	case kindPicking, kindPicked:
+	case intake.KindPicking, intake.KindPicked:
 		err = o.picking.applyProgress(p)
-	case kindPlacedAgain:
+	case intake.KindPlacedAgain:
 		err = o.canceller.refuseCancelled()
-	case kindGivenUp:
+	case intake.KindGivenUp:
 		err = o.handover.applyGivingUp(p)
-	case kindHandover:
+	case intake.KindHandover:
 		o.handover.applyHandover(p)
-	case kindRejected:
+	case intake.KindRejected:
 		err = o.reallocator.applyRejection(p)
-	case kindReturned:
+	case intake.KindReturned:
 		err = o.returns.applyReturn(p)
-	case kindEdited:
+	case intake.KindEdited:
 		err = o.editor.applyEdit(p)
-	case kindIntervened:
+	case intake.KindIntervened:
 		err = o.intervener.applyIntervention(p)
-	case kindShortfall:
+	case intake.KindShortfall:
 		o.reallocator.applyShortfall(p)
-	case kindReady:
+	case intake.KindReady:
 		o.reallocator.applySupply(p)
-	default: // its kind begins with kindNotice
+	default: // its kind begins with intake.KindNotice
 		o.notifier.emitFacts(p)
 	}
 	if err != nil {
@@ -150,7 +150,7 @@ func (o *Order) Apply(p *Parked) error {
 		o.head.Expiry = 0
 		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
-	if p.Kind != kindPicking && p.Kind != kindPicked || o.head.ReadExtras().Pickup != nil { // otherwise see [watcher.noteAcceptance]
+	if p.Kind != intake.KindPicking && p.Kind != intake.KindPicked || o.head.ReadExtras().Pickup != nil { // otherwise see [watcher.noteAcceptance]
 		o.watcher.noteChange()
 	}
 	o.save()
@@ -183,7 +183,7 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 		o.versionLog.noteLaterRetry(&r)
 		return operators.ErrDuplicateNoted
 	case terms.RetryBehindCancel:
-		return o.parking.ParkEvent(o.c, &Parked{Kind: kindPlacedAgain, Time: r.sent.Time}, true)
+		return o.parking.ParkEvent(o.c, &Parked{Kind: intake.KindPlacedAgain, Time: r.sent.Time}, true)
 	case terms.AfterCancellation:
 		return rejectCancelled(o.c.Key())
 	case terms.Conflict:
@@ -209,8 +209,8 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 
 // applyVersion applies an edit, at once or when it has its turn. A caller that waits for a reopening can't wait for that.
 func (o *Order) applyVersion(p *Parked) error {
-	if o.head.State != Decided {
-		return o.parking.ParkEvent(o.c, p, true)
+	if !o.head.IsDecided() {
+		return o.Apply(p) // which parks it
 	}
 	if o.c.Request() == "" && o.parking.HasQueue(o.c) {
 		return o.parking.JoinQueue(o.c, p)
@@ -219,7 +219,7 @@ func (o *Order) applyVersion(p *Parked) error {
 	if err := o.applyEvent(p); err != nil {
 		return err
 	}
-	if o.head.State == Decided && o.head.Request != "" {
+	if o.head.IsDecided() && o.head.Request != "" {
 		return operators.ErrDuplicate // it was to be reopened, but all that it asks for has shipped, so no decision follows
 	}
 	return nil

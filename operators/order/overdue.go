@@ -29,7 +29,7 @@ type enforcer struct {
 // would have orders shipped twice.
 func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 	c := en.c
-	if operators.Backlog(c) > 0 || en.head.State != Decided || en.parking.CountParked(c) > 0 {
+	if operators.Backlog(c) > 0 || !en.head.IsDecided() || en.parking.CountParked(c) > 0 {
 		en.wakeAt(operators.Present(c) + state.Second)
 		return false
 	}

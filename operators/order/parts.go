@@ -47,7 +47,7 @@ func (a *attempt) assignParts(result *sourcing.Choice) int64 {
 			}
 		}
 	})
-	if a.extras.Held {
+	if a.holdsUnits() {
 		a.keepHeld()
 	}
 	return assigned
@@ -146,7 +146,7 @@ func (s *skuDemand) quantityAt(location string) (n int64) {
 
 // mustFail reports whether the order must be filled whole and the assigned parts fall short.
 func (a *attempt) mustFail() bool {
-	if a.policy.Allocation.PartialOrders && !a.market.SeeksStore() && !a.extras.Move.IsWhole() {
+	if a.policy.Allocation.PartialOrders && !a.market.SeeksStore() && !a.running.Move.IsWhole() {
 		return false
 	}
 	for i := range a.skus {

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -29,11 +30,11 @@ const (
 )
 
 func (o *Allocation) beginPicking(c operators.Context, e *event.OrderProgress) error {
-	return o.applyOrPark(c, &Parked{Kind: kindPicking, Location: e.Location})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindPicking, Location: e.Location})
 }
 
 func (o *Allocation) finishPicking(c operators.Context, e *event.OrderProgress) error {
-	return o.applyOrPark(c, &Parked{Kind: kindPicked, Location: e.Location})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindPicked, Location: e.Location})
 }
 
 // picking follows how far locations have got with preparing the order.
@@ -53,7 +54,7 @@ type picking struct {
 // applyProgress notes that locations pick their part of the order, or have it ready. News that the
 // shipment has overtaken, and news of an earlier step, changes nothing.
 func (pk *picking) applyProgress(p *Parked) error {
-	newest, ready := map[string]int64{}, p.Kind == kindPicked
+	newest, ready := map[string]int64{}, p.Kind == intake.KindPicked
 	x, hasArrived := pk.head.ReadExtras(), false
 	isOvertaken := x.Consigned > 0 && pk.consignments.hasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival
 	if ready && x.Consigned > 0 && !isOvertaken {
@@ -124,7 +125,7 @@ func (pk *picking) callCustomer(store string, at state.Time) {
 
 // collectOrder leads to [shipping.applyCollection], once the order is decided.
 func (o *Allocation) collectOrder(c operators.Context, e *event.OrderCollected) error {
-	return o.applyOrPark(c, &Parked{Kind: kindShipped, Document: e.Document, Location: e.Location, Lines: e.Lines, Substitutes: e.Substitutes, Collected: true})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Lines: e.Lines, Substitutes: e.Substitutes, Collected: true})
 }
 
 // applyCollection books a pickup as a shipment from its store.
@@ -138,7 +139,7 @@ func (sh *shipping) applyCollection(p *Parked) error {
 	}
 	if x := sh.head.ReadExtras(); p.Location == x.Store && len(p.Substitutes) == 0 && sh.rows.HasLeg(orderrow.ToBeSent) && !sh.rows.HasLeg(orderrow.OnItsWay, orderrow.AtStore) {
 		// The goods must have been sent, although nobody has said so.
-		if err := sh.sendToStore(&Parked{Kind: kindShipped, Time: p.Time}); err != nil {
+		if err := sh.sendToStore(&Parked{Kind: intake.KindShipped, Time: p.Time}); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,7 @@ import (
 func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error {
 	switch order, known := o.openOrder(c); {
 	case !known && e.Edit:
-		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", c.Key())
+		return order.Apply(&Parked{Kind: intake.KindEdited}) // which refuses it
 	case !known:
 		o.documentLog.NotePlacement(c, e.Reopen)
 		return order.placeFirst(e)

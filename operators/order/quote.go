@@ -62,25 +62,31 @@ func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAn
 	if q.State == nil {
 		err = run.beginQuote(o, q.Order)
 	} else {
-		err = run.resumeQuote(o, q)
+		run.resumeQuote(o, q)
 		q = &QuoteQuestion{} // its answers are used up
 	}
 	for i := 0; err == nil && i < len(run.Emitted); i++ {
-		err = o.replyInQuote(run, run.Emitted[i], q, a)
+		o.replyInQuote(run, run.Emitted[i], q, a)
 	}
 	if refusal, refused := errors.AsType[*operators.Rejection](err); refused {
 		return &QuoteAnswer{Code: refusal.Code, Detail: refusal.Detail}, nil
 	}
 	if a.Quote == nil {
-		order, _ := o.openOrder(run)
-		a.State = order.rows.SuspendQuote()
+		a.State = o.openQuote(run).rows.SuspendQuote()
 	}
 	return a, err
 }
 
+// openQuote is [Allocation.openOrder] for a quote. A quote is not counted in reports, has no search for the shadow
+// policy, never pauses, and gets its whole decision in one record.
+func (o *Allocation) openQuote(c operators.Context) *Order {
+	order, _ := o.openOrder(c)
+	order.isQuote = true
+	return order
+}
+
 func (run *quoteRun) beginQuote(o *Allocation, placed event.OrderPlaced) error {
-	placed.Edit = false
-	order, _ := o.openOrder(run)
+	order := o.openQuote(run)
 	resolved, err := order.placer.checkOrder(new(terms.Of(&placed)))
 	if lines := max(len(placed.Lines), len(resolved)); lines > MaxQuoteLines { // before the run, which holds up its group
 		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in a quote", lines, MaxQuoteLines)
@@ -88,33 +94,30 @@ func (run *quoteRun) beginQuote(o *Allocation, placed event.OrderPlaced) error {
 	if err != nil {
 		return err
 	}
-	return o.placeOrder(run, &placed)
+	return order.placeFirst(&placed)
 }
 
-func (run *quoteRun) resumeQuote(o *Allocation, q *QuoteQuestion) error {
-	order, _ := o.openOrder(run)
-	order.rows.ResumeQuote(q.State)
-	var faults []error
+func (run *quoteRun) resumeQuote(o *Allocation, q *QuoteQuestion) {
+	o.openQuote(run).rows.ResumeQuote(q.State)
 	for _, reply := range q.Stock {
-		faults = append(faults, run.takeReply(o, orderrow.KindStock, reply))
+		run.takeReply(o, orderrow.KindStock, reply)
 	}
 	for _, reply := range q.Capacities {
-		faults = append(faults, run.takeReply(o, orderrow.KindCapacity, reply))
+		run.takeReply(o, orderrow.KindCapacity, reply)
 	}
-	return errors.Join(faults...)
 }
 
 // takeReply hands the order the answer of a resource of some kind.
-func (run *quoteRun) takeReply(o *Allocation, kind string, reply event.AvailabilityAnswered) error {
+func (run *quoteRun) takeReply(o *Allocation, kind string, reply event.AvailabilityAnswered) {
 	reply.Places = slices.Clone(reply.Places)
 	for i := range reply.Places {
 		reply.Places[i].Undecided = 0 // a quote can't wait for what other orders will release
 	}
-	return o.takeAnswer(run, answer{kind + reply.Resource, &reply})
+	o.openQuote(run).takeAnswer(answer{kind + reply.Resource, &reply})
 }
 
 // replyInQuote answers what the order has sent, as its receiver would. Every claim is granted.
-func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) error {
+func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) {
 	kind, known, missing := orderrow.KindStock, q.Stock, &a.Stock
 	if sent.Port == o.AskCapacity.OutPort || sent.Port == o.HoldCapacity.OutPort {
 		kind, known, missing = orderrow.KindCapacity, q.Capacities, &a.Capacities
@@ -125,11 +128,11 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 		if at < 0 {
 			e.Now = run.Now
 			*missing = append(*missing, *e)
-			return nil
+			return
 		}
-		return run.takeReply(o, kind, known[at])
+		run.takeReply(o, kind, known[at])
 	case *event.HoldRequested:
-		return o.takeAnswer(run, answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
+		o.openQuote(run).takeAnswer(answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
 	case *event.HandoverRequested:
 		reply, wanted := &event.HandedOver{Reservation: sent.Key}, trade.SumBySKU(e.Lines)
 		for _, l := range q.Reserved {
@@ -139,11 +142,10 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 				reply.Parts = append(reply.Parts, event.HandedPart{SKU: l.SKU, Part: part})
 			}
 		}
-		return o.takeHandover(run, reply)
+		o.openQuote(run).takeHandover(reply)
 	case *event.AllocationDecided:
 		a.Quote = &Quote{Outcome: e.Outcome(), At: run.Now, Lines: e.Lines, Deliveries: e.Deliveries, Cost: e.Cost, Because: e.Because, Policy: e.Policy}
 	}
-	return nil
 }
 
 // quoteRun is a dry run of an order that has only the rows which it has written itself.

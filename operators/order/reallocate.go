@@ -137,7 +137,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 		}
 	}
 	now := min(c.LogTime(), c.Watermark())
-	if order.head.State != Decided || now < order.head.Expiry {
+	if !order.head.IsDecided() || now < order.head.Expiry {
 		delay := recheckDelay
 		if order.head.IsReservation() || order.watcher.isOn() { // a cart's minutes are few, and a deadline may be waiting too
 			delay = min(delay, max(state.Second, (c.LogTime()-order.head.Expiry)/4))
@@ -196,7 +196,7 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 	if !known {
 		return nil
 	}
-	if order.head.State != Decided || c.Watermark() < order.head.PromisedBy {
+	if !order.head.IsDecided() || c.Watermark() < order.head.PromisedBy {
 		o.promiseTimer.Set(c, timerPromise, c.LogTime()+recheckDelay)
 		return nil
 	}

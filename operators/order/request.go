@@ -169,5 +169,6 @@ func (rq *requester) keepsGrant(e *event.HoldAnswered, stock bool) bool {
 	}
 	isOfGrant := func(p ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
 	return slices.ContainsFunc(rq.rows.ListLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
-		rq.head.ReadExtras().Held && slices.ContainsFunc(rq.rows.ListDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
+		rq.head.ReadAttempt().Purpose == orderrow.ToReconsider &&
+			slices.ContainsFunc(rq.rows.ListDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
 }

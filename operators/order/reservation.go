@@ -38,12 +38,6 @@ const (
 	CodeExpiryInvalid = "expiry_invalid"
 )
 
-// Kinds of parked events about a reservation.
-const (
-	kindGivenUp  = intake.KindGivenUp // Reason is the owner
-	kindHandover = "handover"         // Document is the order
-)
-
 const reasonTakenOver = "taken_over"
 
 // placeReservation holds stock as for an order. Sent again, it replaces the reservation, also one that has ended.
@@ -78,7 +72,7 @@ func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 		return nil
 	}
 	due := order.head.PromisedBy + reservationKept
-	if order.head.State != Decided || order.head.Reserved > 0 { // its expiry waits for the watermark
+	if !order.head.IsDecided() || order.head.Reserved > 0 { // its expiry waits for the watermark
 		due = c.LogTime() + reservationKept
 	}
 	if due > c.LogTime() {
@@ -115,11 +109,15 @@ type handover struct {
 func (hv *handover) checkOwner(owner string) error {
 	switch {
 	case !hv.head.IsReservation():
-		return operators.Rejectf(CodeReservationReused, "an order has the number %s", hv.c.Key())
+		return rejectTakenNumber(hv.c.Key())
 	case hv.head.ReadExtras().Owner != owner:
 		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", hv.c.Key(), hv.head.ReadExtras().Owner, owner)
 	}
 	return nil
+}
+
+func rejectTakenNumber(key string) error {
+	return operators.Rejectf(CodeReservationReused, "an order has the number %s", key)
 }
 
 // renewLines prepares a reservation's lines for a new version, which says what is to be held from now on.
@@ -132,7 +130,7 @@ func renewLines(lines []Line) {
 }
 
 func (o *Allocation) cancelReservation(c operators.Context, e *event.ReservationCancelled) error {
-	return o.applyOrPark(c, &Parked{Kind: kindGivenUp, Reason: e.Owner})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindGivenUp, Reason: e.Owner})
 }
 
 // applyGivingUp cancels what a reservation still holds, unless a later version has overtaken the event.
@@ -149,7 +147,7 @@ func (hv *handover) applyGivingUp(p *Parked) error {
 
 // recordEnd notes when a reservation was given up or taken over.
 func (hv *handover) recordEnd(at state.Time) {
-	hv.documents.Set(hv.c, intake.DocumentRow(kindCancelled, ""), Document{Time: max(at, hv.documentLog.LatestDocument(hv.c, kindCancelled, ""))})
+	hv.documents.Set(hv.c, intake.DocumentRow(intake.KindCancelled, ""), Document{Time: max(at, hv.documentLog.LatestDocument(hv.c, intake.KindCancelled, ""))})
 }
 
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the
@@ -162,18 +160,14 @@ func (hv *handover) requestHandover(reservation string) error {
 	for _, d := range hv.rows.ListDemands(nil, "") {
 		ask.Lines = append(ask.Lines, event.Line{SKU: d.SKU, Quantity: d.Quantity - orderrow.SumReserved(d.Held)})
 	}
-	hv.head.State, hv.head.EditExtras().Reservation = Taking, reservation
+	hv.head.BecomeTaking(reservation)
 	hv.AskHandover.Emit(hv.c, ReservationPrefix+reservation, ask)
 	hv.saga.setOrderTimer()
 	return nil
 }
 
 func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverRequested) error {
-	if order, known := o.openOrder(c); !known || !order.head.IsReservation() {
-		o.HandOver.Emit(c, e.Order, &event.HandedOver{Reservation: c.Key(), Because: "is not known"})
-		return nil
-	}
-	return o.applyOrPark(c, &Parked{Kind: kindHandover, Document: e.Order, Lines: e.Lines})
+	return o.applyOrPark(c, &Parked{Kind: intake.KindHandover, Document: e.Order, Lines: e.Lines})
 }
 
 // applyHandover gives an order up to the units that it asks for, and keeps the rest.
@@ -203,21 +197,25 @@ func (hv *handover) applyHandover(p *Parked) {
 	hv.HandOver.Emit(hv.c, p.Document, answer)
 }
 
-// takeHandover makes the units that a reservation has handed over the order's, and begins its attempt. If the
-// order has stopped waiting for them, it releases them.
 func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) error {
 	order, _ := o.openOrder(c)
-	if order.head.State != Taking || e.Reservation != ReservationPrefix+order.head.ReadExtras().Reservation {
-		releaseHanded(c, o.ReleaseStock, e)
-		return nil
+	order.takeHandover(e)
+	return nil
+}
+
+// takeHandover makes the units that a reservation has handed over the order's, and begins its attempt. If the
+// order has stopped waiting for them, it releases them.
+func (o *Order) takeHandover(e *event.HandedOver) {
+	if o.head.Phase != Taking || e.Reservation != ReservationPrefix+o.head.ReadExtras().Reservation {
+		releaseHanded(o.c, o.releaser.ReleaseStock, e)
+		return
 	}
-	if order.level >= feature.PlaceSearch && isTooWideToTake(e.Parts) {
-		releaseHanded(c, o.ReleaseStock, e)
+	if o.level >= feature.PlaceSearch && isTooWideToTake(e.Parts) {
+		releaseHanded(o.c, o.releaser.ReleaseStock, e)
 		e = &event.HandedOver{Because: "has a line at too many places"}
 	}
-	order.handover.endHandover(e)
-	order.save()
-	return nil
+	o.handover.endHandover(e)
+	o.save()
 }
 
 // releaseHanded sends one message for each part. From feature.PlaceSearch on it is one for each claim, since parts may outnumber a call's effects.

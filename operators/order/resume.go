@@ -33,7 +33,7 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	var events []string
 	hasNotice := false
 	o.parking.ScanWaiting(c, func(event string, p *Parked) {
-		events, hasNotice = append(events, event), hasNotice || strings.HasPrefix(p.Kind, kindNotice)
+		events, hasNotice = append(events, event), hasNotice || strings.HasPrefix(p.Kind, intake.KindNotice)
 	})
 	if !hasNotice { // an import parks nothing else
 		operators.EndImport(c)
@@ -74,7 +74,7 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 		return nil
 	case resumeBegin:
 		order, known := o.openOrder(c)
-		if known && order.head.State == Starting {
+		if known && order.head.Phase == Starting {
 			order.saga.beginAttempt()
 			order.save()
 		}
@@ -91,8 +91,8 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 	if p == nil {
 		return refuseExpired(c, event)
 	}
-	order, known := o.openOrder(c)
-	if !known || order.head.State != Decided || o.parking.IsInterrupted(c) {
+	order, _ := o.openOrder(c)
+	if !order.head.IsDecided() || o.parking.IsInterrupted(c) {
 		o.parking.PutBack(c, rows[0]) // until the running attempt is decided
 		return nil
 	}
@@ -132,7 +132,7 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 	case p.IfOpen:
 		o.parking.DeleteParked(c, event, rows)
 		return nil
-	case p.Kind != kindReturned:
+	case p.Kind != intake.KindReturned:
 		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), OrphanTimeout/state.Day)
 	case c.Watermark() < p.Time:
 		o.orphanTimer.Set(c, event, c.LogTime()+recheckDelay)

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
@@ -58,7 +59,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 	return &Parked{
-		Kind: kindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
+		Kind: intake.KindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
 		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), WithoutOrder: e.Order == "",
 	}
 }
@@ -281,7 +282,7 @@ func (rt *orderReturns) checkReturn(l *Line, units int64, at state.Time) error {
 }
 
 func (rt *orderReturns) isLate(l *Line, at state.Time) bool {
-	if l.ShippedAt == rt.head.Placed && rt.head.ReadExtras().Imported == ImportedOpen { // nobody has said when it left
+	if l.ShippedAt == rt.head.Placed && rt.head.Kind() == orderrow.OpenOrder { // nobody has said when it left
 		return false
 	}
 	return trade.IsLate(rt.c, rt.Products, rt.Policies, l.SKU, l.ShippedAt, at)

@@ -62,7 +62,7 @@ func (sg *saga) measureCapacity() {
 }
 
 func (sg *saga) askCapacities(keys []string) {
-	sg.head.State, sg.head.Pending = Measuring, int64(len(keys))
+	sg.head.BecomeMeasuring(len(keys))
 	for _, key := range keys {
 		row := orderrow.KindCapacity + key
 		sg.rows.SetResource(&Resource{Key: row, State: orderrow.ResourceAsked})
@@ -78,7 +78,7 @@ func (sg *saga) nextRound() {
 		return
 	}
 	if sg.planner.isPolicyDropped() {
-		sg.head.State = Asking
+		sg.head.BecomeAsking()
 		sg.measureCapacity()
 		return
 	}
@@ -100,24 +100,22 @@ func (sg *saga) startRound(a *attempt) {
 
 // comparesShadow reports whether the next round is the one that a shadow policy is compared with.
 func (sg *saga) comparesShadow() bool {
-	x := sg.head.ReadExtras()
-	return sg.head.Round == 0 && !x.Held && x.Move == nil && !sg.head.IsReservation()
+	return sg.head.Round == 0 && sg.head.ReadAttempt().Purpose == orderrow.ToSource && !sg.head.IsReservation()
 }
 
 // claimPlan is startRound once the plan is chosen.
 func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
 	if result.Best.Filled < a.market.Wanted && a.mayReadmit() {
-		sg.head.EditExtras().Readmits = true
+		sg.head.ReadmitPlaces()
 		sg.nextRound()
 		return
 	}
-	if result.Best.Filled < a.market.Wanted && sg.head.ReadExtras().IsDelayed {
+	if result.Best.Filled < a.market.Wanted && sg.head.ReadAttempt().MayPostpone {
 		sg.postponeAttempt()
 		return
 	}
 	comparesShadow := sg.comparesShadow()
 	sg.head.Round++
-	sg.head.Refused, sg.head.Pending = 0, 0
 	if result.Best.Filled < a.market.Wanted {
 		b := sg.planner.loadAttempt(slotHopeful, countUndecided)
 		if more := b.choosePlan(); more.Best.Filled > result.Best.Filled {
@@ -143,7 +141,7 @@ func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
 		sg.decision.decideAttempt(a)
 		return
 	}
-	sg.head.State = Holding
+	sg.head.BecomeHolding()
 	if sg.head.Round > 1 {
 		sg.claimNext("")
 		return
@@ -196,7 +194,7 @@ func (sg *saga) claimFrom(from string) (key string) {
 
 // applyHoldAnswer records a grant or refusal.
 func (sg *saga) applyHoldAnswer(row string, e *event.HoldAnswered) bool {
-	if sg.head.State != Holding || sg.head.Attempt != e.Attempt || sg.head.Round != e.Round {
+	if sg.head.Phase != Holding || sg.head.Attempt != e.Attempt || sg.head.Round != e.Round {
 		sg.requester.answerStaleGrant(e, row)
 		return false
 	}
@@ -261,9 +259,9 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 		return nil
 	case order.head.IsPostponed():
 		order.saga.resumeAttempt()
-	case order.head.State == Asking && order.rows.Search != nil:
+	case order.head.Phase == Asking && order.rows.Search != nil:
 		order.saga.resumeSearch()
-	case order.head.State == Holding && order.head.Round >= 2:
+	case order.head.Phase == Holding && order.head.Round >= 2:
 		order.saga.endRound()
 	default:
 		return nil
@@ -276,9 +274,9 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 	order, known := o.openOrder(c)
 	switch {
-	case !known || order.head.State == Decided || order.head.IsPostponed():
+	case !known || order.head.IsDecided() || order.head.IsPostponed():
 		return nil
-	case order.head.State == Taking:
+	case order.head.Phase == Taking:
 		order.handover.endHandover(&event.HandedOver{Because: "has not answered in time"})
 	default:
 		order.saga.decideNow()
@@ -289,17 +287,17 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 
 // decideNow decides with what has been granted so far.
 func (sg *saga) decideNow() {
-	if sg.head.State == Holding && sg.planner.isPolicyDropped() {
+	if sg.head.Phase == Holding && sg.planner.isPolicyDropped() {
 		sg.requester.releaseClaims(orderrow.ResourceGranted, orderrow.ResourceClaimed)
 		sg.rows.SetPlan(nil)
-		sg.head.State = Asking
+		sg.head.BecomeAsking()
 	}
-	if sg.head.State == Asking || sg.planner.isPolicyDropped() {
+	if sg.head.Phase == Asking || sg.planner.isPolicyDropped() {
 		sg.planner.pinPolicy()
 	}
 	a := sg.planner.loadAttempt(slotInForce, countFree)
 	a.timedOut = true
-	if sg.head.State != Holding {
+	if sg.head.Phase != Holding {
 		sg.head.Round = 0
 		a.clearParts()
 	}

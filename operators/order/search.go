@@ -30,8 +30,7 @@ const maxStepOffers = 1024
 // beginSearch follows the first answers of the SKUs.
 func (sg *saga) beginSearch() {
 	sg.planner.pinPolicy()
-	_, isQuote := sg.c.(*quoteRun)
-	sg.rows.Search.InShadow = sg.shared.load().shadow != nil && sg.comparesShadow() && !isQuote
+	sg.rows.Search.InShadow = sg.shared.load().shadow != nil && sg.comparesShadow() && !sg.isQuote
 	sg.advanceSearch()
 }
 
@@ -42,7 +41,8 @@ func (sg *saga) advanceSearch() {
 		sg.askPlaces(true)
 		return
 	}
-	for sg.head.State = Measuring; ; {
+	sg.head.BecomeMeasuring(0)
+	for {
 		a := sg.loadSearched()
 		if keys := slices.DeleteFunc(a.market.ListOpenCapacities(), sg.rows.HasAskedCapacity); len(keys) > 0 {
 			sg.askCapacities(keys)
@@ -100,9 +100,9 @@ func (sg *saga) searchAgain() {
 // askPlaces asks the SKUs about the named places, at once or after a pause.
 func (sg *saga) askPlaces(withSurveys bool) {
 	s := sg.rows.Search
-	s.Surveys, sg.head.State, sg.head.Pending = withSurveys, Asking, 0
-	_, isQuote := sg.c.(*quoteRun)
-	if isQuote || s.Offers == 0 || s.Offers+sg.countOffers() <= maxStepOffers {
+	s.Surveys = withSurveys
+	sg.head.BecomeAsking()
+	if sg.isQuote || s.Offers == 0 || s.Offers+sg.countOffers() <= maxStepOffers {
 		sg.sendQuestions()
 		return
 	}
@@ -153,7 +153,8 @@ func (sg *saga) sendQuestions() {
 // holds its last units, or because a rule about its line adds to the cost of its place.
 func (sg *saga) needsEmptyShelves() bool {
 	hasRules := func(p *event.Policy) bool { return p != nil && len(p.Allocation.Rules) > 0 }
-	return sg.head.ReadExtras().Store != "" || sg.head.ReadExtras().Held || hasRules(sg.planner.attemptPolicy()) || sg.rows.Search.InShadow && hasRules(sg.shared.load().shadow)
+	return sg.head.ReadExtras().Store != "" || sg.head.ReadAttempt().Purpose == orderrow.ToReconsider ||
+		hasRules(sg.planner.attemptPolicy()) || sg.rows.Search.InShadow && hasRules(sg.shared.load().shadow)
 }
 
 // forgetCapacities deletes the answers of the places that have left the market.

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
@@ -78,7 +79,7 @@ func (vl *versionLog) describeRows(e *event.OrderPlaced) (repeat, error) {
 
 func (vl *versionLog) hasEndedAfter(at state.Time) bool {
 	if vl.head.IsReservation() {
-		return vl.documentLog.LatestDocument(vl.c, kindCancelled, "") > at
+		return vl.documentLog.LatestDocument(vl.c, intake.KindCancelled, "") > at
 	}
 	return vl.documentLog.LatestClosing(vl.c) > at
 }
@@ -145,7 +146,7 @@ func (rb *returnBooker) separateReturnedRow(c operators.Context, e *event.Return
 	if e.Order != "" {
 		return e
 	}
-	isFurther := rb.documentLog.RecordRow(c, kindReturned, e.Document, e.Lines)
+	isFurther := rb.documentLog.RecordRow(c, intake.KindReturned, e.Document, e.Lines)
 	if isFurther {
 		e = new(*e)
 		e.Document += "#" + sentLineRow(&e.Lines[0])

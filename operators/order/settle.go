@@ -35,7 +35,7 @@ func (d *decision) settleClaims() {
 			d.requester.releaseClaim(orderrow.KindStock+s.Name, reasonReplan, lost)
 		}
 	}
-	if d.extras.Held {
+	if d.holdsUnits() {
 		d.fallBackOnHeld()
 	}
 	if d.extras.Bundles {
@@ -44,7 +44,7 @@ func (d *decision) settleClaims() {
 	d.failsWhole = d.mustFail()
 	if d.failsWhole {
 		d.releaseStock()
-		if d.extras.Held {
+		if d.holdsUnits() {
 			d.fallBackOnHeld()
 		}
 	}

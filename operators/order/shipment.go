@@ -239,7 +239,7 @@ func (u *releaseBatch) addUnclaimed(l *Line, part event.HoldPart) {
 // shipWithoutStock lets fees and discounts go with the first goods, since no warehouse lists them.
 func (sh *shipping) shipWithoutStock(s *shipment, changed []event.Line) []event.Line {
 	lines := sh.rows.CopyLines()
-	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.RoomFor(kindShipped) > 0 })) {
+	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.RoomFor(intake.KindShipped) > 0 })) {
 		return changed
 	}
 	for i := range lines {

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -66,15 +67,15 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 // replaceUnits cancels units of an SKU that a substitute replaces, first those at the shipment's location. It
 // returns their reserved parts and their price.
 func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []event.HoldPart, paid state.Decimal, err error) {
-	given, err := sh.matcher.spreadLines([]event.Line{{SKU: sku, Quantity: units}}, kindShipped)
+	given, err := sh.matcher.spreadLines([]event.Line{{SKU: sku, Quantity: units}}, intake.KindShipped)
 	if err != nil {
 		return nil, 0, operators.Rejectf(CodeLineUnknown, "the order has no SKU %q to replace", sku)
 	}
 	cancelled, released := sh.totals.newTotal(trade.OutcomeCancelled), sh.totals.newTotal(trade.OutcomeReleased)
 	for _, g := range given {
 		l, _ := sh.rows.ReadLine(g.Line)
-		if l.WithoutStock || g.Quantity > l.RoomFor(kindShipped) {
-			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.RoomFor(kindShipped)-l.Unshipped)
+		if l.WithoutStock || g.Quantity > l.RoomFor(intake.KindShipped) {
+			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.RoomFor(intake.KindShipped)-l.Unshipped)
 		}
 		rest := g.Quantity
 		for _, at := range []func(*ReservedPart) bool{func(r *ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {

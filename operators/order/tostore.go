@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -76,7 +77,7 @@ func (vd *voider) voidConsignment(p *Parked) error {
 	released.emit()
 	vd.changes.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: u.listChanged()})
 	if vd.rows.CountDemands() > 0 {
-		vd.head.EditExtras().Preferred = source
+		vd.head.SetAttempt(orderrow.Attempt{Preferred: source})
 		vd.saga.scheduleAttempt()
 	}
 	return nil

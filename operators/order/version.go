@@ -73,7 +73,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	}
 
 	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.IsReservation(), vl.rows.HasShipped()
-	r.IsImported, r.WasClosed = vl.level >= feature.TableChanges && h.ReadExtras().Imported != "", vl.documentLog.LatestClosing(vl.c) != 0
+	r.IsImported, r.WasClosed = vl.level >= feature.TableChanges && h.IsImported(), vl.documentLog.LatestClosing(vl.c) != 0
 	if vl.level >= feature.OrderChanges {
 		r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
 	}
@@ -85,7 +85,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	r.KnownGoods = r.sent.Goods == r.newest.Goods || vl.hasSeen(kindVersionGoods, r.sent.Goods)
 	r.KnownContent = vl.hasSeen(kindVersionContent, r.sent.Content)
 	r.Unchanged = r.sent.Content == r.newest.Content && !vl.changesUnhashed(&r)
-	r.SaysReopen = r.SaysReopen && !vl.documentLog.KeepsCancellation(vl.c, r.Repeat, h.ReadExtras().Imported == ImportedPast)
+	r.SaysReopen = r.SaysReopen && !vl.documentLog.KeepsCancellation(vl.c, r.Repeat, h.Kind() == orderrow.PastOrder)
 	return r
 }
 
@@ -96,7 +96,7 @@ func (vl *versionLog) changesUnhashed(r *repeat) bool {
 	}
 	// Another reservation is of use only to an order that may still lack units.
 	namesAnother := r.terms.Reservation != "" && r.terms.Reservation != vl.head.ReadExtras().Reservation
-	return namesAnother && (vl.head.State != Decided || vl.rows.HasFailed())
+	return namesAnother && (!vl.head.IsDecided() || vl.rows.HasFailed())
 }
 
 func (vl *versionLog) hasSeen(kind string, hash uint64) bool {
@@ -108,7 +108,7 @@ func (vl *versionLog) findLatestTime(newest *Version) state.Time {
 	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
 	latest := max(newest.Time, retried.Time, vl.documentLog.LatestClosing(vl.c))
 	if vl.head.IsReservation() { // a version from before its end must not revive it
-		latest = max(latest, vl.documentLog.LatestDocument(vl.c, kindCancelled, ""))
+		latest = max(latest, vl.documentLog.LatestDocument(vl.c, intake.KindCancelled, ""))
 	}
 	return latest
 }
@@ -131,7 +131,7 @@ func (vl *versionLog) noteLaterRetry(r *repeat) {
 // recordEvent remembers the event of a version, so that it counts once.
 func (vl *versionLog) recordEvent(r *repeat) {
 	if r.Reopens() {
-		vl.documents.Set(vl.c, intake.DocumentRow(kindReopened, ""), Document{Time: r.sent.Time})
+		vl.documents.Set(vl.c, intake.DocumentRow(intake.KindReopened, ""), Document{Time: r.sent.Time})
 	}
 	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), Document{Time: r.sent.Time})
 }
@@ -153,7 +153,7 @@ func (vl *versionLog) recordNewest(r *repeat) *Parked {
 	vl.versions.Set(vl.c, orderrow.VersionKey, v)
 	edit := &Edit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
 	edit.StoreTerms(&r.terms)
-	return &Parked{Kind: kindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
+	return &Parked{Kind: intake.KindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
 }
 
 func versionRow(kind string, hash uint64) string {
@@ -181,12 +181,6 @@ func newVersion(t *terms.Terms, at state.Time) Version {
 	return Version{Time: at, Goods: h.Goods, Content: h.Content}
 }
 
-// Kinds of documents and parked events.
-const (
-	kindReopened    = intake.KindReopened
-	kindPlacedAgain = "placed again" // unchanged and without reopen, behind a parked cancellation
-)
-
 // findCancellation reports whether the order is cancelled, or has a cancellation parked, and in both cases only if
 // the call's event is later. An earlier one is a copy of the order that has come late.
 func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
@@ -194,7 +188,7 @@ func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	if now := vl.c.EventTime(); now < at || now == at && !reopen {
 		return false, false
 	}
-	if vl.head.State != Decided {
+	if !vl.head.IsDecided() {
 		return false, vl.parking.HasCancellation(vl.c)
 	}
 	cancelled = isCancelled(vl.rows.ListLines(nil))
@@ -203,6 +197,6 @@ func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	}
 	// A reopening may still be among the parked events. Its time alone can't tell, since a later cancellation may have the same.
 	v, _ := vl.versions.Get(vl.r, orderrow.VersionKey)
-	isReopening := v.Applied < v.Edits && vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= max(at, 1)
+	isReopening := v.Applied < v.Edits && vl.documentLog.LatestDocument(vl.c, intake.KindReopened, "") >= max(at, 1)
 	return cancelled && !isReopening, vl.parking.HasCancellation(vl.c)
 }

@@ -25,8 +25,8 @@ const (
 // voidShipment leads to [voider.applyVoid], once the order is decided. A number may be shipped and voided
 // several times, so a void is a repeat unless a shipment has come since the last.
 func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) error {
-	p := &Parked{Kind: kindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
-	shipped, voided := o.documentLog.LatestDocument(c, kindShipped, e.Document), o.documentLog.LatestDocument(c, kindVoided, e.Document)
+	p := &Parked{Kind: intake.KindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
+	shipped, voided := o.documentLog.LatestDocument(c, intake.KindShipped, e.Document), o.documentLog.LatestDocument(c, intake.KindVoided, e.Document)
 	switch {
 	case shipped == 0 || voided == 0 && p.Time < shipped:
 		return operators.Rejectf(CodeShipmentUnknown, "order %s has had no shipment %q by %s", c.Key(), e.Document, p.Time)
@@ -36,7 +36,7 @@ func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) 
 			return operators.ErrDuplicate
 		}
 	}
-	o.documents.Set(c, intake.DocumentRow(kindVoided, e.Document), Document{Time: p.Time})
+	o.documents.Set(c, intake.DocumentRow(intake.KindVoided, e.Document), Document{Time: p.Time})
 	return o.applyOrPark(c, p)
 }
 
@@ -117,7 +117,7 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 	vd.reporter.noteShippers(shipped, -1)
 	if shared := vd.shared.load(); shared.countsSales {
 		vd.reporter.counter.CountShipment(vd.c, p.Time, shipped, fees, -1)
-		left := cmp.Or(vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), p.Time)
+		left := cmp.Or(vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), p.Time)
 		vd.reporter.counter.VoidPromise(vd.c, shared.policy.Allocation, p.Document, left, shipped)
 	}
 	unshipped.Documents = -1
@@ -128,7 +128,7 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 	vd.changes.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: shipped})
 	if vd.rows.CountDemands() > 0 {
 		if len(slices.Compact(locations)) == 1 {
-			vd.head.EditExtras().Preferred = locations[0]
+			vd.head.SetAttempt(orderrow.Attempt{Preferred: locations[0]})
 		}
 		vd.saga.scheduleAttempt()
 	}
@@ -152,7 +152,7 @@ func (vd *voider) checkVoid(p *Parked) error {
 	}
 	sent, found, unlisted := intake.HashDocument(p), intake.HashDocument(&meant), intake.HashDocument(&Parked{})
 	anyGoods := len(p.Lines) == 0 || vd.listsSubstitutedParcel(&meant)
-	for _, d := range vd.documentLog.ListDocuments(vd.c, kindShipped, p.Document) {
+	for _, d := range vd.documentLog.ListDocuments(vd.c, intake.KindShipped, p.Document) {
 		goods, place := d.Content|intake.PlaceBits, d.Content&intake.PlaceBits
 		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|intake.PlaceBits || goods == found|intake.PlaceBits) &&
 			(p.Location == "" || place == intake.PlaceBits || place == sent&intake.PlaceBits) {
@@ -203,9 +203,9 @@ const maxInferredAttempts = 64
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
 // would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
-	at, others := vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
-	vd.documents.Scan(vd.c, intake.DocumentRow(kindShipped, ""), func(row string, d *Document) bool {
-		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(kindShipped, p.Document)
+	at, others := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
+	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *Document) bool {
+		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(intake.KindShipped, p.Document)
 		return !others
 	})
 	if len(p.Lines) == 0 && others {

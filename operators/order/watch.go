@@ -37,13 +37,13 @@ const fewAttempts = 8
 
 // noteChange follows a change of the order's parts, progress or promise.
 func (w *watcher) noteChange() {
-	if w.head.ReadExtras().StoreWaits && w.head.State == Decided { // only a decision begins a wait
+	if w.head.ReadExtras().StoreWaits && w.head.IsDecided() { // only a decision begins a wait
 		w.noteStoreWait()
 	}
 	switch {
 	case w.head.Reserved == 0 || !w.isOn():
 		w.dropMisses(nil)
-	case w.head.State != Decided: // its decision comes here again
+	case !w.head.IsDecided(): // its decision comes here again
 	case w.rows.IsLarge || w.head.Attempt > fewAttempts: // many events about single lines or places share one walk over all
 		w.wakeAt((w.c.LogTime()/state.Second + 1) * state.Second)
 	default:

@@ -39,7 +39,6 @@ func (o *Allocation) explainLoss(r operators.Reader, d *DecisionState, location 
 	}
 	order, _ := o.openOrder(operators.NewDryRun(r, 0))
 	past := order.planner.bindPolicy(p, slotInForce)
-	past.c, past.level, past.head, past.extras = order.c, order.level, &order.head, order.head.ReadExtras()
 	past.fillRequest(countFree)
 	m := &past.market
 	m.Started, m.Now, m.MayBeRejected, m.CapacitiesAsked = d.Decision.Time, d.Decision.Time, d.Decision.Attempt > 1, false

@@ -39,7 +39,7 @@ func (r *run) readOrder(rows operators.Reader) view {
 }
 
 func isDecided(head *order.Head) bool {
-	return head != nil && cmp.Or(head.State, order.Decided) == order.Decided
+	return head != nil && cmp.Or(head.Phase, order.Decided) == order.Decided
 }
 
 var noLine order.Line

@@ -60,7 +60,7 @@ func (f *Findings) lookAgainAt(at state.Time) {
 // FindRisks returns why an order needs a person. One that owes nothing never does.
 func (in *Inspector) FindRisks(r operators.Reader, h *orderrow.Head, lines []orderrow.Line) Findings {
 	f, x := Findings{now: r.LogTime()}, h.ReadExtras()
-	if x.Imported == orderrow.ImportedPast || h.IsReservation() {
+	if h.Kind() == orderrow.PastOrder || h.IsReservation() {
 		return f
 	}
 	for i := range lines {

@@ -114,7 +114,7 @@ func (s *Spread) acceptLegacySales() {
 	if x.Discounts != nil || slices.ContainsFunc(s.lines, isOpen) {
 		return
 	}
-	if x.Imported == "" {
+	if !s.head.IsImported() {
 		s.row.Counted = s.CorrectWorth(countShipped)
 	} else { // nor need its units be in the total of what has shipped
 		s.row.Shipped = s.CorrectWorth(countShipped)

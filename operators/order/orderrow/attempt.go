@@ -4,7 +4,77 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
+
+// Purpose says what an attempt does with its units.
+type Purpose uint8
+
+// The purposes of an attempt.
+const (
+	ToSource     Purpose = iota // find places for units that have none
+	ToReconsider                // choose again, starting with units that the order holds; see ../held.go
+	ToMove                      // find another place before giving the old one up; see ../move.go
+)
+
+// Attempt says why and how the running or scheduled attempt chooses. It is zero in a decided order, and in a plain
+// attempt. Its fields are stored among the [Extras], whose layout is released.
+type Attempt struct {
+	Purpose     Purpose
+	MayPostpone bool       // it may wait once for delayed stock events, or is waiting; see ../delayed.go
+	Readmits    bool       // it may use the places that units were moved away from
+	Move        *Move      // nil unless the purpose is [ToMove]
+	Preferred   string     // the place that serves, if it has everything
+	Now         state.Time // from when dates count; 0: [Head.Started]
+}
+
+// ReadAttempt returns the running or scheduled attempt.
+func (h *Head) ReadAttempt() (a Attempt) {
+	x := h.Extras
+	if x == nil {
+		return a
+	}
+	a = Attempt{MayPostpone: x.IsDelayed, Readmits: x.Readmits, Move: x.Move, Preferred: x.Preferred, Now: x.Now}
+	if x.Move != nil {
+		a.Purpose = ToMove
+	} else if x.Held {
+		a.Purpose = ToReconsider
+	}
+	return a
+}
+
+// SetAttempt describes the attempt that is scheduled next. A plain attempt allocates no [Extras].
+func (h *Head) SetAttempt(a Attempt) {
+	if a == h.ReadAttempt() {
+		return
+	}
+	x := h.EditExtras()
+	x.Held, x.Move, x.Preferred = a.Purpose == ToReconsider, a.Move, a.Preferred
+	x.IsDelayed, x.Readmits, x.Now = a.MayPostpone, a.Readmits, a.Now
+}
+
+func (h *Head) clearAttempt() {
+	h.SetAttempt(Attempt{})
+	if *h.Extras == (Extras{}) {
+		h.Extras = nil
+	}
+}
+
+// MarkDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.
+func (h *Head) MarkDelayed() {
+	if !h.IsReservation() {
+		h.EditExtras().IsDelayed = true
+	}
+}
+
+// EndDelay keeps the attempt from being postponed again.
+func (h *Head) EndDelay() { h.EditExtras().IsDelayed = false }
+
+// ReadmitPlaces sets [Attempt.Readmits].
+func (h *Head) ReadmitPlaces() { h.EditExtras().Readmits = true }
+
+// CountDatesFrom sets [Attempt.Now].
+func (h *Head) CountDatesFrom(now state.Time) { h.EditExtras().Now = now }
 
 // Demand is what the running attempt wants for one line, and what is claimed
 // for it in this round.
@@ -90,4 +160,12 @@ func AddPart(parts []event.Part, p event.Part) []event.Part {
 		return parts
 	}
 	return append(parts, p)
+}
+
+// AddHeld adds a part to the held units of a line's demand, which must exist. The purpose becomes [ToReconsider].
+func (w *Rows) AddHeld(sku string, line int64, part ReservedPart) {
+	d, _ := w.readDemand(sku, line)
+	d.Held = append(slices.Clip(d.Held), part)
+	w.SetDemand(&d)
+	w.Head.EditExtras().Held = true
 }

@@ -2,6 +2,7 @@
 // sends nothing: package order does.
 //
 // The layouts of its rows are released, so a new field needs a feature level. Start at [Head] and [Line].
+// [Kind], [Phase] and [Attempt] are views of the head that say what the order is and what it is doing.
 package orderrow
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -1,17 +1,14 @@
 package orderrow
 
 import (
-	"cmp"
-
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
-	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
 // Head is the main row of an order.
 type Head struct {
-	State       string             `v:"state"`
+	Phase       Phase              `v:"state"` // only phase.go assigns it
 	Channel     string             `v:"channel"`
 	Location    string             `v:"location"`
 	Staff       string             `v:"staff"`
@@ -55,38 +52,12 @@ func (h *Head) EditExtras() *Extras {
 	return h.Extras
 }
 
-func (h *Head) IsReservation() bool { return h.ReadExtras().Owner != "" }
-
-// Expand returns the head that a row stands for. From feature.CompactOrders on a row leaves out the usual state.
-func (h *Head) Expand() Head {
-	head := *h
-	head.State = cmp.Or(head.State, Decided)
-	return head
-}
-
 // Small is what a small order keeps in its head; see [Rows].
 type Small struct {
 	Lines     []Line     `v:"lines"`     // by number
 	Demands   []Demand   `v:"demands"`   // by SKU and line
 	Resources []Resource `v:"resources"` // by key
 	Plan      []byte     `v:"plan"`      // packed facts of the running round
-}
-
-// States of an order.
-const (
-	Starting  = "starting"  // an attempt is about to begin
-	Taking    = "taking"    // waits for a reservation to hand its units over
-	Asking    = "asking"    // waits for SKUs to say what could be promised
-	Measuring = "measuring" // waits for capacities of the places in question
-	Holding   = "holding"   // waits for claims to be granted
-	Importing = "importing" // waits for SKUs to hold what an imported order has reserved
-	Decided   = "decided"   // nothing is open
-)
-
-// BeginOrder fills the empty head of a new order. It counts as decided until an attempt begins.
-func (h *Head) BeginOrder(t *terms.Terms, placed state.Time, lines int) {
-	h.State, h.Placed, h.Lines, h.Known = Decided, placed, int64(lines), t.HasBuyer()
-	h.StoreTerms(t)
 }
 
 // DescribeSubject returns what the order's decisions leave to it.
@@ -103,24 +74,9 @@ func (h *Head) MarkLine(l *Line, as *event.ResolvedLine) {
 	}
 }
 
-// MarkDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.
-func (h *Head) MarkDelayed() {
-	if !h.IsReservation() {
-		h.EditExtras().IsDelayed = true
-	}
-}
-
-func (h *Head) IsPostponed() bool { return h.State == Starting && h.ReadExtras().IsDelayed }
-
-// How an order was imported.
-const (
-	ImportedPast = "history"
-	ImportedOpen = "open"
-)
-
 // IsInherited reports whether an import has brought a part. Another system gave it to its location, on terms of its own.
 func (h *Head) IsInherited(p *ReservedPart) bool {
-	return h.ReadExtras().Imported != "" && p.Since == 0
+	return h.IsImported() && p.Since == 0
 }
 
 // WasMoved reports whether a place has lost units to another, and may ship them all the same.

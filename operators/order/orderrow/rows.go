@@ -81,7 +81,7 @@ func (w *Rows) Load(c operators.Context, r operators.Reader, level uint8) (known
 		w.demands.items = append(w.demands.items, s.Demands...)
 		w.resources.items = append(w.resources.items, s.Resources...)
 	}
-	if w.Head.State != Decided {
+	if !w.Head.IsDecided() {
 		if stored := w.tables.Searches.Stored(w.r, ""); stored != nil {
 			w.searchMemory = *stored
 			w.Search = &w.searchMemory
@@ -107,9 +107,7 @@ func (w *Rows) Store() {
 	}
 	row := w.smallRows.New()
 	row.head = *w.Head
-	if w.level >= feature.CompactOrders && w.Head.State == Decided {
-		row.head.State = ""
-	}
+	row.head.compact(w.level)
 	if w.IsLarge {
 		w.tables.Heads.Set(w.c, HeadKey, row.head)
 		return
@@ -119,7 +117,7 @@ func (w *Rows) Store() {
 	if w.level >= feature.CompactOrders {
 		w.replaceExpiry(row.small.Lines, w.Head.Expiry, 0)
 	}
-	if w.Head.State != Decided || len(w.demands.items) > 0 {
+	if !w.Head.IsDecided() || len(w.demands.items) > 0 {
 		row.small.Demands, row.small.Resources = slices.Clone(w.demands.items), slices.Clone(w.resources.items)
 		row.small.Plan = bytes.Clone(w.plan)
 	}
@@ -210,14 +208,6 @@ func (w *Rows) CopyLines() (lines []Line) {
 		lines = append(lines, *l)
 	}
 	return lines
-}
-
-// AddHeld adds a part to the held units of a line's demand, which must exist.
-func (w *Rows) AddHeld(sku string, line int64, part ReservedPart) {
-	d, _ := w.readDemand(sku, line)
-	d.Held = append(slices.Clip(d.Held), part)
-	w.SetDemand(&d)
-	w.Head.EditExtras().Held = true
 }
 
 // HasDemand reports whether any units wait for an attempt.

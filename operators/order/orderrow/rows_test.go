@@ -17,7 +17,7 @@ func TestHeadKnowsItsSize(t *testing.T) {
 		number := func(name string) int64 { return rapid.Int64().Draw(t, name) }
 		decimal := func(name string) state.Decimal { return state.Decimal(number(name)) }
 		name := func() string { return text.Draw(t, "name") }
-		h := &Head{State: Measuring, Channel: name(), Location: name(), Staff: name(), Currency: name(), Request: name(),
+		h := &Head{Phase: Measuring, Channel: name(), Location: name(), Staff: name(), Currency: name(), Request: name(),
 			PromisedBy: state.Time(number("promised")), Placed: state.Time(number("placed")), Lines: number("lines"),
 			Attempt: number("attempt"), Round: number("round"), Pending: number("pending"), Refused: number("refused"),
 			Started: state.Time(number("started")), Reserved: number("reserved"), Expiry: state.Time(number("expiry")),

@@ -14,7 +14,7 @@ const (
 
 func (w *Rows) fitsHead() bool {
 	n := len(w.lines.items)
-	return (n <= MaxSmallLines || n <= maxDecidedLines && w.Head.State == Decided) && w.smallBytes() <= maxSmallBytes
+	return (n <= MaxSmallLines || n <= maxDecidedLines && w.Head.IsDecided()) && w.smallBytes() <= maxSmallBytes
 }
 
 func (w *Rows) smallBytes() int {
@@ -90,7 +90,7 @@ func partBytes(location, pool string) int { return len(location) + len(pool) + 8
 // MostBytes implements [operators.Sized].
 func (h *Head) MostBytes() int {
 	const fields = 320
-	n := fields + len(h.State) + len(h.Channel) + len(h.Location) + len(h.Staff) + len(h.Currency) + len(h.Request) + len(h.Source)
+	n := fields + len(h.Phase) + len(h.Channel) + len(h.Location) + len(h.Staff) + len(h.Currency) + len(h.Request) + len(h.Source)
 	if h.Destination != nil {
 		n += len(h.Destination.Region)
 	}

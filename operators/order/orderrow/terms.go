@@ -25,10 +25,10 @@ type Extras struct {
 	Credited     bool          `v:"credited"`      // it was placed while credit was on
 	Unrefunded   state.Decimal `v:"unrefunded"`    // if it is credited: by how much returns were paid back below the ordered price
 
-	// Of the running attempt.
-	Held      bool       `v:"held"`      // some demands have held units
-	Preferred string     `v:"preferred"` // the place that serves, if it has everything
-	Now       state.Time `v:"now"`       // from when dates count; 0: Started
+	// These three store an [Attempt], with IsDelayed, Readmits and Move. Use [Head.ReadAttempt].
+	Held      bool       `v:"held"`
+	Preferred string     `v:"preferred"`
+	Now       state.Time `v:"now"`
 
 	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
 
@@ -41,12 +41,12 @@ type Extras struct {
 	Arrived   int64      `v:"arrived" since:"feature.ShipToStore" rare:"true"`   // of those, the first ones
 	ReadyAt   state.Time `v:"ready_at" since:"feature.ShipToStore" rare:"true"`  // when the store is expected to have all ready
 
-	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its attempt may be, or is, postponed; see ../delayed.go
+	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"`
 
-	Readmits   bool       `v:"readmits" since:"feature.Deadlines" rare:"true"`    // the running attempt may use the places that units were moved away from
+	Readmits   bool       `v:"readmits" since:"feature.Deadlines" rare:"true"`
 	MovedAt    state.Time `v:"moved_at" since:"feature.Deadlines" rare:"true"`    // when units were first moved
 	WasOverdue bool       `v:"was_overdue" since:"feature.Deadlines" rare:"true"` // some were moved for a missed deadline
-	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`        // of the running attempt
+	Move       *Move      `v:"move" since:"feature.Deadlines" rare:"true"`
 	Hold       *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
 
 	Discounts *Discounts `v:"discounts" since:"feature.SpreadDiscounts" rare:"true"`
@@ -90,7 +90,7 @@ func (h *Head) setDelivery(pickup *event.Pickup, service string) {
 // State is the answer to the lookup of an order.
 type State struct {
 	Order      string       `v:"order"`
-	State      string       `v:"state"`
+	State      Phase        `v:"state"`
 	Attempt    int64        `v:"attempt"`
 	Round      int64        `v:"round"`
 	Placed     state.Time   `v:"placed"`

@@ -127,9 +127,10 @@ func (x *Discounts) Visit(v state.Visitor) {
 
 func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(22).String(x.State).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).Optional(e, x.Destination != nil, x.Destination).
-			Int(int64(x.PromisedBy)).Bool(x.Backorder).Int(int64(x.Placed)).Int(x.Lines).Int(x.Attempt).Int(x.Round).Int(x.Pending).Int(x.Refused).Int(int64(x.Started)).
-			String(x.Request).Int(x.Reserved).Int(int64(x.Expiry)).Optional(e, x.Small != nil, x.Small).Bool(x.Known).Int(x.Releases).Int(x.Policy))
+		e.End(e.Fields(22).String(string(x.Phase)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
+			Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder).Int(int64(x.Placed)).Int(x.Lines).Int(x.Attempt).Int(x.Round).
+			Int(x.Pending).Int(x.Refused).Int(int64(x.Started)).String(x.Request).Int(x.Reserved).Int(int64(x.Expiry)).Optional(e, x.Small != nil, x.Small).Bool(x.Known).
+			Int(x.Releases).Int(x.Policy))
 		if e.Level() >= feature.OrderEdits {
 			e.End(e.Fields(2).String(x.Source).Uint(x.Event))
 		}
@@ -137,7 +138,7 @@ func (x *Head) Visit(v state.Visitor) {
 			e.End(e.Fields(1).Optional(e, x.Extras != nil, x.Extras))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).String(&x.State).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
+		d.Fields(5).String((*string)(&x.Phase)).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
 		state.VisitOptional(v, "destination", &x.Destination)
 		d.Fields(12).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder).Int((*int64)(&x.Placed)).Int(&x.Lines).Int(&x.Attempt).Int(&x.Round).Int(&x.Pending).
 			Int(&x.Refused).Int((*int64)(&x.Started)).String(&x.Request).Int(&x.Reserved).Int((*int64)(&x.Expiry))
@@ -150,7 +151,7 @@ func (x *Head) Visit(v state.Visitor) {
 			state.VisitOptional(v, "extras", &x.Extras)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(150+len(x.State)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Request)).AddStruct(x.Destination != nil, x.Destination).
+		b.Add(150+len(x.Phase)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Request)).AddStruct(x.Destination != nil, x.Destination).
 			AddStruct(x.Small != nil, x.Small)
 		if b.Level() >= feature.OrderEdits {
 			b.Add(14 + len(x.Source))
@@ -159,7 +160,7 @@ func (x *Head) Visit(v state.Visitor) {
 			b.Add(5).AddStruct(x.Extras != nil, x.Extras)
 		}
 	} else {
-		v.String("state", &x.State)
+		v.String("state", (*string)(&x.Phase))
 		v.String("channel", &x.Channel)
 		v.String("location", &x.Location)
 		v.String("staff", &x.Staff)
@@ -773,7 +774,7 @@ func (x *Extras) Visit(v state.Visitor) {
 
 func (x *State) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.Order).String(x.State).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
+		e.End(e.Fields(13).String(x.Order).String(string(x.State)).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
 			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
@@ -791,7 +792,7 @@ func (x *State) Visit(v state.Visitor) {
 			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
+		d.Fields(6).String(&x.Order).String((*string)(&x.State)).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
 		state.VisitStruct(v, "origin", &x.Origin)
 		d.Fields(1).Int((*int64)(&x.PromisedBy))
 		state.VisitOptional(v, "destination", &x.Destination)
@@ -833,7 +834,7 @@ func (x *State) Visit(v state.Visitor) {
 		}
 	} else {
 		v.String("order", &x.Order)
-		v.String("state", &x.State)
+		v.String("state", (*string)(&x.State))
 		v.Int("attempt", &x.Attempt)
 		v.Int("round", &x.Round)
 		v.Time("placed", &x.Placed)

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/ordering"
@@ -194,19 +195,30 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 	if head.Lines != lines || head.Reserved != reserved {
 		vs.addf(CodeAccounting, number, "head says %d lines and %d reserved, lines say %d and %d", head.Lines, head.Reserved, lines, reserved)
 	}
-	if !quiet {
-		return
+	if head.IsDecided() {
+		checkNoAttempt(c, vs, head)
+	} else if quiet {
+		vs.addf(CodeUndecided, number, "is %s in attempt %d round %d, %d answers out", head.Phase, head.Attempt, head.Round, head.Pending)
 	}
-	if head.State != order.Decided {
-		vs.addf(CodeUndecided, number, "is %s in attempt %d round %d, %d answers out", head.State, head.Attempt, head.Round, head.Pending)
+}
+
+// checkNoAttempt checks that a decided order keeps nothing of an attempt, which would steer the next one.
+func checkNoAttempt(c *cell, vs *Violations, head *order.Head) {
+	number := c.id.Key
+	if head.Pending != 0 || head.Refused != 0 || head.Request != "" {
+		vs.addf(CodeAccounting, number, "is decided and has %d answers out, %d refusals and the request %q",
+			head.Pending, head.Refused, head.Request)
 	}
-	if s := head.Small; s != nil && len(s.Demands)+len(s.Resources)+len(s.Plan) > 0 && head.State == order.Decided {
+	if a := head.ReadAttempt(); a != (orderrow.Attempt{}) {
+		vs.addf(CodeAccounting, number, "is decided and still has the attempt %+v", a)
+	}
+	if s := head.Small; s != nil && len(s.Demands)+len(s.Resources)+len(s.Plan) > 0 {
 		vs.addf(CodeAccounting, number, "is decided and still has %d demands and %d resources", len(s.Demands), len(s.Resources))
 	}
-	for _, table := range []string{"demands", "resources", "plans"} {
+	for _, table := range []string{"demands", "resources", "plans", "searches", "buyers"} {
 		rows := 0
 		forEachRow(c, table, func(string, state.Visitable) { rows++ })
-		if rows > 0 && head.State == order.Decided {
+		if rows > 0 {
 			vs.addf(CodeAccounting, number, "is decided and has %d rows of %s left", rows, table)
 		}
 	}
@@ -225,7 +237,7 @@ func checkLine(vs *Violations, number string, head *order.Head, l *order.Line) {
 	if l.Returned > l.Shipped {
 		vs.addf(CodeAccounting, number, "line %d: %d returned of %d shipped", l.Line, l.Returned, l.Shipped)
 	}
-	if l.Waiting > 0 && head.State == order.Decided {
+	if l.Waiting > 0 && head.IsDecided() {
 		vs.addf(CodeAccounting, number, "line %d: %d units wait for no attempt", l.Line, l.Waiting)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
@@ -45,6 +46,7 @@ type shop struct {
 	parcel  order.Parcel
 	day     hold.CapacityDay
 	dayHold hold.Claim
+	search  *orderrow.Search
 }
 
 func newShop(t *testing.T) *shop {
@@ -56,7 +58,7 @@ func newShop(t *testing.T) *shop {
 		shelf:   inventory.Shelf{Location: "p", Pool: "store", OnHand: 3, Marks: hold.Marks{Reserved: 2}},
 		account: inventory.Accounts{Supplier: -3, OnHand: 3},
 		claim:   hold.Claim{Order: "O1", Attempt: 1, Round: 1, State: hold.Decided, Parts: []event.HoldPart{part}},
-		head:    order.Head{State: order.Decided, Lines: 1, Attempt: 1, Reserved: 2},
+		head:    order.Head{Phase: order.Decided, Lines: 1, Attempt: 1, Reserved: 2},
 		line: order.Line{Line: 1, SKU: "A", Quantity: 3, Failed: 1,
 			Parts: []order.ReservedPart{{Attempt: 1, Round: 1, Location: "p", Pool: "store", Quantity: 2}}},
 		parcel:  order.Parcel{Attempt: 1, Capacity: "p/2026-06-01", Round: 1, Reserved: 2},
@@ -85,6 +87,9 @@ func (s *shop) check(t *testing.T, quiet bool) check.Violations {
 	set(ordering.StageAllocation, "O1", "heads", "head", &s.head)
 	set(ordering.StageAllocation, "O1", "lines", "1", &s.line)
 	set(ordering.StageAllocation, "O1", "parcels", "1", &s.parcel)
+	if s.search != nil {
+		set(ordering.StageAllocation, "O1", "searches", "", s.search)
+	}
 	store.Commit(1)
 	vs, err := check.State(s.plan, []check.View{{Reader: store.View(), Shards: []state.Shard{0}}}, quiet)
 	if err != nil {
@@ -115,7 +120,7 @@ func TestState(t *testing.T) {
 		{name: "another pool", change: func(s *shop) { s.line.Parts[0].Pool = "web" }, want: check.CodeReservation},
 		{name: "undecided claim", change: func(s *shop) { s.claim.State, s.shelf.Marks.Undecided = hold.Granted, 2 },
 			want: check.CodeUndecided + " " + check.CodeReservation},
-		{name: "undecided order", change: func(s *shop) { s.head.State = order.Holding }, want: check.CodeUndecided},
+		{name: "undecided order", change: func(s *shop) { s.head.Phase = order.Holding }, want: check.CodeUndecided},
 		{name: "parcel without capacity", change: func(s *shop) { s.parcel.Capacity = "" }, want: check.CodeReservation},
 		{name: "day's marks", change: func(s *shop) { s.day.Marks.Reserved = 2 }, want: check.CodeMarks},
 	}
@@ -124,6 +129,29 @@ func TestState(t *testing.T) {
 			s := newShop(t)
 			tt.change(s)
 			wantCodes(t, s.check(t, !tt.busy), tt.want)
+		})
+	}
+}
+
+func TestDecidedOrderKeepsNothingOfAnAttempt(t *testing.T) {
+	for name, leave := range map[string]func(*shop){
+		"pending":   func(s *shop) { s.head.Pending = 1 },
+		"refused":   func(s *shop) { s.head.Refused = 1 },
+		"request":   func(s *shop) { s.head.Request = "r" },
+		"search":    func(s *shop) { s.search = new(orderrow.Search) },
+		"held":      func(s *shop) { s.head.EditExtras().Held = true },
+		"preferred": func(s *shop) { s.head.EditExtras().Preferred = "p" },
+		"now":       func(s *shop) { s.head.EditExtras().Now = 1 },
+		"isdelayed": func(s *shop) { s.head.EditExtras().IsDelayed = true },
+		"readmits":  func(s *shop) { s.head.EditExtras().Readmits = true },
+		"move":      func(s *shop) { s.head.EditExtras().Move = new(orderrow.Move) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newShop(t)
+			leave(s)
+			wantCodes(t, s.check(t, false), check.CodeAccounting)
+			s.head.Phase = orderrow.Holding
+			wantCodes(t, s.check(t, false), "")
 		})
 	}
 }
