@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/topology"
@@ -161,7 +162,7 @@ func (c *cluster) readTables(orders ...string) shopdb.Tables {
 		answer, err := c.Query(ordering.StageAllocation, "order", number, &order.Question{})
 		c.must(err)
 		lines := map[string]shopdb.Line{}
-		if known, _ := answer.(*order.State); known != nil {
+		if known, _ := answer.(*orderrow.State); known != nil {
 			for _, l := range known.Lines {
 				if l.Reserved() > 0 {
 					lines[l.SKU] = shopdb.Line{Units: lines[l.SKU].Units + l.Reserved(), Cents: int64(l.UnitPrice / cent)}

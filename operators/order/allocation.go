@@ -7,10 +7,12 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rehearsal"
@@ -73,8 +75,8 @@ type Allocation struct {
 	SettleCapacity   operators.Out[event.HoldSettled]           `name:"capacity.hold.settled"`
 
 	// With the receipts.
-	ReturnMatched operators.In[ReturnMatched]  `name:"return.matched" call:"bookMatchedReturn" since:"feature.TillReceipts"`
-	ClaimReturn   operators.Out[ReturnClaimed] `name:"return.claimed" since:"feature.TillReceipts"`
+	ReturnMatched operators.In[till.ReturnMatched]  `name:"return.matched" call:"bookMatchedReturn" since:"feature.TillReceipts"`
+	ClaimReturn   operators.Out[till.ReturnClaimed] `name:"return.claimed" since:"feature.TillReceipts"`
 
 	// With itself: parked events whose time has come.
 	Resumed     operators.In[Resumed]              `name:"event.resumed" call:"resumeWork"`
@@ -144,32 +146,32 @@ type Allocation struct {
 	// Acceptances are of the places that have a low acceptance.
 	Acceptances operators.Broadcast[event.Acceptance] `name:"acceptances"`
 
-	heads        operators.Table[Head]               `name:"heads" lifetime:"Lifetime" opts:"main"`
-	buyerKeys    operators.Table[BuyerKey]           `name:"buyer_key" rows:"1" lifetime:"event.BuyerRetention" opts:"inline" erase:"by_handler"`
-	buyers       operators.Table[Buyer]              `name:"buyers" rows:"1" lifetime:"Lifetime" erase:"remains"` // while the first attempt runs
-	lineRows     operators.Table[Line]               `name:"lines" rows:"event.MaxLines" lifetime:"Lifetime"`
-	demandRows   operators.Table[Demand]             `name:"demands" rows:"event.MaxLines" lifetime:"Lifetime"`
-	resourceRows operators.Table[Resource]           `name:"resources" rows:"maxResources" lifetime:"Lifetime"`
-	plans        operators.Table[Plan]               `name:"plans" rows:"1" lifetime:"Lifetime"`    // the running round's
-	searches     operators.Table[Search]             `name:"searches" rows:"1" lifetime:"Lifetime"` // the running attempt's
-	parcels      operators.Table[Parcel]             `name:"parcels" lifetime:"Lifetime"`
-	rejections   operators.Table[Rejection]          `name:"rejections" lifetime:"Lifetime"`
-	documents    operators.Table[Document]           `name:"documents" lifetime:"DocumentLifetime"`
-	versions     operators.Table[Version]            `name:"versions" rows:"1" lifetime:"Lifetime"`
-	sentLines    operators.Table[SentLine]           `name:"sent_lines" rows:"event.MaxLines" lifetime:"Lifetime"`
-	removals     operators.Table[Removal]            `name:"removals" lifetime:"DocumentLifetime"`
-	parked       operators.Table[Parked]             `name:"parked" lifetime:"ParkedLifetime"`
-	decisions    operators.Table[Explanation]        `name:"packed_decisions" lifetime:"ExplanationLifetime" opts:"inline"` // see [explanation.Writer.Pack]
-	explanations operators.Table[Explanation]        `name:"explanations" lifetime:"ExplanationLifetime"`                   // of the lines that don't fit there
-	deliveries   operators.Table[Deliveries]         `name:"deliveries" lifetime:"ExplanationLifetime"`                     // by attempt
-	progress     operators.Table[Progress]           `name:"progress" lifetime:"Lifetime"`                                  // by location
-	history      operators.Table[event.OrderChanged] `name:"history" lifetime:"Lifetime"`                                   // by number
+	heads        operators.Table[orderrow.Head]       `name:"heads" lifetime:"Lifetime" opts:"main"`
+	buyerKeys    operators.Table[BuyerKey]            `name:"buyer_key" rows:"1" lifetime:"event.BuyerRetention" opts:"inline" erase:"by_handler"`
+	buyers       operators.Table[Buyer]               `name:"buyers" rows:"1" lifetime:"Lifetime" erase:"remains"` // while the first attempt runs
+	lineRows     operators.Table[orderrow.Line]       `name:"lines" rows:"event.MaxLines" lifetime:"Lifetime"`
+	demandRows   operators.Table[orderrow.Demand]     `name:"demands" rows:"event.MaxLines" lifetime:"Lifetime"`
+	resourceRows operators.Table[orderrow.Resource]   `name:"resources" rows:"maxResources" lifetime:"Lifetime"`
+	plans        operators.Table[orderrow.Plan]       `name:"plans" rows:"1" lifetime:"Lifetime"`    // the running round's
+	searches     operators.Table[orderrow.Search]     `name:"searches" rows:"1" lifetime:"Lifetime"` // the running attempt's
+	parcels      operators.Table[orderrow.Parcel]     `name:"parcels" lifetime:"Lifetime"`
+	rejections   operators.Table[orderrow.Rejection]  `name:"rejections" lifetime:"Lifetime"`
+	documents    operators.Table[intake.Document]     `name:"documents" lifetime:"intake.DocumentLifetime"`
+	versions     operators.Table[orderrow.Version]    `name:"versions" rows:"1" lifetime:"Lifetime"`
+	sentLines    operators.Table[SentLine]            `name:"sent_lines" rows:"event.MaxLines" lifetime:"Lifetime"`
+	removals     operators.Table[Removal]             `name:"removals" lifetime:"intake.DocumentLifetime"`
+	parked       operators.Table[intake.Parked]       `name:"parked" lifetime:"ParkedLifetime"`
+	decisions    operators.Table[Explanation]         `name:"packed_decisions" lifetime:"ExplanationLifetime" opts:"inline"` // see [explanation.Writer.Pack]
+	explanations operators.Table[Explanation]         `name:"explanations" lifetime:"ExplanationLifetime"`                   // of the lines that don't fit there
+	deliveries   operators.Table[orderrow.Deliveries] `name:"deliveries" lifetime:"ExplanationLifetime"`                     // by attempt
+	progress     operators.Table[orderrow.Progress]   `name:"progress" lifetime:"Lifetime"`                                  // by location
+	history      operators.Table[event.OrderChanged]  `name:"history" lifetime:"Lifetime"`                                   // by number
 
 	furtherIDs    operators.Table[FurtherID]    `name:"further_ids" lifetime:"ExplanationLifetime"` // by decision id
 	parcelEntries operators.Table[HistoryEntry] `name:"parcel_entries" lifetime:"Lifetime"`         // of a long history, by document and number
 	parkedSteps   operators.Table[intake.Step]  `name:"parked_step" rows:"1" lifetime:"ParkedLifetime"`
 
-	legacyDecisions operators.Table[Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
+	legacyDecisions operators.Table[explanation.Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
 	orderTimer   operators.Timer `name:"order" call:"forceDecision"`
 	stepTimer    operators.Timer `name:"step" call:"continueAttempt"`
@@ -179,17 +181,17 @@ type Allocation struct {
 	orphanTimer  operators.Timer `name:"stranger" call:"expireOrphan"`    // id: parked event whose order has not come
 	forgetTimer  operators.Timer `name:"forget" call:"forgetReservation"`
 
-	orderQuery       operators.Query[Question, State]                       `name:"order" call:"reader.answerOrder" route:"/v1/orders/{order}" help:"An order with its attempts and their explanation"`
+	orderQuery       operators.Query[Question, orderrow.State]              `name:"order" call:"reader.answerOrder" route:"/v1/orders/{order}" help:"An order with its attempts and their explanation"`
 	decisionQuery    operators.Query[DecisionQuestion, DecisionState]       `name:"decision" call:"answerDecision"`
 	reservationQuery operators.Query[ReservationQuestion, ReservationState] `name:"reservation" call:"reader.answerReservation" route:"/v1/reservations/{reservation}" prefix:"ReservationPrefix" help:"What a reservation holds, where, and until when"`
-	linesQuery       operators.Query[operators.NoQuestion, State]           `name:"lines" call:"reader.answerLines"`
+	linesQuery       operators.Query[operators.NoQuestion, orderrow.State]  `name:"lines" call:"reader.answerLines"`
 	buyerQuery       operators.Query[BuyerQuestion, BuyerAnswer]            `name:"buyer" call:"answerBuyer"`
 	quoteQuery       operators.Query[QuoteQuestion, QuoteAnswer]            `name:"quote" call:"answerQuote"`
 	_                operators.Watermark
 
 	// The parts that need no open order. The others are those of [Order].
-	parking      parking
-	documentLog  documentLog
+	parking      intake.Parking
+	documentLog  intake.DocumentLog
 	decisionLog  decisionLog
 	returnBooker returnBooker
 	lister       lister
@@ -210,8 +212,7 @@ const (
 	// Limit (retention): The explanation of a decision about an order.
 	// Beyond: The decision cannot be explained.
 	ExplanationLifetime = 7 * state.Day
-	DocumentLifetime    = intake.DocumentLifetime
-	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
+	ParkedLifetime      = intake.DocumentLifetime // a rejected event can be corrected this long
 )
 
 // WaitLifetime is how long a backorder without a promise date waits.

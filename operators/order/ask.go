@@ -57,7 +57,7 @@ func (sg *saga) beginAttempt() {
 		ask.Search = sg.shared.load().firstQuestion
 	}
 	sg.askSKUs(ask, func(row string) bool {
-		sg.rows.SetResource(&Resource{Key: row, State: orderrow.ResourceAsked})
+		sg.rows.SetResource(&orderrow.Resource{Key: row, State: orderrow.ResourceAsked})
 		return true
 	})
 	if sg.head.Pending == 0 && sg.head.ReadExtras().WithoutStock { // there is nobody to ask
@@ -153,14 +153,14 @@ func (sg *saga) applyAnswer(a answer) bool {
 // applyAvailability records what a resource could promise. The last SKU's answer leads on to the
 // capacities, and the last capacity's answer to a round. In a search, both lead on to its next step.
 func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) bool {
-	in := Measuring
+	in := orderrow.Measuring
 	if orderrow.IsStock(row) {
-		in = Asking
+		in = orderrow.Asking
 	}
 	if sg.head.Phase != in || sg.head.Attempt != e.Attempt {
 		return false
 	}
-	if s := sg.rows.Search; s != nil && in == Asking && s.Question != e.Round {
+	if s := sg.rows.Search; s != nil && in == orderrow.Asking && s.Question != e.Round {
 		return false
 	}
 	res := sg.rows.EditResource(row)

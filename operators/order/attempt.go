@@ -20,13 +20,13 @@ type attempt struct {
 	rows       *orderrow.Rows
 	shared     *sharedCache
 	Products   operators.Broadcast[event.Product]
-	parcels    operators.Table[Parcel]
-	rejections operators.Table[Rejection]
+	parcels    operators.Table[orderrow.Parcel]
+	rejections operators.Table[orderrow.Rejection]
 
 	c       operators.Context
 	level   uint8
-	head    *Head
-	extras  *Extras          // as they were when it was loaded
+	head    *orderrow.Head
+	extras  *orderrow.Extras // as they were when it was loaded
 	running orderrow.Attempt // likewise
 	policy  *event.Policy
 
@@ -42,10 +42,10 @@ type attempt struct {
 	used    []int // see [attempt.usedPlaces]
 
 	// Memory that calls reuse.
-	demands   []*Demand
+	demands   []*orderrow.Demand
 	keys      []string
 	parts     operators.Slab[event.Part]
-	resources []*Resource
+	resources []*orderrow.Resource
 	taken     []int64
 	named     []event.Available
 }
@@ -53,8 +53,8 @@ type attempt struct {
 // skuDemand is what the attempt wants of one SKU.
 type skuDemand struct {
 	*sourcing.SKU
-	resource *Resource // must not be changed
-	lines    []Demand
+	resource *orderrow.Resource // must not be changed
+	lines    []orderrow.Demand
 }
 
 // Which undecided holds of other orders an attempt counts as available.
@@ -82,7 +82,7 @@ func (a *attempt) fillRequest(undecided sourcing.Undecided) {
 	r.KnownBuyer, r.LineCount, r.IsReservation = h.Known, h.Lines, h.IsReservation()
 	r.HoldsUnits, r.Store, r.Preferred = a.holdsUnits(), x.Store, a.running.Preferred
 	r.Started, r.Now = h.Started, cmp.Or(a.running.Now, h.Started)
-	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.Phase != Asking
+	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.Phase != orderrow.Asking
 	r.Move = nil
 	if a.running.Move != nil {
 		a.narrowToMove(a.running.Move)
@@ -187,9 +187,9 @@ func (a *attempt) HasOwnParcel(location string) bool { return a.findOwnParcel(lo
 
 // HasUnitsAt implements [sourcing.Order].
 func (a *attempt) HasUnitsAt(sku int, at *event.Available) bool {
-	return slices.ContainsFunc(a.skus[sku].lines, func(l Demand) bool {
+	return slices.ContainsFunc(a.skus[sku].lines, func(l orderrow.Demand) bool {
 		return sourcing.TakenFrom(at, l.Parts) > 0 ||
-			slices.ContainsFunc(l.Held, func(h ReservedPart) bool { return h.Location == at.Location && h.Pool == at.Pool })
+			slices.ContainsFunc(l.Held, func(h orderrow.ReservedPart) bool { return h.Location == at.Location && h.Pool == at.Pool })
 	})
 }
 

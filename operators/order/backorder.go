@@ -14,7 +14,7 @@ import (
 const maxToldRejections = 16
 
 // describeWait returns the terms by which SKUs tell whether the order could take a unit.
-func (c *call) describeWait(rejections operators.Table[Rejection]) *event.BackorderTerms {
+func (c *call) describeWait(rejections operators.Table[orderrow.Rejection]) *event.BackorderTerms {
 	if c.level < feature.FittingWakes {
 		return nil
 	}

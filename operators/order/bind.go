@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/statistics/journal"
@@ -15,10 +16,10 @@ import (
 func (o *Allocation) declareMore(*operators.Declaration) {
 	isDecided := func(r operators.Reader) bool {
 		head := o.heads.Stored(r, orderrow.HeadKey)
-		return head != nil && head.Expand().Phase == Decided
+		return head != nil && head.Expand().Phase == orderrow.Decided
 	}
-	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
-	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
+	o.parking = intake.Parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	o.documentLog = intake.DocumentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
 	reports := journal.Ports{Sender: "orders", Journal: o.Journal, Fulfilment: o.Fulfilment, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}

@@ -16,7 +16,7 @@ const whyBundle = "bundle incomplete"
 
 // share is a demand with the units that it may draw on, which others may draw on too.
 type share struct {
-	demand *Demand
+	demand *orderrow.Demand
 	bundle *event.Bundle
 	units  *int64
 }
@@ -113,7 +113,7 @@ func (d *decision) trimBundles() {
 				over -= orderrow.TakeUnits(&l.Kept[k].Quantity, over)
 			}
 			l.Parts = slices.DeleteFunc(l.Parts, func(p event.Part) bool { return p.Quantity == 0 })
-			l.Kept = slices.DeleteFunc(l.Kept, func(p ReservedPart) bool { return p.Quantity == 0 })
+			l.Kept = slices.DeleteFunc(l.Kept, func(p orderrow.ReservedPart) bool { return p.Quantity == 0 })
 		}
 		if len(lost) > 0 {
 			d.requester.releaseClaim(orderrow.KindStock+s.Name, reasonReplan, lost)
@@ -125,7 +125,7 @@ func (d *decision) trimBundles() {
 // or with their bundle: nobody owes a shipping fee for nothing.
 func (d *decision) writeWithoutStock() {
 	lines := d.rows.CopyLines()
-	noGoods := len(d.skus) > 0 && !slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.Reserved()+l.Backordered+l.Shipped > 0 })
+	noGoods := len(d.skus) > 0 && !slices.ContainsFunc(lines, func(l orderrow.Line) bool { return !l.WithoutStock && l.Reserved()+l.Backordered+l.Shipped > 0 })
 	for i := range lines {
 		l := &lines[i]
 		if noGoods { // they may have been lost since

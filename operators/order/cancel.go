@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -27,7 +28,7 @@ type canceller struct {
 
 // applyCancel cancels unshipped units: backordered first, then reserved, newest first, then failed
 // and expired.
-func (cn *canceller) applyCancel(p *Parked) error {
+func (cn *canceller) applyCancel(p *intake.Parked) error {
 	lines, given, err := cn.matcher.matchLines(p)
 	if err != nil {
 		return err
@@ -133,12 +134,12 @@ func (cn *canceller) findEditSince(sku string, at state.Time) int64 {
 const CodeOrderCancelled = "order_cancelled"
 
 // isCancelled reports whether cancellations have taken all that was not shipped. A fee that is left over does not count.
-func isCancelled(lines []*Line) bool {
-	if slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.Quantity > 0 }) {
-		lines = slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return l.WithoutStock })
+func isCancelled(lines []*orderrow.Line) bool {
+	if slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return !l.WithoutStock && l.Quantity > 0 }) {
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l *orderrow.Line) bool { return l.WithoutStock })
 	}
-	return slices.ContainsFunc(lines, func(l *Line) bool { return l.Cancelled > l.Substituted }) &&
-		!slices.ContainsFunc(lines, func(l *Line) bool { return l.Quantity > l.Shipped+l.Cancelled })
+	return slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return l.Cancelled > l.Substituted }) &&
+		!slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return l.Quantity > l.Shipped+l.Cancelled })
 }
 
 // refuseCancelled refuses an order that is placed again after its cancellation. If part of it has shipped, the

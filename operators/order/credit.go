@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/money"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -27,9 +28,9 @@ func (rp *reporter) stateSale() {
 		e.Fulfillers[at].Amount += amount
 	}
 	lines := rp.rows.ListLines(nil)
-	countOwed := (*Line).CountSold
+	countOwed := (*orderrow.Line).CountSold
 	if hasLostAllGoods(lines) { // nobody owes a fee for nothing
-		countOwed = func(l *Line) int64 { return l.Shipped }
+		countOwed = func(l *orderrow.Line) int64 { return l.Shipped }
 	}
 	spread := money.Load(rp.level, rp.rows)
 	if spread != nil {
@@ -56,7 +57,7 @@ func (rp *reporter) stateSale() {
 }
 
 // hasLostAllGoods reports whether an order asks for goods, and all of them have failed, expired or been cancelled.
-func hasLostAllGoods(lines []*Line) bool {
-	return slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.Quantity > 0 }) &&
-		!slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.CountSold() > 0 })
+func hasLostAllGoods(lines []*orderrow.Line) bool {
+	return slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return !l.WithoutStock && l.Quantity > 0 }) &&
+		!slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return !l.WithoutStock && l.CountSold() > 0 })
 }

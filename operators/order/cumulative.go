@@ -93,7 +93,7 @@ func (t *shipmentTally) listUnordered(reported []event.Line) []event.Line {
 }
 
 // applyCumulative books those goods of a shipment that earlier ones have not.
-func (sh *shipping) applyCumulative(p *Parked) error {
+func (sh *shipping) applyCumulative(p *intake.Parked) error {
 	var tally shipmentTally
 	lines, followsCancellation := sh.rows.ListLines(nil), sh.documentLog.LatestCancellation(sh.c) < p.Time
 	for _, l := range lines {
@@ -113,7 +113,7 @@ func (sh *shipping) applyCumulative(p *Parked) error {
 	switch {
 	case len(rest.Lines)+len(rest.Substitutes) > 0:
 		return sh.applyShipment(&rest)
-	case slices.ContainsFunc(lines, func(l *Line) bool { return l.Shipped > 0 }):
+	case slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return l.Shipped > 0 }):
 		return nil
 	}
 	return sh.applyShipment(p) // it says why none of the goods can be booked

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
@@ -26,7 +27,7 @@ type decision struct {
 	reporter  *reporter
 	releaser  *releaser
 	requester *requester
-	parking   *parking
+	parking   *intake.Parking
 	changes   *changeLog
 	watcher   *watcher
 
@@ -39,9 +40,9 @@ type decision struct {
 	DecisionFailed  operators.Out[event.AllocationDecided]
 	decisions       operators.Table[Explanation]
 	explanations    operators.Table[Explanation]
-	deliveries      operators.Table[Deliveries]
+	deliveries      operators.Table[orderrow.Deliveries]
 	furtherIDs      operators.Table[FurtherID]
-	legacyDecisions operators.Table[Decision]
+	legacyDecisions operators.Table[explanation.Decision]
 	orderTimer      operators.Timer
 	stepTimer       operators.Timer
 	expiryTimer     operators.Timer
@@ -52,12 +53,12 @@ type decision struct {
 	explainer     explanation.Writer
 	recordLines   operators.Slab[event.DecidedLine]
 	records       operators.Slab[event.AllocationDecided]
-	reservedParts operators.Slab[ReservedPart]
+	reservedParts operators.Slab[orderrow.ReservedPart]
 }
 
 // outcome is what one decision has come to so far.
 type outcome struct {
-	row          Decision
+	row          explanation.Decision
 	lines        []event.DecidedLine
 	allocated    int64
 	backordered  int64
@@ -153,7 +154,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		open -= later
 		line.Parts = append(d.reservedParts.Make(len(line.Parts) + len(want.Parts))[:0], line.Parts...)
 		for _, p := range want.Parts {
-			line.Parts = append(line.Parts, ReservedPart{
+			line.Parts = append(line.Parts, orderrow.ReservedPart{
 				Attempt: d.head.Attempt, Round: d.head.Round,
 				Location: p.Location, Pool: p.Pool, Quantity: p.Quantity, Expires: expires,
 			})
@@ -199,7 +200,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 
 // backorderUnits is how many of a line's open units wait for supply. Units that have
 // waited before go on waiting: a backorder is not taken back.
-func (d *decision) backorderUnits(want *Demand, open int64, supply *int64) int64 {
+func (d *decision) backorderUnits(want *orderrow.Demand, open int64, supply *int64) int64 {
 	if d.failsWhole {
 		return 0
 	}
@@ -233,7 +234,7 @@ func (d *decision) writeParcels() {
 		if p.Capacity == "" || !d.parcelGranted(p) {
 			continue
 		}
-		d.parcels.Set(d.c, orderrow.ParcelRow(d.head.Attempt, p.Location), Parcel{
+		d.parcels.Set(d.c, orderrow.ParcelRow(d.head.Attempt, p.Location), orderrow.Parcel{
 			Attempt: d.head.Attempt, Capacity: p.Capacity, Round: d.head.Round, Reserved: d.quantityAt(p.Location),
 		})
 		d.DecideCapacity.Emit(d.c, p.Capacity, &event.HoldDecided{

@@ -79,18 +79,18 @@ func (d *decision) storeDecision(lines []byte) {
 type decisionLog struct {
 	decisions       operators.Table[Explanation]
 	explanations    operators.Table[Explanation]
-	deliveries      operators.Table[Deliveries]
-	legacyDecisions operators.Table[Decision]
+	deliveries      operators.Table[orderrow.Deliveries]
+	legacyDecisions operators.Table[explanation.Decision]
 }
 
 // listDecisions returns the decisions that are kept, oldest first.
-func (dl *decisionLog) listDecisions(r operators.Reader, head *Head) []*Decision {
+func (dl *decisionLog) listDecisions(r operators.Reader, head *orderrow.Head) []*explanation.Decision {
 	return dl.listDecisionsUpTo(r, head, math.MaxInt64)
 }
 
 // listDecisionsUpTo is listDecisions without those after an attempt.
-func (dl *decisionLog) listDecisionsUpTo(r operators.Reader, head *Head, last int64) (list []*Decision) {
-	keep := func(_ string, d *Decision) bool {
+func (dl *decisionLog) listDecisionsUpTo(r operators.Reader, head *orderrow.Head, last int64) (list []*explanation.Decision) {
+	keep := func(_ string, d *explanation.Decision) bool {
 		if d.Attempt <= last {
 			list = append(list, d)
 		}
@@ -100,16 +100,16 @@ func (dl *decisionLog) listDecisionsUpTo(r operators.Reader, head *Head, last in
 	dl.decisions.Scan(r, "", func(row string, e *Explanation) bool {
 		return keep(row, explanation.Unpack(e.Facts, head.DescribeSubject()))
 	})
-	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
+	slices.SortStableFunc(list, func(a, b *explanation.Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
 	return list
 }
 
-func (dl *decisionLog) readDeliveries(r operators.Reader, d *Decision) (list []event.Delivery) {
-	dl.deliveries.Each(r, orderrow.AttemptRow(d.Attempt), func(_ string, row *Deliveries) { list = append(list, row.List...) })
+func (dl *decisionLog) readDeliveries(r operators.Reader, d *explanation.Decision) (list []event.Delivery) {
+	dl.deliveries.Each(r, orderrow.AttemptRow(d.Attempt), func(_ string, row *orderrow.Deliveries) { list = append(list, row.List...) })
 	return list
 }
 
-func (dl *decisionLog) renderDecisions(r operators.Reader, h *Head) (rows []DecisionRow) {
+func (dl *decisionLog) renderDecisions(r operators.Reader, h *orderrow.Head) (rows []explanation.DecisionRow) {
 	for _, d := range dl.listDecisions(r, h) {
 		row := d.Render(h.DescribeSubject())
 		row.Deliveries = dl.readDeliveries(r, d)
@@ -118,7 +118,7 @@ func (dl *decisionLog) renderDecisions(r operators.Reader, h *Head) (rows []Deci
 	return rows
 }
 
-func (dl *decisionLog) explainDecision(r operators.Reader, d *Decision, h *Head) *DecisionState {
+func (dl *decisionLog) explainDecision(r operators.Reader, d *explanation.Decision, h *orderrow.Head) *DecisionState {
 	var further [][]byte
 	dl.explanations.Each(r, orderrow.AttemptRow(d.Attempt)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
 	a := &DecisionState{Order: r.Key()}

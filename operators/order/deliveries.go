@@ -74,7 +74,7 @@ func (d *decision) storeDeliveries() {
 		perRow = len(d.dates)
 	}
 	for dates := range slices.Chunk(d.dates, perRow) {
-		d.deliveries.Set(d.c, row, Deliveries{List: dates})
+		d.deliveries.Set(d.c, row, orderrow.Deliveries{List: dates})
 		row += "+" // which sorts after it
 	}
 }

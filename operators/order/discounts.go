@@ -28,7 +28,7 @@ func (o *Order) settleDiscounts() {
 		return
 	}
 	// To the buyer's history, a part of a discount is cancelled, or is given again on the day of the order.
-	p := &Parked{Kind: intake.KindNotice + "order.cancelled", Time: o.c.EventTime(), Document: "discount " + strconv.FormatInt(by.Number, 10),
+	p := &intake.Parked{Kind: intake.KindNotice + "order.cancelled", Time: o.c.EventTime(), Document: "discount " + strconv.FormatInt(by.Number, 10),
 		Lines: []event.Line{{Quantity: 1, UnitPrice: min(by.Spent, -by.Spent)}}}
 	if by.Spent < 0 {
 		p.Kind, p.Time = intake.KindNotice+factPlaced, o.head.Placed

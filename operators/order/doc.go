@@ -36,7 +36,7 @@
 // another attempt for the affected units only (reallocate.go). A missed deadline (watch.go, overdue.go) or a person
 // (intervene.go) starts one that gives nothing up before it has found another place (move.go).
 //
-// What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go, tostore.go,
+// What only some orders use has a file each, and is switched on by the head's [orderrow.Extras]: bundle.go, pickup.go, tostore.go,
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
 // sentlines.go completes an order that arrives as one row for each line.
 // quote.go runs steps 1 to 6 without storing or sending anything.
@@ -51,7 +51,7 @@
 //
 // # Invariants
 //
-// Every ordered unit is in exactly one state of its [Line], such as waiting, reserved or shipped.
+// Every ordered unit is in exactly one state of its [orderrow.Line], such as waiting, reserved or shipped.
 // Otherwise a unit could be shipped twice, or stay reserved with nobody to release it.
 //
 // At most one attempt runs at a time, and no other event changes the lines while it does. An event

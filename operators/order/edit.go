@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
@@ -35,15 +36,15 @@ type editor struct {
 	watcher  *watcher
 
 	Products     operators.Broadcast[event.Product]
-	rejections   operators.Table[Rejection]
-	versions     operators.Table[Version]
+	rejections   operators.Table[orderrow.Rejection]
+	versions     operators.Table[orderrow.Version]
 	removals     operators.Table[Removal]
 	promiseTimer operators.Timer
 }
 
 // applyEdit brings an order to a new version. Units that stay keep their reservations; added and
 // failed ones get another attempt. A removed line stays with quantity 0, for a late shipment.
-func (ed *editor) applyEdit(p *Parked) error {
+func (ed *editor) applyEdit(p *intake.Parked) error {
 	v, _ := ed.versions.Get(ed.c, orderrow.VersionKey)
 	if p.Edit.Number < v.Applied { // overtaken while it was parked
 		return nil
@@ -118,13 +119,13 @@ func (ed *editor) applyEdit(p *Parked) error {
 	}
 	// Added units count on the day of the order, where refunds are booked too.
 	return cmp.Or(err,
-		ed.notifier.notifyCustomer(&Parked{Time: p.Time, Document: p.Document}, "order.cancelled", b.removed),
-		ed.notifier.notifyCustomer(&Parked{Time: ed.head.Placed, Document: p.Document + " adds"}, factPlaced, b.added),
+		ed.notifier.notifyCustomer(&intake.Parked{Time: p.Time, Document: p.Document}, "order.cancelled", b.removed),
+		ed.notifier.notifyCustomer(&intake.Parked{Time: ed.head.Placed, Document: p.Document + " adds"}, factPlaced, b.added),
 	)
 }
 
 // listEdits pairs the order's lines with those of a new version. Goods and lines without stock are never a pair.
-func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
+func (ed *editor) listEdits(p *intake.Parked) ([]lineEdit, error) {
 	lines := ed.rows.CopyLines()
 	switch cancelled := isCancelled(ed.rows.ListLines(nil)); {
 	case ed.head.IsReservation():
@@ -155,7 +156,7 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 	var edits []lineEdit
 	for _, withoutStock := range []bool{false, true} {
 		edits = append(edits, pairLines(
-			slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return l.WithoutStock != withoutStock }),
+			slices.DeleteFunc(slices.Clone(lines), func(l orderrow.Line) bool { return l.WithoutStock != withoutStock }),
 			slices.DeleteFunc(slices.Clone(wanted), func(w event.ResolvedLine) bool { return w.WithoutStock != withoutStock }))...)
 	}
 	slices.SortStableFunc(edits, func(a, b lineEdit) int { return cmp.Compare(uint64(a.line.Line-1), uint64(b.line.Line-1)) }) // new ones last
@@ -188,7 +189,7 @@ func (ed *editor) checkMove(t *terms.Terms) (moves bool, err error) {
 
 // reopenLines takes the cancelled units off the lines, so that the new version adds them again. Places that
 // have rejected the order get another chance.
-func (ed *editor) reopenLines(lines []Line, p *Parked) {
+func (ed *editor) reopenLines(lines []orderrow.Line, p *intake.Parked) {
 	for i := range lines {
 		l := &lines[i]
 		l.Quantity, l.Cancelled = l.Quantity-l.Cancelled+l.Substituted, l.Substituted
@@ -198,14 +199,14 @@ func (ed *editor) reopenLines(lines []Line, p *Parked) {
 }
 
 // reconsiderParts makes the reservations that nobody picks yet part of the next attempt, and publishes that.
-func (ed *editor) reconsiderParts(p *Parked) {
+func (ed *editor) reconsiderParts(p *intake.Parked) {
 	change := event.OrderChanged{Change: event.ChangeReaddressed, At: p.Time}
 	lines := ed.rows.CopyLines()
 	isTooWide := ed.level >= feature.PlaceSearch && slices.ContainsFunc(lines, isTooWideToHold)
 	var moved, stays bool
 	for i := range lines {
 		l := &lines[i]
-		var free, picked []ReservedPart
+		var free, picked []orderrow.ReservedPart
 		var staying []event.Part
 		for _, part := range l.Parts {
 			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.IsPicked(part.Location, part.DecidedBy()) {

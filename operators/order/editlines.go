@@ -3,6 +3,7 @@ package order
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 )
 
@@ -10,7 +11,7 @@ import (
 type editBatch struct {
 	*releaseBatch
 	removals        operators.Table[Removal]
-	edit            *Parked
+	edit            *intake.Parked
 	released        total
 	ordered, failed event.TotalsAdded // signed
 	added, removed  []event.Line
@@ -35,7 +36,7 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	b.released.addLine(b.takeParts(l, fewer, true, anyPart), l.UnitPrice, l.Decimals)
 	l.AddFormer(b.c, b.taken, false)
 	// The next attempt counts the failed units anew.
-	addDifference(&b.failed, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
+	addDifference(&b.failed, &orderrow.Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}, &orderrow.Line{Decimals: l.Decimals})
 	l.Quantity, l.Failed = e.want.Quantity, 0
 	if e.want.SKU != "" && l.Shipped == 0 {
 		l.UnitPrice = e.want.UnitPrice

@@ -7,7 +7,7 @@ import (
 
 // shipFormer ships units from a place where they were formerly reserved, and returns how many.
 // Their replacement reservations are collected in elsewhere, for release.
-func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64, location string) int64 {
+func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *orderrow.Line, units int64, location string) int64 {
 	if units == 0 || location == "" {
 		return 0
 	}

@@ -8,24 +8,23 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/order/trade"
 )
 
 // cancelOrder leads to [canceller.applyCancel], once the order is decided.
 func (o *Allocation) cancelOrder(c operators.Context, e *event.OrderCancelled) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindCancelled, Document: e.Document, Lines: e.Lines, IfOpen: e.IfOpen})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindCancelled, Document: e.Document, Lines: e.Lines, IfOpen: e.IfOpen})
 }
 
 // shipOrder leads to [shipping.applyShipment], once the order is decided.
 func (o *Allocation) shipOrder(c operators.Context, e *event.OrderShipped) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative})
 }
 
 func (o *Allocation) rejectAllocation(c operators.Context, e *event.OrderRejected) error {
 	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
-	return o.applyOrPark(c, &Parked{Kind: intake.KindRejected, Document: e.Document, Location: e.Location, Reason: e.Reason, Lines: e.Lines})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindRejected, Document: e.Document, Location: e.Location, Reason: e.Reason, Lines: e.Lines})
 }
 
 func (o *Allocation) handleShortfall(c operators.Context, e *event.ShortfallFound) error {
@@ -33,17 +32,17 @@ func (o *Allocation) handleShortfall(c operators.Context, e *event.ShortfallFoun
 	if _, known := o.documents.Get(c, row); known {
 		return operators.ErrDuplicate
 	}
-	o.documents.Set(c, row, Document{Time: c.EventTime()})
-	return o.applyOrPark(c, &Parked{Kind: intake.KindShortfall, Attempt: e.Attempt, SKU: e.SKU, Parts: e.Parts})
+	o.documents.Set(c, row, intake.Document{Time: c.EventTime()})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindShortfall, Attempt: e.Attempt, SKU: e.SKU, Parts: e.Parts})
 }
 
 func (o *Allocation) handleSupply(c operators.Context, e *event.BackorderReady) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindReady, SKU: e.SKU, Lines: []event.Line{{Line: e.Line, SKU: e.SKU}}})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindReady, SKU: e.SKU, Lines: []event.Line{{Line: e.Line, SKU: e.SKU}}})
 }
 
 // applyOrPark drops an event that repeats an earlier one, parks it if the order has not come or is
 // being decided, and otherwise applies it. An error at any later point undoes the whole call.
-func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
+func (o *Allocation) applyOrPark(c operators.Context, p *intake.Parked) error {
 	p.Time = c.EventTime()
 	if hasDocument(p.Kind) {
 		if err := checkDocument(p); err != nil {
@@ -76,7 +75,7 @@ func hasDocument(kind string) bool {
 	return kind == intake.KindShipped || kind == intake.KindCancelled || kind == intake.KindReturned || kind == intake.KindRejected
 }
 
-func checkDocument(p *Parked) error {
+func checkDocument(p *intake.Parked) error {
 	if len(p.Document) > event.MaxText {
 		return operators.Rejectf(event.CodeName, "document of %d bytes", len(p.Document))
 	}
@@ -98,7 +97,6 @@ const (
 	// Dead letter: More is rejected than is reserved at that location, or nothing is reserved there.
 	// Remedy: Nothing, if the order has changed meanwhile. Otherwise fix the sender.
 	CodeRejectExceeds = "reject_exceeds"
-	CodeLineUnknown   = trade.CodeLineUnknown // the order has no such line, or another SKU on it
 	// Dead letter: The event's order did not arrive within 7 days, or an order says `edit` and is not known.
 	// Remedy: Find the order. If it is older than the cluster, book the movement with a stock event.
 	CodeOrderUnknown = "order_unknown"

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
@@ -53,12 +54,12 @@ func (g grownOrder) void(document, location string, units int) {
 	g.tell("shipment.voided", &event.ShipmentVoided{Order: "O1", Document: document, Location: location, Lines: listUnits(units)})
 }
 
-func (g grownOrder) read() *order.State {
+func (g grownOrder) read() *orderrow.State {
 	answer, err := g.rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	a, _ := answer.(*order.State)
+	a, _ := answer.(*orderrow.State)
 	return a
 }
 

@@ -40,23 +40,23 @@ func weighHanded(parts []event.HandedPart) (bytes int) {
 	return bytes
 }
 
-// maxHeldBytes bounds the parts of a line that an attempt holds. Its [Demand] has each twice: as held, and as kept.
+// maxHeldBytes bounds the parts of a line that an attempt holds. Its [orderrow.Demand] has each twice: as held, and as kept.
 //
 // Limit (orders): The places of one line that an order keeps while it is decided again, or those of one SKU that it takes over.
 // Beyond (refusal): An edit says that it was not decided again. A reservation is released, and its order decided anew.
 const maxHeldBytes = sourcing.LineRoom
 
-// weighPart returns about the bytes of a [ReservedPart].
+// weighPart returns about the bytes of a [orderrow.ReservedPart].
 func weighPart(location, pool string) int { return 20 + len(location) + len(pool) }
 
-func weighParts(parts []ReservedPart) (bytes int) {
+func weighParts(parts []orderrow.ReservedPart) (bytes int) {
 	for _, p := range parts {
 		bytes += weighPart(p.Location, p.Pool) + p.WeighDates()
 	}
 	return bytes
 }
 
-func isTooWideToHold(l Line) bool { return weighParts(l.Parts) > maxHeldBytes }
+func isTooWideToHold(l orderrow.Line) bool { return weighParts(l.Parts) > maxHeldBytes }
 
 // isTooWideToTake is isTooWideToHold for what a reservation hands over.
 func isTooWideToTake(parts []event.HandedPart) bool {
@@ -144,7 +144,7 @@ func (d *decision) fallBackOnHeld() {
 	}
 }
 
-func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
+func (d *decision) mayKeep(s *skuDemand, h *orderrow.ReservedPart) bool {
 	named := h.DecidedBy() > 0
 	if used := d.usedPlaces(); d.failsWhole && !named || d.market.SeeksStore() && len(used) > 0 && d.market.Places[used[0]].Location != h.Location {
 		return false
@@ -225,7 +225,7 @@ func (a *attempt) sumHeldAt(location string) map[int64]int64 {
 }
 
 // writeKept gives a line its kept units back, and returns them with the new parts as the decision names them.
-func (d *decision) writeKept(line *Line, want *Demand, expires state.Time) (parts []event.Part) {
+func (d *decision) writeKept(line *orderrow.Line, want *orderrow.Demand, expires state.Time) (parts []event.Part) {
 	for _, k := range want.Kept {
 		k.Decision, k.Expires = d.head.Attempt, expires
 		line.Parts, parts = append(line.Parts, k), orderrow.AddPart(parts, k.Place())

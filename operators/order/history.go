@@ -54,8 +54,8 @@ const maxUnindexed = 64
 
 // indexEntry lets a void find the newest entry by its document, if that is about a parcel.
 //
-// Invariant: from [Extras.IndexedFrom] on, the index has every such entry since the last void of its document.
-func (cl *changeLog) indexEntry(e *event.OrderChanged, x *Extras) {
+// Invariant: from [orderrow.Extras.IndexedFrom] on, the index has every such entry since the last void of its document.
+func (cl *changeLog) indexEntry(e *event.OrderChanged, x *orderrow.Extras) {
 	isOfParcel := e.Change == event.ChangeShipped || e.Change == event.ChangeSubstituted || e.Change == event.ChangeVoided || e.Change == event.ChangeSentToStore
 	if x.Changes <= maxUnindexed || cl.level < feature.SteppedScans {
 		return

@@ -37,14 +37,14 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 	return err
 }
 
-func newPastShipment(c operators.Context, s *event.OrderShipped) *Parked {
-	return &Parked{Kind: intake.KindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
+func newPastShipment(c operators.Context, s *event.OrderShipped) *intake.Parked {
+	return &intake.Parked{Kind: intake.KindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
 }
 
 func (o *Order) importRow(e *event.OrderImported, known bool) error {
 	switch {
 	case e.Cancelled != nil:
-		return o.importDocument(&Parked{Kind: intake.KindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
+		return o.importDocument(&intake.Parked{Kind: intake.KindCancelled, Document: e.Cancelled.Document, Lines: e.Cancelled.Lines}, known)
 	case e.Shipped != nil:
 		return o.importDocument(newPastShipment(o.c, e.Shipped), known)
 	case e.Returned != nil:
@@ -76,8 +76,8 @@ type importer struct {
 	sales        *pastSales
 	placer       *placer
 	returns      *orderReturns
-	parking      *parking
-	documentLog  *documentLog
+	parking      *intake.Parking
+	documentLog  *intake.DocumentLog
 	returnBooker *returnBooker
 
 	TotalsAdded operators.Out[event.TotalsAdded]
@@ -108,7 +108,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 	}
 	resolved = trade.ListResolved(resolved, t.Lines)
 	// Without a source, a producer's order.placed is a duplicate unless it says edit or reopen.
-	im.head.Attempt, im.head.Extras = 1, &Extras{Imported: ImportedPast}
+	im.head.Attempt, im.head.Extras = 1, &orderrow.Extras{Imported: orderrow.ImportedPast}
 	im.head.BeginOrder(&t, c.EventTime(), len(resolved))
 	sum, open := im.totals.newTotal(trade.OutcomeOrdered), importmark.IndexOpenLines(imported)
 	for i := range resolved {
@@ -135,7 +135,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 }
 
 // bookDocument applies a past cancellation, shipment or return.
-func (im *importer) bookDocument(p *Parked, known bool) error {
+func (im *importer) bookDocument(p *intake.Parked, known bool) error {
 	c := im.c
 	p.Time = c.EventTime()
 	listSold := func() []event.Line { return orderrow.ListSold(im.rows) }
@@ -154,7 +154,7 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 	if used || known && !p.WithoutOrder && !im.head.IsImported() { // live events have told it, or will
 		return operators.ErrDuplicateNoted
 	}
-	if p.Time > c.LogTime()-DocumentLifetime { // a topic may still bring it
+	if p.Time > c.LogTime()-intake.DocumentLifetime { // a topic may still bring it
 		im.documentLog.RecordDocument(c, row, p)
 	}
 	switch {
@@ -166,12 +166,12 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 	case !known:
 		return operators.Rejectf(CodeOrderUnknown, "order %s has not been imported", c.Key())
 	case !im.head.IsDecided():
-		return operators.Rejectf(CodeImportConflict, "order %s is being decided; import the row again", c.Key())
+		return operators.Rejectf(importmark.CodeImportConflict, "order %s is being decided; import the row again", c.Key())
 	}
 	return im.applyPastDocument(p)
 }
 
-func (im *importer) applyPastDocument(p *Parked) error {
+func (im *importer) applyPastDocument(p *intake.Parked) error {
 	given, err := im.matchPastLines(p)
 	if err != nil {
 		return err
@@ -226,10 +226,10 @@ func (im *importer) applyPastDocument(p *Parked) error {
 }
 
 // matchPastLines finds a document's lines by their SKUs. Without any it returns all, with 0 for "whatever is left".
-func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
+func (im *importer) matchPastLines(p *intake.Parked) ([]event.Line, error) {
 	if len(p.Lines) == 0 {
 		lines, given, err := im.matcher.matchLines(p)
-		hasShipped := func(l Line) bool { return im.readPastShipped(&l) > 0 }
+		hasShipped := func(l orderrow.Line) bool { return im.readPastShipped(&l) > 0 }
 		if p.Kind == intake.KindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
 			// What has shipped keeps its share of the discounts.
 			given = slices.DeleteFunc(given, func(g event.Line) bool { return g.UnitPrice < 0 })
@@ -245,7 +245,7 @@ func (im *importer) matchPastLines(p *Parked) ([]event.Line, error) {
 }
 
 // cancelPastUnits leaves what an open order holds or has shipped as it is.
-func (im *importer) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, error) {
+func (im *importer) cancelPastUnits(l *orderrow.Line, units int64, _ *intake.Parked) (int64, error) {
 	from, left := &l.Shipped, l.Shipped-l.Returned
 	switch {
 	case im.head.Kind() == orderrow.OpenOrder:
@@ -269,7 +269,7 @@ func (im *importer) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, err
 }
 
 // readPastShipped returns how many units of a line imported shipments have named.
-func (im *importer) readPastShipped(l *Line) int64 {
+func (im *importer) readPastShipped(l *orderrow.Line) int64 {
 	if partly := im.marks.Rows.Stored(im.c, orderrow.LineRow(l.Line)); partly != nil {
 		return int64(partly.Content)
 	}
@@ -280,7 +280,7 @@ func (im *importer) readPastShipped(l *Line) int64 {
 }
 
 // shipPastUnits dates units that count as shipped already, and moves their demand to where they left.
-func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error) {
+func (im *importer) shipPastUnits(l *orderrow.Line, units int64, p *intake.Parked) (int64, error) {
 	before := im.readPastShipped(l)
 	if im.head.Kind() == orderrow.OpenOrder && (units > l.Shipped || !im.rows.HasShipped()) {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
@@ -303,8 +303,8 @@ func (im *importer) shipPastUnits(l *Line, units int64, p *Parked) (int64, error
 	return units, nil
 }
 
-func (im *importer) returnPastLines(p *Parked, given []event.Line) error {
-	lines := make([]Line, len(given))
+func (im *importer) returnPastLines(p *intake.Parked, given []event.Line) error {
+	lines := make([]orderrow.Line, len(given))
 	for i, g := range given {
 		lines[i], _ = im.rows.ReadLine(g.Line)
 		if err := im.returns.checkReturn(&lines[i], g.Quantity, p.Time); err != nil {
@@ -315,7 +315,7 @@ func (im *importer) returnPastLines(p *Parked, given []event.Line) error {
 	return im.returns.bookRefund(p, lines, given, false)
 }
 
-func (im *importer) reportPastDemand(l *Line, location string, units, demands int64) {
+func (im *importer) reportPastDemand(l *orderrow.Line, location string, units, demands int64) {
 	if !l.WithoutStock && units != 0 && trade.IsRecentDemand(im.c, im.Policies, im.head.Placed) {
 		im.PastDemand.Emit(im.c, l.SKU, &event.DemandImported{Location: location, Time: im.head.Placed, Units: units, Demands: demands})
 	}

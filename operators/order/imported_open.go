@@ -27,9 +27,9 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		return err
 	}
 	if im.head.Kind() != orderrow.PastOrder || im.rows.IsEdited() || im.head.ReadExtras().Changes > 0 {
-		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
+		return operators.Rejectf(importmark.CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
 	}
-	im.head.EditExtras().Imported = ImportedOpen
+	im.head.EditExtras().Imported = orderrow.ImportedOpen
 	positions := importmark.MatchOpenLines(im.level, e, ListOrdered(im.rows.CopyLines()))
 	wanted, sum := map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
@@ -43,7 +43,7 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		l.Shipped, l.Cancelled = orderrow.SumParts(open.Shipped)*sent.Each, l.Cancelled+more
 		l.Expired = l.Quantity - l.Shipped - l.Cancelled
 		if !named || e.Placed.Lines[at].SKU != sent.SKU || l.Shipped < l.Returned || l.Expired < orderrow.SumParts(open.Reserved)*sent.Each {
-			return operators.Rejectf(CodeImportConflict, "line %d does not agree with the history of order %s", sent.Line, im.c.Key())
+			return operators.Rejectf(importmark.CodeImportConflict, "line %d does not agree with the history of order %s", sent.Line, im.c.Key())
 		}
 		if l.Shipped == 0 {
 			l.ShippedAt = 0
@@ -73,7 +73,7 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 	for _, sku := range slices.Sorted(maps.Keys(wanted)) {
 		im.ImportHold.Emit(im.c, sku, &event.HoldImported{Order: im.c.Key(), Wanted: wanted[sku]})
 	}
-	return im.notifier.notifyCustomer(&Parked{Time: im.head.Placed, Document: "imported"}, "order.cancelled", cancelled)
+	return im.notifier.notifyCustomer(&intake.Parked{Time: im.head.Placed, Document: "imported"}, "order.cancelled", cancelled)
 }
 
 // Shortage is an imported reservation that the stock did not cover.
@@ -88,7 +88,7 @@ type Shortage struct {
 
 func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported) error {
 	order, _ := o.openOrder(c)
-	if order.head.Phase != Importing {
+	if order.head.Phase != orderrow.Importing {
 		return operators.ErrDuplicate
 	}
 	order.importer.applyImportedHold(e)
@@ -112,7 +112,7 @@ func (im *importer) applyImportedHold(e *event.HoldImported) {
 			im.shortages.Set(im.c, orderrow.LineRow(l.Line)+orderrow.LineRow(int64(i)), Shortage{l.Line, l.SKU, p.Location, held.Pool, p.Quantity, held.Quantity})
 		}
 		if held.Quantity > 0 {
-			l.Parts = append(slices.Clip(l.Parts), ReservedPart{Attempt: 1, Round: 1, Location: held.Location, Pool: held.Pool, Quantity: held.Quantity, Expires: h.Expiry})
+			l.Parts = append(slices.Clip(l.Parts), orderrow.ReservedPart{Attempt: 1, Round: 1, Location: held.Location, Pool: held.Pool, Quantity: held.Quantity, Expires: h.Expiry})
 			l.Expired, h.Reserved = l.Expired-held.Quantity, h.Reserved+held.Quantity
 			im.rows.SetLine(&l)
 		}
@@ -146,7 +146,7 @@ type ImportState struct {
 
 func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (*ImportState, error) {
 	head := o.heads.Stored(r, orderrow.HeadKey)
-	a := &ImportState{Waiting: head != nil && head.Phase == Importing}
+	a := &ImportState{Waiting: head != nil && head.Phase == orderrow.Importing}
 	o.shortages.Each(r, "", func(_ string, s *Shortage) { a.Shortages = append(a.Shortages, *s) })
 	return a, nil
 }

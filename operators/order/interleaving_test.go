@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/check"
@@ -38,14 +38,14 @@ func (n *network) verify(t *testing.T, seed uint64, versions ...*event.OrderPlac
 	}
 }
 
-func (n *network) line(t *testing.T, number string, line int64) order.Line {
+func (n *network) line(t *testing.T, number string, line int64) orderrow.Line {
 	t.Helper()
 	s := n.Plan.Stage(ordering.StageAllocation)
 	for _, table := range s.Decl.Tables {
 		if table.Name != "heads" {
 			continue
 		}
-		head, ok := n.Store.Cell(state.CellID{Stage: s.ID, Key: number}).Get(table, "head").(*order.Head)
+		head, ok := n.Store.Cell(state.CellID{Stage: s.ID, Key: number}).Get(table, "head").(*orderrow.Head)
 		if !ok || head.Small == nil {
 			t.Fatalf("order %s is not known, or not small: %+v", number, head)
 		}
@@ -56,7 +56,7 @@ func (n *network) line(t *testing.T, number string, line int64) order.Line {
 		}
 	}
 	t.Fatalf("order %s has no line %d", number, line)
-	return order.Line{}
+	return orderrow.Line{}
 }
 
 func retailPlan(t testing.TB) *topology.Plan {

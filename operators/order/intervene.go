@@ -26,7 +26,7 @@ func (o *Allocation) intervene(c operators.Context, e *event.OrderIntervened) er
 	if fault := e.FindFault(); fault != "" {
 		return refuseIntervention(fault)
 	}
-	p := &Parked{Kind: intake.KindIntervened, Document: c.Cause().ID, Intervention: new(*e)}
+	p := &intake.Parked{Kind: intake.KindIntervened, Document: c.Cause().ID, Intervention: new(*e)}
 	p.Intervention.Lines = nil // a parked event spreads its parts over rows
 	for _, l := range e.Lines {
 		p.Parts = append(p.Parts, event.HoldPart{Line: l.Line, Quantity: l.Quantity})
@@ -52,7 +52,7 @@ type intervener struct {
 	Locations operators.Broadcast[event.Location]
 }
 
-func (in *intervener) applyIntervention(p *Parked) error {
+func (in *intervener) applyIntervention(p *intake.Parked) error {
 	e := p.Intervention
 	change := event.OrderChanged{At: p.Time, Document: p.Document, Author: e.Author, Reason: e.Reason}
 	switch e.Action {
@@ -79,7 +79,7 @@ func (in *intervener) applyIntervention(p *Parked) error {
 
 // holdOrder tells the order's places to stop, and keeps its goods.
 func (in *intervener) holdOrder(change event.OrderChanged) error {
-	isOwed := func(l *Line) bool { return l.CountUnreserved() > 0 }
+	isOwed := func(l *orderrow.Line) bool { return l.CountUnreserved() > 0 }
 	switch {
 	case in.head.ReadExtras().Hold != nil:
 		return refuseIntervention("it is on hold already")

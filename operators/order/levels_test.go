@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
 )
@@ -189,7 +190,7 @@ func (s *randomShop) query(number string) {
 	s.check(err)
 	whole, err := s.rig.Query(ordering.StageAllocation, "order", number, &order.Question{Explained: true})
 	s.check(err)
-	if known, ok := whole.(*order.State); ok && known != nil {
+	if known, ok := whole.(*orderrow.State); ok && known != nil {
 		for i := range known.Lines {
 			known.Lines[i].Excess = 0 // only level 6 notes what an edit has removed after it had shipped
 		}

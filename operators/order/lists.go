@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
@@ -52,7 +53,7 @@ type OrderItem struct {
 }
 
 // countLine adds a line to the sums, and returns the states of its units as bits.
-func (item *OrderItem) countLine(l *Line) (states uint) {
+func (item *OrderItem) countLine(l *orderrow.Line) (states uint) {
 	item.Lines++
 	item.Amount += event.Amount(l.UnitPrice, l.Quantity, l.Decimals)
 	for i, units := range [len(orderStates)]int64{l.Waiting, l.Reserved() + l.Unshipped, l.Backordered, l.Failed, l.Shipped, l.Returned, l.Cancelled, l.Expired} {
@@ -71,11 +72,11 @@ type lister struct {
 
 	shippers   operators.Table[Shipper]
 	buyerKeys  operators.Table[BuyerKey]
-	rejections operators.Table[Rejection]
+	rejections operators.Table[orderrow.Rejection]
 }
 
 // readListed returns an order as it is stored, which is much cheaper than its working copy. The head is nil for a reservation.
-func (ls *lister) readListed(r operators.Reader) (h *Head, lines []Line) {
+func (ls *lister) readListed(r operators.Reader) (h *orderrow.Head, lines []orderrow.Line) {
 	h = ls.tables.Heads.Stored(r, orderrow.HeadKey)
 	switch {
 	case h == nil || h.IsReservation():
@@ -83,12 +84,12 @@ func (ls *lister) readListed(r operators.Reader) (h *Head, lines []Line) {
 	case h.Small != nil:
 		return h, h.Small.Lines
 	}
-	ls.tables.Lines.Each(r, "", func(_ string, l *Line) { lines = append(lines, *l) })
+	ls.tables.Lines.Each(r, "", func(_ string, l *orderrow.Line) { lines = append(lines, *l) })
 	return h, lines
 }
 
 // listHolding returns the locations at which goods of some lines are reserved, sorted.
-func listHolding(lines []Line) (locations []string) {
+func listHolding(lines []orderrow.Line) (locations []string) {
 	for i := range lines {
 		for _, p := range lines[i].Parts {
 			locations = append(locations, p.Location)
@@ -99,12 +100,12 @@ func listHolding(lines []Line) (locations []string) {
 }
 
 // listServing returns the locations that hold or have sent an order's goods, sorted.
-func (ls *lister) listServing(r operators.Reader, h *Head, lines []Line) (locations []string) {
+func (ls *lister) listServing(r operators.Reader, h *orderrow.Head, lines []orderrow.Line) (locations []string) {
 	locations = listHolding(lines)
 	if h.Extras != nil && h.Extras.Store != "" {
 		locations = append(locations, h.Extras.Store)
 	}
-	if slices.ContainsFunc(lines, func(l Line) bool { return l.Shipped > 0 }) {
+	if slices.ContainsFunc(lines, func(l orderrow.Line) bool { return l.Shipped > 0 }) {
 		locations = append(locations, ls.listSenders(r, h)...)
 	}
 	slices.Sort(locations)
@@ -112,7 +113,7 @@ func (ls *lister) listServing(r operators.Reader, h *Head, lines []Line) (locati
 }
 
 // listSenders returns who has shipped. Unless that is recorded, it is those who were chosen and have not rejected the order.
-func (ls *lister) listSenders(r operators.Reader, h *Head) (locations []string) {
+func (ls *lister) listSenders(r operators.Reader, h *orderrow.Head) (locations []string) {
 	locations = ls.shippers.Keys(r, "")
 	if len(locations) > 0 {
 		return locations
@@ -126,7 +127,7 @@ func (ls *lister) listSenders(r operators.Reader, h *Head) (locations []string) 
 	})
 }
 
-func listChosen(d *Decision, h *Head) (locations []string) {
+func listChosen(d *explanation.Decision, h *orderrow.Head) (locations []string) {
 	for _, p := range d.Render(h.DescribeSubject()).Places {
 		if p.Chosen {
 			locations = append(locations, p.Location)
@@ -135,7 +136,7 @@ func listChosen(d *Decision, h *Head) (locations []string) {
 	return locations
 }
 
-func tagLocations(to operators.Listing, h *Head, serving []string) {
+func tagLocations(to operators.Listing, h *orderrow.Head, serving []string) {
 	to.Tag(operators.FilterLocation, h.Location)
 	for _, location := range serving {
 		to.Tag(operators.FilterLocation, location)
@@ -152,7 +153,7 @@ func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
 	if isWhole {
 		item.ServedBy = ls.listServing(r, h, lines)
 	} else { // who has shipped, and what is overdue, is not known by line
-		lines = slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return !tenant.ShowsSKU(to, l.SKU) })
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l orderrow.Line) bool { return !tenant.ShowsSKU(to, l.SKU) })
 		item.ServedBy = listHolding(lines)
 	}
 	to.Add(item.Order, h.Placed)

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/policy"
@@ -17,7 +18,7 @@ import (
 // reader answers the lookups that need only an order's rows.
 type reader struct {
 	tables      orderrow.Tables
-	parking     *parking
+	parking     *intake.Parking
 	decisionLog *decisionLog
 	inspector   deadline.Inspector
 	deadlines   deadline.Planner // to be copied, since a planner remembers
@@ -28,28 +29,28 @@ type reader struct {
 // readOrder returns the rows of a query's order, which are empty unless it is known.
 func (o *reader) readOrder(r operators.Reader) (_ *orderrow.Rows, known bool) {
 	rows := new(orderrow.Rows)
-	rows.Bind(new(Head), o.tables)
+	rows.Bind(new(orderrow.Head), o.tables)
 	return rows, rows.Load(nil, r, 0)
 }
 
-func (o *reader) listDeadlines(r operators.Reader) []deadline.Deadline {
+func (o *reader) listDeadlines(r operators.Reader) []orderrow.Deadline {
 	rows, _ := o.readOrder(r)
 	return o.planDeadlines(r, rows)
 }
 
-func (o *reader) planDeadlines(r operators.Reader, rows *orderrow.Rows) []deadline.Deadline {
+func (o *reader) planDeadlines(r operators.Reader, rows *orderrow.Rows) []orderrow.Deadline {
 	planner := o.deadlines
 	planner.Policy, planner.Allocation = policy.Deadlines(r, o.Policies), policy.Allocation(r, o.Policies).Allocation
 	return planner.ListDeadlines(r, rows)
 }
 
-func (o *reader) answerOrder(r operators.Reader, q *Question) (*State, error) {
+func (o *reader) answerOrder(r operators.Reader, q *Question) (*orderrow.State, error) {
 	order, known := o.readOrder(r)
 	if !known {
 		return nil, nil
 	}
 	head := order.Head
-	a := &State{Order: r.Key(), State: head.Phase, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed, Reserved: head.Reserved}
+	a := &orderrow.State{Order: r.Key(), State: head.Phase, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed, Reserved: head.Reserved}
 	var t terms.Terms
 	head.ReadTerms(&t)
 	a.StoreTerms(&t)
@@ -79,13 +80,13 @@ func (o *reader) answerOrder(r operators.Reader, q *Question) (*State, error) {
 }
 
 // answerLines gives only the lines, and includes their former places.
-func (o *reader) answerLines(r operators.Reader, _ *operators.NoQuestion) (*State, error) {
+func (o *reader) answerLines(r operators.Reader, _ *operators.NoQuestion) (*orderrow.State, error) {
 	order, _ := o.readOrder(r)
-	return &State{Lines: order.CopyLines()}, nil
+	return &orderrow.State{Lines: order.CopyLines()}, nil
 }
 
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
-	var found *Decision
+	var found *explanation.Decision
 	order, _ := o.reader.readOrder(r)
 	id := q.ID
 	if further := o.furtherIDs.Stored(r, id); further != nil {
@@ -120,15 +121,15 @@ type DecisionQuestion struct {
 
 // DecisionState answers a [DecisionQuestion].
 type DecisionState struct {
-	Order    string            `v:"order"`
-	Decision DecisionRow       `v:"decision"`
-	Lines    []LineExplanation `v:"lines"`
+	Order    string                        `v:"order"`
+	Decision explanation.DecisionRow       `v:"decision"`
+	Lines    []explanation.LineExplanation `v:"lines"`
 
 	WhyNot *explanation.WhyNot `v:"why_not" since:"feature.PlaceSearch" rare:"true"` // if the question names a location
 }
 
 // describePickup adds where the order's pickup stands.
-func describePickup(w *orderrow.Rows, s *PickupState) {
+func describePickup(w *orderrow.Rows, s *orderrow.PickupState) {
 	s.Location, s.State = w.Head.ReadExtras().Store, describeFate(w, event.ChangeCollected)
 	if w.HasPicked() {
 		s.State = event.ChangePicking
@@ -146,7 +147,7 @@ const Deciding = "deciding"
 
 // describeFate sums up the order's goods in a word. gone is that for units that have left.
 func describeFate(w *orderrow.Rows, gone string) string {
-	var all Line
+	var all orderrow.Line
 	for _, l := range w.ListLines(nil) {
 		if !l.WithoutStock {
 			all.Backordered, all.Expired, all.Shipped, all.Cancelled = all.Backordered+l.Backordered, all.Expired+l.Expired, all.Shipped+l.Shipped, all.Cancelled+l.Cancelled
@@ -176,13 +177,13 @@ type ReservationQuestion struct {
 
 // ReservationState answers a [ReservationQuestion].
 type ReservationState struct {
-	Reservation string         `v:"reservation"`
-	Owner       string         `v:"owner"`
-	State       string         `v:"state"` // deciding, reserved, taken_over, expired, cancelled or failed
-	Expires     state.Time     `v:"expires"`
-	Complete    bool           `v:"complete"` // every unit is reserved or taken over
-	Lines       []ReservedLine `v:"lines"`
-	Decisions   []DecisionRow  `v:"decisions"`
+	Reservation string                    `v:"reservation"`
+	Owner       string                    `v:"owner"`
+	State       string                    `v:"state"` // deciding, reserved, taken_over, expired, cancelled or failed
+	Expires     state.Time                `v:"expires"`
+	Complete    bool                      `v:"complete"` // every unit is reserved or taken over
+	Lines       []ReservedLine            `v:"lines"`
+	Decisions   []explanation.DecisionRow `v:"decisions"`
 }
 
 // ReservedLine is one line of a reservation.
@@ -206,7 +207,7 @@ func (o *reader) answerReservation(r operators.Reader, q *ReservationQuestion) (
 	if o.parking.CountParked(r) > 0 {
 		a.State = Deciding
 	}
-	for _, l := range slices.DeleteFunc(order.ListLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {
+	for _, l := range slices.DeleteFunc(order.ListLines(nil), func(l *orderrow.Line) bool { return l.Quantity == 0 }) {
 		line := ReservedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Reserved: l.Reserved() + l.Unshipped, TakenOver: l.Shipped, Failed: l.Failed}
 		for _, p := range l.Parts {
 			line.Parts = append(line.Parts, p.Place())

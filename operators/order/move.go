@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
@@ -64,7 +65,7 @@ func (d *decision) takeMovedUnits(m *orderrow.Move) {
 	revived := revival{level: d.level, bundles: map[int64]bool{}}
 	for i := range d.skus {
 		s := &d.skus[i]
-		s.lines = slices.DeleteFunc(s.lines, func(want Demand) bool { return len(want.Parts) == 0 })
+		s.lines = slices.DeleteFunc(s.lines, func(want orderrow.Demand) bool { return len(want.Parts) == 0 })
 		for j := range s.lines {
 			want := &s.lines[j]
 			want.Quantity, want.Forgone = want.AssignedUnits(), 0
@@ -101,7 +102,7 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 	x.MovedAt = cmp.Or(x.MovedAt, operators.Present(d.c))
 	for _, location := range m.From {
 		if d.rejections.Stored(d.c, location) == nil {
-			d.rejections.Set(d.c, location, Rejection{Attempt: d.head.Attempt - 1, Reason: reason, IsMove: true})
+			d.rejections.Set(d.c, location, orderrow.Rejection{Attempt: d.head.Attempt - 1, Reason: reason, IsMove: true})
 		}
 	}
 	if m.To == "" {
@@ -128,10 +129,10 @@ type revival struct {
 	bundles map[int64]bool    // by their line
 }
 
-func (r *revival) takeFailed(l *Line, units int64) int64 {
-	before := Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}
+func (r *revival) takeFailed(l *orderrow.Line, units int64) int64 {
+	before := orderrow.Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}
 	units = l.TakeFailed(r.level, units)
-	addDifference(&r.failed, &before, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+	addDifference(&r.failed, &before, &orderrow.Line{Quantity: l.Failed, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 	r.lines = l.AppendNotice(r.lines, units, l.UnitPrice)
 	if units > 0 && l.Bundle != nil {
 		r.bundles[l.Bundle.Line] = true
@@ -147,7 +148,7 @@ func (d *decision) bookRevival(r *revival) {
 		}
 	}
 	d.totals.correctTotal(trade.OutcomeFailed, r.failed)
-	notice := &Parked{Time: d.head.Placed, Document: "attempt " + strconv.FormatInt(d.head.Attempt, 10) + " adds"}
+	notice := &intake.Parked{Time: d.head.Placed, Document: "attempt " + strconv.FormatInt(d.head.Attempt, 10) + " adds"}
 	if err := d.notifier.notifyCustomer(notice, factPlaced, r.lines); err != nil {
 		panic("order: a notice can always be parked: " + err.Error())
 	}

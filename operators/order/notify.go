@@ -41,7 +41,7 @@ func (o *Allocation) forgetBuyer(c operators.Context, _ *event.BuyerForgotten) e
 type notifier struct {
 	*call
 	rows    *orderrow.Rows
-	parking *parking
+	parking *intake.Parking
 
 	BuyerNotified operators.Out[event.OrderDecided]
 	Activity      operators.Out[event.ActivityRecorded]
@@ -142,14 +142,14 @@ func (nt *notifier) newPurchase(b *Buyer, who []event.Identifier) *event.Activit
 
 // notifyLost reports units that were promised and now fail as cancelled.
 func (nt *notifier) notifyLost(lost []event.Line) {
-	p := &Parked{Time: nt.c.EventTime(), Document: "attempt " + strconv.FormatInt(nt.head.Attempt, 10), Reason: event.Failed}
+	p := &intake.Parked{Time: nt.c.EventTime(), Document: "attempt " + strconv.FormatInt(nt.head.Attempt, 10), Reason: event.Failed}
 	if err := nt.notifyCustomer(p, "order.cancelled", lost); err != nil {
 		panic(err) // parking never rejects a notification
 	}
 }
 
 // notifyCustomer reports changed lines to the customer's history, now or in the next call.
-func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line) error {
+func (nt *notifier) notifyCustomer(p *intake.Parked, kind string, changed []event.Line) error {
 	if !nt.head.Known {
 		return nil
 	}
@@ -174,7 +174,7 @@ const maxInlineNotices = 2_000
 const factPlaced = "order.placed"
 
 // notifyRefund reports returned lines with what was paid back, which need not be a multiple of their units.
-func (nt *notifier) notifyRefund(p *Parked, goods []trade.RefundLine) {
+func (nt *notifier) notifyRefund(p *intake.Parked, goods []trade.RefundLine) {
 	notice := *p
 	notice.Kind, notice.Lines = intake.KindNotice+"return.received", nil
 	var amounts []state.Decimal
@@ -189,7 +189,7 @@ func (nt *notifier) notifyRefund(p *Parked, goods []trade.RefundLine) {
 
 // emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
 // If there are amounts, they replace those of the lines.
-func (nt *notifier) emitFacts(p *Parked, amounts ...state.Decimal) {
+func (nt *notifier) emitFacts(p *intake.Parked, amounts ...state.Decimal) {
 	if !nt.head.Known || nt.hasOutlivedBuyer(p.Time) {
 		return
 	}

@@ -28,7 +28,7 @@ type reporter struct {
 	shippers      operators.Table[Shipper]
 	Sampled       operators.Out[event.OrderSampled]
 	buyerKeys     operators.Table[BuyerKey]
-	deliveries    operators.Table[Deliveries]
+	deliveries    operators.Table[orderrow.Deliveries]
 	products      operators.Broadcast[event.Product]
 	counter       counting.Counter
 }
@@ -116,7 +116,7 @@ func (rp *reporter) observeDeadline(location string, attempt int64, began, done 
 	if rp.level < feature.SteppedScans || attempt == 0 { // the last of all attempts counts
 		rows = ""
 	}
-	rp.deliveries.Each(rp.c, rows, func(_ string, row *Deliveries) {
+	rp.deliveries.Each(rp.c, rows, func(_ string, row *orderrow.Deliveries) {
 		for _, d := range row.List {
 			switch {
 			case d.Location != location || d.Backordered:

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
 )
@@ -91,7 +92,7 @@ func changeOrder(s *randomShop, n int64) {
 	s.rig.Slow(false)
 	answer, err := s.rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 	s.check(err)
-	if got := answer.(*order.State).Lines[1]; got.Shipped != n+1 {
+	if got := answer.(*orderrow.State).Lines[1]; got.Shipped != n+1 {
 		s.t.Fatalf("line 2 = %+v; want %d shipped", got, n+1)
 	}
 }

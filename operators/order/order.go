@@ -20,7 +20,7 @@ type Order struct {
 	// What is stored.
 	rows    orderrow.Rows
 	shared  sharedCache
-	parking *parking
+	parking *intake.Parking
 
 	// What other stages are told.
 	totals   totalSender
@@ -66,7 +66,7 @@ type call struct {
 	c     operators.Context // nil in a query
 	r     operators.Reader
 	level uint8
-	head  Head
+	head  orderrow.Head
 
 	first         *firstCall // nil unless this call places the order
 	isQuote       bool       // the order is a dry run; see [Allocation.openQuote]
@@ -97,7 +97,7 @@ func (o *Order) save() {
 }
 
 // dispatchEvent hands an event about a decided order to the part that applies it, and stores the order.
-func (o *Order) dispatchEvent(p *Parked) error {
+func (o *Order) dispatchEvent(p *intake.Parked) error {
 	var err error
 	switch p.Kind {
 	case intake.KindCancelled:
@@ -183,7 +183,7 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 		o.versionLog.noteLaterRetry(&r)
 		return operators.ErrDuplicateNoted
 	case terms.RetryBehindCancel:
-		return o.parking.ParkEvent(o.c, &Parked{Kind: intake.KindPlacedAgain, Time: r.sent.Time}, true)
+		return o.parking.ParkEvent(o.c, &intake.Parked{Kind: intake.KindPlacedAgain, Time: r.sent.Time}, true)
 	case terms.AfterCancellation:
 		return rejectCancelled(o.c.Key())
 	case terms.Conflict:
@@ -208,7 +208,7 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 }
 
 // applyVersion applies an edit, at once or when it has its turn. A caller that waits for a reopening can't wait for that.
-func (o *Order) applyVersion(p *Parked) error {
+func (o *Order) applyVersion(p *intake.Parked) error {
 	if !o.head.IsDecided() {
 		return o.Apply(p) // which parks it
 	}
@@ -226,7 +226,7 @@ func (o *Order) applyVersion(p *Parked) error {
 }
 
 // importDocument handles an imported cancellation, shipment or return.
-func (o *Order) importDocument(p *Parked, known bool) error {
+func (o *Order) importDocument(p *intake.Parked, known bool) error {
 	if err := o.importer.bookDocument(p, known); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -15,7 +16,7 @@ type enforcer struct {
 	*watcher
 	changes *changeLog
 	mover   *mover
-	parking *parking
+	parking *intake.Parking
 
 	Alert           operators.Out[event.StockAlert]
 	AlertRegistered operators.Out[event.AlertRegistered]
@@ -39,7 +40,7 @@ func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 	if hasChanged { // the grace counts from the alert
 		list = en.listDeadlines()
 	}
-	overdue := slices.DeleteFunc(slices.Clone(list), func(d deadline.Deadline) bool { return d.MovesAt == 0 || d.MovesAt > known })
+	overdue := slices.DeleteFunc(slices.Clone(list), func(d orderrow.Deadline) bool { return d.MovesAt == 0 || d.MovesAt > known })
 	if len(overdue) > 0 {
 		en.seekOtherPlace(overdue)
 		en.wakeAt(c.LogTime() + state.Second)
@@ -55,7 +56,7 @@ func (en *enforcer) reviewDeadlines() (hasChanged bool) {
 
 // recordMisses notes the deadlines that have newly passed by a time, and reports whether there were any. A location
 // with units of several decisions gets one alert for them.
-func (en *enforcer) recordMisses(list []deadline.Deadline, by state.Time) bool {
+func (en *enforcer) recordMisses(list []orderrow.Deadline, by state.Time) bool {
 	isAlerted := map[[2]string]bool{}
 	for i := range list {
 		d := &list[i]
@@ -74,20 +75,20 @@ func (en *enforcer) recordMisses(list []deadline.Deadline, by state.Time) bool {
 // alertKeyPrefix keeps these alerts apart from those that other stages number by SKU or location.
 const alertKeyPrefix = "order/"
 
-func (en *enforcer) raiseAlert(d *deadline.Deadline) {
+func (en *enforcer) raiseAlert(d *orderrow.Deadline) {
 	alert := &event.StockAlert{Kind: d.AlertKind(), Location: d.Location, Document: en.c.Key(), Due: d.Due}
 	id := en.Alert.Emit(en.c, alertKeyPrefix+en.c.Key(), alert)
 	en.AlertRegistered.Emit(en.c, id, event.RegisterStockAlert(en.level, id, alert))
 	en.changes.recordChange(event.OrderChanged{Change: event.ChangeOverdue, At: d.Due, Location: d.Location, Because: describeMiss(d)})
 }
 
-func describeMiss(d *deadline.Deadline) string {
+func describeMiss(d *orderrow.Deadline) string {
 	return "not " + event.DescribeOverdue(d.AlertKind()) + " in time"
 }
 
 // seekOtherPlace starts an attempt for the oldest task of some deadlines. The others follow one by one, so that
 // goods which only one location has do not hold up those of other locations. All are blamed now, which rules them out as the new place.
-func (en *enforcer) seekOtherPlace(overdue []deadline.Deadline) {
+func (en *enforcer) seekOtherPlace(overdue []orderrow.Deadline) {
 	d := &overdue[0]
 	for i := range overdue {
 		en.lowerScore(&overdue[i])
@@ -106,7 +107,7 @@ func (en *enforcer) seekOtherPlace(overdue []deadline.Deadline) {
 }
 
 // lowerScore counts a task once as rejected and late, whether or not another place is found.
-func (en *enforcer) lowerScore(d *deadline.Deadline) {
+func (en *enforcer) lowerScore(d *orderrow.Deadline) {
 	progress := en.rows.ReadProgress(d.Location)
 	if d.IsExcused || progress.Blamed >= d.Attempt {
 		return

@@ -120,7 +120,7 @@ func (a *attempt) locationOf(capacity string) string {
 	return ""
 }
 
-// quantityAt sums the parts at a location unscaled, as shipments count them off a [Parcel].
+// quantityAt sums the parts at a location unscaled, as shipments count them off a [orderrow.Parcel].
 func (a *attempt) quantityAt(location string) (n int64) {
 	for i := range a.skus {
 		n += a.skus[i].quantityAt(location)
@@ -218,7 +218,7 @@ func (a *attempt) isUncontested() bool {
 	return true
 }
 
-func (a *attempt) markClaimed(r *Resource, final bool) {
+func (a *attempt) markClaimed(r *orderrow.Resource, final bool) {
 	if r.State != orderrow.ResourceGranted || !planted.Is("allocation: a claim given back counts in the next round") {
 		r.State = orderrow.ResourceClaimed
 	}

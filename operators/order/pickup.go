@@ -30,11 +30,11 @@ const (
 )
 
 func (o *Allocation) beginPicking(c operators.Context, e *event.OrderProgress) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindPicking, Location: e.Location})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindPicking, Location: e.Location})
 }
 
 func (o *Allocation) finishPicking(c operators.Context, e *event.OrderProgress) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindPicked, Location: e.Location})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindPicked, Location: e.Location})
 }
 
 // picking follows how far locations have got with preparing the order.
@@ -48,12 +48,12 @@ type picking struct {
 	watcher  *watcher
 
 	consignments *consignmentBook
-	progress     operators.Table[Progress]
+	progress     operators.Table[orderrow.Progress]
 }
 
 // applyProgress notes that locations pick their part of the order, or have it ready. News that the
 // shipment has overtaken, and news of an earlier step, changes nothing.
-func (pk *picking) applyProgress(p *Parked) error {
+func (pk *picking) applyProgress(p *intake.Parked) error {
 	newest, ready := map[string]int64{}, p.Kind == intake.KindPicked
 	x, hasArrived := pk.head.ReadExtras(), false
 	isOvertaken := x.Consigned > 0 && pk.consignments.hasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival
@@ -125,11 +125,11 @@ func (pk *picking) callCustomer(store string, at state.Time) {
 
 // collectOrder leads to [shipping.applyCollection], once the order is decided.
 func (o *Allocation) collectOrder(c operators.Context, e *event.OrderCollected) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Lines: e.Lines, Substitutes: e.Substitutes, Collected: true})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Lines: e.Lines, Substitutes: e.Substitutes, Collected: true})
 }
 
 // applyCollection books a pickup as a shipment from its store.
-func (sh *shipping) applyCollection(p *Parked) error {
+func (sh *shipping) applyCollection(p *intake.Parked) error {
 	p.Location = cmp.Or(p.Location, sh.head.ReadExtras().Store)
 	if sh.head.ReadExtras().Pickup == nil {
 		return operators.Rejectf(CodeNotAPickup, "the order was placed without pickup: report it as order.shipped")
@@ -139,7 +139,7 @@ func (sh *shipping) applyCollection(p *Parked) error {
 	}
 	if x := sh.head.ReadExtras(); p.Location == x.Store && len(p.Substitutes) == 0 && sh.rows.HasLeg(orderrow.ToBeSent) && !sh.rows.HasLeg(orderrow.OnItsWay, orderrow.AtStore) {
 		// The goods must have been sent, although nobody has said so.
-		if err := sh.sendToStore(&Parked{Kind: intake.KindShipped, Time: p.Time}); err != nil {
+		if err := sh.sendToStore(&intake.Parked{Kind: intake.KindShipped, Time: p.Time}); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,7 @@ import (
 func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error {
 	switch order, known := o.openOrder(c); {
 	case !known && e.Edit:
-		return order.Apply(&Parked{Kind: intake.KindEdited}) // which refuses it
+		return order.Apply(&intake.Parked{Kind: intake.KindEdited}) // which refuses it
 	case !known:
 		o.documentLog.NotePlacement(c, e.Reopen)
 		return order.placeFirst(e)
@@ -145,7 +145,7 @@ func (pc *placer) addLines(lines []event.Line, resolved []event.ResolvedLine) {
 		line := orderrow.NewLine(l)
 		line.Waiting = l.Quantity
 		pc.rows.SetLine(&line)
-		pc.rows.SetDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
+		pc.rows.SetDemand(&orderrow.Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
 	sum.emit()

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/policy"
 )
@@ -67,7 +68,7 @@ func (pn *planner) compareShadow(a *attempt) {
 	if pn.shared.load().shadow == nil || a.policy.Version != pn.shared.load().policy.Version {
 		return // an attempt under an earlier policy says nothing about the one in force
 	}
-	var shadow *ShadowChoice
+	var shadow *orderrow.ShadowChoice
 	switch s := a.rows.Search; {
 	case s == nil:
 		shadow = pn.chooseInShadow()
@@ -91,10 +92,10 @@ func (pn *planner) bindShadow() *attempt {
 	return b
 }
 
-func (pn *planner) chooseInShadow() *ShadowChoice {
+func (pn *planner) chooseInShadow() *orderrow.ShadowChoice {
 	b := pn.bindShadow()
 	b.chooseAlone()
-	return &ShadowChoice{Version: b.policy.Version, Choice: b.summariseChoice(), Parts: b.hashParts()}
+	return &orderrow.ShadowChoice{Version: b.policy.Version, Choice: b.summariseChoice(), Parts: b.hashParts()}
 }
 
 // chooseAlone plans an order's demand under a's policy, counting undecided holds when

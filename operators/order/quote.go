@@ -14,7 +14,7 @@ import (
 
 // A quote places the order in a dry run, so that it can't differ from the decision that the same order would get.
 // A query reads only one key. The answer therefore lists what the order would have asked SKUs and capacities, and
-// the asker comes back with their answers, until nothing is missing. Each turn places the order again, unless it has a [QuoteState].
+// the asker comes back with their answers, until nothing is missing. Each turn places the order again, unless it has a [orderrow.QuoteState].
 
 // MaxQuoteLines bounds a quote's lines, the parts of bundles included. Each may cost a query.
 //
@@ -30,7 +30,7 @@ type QuoteQuestion struct {
 	Stock      []event.AvailabilityAnswered `v:"stock"`
 	Capacities []event.AvailabilityAnswered `v:"capacities"`
 
-	State *QuoteState `v:"state" since:"feature.PlaceSearch" rare:"true"` // of the last answer. The lists then answer only its questions
+	State *orderrow.QuoteState `v:"state" since:"feature.PlaceSearch" rare:"true"` // of the last answer. The lists then answer only its questions
 }
 
 // QuoteAnswer has a quote, a refusal, or the questions that must be answered first.
@@ -41,7 +41,7 @@ type QuoteAnswer struct {
 	Stock      []event.AvailabilityRequested `v:"stock"`
 	Capacities []event.AvailabilityRequested `v:"capacities"`
 
-	State *QuoteState `v:"state" since:"feature.PlaceSearch" rare:"true"`
+	State *orderrow.QuoteState `v:"state" since:"feature.PlaceSearch" rare:"true"`
 }
 
 // Quote is the decision that an order would get.

@@ -25,17 +25,17 @@ type reallocator struct {
 
 	AskBackorder operators.Out[event.BackorderRequested]
 	PlaceServed  operators.Out[event.PlaceServed]
-	rejections   operators.Table[Rejection]
+	rejections   operators.Table[orderrow.Rejection]
 	expiryTimer  operators.Timer
 }
 
 // applyRejection excludes a place that can't serve the order and starts another attempt.
-func (ra *reallocator) applyRejection(p *Parked) error {
+func (ra *reallocator) applyRejection(p *intake.Parked) error {
 	lines, given, err := ra.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}
-	at := func(r *ReservedPart) bool { return r.Location == p.Location }
+	at := func(r *orderrow.ReservedPart) bool { return r.Location == p.Location }
 	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
 	for i := range lines {
 		l := &lines[i]
@@ -54,7 +54,7 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 	if released.sum.Units == 0 {
 		return operators.Rejectf(CodeRejectExceeds, "nothing is reserved at %s", p.Location)
 	}
-	ra.rejections.Set(ra.c, p.Location, Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
+	ra.rejections.Set(ra.c, p.Location, orderrow.Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
 	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
 	if ra.level >= feature.UnfoundUnits && intake.MeansNotFound(p.Reason) {
 		u.notFoundAt = p.Time
@@ -70,7 +70,7 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 
 // applyShortfall starts another attempt for lost units, which their SKU has already released. It
 // skips units that have left the order since.
-func (ra *reallocator) applyShortfall(p *Parked) {
+func (ra *reallocator) applyShortfall(p *intake.Parked) {
 	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
 	for i := range p.Parts {
 		part := &p.Parts[i]
@@ -78,7 +78,7 @@ func (ra *reallocator) applyShortfall(p *Parked) {
 		if !known {
 			continue
 		}
-		got := u.takeParts(&l, part.Quantity, true, func(r *ReservedPart) bool {
+		got := u.takeParts(&l, part.Quantity, true, func(r *orderrow.ReservedPart) bool {
 			return r.Attempt == p.Attempt && r.Location == part.Location && r.Pool == part.Pool
 		})
 		l.AddFormer(ra.c, u.taken, false)
@@ -95,7 +95,7 @@ func (ra *reallocator) applyShortfall(p *Parked) {
 }
 
 // applySupply tries again for lines that have waited.
-func (ra *reallocator) applySupply(p *Parked) {
+func (ra *reallocator) applySupply(p *intake.Parked) {
 	for i := range p.Lines {
 		l, known := ra.rows.ReadLine(p.Lines[i].Line)
 		if !known || l.SKU != p.Lines[i].SKU && ra.rows.IsEdited() {
@@ -153,7 +153,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 
 // releaseExpired releases the parts that expire by a time, and sets the timer for the next.
 func (ra *reallocator) releaseExpired(now state.Time) {
-	var lines []Line
+	var lines []orderrow.Line
 	for _, l := range ra.rows.ListLines(nil) {
 		if len(l.Parts) > 0 {
 			lines = append(lines, *l)
@@ -163,7 +163,7 @@ func (ra *reallocator) releaseExpired(now state.Time) {
 	next := state.Time(0)
 	for i := range lines {
 		l := &lines[i]
-		got := u.takeParts(l, l.Reserved(), false, func(p *ReservedPart) bool { return p.Expires <= now })
+		got := u.takeParts(l, l.Reserved(), false, func(p *orderrow.ReservedPart) bool { return p.Expires <= now })
 		l.AddFormer(ra.c, u.taken, true)
 		for _, p := range l.Parts {
 			if next == 0 || p.Expires < next {
@@ -200,7 +200,7 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 		o.promiseTimer.Set(c, timerPromise, c.LogTime()+recheckDelay)
 		return nil
 	}
-	if !slices.ContainsFunc(order.rows.ListLines(nil), func(l *Line) bool { return l.Backordered > 0 }) {
+	if !slices.ContainsFunc(order.rows.ListLines(nil), func(l *orderrow.Line) bool { return l.Backordered > 0 }) {
 		return nil
 	}
 	order.reallocator.stopWaiting()

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
@@ -20,22 +20,22 @@ func TestReceiptStories(t *testing.T) {
 	datadriven.Walk(t, "testdata/receipts", func(t *testing.T, path string) { operatortest.Run(t, path, s) })
 }
 
-// till sells and takes back on 4 October 2024.
-type till struct {
+// tillRig sells and takes back on 4 October 2024.
+type tillRig struct {
 	t *testing.T
 	*operatortest.Rig
 }
 
-func newTill(t *testing.T, level uint64, groups int) till {
+func newTill(t *testing.T, level uint64, groups int) tillRig {
 	rig, err := operatortest.NewRigAt(level, groups, buildPlan(t), 20_000*state.Day)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return till{t, rig}
+	return tillRig{t, rig}
 }
 
 // sendEvent returns the code of an event's dead letter, or "".
-func (s till) sendEvent(eventType string, e state.Visitable) (code string) {
+func (s tillRig) sendEvent(eventType string, e state.Visitable) (code string) {
 	s.t.Helper()
 	effects, err := s.Tell(eventType, e, operatortest.Envelope{})
 	if err != nil {
@@ -49,16 +49,16 @@ func (s till) sendEvent(eventType string, e state.Visitable) (code string) {
 	return code
 }
 
-func (s till) sell(receipt string, lines ...event.Line) string {
+func (s tillRig) sell(receipt string, lines ...event.Line) string {
 	return s.sendEvent("sale.completed", &event.SaleCompleted{Receipt: receipt, Channel: "own_store", Location: "shop", Currency: "EUR", Lines: lines})
 }
 
-func (s till) takeBack(document, receipt, sku string, units int64) string {
+func (s tillRig) takeBack(document, receipt, sku string, units int64) string {
 	return s.sendEvent("return.received", &event.ReturnReceived{Document: document, Location: "shop", Receipt: receipt, ReceiptLocation: "shop",
 		ReceiptDay: "2024-10-04", Lines: []event.Line{{Line: 1, SKU: sku, Quantity: units}}})
 }
 
-func (s till) wantReturned(units int64, amount state.Decimal) {
+func (s tillRig) wantReturned(units int64, amount state.Decimal) {
 	s.t.Helper()
 	answer, err := s.Query("totals", "totals", "EUR", &statistics.TotalsQuestion{Outcome: "returned"})
 	if err != nil || answer == nil {
@@ -84,7 +84,7 @@ func TestReceiptOfAnEarlierLevel(t *testing.T) {
 	if err := s.Raise(6); err != nil {
 		t.Fatal(err)
 	}
-	if first, second := s.takeBack("a", "R", "A", 1), s.takeBack("b", "R", "A", 2); first != "" || second != order.CodeReturnExceeds {
+	if first, second := s.takeBack("a", "R", "A", 1), s.takeBack("b", "R", "A", 2); first != "" || second != trade.CodeReturnExceeds {
 		t.Errorf("returns give %q and %q; want only the second to exceed", first, second)
 	}
 	s.wantReturned(1, 7*state.One)
@@ -99,8 +99,8 @@ func TestLongReceipt(t *testing.T) {
 		lines = append(lines, event.Line{Line: i + 1, SKU: long, Quantity: 1, UnitPrice: 10 * state.One})
 	}
 	lines = append(lines, event.Line{Line: 101, Quantity: 1, UnitPrice: -state.One / 3})
-	if got := s.sell("R", lines...) + s.takeBack("a", "R", long, 99) + s.takeBack("b", "R", long, 2) + s.takeBack("c", "R", long, 1); got != order.CodeReturnExceeds {
-		t.Errorf("dead letters: %q; want one %s", got, order.CodeReturnExceeds)
+	if got := s.sell("R", lines...) + s.takeBack("a", "R", long, 99) + s.takeBack("b", "R", long, 2) + s.takeBack("c", "R", long, 1); got != trade.CodeReturnExceeds {
+		t.Errorf("dead letters: %q; want one %s", got, trade.CodeReturnExceeds)
 	}
 	s.wantReturned(300, 1000*state.One-state.One/3)
 }
@@ -122,8 +122,8 @@ func TestReturnRepeatedInFlight(t *testing.T) {
 			}
 		}
 		s.Slow(false)
-		if got := s.takeBack("b"+receipt, receipt, "A", 2) + s.takeBack("b"+receipt, receipt, "A", 1); got != order.CodeReturnExceeds {
-			t.Errorf("%s: dead letters: %q; want one %s", receipt, got, order.CodeReturnExceeds)
+		if got := s.takeBack("b"+receipt, receipt, "A", 2) + s.takeBack("b"+receipt, receipt, "A", 1); got != trade.CodeReturnExceeds {
+			t.Errorf("%s: dead letters: %q; want one %s", receipt, got, trade.CodeReturnExceeds)
 		}
 	}
 	s.wantReturned(2*receipts, 2*receipts*state.One)

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -33,12 +34,12 @@ type releaser struct {
 	SettleCapacity  operators.Out[event.HoldSettled]
 	Released        operators.Out[event.AllocationReleased]
 	PlaceServed     operators.Out[event.PlaceServed]
-	parcels         operators.Table[Parcel]
+	parcels         operators.Table[orderrow.Parcel]
 	expiryTimer     operators.Timer
 
 	// Memory that calls reuse.
 	heldParts     operators.Slab[event.HoldPart]
-	keptParts     operators.Slab[ReservedPart]
+	keptParts     operators.Slab[orderrow.ReservedPart]
 	places        operators.Slab[event.Part]
 	changed       operators.Slab[event.ChangedLine]
 	releasedLines operators.Slab[event.ReleasedLine]
@@ -77,7 +78,7 @@ func (rl *releaser) newReleaseBatch() *releaseBatch {
 
 // takeParts removes up to units from the line's parts that match fn, and returns how many. Releases
 // take the newest first, shipments the oldest.
-func (u *releaseBatch) takeParts(l *Line, units int64, newest bool, fn func(p *ReservedPart) bool) int64 {
+func (u *releaseBatch) takeParts(l *orderrow.Line, units int64, newest bool, fn func(p *orderrow.ReservedPart) bool) int64 {
 	before := units
 	u.taken = u.taken[:0]
 	parts := append(u.keptParts.Make(len(l.Parts))[:0], l.Parts...)
@@ -97,15 +98,15 @@ func (u *releaseBatch) takeParts(l *Line, units int64, newest bool, fn func(p *R
 			u.recordPart(l, p, n)
 		}
 	}
-	l.Parts = slices.DeleteFunc(parts, func(p ReservedPart) bool { return p.Quantity <= 0 })
+	l.Parts = slices.DeleteFunc(parts, func(p orderrow.ReservedPart) bool { return p.Quantity <= 0 })
 	u.head.Reserved -= before - units
 	return before - units
 }
 
-func anyPart(*ReservedPart) bool { return true }
+func anyPart(*orderrow.ReservedPart) bool { return true }
 
 // recordPart records n units of a part under its claim and attempt.
-func (u *releaseBatch) recordPart(l *Line, p *ReservedPart, n int64) {
+func (u *releaseBatch) recordPart(l *orderrow.Line, p *orderrow.ReservedPart, n int64) {
 	k := u.claimOf(claimKey{p.Attempt, p.Round, l.SKU})
 	k.parts = append(k.parts, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: n})
 
@@ -167,7 +168,7 @@ func (u *releaseBatch) releaseClaims(reason string) {
 }
 
 // settleParts tells the SKUs that the parts have left.
-func (u *releaseBatch) settleParts(p *Parked) {
+func (u *releaseBatch) settleParts(p *intake.Parked) {
 	for i := range u.claims {
 		k := &u.claims[i]
 		u.SettleStock.Emit(u.c, k.sku, &event.HoldSettled{
@@ -178,7 +179,7 @@ func (u *releaseBatch) settleParts(p *Parked) {
 
 // updateParcels takes the batch's units out of their parcels, and lets change see each parcel before
 // it is stored. Only places of limited capacity have parcels.
-func (u *releaseBatch) updateParcels(change func(p Parcel, location string) Parcel) {
+func (u *releaseBatch) updateParcels(change func(p orderrow.Parcel, location string) orderrow.Parcel) {
 	if u.parcels.Count(u.c) == 0 {
 		return
 	}
@@ -207,7 +208,7 @@ func (u *releaseBatch) updateParcels(change func(p Parcel, location string) Parc
 // shrinkParcels takes units out of their parcels. One that is empty before it
 // was sent gives its capacity back.
 func (u *releaseBatch) shrinkParcels(reason string) {
-	u.updateParcels(func(p Parcel, _ string) Parcel {
+	u.updateParcels(func(p orderrow.Parcel, _ string) orderrow.Parcel {
 		if p.Reserved == 0 && !p.Shipped {
 			u.ReleaseCapacity.Emit(u.c, p.Capacity, &event.HoldReleased{
 				Order: u.c.Key(), Attempt: p.Attempt, Round: p.Round, Resource: p.Capacity, Reason: reason,
@@ -220,7 +221,7 @@ func (u *releaseBatch) shrinkParcels(reason string) {
 // sendParcels settles the capacity of parcels that leave. What leaves a place
 // later for the same attempt counts as the same parcel.
 func (u *releaseBatch) sendParcels(document string) {
-	u.updateParcels(func(p Parcel, location string) Parcel {
+	u.updateParcels(func(p orderrow.Parcel, location string) orderrow.Parcel {
 		if !p.Shipped {
 			u.SettleCapacity.Emit(u.c, p.Capacity, &event.HoldSettled{
 				Order: u.c.Key(), Attempt: p.Attempt, Resource: p.Capacity, Document: document,
@@ -274,7 +275,7 @@ func (u *releaseBatch) creditPlaces() {
 }
 
 // cancelBackorder takes units out of a line's backorder.
-func (rl *releaser) cancelBackorder(l *Line, units int64) int64 {
+func (rl *releaser) cancelBackorder(l *orderrow.Line, units int64) int64 {
 	units = min(units, l.Backordered)
 	if units == 0 {
 		return 0
@@ -289,7 +290,7 @@ func (rl *releaser) setExpiry(at state.Time) {
 	if hold := rl.head.ReadExtras().Hold; hold != nil {
 		at = max(at, hold.Until)
 	}
-	rl.rows.EditParts(func(p *ReservedPart) { p.Expires = at })
+	rl.rows.EditParts(func(p *orderrow.ReservedPart) { p.Expires = at })
 	if rl.head.Reserved > 0 {
 		rl.head.Expiry = at
 		rl.expiryTimer.Set(rl.c, timerExpiry, at)

@@ -16,7 +16,7 @@ import (
 // a term that the order no longer knows for sure is not compared.
 
 // HasTerms reports whether the order has the terms of an event, whoever its buyer is. now is the present time.
-func HasTerms(s *State, e *event.OrderPlaced, now state.Time) bool {
+func HasTerms(s *orderrow.State, e *event.OrderPlaced, now state.Time) bool {
 	known, sent := terms.Terms{Lines: ListOrdered(s.Lines)}, terms.Of(e)
 	s.ReadTerms(&known)
 	if mayHaveStoppedWaiting(s, now) {
@@ -30,7 +30,7 @@ func HasTerms(s *State, e *event.OrderPlaced, now state.Time) bool {
 
 // ListOrdered returns an order's lines as its sender knows them: with bundles instead of their parts, and
 // without what was shipped beyond them.
-func ListOrdered(lines []Line) (ordered []event.Line) {
+func ListOrdered(lines []orderrow.Line) (ordered []event.Line) {
 	bundles := map[int64]bool{}
 	for i := range lines {
 		switch l, b := &lines[i], lines[i].Bundle; {
@@ -47,22 +47,22 @@ func ListOrdered(lines []Line) (ordered []event.Line) {
 
 // mayHaveStoppedWaiting reports whether the order may have cleared Backorder itself. It does so for the
 // last attempt, which follows when its wait for supply has ended.
-func mayHaveStoppedWaiting(s *State, now state.Time) bool {
+func mayHaveStoppedWaiting(s *orderrow.State, now state.Time) bool {
 	const clockSlack = state.Day // the wait counts from log time, and Placed may be ahead of that
-	isLaterAttempt := s.Attempt > 1 || s.State == Starting
+	isLaterAttempt := s.Attempt > 1 || s.State == orderrow.Starting
 	return !s.Backorder && isLaterAttempt && now+clockSlack >= cmp.Or(s.PromisedBy, s.Placed+WaitLifetime)
 }
 
 // WasReopened reports whether the order was placed again after a cancellation.
-func WasReopened(s *State) bool {
+func WasReopened(s *orderrow.State) bool {
 	return slices.ContainsFunc(s.History, func(e event.OrderChanged) bool { return e.Change == event.ChangeReopened })
 }
 
-func mayBeReopenedBy(s *State, e *event.OrderPlaced) bool { return e.Reopen && WasReopened(s) }
+func mayBeReopenedBy(s *orderrow.State, e *event.OrderPlaced) bool { return e.Reopen && WasReopened(s) }
 
 // NewBuyerQuestion returns the question whether an event names the order's buyer. It returns nil if
 // the event may be the retry of a reopening, which keeps the first buyer whomever it names.
-func NewBuyerQuestion(s *State, e *event.OrderPlaced) *BuyerQuestion {
+func NewBuyerQuestion(s *orderrow.State, e *event.OrderPlaced) *BuyerQuestion {
 	if mayBeReopenedBy(s, e) {
 		return nil
 	}

@@ -22,10 +22,10 @@ type requester struct {
 	HoldCapacity    operators.Out[event.HoldRequested]
 	DecideCapacity  operators.Out[event.HoldDecided]
 	ReleaseCapacity operators.Out[event.HoldReleased]
-	parcels         operators.Table[Parcel]
+	parcels         operators.Table[orderrow.Parcel]
 
 	// Memory that calls reuse.
-	demands   []*Demand
+	demands   []*orderrow.Demand
 	heldParts operators.Slab[event.HoldPart]
 }
 
@@ -161,14 +161,14 @@ func (rq *requester) answerStaleGrant(e *event.HoldAnswered, row string) {
 func (rq *requester) keepsGrant(e *event.HoldAnswered, stock bool) bool {
 	if !stock {
 		keeps := false
-		rq.parcels.ScanFrom(rq.c, "", orderrow.ParcelRow(e.Attempt, ""), func(_ string, p *Parcel) bool { // a later attempt may have taken it over
+		rq.parcels.ScanFrom(rq.c, "", orderrow.ParcelRow(e.Attempt, ""), func(_ string, p *orderrow.Parcel) bool { // a later attempt may have taken it over
 			keeps = p.Attempt == e.Attempt && p.Round == e.Round && p.Capacity == e.Resource && (p.Reserved > 0 || p.Shipped)
 			return !keeps
 		})
 		return keeps
 	}
-	isOfGrant := func(p ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
-	return slices.ContainsFunc(rq.rows.ListLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
+	isOfGrant := func(p orderrow.ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
+	return slices.ContainsFunc(rq.rows.ListLines(nil), func(l *orderrow.Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
 		rq.head.ReadAttempt().Purpose == orderrow.ToReconsider &&
-			slices.ContainsFunc(rq.rows.ListDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
+			slices.ContainsFunc(rq.rows.ListDemands(nil, e.Resource), func(d *orderrow.Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
 }

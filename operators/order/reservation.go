@@ -64,7 +64,7 @@ func (o *Allocation) placeReservation(c operators.Context, e *event.ReservationP
 
 // reservationKept is how long after its expiry a reservation is known: longer than SKUs remember its releases, since
 // a new one with its number counts them from the start. Carts are too many to keep as long as orders.
-const reservationKept = DocumentLifetime + 2*state.Day
+const reservationKept = intake.DocumentLifetime + 2*state.Day
 
 func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 	order, known := o.openOrder(c)
@@ -98,12 +98,12 @@ type handover struct {
 	saga        *saga
 	versionLog  *versionLog
 	canceller   *canceller
-	documentLog *documentLog
+	documentLog *intake.DocumentLog
 
 	AskHandover operators.Out[event.HandoverRequested]
 	HandOver    operators.Out[event.HandedOver]
 	MoveStock   operators.Out[event.HoldMoved]
-	documents   operators.Table[Document]
+	documents   operators.Table[intake.Document]
 }
 
 func (hv *handover) checkOwner(owner string) error {
@@ -121,7 +121,7 @@ func rejectTakenNumber(key string) error {
 }
 
 // renewLines prepares a reservation's lines for a new version, which says what is to be held from now on.
-func renewLines(lines []Line) {
+func renewLines(lines []orderrow.Line) {
 	for i := range lines {
 		l := &lines[i]
 		l.Quantity -= l.Shipped + l.Expired + l.Cancelled
@@ -130,11 +130,11 @@ func renewLines(lines []Line) {
 }
 
 func (o *Allocation) cancelReservation(c operators.Context, e *event.ReservationCancelled) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindGivenUp, Reason: e.Owner})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindGivenUp, Reason: e.Owner})
 }
 
 // applyGivingUp cancels what a reservation still holds, unless a later version has overtaken the event.
-func (hv *handover) applyGivingUp(p *Parked) error {
+func (hv *handover) applyGivingUp(p *intake.Parked) error {
 	if err := hv.checkOwner(p.Reason); err != nil || p.Time < hv.versionLog.readVersion().Time {
 		return err
 	}
@@ -142,12 +142,12 @@ func (hv *handover) applyGivingUp(p *Parked) error {
 	if hv.head.Reserved == 0 {
 		return nil
 	}
-	return hv.canceller.applyCancel(&Parked{Time: p.Time})
+	return hv.canceller.applyCancel(&intake.Parked{Time: p.Time})
 }
 
 // recordEnd notes when a reservation was given up or taken over.
 func (hv *handover) recordEnd(at state.Time) {
-	hv.documents.Set(hv.c, intake.DocumentRow(intake.KindCancelled, ""), Document{Time: max(at, hv.documentLog.LatestDocument(hv.c, intake.KindCancelled, ""))})
+	hv.documents.Set(hv.c, intake.DocumentRow(intake.KindCancelled, ""), intake.Document{Time: max(at, hv.documentLog.LatestDocument(hv.c, intake.KindCancelled, ""))})
 }
 
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the
@@ -167,11 +167,11 @@ func (hv *handover) requestHandover(reservation string) error {
 }
 
 func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverRequested) error {
-	return o.applyOrPark(c, &Parked{Kind: intake.KindHandover, Document: e.Order, Lines: e.Lines})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindHandover, Document: e.Order, Lines: e.Lines})
 }
 
 // applyHandover gives an order up to the units that it asks for, and keeps the rest.
-func (hv *handover) applyHandover(p *Parked) {
+func (hv *handover) applyHandover(p *intake.Parked) {
 	answer, u, wanted := &event.HandedOver{Reservation: hv.c.Key(), Because: "holds none of its goods"}, hv.releaser.newReleaseBatch(), trade.SumBySKU(p.Lines)
 	if hv.head.Reserved == 0 {
 		answer.Because = "holds nothing: " + describeFate(hv.rows, reasonTakenOver)
@@ -206,7 +206,7 @@ func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) erro
 // takeHandover makes the units that a reservation has handed over the order's, and begins its attempt. If the
 // order has stopped waiting for them, it releases them.
 func (o *Order) takeHandover(e *event.HandedOver) {
-	if o.head.Phase != Taking || e.Reservation != ReservationPrefix+o.head.ReadExtras().Reservation {
+	if o.head.Phase != orderrow.Taking || e.Reservation != ReservationPrefix+o.head.ReadExtras().Reservation {
 		releaseHanded(o.c, o.releaser.ReleaseStock, e)
 		return
 	}
@@ -231,7 +231,7 @@ func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased
 
 // endHandover moves the handed units into a claim that has the next attempt's number, negated, and begins that attempt.
 func (hv *handover) endHandover(e *event.HandedOver) {
-	taken, claim := hv.releaser.newReleaseBatch(), ReservedPart{Attempt: -hv.head.Attempt - 1, Round: 1}
+	taken, claim := hv.releaser.newReleaseBatch(), orderrow.ReservedPart{Attempt: -hv.head.Attempt - 1, Round: 1}
 	moves, open := map[string]*event.HoldMoved{}, map[string][]event.Line{} // by SKU
 	for _, d := range hv.rows.ListDemands(nil, "") {
 		if units := d.Quantity - orderrow.SumReserved(d.Held); units > 0 {
@@ -250,7 +250,7 @@ func (hv *handover) endHandover(e *event.HandedOver) {
 			}
 			p.Line, p.Part.Quantity = d.Line, claim.Quantity
 			moves[p.SKU].Parts = append(moves[p.SKU].Parts, p)
-			taken.recordPart(&Line{Line: p.Line, SKU: p.SKU}, &claim, claim.Quantity)
+			taken.recordPart(&orderrow.Line{Line: p.Line, SKU: p.SKU}, &claim, claim.Quantity)
 			hv.rows.AddHeld(p.SKU, p.Line, claim)
 		}
 	}

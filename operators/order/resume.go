@@ -32,7 +32,7 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	}
 	var events []string
 	hasNotice := false
-	o.parking.ScanWaiting(c, func(event string, p *Parked) {
+	o.parking.ScanWaiting(c, func(event string, p *intake.Parked) {
 		events, hasNotice = append(events, event), hasNotice || strings.HasPrefix(p.Kind, intake.KindNotice)
 	})
 	if !hasNotice { // an import parks nothing else
@@ -74,7 +74,7 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 		return nil
 	case resumeBegin:
 		order, known := o.openOrder(c)
-		if known && order.head.Phase == Starting {
+		if known && order.head.Phase == orderrow.Starting {
 			order.saga.beginAttempt()
 			order.save()
 		}
@@ -133,7 +133,7 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 		o.parking.DeleteParked(c, event, rows)
 		return nil
 	case p.Kind != intake.KindReturned:
-		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), OrphanTimeout/state.Day)
+		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), intake.OrphanTimeout/state.Day)
 	case c.Watermark() < p.Time:
 		o.orphanTimer.Set(c, event, c.LogTime()+recheckDelay)
 		return nil

@@ -19,8 +19,6 @@ import (
 
 // Codes of returns that can't be applied.
 const (
-	CodeReturnExceeds = trade.CodeReturnExceeds // more than was shipped or sold and has not come back
-	CodeReturnLate    = trade.CodeReturnLate    // after the product's return days
 	// Dead letter: Before an upgrade, a return came to a location that takes none.
 	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
 	CodeNoReturns = "returns_not_taken"
@@ -57,8 +55,8 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), e.Location, trade.ReadLoneRefund(c.Level(), e.Lines), 0)
 }
 
-func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
-	return &Parked{
+func newReturn(c operators.Context, e *event.ReturnReceived) *intake.Parked {
+	return &intake.Parked{
 		Kind: intake.KindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
 		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), WithoutOrder: e.Order == "",
 	}
@@ -66,10 +64,10 @@ func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 
 // returnBooker moves and counts returned goods. It also books the returns that name a receipt, or nothing.
 type returnBooker struct {
-	documentLog *documentLog
+	documentLog *intake.DocumentLog
 
 	MoveGoods   operators.Out[event.GoodsMoved]
-	ClaimReturn operators.Out[ReturnClaimed]
+	ClaimReturn operators.Out[till.ReturnClaimed]
 	TotalsAdded operators.Out[event.TotalsAdded]
 	Reports     journal.Ports
 	Locations   operators.Broadcast[event.Location]
@@ -96,13 +94,13 @@ func (rb *returnBooker) claimReturn(c operators.Context, e *event.ReturnReceived
 	if _, used := rb.documentLog.FindReturn(c, newReturn(c, e)); used {
 		return operators.ErrDuplicate
 	}
-	claim, key := ReturnClaimed{ReturnReceived: *e}, till.JoinReceiptKey(e.ReceiptLocation, e.Receipt)
+	claim, key := till.ReturnClaimed{ReturnReceived: *e}, till.JoinReceiptKey(e.ReceiptLocation, e.Receipt)
 	if l := rb.Locations.Get(c, e.ReceiptLocation); l != nil {
 		claim.Zone = l.Timezone
 	}
 	direct := claim
 	direct.Direct = true
-	switch answer, handled := operators.TryAsk[ReturnMatched](c, rb.ClaimReturn, key, &direct); {
+	switch answer, handled := operators.TryAsk[till.ReturnMatched](c, rb.ClaimReturn, key, &direct); {
 	case !handled:
 		rb.ClaimReturn.Emit(c, key, &claim)
 	case answer != nil:
@@ -111,12 +109,12 @@ func (rb *returnBooker) claimReturn(c operators.Context, e *event.ReturnReceived
 	return nil
 }
 
-func (o *Allocation) bookMatchedReturn(c operators.Context, e *ReturnMatched) error {
+func (o *Allocation) bookMatchedReturn(c operators.Context, e *till.ReturnMatched) error {
 	return o.returnBooker.bookAnswer(c, e)
 }
 
 // bookAnswer books what a receipt has answered.
-func (rb *returnBooker) bookAnswer(c operators.Context, e *ReturnMatched) error {
+func (rb *returnBooker) bookAnswer(c operators.Context, e *till.ReturnMatched) error {
 	switch {
 	case e.Detail != "":
 		return &operators.Rejection{Code: e.Code, Text: e.Detail, Detail: e.Detail}
@@ -135,7 +133,7 @@ func (rb *returnBooker) bookAnswer(c operators.Context, e *ReturnMatched) error 
 }
 
 // returnWithoutOrder books a return whose key is its own document or an unknown order. In lines, only discounts are negative.
-func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, origin string, lines []event.Line, sold state.Time) error {
+func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *intake.Parked, origin string, lines []event.Line, sold state.Time) error {
 	if p.Currency != "" {
 		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
@@ -145,7 +143,7 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, origi
 	if err != nil {
 		return err
 	}
-	goods := make([]GoodsLine, 0, len(p.Lines))
+	goods := make([]trade.GoodsLine, 0, len(p.Lines))
 	for _, l := range trade.ListResolved(resolved, lines) {
 		goods = append(goods, trade.NewGoodsLine(l))
 	}
@@ -154,7 +152,7 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked, origi
 
 // bookReturn moves the goods of a return that no order knows of, unless it is a repeat. If it names no sale,
 // sold is 0 and its origin is its own location.
-func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, origin string, goods []GoodsLine, sold state.Time) error {
+func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin string, goods []trade.GoodsLine, sold state.Time) error {
 	row, used := rb.documentLog.FindReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
@@ -180,7 +178,7 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, origin string
 }
 
 // moveBack moves a line's goods to the place that received them.
-func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, isLate bool, epcs returnedEPCs) {
+func (rb *returnBooker) moveBack(c operators.Context, p *intake.Parked, l *event.Line, isLate bool, epcs returnedEPCs) {
 	rb.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
 		SKU: l.SKU, Kind: "return", Document: c.Key() + "/" + p.Document, Line: l.Line, IsLate: isLate,
 		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.takeEPCs(l),
@@ -202,13 +200,13 @@ type orderReturns struct {
 }
 
 // applyReturn takes goods of an order back: at most what was shipped and has not come back.
-func (rt *orderReturns) applyReturn(p *Parked) error {
+func (rt *orderReturns) applyReturn(p *intake.Parked) error {
 	lines, given, err := rt.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}
 	if len(lines) == 0 && !rt.rows.HasShipped() {
-		return operators.Rejectf(CodeReturnExceeds, "it has only deductions, and nothing has shipped")
+		return operators.Rejectf(trade.CodeReturnExceeds, "it has only deductions, and nothing has shipped")
 	}
 	epcs := groupEPCs(p.Tags)
 	for i := range lines {
@@ -224,7 +222,7 @@ func (rt *orderReturns) applyReturn(p *Parked) error {
 }
 
 // bookRefund notes lines as returned, and tells totals, reports and the buyer what is paid back.
-func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, isLive bool) error {
+func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, given []event.Line, isLive bool) error {
 	var listed []event.Line // at the stated prices, or else at the order's
 	sum := rt.totals.newTotal(trade.OutcomeReturned)
 	for i, g := range given {
@@ -259,7 +257,7 @@ func (rt *orderReturns) bookRefund(p *Parked, lines []Line, given []event.Line, 
 }
 
 // listDeductions returns the lines of a return that [matcher.readSigns] leaves out, since the order has none for them.
-func (rt *orderReturns) listDeductions(p *Parked) ([]event.Line, error) {
+func (rt *orderReturns) listDeductions(p *intake.Parked) ([]event.Line, error) {
 	if !trade.HasMinusSign(rt.level, p.Lines) {
 		return nil, nil
 	}
@@ -268,20 +266,20 @@ func (rt *orderReturns) listDeductions(p *Parked) ([]event.Line, error) {
 	return deductions, trade.CheckDeductions(rt.c, rt.Products, p.Lines, sold)
 }
 
-func (rt *orderReturns) checkReturn(l *Line, units int64, at state.Time) error {
+func (rt *orderReturns) checkReturn(l *orderrow.Line, units int64, at state.Time) error {
 	if l.UnitPrice < 0 && rt.level >= feature.SpreadDiscounts && l.Shipped+l.Cancelled > 0 { // several returns may each name a part of it
 		return nil
 	}
 	if left := l.Shipped - l.Returned; units > left {
-		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
+		return operators.Rejectf(trade.CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
 	}
 	if rt.level < feature.LateReturns && rt.isLate(l, at) {
-		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU))
+		return operators.Rejectf(trade.CodeReturnLate, "line %d: more than %d days after shipment", l.Line, trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU))
 	}
 	return nil
 }
 
-func (rt *orderReturns) isLate(l *Line, at state.Time) bool {
+func (rt *orderReturns) isLate(l *orderrow.Line, at state.Time) bool {
 	if l.ShippedAt == rt.head.Placed && rt.head.Kind() == orderrow.OpenOrder { // nobody has said when it left
 		return false
 	}
@@ -289,7 +287,7 @@ func (rt *orderReturns) isLate(l *Line, at state.Time) bool {
 }
 
 // countReturn takes the origin, the channel and the currency of the sale.
-func (rb *returnBooker) countReturn(c operators.Context, p *Parked, origin, channel, currency string, goods []GoodsLine) {
+func (rb *returnBooker) countReturn(c operators.Context, p *intake.Parked, origin, channel, currency string, goods []trade.GoodsLine) {
 	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
 	w := &operators.Scratch[Order](c).reporter.counter.Writer
 	w.Ports = rb.Reports // no order may have been opened yet

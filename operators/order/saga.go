@@ -33,7 +33,7 @@ type saga struct {
 	stepTimer  operators.Timer
 
 	// Memory that calls reuse.
-	demands     []*Demand
+	demands     []*orderrow.Demand
 	explainer   explanation.Writer
 	firstMemory firstCall
 	texts       operators.TextSlab
@@ -65,7 +65,7 @@ func (sg *saga) askCapacities(keys []string) {
 	sg.head.BecomeMeasuring(len(keys))
 	for _, key := range keys {
 		row := orderrow.KindCapacity + key
-		sg.rows.SetResource(&Resource{Key: row, State: orderrow.ResourceAsked})
+		sg.rows.SetResource(&orderrow.Resource{Key: row, State: orderrow.ResourceAsked})
 		sg.requester.requestAvailability(row, event.AvailabilityRequested{Order: sg.c.Key(), Attempt: sg.head.Attempt, Resource: key})
 	}
 }
@@ -183,7 +183,7 @@ func (sg *saga) claimNext(from string) {
 
 // claimFrom returns the first key at or after from with an open claim of this round, or "".
 func (sg *saga) claimFrom(from string) (key string) {
-	sg.rows.ScanResources(from, func(r *Resource) bool {
+	sg.rows.ScanResources(from, func(r *orderrow.Resource) bool {
 		if r.IsClaimed(&sg.head) {
 			key = r.Key
 		}
@@ -194,7 +194,7 @@ func (sg *saga) claimFrom(from string) (key string) {
 
 // applyHoldAnswer records a grant or refusal.
 func (sg *saga) applyHoldAnswer(row string, e *event.HoldAnswered) bool {
-	if sg.head.Phase != Holding || sg.head.Attempt != e.Attempt || sg.head.Round != e.Round {
+	if sg.head.Phase != orderrow.Holding || sg.head.Attempt != e.Attempt || sg.head.Round != e.Round {
 		sg.requester.answerStaleGrant(e, row)
 		return false
 	}
@@ -259,9 +259,9 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 		return nil
 	case order.head.IsPostponed():
 		order.saga.resumeAttempt()
-	case order.head.Phase == Asking && order.rows.Search != nil:
+	case order.head.Phase == orderrow.Asking && order.rows.Search != nil:
 		order.saga.resumeSearch()
-	case order.head.Phase == Holding && order.head.Round >= 2:
+	case order.head.Phase == orderrow.Holding && order.head.Round >= 2:
 		order.saga.endRound()
 	default:
 		return nil
@@ -276,7 +276,7 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 	switch {
 	case !known || order.head.IsDecided() || order.head.IsPostponed():
 		return nil
-	case order.head.Phase == Taking:
+	case order.head.Phase == orderrow.Taking:
 		order.handover.endHandover(&event.HandedOver{Because: "has not answered in time"})
 	default:
 		order.saga.decideNow()
@@ -287,17 +287,17 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 
 // decideNow decides with what has been granted so far.
 func (sg *saga) decideNow() {
-	if sg.head.Phase == Holding && sg.planner.isPolicyDropped() {
+	if sg.head.Phase == orderrow.Holding && sg.planner.isPolicyDropped() {
 		sg.requester.releaseClaims(orderrow.ResourceGranted, orderrow.ResourceClaimed)
 		sg.rows.SetPlan(nil)
 		sg.head.BecomeAsking()
 	}
-	if sg.head.Phase == Asking || sg.planner.isPolicyDropped() {
+	if sg.head.Phase == orderrow.Asking || sg.planner.isPolicyDropped() {
 		sg.planner.pinPolicy()
 	}
 	a := sg.planner.loadAttempt(slotInForce, countFree)
 	a.timedOut = true
-	if sg.head.Phase != Holding {
+	if sg.head.Phase != orderrow.Holding {
 		sg.head.Round = 0
 		a.clearParts()
 	}

@@ -7,7 +7,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/state"
 )
 
@@ -19,7 +19,7 @@ func TestSaleStories(t *testing.T) {
 }
 
 // Whether a sale was stored at level 5 or in the one row of level 6, its content lasts for the
-// return period and its number for [order.ReceiptLifetime].
+// return period and its number for [till.ReceiptLifetime].
 func TestReceiptOutlastsItsContent(t *testing.T) {
 	for _, level := range []uint64{5, 6} {
 		rig, err := operatortest.NewRigAt(level, 1, buildPlan(t), 20_000*state.Day)
@@ -47,7 +47,7 @@ func TestReceiptOutlastsItsContent(t *testing.T) {
 			check(rig.Step(state.Day))
 			var known, content bool
 			check(nil, rig.Rows("receipt", "shop/R1", func(_ *state.Table, _ string, row state.Visitable) {
-				r, isReceipt := row.(*order.Receipt)
+				r, isReceipt := row.(*till.Receipt)
 				known, content = known || isReceipt, content || !isReceipt || r.Content != nil
 			}))
 			if content != (day < 14) || known != (day <= 31) && day != 32 {
@@ -56,8 +56,8 @@ func TestReceiptOutlastsItsContent(t *testing.T) {
 			if day != 30 {
 				continue
 			}
-			if r := sell(1).Records; len(r) != 1 || operatortest.DeadLetterOf(r[0]).Code != order.CodeReceiptReused {
-				t.Errorf("level %d: the number's reuse gave %v; want %s", level, r, order.CodeReceiptReused)
+			if r := sell(1).Records; len(r) != 1 || operatortest.DeadLetterOf(r[0]).Code != till.CodeReceiptReused {
+				t.Errorf("level %d: the number's reuse gave %v; want %s", level, r, till.CodeReceiptReused)
 			}
 		}
 	}

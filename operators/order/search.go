@@ -57,7 +57,7 @@ func (sg *saga) advanceSearch() {
 		case step.Stock:
 			sg.askPlaces(step.Surveys)
 		case s.InShadow:
-			*s = Search{Question: s.Question, Offers: s.Offers, Shadow: sg.planner.chooseInShadow()}
+			*s = orderrow.Search{Question: s.Question, Offers: s.Offers, Shadow: sg.planner.chooseInShadow()}
 			sg.askPlaces(true)
 		default:
 			sg.claimPlan(a, choice)
@@ -159,7 +159,7 @@ func (sg *saga) needsEmptyShelves() bool {
 
 // forgetCapacities deletes the answers of the places that have left the market.
 func (sg *saga) forgetCapacities() {
-	sg.rows.DeleteResources(func(r *Resource) bool {
+	sg.rows.DeleteResources(func(r *orderrow.Resource) bool {
 		key := orderrow.ResourceOf(r.Key)
 		return !orderrow.IsStock(r.Key) && !hold.IsLoadsKey(key) && !sg.rows.Search.Frontier.IsNamed(key[:strings.LastIndexByte(key, '/')])
 	})

@@ -69,7 +69,7 @@ func (d *decision) releaseUnusedCapacities() {
 	}
 }
 
-func (d *decision) isGranted(r *Resource) bool {
+func (d *decision) isGranted(r *orderrow.Resource) bool {
 	if r.State == orderrow.ResourceClaimed && planted.Is("allocation: no answer in time taken for a grant") {
 		return r.Round == d.head.Round
 	}
@@ -141,7 +141,7 @@ func (d *decision) dropParts(s *skuDemand, fn func(p event.Part) bool) []event.H
 
 // isCapacityClaimed reports whether this round has claimed a parcel of a location, on any day.
 func (a *attempt) isCapacityClaimed(location string) bool {
-	return slices.ContainsFunc(a.rows.ListResources(nil, orderrow.KindCapacity), func(r *Resource) bool {
+	return slices.ContainsFunc(a.rows.ListResources(nil, orderrow.KindCapacity), func(r *orderrow.Resource) bool {
 		key := orderrow.ResourceOf(r.Key)
 		return r.Round == a.head.Round && key[:strings.LastIndexByte(key, '/')] == location
 	})

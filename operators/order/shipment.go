@@ -30,18 +30,18 @@ type shipping struct {
 	releaser    *releaser
 	watcher     *watcher
 	matcher     *matcher
-	documentLog *documentLog
+	documentLog *intake.DocumentLog
 
 	consignments   *consignmentBook
 	SettleCapacity operators.Out[event.HoldSettled]
 	Locations      operators.Broadcast[event.Location]
 	Products       operators.Broadcast[event.Product]
-	parcels        operators.Table[Parcel]
+	parcels        operators.Table[orderrow.Parcel]
 }
 
 // shipment collects what one parcel changes.
 type shipment struct {
-	p                         *Parked
+	p                         *intake.Parked
 	sent, elsewhere, replaced releaseBatch
 	sum                       total
 	repeats                   bool // its number is that of a parcel which is booked already
@@ -55,7 +55,7 @@ type shipment struct {
 }
 
 // applyShipment books the goods that have left, and ends their reservations.
-func (sh *shipping) applyShipment(p *Parked) (err error) {
+func (sh *shipping) applyShipment(p *intake.Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
 	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && sh.documentLog.IsReportedTwice(sh.c, p.Document)
 	if p.Location == "" && p.Time < sh.head.ReadExtras().MovedAt {
@@ -119,12 +119,12 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 	}
 	at := anyPart
 	if p.Location != "" {
-		at = func(r *ReservedPart) bool { return r.Location == p.Location }
+		at = func(r *orderrow.ReservedPart) bool { return r.Location == p.Location }
 	}
-	reservedThere := slices.ContainsFunc(lines, func(l Line) bool {
-		return slices.ContainsFunc(l.Parts, func(r ReservedPart) bool { return at(&r) })
+	reservedThere := slices.ContainsFunc(lines, func(l orderrow.Line) bool {
+		return slices.ContainsFunc(l.Parts, func(r orderrow.ReservedPart) bool { return at(&r) })
 	})
-	meant := (*Line).Reserved
+	meant := (*orderrow.Line).Reserved
 	if len(p.Lines) == 0 && !reservedThere {
 		meant = sh.rows.GuessShipped(lines, p.Location)
 	}
@@ -152,7 +152,7 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 	return changed, nil
 }
 
-func (sh *shipping) rejectShipment(l *Line, units, got int64) error {
+func (sh *shipping) rejectShipment(l *orderrow.Line, units, got int64) error {
 	if sh.level < feature.ShipmentsAsSent {
 		return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved there", l.Line, units, got)
 	}
@@ -160,7 +160,7 @@ func (sh *shipping) rejectShipment(l *Line, units, got int64) error {
 }
 
 // addShipped counts units of a line as shipped, and stores the line.
-func (sh *shipping) addShipped(s *shipment, l *Line, units int64, changed []event.Line) []event.Line {
+func (sh *shipping) addShipped(s *shipment, l *orderrow.Line, units int64, changed []event.Line) []event.Line {
 	if units == 0 {
 		return changed
 	}
@@ -173,7 +173,7 @@ func (sh *shipping) addShipped(s *shipment, l *Line, units int64, changed []even
 
 // shipUnreserved ships units that are not reserved at the shipment's location, and returns how many. They replace
 // the line's units in this order: those reserved elsewhere, backordered, expired, failed and cancelled. The rest is excess.
-func (sh *shipping) shipUnreserved(s *shipment, l *Line, units int64) int64 {
+func (sh *shipping) shipUnreserved(s *shipment, l *orderrow.Line, units int64) int64 {
 	from, known := s.findSource(s.sent.taken)
 	before := *l
 	got := sh.shipFormer(&s.sent, &s.elsewhere, l, units, s.p.Location)
@@ -211,7 +211,7 @@ func (s *shipment) findSource(taken []event.HoldPart) (from event.HoldPart, know
 }
 
 // noteUnreserved notes what a line has shipped that did not count as bought.
-func (s *shipment) noteUnreserved(before, l *Line, location string) {
+func (s *shipment) noteUnreserved(before, l *orderrow.Line, location string) {
 	if s.unreserved == nil {
 		s.unreserved = map[int64]event.ChangedLine{}
 	}
@@ -227,7 +227,7 @@ func (s *shipment) noteUnreserved(before, l *Line, location string) {
 
 // addUnclaimed adds units that no claim holds. Those of one line share a message, since an SKU counts each
 // line and place of a document once.
-func (u *releaseBatch) addUnclaimed(l *Line, part event.HoldPart) {
+func (u *releaseBatch) addUnclaimed(l *orderrow.Line, part event.HoldPart) {
 	part.Line = l.Line
 	if last := len(u.claims) - 1; last >= 0 && u.claims[last].attempt == 0 && u.claims[last].parts[0].Line == l.Line {
 		u.claims[last].parts = append(u.claims[last].parts, part)
@@ -239,7 +239,7 @@ func (u *releaseBatch) addUnclaimed(l *Line, part event.HoldPart) {
 // shipWithoutStock lets fees and discounts go with the first goods, since no warehouse lists them.
 func (sh *shipping) shipWithoutStock(s *shipment, changed []event.Line) []event.Line {
 	lines := sh.rows.CopyLines()
-	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.RoomFor(intake.KindShipped) > 0 })) {
+	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l orderrow.Line) bool { return !l.WithoutStock && l.RoomFor(intake.KindShipped) > 0 })) {
 		return changed
 	}
 	for i := range lines {
@@ -274,8 +274,8 @@ func (sh *shipping) recordShipment(s *shipment) error {
 		sh.countParcel(s, location)
 	}
 	return cmp.Or(
-		sh.notifier.notifyCustomer(&Parked{Time: p.Time, Document: p.Document + " replaces"}, "order.cancelled", s.removed),
-		sh.notifier.notifyCustomer(&Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, s.added),
+		sh.notifier.notifyCustomer(&intake.Parked{Time: p.Time, Document: p.Document + " replaces"}, "order.cancelled", s.removed),
+		sh.notifier.notifyCustomer(&intake.Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, s.added),
 	)
 }
 

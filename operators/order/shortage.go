@@ -43,7 +43,7 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	if s.resource.Fault != "" {
 		return "fault:" + s.resource.Fault
 	}
-	if s.resource.State == orderrow.ResourceAsked || a.timedOut && a.rows.Search != nil && a.head.Phase != Holding {
+	if s.resource.State == orderrow.ResourceAsked || a.timedOut && a.rows.Search != nil && a.head.Phase != orderrow.Holding {
 		return whyTimedOut
 	}
 	if len(s.Offers) == 0 && s.Survey == nil && len(s.Listed) == 0 {

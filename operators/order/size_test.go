@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
 )
@@ -88,7 +89,7 @@ func TestLargeOrders(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, l := range answer.(*order.State).Lines {
+			for _, l := range answer.(*orderrow.State).Lines {
 				want := int64(2)
 				if l.Line == 7 {
 					want = 1
@@ -116,7 +117,7 @@ func TestLargeOrderOfSomebody(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, l := range answer.(*order.State).Lines {
+	for _, l := range answer.(*orderrow.State).Lines {
 		if l.Shipped != 2 || l.Returned != 2 {
 			t.Fatalf("line %+v; want it shipped and returned", l)
 		}
@@ -147,7 +148,7 @@ func TestLargeOrderLosesUnits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := answer.(*order.State); a.State != order.Decided || a.Reserved != lines {
+	if a := answer.(*orderrow.State); a.State != orderrow.Decided || a.Reserved != lines {
 		t.Errorf("the order is %s with %d units reserved; want it decided, with one of each line", a.State, a.Reserved)
 	}
 }
@@ -174,7 +175,7 @@ func wantExplanation(t *testing.T, rig *operatortest.Rig, lines int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := answer.(*order.State).Decisions[0].ID
+	first := answer.(*orderrow.State).Decisions[0].ID
 	answer, err = rig.Query(ordering.StageAllocation, "decision", "O1", &order.DecisionQuestion{ID: first})
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +204,7 @@ func TestSmallOrderOfManyPlaces(t *testing.T) {
 	tell(t, rig, "order.rejected", &event.OrderRejected{Order: "O1", Document: "R1", Location: "p0"}) // later attempts ask by message
 	rows := 0
 	err := rig.Rows(ordering.StageAllocation, "O1", func(table *state.Table, row string, value state.Visitable) {
-		switch head, isHead := value.(*order.Head); {
+		switch head, isHead := value.(*orderrow.Head); {
 		case isHead && head.Small != nil:
 			t.Error("the order still is a small one; want more places in this test")
 		case table.Name == "lines":
@@ -220,7 +221,7 @@ func TestSmallOrderOfManyPlaces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, l := range answer.(*order.State).Lines {
+	for i, l := range answer.(*orderrow.State).Lines {
 		if l.Line != int64(i+1) || l.Shipped != 2 {
 			t.Errorf("line %+v; want line %d shipped whole", l, i+1)
 		}

@@ -53,7 +53,7 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 		if err != nil {
 			return nil, err
 		}
-		l := &Line{Line: number, SKU: sub.SKU, UnitPrice: price, Decimals: sub.Decimals, Replaces: sub.Replaces}
+		l := &orderrow.Line{Line: number, SKU: sub.SKU, UnitPrice: price, Decimals: sub.Decimals, Replaces: sub.Replaces}
 		before := *l
 		from.Quantity, sh.head.Lines = sub.Quantity, sh.head.Lines+1
 		s.sent.addUnclaimed(l, from)
@@ -69,7 +69,7 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []event.HoldPart, paid state.Decimal, err error) {
 	given, err := sh.matcher.spreadLines([]event.Line{{SKU: sku, Quantity: units}}, intake.KindShipped)
 	if err != nil {
-		return nil, 0, operators.Rejectf(CodeLineUnknown, "the order has no SKU %q to replace", sku)
+		return nil, 0, operators.Rejectf(trade.CodeLineUnknown, "the order has no SKU %q to replace", sku)
 	}
 	cancelled, released := sh.totals.newTotal(trade.OutcomeCancelled), sh.totals.newTotal(trade.OutcomeReleased)
 	for _, g := range given {
@@ -78,7 +78,7 @@ func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []
 			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.RoomFor(intake.KindShipped)-l.Unshipped)
 		}
 		rest := g.Quantity
-		for _, at := range []func(*ReservedPart) bool{func(r *ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {
+		for _, at := range []func(*orderrow.ReservedPart) bool{func(r *orderrow.ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {
 			rest -= s.replaced.takeParts(&l, rest, false, at)
 			taken = append(taken, s.replaced.taken...)
 		}

@@ -41,12 +41,12 @@ func TestEveryTermIsStored(t *testing.T) {
 		if tag == "buyer" || field.Name == "Lines" {
 			continue
 		}
-		holders := []holder{new(State)}
+		holders := []holder{new(orderrow.State)}
 		if field.Name != "Reservation" { // the head notes it when it is asked for its units
-			holders = append(holders, new(Head))
+			holders = append(holders, new(orderrow.Head))
 		}
 		if tag != "fixed" {
-			holders = append(holders, new(Edit))
+			holders = append(holders, new(terms.ParkedEdit))
 		}
 		var set terms.Terms
 		setExample(t, reflect.ValueOf(&set).Elem().FieldByName(field.Name))
@@ -66,7 +66,7 @@ func TestEveryTermIsStored(t *testing.T) {
 func TestEveryFieldOfALineIsStored(t *testing.T) {
 	var want event.Line
 	setExample(t, reflect.ValueOf(&want).Elem())
-	if got := ListOrdered([]Line{orderrow.NewLine(&want)}); len(got) != 1 || got[0] != want {
+	if got := ListOrdered([]orderrow.Line{orderrow.NewLine(&want)}); len(got) != 1 || got[0] != want {
 		t.Errorf("the line is read as %+v; want %+v", got, want)
 	}
 }

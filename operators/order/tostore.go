@@ -10,7 +10,7 @@ import (
 )
 
 // sendToStore books a shipment to the store of a pickup; see consignment.go.
-func (sh *shipping) sendToStore(p *Parked) error {
+func (sh *shipping) sendToStore(p *intake.Parked) error {
 	if len(p.Substitutes) > 0 {
 		return operators.Rejectf(CodeSubstituteInvalid, "send substitutes to the store with stock.transferred, and name them in order.collected")
 	}
@@ -49,7 +49,7 @@ func (sh *shipping) sendToStore(p *Parked) error {
 	revived.emit()
 	sh.changes.publishChange(event.OrderChanged{Change: event.ChangeSentToStore, At: p.Time, Document: p.Document, Location: store,
 		Lines: k.lines, Transfer: event.NameConsignment(sh.c.Key(), k.atStore.Attempt)})
-	return sh.notifier.notifyCustomer(&Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.unlost)
+	return sh.notifier.notifyCustomer(&intake.Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.unlost)
 }
 
 // isConsignment reports whether the last shipment with a document went to the store.
@@ -61,14 +61,14 @@ func (vd *voider) isConsignment(document string) (is bool) {
 }
 
 // voidConsignment puts goods that were on their way back on their shelves, and allocates them again.
-func (vd *voider) voidConsignment(p *Parked) error {
+func (vd *voider) voidConsignment(p *intake.Parked) error {
 	claims, source := vd.consignments.voidGoods(vd.c, p.Document, p.Time)
 	if len(claims) == 0 {
 		return operators.Rejectf(CodeVoidExceeds, "shipment %q has arrived at the store", p.Document)
 	}
 	u, released := vd.releaser.newReleaseBatch(), vd.totals.newTotal(trade.OutcomeReleased)
 	for _, l := range vd.rows.CopyLines() {
-		units := u.takeParts(&l, l.Reserved(), true, func(r *ReservedPart) bool { return claims[r.Attempt] })
+		units := u.takeParts(&l, l.Reserved(), true, func(r *orderrow.ReservedPart) bool { return claims[r.Attempt] })
 		released.addLine(units, l.UnitPrice, l.Decimals)
 		vd.rows.AddDemand(&l, units, false)
 	}

@@ -3,6 +3,7 @@ package order
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -55,7 +56,7 @@ func (t *total) emit() {
 }
 
 // addDifference adds the change in a line's uncancelled units to a total.
-func addDifference(sum *event.TotalsAdded, before, after *Line) {
+func addDifference(sum *event.TotalsAdded, before, after *orderrow.Line) {
 	was, is := before.Quantity-before.Cancelled, after.Quantity-after.Cancelled
 	sum.Lines += min(1, after.Quantity) - min(1, before.Quantity)
 	if min(before.UnitPrice, after.UnitPrice) >= 0 { // a discount is no unit
@@ -73,7 +74,7 @@ func (ts *totalSender) correctTotal(outcome string, sum event.TotalsAdded) {
 }
 
 // restoreUnits adds units to a line that have left although the order does not ask for them, or no longer.
-func (ts *totalSender) restoreUnits(l *Line, units int64) {
+func (ts *totalSender) restoreUnits(l *orderrow.Line, units int64) {
 	before, sum := *l, event.TotalsAdded{}
 	l.Quantity += units
 	addDifference(&sum, &before, l)

@@ -52,7 +52,7 @@ func isFulfilment(kind string) bool {
 }
 
 // Apply applies, parks or refuses an event whose turn has come, without asking an [Interceptor].
-func (o *Order) Apply(p *Parked) error {
+func (o *Order) Apply(p *intake.Parked) error {
 	switch judgeEvent(o.head.Kind(), o.head.Phase, p.Kind) {
 	case verdictPark:
 		return o.parkEvent(p)
@@ -63,7 +63,7 @@ func (o *Order) Apply(p *Parked) error {
 	}
 }
 
-func (o *Order) parkEvent(p *Parked) error {
+func (o *Order) parkEvent(p *intake.Parked) error {
 	known := o.head.Phase != orderrow.Unplaced
 	if err := o.parking.ParkEvent(o.c, p, known); err != nil {
 		return err
@@ -73,7 +73,7 @@ func (o *Order) parkEvent(p *Parked) error {
 }
 
 // refuseEvent tells the sender why [judgeEvent] has refused an event.
-func (o *Order) refuseEvent(p *Parked) error {
+func (o *Order) refuseEvent(p *intake.Parked) error {
 	switch p.Kind {
 	case intake.KindEdited:
 		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", o.c.Key())

@@ -34,11 +34,11 @@ const (
 type versionLog struct {
 	*call
 	rows        *orderrow.Rows
-	parking     *parking
-	documentLog *documentLog
+	parking     *intake.Parking
+	documentLog *intake.DocumentLog
 
-	documents operators.Table[Document]
-	versions  operators.Table[Version]
+	documents operators.Table[intake.Document]
+	versions  operators.Table[orderrow.Version]
 	sentLines operators.Table[SentLine]
 }
 
@@ -57,7 +57,7 @@ type repeat struct {
 	terms.Repeat
 	terms        terms.Terms
 	id           uint64 // hash of the event's id
-	sent, newest Version
+	sent, newest orderrow.Version
 	sentLines    map[int64]SentLine // by number; set if the event was completed with the other lines
 	hasLaterLine bool               // the event has raised the time of one of those lines
 }
@@ -104,7 +104,7 @@ func (vl *versionLog) hasSeen(kind string, hash uint64) bool {
 }
 
 // findLatestTime returns the time before which a version is overtaken by the newest.
-func (vl *versionLog) findLatestTime(newest *Version) state.Time {
+func (vl *versionLog) findLatestTime(newest *orderrow.Version) state.Time {
 	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
 	latest := max(newest.Time, retried.Time, vl.documentLog.LatestClosing(vl.c))
 	if vl.head.IsReservation() { // a version from before its end must not revive it
@@ -114,7 +114,7 @@ func (vl *versionLog) findLatestTime(newest *Version) state.Time {
 }
 
 // hasOvertaken reports whether the order has a version that is later than a cancellation with if_open.
-func (vl *versionLog) hasOvertaken(p *Parked) bool {
+func (vl *versionLog) hasOvertaken(p *intake.Parked) bool {
 	newest := vl.readVersion()
 	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
 	return p.IsOvertaken(max(newest.Time, retried.Time))
@@ -124,16 +124,16 @@ func (vl *versionLog) hasOvertaken(p *Parked) bool {
 // between still on its way.
 func (vl *versionLog) noteLaterRetry(r *repeat) {
 	vl.storeSentLines(r)
-	vl.documents.Set(vl.c, versionRow(kindVersionContent, r.sent.Content), Document{Time: r.sent.Time})
-	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), Document{Time: r.sent.Time})
+	vl.documents.Set(vl.c, versionRow(kindVersionContent, r.sent.Content), intake.Document{Time: r.sent.Time})
+	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), intake.Document{Time: r.sent.Time})
 }
 
 // recordEvent remembers the event of a version, so that it counts once.
 func (vl *versionLog) recordEvent(r *repeat) {
 	if r.Reopens() {
-		vl.documents.Set(vl.c, intake.DocumentRow(intake.KindReopened, ""), Document{Time: r.sent.Time})
+		vl.documents.Set(vl.c, intake.DocumentRow(intake.KindReopened, ""), intake.Document{Time: r.sent.Time})
 	}
-	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), Document{Time: r.sent.Time})
+	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), intake.Document{Time: r.sent.Time})
 }
 
 // recordOvertaken remembers a version that has come too late to take effect.
@@ -143,7 +143,7 @@ func (vl *versionLog) recordOvertaken(r *repeat) {
 }
 
 // recordNewest makes an event the order's newest version, and returns the edit that brings the order to it.
-func (vl *versionLog) recordNewest(r *repeat) *Parked {
+func (vl *versionLog) recordNewest(r *repeat) *intake.Parked {
 	vl.recordEvent(r)
 	vl.recordReplaced(&r.newest)
 	vl.storeSentLines(r)
@@ -151,23 +151,23 @@ func (vl *versionLog) recordNewest(r *repeat) *Parked {
 	v.Edits, v.Applied = r.newest.Edits+1, r.newest.Applied
 	v.Removed = r.newest.Removed
 	vl.versions.Set(vl.c, orderrow.VersionKey, v)
-	edit := &Edit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
+	edit := &terms.ParkedEdit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
 	edit.StoreTerms(&r.terms)
-	return &Parked{Kind: intake.KindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
+	return &intake.Parked{Kind: intake.KindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
 }
 
 func versionRow(kind string, hash uint64) string {
 	return intake.DocumentRow(kind, operators.RowNumber(hash))
 }
 
-func (vl *versionLog) recordReplaced(v *Version) {
-	vl.documents.Set(vl.c, versionRow(kindVersionGoods, v.Goods), Document{Time: v.Time})
-	vl.documents.Set(vl.c, versionRow(kindVersionContent, v.Content), Document{Time: v.Time})
+func (vl *versionLog) recordReplaced(v *orderrow.Version) {
+	vl.documents.Set(vl.c, versionRow(kindVersionGoods, v.Goods), intake.Document{Time: v.Time})
+	vl.documents.Set(vl.c, versionRow(kindVersionContent, v.Content), intake.Document{Time: v.Time})
 }
 
 // readVersion returns the newest version. The first is derived from the order, so that placing
 // one need not hash it.
-func (vl *versionLog) readVersion() Version {
+func (vl *versionLog) readVersion() orderrow.Version {
 	if v, edited := vl.versions.Get(vl.r, orderrow.VersionKey); edited {
 		return v
 	}
@@ -176,9 +176,9 @@ func (vl *versionLog) readVersion() Version {
 	return newVersion(&t, vl.head.Placed)
 }
 
-func newVersion(t *terms.Terms, at state.Time) Version {
+func newVersion(t *terms.Terms, at state.Time) orderrow.Version {
 	h := t.Hash()
-	return Version{Time: at, Goods: h.Goods, Content: h.Content}
+	return orderrow.Version{Time: at, Goods: h.Goods, Content: h.Content}
 }
 
 // findCancellation reports whether the order is cancelled, or has a cancellation parked, and in both cases only if

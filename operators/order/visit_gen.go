@@ -8,8 +8,10 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/statistics/journal"
@@ -45,7 +47,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.DecideCapacity = operators.Emits[event.HoldDecided](d, "capacity.hold.decided")
 	o.ReleaseCapacity = operators.Emits[event.HoldReleased](d, "capacity.hold.released")
 	o.SettleCapacity = operators.Emits[event.HoldSettled](d, "capacity.hold.settled")
-	o.ClaimReturn = operators.Emits[ReturnClaimed](d, "return.claimed")
+	o.ClaimReturn = operators.Emits[till.ReturnClaimed](d, "return.claimed")
 	o.ClaimReturn.Since = feature.TillReceipts
 	o.Resume = operators.Emits[Resumed](d, "event.resumed")
 	o.Decided = operators.Emits[event.AllocationDecided](d, "allocation.decided")
@@ -167,30 +169,30 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Rates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.Numbers = operators.Reads[placeset.Number](d, "place_numbers")
 	o.Acceptances = operators.Reads[event.Acceptance](d, "acceptances")
-	o.heads = operators.Keeps[Head](d, "heads", operators.Main(), operators.Lifetime(Lifetime))
+	o.heads = operators.Keeps[orderrow.Head](d, "heads", operators.Main(), operators.Lifetime(Lifetime))
 	o.buyerKeys = operators.Keeps[BuyerKey](d, "buyer_key", operators.Inline(), operators.MaxRows(1), operators.Lifetime(event.BuyerRetention), operators.Erase("by_handler"))
 	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), operators.Lifetime(Lifetime), operators.Erase("remains"))
-	o.lineRows = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
-	o.demandRows = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
-	o.resourceRows = operators.Keeps[Resource](d, "resources", operators.MaxRows(maxResources), operators.Lifetime(Lifetime))
-	o.plans = operators.Keeps[Plan](d, "plans", operators.MaxRows(1), operators.Lifetime(Lifetime))
-	o.searches = operators.Keeps[Search](d, "searches", operators.MaxRows(1), operators.Lifetime(Lifetime))
-	o.parcels = operators.Keeps[Parcel](d, "parcels", operators.Lifetime(Lifetime))
-	o.rejections = operators.Keeps[Rejection](d, "rejections", operators.Lifetime(Lifetime))
-	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentLifetime))
-	o.versions = operators.Keeps[Version](d, "versions", operators.MaxRows(1), operators.Lifetime(Lifetime))
+	o.lineRows = operators.Keeps[orderrow.Line](d, "lines", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
+	o.demandRows = operators.Keeps[orderrow.Demand](d, "demands", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
+	o.resourceRows = operators.Keeps[orderrow.Resource](d, "resources", operators.MaxRows(maxResources), operators.Lifetime(Lifetime))
+	o.plans = operators.Keeps[orderrow.Plan](d, "plans", operators.MaxRows(1), operators.Lifetime(Lifetime))
+	o.searches = operators.Keeps[orderrow.Search](d, "searches", operators.MaxRows(1), operators.Lifetime(Lifetime))
+	o.parcels = operators.Keeps[orderrow.Parcel](d, "parcels", operators.Lifetime(Lifetime))
+	o.rejections = operators.Keeps[orderrow.Rejection](d, "rejections", operators.Lifetime(Lifetime))
+	o.documents = operators.Keeps[intake.Document](d, "documents", operators.Lifetime(intake.DocumentLifetime))
+	o.versions = operators.Keeps[orderrow.Version](d, "versions", operators.MaxRows(1), operators.Lifetime(Lifetime))
 	o.sentLines = operators.Keeps[SentLine](d, "sent_lines", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
-	o.removals = operators.Keeps[Removal](d, "removals", operators.Lifetime(DocumentLifetime))
-	o.parked = operators.Keeps[Parked](d, "parked", operators.Lifetime(ParkedLifetime))
+	o.removals = operators.Keeps[Removal](d, "removals", operators.Lifetime(intake.DocumentLifetime))
+	o.parked = operators.Keeps[intake.Parked](d, "parked", operators.Lifetime(ParkedLifetime))
 	o.decisions = operators.Keeps[Explanation](d, "packed_decisions", operators.Inline(), operators.Lifetime(ExplanationLifetime))
 	o.explanations = operators.Keeps[Explanation](d, "explanations", operators.Lifetime(ExplanationLifetime))
-	o.deliveries = operators.Keeps[Deliveries](d, "deliveries", operators.Lifetime(ExplanationLifetime))
-	o.progress = operators.Keeps[Progress](d, "progress", operators.Lifetime(Lifetime))
+	o.deliveries = operators.Keeps[orderrow.Deliveries](d, "deliveries", operators.Lifetime(ExplanationLifetime))
+	o.progress = operators.Keeps[orderrow.Progress](d, "progress", operators.Lifetime(Lifetime))
 	o.history = operators.Keeps[event.OrderChanged](d, "history", operators.Lifetime(Lifetime))
 	o.furtherIDs = operators.Keeps[FurtherID](d, "further_ids", operators.Lifetime(ExplanationLifetime))
 	o.parcelEntries = operators.Keeps[HistoryEntry](d, "parcel_entries", operators.Lifetime(Lifetime))
 	o.parkedSteps = operators.Keeps[intake.Step](d, "parked_step", operators.MaxRows(1), operators.Lifetime(ParkedLifetime))
-	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
+	o.legacyDecisions = operators.Keeps[explanation.Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueAttempt)
 	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.expireReservations)

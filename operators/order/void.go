@@ -25,7 +25,7 @@ const (
 // voidShipment leads to [voider.applyVoid], once the order is decided. A number may be shipped and voided
 // several times, so a void is a repeat unless a shipment has come since the last.
 func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) error {
-	p := &Parked{Kind: intake.KindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
+	p := &intake.Parked{Kind: intake.KindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
 	shipped, voided := o.documentLog.LatestDocument(c, intake.KindShipped, e.Document), o.documentLog.LatestDocument(c, intake.KindVoided, e.Document)
 	switch {
 	case shipped == 0 || voided == 0 && p.Time < shipped:
@@ -36,7 +36,7 @@ func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) 
 			return operators.ErrDuplicate
 		}
 	}
-	o.documents.Set(c, intake.DocumentRow(intake.KindVoided, e.Document), Document{Time: p.Time})
+	o.documents.Set(c, intake.DocumentRow(intake.KindVoided, e.Document), intake.Document{Time: p.Time})
 	return o.applyOrPark(c, p)
 }
 
@@ -52,16 +52,16 @@ type voider struct {
 	releaser    *releaser
 	saga        *saga
 	matcher     *matcher
-	documentLog *documentLog
+	documentLog *intake.DocumentLog
 	decisionLog *decisionLog
 
 	consignments *consignmentBook
 	MoveGoods    operators.Out[event.GoodsMoved]
-	documents    operators.Table[Document]
+	documents    operators.Table[intake.Document]
 }
 
 // applyVoid puts a shipment's goods back on their shelves, and allocates the ordered ones again.
-func (vd *voider) applyVoid(p *Parked) (err error) {
+func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 	if err := vd.checkVoid(p); err != nil {
 		return err
 	}
@@ -86,8 +86,8 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 		}
 		before, excess := l, min(c.Quantity-c.Cancelled, l.Excess)
 		l.Shipped, l.Quantity, l.Excess, l.Cancelled = l.Shipped-c.Quantity, l.Quantity-excess, l.Excess-excess, l.Cancelled+c.Cancelled
-		addDifference(&unshipped, &Line{Quantity: c.Quantity, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
-		addDifference(&ordered, &Line{Quantity: before.Quantity, UnitPrice: l.UnitPrice}, &Line{Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+		addDifference(&unshipped, &orderrow.Line{Quantity: c.Quantity, UnitPrice: l.UnitPrice}, &orderrow.Line{Decimals: l.Decimals})
+		addDifference(&ordered, &orderrow.Line{Quantity: before.Quantity, UnitPrice: l.UnitPrice}, &orderrow.Line{Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 		removed = l.AppendNotice(removed, excess+c.Cancelled, l.UnitPrice)
 		for _, part := range c.Parts {
 			vd.MoveGoods.Emit(vd.c, l.SKU, &event.GoodsMoved{SKU: l.SKU, Kind: "void", Document: intake.NameVoid(vd.c, p.Document), Location: part.Location, Pool: part.Pool, Quantity: part.Quantity, Time: p.Time})
@@ -101,14 +101,14 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 		l, _ := vd.rows.ReadLine(c.Line)
 		units := orderrow.TakeUnits(&l.Substituted, c.Quantity)
 		l.Cancelled -= units
-		addDifference(&uncancelled, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
+		addDifference(&uncancelled, &orderrow.Line{Quantity: units, UnitPrice: l.UnitPrice}, &orderrow.Line{Decimals: l.Decimals})
 		added = l.AppendNotice(added, units, l.UnitPrice)
 		vd.rows.AddDemand(&l, units, false)
 	}
 	feesReturn := vd.head.ReadExtras().WithoutStock && !vd.rows.HasShipped() // they have gone with the first goods
 	for _, l := range vd.rows.CopyLines() {
 		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && feesReturn {
-			addDifference(&unshipped, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+			addDifference(&unshipped, &orderrow.Line{Quantity: units, UnitPrice: l.UnitPrice}, &orderrow.Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
 			fees = l.AppendNotice(fees, units, l.UnitPrice)
 			vd.rows.SetLine(&l)
@@ -134,14 +134,14 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 	}
 	document := p.Document + " voided " + p.Time.String()
 	return cmp.Or(
-		vd.notifier.notifyCustomer(&Parked{Time: p.Time, Document: document}, "order.cancelled", removed),
-		vd.notifier.notifyCustomer(&Parked{Time: vd.head.Placed, Document: document + " adds"}, factPlaced, added),
+		vd.notifier.notifyCustomer(&intake.Parked{Time: p.Time, Document: document}, "order.cancelled", removed),
+		vd.notifier.notifyCustomer(&intake.Parked{Time: vd.head.Placed, Document: document + " adds"}, factPlaced, added),
 	)
 }
 
 // checkVoid refuses a void whose lines or location are not those of a shipment with its number. A shipment that
 // has left them out is matched by any.
-func (vd *voider) checkVoid(p *Parked) error {
+func (vd *voider) checkVoid(p *intake.Parked) error {
 	meant := *p
 	if len(p.Lines) > 0 {
 		_, given, err := vd.matcher.matchLines(p)
@@ -150,7 +150,7 @@ func (vd *voider) checkVoid(p *Parked) error {
 		}
 		meant.Lines = given
 	}
-	sent, found, unlisted := intake.HashDocument(p), intake.HashDocument(&meant), intake.HashDocument(&Parked{})
+	sent, found, unlisted := intake.HashDocument(p), intake.HashDocument(&meant), intake.HashDocument(&intake.Parked{})
 	anyGoods := len(p.Lines) == 0 || vd.listsSubstitutedParcel(&meant)
 	for _, d := range vd.documentLog.ListDocuments(vd.c, intake.KindShipped, p.Document) {
 		goods, place := d.Content|intake.PlaceBits, d.Content&intake.PlaceBits
@@ -164,7 +164,7 @@ func (vd *voider) checkVoid(p *Parked) error {
 
 // listsSubstitutedParcel reports whether a void lists the goods of a shipment that had substitutes, with or without
 // these. The shipment's hash can't tell, since a void does not say what they replaced.
-func (vd *voider) listsSubstitutedParcel(p *Parked) bool {
+func (vd *voider) listsSubstitutedParcel(p *intake.Parked) bool {
 	shipped, substituted := vd.findShipment(p.Document)
 	listed, all, ordered := map[string]int64{}, map[string]int64{}, map[string]int64{}
 	for _, g := range p.Lines {
@@ -202,9 +202,9 @@ const maxInferredAttempts = 64
 
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
 // would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
-func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
-	at, others := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
-	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *Document) bool {
+func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, err error) {
+	at, others := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+intake.DocumentLifetime
+	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *intake.Document) bool {
 		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(intake.KindShipped, p.Document)
 		return !others
 	})

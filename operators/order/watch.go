@@ -20,7 +20,7 @@ type watcher struct {
 	shared *sharedCache
 
 	misses      operators.Table[deadline.Miss]
-	progress    operators.Table[Progress]
+	progress    operators.Table[orderrow.Progress]
 	expiryTimer operators.Timer
 }
 
@@ -82,7 +82,7 @@ func (w *watcher) notePromise(promise state.Time) {
 
 func (w *watcher) restartDeadlines() {
 	now := operators.Present(w.c)
-	w.rows.EditParts(func(p *ReservedPart) {
+	w.rows.EditParts(func(p *orderrow.ReservedPart) {
 		if !w.head.IsInherited(p) {
 			p.Since = now
 		}
@@ -90,14 +90,14 @@ func (w *watcher) restartDeadlines() {
 }
 
 // listDeadlines returns the order's deadlines, and forgets the misses that are none any more.
-func (w *watcher) listDeadlines() []deadline.Deadline {
+func (w *watcher) listDeadlines() []orderrow.Deadline {
 	list := w.shared.load().deadlines.ListDeadlines(w.c, w.rows)
 	w.dropMisses(list)
 	return list
 }
 
 // dropMisses deletes all misses but those of some deadlines that have passed.
-func (w *watcher) dropMisses(open []deadline.Deadline) {
+func (w *watcher) dropMisses(open []orderrow.Deadline) {
 	if !w.misses.HasRows(w.c) || planted.Is("deadline: a miss outlasts its task") {
 		return
 	}
@@ -109,7 +109,7 @@ func (w *watcher) dropMisses(open []deadline.Deadline) {
 }
 
 // findNext returns when there is next something to do: an alert, a move, or the expiry.
-func (w *watcher) findNext(list []deadline.Deadline) state.Time {
+func (w *watcher) findNext(list []orderrow.Deadline) state.Time {
 	next := w.head.Expiry
 	for i := range list {
 		d := &list[i]
@@ -143,7 +143,7 @@ const promptDecision = 10 * state.Second
 // dateParts gives the decision's parts the times that their deadlines count from. After a first decision it returns
 // the earliest deadline, which it has at hand without a look at the order's rows.
 func (d *decision) dateParts(present, expires state.Time) (due state.Time) {
-	common := ReservedPart{Attempt: d.head.Attempt, Expires: expires}
+	common := orderrow.ReservedPart{Attempt: d.head.Attempt, Expires: expires}
 	if d.head.Attempt > 1 || present > d.head.Placed+promptDecision {
 		common.Since = present
 	}

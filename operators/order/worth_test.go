@@ -43,7 +43,7 @@ func returnLines(lines ...event.Line) worthStep {
 }
 
 // sendSteps returns the codes of the dead letters, each after the number of its step.
-func (s till) sendSteps(steps ...worthStep) (codes string) {
+func (s tillRig) sendSteps(steps ...worthStep) (codes string) {
 	s.t.Helper()
 	for i, step := range steps {
 		if code := s.sendEvent(step.kind, step.event); code != "" {
@@ -56,14 +56,14 @@ func (s till) sendSteps(steps ...worthStep) (codes string) {
 	return codes
 }
 
-func openDepot(t *testing.T, level uint64) till {
+func openDepot(t *testing.T, level uint64) tillRig {
 	s := newTill(t, level, 1)
 	s.sendSteps(worthStep{"stock.counted", &event.StockCounted{SKU: "A", Location: "depot", Quantity: event.MaxQuantity}},
 		worthStep{"product", &event.Product{SKU: "BOX", Parts: []event.BundlePart{{SKU: "A", Quantity: 1000}}}})
 	return s
 }
 
-func (s till) readTotal(outcome string) string {
+func (s tillRig) readTotal(outcome string) string {
 	s.t.Helper()
 	answer, err := s.Query("totals", "totals", "IDR", &statistics.TotalsQuestion{Outcome: outcome})
 	if err != nil || answer == nil {

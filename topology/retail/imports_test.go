@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -308,7 +309,7 @@ func TestImportedReservationsHaveNoDeadlines(t *testing.T) {
 		s.importRow("applied", state.Day, "order.imported", orderPots("A", 3, event.OpenLine{Reserved: []event.Part{{Location: "quay", Quantity: 3}}}))
 		s.sendLive("order.cancelled", &event.OrderCancelled{Order: "A", Lines: listPots(1)}) // which works the deadlines out
 		s.wantPublished(5*state.Day, "allocation.released")
-		if got := s.ask("allocation", "order", "A", new(order.Question)).(*order.State); len(got.Deadlines)+len(got.Risks) > 0 {
+		if got := s.ask("allocation", "order", "A", new(order.Question)).(*orderrow.State); len(got.Deadlines)+len(got.Risks) > 0 {
 			t.Errorf("A has the deadlines %v and the risks %v; want none", got.Deadlines, got.Risks)
 		}
 	})

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
 )
@@ -234,7 +235,7 @@ func liveImported(s *largeShop) {
 // wantExplained checks that an order and its first decision show all lines.
 func (s *largeShop) wantExplained(number string) {
 	s.t.Helper()
-	a := s.ask(ordering.StageAllocation, "order", number, &order.Question{Explained: true}).(*order.State)
+	a := s.ask(ordering.StageAllocation, "order", number, &order.Question{Explained: true}).(*orderrow.State)
 	for _, id := range s.decisionIDs {
 		d, _ := s.ask(ordering.StageAllocation, "decision", number, &order.DecisionQuestion{ID: id}).(*order.DecisionState)
 		if d == nil || len(d.Lines) != s.lines || len(a.Lines) != s.lines {

@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -130,7 +131,7 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 	return submitAndRead(ctx, a.cluster, "edit of order "+in.Order, e, readOrder)
 }
 
-func isAtRest(s *order.State) bool { return s.State == order.Decided && s.Parked == 0 }
+func isAtRest(s *orderrow.State) bool { return s.State == orderrow.Decided && s.Parked == 0 }
 
 // placeReservation responds with the reservation once it is decided. Its number makes asking again safe.
 func (a *changeAPI) placeReservation(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {

@@ -11,6 +11,8 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -25,11 +27,11 @@ func shop(reply connectors.Reply) *fake {
 		OnFind:   func(string) (string, string, error) { return "allocation", "W-1", nil },
 		OnAsk: func(_, query, _ string, q state.Visitable, _ connectors.Consistency) (state.Visitable, uint64, error) {
 			if query == "decision" {
-				return &order.DecisionState{Order: "W-1", Decision: order.DecisionRow{ID: q.(*order.DecisionQuestion).ID}}, 9, nil
+				return &order.DecisionState{Order: "W-1", Decision: explanation.DecisionRow{ID: q.(*order.DecisionQuestion).ID}}, 9, nil
 			}
-			return &order.State{Order: "W-1", Currency: "CNY", Origin: event.Origin{Channel: "own_online", Location: "web"},
-				Lines:     []order.Line{{Line: 1, SKU: "glasses-7", Quantity: 2, UnitPrice: 899 * state.One}},
-				Decisions: []order.DecisionRow{{ID: "d-1"}, {ID: "d-2"}}}, 9, nil
+			return &orderrow.State{Order: "W-1", Currency: "CNY", Origin: event.Origin{Channel: "own_online", Location: "web"},
+				Lines:     []orderrow.Line{{Line: 1, SKU: "glasses-7", Quantity: 2, UnitPrice: 899 * state.One}},
+				Decisions: []explanation.DecisionRow{{ID: "d-1"}, {ID: "d-2"}}}, 9, nil
 		},
 	}
 }

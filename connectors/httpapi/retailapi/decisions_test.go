@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/state"
 )
 
@@ -17,7 +18,7 @@ func TestDecision(t *testing.T) {
 			if stage != "allocation" || query != "decision" || key != "536365" || q.(*order.DecisionQuestion).ID != "d-1" {
 				t.Errorf("asked %s?%s of %q: %+v", stage, query, key, q)
 			}
-			return &order.DecisionState{Order: key, Decision: order.DecisionRow{ID: "d-1"}}, 7, nil
+			return &order.DecisionState{Order: key, Decision: explanation.DecisionRow{ID: "d-1"}}, 7, nil
 		},
 	}
 	w := call(t, newHandler(t, f, nil), "GET", "/v1/decisions/d-1", "")

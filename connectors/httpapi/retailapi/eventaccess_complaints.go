@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // trimComplaint keeps a complaint from counting against another place's score. It refuses one about an order of
@@ -36,7 +37,7 @@ func (k *eventCheck) trimComplaint(ctx context.Context, kind string, number *str
 
 // mayBlameServers reports whether only the caller serves its order, or goods were sent for the caller as the origin.
 // Before that, an order costs nothing to place and to cancel.
-func (k *eventCheck) mayBlameServers(s *order.State) bool {
+func (k *eventCheck) mayBlameServers(s *orderrow.State) bool {
 	isReservation := strings.HasPrefix(s.Order, order.ReservationPrefix) // what an order takes over counts as shipped
 	if isReservation || !hasShippedGoods(s) {
 		return isAtRest(s) && !slices.ContainsFunc(s.Lines, k.isHeldElsewhere)

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // This file checks the events that name an order. Its origin may do anything with it. A place that serves
@@ -32,7 +33,7 @@ func (k *eventCheck) checkShare(ctx context.Context, key string, mayBeUnknown bo
 }
 
 // readShared is checkShare, and returns the order if only a part of it is the caller's.
-func (k *eventCheck) readShared(ctx context.Context, key string, mayBeUnknown bool) (shared *order.State, err error) {
+func (k *eventCheck) readShared(ctx context.Context, key string, mayBeUnknown bool) (shared *orderrow.State, err error) {
 	if k.owned[subject{kindOrigin, key}] {
 		return nil, nil
 	}
@@ -64,8 +65,8 @@ func (k *eventCheck) checkPlacing(ctx context.Context, number, reservation strin
 	return k.checkOrigin(ctx, number, true)
 }
 
-func (k *eventCheck) isHeldElsewhere(l order.Line) bool {
-	return slices.ContainsFunc(l.Parts, func(p order.ReservedPart) bool { return k.isForeign(p.Location) })
+func (k *eventCheck) isHeldElsewhere(l orderrow.Line) bool {
+	return slices.ContainsFunc(l.Parts, func(p orderrow.ReservedPart) bool { return k.isForeign(p.Location) })
 }
 
 func (k *eventCheck) isForeign(location string) bool { return !k.caller.HasLocation(location) }

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -68,7 +69,7 @@ func (a *guideAPI) listOrders(ctx context.Context, in *guideOrdersInput) (*route
 		return nil, err
 	}
 	orders, err := readEach(ctx, numbers, func(ctx context.Context, number string) (*GuideOrder, error) {
-		s, _, err := backend.Query[order.State](ctx, a.stages, "allocation", "order", number, &order.Question{}, in.Consistency)
+		s, _, err := backend.Query[orderrow.State](ctx, a.stages, "allocation", "order", number, &order.Question{}, in.Consistency)
 		if errors.Is(err, connectors.ErrNotFound) { // it has just expired
 			return nil, nil
 		}
@@ -113,7 +114,7 @@ func (a *guideAPI) findCandidates(ctx context.Context, store string, in *guideOr
 }
 
 // describeGuideOrder returns nil if the store has nothing to do for an order. It says nothing of other places.
-func describeGuideOrder(s *order.State, store string) *GuideOrder {
+func describeGuideOrder(s *orderrow.State, store string) *GuideOrder {
 	o := &GuideOrder{Order: s.Order, Placed: route.WallTime(s.Placed), IsPickup: s.Pickup != nil && s.Pickup.Location == store, Lines: []GuideLine{}}
 	isHeldElsewhere := false
 	for _, l := range s.Lines {
@@ -159,7 +160,7 @@ func findProgress(history []event.OrderChanged, store string) string {
 }
 
 // findDeadline returns a store's next deadline. Where deadlines are off, the order's own dates take its place.
-func findDeadline(s *order.State, store, progress string) (step string, due time.Time) {
+func findDeadline(s *orderrow.State, store, progress string) (step string, due time.Time) {
 	var first state.Time
 	for _, d := range s.Deadlines {
 		if d.Location == store && (first == 0 || d.Due < first) {

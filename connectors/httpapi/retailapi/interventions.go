@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // intervene responds with the order once a person's wish has taken effect, and with 409 if it could not.
@@ -26,7 +27,7 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	in.Order = tenancy.Of(ctx, a.stages).Qualify(in.Order) // a brand changes only the orders that it has placed
 	var history []event.OrderChanged
 	readOrder := func() (*route.RawResponse, error) {
-		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *order.State) bool {
+		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *orderrow.State) bool {
 			history = s.History
 			return isAtRest(s)
 		})

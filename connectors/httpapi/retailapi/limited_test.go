@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/state"
 )
@@ -203,11 +203,11 @@ func (s twoStores) checkEditedPickup() {
 }
 
 func TestLateParcelOutlivesItsDecision(t *testing.T) {
-	moved := order.Line{Line: 2, SKU: "mug", Quantity: 1, Parts: []order.ReservedPart{{Location: "there", Quantity: 1}}}
+	moved := orderrow.Line{Line: 2, SKU: "mug", Quantity: 1, Parts: []orderrow.ReservedPart{{Location: "there", Quantity: 1}}}
 	for former, want := range map[string]int{"here": http.StatusOK, "yonder": http.StatusForbidden} {
 		f := fakeWithAnswers(map[string]state.Visitable{
-			"allocation/order": &order.State{Lines: []order.Line{moved}},
-			"allocation/lines": &order.State{Lines: []order.Line{{Line: 2, Former: []order.FormerPart{{Location: former, Quantity: 1}}}}},
+			"allocation/order": &orderrow.State{Lines: []orderrow.Line{moved}},
+			"allocation/lines": &orderrow.State{Lines: []orderrow.Line{{Line: 2, Former: []orderrow.FormerPart{{Location: former, Quantity: 1}}}}},
 		})
 		const parcel = "{'id':'1','type':'order.shipped','order':'a','location':'here','lines':[" + oneMug + "]}"
 		w := callAs(t, newHandler(t, f, addTokens), "all@here", "POST /v1/events", strings.ReplaceAll(parcel, "'", `"`))

@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
@@ -130,7 +131,7 @@ var orderEntries = []accessEntry{
 		}
 	}),
 
-	entryFor(func(a *order.State) answerAccess {
+	entryFor(func(a *orderrow.State) answerAccess {
 		return answerAccess{
 			owners:       listOrderOwners(a),
 			order:        a.Order,

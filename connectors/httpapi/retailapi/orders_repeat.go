@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -24,7 +25,7 @@ func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, plac
 		return nil, err
 	}
 	for {
-		before, _, err := backend.Query[order.State](ctx, a.stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
+		before, _, err := backend.Query[orderrow.State](ctx, a.stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
 		if err != nil {
 			return nil, problem.Of("order "+key, err)
 		}
@@ -60,7 +61,7 @@ func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, plac
 }
 
 // isRetry reports whether a request is for an order that the cluster knows, and not for another with its number.
-func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.OrderPlaced, known *order.State) (bool, error) {
+func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.OrderPlaced, known *orderrow.State) (bool, error) {
 	if !order.HasTerms(known, placed, state.TimeOf(time.Now())) {
 		return false, nil
 	}
@@ -79,7 +80,7 @@ func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.Ord
 	return a.hasSameBuyer(ctx, placedThen, known)
 }
 
-func (a *orderAPI) hasSameBuyer(ctx context.Context, placed *event.OrderPlaced, known *order.State) (bool, error) {
+func (a *orderAPI) hasSameBuyer(ctx context.Context, placed *event.OrderPlaced, known *orderrow.State) (bool, error) {
 	question := order.NewBuyerQuestion(known, placed)
 	if question == nil {
 		return true, nil

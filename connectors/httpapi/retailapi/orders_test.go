@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -95,7 +95,7 @@ func TestOrderBeingDecided(t *testing.T) {
 	decided, asked := f.OnAsk, 0
 	f.OnAsk = func(stage, query, key string, q state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 		answer, index, err := decided(stage, query, key, q, c)
-		if o, ok := answer.(*order.State); ok {
+		if o, ok := answer.(*orderrow.State); ok {
 			if asked++; asked < 3 {
 				o.Decisions = nil
 			}

@@ -13,25 +13,27 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // hasWholeOrder reports whether a caller has taken an order or hands it over, and so deals with its customer.
-func hasWholeOrder(c *access.Caller, s *order.State) bool {
+func hasWholeOrder(c *access.Caller, s *orderrow.State) bool {
 	return c.HasLocation(s.Origin.Location) || s.Pickup != nil && c.HasLocation(s.Pickup.Location)
 }
 
 // readServedOrder is readOrder, but adds the lines' former places unless the whole order is the caller's.
 // A place that has lost its goods may report their parcel after its decision has expired.
-func readServedOrder(ctx context.Context, stages *backend.Stages, c *access.Caller, key string) (*order.State, error) {
+func readServedOrder(ctx context.Context, stages *backend.Stages, c *access.Caller, key string) (*orderrow.State, error) {
 	s, err := readOrder(ctx, stages, key)
 	if err != nil || hasWholeOrder(c, s) || !stages.HasLevel(feature.OwnerQueries) {
 		return s, err
 	}
-	stored, err := askIfKnown[order.State](ctx, stages, "allocation", "lines", key, &operators.NoQuestion{})
+	stored, err := askIfKnown[orderrow.State](ctx, stages, "allocation", "lines", key, &operators.NoQuestion{})
 	if err != nil || stored == nil {
 		return s, err
 	}
-	former := map[int64][]order.FormerPart{}
+	former := map[int64][]orderrow.FormerPart{}
 	for _, l := range stored.Lines {
 		former[l.Line] = l.Former
 	}
@@ -45,10 +47,10 @@ func readServedOrder(ctx context.Context, stages *backend.Stages, c *access.Call
 type orderShare map[int64]int64
 
 // readShare also reads the decisions and the history, because a line forgets its places once its goods have left.
-func readShare(ctx context.Context, stages *backend.Stages, c *access.Caller, s *order.State) (orderShare, error) {
+func readShare(ctx context.Context, stages *backend.Stages, c *access.Caller, s *orderrow.State) (orderShare, error) {
 	v, share := view{c}, orderShare{}
 	for _, d := range s.Decisions {
-		if !slices.ContainsFunc(d.Places, func(p order.PlaceTerms) bool { return p.Chosen && c.HasLocation(p.Location) }) {
+		if !slices.ContainsFunc(d.Places, func(p explanation.PlaceTerms) bool { return p.Chosen && c.HasLocation(p.Location) }) {
 			continue
 		}
 		decision, _, err := backend.Query[order.DecisionState](ctx, stages, "allocation", "decision", s.Order, &order.DecisionQuestion{ID: d.ID}, connectors.Linearizable)
@@ -80,7 +82,7 @@ func readShare(ctx context.Context, stages *backend.Stages, c *access.Caller, s 
 	return share, nil
 }
 
-func (share orderShare) sumBySKU(s *order.State) map[string]int64 {
+func (share orderShare) sumBySKU(s *orderrow.State) map[string]int64 {
 	units := map[string]int64{}
 	for _, l := range s.Lines {
 		units[l.SKU] += share[l.Line]
@@ -96,7 +98,7 @@ func sumParts(parts []event.Part) (units int64) {
 }
 
 // countGoods returns the ordered units that a shipment stands for, by SKU. A bundle counts as its parts.
-func countGoods(s *order.State, lines []event.Line, substitutes []event.Substitute) map[string]int64 {
+func countGoods(s *orderrow.State, lines []event.Line, substitutes []event.Substitute) map[string]int64 {
 	units := map[string]int64{}
 	for _, l := range lines {
 		units[l.SKU] += max(0, l.Quantity)
@@ -117,11 +119,11 @@ func countGoods(s *order.State, lines []event.Line, substitutes []event.Substitu
 	return units
 }
 
-func hasShippedGoods(s *order.State) bool {
-	return slices.ContainsFunc(s.Lines, func(l order.Line) bool { return l.Shipped > 0 && !l.WithoutStock })
+func hasShippedGoods(s *orderrow.State) bool {
+	return slices.ContainsFunc(s.Lines, func(l orderrow.Line) bool { return l.Shipped > 0 && !l.WithoutStock })
 }
 
-func hasSentToStore(s *order.State) bool {
+func hasSentToStore(s *orderrow.State) bool {
 	if s.Pickup == nil || !s.Pickup.ShipToStore { // the history outlives an edit of the pickup
 		return false
 	}
@@ -129,14 +131,14 @@ func hasSentToStore(s *order.State) bool {
 }
 
 // hasReservedAt reports whether goods of an order are reserved at a location, or were until it lost them.
-func hasReservedAt(s *order.State, location string) bool {
-	return slices.ContainsFunc(s.Lines, func(l order.Line) bool {
-		return l.FormerAt(location) > 0 || slices.ContainsFunc(l.Parts, func(p order.ReservedPart) bool { return p.Location == location })
+func hasReservedAt(s *orderrow.State, location string) bool {
+	return slices.ContainsFunc(s.Lines, func(l orderrow.Line) bool {
+		return l.FormerAt(location) > 0 || slices.ContainsFunc(l.Parts, func(p orderrow.ReservedPart) bool { return p.Location == location })
 	})
 }
 
 // listSenders returns the places of a shipment's goods, or nil if the history does not list it.
-func listSenders(s *order.State, document string) (locations []string) {
+func listSenders(s *orderrow.State, document string) (locations []string) {
 	for _, change := range s.History {
 		if change.Document != document || change.Change != event.ChangeShipped && change.Change != event.ChangeSentToStore {
 			continue

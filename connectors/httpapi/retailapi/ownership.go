@@ -10,19 +10,20 @@ import (
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // readOrder reads an order or a reservation with its decisions.
-func readOrder(ctx context.Context, stages *backend.Stages, key string) (*order.State, error) {
+func readOrder(ctx context.Context, stages *backend.Stages, key string) (*orderrow.State, error) {
 	if err := backend.CheckKey("order", key); err != nil {
 		return nil, err
 	}
-	s, _, err := backend.Query[order.State](ctx, stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
+	s, _, err := backend.Query[orderrow.State](ctx, stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
 	return s, err
 }
 
 // listOrderOwners returns where an order was placed, where it is collected, and the places that serve or have served it.
-func listOrderOwners(s *order.State) []string {
+func listOrderOwners(s *orderrow.State) []string {
 	owners := []string{s.Origin.Location}
 	if s.Pickup != nil {
 		owners = append(owners, s.Pickup.Location)
@@ -31,7 +32,7 @@ func listOrderOwners(s *order.State) []string {
 }
 
 // listServers returns the places that serve an order or have served it, some of them several times.
-func listServers(s *order.State) (owners []string) {
+func listServers(s *orderrow.State) (owners []string) {
 	for i := range s.Lines {
 		for _, p := range s.Lines[i].Former {
 			owners = append(owners, p.Location)

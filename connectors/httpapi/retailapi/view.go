@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // view takes out of answers and records what they say of other locations than a caller's. It works on
@@ -98,8 +98,8 @@ func (v view) narrowParts(parts []event.Part) []event.Part {
 	return selectItems(parts, func(p *event.Part) bool { return v.HasLocation(p.Location) })
 }
 
-func (v view) narrowReserved(parts []order.ReservedPart) []order.ReservedPart {
-	return selectItems(parts, func(p *order.ReservedPart) bool { return v.HasLocation(p.Location) })
+func (v view) narrowReserved(parts []orderrow.ReservedPart) []orderrow.ReservedPart {
+	return selectItems(parts, func(p *orderrow.ReservedPart) bool { return v.HasLocation(p.Location) })
 }
 
 func (v view) narrowDeliveries(deliveries []event.Delivery) []event.Delivery {

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -21,7 +22,7 @@ type orderView struct {
 }
 
 // readPart returns an order with the caller's share, which is nil if the whole order is the caller's.
-func (v orderView) readPart(ctx context.Context, key string) (*order.State, orderShare, error) {
+func (v orderView) readPart(ctx context.Context, key string) (*orderrow.State, orderShare, error) {
 	s, err := readServedOrder(ctx, v.stages, v.Caller, key)
 	if err != nil || hasWholeOrder(v.Caller, s) {
 		return s, nil, err
@@ -30,7 +31,7 @@ func (v orderView) readPart(ctx context.Context, key string) (*order.State, orde
 	return s, share, err
 }
 
-func (v orderView) narrowOrder(ctx context.Context, s order.State) (state.Visitable, error) {
+func (v orderView) narrowOrder(ctx context.Context, s orderrow.State) (state.Visitable, error) {
 	if hasWholeOrder(v.Caller, &s) {
 		return &s, nil
 	}
@@ -57,27 +58,27 @@ func (v orderView) narrowOrder(ctx context.Context, s order.State) (state.Visita
 }
 
 // narrowLines shows fees and discounts only with all the goods, since a discount may name any of these.
-func (v orderView) narrowLines(lines []order.Line, share orderShare) []order.Line {
-	hasAllGoods := !slices.ContainsFunc(lines, func(l order.Line) bool { return !l.WithoutStock && share[l.Line] == 0 })
-	return selectItems(lines, func(l *order.Line) bool {
+func (v orderView) narrowLines(lines []orderrow.Line, share orderShare) []orderrow.Line {
+	hasAllGoods := !slices.ContainsFunc(lines, func(l orderrow.Line) bool { return !l.WithoutStock && share[l.Line] == 0 })
+	return selectItems(lines, func(l *orderrow.Line) bool {
 		l.Parts = v.narrowReserved(l.Parts)
 		return hasAllGoods || share[l.Line] > 0
 	})
 }
 
-func (v orderView) narrowExplanations(decisions []order.DecisionRow) (narrowed []order.DecisionRow) {
+func (v orderView) narrowExplanations(decisions []explanation.DecisionRow) (narrowed []explanation.DecisionRow) {
 	for _, d := range decisions {
 		narrowed = append(narrowed, v.narrowExplanation(d))
 	}
 	return narrowed
 }
 
-func (v orderView) narrowExplanation(d order.DecisionRow) order.DecisionRow {
-	d.Places = selectItems(d.Places, func(p *order.PlaceTerms) bool { return v.HasLocation(p.Location) })
+func (v orderView) narrowExplanation(d explanation.DecisionRow) explanation.DecisionRow {
+	d.Places = selectItems(d.Places, func(p *explanation.PlaceTerms) bool { return v.HasLocation(p.Location) })
 	if len(d.Plans) > 0 && !v.hasEveryLocation(d.Plans[0].Locations) {
 		d.Plans = nil // another plan would pass for the best
 	}
-	d.Plans = selectItems(d.Plans, func(p *order.PlanCost) bool { return v.hasEveryLocation(p.Locations) })
+	d.Plans = selectItems(d.Plans, func(p *explanation.PlanCost) bool { return v.hasEveryLocation(p.Locations) })
 	d.Deliveries = v.narrowDeliveries(d.Deliveries)
 	return d
 }
@@ -100,9 +101,9 @@ func (v orderView) narrowDecision(ctx context.Context, d order.DecisionState) (s
 		}
 	}
 	d.Decision = v.narrowExplanation(d.Decision)
-	d.Lines = selectItems(d.Lines, func(l *order.LineExplanation) bool {
+	d.Lines = selectItems(d.Lines, func(l *explanation.LineExplanation) bool {
 		l.Parts = v.narrowParts(l.Parts)
-		l.Candidates = selectItems(l.Candidates, func(c *order.LineOffered) bool { return v.HasLocation(c.Location) })
+		l.Candidates = selectItems(l.Candidates, func(c *explanation.LineOffered) bool { return v.HasLocation(c.Location) })
 		return len(l.Parts) > 0
 	})
 	return &d, nil

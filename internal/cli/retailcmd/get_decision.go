@@ -13,6 +13,8 @@ import (
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -31,7 +33,7 @@ func printDecision(ctx context.Context, l *api.Lookup) error {
 	if !strings.HasPrefix(l.Key, "d-") {
 		orderQuery := maps.Clone(l.Query)
 		orderQuery.Del("why_not")
-		o, _, err := api.Call[answer[order.State]](ctx, l.Client, api.Get(orderQuery, "orders", l.Key))
+		o, _, err := api.Call[answer[orderrow.State]](ctx, l.Client, api.Get(orderQuery, "orders", l.Key))
 		if err != nil {
 			return err
 		}
@@ -48,7 +50,7 @@ func printDecision(ctx context.Context, l *api.Lookup) error {
 type decisionAnswer struct {
 	order.DecisionState
 	Decision struct {
-		order.DecisionRow
+		explanation.DecisionRow
 		Time string `v:"time"`
 	} `v:"decision"`
 }
@@ -84,7 +86,7 @@ func renderDecision(d *decisionAnswer, w *ui.Page) {
 	}
 }
 
-func describeOutcome(l *order.LineExplanation) string {
+func describeOutcome(l *explanation.LineExplanation) string {
 	got := int64(0)
 	for _, p := range l.Parts {
 		got += p.Quantity
@@ -117,13 +119,13 @@ func formatTerms(t event.CostTerms) (text string) {
 
 // tabulatePlaces has a column for each term of ALONE, where HANDLING counts once for each unit that a place
 // fills. The rarer terms appear only where a place has them.
-func tabulatePlaces(d *order.DecisionRow) *ui.Table {
-	rare := slices.ContainsFunc(d.Places, func(p order.PlaceTerms) bool { return p.Acceptance != 0 || p.Rules != 0 })
+func tabulatePlaces(d *explanation.DecisionRow) *ui.Table {
+	rare := slices.ContainsFunc(d.Places, func(p explanation.PlaceTerms) bool { return p.Acceptance != 0 || p.Rules != 0 })
 	columns := []string{"PLACE", "CHOSEN", ">FILLS", ">ALONE", ">SHIPPING", ">DISTANCE", ">CAPACITY", ">HANDLING"}
 	if rare {
 		columns = append(columns, ">ACCEPTANCE", ">RULES")
 	}
-	priced := slices.ContainsFunc(d.Places, func(p order.PlaceTerms) bool { return p.Opportunity != 0 })
+	priced := slices.ContainsFunc(d.Places, func(p explanation.PlaceTerms) bool { return p.Opportunity != 0 })
 	if priced {
 		columns = append(columns, ">OPPORTUNITY")
 	}

@@ -9,10 +9,12 @@ import (
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
-func renderOrder(o *order.State, w *ui.Page) {
+func renderOrder(o *orderrow.State, w *ui.Page) {
 	w.Printf("order %s  %s  attempt %d  placed %s\n", o.Order, o.State, o.Attempt, o.Placed)
 	if terms := describeTerms(o); terms != "" {
 		w.Println(terms)
@@ -25,7 +27,7 @@ func renderOrder(o *order.State, w *ui.Page) {
 	}
 	w.Println()
 	columns := []string{">LINE", "SKU", ">QUANTITY", ">PRICE", ">WAITING", ">BACKORDERED", ">FAILED", ">SHIPPED", ">CANCELLED", ">EXPIRED", ">RETURNED", "RESERVED"}
-	if slices.ContainsFunc(o.Lines, func(l order.Line) bool { return describeLine(&l) != "" }) {
+	if slices.ContainsFunc(o.Lines, func(l orderrow.Line) bool { return describeLine(&l) != "" }) {
 		columns = append(columns, "NOTE")
 	}
 	lines := ui.NewTable(columns...)
@@ -50,7 +52,7 @@ func renderOrder(o *order.State, w *ui.Page) {
 }
 
 // describeTerms says how and by when the order is to reach its customer, if it has asked for anything.
-func describeTerms(o *order.State) (text string) {
+func describeTerms(o *orderrow.State) (text string) {
 	if p := o.Pickup; p != nil {
 		text = joinNonEmpty("pickup"+prefixText(" at ", p.Location)+": "+p.State, " until ", formatDate(p.CollectBy))
 	}
@@ -60,7 +62,7 @@ func describeTerms(o *order.State) (text string) {
 	return text
 }
 
-func describeLine(l *order.Line) string {
+func describeLine(l *orderrow.Line) string {
 	var notes []string
 	if l.Bundle != nil {
 		notes = append(notes, "part of "+l.Bundle.SKU)
@@ -89,7 +91,7 @@ func describeChange(e *event.OrderChanged) string {
 	return text
 }
 
-func tabulateDecisions(decisions []order.DecisionRow) *ui.Table {
+func tabulateDecisions(decisions []explanation.DecisionRow) *ui.Table {
 	t := ui.NewTable("DECISION", "ATTEMPT", "TIME", "COST", "POLICY", "BECAUSE")
 	for _, d := range decisions {
 		t.AddRow(d.ID, d.Attempt, d.Time.String(), d.Cost.Total.String()+" "+d.Cost.Currency, fmt.Sprintf("%s v%d", d.Policy.Name, d.Policy.Version), d.Because)
@@ -97,7 +99,7 @@ func tabulateDecisions(decisions []order.DecisionRow) *ui.Table {
 	return t
 }
 
-func tabulateDeliveries(decisions ...order.DecisionRow) *ui.Table {
+func tabulateDeliveries(decisions ...explanation.DecisionRow) *ui.Table {
 	t := ui.NewTable("DELIVERY FROM", "ATTEMPT", "BY", "DATES")
 	for _, row := range decisions {
 		for _, d := range row.Deliveries {

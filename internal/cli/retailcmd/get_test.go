@@ -11,7 +11,8 @@ import (
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -38,10 +39,10 @@ func TestGetOpenStock(t *testing.T) {
 
 func TestGetChangedOrder(t *testing.T) {
 	noon := state.TimeOf(time.Date(2026, 11, 20, 12, 0, 0, 0, time.UTC))
-	answer := marshalAnswer(t, &order.State{Order: "1", State: order.Decided, Attempt: 2, Placed: noon,
-		Pickup: &order.PickupState{Location: "bund", State: "ready", CollectBy: noon + state.Day}, Reservation: "cart",
-		Lines: []order.Line{{Line: 1, SKU: "mug", Quantity: 2, Bundle: &event.Bundle{SKU: "set"}}, {Line: 2, SKU: "bag", Quantity: 1, WithoutStock: true}},
-		Decisions: []order.DecisionRow{
+	answer := marshalAnswer(t, &orderrow.State{Order: "1", State: orderrow.Decided, Attempt: 2, Placed: noon,
+		Pickup: &orderrow.PickupState{Location: "bund", State: "ready", CollectBy: noon + state.Day}, Reservation: "cart",
+		Lines: []orderrow.Line{{Line: 1, SKU: "mug", Quantity: 2, Bundle: &event.Bundle{SKU: "set"}}, {Line: 2, SKU: "bag", Quantity: 1, WithoutStock: true}},
+		Decisions: []explanation.DecisionRow{
 			{ID: "d-1", Attempt: 1, Time: noon, Deliveries: []event.Delivery{{Location: "dc", Service: "air", Price: state.One, Currency: "EUR", ShipsBy: noon, ArrivesBy: noon + state.Day}}},
 			{ID: "d-2", Attempt: 2, Time: noon, Deliveries: []event.Delivery{{Location: "bund", ReadyAt: noon}}}},
 		History: []event.OrderChanged{{Change: event.ChangeReaddressed, At: noon, Because: "decided again"}}})

@@ -18,7 +18,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -125,7 +125,7 @@ func isNotFound(err error) bool {
 
 func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, open []importbody.ImportLine) error {
 	known, err := callPatiently[struct{ Imported string }](ctx, f.run, api.Get(nil, "orders", e.Order))
-	if !isNotFound(err) && known.Imported != order.ImportedPast { // it would reserve nothing more
+	if !isNotFound(err) && known.Imported != orderrow.ImportedPast { // it would reserve nothing more
 		return err
 	}
 	for i, l := range e.Lines {

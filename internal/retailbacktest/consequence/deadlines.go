@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -54,7 +54,7 @@ func (tx *txn) meetDeadlines(past view, by state.Time) error {
 	var met [][2]string
 	for {
 		open := tx.order.ListDeadlines()
-		i := slices.IndexFunc(open, func(d deadline.Deadline) bool {
+		i := slices.IndexFunc(open, func(d orderrow.Deadline) bool {
 			isDue := d.Due <= by && d.Step != deadline.StepCollect && !slices.Contains(met, [2]string{d.Location, d.Step})
 			return isDue && isNewlyChosen(d.Location, tx.own, past)
 		})
@@ -68,8 +68,8 @@ func (tx *txn) meetDeadlines(past view, by state.Time) error {
 	}
 }
 
-func (tx *txn) meetDeadline(d *deadline.Deadline, past view) error {
-	p := &order.Parked{Location: d.Location, Time: max(d.Due, tx.c.EventTime())}
+func (tx *txn) meetDeadline(d *orderrow.Deadline, past view) error {
+	p := &intake.Parked{Location: d.Location, Time: max(d.Due, tx.c.EventTime())}
 	switch d.Step {
 	case deadline.StepAccept:
 		p.Kind = intake.KindPicking
@@ -94,7 +94,7 @@ const sameStart = state.Minute
 // location has the task there too, and for as long, or has lost it.
 func isNewlyChosen(location string, own, past view) bool {
 	if !past.hasUnitsAt(location) {
-		return !slices.ContainsFunc(past.lines, func(l *order.Line) bool { return l.FormerAt(location) > 0 })
+		return !slices.ContainsFunc(past.lines, func(l *orderrow.Line) bool { return l.FormerAt(location) > 0 })
 	}
 	x := own.head.ReadExtras()
 	awaitsNewParcel := location == x.Store && x.Consigned > past.head.ReadExtras().Consigned

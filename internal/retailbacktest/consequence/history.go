@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/ordering"
@@ -34,7 +35,7 @@ type stepID struct {
 	time                     state.Time
 }
 
-func identifyEvent(p *order.Parked) stepID {
+func identifyEvent(p *intake.Parked) stepID {
 	return stepID{p.Kind, intake.TrimDocument(p.Document), p.Location, p.Time}
 }
 
@@ -99,7 +100,7 @@ func (r *Rules) beginStep(c operators.Context, id stepID) *step {
 	return s
 }
 
-func (r *Rules) noteEvent(c operators.Context, o *order.Order, p *order.Parked) error {
+func (r *Rules) noteEvent(c operators.Context, o *order.Order, p *intake.Parked) error {
 	if isNotice(p) {
 		return o.Apply(p)
 	}
@@ -121,9 +122,9 @@ func (r *Rules) noteExpiry(c operators.Context, id string, next timerHandler) er
 }
 
 // noteDecision notes a decision that a trial could better: one that leaves units unserved, or is not the first.
-func (r *Rules) noteDecision(c operators.Context, head *order.Head) {
+func (r *Rules) noteDecision(c operators.Context, head *orderrow.Head) {
 	v := r.history.readOrder(c)
-	if head.Attempt <= 1 && !slices.ContainsFunc(v.lines, func(l *order.Line) bool { return l.Failed+l.Backordered > 0 }) {
+	if head.Attempt <= 1 && !slices.ContainsFunc(v.lines, func(l *orderrow.Line) bool { return l.Failed+l.Backordered > 0 }) {
 		return
 	}
 	note := &step{at: c.LogTime(), after: v}
@@ -133,7 +134,7 @@ func (r *Rules) noteDecision(c operators.Context, head *order.Head) {
 }
 
 // watchDecisions calls decided after each call of a run that has ended an attempt, as almost any may.
-func (r *Rules) watchDecisions(of *run, decided func(operators.Context, *order.Head)) {
+func (r *Rules) watchDecisions(of *run, decided func(operators.Context, *orderrow.Head)) {
 	watch := func(c operators.Context, call func() error) error {
 		if !r.hasBegun() {
 			return call()
@@ -191,7 +192,7 @@ func (r *Rules) isWaiting(key string, id stepID) (waits bool, err error) {
 		if r.history.readHead(rows) == nil {
 			return
 		}
-		r.history.orders.Parking().ScanWaiting(rows, func(_ string, p *order.Parked) { waits = waits || identifyEvent(p) == id })
+		r.history.orders.Parking().ScanWaiting(rows, func(_ string, p *intake.Parked) { waits = waits || identifyEvent(p) == id })
 	})
 	return waits, err
 }

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -44,7 +45,7 @@ func (t *trial) admitEvent(c operators.Context, e state.Visitable, next handler,
 }
 
 // isNotice reports whether a parked event only tells the buyer something.
-func isNotice(p *order.Parked) bool { return strings.HasPrefix(p.Kind, intake.KindNotice) }
+func isNotice(p *intake.Parked) bool { return strings.HasPrefix(p.Kind, intake.KindNotice) }
 
 // txn is one call's work on an order of a trial.
 type txn struct {
@@ -54,14 +55,14 @@ type txn struct {
 	own   view // as the last event has left it
 }
 
-func (tx *txn) applyEvent(p *order.Parked) error {
+func (tx *txn) applyEvent(p *intake.Parked) error {
 	err := tx.order.Apply(p)
 	tx.own = tx.readOrder(tx.c)
 	return err
 }
 
 // findRule returns the rule for a kind of event. Edits need none, nor does what follows from the trial's own stock.
-func findRule(kind string) func(*txn, *order.Parked, *step) error {
+func findRule(kind string) func(*txn, *intake.Parked, *step) error {
 	switch kind {
 	case intake.KindShipped:
 		return (*txn).followShipment
@@ -82,7 +83,7 @@ func findRule(kind string) func(*txn, *order.Parked, *step) error {
 }
 
 // followEvent is the trial's [order.Interceptor].
-func (t *trial) followEvent(c operators.Context, o *order.Order, p *order.Parked) error {
+func (t *trial) followEvent(c operators.Context, o *order.Order, p *intake.Parked) error {
 	if !t.rules.hasBegun() || isNotice(p) {
 		return o.Apply(p)
 	}
@@ -115,7 +116,7 @@ func (t *trial) followEvent(c operators.Context, o *order.Order, p *order.Parked
 
 // applyUnnoted applies an event that history has not, such as a further one. If history is only slower with
 // its decision, the event waits until it is known what it does there.
-func (t *trial) applyUnnoted(c operators.Context, o *order.Order, p *order.Parked) error {
+func (t *trial) applyUnnoted(c operators.Context, o *order.Order, p *intake.Parked) error {
 	waits, err := t.rules.isWaiting(c.Key(), identifyEvent(p))
 	t.countIf(err != nil, notCovered)
 	if waits {
@@ -135,7 +136,7 @@ func (t *trial) endWait(history operators.Context) {
 }
 
 // lineChange is a line before and after a step of history, and as the trial has it.
-type lineChange struct{ before, after, own *order.Line }
+type lineChange struct{ before, after, own *orderrow.Line }
 
 func (l lineChange) isNamedBy(named event.Line) bool {
 	return named.SKU == l.own.SKU || l.own.Bundle != nil && named.SKU == l.own.Bundle.SKU
@@ -151,7 +152,7 @@ func (tx *txn) listChanges(past *step) []lineChange {
 
 // applyWithin applies an event as far as the trial has room for it. measure says how many units of a line
 // it was about in history, and how many it can be about now.
-func (tx *txn) applyWithin(p *order.Parked, past *step, cut rule, measure func(lineChange) (units, room int64)) error {
+func (tx *txn) applyWithin(p *intake.Parked, past *step, cut rule, measure func(lineChange) (units, room int64)) error {
 	var lines []event.Line
 	isCut := false
 	for _, l := range tx.listChanges(past) {
@@ -178,7 +179,7 @@ func (tx *txn) applyWithin(p *order.Parked, past *step, cut rule, measure func(l
 	return tx.applyEvent(&rest)
 }
 
-func (tx *txn) followRejection(p *order.Parked, past *step) error {
+func (tx *txn) followRejection(p *intake.Parked, past *step) error {
 	if len(p.Lines) == 0 && tx.own.hasUnitsAt(p.Location) { // the place has refused the order as such
 		return tx.applyEvent(p)
 	}
@@ -187,7 +188,7 @@ func (tx *txn) followRejection(p *order.Parked, past *step) error {
 	})
 }
 
-func (tx *txn) followReturn(p *order.Parked, past *step) error {
+func (tx *txn) followReturn(p *intake.Parked, past *step) error {
 	return tx.applyWithin(p, past, returnLost, func(l lineChange) (units, room int64) {
 		return l.after.Returned - l.before.Returned, l.own.RoomFor(p.Kind)
 	})
@@ -195,7 +196,7 @@ func (tx *txn) followReturn(p *order.Parked, past *step) error {
 
 // followCancellation cancels no more than history has. One that means whatever is left would also take the units that
 // history has shipped and the trial has failed, and they would no longer be a lost sale.
-func (tx *txn) followCancellation(p *order.Parked, past *step) error {
+func (tx *txn) followCancellation(p *intake.Parked, past *step) error {
 	measure := func(l lineChange) (units, room int64) {
 		return l.after.Cancelled - l.before.Cancelled, l.own.RoomFor(p.Kind)
 	}
@@ -223,7 +224,7 @@ func (tx *txn) followCancellation(p *order.Parked, past *step) error {
 }
 
 // followPicking passes a place's news on to those that have its lines now. One that history has chosen too reports for itself.
-func (tx *txn) followPicking(p *order.Parked, past *step) error {
+func (tx *txn) followPicking(p *intake.Parked, past *step) error {
 	var locations []string
 	if tx.own.hasUnitsAt(p.Location) || p.Location == "" && tx.own.head.Reserved > 0 {
 		locations = append(locations, p.Location)
@@ -240,7 +241,7 @@ func (tx *txn) followPicking(p *order.Parked, past *step) error {
 	}
 	tx.countIf(!slices.Equal(locations, []string{p.Location}), pickingFollowed)
 	for _, location := range locations {
-		if err := tx.applyEvent(&order.Parked{Kind: p.Kind, Time: p.Time, Location: location}); err != nil {
+		if err := tx.applyEvent(&intake.Parked{Kind: p.Kind, Time: p.Time, Location: location}); err != nil {
 			return err
 		}
 	}
@@ -248,7 +249,7 @@ func (tx *txn) followPicking(p *order.Parked, past *step) error {
 }
 
 // followIntervention takes a move for a verdict on the place that was chosen, like a rejection. A hold is about the order.
-func (tx *txn) followIntervention(p *order.Parked, past *step) error {
+func (tx *txn) followIntervention(p *intake.Parked, past *step) error {
 	e := p.Intervention
 	if e.Action == event.InterventionHold || e.Action == event.InterventionRelease {
 		return tx.applyEvent(p)

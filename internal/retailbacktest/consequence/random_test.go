@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/topology/retail/ordering"
 )
 
@@ -53,7 +53,7 @@ func (s *honestShop) serveOrder(key string, number int) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	l := answer.(*order.State).Lines[s.random.IntN(2)]
+	l := answer.(*orderrow.State).Lines[s.random.IntN(2)]
 	one := fmt.Sprintf("line=%d sku=%s quantity=1", l.Line, l.SKU)
 	if len(l.Parts) == 0 {
 		s.tellf("return order=%s document=R%d location=%s | %s", key, number, s.pickStore(), one)

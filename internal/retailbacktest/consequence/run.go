@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/preview"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -18,8 +19,8 @@ type run struct {
 	stock                  *inventory.Operator
 	orderStage, stockStage *operators.Declaration
 
-	heads     operators.Table[order.Head]
-	lines     operators.Table[order.Line]
+	heads     operators.Table[orderrow.Head]
+	lines     operators.Table[orderrow.Line]
 	transfers operators.Table[inventory.Transfer]
 	accounts  operators.Table[inventory.Accounts]
 
@@ -32,8 +33,8 @@ func newRun(plan *topology.Plan) run {
 	return run{
 		orders: orders.Operator.(*preview.Operator).Allocation, orderStage: orders.Decl,
 		stock: stock.Operator.(*inventory.Operator), stockStage: stock.Decl,
-		heads:       findTable[order.Head](orders.Decl, "heads"),
-		lines:       findTable[order.Line](orders.Decl, "lines"),
+		heads:       findTable[orderrow.Head](orders.Decl, "heads"),
+		lines:       findTable[orderrow.Line](orders.Decl, "lines"),
 		transfers:   findTable[inventory.Transfer](stock.Decl, "transfers"),
 		accounts:    findTable[inventory.Accounts](stock.Decl, "accounts"),
 		deadLetters: map[string]int64{},

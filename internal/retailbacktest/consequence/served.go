@@ -5,7 +5,8 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -16,17 +17,17 @@ import (
 // timerReview is the id of that timer. A built plan takes no further kind of timer, so it is of the kind of the expiry.
 const timerReview = "backtest"
 
-func countSurplus(own, past *order.Line) int64 {
+func countSurplus(own, past *orderrow.Line) int64 {
 	neverShipped := max(0, past.Expired-own.Expired)
 	return own.Reserved() - past.Reserved() - past.Waiting - neverShipped
 }
 
 func hasSurplus(own, past view) bool {
-	return slices.ContainsFunc(own.lines, func(l *order.Line) bool { return len(l.Parts) > 0 && countSurplus(l, past.findLine(l)) > 0 })
+	return slices.ContainsFunc(own.lines, func(l *orderrow.Line) bool { return len(l.Parts) > 0 && countSurplus(l, past.findLine(l)) > 0 })
 }
 
 // compareDecision follows a decision of the trial.
-func (t *trial) compareDecision(c operators.Context, head *order.Head) {
+func (t *trial) compareDecision(c operators.Context, head *orderrow.Head) {
 	past := t.shortages.takeNote(c.Key(), func(s *step) bool { return s.after.head.Attempt == head.Attempt })
 	if head.Reserved == 0 || past == nil && head.Attempt <= 1 && !t.IsFurther(c.Cause()) {
 		return
@@ -104,5 +105,5 @@ func (tx *txn) shipSurplus(past view, at state.Time) error {
 		k.packReserved(lineChange{before: l, after: l, own: own}, countSurplus(own, l), anyPart)
 	}
 	tx.uses[shipmentAdded]++
-	return tx.sendParcels(&k, &order.Parked{Time: at, Document: tx.nameOwnEvent(), Collected: x.Pickup != nil})
+	return tx.sendParcels(&k, &intake.Parked{Time: at, Document: tx.nameOwnEvent(), Collected: x.Pickup != nil})
 }

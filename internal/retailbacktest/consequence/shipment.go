@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
@@ -14,23 +13,23 @@ import (
 
 // packing collects the parcels that one shipment becomes.
 type packing struct {
-	parcels []*order.Parked // with only their location and goods
-	isMoved bool            // some units leave another place than in history
-	isShort bool            // some do not leave
+	parcels []*intake.Parked // with only their location and goods
+	isMoved bool             // some units leave another place than in history
+	isShort bool             // some do not leave
 }
 
-func (k *packing) openParcel(location string) *order.Parked {
+func (k *packing) openParcel(location string) *intake.Parked {
 	for _, p := range k.parcels {
 		if p.Location == location {
 			return p
 		}
 	}
-	k.parcels = append(k.parcels, &order.Parked{Location: location})
+	k.parcels = append(k.parcels, &intake.Parked{Location: location})
 	return k.parcels[len(k.parcels)-1]
 }
 
 // addUnits must get an order's lines one after the other.
-func (k *packing) addUnits(location string, l *order.Line, units int64) {
+func (k *packing) addUnits(location string, l *orderrow.Line, units int64) {
 	if units <= 0 {
 		return
 	}
@@ -44,9 +43,9 @@ func (k *packing) addUnits(location string, l *order.Line, units int64) {
 
 // packReserved packs up to some reserved units of a line, and returns how many it could not. It takes those at the place
 // that has shipped in history first, and those at a place that has yet to ship there last.
-func (k *packing) packReserved(l lineChange, units int64, mayLeave func(*order.ReservedPart) bool) (left int64) {
+func (k *packing) packReserved(l lineChange, units int64, mayLeave func(*orderrow.ReservedPart) bool) (left int64) {
 	const hasShipped, isNew, willShip = 0, 1, 2
-	rankPart := func(p order.ReservedPart) int {
+	rankPart := func(p orderrow.ReservedPart) int {
 		switch after := sumAt(l.after, p.Location); {
 		case after < sumAt(l.before, p.Location):
 			return hasShipped
@@ -56,7 +55,7 @@ func (k *packing) packReserved(l lineChange, units int64, mayLeave func(*order.R
 		return willShip
 	}
 	parts := slices.Clone(l.own.Parts)
-	slices.SortStableFunc(parts, func(a, b order.ReservedPart) int { return rankPart(a) - rankPart(b) })
+	slices.SortStableFunc(parts, func(a, b orderrow.ReservedPart) int { return rankPart(a) - rankPart(b) })
 	for i, p := range parts {
 		if units > 0 && mayLeave(&parts[i]) {
 			k.addUnits(p.Location, l.own, orderrow.TakeUnits(&units, p.Quantity))
@@ -66,7 +65,7 @@ func (k *packing) packReserved(l lineChange, units int64, mayLeave func(*order.R
 	return units
 }
 
-func anyPart(*order.ReservedPart) bool { return true }
+func anyPart(*orderrow.ReservedPart) bool { return true }
 
 // packLine packs the counterpart of some units that have left a location in history.
 func (k *packing) packLine(l lineChange, units int64, location string) {
@@ -94,7 +93,7 @@ func (k *packing) packLine(l lineChange, units int64, location string) {
 }
 
 // followShipment ships as many units of each line as history has, from where the trial has reserved them.
-func (tx *txn) followShipment(p *order.Parked, past *step) error {
+func (tx *txn) followShipment(p *intake.Parked, past *step) error {
 	var k packing
 	if past.before.goesToStore(p) {
 		tx.packConsignment(&k, past)
@@ -116,7 +115,7 @@ func (tx *txn) followShipment(p *order.Parked, past *step) error {
 	return nil
 }
 
-func (tx *txn) packShipment(k *packing, p *order.Parked, past *step) {
+func (tx *txn) packShipment(k *packing, p *intake.Parked, past *step) {
 	changes, location := tx.listChanges(past), cmp.Or(p.Location, past.before.head.ReadExtras().Store)
 	keepsSubstitutes := !slices.ContainsFunc(changes, func(l lineChange) bool {
 		replaced := l.after.Substituted - l.before.Substituted
@@ -156,7 +155,7 @@ func (tx *txn) packConsignment(k *packing, past *step) {
 }
 
 func (tx *txn) hasUnsent() bool {
-	return slices.ContainsFunc(tx.own.lines, func(l *order.Line) bool { return sumParts(l, tx.own.isUnsent) > 0 })
+	return slices.ContainsFunc(tx.own.lines, func(l *orderrow.Line) bool { return sumParts(l, tx.own.isUnsent) > 0 })
 }
 
 // sendToStore sends what the store of a pickup still lacks, since the customer is about to get it there.
@@ -164,11 +163,11 @@ func (tx *txn) sendToStore(at state.Time) error {
 	if !tx.hasUnsent() {
 		return nil
 	}
-	return tx.applyEvent(&order.Parked{Kind: intake.KindShipped, Time: at, Document: tx.nameOwnEvent()})
+	return tx.applyEvent(&intake.Parked{Kind: intake.KindShipped, Time: at, Document: tx.nameOwnEvent()})
 }
 
 // sendParcels applies the parcels with the time and the number of a shipment.
-func (tx *txn) sendParcels(k *packing, as *order.Parked) error {
+func (tx *txn) sendParcels(k *packing, as *intake.Parked) error {
 	for i, p := range k.parcels {
 		p.Kind, p.Time, p.Document, p.Collected = intake.KindShipped, as.Time, as.Document, as.Collected
 		if p.Location == as.Location {
@@ -188,7 +187,7 @@ func (tx *txn) sendParcels(k *packing, as *order.Parked) error {
 }
 
 // followVoid takes back the parcels that a shipment became, if there were any.
-func (tx *txn) followVoid(p *order.Parked, _ *step) error {
+func (tx *txn) followVoid(p *intake.Parked, _ *step) error {
 	sent, wasFollowed := tx.parcels.Get(tx.c, p.Document)
 	if !wasFollowed {
 		return tx.applyEvent(p)
@@ -198,5 +197,5 @@ func (tx *txn) followVoid(p *order.Parked, _ *step) error {
 		tx.uses[voidIgnored]++
 		return nil
 	}
-	return tx.applyEvent(&order.Parked{Kind: p.Kind, Time: p.Time, Document: p.Document})
+	return tx.applyEvent(&intake.Parked{Kind: p.Kind, Time: p.Time, Document: p.Document})
 }

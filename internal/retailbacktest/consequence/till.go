@@ -4,8 +4,8 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
@@ -21,7 +21,7 @@ type receiptReturn struct {
 }
 
 func (t *trial) wrapTills() {
-	sales := t.Plan.Stage(ordering.StageReceipt).Operator.(*order.Sales)
+	sales := t.Plan.Stage(ordering.StageReceipt).Operator.(*till.Sales)
 	wrapInput(sales.Sold, func(c operators.Context, e *event.SaleCompleted, next handler) error {
 		t.sale = e
 		return next(c, e)

@@ -6,18 +6,18 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
 // view is an order at one moment. Stored rows never change, so it only points to them.
 type view struct {
-	head  *order.Head   // nil if the order is unknown
-	lines []*order.Line // by number
+	head  *orderrow.Head   // nil if the order is unknown
+	lines []*orderrow.Line // by number
 }
 
-func (r *run) readHead(rows operators.Reader) *order.Head {
+func (r *run) readHead(rows operators.Reader) *orderrow.Head {
 	return r.heads.Stored(rows, orderrow.HeadKey)
 }
 
@@ -27,26 +27,26 @@ func (r *run) readOrder(rows operators.Reader) view {
 		return view{}
 	}
 	if head.Small == nil {
-		lines := make([]*order.Line, 0, head.Lines)
-		r.lines.Each(rows, "", func(_ string, l *order.Line) { lines = append(lines, l) })
+		lines := make([]*orderrow.Line, 0, head.Lines)
+		r.lines.Each(rows, "", func(_ string, l *orderrow.Line) { lines = append(lines, l) })
 		return view{head, lines}
 	}
-	lines := make([]*order.Line, len(head.Small.Lines))
+	lines := make([]*orderrow.Line, len(head.Small.Lines))
 	for i := range lines {
 		lines[i] = &head.Small.Lines[i]
 	}
 	return view{head, lines}
 }
 
-func isDecided(head *order.Head) bool {
-	return head != nil && cmp.Or(head.Phase, order.Decided) == order.Decided
+func isDecided(head *orderrow.Head) bool {
+	return head != nil && cmp.Or(head.Phase, orderrow.Decided) == orderrow.Decided
 }
 
-var noLine order.Line
+var noLine orderrow.Line
 
 // findLine returns the counterpart of another run's line, or an empty one. A substitute that only one of them
 // has sent takes a number, so lines that were added later are found by their SKU.
-func (v view) findLine(other *order.Line) *order.Line {
+func (v view) findLine(other *orderrow.Line) *orderrow.Line {
 	if l := v.findNumber(other.Line); l.SKU == other.SKU {
 		return l
 	}
@@ -58,8 +58,8 @@ func (v view) findLine(other *order.Line) *order.Line {
 	return &noLine
 }
 
-func (v view) findNumber(number int64) *order.Line {
-	i, found := slices.BinarySearchFunc(v.lines, number, func(l *order.Line, n int64) int { return cmp.Compare(l.Line, n) })
+func (v view) findNumber(number int64) *orderrow.Line {
+	i, found := slices.BinarySearchFunc(v.lines, number, func(l *orderrow.Line, n int64) int { return cmp.Compare(l.Line, n) })
 	if !found {
 		return &noLine
 	}
@@ -71,23 +71,23 @@ func (v view) isSame(other view) bool {
 	return v.head.ReadExtras().Store == other.head.ReadExtras().Store && slices.EqualFunc(v.lines, other.lines, isSameLine)
 }
 
-func isSameLine(a, b *order.Line) bool {
-	listUnits := func(l *order.Line) [7]int64 {
+func isSameLine(a, b *orderrow.Line) bool {
+	listUnits := func(l *orderrow.Line) [7]int64 {
 		return [...]int64{l.Quantity, l.Backordered, l.Failed, l.Cancelled, l.Expired, l.Shipped, l.Returned}
 	}
 	return a.SKU == b.SKU && listUnits(a) == listUnits(b) && hasSameParts(a, b) && slices.Equal(a.Former, b.Former)
 }
 
-func hasSameParts(a, b *order.Line) bool {
-	return slices.EqualFunc(a.Parts, b.Parts, func(x, y order.ReservedPart) bool {
+func hasSameParts(a, b *orderrow.Line) bool {
+	return slices.EqualFunc(a.Parts, b.Parts, func(x, y orderrow.ReservedPart) bool {
 		return x.Place() == y.Place() && isConsigned(&x) == isConsigned(&y)
 	})
 }
 
 // isConsigned reports whether a part was sent to the store of a pickup.
-func isConsigned(p *order.ReservedPart) bool { return p.Attempt > event.ConsignmentClaims }
+func isConsigned(p *orderrow.ReservedPart) bool { return p.Attempt > event.ConsignmentClaims }
 
-func sumParts(l *order.Line, matches func(*order.ReservedPart) bool) (units int64) {
+func sumParts(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (units int64) {
 	for i := range l.Parts {
 		if matches(&l.Parts[i]) {
 			units += l.Parts[i].Quantity
@@ -96,18 +96,18 @@ func sumParts(l *order.Line, matches func(*order.ReservedPart) bool) (units int6
 	return units
 }
 
-func sumAt(l *order.Line, location string) int64 {
-	return sumParts(l, func(p *order.ReservedPart) bool { return p.Location == location })
+func sumAt(l *orderrow.Line, location string) int64 {
+	return sumParts(l, func(p *orderrow.ReservedPart) bool { return p.Location == location })
 }
 
 func (v view) hasUnitsAt(location string) bool {
-	return slices.ContainsFunc(v.lines, func(l *order.Line) bool { return sumAt(l, location) > 0 })
+	return slices.ContainsFunc(v.lines, func(l *orderrow.Line) bool { return sumAt(l, location) > 0 })
 }
 
-func (v view) isUnsent(p *order.ReservedPart) bool { return v.head.FindLeg(p) == orderrow.ToBeSent }
+func (v view) isUnsent(p *orderrow.ReservedPart) bool { return v.head.FindLeg(p) == orderrow.ToBeSent }
 
 // goesToStore reports whether a shipment is for the store of a pickup, and not for the customer.
-func (v view) goesToStore(p *order.Parked) bool {
+func (v view) goesToStore(p *intake.Parked) bool {
 	x := v.head.ReadExtras()
 	return !p.Collected && x.Pickup.MayBeShipped() && p.Location != x.Store
 }
@@ -126,6 +126,6 @@ func (v view) findStart(location string) state.Time {
 }
 
 // nameUnits returns the line of an event about some units of an order's line.
-func nameUnits(l *order.Line, units int64) event.Line {
+func nameUnits(l *orderrow.Line, units int64) event.Line {
 	return event.Line{Line: l.Line, SKU: l.SKU, Quantity: units, Decimals: l.Decimals}
 }

@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
@@ -93,7 +93,7 @@ func (w *Credit) sendSale(r *rand.Rand, emit func(sim.Input), s *sentSale) {
 	}
 	lines[0].SKU = "B" // which no order waits for
 	e := &event.SaleCompleted{Receipt: number, Channel: "own_store", Location: "till", Staff: "cashier", Currency: "EUR", Customer: customer, Lines: lines}
-	s.receipt, s.units, w.sales[event.ReceiptSale(order.ReceiptKey(e), s.time)] = number, 3, s
+	s.receipt, s.units, w.sales[event.ReceiptSale(till.ReceiptKey(e), s.time)] = number, 3, s
 	w.sendEvent(emit, retail.TopicSales, "sale.completed", s.time, e, randomDelay(r))
 }
 

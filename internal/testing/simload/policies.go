@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -151,7 +150,7 @@ func (l *Load) checkPlans(f *sim.Final, versions map[int64]*event.Policy) (errs 
 			if id.Stage != stage.ID {
 				return true
 			}
-			if row, ok := v.(*order.Decision); ok && versions[row.Policy] != nil {
+			if row, ok := v.(*explanation.Decision); ok && versions[row.Policy] != nil {
 				errs = append(errs, checkCandidateCosts(id.Key, row, versions[row.Policy])...)
 			}
 			return true
@@ -164,7 +163,7 @@ func (l *Load) checkPlans(f *sim.Final, versions map[int64]*event.Policy) (errs 
 }
 
 // checkCandidateCosts compares the costs of a decision's candidates with a policy.
-func checkCandidateCosts(number string, d *order.Decision, p *event.Policy) (errs []error) {
+func checkCandidateCosts(number string, d *explanation.Decision, p *event.Policy) (errs []error) {
 	rules := map[string]state.Decimal{}
 	for _, r := range p.Allocation.Rules {
 		rules[r.Rule] = r.Cost

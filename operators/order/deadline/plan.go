@@ -10,9 +10,6 @@ import (
 	"anabranch.dev/state"
 )
 
-// Deadline says by when a location must have done a step.
-type Deadline = orderrow.Deadline
-
 // Miss is a deadline that has passed, until its step is done or the location has lost the units.
 type Miss struct {
 	Kind    string     `v:"kind"` // of its alert
@@ -34,7 +31,7 @@ type Planner struct {
 }
 
 // ListDeadlines returns the open deadlines of a decided order.
-func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list []Deadline) {
+func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list []orderrow.Deadline) {
 	if p.Policy == nil || rows.Head.Reserved == 0 {
 		return nil
 	}
@@ -49,12 +46,12 @@ func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list [
 // AppendDeadlines appends the deadline of a task's last step, after that for accepting it if that comes earlier.
 //
 // A step is due when the policy's time for it is over, or earlier if the order would otherwise miss its promise or expire.
-func (p *Planner) AppendDeadlines(list []Deadline, r operators.Reader, t *Task) []Deadline {
+func (p *Planner) AppendDeadlines(list []orderrow.Deadline, r operators.Reader, t *Task) []orderrow.Deadline {
 	c := p.openCalendar(t, p.Locations.Get(r, t.Location))
 	latest := p.planLatest(r, c, t)
-	last := Deadline{Location: t.Location, Attempt: t.Attempt, Step: t.Step, Due: p.findDue(c, t, latest.due), IsExcused: latest.open < p.Policy.Grace/4}
+	last := orderrow.Deadline{Location: t.Location, Attempt: t.Attempt, Step: t.Step, Due: p.findDue(c, t, latest.due), IsExcused: latest.open < p.Policy.Grace/4}
 	if due := p.findAcceptance(c, t, last.Due); due < last.Due {
-		accept := Deadline{Location: t.Location, Attempt: t.Attempt, Step: StepAccept, Due: due}
+		accept := orderrow.Deadline{Location: t.Location, Attempt: t.Attempt, Step: StepAccept, Due: due}
 		accept.MovesAt = p.planMove(r, c, t, &accept, rescue{first: never})
 		list = append(list, accept)
 	}
@@ -190,7 +187,7 @@ func (r rescue) findNextTry(sought state.Time) state.Time {
 
 // planMove returns when another place is next sought for a deadline, or 0. If none is found when the grace ends,
 // there is still the rescue.
-func (p *Planner) planMove(r operators.Reader, c *calendar, t *Task, d *Deadline, forPromise rescue) state.Time {
+func (p *Planner) planMove(r operators.Reader, c *calendar, t *Task, d *orderrow.Deadline, forPromise rescue) state.Time {
 	var miss Miss
 	if p.Misses.HasRows(r) {
 		miss, _ = p.Misses.Get(r, d.MissRow())

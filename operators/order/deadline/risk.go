@@ -28,7 +28,7 @@ type Inspector struct {
 	Misses   operators.Table[Miss]
 	Progress operators.Table[orderrow.Progress]
 
-	ListDeadlines func(operators.Reader) []Deadline
+	ListDeadlines func(operators.Reader) []orderrow.Deadline
 }
 
 // Findings are the risks of an order at one time.

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
 
@@ -24,7 +25,7 @@ type Question struct {
 // Answer has the order as it would be, a refusal, or the questions that must be answered first. It is empty while
 // the order is busy with another event.
 type Answer struct {
-	Order      *order.State                  `v:"order"`
+	Order      *orderrow.State               `v:"order"`
 	Code       string                        `v:"code"`
 	Detail     string                        `v:"detail"`
 	Stock      []event.AvailabilityRequested `v:"stock"`
@@ -52,7 +53,7 @@ func (o *Operator) answerPreview(r operators.Reader, q *Question) (*Answer, erro
 	switch {
 	case before == nil || err != nil:
 		return nil, err
-	case before.State != order.Decided || before.Parked > 0:
+	case before.State != orderrow.Decided || before.Parked > 0:
 		return new(Answer), nil
 	}
 	t := &turn{orders: o.Allocation, run: &run{Overlay: operators.NewOverlay(r, q.Now)}, question: q}
@@ -64,16 +65,16 @@ func (o *Operator) answerPreview(r operators.Reader, q *Question) (*Answer, erro
 		return &t.answer, err
 	}
 	after, err := o.readOrder(t.run, &order.Question{Explained: true})
-	if err != nil || after.State != order.Decided {
+	if err != nil || after.State != orderrow.Decided {
 		return new(Answer), err
 	}
 	return &Answer{Order: after}, nil
 }
 
 // readOrder returns nil for an order that is not known.
-func (o *Operator) readOrder(r operators.Reader, q *order.Question) (*order.State, error) {
+func (o *Operator) readOrder(r operators.Reader, q *order.Question) (*orderrow.State, error) {
 	answer, err := o.orderQuery.Ask(r, q)
-	s, _ := answer.(*order.State)
+	s, _ := answer.(*orderrow.State)
 	return s, err
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -164,13 +163,13 @@ func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 // held.
 func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	number := c.id.Key
-	var head *order.Head
-	forEachRow(c, "heads", func(_ string, h *order.Head) { head = new(h.Expand()) })
+	var head *orderrow.Head
+	forEachRow(c, "heads", func(_ string, h *orderrow.Head) { head = new(h.Expand()) })
 	if head == nil {
 		return // a return without order, or a tombstone
 	}
 	var reserved, lines int64
-	line := func(_ string, l *order.Line) {
+	line := func(_ string, l *orderrow.Line) {
 		lines++
 		reserved += l.Reserved()
 		checkLine(vs, number, head, l)
@@ -184,7 +183,7 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 		}
 	}
 	forEachRow(c, "lines", line)
-	forEachRow(c, "parcels", func(row string, p *order.Parcel) {
+	forEachRow(c, "parcels", func(row string, p *orderrow.Parcel) {
 		if p.Capacity != "" && p.Reserved > 0 && !p.Shipped {
 			held[reservation{order: number, sku: p.Capacity, attempt: p.Attempt}]--
 		}
@@ -203,7 +202,7 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 }
 
 // checkNoAttempt checks that a decided order keeps nothing of an attempt, which would steer the next one.
-func checkNoAttempt(c *cell, vs *Violations, head *order.Head) {
+func checkNoAttempt(c *cell, vs *Violations, head *orderrow.Head) {
 	number := c.id.Key
 	if head.Pending != 0 || head.Refused != 0 || head.Request != "" {
 		vs.addf(CodeAccounting, number, "is decided and has %d answers out, %d refusals and the request %q",
@@ -225,7 +224,7 @@ func checkNoAttempt(c *cell, vs *Violations, head *order.Head) {
 }
 
 // checkLine checks that every unit of a line is somewhere, once.
-func checkLine(vs *Violations, number string, head *order.Head, l *order.Line) {
+func checkLine(vs *Violations, number string, head *orderrow.Head, l *orderrow.Line) {
 	if l.Accounted() != l.Quantity {
 		vs.addf(CodeAccounting, number, "line %d: %d ordered, %d accounted for", l.Line, l.Quantity, l.Accounted())
 	}

@@ -9,7 +9,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -41,9 +40,9 @@ type shop struct {
 	shelf   inventory.Shelf
 	account inventory.Accounts
 	claim   hold.Claim
-	head    order.Head
-	line    order.Line
-	parcel  order.Parcel
+	head    orderrow.Head
+	line    orderrow.Line
+	parcel  orderrow.Parcel
 	day     hold.CapacityDay
 	dayHold hold.Claim
 	search  *orderrow.Search
@@ -58,10 +57,10 @@ func newShop(t *testing.T) *shop {
 		shelf:   inventory.Shelf{Location: "p", Pool: "store", OnHand: 3, Marks: hold.Marks{Reserved: 2}},
 		account: inventory.Accounts{Supplier: -3, OnHand: 3},
 		claim:   hold.Claim{Order: "O1", Attempt: 1, Round: 1, State: hold.Decided, Parts: []event.HoldPart{part}},
-		head:    order.Head{Phase: order.Decided, Lines: 1, Attempt: 1, Reserved: 2},
-		line: order.Line{Line: 1, SKU: "A", Quantity: 3, Failed: 1,
-			Parts: []order.ReservedPart{{Attempt: 1, Round: 1, Location: "p", Pool: "store", Quantity: 2}}},
-		parcel:  order.Parcel{Attempt: 1, Capacity: "p/2026-06-01", Round: 1, Reserved: 2},
+		head:    orderrow.Head{Phase: orderrow.Decided, Lines: 1, Attempt: 1, Reserved: 2},
+		line: orderrow.Line{Line: 1, SKU: "A", Quantity: 3, Failed: 1,
+			Parts: []orderrow.ReservedPart{{Attempt: 1, Round: 1, Location: "p", Pool: "store", Quantity: 2}}},
+		parcel:  orderrow.Parcel{Attempt: 1, Capacity: "p/2026-06-01", Round: 1, Reserved: 2},
 		day:     hold.CapacityDay{Marks: hold.Marks{Reserved: 1}},
 		dayHold: hold.Claim{Order: "O1", Attempt: 1, Round: 1, State: hold.Decided, Parts: []event.HoldPart{{Location: "p", Quantity: 1}}},
 	}
@@ -120,7 +119,7 @@ func TestState(t *testing.T) {
 		{name: "another pool", change: func(s *shop) { s.line.Parts[0].Pool = "web" }, want: check.CodeReservation},
 		{name: "undecided claim", change: func(s *shop) { s.claim.State, s.shelf.Marks.Undecided = hold.Granted, 2 },
 			want: check.CodeUndecided + " " + check.CodeReservation},
-		{name: "undecided order", change: func(s *shop) { s.head.Phase = order.Holding }, want: check.CodeUndecided},
+		{name: "undecided order", change: func(s *shop) { s.head.Phase = orderrow.Holding }, want: check.CodeUndecided},
 		{name: "parcel without capacity", change: func(s *shop) { s.parcel.Capacity = "" }, want: check.CodeReservation},
 		{name: "day's marks", change: func(s *shop) { s.day.Marks.Reserved = 2 }, want: check.CodeMarks},
 	}

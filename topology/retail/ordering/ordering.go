@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/preview"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/statistics"
@@ -38,7 +39,7 @@ const (
 type stages struct {
 	inventory    *inventory.Operator
 	allocation   *order.Allocation
-	receipt      *order.Sales
+	receipt      *till.Sales
 	acceptance   *rates.Acceptance
 	statistics   *statistics.Operator
 	capacity     *hold.Capacity
@@ -60,7 +61,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.inventory = topology.Attach(b, StageInventory, &inventory.Operator{})
 	s.capacity = topology.Attach(b, StageCapacity, &hold.Capacity{})
 	s.allocation = topology.Attach(b, StageAllocation, preview.Extend(&order.Allocation{})).Allocation
-	s.receipt = topology.Attach(b, StageReceipt, &order.Sales{})
+	s.receipt = topology.Attach(b, StageReceipt, &till.Sales{})
 	s.totals = topology.Attach(b, StageTotals, &statistics.Totals{})
 	s.acceptance = topology.Attach(b, StageAcceptance, &rates.Acceptance{})
 	topology.Attach(b, StageRequest, &order.Requests{})

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 )
@@ -21,13 +22,13 @@ import (
 // No tenant sees what serving an order costs. That is the retailer's secret, and its terms are learned from the orders of all.
 
 // CheckOrder returns [connectors.ErrNotFound] for an order or a reservation of which nothing is the tenant's.
-func (t *Tenant) CheckOrder(ctx context.Context, key string, lines []order.Line) error {
+func (t *Tenant) CheckOrder(ctx context.Context, key string, lines []orderrow.Line) error {
 	return t.requireOrder(ctx, key, listSKUs(lines, skuOfLine))
 }
 
 // CheckDecision is [Tenant.CheckOrder] for the lines of one decision.
 func (t *Tenant) CheckDecision(ctx context.Context, d *order.DecisionState) error {
-	return t.requireOrder(ctx, d.Order, listSKUs(d.Lines, func(l *order.LineExplanation) string { return l.SKU }))
+	return t.requireOrder(ctx, d.Order, listSKUs(d.Lines, func(l *explanation.LineExplanation) string { return l.SKU }))
 }
 
 func (t *Tenant) requireOrder(ctx context.Context, key string, skus []string) error {
@@ -81,7 +82,7 @@ func (t *Tenant) narrowBundle(b *event.Bundle) *event.Bundle {
 }
 
 // SelectLines returns copies of the tenant's lines of an order, and for any other caller all of them.
-func (t *Tenant) SelectLines(ctx context.Context, lines []order.Line) ([]order.Line, error) {
+func (t *Tenant) SelectLines(ctx context.Context, lines []orderrow.Line) ([]orderrow.Line, error) {
 	if !t.caller.IsTenant() {
 		return lines, nil
 	}
@@ -106,7 +107,7 @@ func (t *Tenant) SelectLines(ctx context.Context, lines []order.Line) ([]order.L
 }
 
 // NarrowOrder returns the tenant's part of an order that [Tenant.CheckOrder] has admitted.
-func (t *Tenant) NarrowOrder(ctx context.Context, s order.State) (_ *order.State, err error) {
+func (t *Tenant) NarrowOrder(ctx context.Context, s orderrow.State) (_ *orderrow.State, err error) {
 	if s.Lines, err = t.SelectLines(ctx, s.Lines); err != nil {
 		return nil, err
 	}
@@ -129,18 +130,18 @@ func (t *Tenant) NarrowOrder(ctx context.Context, s order.State) (_ *order.State
 
 // narrowRetailersOrder keeps what a brand needs to serve its lines. It lists what stays, so a new field is hidden.
 // The numbers of attempts are among what goes, since they count those about the lines of others too.
-func narrowRetailersOrder(s *order.State) *order.State {
-	part := &order.State{Order: s.Order, State: s.State, Placed: s.Placed, Currency: s.Currency, Origin: s.Origin, PromisedBy: s.PromisedBy,
+func narrowRetailersOrder(s *orderrow.State) *orderrow.State {
+	part := &orderrow.State{Order: s.Order, State: s.State, Placed: s.Placed, Currency: s.Currency, Origin: s.Origin, PromisedBy: s.PromisedBy,
 		Destination: s.Destination, Backorder: s.Backorder, Reserved: s.Reserved, Lines: s.Lines, Service: s.Service, Imported: s.Imported}
 	if p := s.Pickup; p != nil {
-		part.Pickup = &order.PickupState{Location: p.Location, Nearest: p.Nearest, ShipToStore: p.ShipToStore}
+		part.Pickup = &orderrow.PickupState{Location: p.Location, Nearest: p.Nearest, ShipToStore: p.ShipToStore}
 	}
 	if h := s.Hold; h != nil {
 		part.Hold = &orderrow.Hold{Since: h.Since, Until: h.Until}
 	}
 	for _, d := range s.Deadlines {
-		isOwn := func(p order.ReservedPart) bool { return p.Location == d.Location && p.Attempt == d.Attempt }
-		if slices.ContainsFunc(s.Lines, func(l order.Line) bool { return slices.ContainsFunc(l.Parts, isOwn) }) {
+		isOwn := func(p orderrow.ReservedPart) bool { return p.Location == d.Location && p.Attempt == d.Attempt }
+		if slices.ContainsFunc(s.Lines, func(l orderrow.Line) bool { return slices.ContainsFunc(l.Parts, isOwn) }) {
 			d.Attempt = 0
 			part.Deadlines = append(part.Deadlines, d)
 		}
@@ -155,21 +156,21 @@ func narrowRetailersOrder(s *order.State) *order.State {
 	return part
 }
 
-func hideCosts(decisions []order.DecisionRow) (shown []order.DecisionRow) {
+func hideCosts(decisions []explanation.DecisionRow) (shown []explanation.DecisionRow) {
 	for _, d := range decisions {
 		shown = append(shown, hideCost(d))
 	}
 	return shown
 }
 
-func hideCost(d order.DecisionRow) order.DecisionRow {
-	return order.DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
+func hideCost(d explanation.DecisionRow) explanation.DecisionRow {
+	return explanation.DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
 		Policy: d.Policy, Origin: d.Origin, Decimals: d.Decimals, Deliveries: hideDeliveryPrices(d.Deliveries)}
 }
 
 // NarrowDecision returns the tenant's part of a decision that [Tenant.CheckDecision] has admitted.
 func (t *Tenant) NarrowDecision(ctx context.Context, d order.DecisionState) (*order.DecisionState, error) {
-	skuOf := func(l *order.LineExplanation) string { return l.SKU }
+	skuOf := func(l *explanation.LineExplanation) string { return l.SKU }
 	if err := t.loadOwners(ctx, listSKUs(d.Lines, skuOf)); err != nil {
 		return nil, err
 	}
@@ -188,7 +189,7 @@ func (t *Tenant) NarrowDecision(ctx context.Context, d order.DecisionState) (*or
 }
 
 // hidePrices sorts candidates by name, since their order would tell which is cheaper.
-func hidePrices(candidates []order.LineOffered) []order.LineOffered {
+func hidePrices(candidates []explanation.LineOffered) []explanation.LineOffered {
 	candidates = slices.Clone(candidates)
 	for i := range candidates {
 		c := &candidates[i]
@@ -197,7 +198,7 @@ func hidePrices(candidates []order.LineOffered) []order.LineOffered {
 			c.Why = whyDearer
 		}
 	}
-	slices.SortFunc(candidates, func(a, b order.LineOffered) int {
+	slices.SortFunc(candidates, func(a, b explanation.LineOffered) int {
 		return cmp.Or(strings.Compare(a.Location, b.Location), strings.Compare(a.Pool, b.Pool))
 	})
 	return candidates

@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/rfid"
 )
 
@@ -125,8 +125,8 @@ func (s *Sender) AdoptProgress(ctx context.Context, eventType string, e *event.O
 	if err != nil {
 		return err
 	}
-	isOwnThere := func(l order.Line) bool {
-		return s.hasSKU(l.SKU) && slices.ContainsFunc(l.Parts, func(p order.ReservedPart) bool { return p.Location == e.Location })
+	isOwnThere := func(l orderrow.Line) bool {
+		return s.hasSKU(l.SKU) && slices.ContainsFunc(l.Parts, func(p orderrow.ReservedPart) bool { return p.Location == e.Location })
 	}
 	if known == nil || !slices.ContainsFunc(known.Lines, isOwnThere) {
 		return s.caller.RefuseBrand("order " + e.Order + " is the retailer's, so the event must name a location that holds the token's goods")

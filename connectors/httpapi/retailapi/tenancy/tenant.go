@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/tenant"
 )
 
@@ -191,11 +192,11 @@ func (t *Tenant) hasOrder(ctx context.Context, key string, skus []string) (bool,
 }
 
 // readOrder returns nil if there is no such order.
-func (t *Tenant) readOrder(ctx context.Context, key string) (*order.State, error) {
+func (t *Tenant) readOrder(ctx context.Context, key string) (*orderrow.State, error) {
 	if backend.CheckKey("order", key) != nil {
 		return nil, nil
 	}
-	s, _, err := backend.Query[order.State](ctx, t.stages, "allocation", "order", key, &order.Question{}, connectors.Linearizable)
+	s, _, err := backend.Query[orderrow.State](ctx, t.stages, "allocation", "order", key, &order.Question{}, connectors.Linearizable)
 	if errors.Is(err, connectors.ErrNotFound) {
 		return nil, nil
 	}
@@ -222,4 +223,4 @@ func listSKUs[L any](lines []L, skuOf func(*L) string) (skus []string) {
 	return skus
 }
 
-func skuOfLine(l *order.Line) string { return l.SKU }
+func skuOfLine(l *orderrow.Line) string { return l.SKU }
