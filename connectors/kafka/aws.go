@@ -15,6 +15,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/aws"
+
+	"anabranch.dev/internal/secretfile"
 )
 
 // AWS says where the credentials of AWS_MSK_IAM come from: a file, or else what AWS's own
@@ -43,7 +45,8 @@ func (a *AWS) chooseSource(log *slog.Logger) (awsSource, error) {
 	case a.CredentialsFile != "":
 		return openProfile(a.CredentialsFile)
 	case os.Getenv("AWS_ACCESS_KEY_ID") != "":
-		auth, err := lookUpKeys("the environment", os.Getenv)
+		auth, err := checkKeys("the environment",
+			os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN"))
 		return func(context.Context) (aws.Auth, error) { return auth, nil }, err
 	case os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
 		if os.Getenv("AWS_ROLE_ARN") == "" || os.Getenv("AWS_ENDPOINT_URL_STS") == "" {
@@ -66,30 +69,20 @@ func openProfile(path string) (awsSource, error) {
 }
 
 func readProfile(path string) (aws.Auth, error) {
-	text, err := os.ReadFile(path)
+	keys, err := secretfile.ReadAWSProfile(path)
 	if err != nil {
 		return aws.Auth{}, err
 	}
-	profile, section, values := cmp.Or(os.Getenv("AWS_PROFILE"), "default"), "", map[string]string{}
-	for line := range strings.Lines(strings.TrimPrefix(string(text), "\ufeff")) {
-		if comment := strings.IndexAny(line, "#;"); comment >= 0 {
-			line = line[:comment]
-		}
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, "[") {
-			section = strings.Trim(line, "[] ")
-		} else if name, value, ok := strings.Cut(line, "="); ok && section == profile {
-			values[strings.ToUpper(strings.TrimSpace(name))] = strings.TrimSpace(value)
-		}
-	}
-	return lookUpKeys("profile "+profile+" of "+path, func(name string) string { return values[name] })
+	// Keys issued by AWS contain neither # nor ;, so here a comment needs no space before it.
+	trim := func(value string) string { return value[:strings.IndexAny(value+"#", "#;")] }
+	return checkKeys(path, trim(keys.AccessKeyID), trim(keys.SecretAccessKey), trim(keys.SessionToken))
 }
 
-func lookUpKeys(where string, get func(name string) string) (aws.Auth, error) {
-	auth := aws.Auth{AccessKey: get("AWS_ACCESS_KEY_ID"), SecretKey: get("AWS_SECRET_ACCESS_KEY"), SessionToken: get("AWS_SESSION_TOKEN")}
-	if auth.AccessKey == "" || auth.SecretKey == "" {
+func checkKeys(where, id, secret, token string) (aws.Auth, error) {
+	if id == "" || secret == "" {
 		return aws.Auth{}, fmt.Errorf("%s lacks AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY", where)
 	}
-	return auth, nil
+	return aws.Auth{AccessKey: id, SecretKey: secret, SessionToken: token}, nil
 }
 
 // assumeRole trades a service account's token for a role's keys.

@@ -129,3 +129,17 @@ func TestAWSWithoutCredentials(t *testing.T) {
 		wantErrorText(t, err, want)
 	}
 }
+
+func TestAWSCredentialsFiles(t *testing.T) {
+	setAWSEnvironment(t, nil)
+	for _, text := range []string{
+		"aws_access_key_id = KEY\naws_secret_access_key = secret\n",
+		"[default]\naws_access_key_id = KEY#new\naws_secret_access_key = secret;new\naws_session_token = # none\n",
+		"aws_session_token = stray\n[default]\naws_access_key_id = KEY\naws_secret_access_key = secret\n",
+	} {
+		got, err := readProfile(writeSecret(t, text))
+		if err != nil || got.AccessKey != "KEY" || got.SecretKey != "secret" || got.SessionToken != "" {
+			t.Errorf("readProfile(%q) = %+v, %v; want KEY and secret", text, got, err)
+		}
+	}
+}

@@ -1,5 +1,5 @@
 // Package secretfile checks the permissions of files that hold keys, passwords or
-// tokens. It does not read their content.
+// tokens. It also reads AWS's credentials files.
 package secretfile
 
 import (

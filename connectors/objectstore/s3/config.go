@@ -185,30 +185,11 @@ func (f credentialsFile) RetrieveWithCredContext(*credentials.CredContext) (cred
 }
 
 func (f credentialsFile) Retrieve() (credentials.Value, error) {
-	text, err := os.ReadFile(string(f))
-	if err != nil {
-		return credentials.Value{}, err
-	}
-	wanted := "[" + cmp.Or(os.Getenv("AWS_PROFILE"), "default") + "]"
-	section := wanted // a file needs no sections
-	keys := map[string]string{}
-	for line := range strings.Lines(string(text)) {
-		key, value, _ := strings.Cut(line, "=")
-		key = strings.TrimSpace(key)
-		if strings.HasPrefix(key, "[") {
-			section = key
-		} else if section == wanted {
-			keys[strings.ToLower(key)] = strings.TrimSpace(value)
-		}
-	}
-	found := credentials.Value{
-		AccessKeyID:     keys["aws_access_key_id"],
-		SecretAccessKey: keys["aws_secret_access_key"],
-		SessionToken:    keys["aws_session_token"],
+	keys, err := secretfile.ReadAWSProfile(string(f))
+	return credentials.Value{
+		AccessKeyID:     keys.AccessKeyID,
+		SecretAccessKey: keys.SecretAccessKey,
+		SessionToken:    keys.SessionToken,
 		SignerType:      credentials.SignatureV4,
-	}
-	if found.AccessKeyID == "" || found.SecretAccessKey == "" {
-		return credentials.Value{}, fmt.Errorf("%s: want aws_access_key_id and aws_secret_access_key under %s", f, wanted)
-	}
-	return found, nil
+	}, err
 }
