@@ -9,7 +9,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/inventory/condition"
 	"anabranch.dev/operators/policy"
 )
 
@@ -44,7 +43,7 @@ func (tx *txn) updateStockAlert(sh *shelf, others *otherStock) {
 	case is > 0 && tx.rules.reservableUnits(&sh.row) > tx.rules.reservableUnits(&sh.before):
 		if sh.sold < 0 && tx.readMinEvidence(sh) > 0 { // a return does not restock a warehouse
 			if was <= 0 && tx.alertsOnDepletion(sh.at.Location) { // its condition may have expired
-				tx.o.conditions.Set(tx.c, condition.Key(event.AlertOutOfStock, sh.at), condition.Open{Since: tx.c.LogTime()})
+				tx.o.conditions.Set(tx.c, conditionKey(event.AlertOutOfStock, sh.at), Condition{Since: tx.c.LogTime()})
 			}
 			return
 		}
@@ -98,7 +97,7 @@ type otherStock struct {
 
 // alertOutOfStock alerts that a place has run out, if another has stock. asked is the enquiry that showed it, or nil.
 func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAsked, others *otherStock) {
-	if open := tx.findCondition(event.AlertOutOfStock, at); open != nil && !open.IsAnswerDue(tx.c, tx.o.Products, asked) {
+	if open := tx.findCondition(event.AlertOutOfStock, at); open != nil && !open.isAnswerDue(tx.c, tx.o.Products, asked) {
 		return
 	}
 	if others.shelves == nil {
@@ -136,7 +135,7 @@ func (tx *txn) updateSafetyAlert(sh *shelf) {
 		if tx.findCondition(event.AlertBelowSafety, sh.at) == nil {
 			tx.openCondition(sh.at, &event.StockAlert{Kind: event.AlertBelowSafety, Here: max(0, is), SafetyStock: safety})
 		}
-	case is >= condition.RecoveryLevel(safety) && was < condition.RecoveryLevel(sh.before.Safety):
+	case is >= recoveryLevel(safety) && was < recoveryLevel(sh.before.Safety):
 		tx.closeCondition(event.AlertBelowSafety, sh.at)
 	}
 }
@@ -155,17 +154,17 @@ func (tx *txn) alertReturn(at hold.Place, e *event.GoodsMoved) {
 }
 
 func freeUnits(row *Shelf) int64 {
-	return row.OnHand - row.Withheld - row.Marks.Reserved - row.NotFound.CountUnits()
+	return row.OnHand - row.Withheld - row.Marks.Reserved - row.NotFound.countUnits()
 }
 
 func neverStocked(row *Shelf) bool { return row.Counted == 0 && row.Moved == 0 }
 
 // findCondition returns nil unless a condition was alerted and has not ended.
-func (tx *txn) findCondition(kind string, at hold.Place) *condition.Open {
+func (tx *txn) findCondition(kind string, at hold.Place) *Condition {
 	if !tx.o.conditions.HasRows(tx.c) {
 		return nil
 	}
-	return tx.o.conditions.Stored(tx.c, condition.Key(kind, at))
+	return tx.o.conditions.Stored(tx.c, conditionKey(kind, at))
 }
 
 // openCondition records a condition and sends its alert.
@@ -173,7 +172,7 @@ func (tx *txn) openCondition(at hold.Place, a *event.StockAlert) {
 	if operators.IsImport(tx.c) {
 		return
 	}
-	tx.o.conditions.Set(tx.c, condition.Key(a.Kind, at), condition.Begin(tx.c, tx.o.Products, a))
+	tx.o.conditions.Set(tx.c, conditionKey(a.Kind, at), beginCondition(tx.c, tx.o.Products, a))
 	tx.emitAlert(at, a)
 }
 
@@ -189,7 +188,7 @@ func (tx *txn) emitAlert(at hold.Place, a *event.StockAlert) {
 
 func (tx *txn) closeCondition(kind string, at hold.Place) {
 	if tx.findCondition(kind, at) != nil {
-		tx.o.conditions.Delete(tx.c, condition.Key(kind, at))
+		tx.o.conditions.Delete(tx.c, conditionKey(kind, at))
 	}
 }
 

@@ -63,7 +63,7 @@ func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 	sh := cs.loadShelf(hold.Place{Location: t.Location, Pool: t.Pool})
 	cs.bookMovement(sh, &cs.accounts.InTransit, units, at, journal.Cause{Kind: journal.TransferIn, Document: t.Document})
 	if t.Earmark == nil {
-		sh.row.NotFound = sh.row.NotFound.AfterReceipt(units, at)
+		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, at)
 	}
 	cs.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned+units }, sh)
 }

@@ -35,7 +35,7 @@
 //
 // Confidence is one minus doubt. A discrepancy or rejection adds [DoubtStep], a count clears the
 // doubt, and an addition that settles a deficit undoes its step. Units that a store could not find are not
-// promised at all; see package notfound.
+// promised at all; see [Unfound].
 //
 // What RFID tags say is kept beside the book, in an [Observation] per location. A lasting difference
 // adds a step of doubt until it ends, and its missing units are not promised.

@@ -339,7 +339,7 @@ func (tx *txn) doubtRejected(given []event.HoldPart, notFoundAt state.Time) {
 			continue
 		}
 		if notFoundAt != 0 {
-			sh.row.NotFound = sh.row.NotFound.AfterSearch(units, notFoundAt, sh.row.Counted)
+			sh.row.NotFound = sh.row.NotFound.afterSearch(units, notFoundAt, sh.row.Counted)
 		}
 		if sh.row.Discrepant {
 			tx.addDoubt(sh)

@@ -33,7 +33,7 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 		return
 	}
 	if sh.row.NotFound != nil && units < 0 {
-		sh.row.NotFound = sh.row.NotFound.AfterRemoval(-units, sh.row.OnHand, at, account == &tx.accounts.Shrink)
+		sh.row.NotFound = sh.row.NotFound.afterRemoval(-units, sh.row.OnHand, at, account == &tx.accounts.Shrink)
 	}
 	if account != &tx.accounts.Shrink && account != &tx.accounts.Found {
 		sh.carried, sh.carriedAt = sh.carried+units, at
@@ -189,7 +189,7 @@ func (tx *txn) applyCount(sh *shelf, counted int64, countedAt, at state.Time, do
 	row.OnHand, row.Found, row.FoundAt = onHand, found, foundAt
 	row.Counted, row.CountDocument, row.Difference = countedAt, document, difference
 	row.Doubt, row.Discrepant = 0, false
-	row.NotFound = row.NotFound.AfterCount(-change, countedAt)
+	row.NotFound = row.NotFound.afterCount(-change, countedAt)
 	if found > 0 || row.NotFound != nil {
 		row.Doubt, row.Discrepant = DoubtStep, true
 	}

@@ -184,7 +184,7 @@ func (o *Operator) moveTracedGoods(c operators.Context, e *event.GoodsMoved) err
 	}
 	tx.bookMovement(sh, account, event.StepSign(e.Kind)*e.Quantity, e.Time, journal.Cause{Kind: journal.EPCIS, Document: e.Document, Detail: e.Kind})
 	if account == &tx.accounts.Supplier && e.Quantity > 0 {
-		sh.row.NotFound = sh.row.NotFound.AfterReceipt(event.StepSign(e.Kind)*e.Quantity, e.Time)
+		sh.row.NotFound = sh.row.NotFound.afterReceipt(event.StepSign(e.Kind)*e.Quantity, e.Time)
 	}
 	return tx.commit()
 }
@@ -216,7 +216,7 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 	}
 	if e.Transfer == "" {
 		tx.bookMovement(sh, &tx.accounts.Supplier, e.Quantity, c.EventTime(), journal.Cause{Kind: journal.Receipt, Document: e.Document, Detail: e.SupplierOrder})
-		sh.row.NotFound = sh.row.NotFound.AfterReceipt(e.Quantity, c.EventTime())
+		sh.row.NotFound = sh.row.NotFound.afterReceipt(e.Quantity, c.EventTime())
 		tx.notifyGates(sh, 0, event.GoodsBooked{Kind: event.BookedReceipt, Document: e.Document, Quantity: e.Quantity, Time: c.EventTime()})
 		return tx.commit()
 	}
@@ -230,7 +230,7 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 		tx.bookMovement(sh, &tx.accounts.InTransit, units, c.EventTime(), journal.Cause{Kind: journal.TransferIn, Document: e.Transfer, Detail: e.Document})
 	}
 	if t.Earmark == nil {
-		sh.row.NotFound = sh.row.NotFound.AfterReceipt(units, c.EventTime())
+		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, c.EventTime())
 	}
 	t.Document = e.Transfer
 	tx.notifyGates(sh, t.expectedUnits(), event.GoodsBooked{Kind: event.BookedTransferIn, Document: e.Transfer,

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/atlas"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/inventory/stockpage"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 )
@@ -44,7 +43,7 @@ type chainView struct {
 type stockedPlaces struct {
 	tx    *txn
 	chain *chainView
-	table *stockpage.Table
+	table *stockTable
 	set   placeset.Set // those whose entries can be trusted
 
 	// The shelves that must be read: at locations without a number, with undecided holds, or that this call is changing.
@@ -70,9 +69,9 @@ func (fd *finder) findStocked() *stockedPlaces {
 		return nil
 	}
 	var locations []string
-	s.table.VisitInexact(func(place int) { locations = append(locations, chain.atlas.Places[place].Location) })
+	s.table.visitInexact(func(place int) { locations = append(locations, chain.atlas.Places[place].Location) })
 	fd.o.index.unnumbered.Each(fd.c, "", func(location string, row *Unnumbered) {
-		if stockpage.Entry(row.Entry).Units() > 0 {
+		if stockEntry(row.Entry).units() > 0 {
 			locations = append(locations, location)
 		}
 	})
@@ -119,13 +118,13 @@ func (s *stockedPlaces) listRead() []*Shelf {
 }
 
 // sumUnread returns the ATP of the places in the set.
-func (s *stockedPlaces) sumUnread() int64 { return s.table.SumUnitsAt(s.set) }
+func (s *stockedPlaces) sumUnread() int64 { return s.table.sumUnitsAt(s.set) }
 
 // readFullest reads the places of a set that have most, of equals the first by name.
 func (s *stockedPlaces) readFullest(among placeset.Set, wanted int) {
 	best := make([]atlas.Ranked, 0, wanted+1)
 	for place := range among.All() {
-		cost := -state.Decimal(s.table.EntryAt(place).Units())
+		cost := -state.Decimal(s.table.entryAt(place).units())
 		if len(best) == wanted && !s.chain.atlas.IsBefore(place, cost, best[wanted-1]) {
 			continue
 		}

@@ -6,9 +6,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/backorder"
-	"anabranch.dev/operators/inventory/condition"
 	"anabranch.dev/operators/inventory/journal"
-	"anabranch.dev/operators/inventory/notfound"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
@@ -155,10 +153,10 @@ type Operator struct {
 	supplierOrders operators.Table[SupplierOrder] `name:"supplier_orders" rows:"MaxSupplierOrders"`  // by number and location
 	supplierTimer  operators.Timer                `name:"supplier_order" call:"reviewSupplierOrder"` // id: its row
 
-	conditions operators.Table[condition.Open] `name:"conditions" lifetime:"ConditionKept"`              // open alerts, by kind, location and pool
-	askers     operators.Table[Enquiry]        `name:"askers" lifetime:"DocumentsKept"`                  // by day and asker: a name that leads to nobody, from feature.HiddenAskers on
-	unmet      operators.Table[Unmet]          `name:"unmet_demand" lifetime:"UnmetKept"`                // by day and location
-	watchers   operators.Table[Watcher]        `name:"watchers" lifetime:"WatchersKept" erase:"remains"` // by customer
+	conditions operators.Table[Condition] `name:"conditions" lifetime:"ConditionKept"`              // open alerts, by kind, location and pool
+	askers     operators.Table[Enquiry]   `name:"askers" lifetime:"DocumentsKept"`                  // by day and asker: a name that leads to nobody, from feature.HiddenAskers on
+	unmet      operators.Table[Unmet]     `name:"unmet_demand" lifetime:"UnmetKept"`                // by day and location
+	watchers   operators.Table[Watcher]   `name:"watchers" lifetime:"WatchersKept" erase:"remains"` // by customer
 
 	listing      operators.Table[Listing]     `name:"listing" opts:"main"`            // one row
 	observations operators.Table[Observation] `name:"observations" rows:"MaxShelves"` // by location
@@ -252,7 +250,7 @@ type Shelf struct {
 	// whose numbers the engine keeps.
 	LevelNumber uint64 `v:"level_number" since:"feature.ShelfNumbers" rare:"true"`
 	// NotFound is the part of OnHand that the location has looked for in vain.
-	NotFound *notfound.Mark `v:"not_found" since:"feature.UnfoundUnits" rare:"true"`
+	NotFound *Unfound `v:"not_found" since:"feature.UnfoundUnits" rare:"true"`
 	// JournalSequence and JournalPage are the [journal.Head] of its history.
 	JournalSequence uint64 `v:"journal_sequence" since:"feature.ShelfHistory" rare:"true"`
 	JournalPage     uint64 `v:"journal_page" since:"feature.ShelfHistory" rare:"true"`

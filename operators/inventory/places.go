@@ -108,7 +108,7 @@ func (fd *finder) listNearest(q *StockQuestion, now state.Time) (shelves []*Shel
 		s.refreshHours(now)
 		s.set = s.set.And(s.chain.openStores)
 	}
-	fd.set = s.table.FindPlacesWith(fd.set, q.leastUnits())
+	fd.set = s.table.findPlacesWith(fd.set, q.leastUnits())
 	s.set = s.set.And(fd.set)
 	// A location may have the quantity only in its pools together, so some that are read may not count.
 	for missing := int(min(q.Limit, MaxNearest)); missing > 0 && s.set.End() > 0; {
@@ -127,7 +127,7 @@ func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) Stoc
 	o, r := fd.o, fd.c
 	p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
 		Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: fd.rules.safety, ATP: fd.rules.atp(s), Deficit: s.Found,
-		Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance, NotFound: s.NotFound.CountUnits()}
+		Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance, NotFound: s.NotFound.countUnits()}
 	if fd.isDeleted(s.Location) {
 		p.IsDeleted, p.ATP = true, 0
 	}

@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/inventory/stockpage"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 )
@@ -27,10 +26,10 @@ import (
 type stockIndex struct {
 	Numbers operators.Broadcast[placeset.Number] `name:"place_numbers"`
 
-	head       operators.Table[IndexHead]      `name:"stock_index" rows:"1"`
-	pages      operators.Table[stockpage.Page] `name:"stock_pages" rows:"stockpage.MaxPages"`          // by page
-	unnumbered operators.Table[Unnumbered]     `name:"unnumbered" rows:"MaxShelves"`                   // by location
-	arrivals   operators.Table[Arrival]        `name:"arrivals" rows:"MaxTransfers+MaxSupplierOrders"` // see [arrivalRow]
+	head       operators.Table[IndexHead]  `name:"stock_index" rows:"1"`
+	pages      operators.Table[StockPage]  `name:"stock_pages" rows:"maxStockPages"`               // by page
+	unnumbered operators.Table[Unnumbered] `name:"unnumbered" rows:"MaxShelves"`                   // by location
+	arrivals   operators.Table[Arrival]    `name:"arrivals" rows:"MaxTransfers+MaxSupplierOrders"` // see [arrivalRow]
 }
 
 // IndexHead says what the stock index is good for. It also has all that an order for one unit needs of it.
@@ -56,7 +55,7 @@ func (h *IndexHead) MostBytes() int { return 64 + len(h.Next) + len(h.Stocked) }
 
 // Unnumbered is the entry of a location that has no number yet.
 type Unnumbered struct {
-	Entry uint64 `v:"entry"` // a [stockpage.Entry]
+	Entry uint64 `v:"entry"` // a [stockEntry]
 }
 
 const (
@@ -82,7 +81,7 @@ func (h *IndexHead) follows(rs *rules) bool {
 // indexer keeps the index up to date, and finds shelves by it.
 type indexer struct {
 	*txn
-	table stockpage.Table
+	table stockTable
 }
 
 // indexState says how an SKU's shelves are to be read.
@@ -130,7 +129,7 @@ func (ix *indexer) followShelf(sh *shelf, status indexState) {
 	w := ix.beginIndexWrite()
 	location := sh.at.Location
 	number := ix.o.index.Numbers.Get(ix.c, location)
-	entry := stockpage.Entry(0).AddShelf(ix.rules.decidedATP(&sh.row), sh.row.Marks.Undecided)
+	entry := stockEntry(0).addShelf(ix.rules.decidedATP(&sh.row), sh.row.Marks.Undecided)
 	if status != indexBuilt || number == nil || w.mayHaveOtherShelves(location, int(number.Number), sh.stored == nil) {
 		entry = ix.sumEntry(ix.o.shelves.listAtLeast(ix.c, location))
 	}
@@ -139,9 +138,9 @@ func (ix *indexer) followShelf(sh *shelf, status indexState) {
 }
 
 // sumEntry returns the entry of a location, from all its shelves.
-func (tx *txn) sumEntry(shelves []*Shelf) (entry stockpage.Entry) {
+func (tx *txn) sumEntry(shelves []*Shelf) (entry stockEntry) {
 	for _, s := range shelves {
-		entry = entry.AddShelf(tx.rules.decidedATP(s), s.Marks.Undecided)
+		entry = entry.addShelf(tx.rules.decidedATP(s), s.Marks.Undecided)
 	}
 	return entry
 }
@@ -218,7 +217,7 @@ func (ix *indexer) adoptNumbers() {
 	for _, location := range locations {
 		row, _ := index.unnumbered.Get(ix.c, location)
 		if number := index.Numbers.Get(ix.c, location); number != nil {
-			w.setEntry(location, number, stockpage.Entry(row.Entry))
+			w.setEntry(location, number, stockEntry(row.Entry))
 		} else {
 			w.unnumbered = append(w.unnumbered, location)
 		}
@@ -250,16 +249,16 @@ type indexWrite struct {
 func (ix *indexer) beginIndexWrite() indexWrite { return indexWrite{tx: ix.txn} }
 
 // pageRows are the row keys of the pages.
-var pageRows = func() (rows [stockpage.MaxPages]string) {
+var pageRows = func() (rows [maxStockPages]string) {
 	for page := range rows {
 		rows[page] = fmt.Sprintf("%03x", page)
 	}
 	return rows
 }()
 
-func (x *stockIndex) readEntry(r operators.Reader, place int) stockpage.Entry {
-	if page := x.pages.Stored(r, pageRows[place/stockpage.Places]); page != nil {
-		return page.EntryAt(place)
+func (x *stockIndex) readEntry(r operators.Reader, place int) stockEntry {
+	if page := x.pages.Stored(r, pageRows[place/placesPerPage]); page != nil {
+		return page.entryAt(place)
 	}
 	return 0
 }
@@ -270,7 +269,7 @@ func (w *indexWrite) mayHaveOtherShelves(location string, place int, isNewShelf 
 	if entry == 0 {
 		return w.tx.o.index.isUnnumbered(w.tx.c, location)
 	}
-	return isNewShelf || entry&stockpage.Pooled != 0
+	return isNewShelf || entry&entryPooled != 0
 }
 
 func (x *stockIndex) isUnnumbered(r operators.Reader, location string) bool {
@@ -278,7 +277,7 @@ func (x *stockIndex) isUnnumbered(r operators.Reader, location string) bool {
 }
 
 // setEntry sets the entry of a location. Its number is nil if it has none.
-func (w *indexWrite) setEntry(location string, number *placeset.Number, entry stockpage.Entry) {
+func (w *indexWrite) setEntry(location string, number *placeset.Number, entry stockEntry) {
 	index, c := &w.tx.o.index, w.tx.c
 	if number == nil {
 		if !index.isUnnumbered(c, location) {
@@ -288,33 +287,33 @@ func (w *indexWrite) setEntry(location string, number *placeset.Number, entry st
 		return
 	}
 	place := int(number.Number)
-	row := pageRows[place/stockpage.Places]
+	row := pageRows[place/placesPerPage]
 	page := index.pages.Stored(c, row)
 	if page == nil {
-		page = stockpage.New(place/stockpage.Places, nil)
+		page = newStockPage(place/placesPerPage, nil)
 	}
-	before := page.EntryAt(place)
+	before := page.entryAt(place)
 	if before == entry {
 		return
 	}
 	if before == 0 && index.isUnnumbered(c, location) {
 		index.unnumbered.Delete(c, location)
 	}
-	index.pages.Put(c, row, page.WithEntry(place, entry))
-	if (before.Units() > 0) != (entry.Units() > 0) || entry&stockpage.Pooled > before&stockpage.Pooled {
+	index.pages.Put(c, row, page.withEntry(place, entry))
+	if (before.units() > 0) != (entry.units() > 0) || entry&entryPooled > before&entryPooled {
 		w.tx.indexer.followEntry(place, entry)
 	}
 }
 
 // followEntry brings the head up to date with an entry of the pages.
-func (ix *indexer) followEntry(place int, entry stockpage.Entry) {
+func (ix *indexer) followEntry(place int, entry stockEntry) {
 	head, _ := ix.o.index.head.Get(ix.c, "")
 	var room [64]uint64
 	stocked := placeset.Set(room[:]).Unpack(head.Stocked).Drop(place)
-	if entry.Units() > 0 {
+	if entry.units() > 0 {
 		stocked = stocked.With(place)
 	}
-	head.Stocked, head.HasPools = stocked.Pack(), head.HasPools || entry&stockpage.Pooled != 0
+	head.Stocked, head.HasPools = stocked.Pack(), head.HasPools || entry&entryPooled != 0
 	ix.o.index.head.Set(ix.c, "", head)
 }
 
@@ -333,10 +332,10 @@ func (w *indexWrite) finish() {
 }
 
 // readTable returns the entries of an index that is built. They are valid until the next call.
-func (ix *indexer) readTable() *stockpage.Table {
+func (ix *indexer) readTable() *stockTable {
 	t := &ix.table
 	t.Pages, t.Stocked = t.Pages[:0], t.Stocked.Unpack(ix.o.index.head.Stored(ix.c, "").Stocked)
-	ix.o.index.pages.Each(ix.c, "", func(_ string, page *stockpage.Page) {
+	ix.o.index.pages.Each(ix.c, "", func(_ string, page *StockPage) {
 		for len(t.Pages) < int(page.Number) {
 			t.Pages = append(t.Pages, nil)
 		}

@@ -5,7 +5,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/inventory/stockpage"
 	"anabranch.dev/operators/reference"
 )
 
@@ -68,8 +67,8 @@ func (fd *finder) sumLocation(location string, status indexState) (atp int64) {
 		return 0
 	}
 	if number := fd.o.index.Numbers.Get(fd.c, location); status == indexBuilt && number != nil {
-		if entry := fd.o.index.readEntry(fd.c, int(number.Number)); entry != 0 && entry&stockpage.Inexact == 0 {
-			return entry.Units()
+		if entry := fd.o.index.readEntry(fd.c, int(number.Number)); entry != 0 && entry&entryInexact == 0 {
+			return entry.units()
 		}
 	}
 	for _, s := range fd.listAround(location, status) {

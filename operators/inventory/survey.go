@@ -7,7 +7,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/inventory/stockpage"
 	"anabranch.dev/operators/placeset"
 )
 
@@ -91,14 +90,14 @@ func (ix *indexer) appendShelvesAt(shelves []*Shelf, location string, withEmpty 
 		switch {
 		case !isStocked && (!withEmpty || index.readEntry(ix.c, place) == 0):
 			return shelves
-		case !head.HasPools || index.readEntry(ix.c, place)&stockpage.Pooled == 0:
+		case !head.HasPools || index.readEntry(ix.c, place)&entryPooled == 0:
 			if s := ix.o.shelves.many.Stored(ix.c, ix.o.resolvePlace(ix.c, location, "").Key()); s != nil {
 				return append(shelves, s)
 			}
 		}
 	}
 	pools := ix.o.shelves.listAtLeast(ix.c, location)
-	if !withEmpty && ix.sumEntry(pools).Units() == 0 {
+	if !withEmpty && ix.sumEntry(pools).units() == 0 {
 		return shelves
 	}
 	return append(shelves, pools...)
@@ -110,7 +109,7 @@ func (sv *surveyor) takeSurvey(e *event.AvailabilityRequested, status indexState
 	survey.HasQueue = sv.o.book.HasQueue(sv.c)
 	others := otherPlaces{survey: survey, after: e.Search.After}
 	learns := sv.pricing != nil && e.Round == 0
-	var table *stockpage.Table // only if more than the head is needed
+	var table *stockTable // only if more than the head is needed
 	if head := index.head.Stored(sv.c, ""); status == indexBuilt && placeset.FindPackedEnd(head.Stocked) <= int(e.Search.Numbered) {
 		survey.Some = head.Stocked
 		if e.Quantity > 1 || learns {
@@ -124,15 +123,15 @@ func (sv *surveyor) takeSurvey(e *event.AvailabilityRequested, status indexState
 		survey.Some = table.Stocked.Pack()
 	}
 	if learns {
-		sv.pricer.learnFromOrder(demand{order: e.Order, units: e.Quantity}, table.SumUnits())
+		sv.pricer.learnFromOrder(demand{order: e.Order, units: e.Quantity}, table.sumUnits())
 	}
 
 	survey.Plenty, survey.IsEnough = survey.Some, len(survey.Some) > 0
 	if e.Quantity > 1 && survey.IsEnough {
-		sv.set = table.FindPlacesWith(sv.set, e.Quantity)
+		sv.set = table.findPlacesWith(sv.set, e.Quantity)
 		survey.IsEnough = sv.set.End() > 0
 		if !survey.IsEnough {
-			sv.set = table.FindPlacesWith(sv.set, table.FindFullest(e.Quantity))
+			sv.set = table.findPlacesWith(sv.set, table.findFullest(e.Quantity))
 		}
 		survey.Plenty = sv.set.Pack()
 	}
@@ -141,13 +140,13 @@ func (sv *surveyor) takeSurvey(e *event.AvailabilityRequested, status indexState
 
 func (sv *surveyor) listUnnumbered(others otherPlaces) {
 	sv.o.index.unnumbered.ScanFrom(sv.c, "", others.after, func(location string, row *Unnumbered) bool {
-		return others.add(location, stockpage.Entry(row.Entry))
+		return others.add(location, stockEntry(row.Entry))
 	})
 }
 
 // walkShelves makes the entries that an index of some numbers would have, and passes the other locations on.
-func (sv *surveyor) walkShelves(numbered int64, others otherPlaces) *stockpage.Table {
-	table, entries := new(stockpage.Table), make([]byte, stockpage.EntryBytes*numbered)
+func (sv *surveyor) walkShelves(numbered int64, others otherPlaces) *stockTable {
+	table, entries := new(stockTable), make([]byte, entryBytes*numbered)
 	for pools := range splitByLocation(sv.listShelves()) {
 		location, entry := pools[0].Location, sv.sumEntry(pools)
 		number := sv.o.index.Numbers.Get(sv.c, location)
@@ -155,13 +154,13 @@ func (sv *surveyor) walkShelves(numbered int64, others otherPlaces) *stockpage.T
 			others.add(location, entry)
 			continue
 		}
-		binary.LittleEndian.PutUint32(entries[stockpage.EntryBytes*number.Number:], uint32(entry))
-		if entry.Units() > 0 {
+		binary.LittleEndian.PutUint32(entries[entryBytes*number.Number:], uint32(entry))
+		if entry.units() > 0 {
 			table.Stocked = table.Stocked.With(int(number.Number))
 		}
 	}
-	for page := range slices.Chunk(entries, stockpage.EntryBytes*stockpage.Places) {
-		table.Pages = append(table.Pages, stockpage.New(len(table.Pages), page))
+	for page := range slices.Chunk(entries, entryBytes*placesPerPage) {
+		table.Pages = append(table.Pages, newStockPage(len(table.Pages), page))
 	}
 	return table
 }
@@ -176,9 +175,9 @@ type otherPlaces struct {
 const maxOthersBytes = 4 << 10
 
 // add takes the next location in order, and reports whether there is room for more.
-func (o *otherPlaces) add(location string, entry stockpage.Entry) bool {
+func (o *otherPlaces) add(location string, entry stockEntry) bool {
 	switch {
-	case location <= o.after || entry.Units() == 0:
+	case location <= o.after || entry.units() == 0:
 	case o.bytes >= maxOthersBytes:
 		o.survey.HasMore = true
 	default:

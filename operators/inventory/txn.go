@@ -164,7 +164,7 @@ func (rs *rules) undoubtedUnits(s *Shelf) int64 {
 // or whose tags are missing, which may be the same, and a share of the others, rounded up.
 func (rs *rules) doubtDiscount(units int64, s *Shelf) int64 {
 	mark, _ := rs.unseen.Get(rs.reader, operators.RowKey(s.Location, s.Pool))
-	missing := min(units, max(mark.Units, s.NotFound.CountUnits()))
+	missing := min(units, max(mark.Units, s.NotFound.countUnits()))
 	units -= missing
 	share := int64(rs.weight * s.Doubt / state.One)
 	whole, rest := units/int64(state.One), units%int64(state.One)

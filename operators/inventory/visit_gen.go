@@ -8,8 +8,6 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
-	"anabranch.dev/operators/inventory/condition"
-	"anabranch.dev/operators/inventory/stockpage"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -146,7 +144,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.backorders.Declare(d)
 	o.supplierOrders = operators.Keeps[SupplierOrder](d, "supplier_orders", operators.MaxRows(MaxSupplierOrders))
 	o.supplierTimer = operators.OnTimer(d, "supplier_order", operators.LogClock, o.reviewSupplierOrder)
-	o.conditions = operators.Keeps[condition.Open](d, "conditions", operators.Lifetime(ConditionKept))
+	o.conditions = operators.Keeps[Condition](d, "conditions", operators.Lifetime(ConditionKept))
 	o.askers = operators.Keeps[Enquiry](d, "askers", operators.Lifetime(DocumentsKept))
 	o.unmet = operators.Keeps[Unmet](d, "unmet_demand", operators.Lifetime(UnmetKept))
 	o.watchers = operators.Keeps[Watcher](d, "watchers", operators.Lifetime(WatchersKept), operators.Erase("remains"))
@@ -171,7 +169,7 @@ func (o *shelfStore) Declare(d *operators.Declaration) {
 func (o *stockIndex) Declare(d *operators.Declaration) {
 	o.Numbers = operators.Reads[placeset.Number](d, "place_numbers")
 	o.head = operators.Keeps[IndexHead](d, "stock_index", operators.MaxRows(1))
-	o.pages = operators.Keeps[stockpage.Page](d, "stock_pages", operators.MaxRows(stockpage.MaxPages))
+	o.pages = operators.Keeps[StockPage](d, "stock_pages", operators.MaxRows(maxStockPages))
 	o.unnumbered = operators.Keeps[Unnumbered](d, "unnumbered", operators.MaxRows(MaxShelves))
 	o.arrivals = operators.Keeps[Arrival](d, "arrivals", operators.MaxRows(MaxTransfers+MaxSupplierOrders))
 }
@@ -285,6 +283,30 @@ func (x *Supply) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Condition) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+		if e.Level() >= feature.ProductNames && (x.Staff != "") {
+			e.End(e.Fields(1).String(x.Staff))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+		if d.Level() >= feature.ProductNames && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Staff)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+		if b.Level() >= feature.ProductNames && (x.Staff != "") {
+			b.Add(5 + len(x.Staff))
+		}
+	} else {
+		v.Time("since", &x.Since)
+		if v.Level() >= feature.ProductNames && state.VisitsRare(v, x.Staff != "") {
+			v.String("staff", &x.Staff)
+		}
 	}
 }
 
@@ -1099,6 +1121,22 @@ func (x *Unnumbered) Visit(v state.Visitor) {
 	}
 }
 
+func (x *StockPage) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Number).Bytes(x.Entries).Int(x.Units).Int(x.Least).Int(x.Inexact))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Number).Bytes(&x.Entries).Int(&x.Units).Int(&x.Least).Int(&x.Inexact)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Entries))
+	} else {
+		v.Int("page", &x.Number)
+		v.Bytes("entries", &x.Entries)
+		v.Int("units", &x.Units)
+		v.Int("least", &x.Least)
+		v.Int("inexact", &x.Inexact)
+	}
+}
+
 func (x *AvailabilityQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.LocationGroup).Strings(e, x.Locations))
@@ -1207,6 +1245,19 @@ func (x *OrderedPool) Visit(v state.Visitor) {
 		v.Time("arrives", &x.Arrives)
 		v.Int("received", &x.Received)
 		v.Bool("overdue", &x.Overdue)
+	}
+}
+
+func (x *Unfound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Units).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Units).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("units", &x.Units)
+		v.Time("time", &x.Time)
 	}
 }
 
