@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/reference"
 )
 
 // This file has the worth that a token which is limited to brands gets. It follows from the changes that their own records have counted.
@@ -48,7 +49,8 @@ func (s *scan) addLevels(brand string, changes []customerstats.DailyWorth, last 
 		}
 		for _, currency := range slices.Sorted(maps.Keys(levels)) {
 			if level := levels[currency]; level != (customerstats.Worth{Currency: currency}) {
-				s.addAmount(&fact{byBrand: brand, byDay: formatDayNumber(day), byCurrency: currency}, level.Amount, level.Customers)
+				s.add(&fact{byBrand: brand, byDay: reference.FormatDay(day), byCurrency: currency},
+					sumCustomers.plus(level.Customers), sumAmount.plusWide(level.Amount))
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/campaign"
+	"anabranch.dev/operators/statistics"
 )
 
 var campaigns = &measure{
@@ -12,12 +13,12 @@ var campaigns = &measure{
 	dimensions: []dimension{byCampaign, bySource, byMedium, byBrand, byChannel, byDay, byMonth, byCurrency},
 	usual:      []dimension{byCampaign}, always: []dimension{byCurrency},
 	figures: []figure{
-		newCount("impressions", 0, "Advertisements and promotions that were shown"),
-		newCount("clicks", 1, "Clicks, scanned codes, and landings with utm parameters"),
-		newAmount("cost", 3, "The cost of single advertisements, and the latest figure of each day's spend"),
-		newCount("orders", 2, "Orders and receipts of which it has the largest share, unless nothing is left of them"),
-		newAmount("revenue", 4, "Its share of sales, less what was cancelled or returned since"),
-		newScore("return_on_spend", 4, 3, "revenue ÷ cost"),
+		newCount("impressions", sumImpressions, "Advertisements and promotions that were shown"),
+		newCount("clicks", sumClicks, "Clicks, scanned codes, and landings with utm parameters"),
+		newAmount("cost", sumCost, "The cost of single advertisements, and the latest figure of each day's spend"),
+		newCount("orders", sumOrders, "Orders and receipts of which it has the largest share, unless nothing is left of them"),
+		newAmount("revenue", sumAmount, "Its share of sales, less what was cancelled or returned since"),
+		newScore("return_on_spend", sumAmount, sumCost, "revenue ÷ cost"),
 	},
 	daysKept: campaign.DaysKept, forBrands: true,
 	limits: []string{
@@ -55,9 +56,10 @@ func (cr *campaignReader) readCampaign(r operators.Reader) error {
 		if d.Currency == "" {
 			f[byCurrency] = currencies[x.Brand]
 		}
-		cr.addAmounts(&f, []int64{d.Impressions, d.Clicks, d.Orders}, d.Cost, d.Revenue)
+		cr.add(&f, sumImpressions.plus(d.Impressions), sumClicks.plus(d.Clicks), sumOrders.plus(d.Orders),
+			sumCost.plusWide(d.Cost), sumAmount.plusWide(d.Revenue))
 		if cr.admits(&f, []dimension{bySource, byMedium}) {
-			cr.hasOverflowed = cr.hasOverflowed || x.Source == campaign.Other
+			cr.hasOverflowed = cr.hasOverflowed || x.Source == statistics.Other
 			cr.isShortened = cr.isShortened || d.Shortened > 0
 		}
 		return true
@@ -85,5 +87,5 @@ func (cr *campaignReader) findCurrencies(r operators.Reader) map[string]string {
 func (cr *campaignReader) addWarnings() {
 	cr.warnIf(cr.isShortened, "Some buyers had met more campaigns than are kept, so some, impressions first, have no share of their sales.")
 	cr.warnIf(cr.hasOverflowed, "A campaign has more than %d combinations. The sources and media of the rest read %s, and filters miss them.",
-		campaign.MaxSums, campaign.Other)
+		campaign.MaxSums, statistics.Other)
 }

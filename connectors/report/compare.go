@@ -197,11 +197,7 @@ func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
 	if s.emptyFigures != nil && len(s.bases) == 0 { // then they are the same for all rows
 		return s.emptyFigures
 	}
-	sums := 0
-	for _, figure := range s.measure.figures {
-		sums = max(sums, figure.sum+1, figure.divisor+1)
-	}
-	empty := newRow(sums)
+	empty := newRow(s.layout)
 	for _, d := range s.by {
 		value, _ := dimensions[slices.Index(by, d)].(string)
 		empty.values = append(empty.values, value)

@@ -31,11 +31,11 @@ var customers = &measure{
 	name: "customers", help: "How many customers are recognisable, understood, reachable and serviceable", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand), usual: []dimension{byChannel}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
-		newCount("customers", 0, "People with any activity, consent or trait, however anonymous"),
-		newCount("recognisable", 1, "Those with an identifier other than a cookie, a session, a device or a payment token"),
-		newCount("understood", 2, "Those who have engaged with a brand or a category"),
-		newCount("reachable", 3, "Those with an address, and consent to marketing by its medium"),
-		newCount("serviceable", 4, "Recognisable ones who have visited a store or given an order a destination"),
+		newCount("customers", sumCustomers, "People with any activity, consent or trait, however anonymous"),
+		newCount("recognisable", sumRecognisable, "Those with an identifier other than a cookie, a session, a device or a payment token"),
+		newCount("understood", sumUnderstood, "Those who have engaged with a brand or a category"),
+		newCount("reachable", sumReachable, "Those with an address, and consent to marketing by its medium"),
+		newCount("serviceable", sumServiceable, "Recognisable ones who have visited a store or given an order a destination"),
 	},
 	limits: []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
@@ -43,18 +43,19 @@ var customers = &measure{
 		recognisable := slices.ContainsFunc(x.Identifiers, identity.NamesPerson)
 		understood := slices.ContainsFunc(x.Facts.Brands, func(b customer.Brand) bool { return b.Brand != "" }) || len(c.readGoods().Categories) > 0
 		serviceable := recognisable && (x.Facts.Visits > 0 || x.Facts.Destination.Time != 0)
-		c.add(f, 1, countIf(recognisable), countIf(understood), countIf(c.isReachable(f)), countIf(serviceable))
+		c.add(f, sumCustomers.plus(1), sumRecognisable.plusOneIf(recognisable), sumUnderstood.plusOneIf(understood),
+			sumReachable.plusOneIf(c.isReachable(f)), sumServiceable.plusOneIf(serviceable))
 	}),
 }
 
 var customerStages = &measure{
 	name: "stages", help: "Customers who are aware, interested, have purchased or are loyal", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand), always: []dimension{byStage}, overlapping: ofSeveral, forBrands: true,
-	figures: []figure{newCount("customers", 0, "Customers in the stage"), newShare("share", 0, sumOfBase, "Of the customers in all stages")},
+	figures: []figure{newCount("customers", sumCustomers, "Customers in the stage"), newShare("share", sumCustomers, sumOfBase, "Of the customers in all stages")},
 	limits:  []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
 		c.addToBase(f)
-		c.add(f, 1)
+		c.add(f, sumCustomers.plus(1))
 	}),
 }
 
@@ -62,15 +63,15 @@ var revisit = &measure{
 	name: "revisit", help: "Customers who have visited a store, and who came again", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(), usual: []dimension{byCohort}, overlapping: ofSeveral,
 	figures: []figure{
-		newCount("customers", 0, "All customers"),
-		newCount("visitors", 1, "Those with a completed visit to any store"),
-		newCount("repeat_visitors", 2, "Those with at least two"),
-		newShare("revisit_rate", 2, 1, "repeat_visitors ÷ visitors"),
+		newCount("customers", sumCustomers, "All customers"),
+		newCount("visitors", sumVisitors, "Those with a completed visit to any store"),
+		newCount("repeat_visitors", sumRepeaters, "Those with at least two"),
+		newShare("revisit_rate", sumRepeaters, sumVisitors, "repeat_visitors ÷ visitors"),
 	},
 	limits: []string{limitOfFirstTouch, fmt.Sprintf("A visit that two identifiers show counts once if it is among the last %d.", customer.CensusLimits.Visits)},
 	begin: readCustomers(func(c *census, f *fact) {
 		visits := c.customer.Facts.Visits
-		c.add(f, 1, countIf(visits > 0), countIf(visits > 1))
+		c.add(f, sumCustomers.plus(1), sumVisitors.plusOneIf(visits > 0), sumRepeaters.plusOneIf(visits > 1))
 	}),
 }
 
@@ -78,19 +79,20 @@ var repurchase = &measure{
 	name: "repurchase", help: "Customers who have bought, and who bought again", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand), usual: []dimension{byCohort}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
-		newCount("customers", 0, "All customers"),
-		newCount("buyers", 1, "Those with a purchase that was not wholly cancelled or returned"),
-		newCount("repeat_buyers", 2, "Those with such purchases on at least two days"),
-		newShare("conversion", 1, 0, "buyers ÷ customers"),
-		newShare("repurchase_rate", 2, 1, "repeat_buyers ÷ buyers"),
+		newCount("customers", sumCustomers, "All customers"),
+		newCount("buyers", sumBuyers, "Those with a purchase that was not wholly cancelled or returned"),
+		newCount("repeat_buyers", sumRepeaters, "Those with such purchases on at least two days"),
+		newShare("conversion", sumBuyers, sumCustomers, "buyers ÷ customers"),
+		newShare("repurchase_rate", sumRepeaters, sumBuyers, "repeat_buyers ÷ buyers"),
 	},
 	limits: []string{limitOfFirstTouch, limitOfBrands, fmt.Sprintf("A refund undoes a purchase among the last %d combinations of day and brand.", customer.CensusLimits.Purchases)},
 	begin: readCustomers(func(c *census, f *fact) {
 		if b := c.brand; b != nil {
-			c.add(f, 1, countIf(b.Bought != 0), countIf(b.BoughtBefore != 0))
+			c.add(f, sumCustomers.plus(1), sumBuyers.plusOneIf(b.Bought != 0), sumRepeaters.plusOneIf(b.BoughtBefore != 0))
 			return
 		}
-		c.add(f, 1, countIf(c.customer.PurchaseDays > 0), countIf(c.customer.PurchaseDays > 1))
+		c.add(f, sumCustomers.plus(1),
+			sumBuyers.plusOneIf(c.customer.PurchaseDays > 0), sumRepeaters.plusOneIf(c.customer.PurchaseDays > 1))
 	}),
 }
 
@@ -98,9 +100,9 @@ var penetration = &measure{
 	name: "penetration", help: "The share of buyers who have bought in each category", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand, byCategory), always: []dimension{byCategory}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
-		newCount("buyers", 0, "Customers who have bought and kept a unit of the category"),
+		newCount("buyers", sumBuyers, "Customers who have bought and kept a unit of the category"),
 		newCount("all_buyers", sumOfBase, "Customers who have bought and kept a unit of any category"),
-		newShare("penetration", 0, sumOfBase, "buyers ÷ all_buyers"),
+		newShare("penetration", sumBuyers, sumOfBase, "buyers ÷ all_buyers"),
 	},
 	limits: []string{limitOfFirstTouch, limitOfSKUs, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
@@ -108,7 +110,7 @@ var penetration = &measure{
 		for _, sku := range c.readGoods().SKUs {
 			if sku.Bought > 0 && (c.brand == nil || c.brand.Brand == sku.Brand) && !slices.Contains(categories, sku.Category) {
 				categories, f[byCategory] = append(categories, sku.Category), sku.Category
-				c.add(f, 1)
+				c.add(f, sumBuyers.plus(1))
 			}
 		}
 		if categories != nil {
@@ -121,12 +123,12 @@ var segments = &measure{
 	name: "segments", help: "Customers in each segment of the policy", role: "customers", stage: stageOfHomes,
 	jobs:       forMarketers,
 	dimensions: byCustomer(byBrand), always: []dimension{bySegment}, overlapping: ofSeveral,
-	figures: []figure{newCount("customers", 0, "Customers in the segment"), newShare("share", 0, sumOfBase, "Of all customers")},
+	figures: []figure{newCount("customers", sumCustomers, "Customers in the segment"), newShare("share", sumCustomers, sumOfBase, "Of all customers")},
 	limits:  []string{"A customer may be in several segments. The row without a segment has those who are in none.", limitOfFirstTouch, limitOfSKUs, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
 		if f[bySegment] == c.segments[0] {
 			c.addToBase(f)
 		}
-		c.add(f, 1)
+		c.add(f, sumCustomers.plus(1))
 	}),
 }

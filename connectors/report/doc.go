@@ -7,5 +7,6 @@
 // [Compute] works in its caller's goroutine. [Runs] owns those of reports that outlive a request.
 //
 // Start at [Question] and measure.go. table.go adds the totals, and compare.go an earlier period.
+// To add a figure, choose or add a name in sum.go, list the figure in its measure, and pass its value to [scan.add].
 // docs/reference/features/reports.md defines each measure.
 package report

@@ -10,20 +10,6 @@ import (
 
 // This file has the measures of how orders are served.
 
-// Sums of both measures.
-const (
-	sumOrders = iota
-	sumUnitsAsked
-	sumUnitsFilled
-	sumServed
-	sumSplits
-	sumCost
-	sumRejections
-	sumPromises
-	sumPromisesKept
-	sumsOfFulfilment
-)
-
 var (
 	fulfilmentByOrigin = newFulfilmentMeasure("fulfilment", "Fill rate, splits, cost, rejections and promises kept, by where orders were taken",
 		byOrigin, byFulfiller, "Orders, units, splits and costs are those of each order's first decision.")
@@ -37,9 +23,9 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
 		figures: []figure{
 			newCount("orders", sumOrders, "Orders for goods that were decided"),
-			newCount("units", sumUnitsAsked, "Their units"),
+			newCount("units", sumUnits, "Their units"),
 			newCount("units_filled", sumUnitsFilled, "Those that were reserved"),
-			newShare("fill_rate", sumUnitsFilled, sumUnitsAsked, "units_filled ÷ units"),
+			newShare("fill_rate", sumUnitsFilled, sumUnits, "units_filled ÷ units"),
 			newCount("served", sumServed, "Orders of which any unit was reserved"),
 			hideFromBrands(newCount("splits", sumSplits, "Those that were reserved at several locations")),
 			hideFromBrands(newShare("split_rate", sumSplits, sumServed, "splits ÷ served")),
@@ -92,29 +78,26 @@ type fulfilmentCounter struct {
 type countedPart struct {
 	serial   uint64
 	row      *row
-	sum      int
+	sum      sumName
 	location string
 }
 
 // lastCounted is what a row has counted last, of all other orders. Their lines are read one after the other, by location.
 type lastCounted struct {
-	entry, parcel int64
-	sums          uint // a bit for each that has counted the entry, or for the sums of parcels this parcel
+	entry, parcel         int64
+	entrySums, parcelSums uint32 // a bit for each sum of the row that has counted this entry, or this parcel
 }
 
-// sumsOfParcels count once for each location of an entry.
-const sumsOfParcels = 1<<sumCost | 1<<sumPromises
-
 // claimCount reports whether a sum of a row has yet to count the order or the parcel of a line, and notes that it has.
-func (k *fulfilmentCounter) claimCount(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum int) (isFirst bool) {
+func (k *fulfilmentCounter) claimCount(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum sumName) (isFirst bool) {
 	return k.isWholeOrder || k.claimCountForPart(j, e, l, x, sum)
 }
 
-func (k *fulfilmentCounter) claimCountForPart(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum int) (isFirst bool) {
-	bit := uint(1) << sum
+func (k *fulfilmentCounter) claimCountForPart(j *journalScan, e *journal.Entry, l *journal.Line, x *row, sum sumName) (isFirst bool) {
+	isOfParcel := sum == sumCost || sum == sumPromises // these count once for each location of an entry
 	if e.Serial != 0 {
 		part := countedPart{serial: e.Serial, row: x, sum: sum}
-		if bit&sumsOfParcels != 0 {
+		if isOfParcel {
 			part.location = strings.Clone(l.Location)
 		}
 		isFirst, k.counted[part] = !k.counted[part], true
@@ -124,10 +107,14 @@ func (k *fulfilmentCounter) claimCountForPart(j *journalScan, e *journal.Entry, 
 	if last.entry != j.entries {
 		*last = lastCounted{entry: j.entries, parcel: k.parcels}
 	} else if last.parcel != k.parcels {
-		last.parcel, last.sums = k.parcels, last.sums&^sumsOfParcels
+		last.parcel, last.parcelSums = k.parcels, 0
 	}
-	isFirst = last.sums&bit == 0
-	last.sums |= bit
+	counted, bit := &last.entrySums, uint32(1)<<x.layout.indexOf(sum)
+	if isOfParcel {
+		counted = &last.parcelSums
+	}
+	isFirst = *counted&bit == 0
+	*counted |= bit
 	return isFirst
 }
 
@@ -146,7 +133,7 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []j
 			continue
 		}
 		j.describeLine(e, l, k.place)
-		for x := j.ensureRowOfLine(sumsOfFulfilment); x != nil; x = x.total {
+		for x := j.ensureRowOfLine(); x != nil; x = x.total {
 			switch e.Kind {
 			case journal.Decided:
 				k.addDecided(j, e, l, x)
@@ -160,7 +147,7 @@ func (k *fulfilmentCounter) addEntry(j *journalScan, e *journal.Entry, lines []j
 }
 
 func (k *fulfilmentCounter) addDecided(j *journalScan, e *journal.Entry, l *journal.Line, x *row) {
-	x.addNumber(sumUnitsAsked, l.Units)
+	x.addNumber(sumUnits, l.Units)
 	if isNewOrder := k.claimCount(j, e, l, x, sumOrders); isNewOrder {
 		x.addNumber(sumOrders, 1)
 	}

@@ -13,7 +13,6 @@ type goodsRule struct {
 	describeShared func(j *journalScan, e *journal.Entry, l *journal.Line)
 	skipped        journal.Marks // an entry with any of these does not count
 
-	sums     int // of a row
 	addToRow func(x *row, class goodsClass, sums goodsSums)
 }
 
@@ -94,7 +93,7 @@ func (k *goodsCounter) spillIntoRow(key []byte, sums goodsSums) {
 	takeValues(rest, &f, k.lineDimensions)
 
 	before := len(s.rows)
-	x := s.openRow(&f, k.sums)
+	x := s.openRow(&f)
 	isNew := len(s.rows) > before
 	x.isProvisional = class == goodsImported && (isNew || x.isProvisional)
 	k.addToRow(x, class, sums)

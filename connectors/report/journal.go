@@ -113,14 +113,14 @@ func (j *journalScan) describeLine(e *journal.Entry, l *journal.Line, place dime
 }
 
 // ensureRowOfLine is [scan.ensureRow] for the line that was described last, whose day has been checked already.
-func (j *journalScan) ensureRowOfLine(sums int) *row {
+func (j *journalScan) ensureRowOfLine() *row {
 	j.deriveDimensions(&j.fact)
 	if !j.isInPeriod || !j.passesFilters(&j.fact, nil) || j.isTooLarge() {
 		return nil
 	}
-	x := j.openRow(&j.fact, sums)
+	x := j.openRow(&j.fact)
 	if j.totals != nil && x.total == nil {
-		x.total = j.totals.openRow(&j.fact, sums)
+		x.total = j.totals.openRow(&j.fact)
 	}
 	return x
 }

@@ -198,29 +198,33 @@ func (e *experiment) listArms(s *scan, f fact, m *armMoments, c comparison) (row
 		for _, d := range s.by {
 			cells = append(cells, f[d])
 		}
-		var mean any
+		figures := map[string]any{ // by name; a missing one is null
+			"customers": customers, "total": formatQuotient(&m[arm].sum, big.NewInt(int64(state.One))), "verdict": "",
+		}
 		if customers > 0 {
-			mean = formatQuotient(&m[arm].sum, big.NewInt(customers*int64(state.One)))
+			figures["per_customer"] = formatQuotient(&m[arm].sum, big.NewInt(customers*int64(state.One)))
 		}
-		cells = append(cells, customers, formatQuotient(&m[arm].sum, big.NewInt(int64(state.One))), mean)
-		var shown comparison
 		if arm == holdout.Treated {
-			shown = c
+			figures["difference"], figures["low"], figures["high"] = formatInterval(c.difference)
+			figures["lift"], figures["lift_low"], figures["lift_high"] = formatInterval(c.lift)
+			figures["verdict"] = c.verdict
 		}
-		rows = append(rows, slices.Concat(cells, formatInterval(shown.difference), formatInterval(shown.lift), []any{shown.verdict}))
+		for _, column := range s.measure.figures {
+			cells = append(cells, figures[column.Name])
+		}
+		rows = append(rows, cells)
 	}
 	return rows
 }
 
 // formatInterval returns three cells, which are null without an interval.
-func formatInterval(x *interval) []any {
-	cells := make([]any, 3)
+func formatInterval(x *interval) (value, low, high any) {
 	if x == nil {
-		return cells
+		return nil, nil, nil
 	}
-	for i, value := range [...]float64{x.value, x.low, x.high} {
-		exact := new(big.Rat).SetFloat64(value)
-		cells[i] = formatQuotient(exact.Num(), exact.Denom())
+	format := func(n float64) any {
+		exact := new(big.Rat).SetFloat64(n)
+		return formatQuotient(exact.Num(), exact.Denom())
 	}
-	return cells
+	return format(x.value), format(x.low), format(x.high)
 }

@@ -45,36 +45,38 @@ func (q *query) findStage() string {
 
 type readKey func(r operators.Reader) error
 
-// figure is a column that shows one of a row's sums, or the quotient of two. Sums are numbered as [scan.add] takes them.
+// figure is a column that shows one of a row's sums, or the quotient of two.
 type figure struct {
 	Column
-	sum, divisor int
-	isMean       bool // an amount that is divided by a count
+	sum, divisor sumName
+	isMean       bool // a decimal that is divided by a count
 	isShared     bool // it depends on the lines of other brands, so a token that is limited to brands does not get it
 }
 
-// sumOfBase numbers the sum that [scan.addToBase] adds to.
-const sumOfBase = -1
-
-func newCount(name string, sum int, help string) figure {
+func newCount(name string, sum sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeCount, Help: help}, sum: sum}
 }
 
-func newAmount(name string, sum int, help string) figure {
+func newAmount(name string, sum sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeMoney, Help: help}, sum: sum}
 }
 
 // newMeanAmount returns a figure that divides a sum of money by a count.
-func newMeanAmount(name string, sum, count int, help string) figure {
+func newMeanAmount(name string, sum, count sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeMoney, Help: help}, sum: sum, divisor: count, isMean: true}
 }
 
-func newShare(name string, sum, divisor int, help string) figure {
+func newShare(name string, sum, divisor sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeShare, Help: help}, sum: sum, divisor: divisor}
 }
 
-func newScore(name string, sum, divisor int, help string) figure {
+func newScore(name string, sum, divisor sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeScore, Help: help}, sum: sum, divisor: divisor}
+}
+
+// newMeanScore returns a figure that divides a sum of decimals by a count.
+func newMeanScore(name string, sum, count sumName, help string) figure {
+	return figure{Column: Column{Name: name, Type: TypeScore, Help: help}, sum: sum, divisor: count, isMean: true}
 }
 
 // newComputed returns a figure whose cells come from [scan.computeRows].

@@ -9,19 +9,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/operators/statistics/journal"
-	"anabranch.dev/state"
-)
-
-// Sums of [netSales].
-const (
-	sumUnitsSold = iota
-	sumUnitsReturned
-	sumNetUnits
-	sumGross
-	sumDiscounts
-	sumReturns
-	sumNet
-	sumsOfTrade
 )
 
 var netSales = &measure{
@@ -29,7 +16,7 @@ var netSales = &measure{
 	dimensions: byPlaceAndDay(byChannel, byFulfiller, byBrand, byCategory, byStyle, bySKU, byCurrency),
 	usual:      []dimension{byPlace}, always: []dimension{byCurrency},
 	figures: []figure{
-		newCount("units_sold", sumUnitsSold, "Units that were shipped, collected or sold at a till"),
+		newCount("units_sold", sumUnits, "Units that were shipped, collected or sold at a till"),
 		newCount("units_returned", sumUnitsReturned, "Units that came back"),
 		newCount("net_units", sumNetUnits, "units_sold − units_returned"),
 		newAmount("gross_sales", sumGross, "The sold units at their prices"),
@@ -49,7 +36,7 @@ var netSales = &measure{
 		s.addGoodsScan(goodsRule{
 			kinds: []journal.Kind{journal.Sold, journal.Returned}, skipped: journal.Unmatched,
 			describeShared: func(j *journalScan, e *journal.Entry, l *journal.Line) { j.describePlaceAndDay(e, l, byOrigin) },
-			sums:           sumsOfTrade, addToRow: addTrade,
+			addToRow:       addTrade,
 		})
 		return nil, nil
 	},
@@ -63,7 +50,7 @@ func addTrade(x *row, class goodsClass, goods goodsSums) {
 		x.addNumber(sumNet, -goods.amount)
 		return
 	}
-	x.addNumber(sumUnitsSold, goods.units)
+	x.addNumber(sumUnits, goods.units)
 	x.addNumber(sumNetUnits, goods.units)
 	x.addNumber(sumGross, goods.amount)
 	x.addNumber(sumGross, goods.discount)
@@ -79,7 +66,7 @@ func addEarlyTrade(s *scan, isBelowLevel bool) {
 			"and its returns count where they came back, even while sales were not counted.", feature.TradeJournal)
 	}
 	read := readRowsOf(s.plan, stageOfSums, "sums", func(_ operators.Reader, sum *statistics.Sum) {
-		f, none := describeSum(sum), state.WideDecimal{}
+		f := describeSum(sum)
 		isSale := sum.Statistic.Subject == event.StatisticSales
 		if isSale {
 			f[byPlace] = f[byOrigin]
@@ -87,12 +74,11 @@ func addEarlyTrade(s *scan, isBelowLevel bool) {
 		s.deriveDimensions(&f)
 		hasEarly = hasEarly || s.admits(&f, []dimension{bySKU, byStyle}) // a filter on these misses it
 		if isSale {
-			s.addAmounts(&f, []int64{sum.Count, 0, sum.Count}, sum.Amount, none, none, sum.Amount)
-		} else if x := s.ensureRow(&f, sumsOfTrade); x != nil {
-			x.addNumber(sumUnitsReturned, sum.Count)
-			x.addNumber(sumNetUnits, -sum.Count)
-			x.addWide(sumReturns, sum.Amount)
-			x.addWide(sumNet, sum.Amount.Negate())
+			s.add(&f, sumUnits.plus(sum.Count), sumNetUnits.plus(sum.Count),
+				sumGross.plusWide(sum.Amount), sumNet.plusWide(sum.Amount))
+		} else {
+			s.add(&f, sumUnitsReturned.plus(sum.Count), sumNetUnits.plus(-sum.Count),
+				sumReturns.plusWide(sum.Amount), sumNet.plusWide(sum.Amount.Negate()))
 		}
 	})
 	s.laterPasses = append(s.laterPasses, pass{stage: stageOfSums, read: func(r operators.Reader) error {

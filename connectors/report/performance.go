@@ -20,12 +20,12 @@ var limitsOfCredit = []string{"Only what happened while the policy credit was on
 var credits = &measure{
 	name: "credits", help: "The shares of sales that staff, places, media and referrers have earned", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAccount, byKind, byRole, byCurrency), usual: []dimension{byKind, byRole}, always: []dimension{byCurrency},
-	figures: []figure{newAmount("amount", 0, "Credit, after the corrections that were booked on these days")},
+	figures: []figure{newAmount("amount", sumAmount, "Credit, after the corrections that were booked on these days")},
 	limits:  limitsOfCredit, daysKept: credit.DaysKept,
 	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		for i, amount := range p.Balance.Roles.ByRole() {
 			if f[byRole] = event.CreditRoles[i]; *amount != (state.WideDecimal{}) {
-				s.addAmount(f, *amount)
+				s.add(f, sumAmount.plusWide(*amount))
 			}
 		}
 	}),
@@ -34,11 +34,11 @@ var credits = &measure{
 var points = &measure{
 	name: "points", help: "The points of staff for captured contacts and saved sales", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAccount), usual: []dimension{byAccount},
-	figures: []figure{newCount("points", 0, "Points, without those that were taken back")},
+	figures: []figure{newCount("points", sumPoints, "Points, without those that were taken back")},
 	limits:  limitsOfCredit, daysKept: credit.DaysKept,
 	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		if p.Points != 0 {
-			s.add(f, p.Points)
+			s.add(f, sumPoints.plus(p.Points))
 		}
 	}),
 }
@@ -69,11 +69,11 @@ var scores = &measure{
 	name: "scores", help: "The service and execution scores of places", role: "act", stage: "acceptance",
 	dimensions: []dimension{byPlace, byCityTier, byStoreFormat}, usual: []dimension{byPlace},
 	figures: []figure{
-		newCount("places", 0, "Places of which there is evidence"),
-		newScore("service", 1, 2, "Their mean service score, from 0 to 1"),
-		newScore("execution", 3, 4, "The mean execution score of the stores among them"),
-		newCount("ranking_last", 5, "Places whose service score is below the bar"),
-		newCount("alerted", 6, "Stores that have not recovered from an execution alert"),
+		newCount("places", sumPlaces, "Places of which there is evidence"),
+		newMeanScore("service", sumScores, sumPlaces, "Their mean service score, from 0 to 1"),
+		newMeanScore("execution", sumExecution, sumStores, "The mean execution score of the stores among them"),
+		newCount("ranking_last", sumRankingLast, "Places whose service score is below the bar"),
+		newCount("alerted", sumAlerted, "Stores that have not recovered from an execution alert"),
 	},
 	limits: []string{fmt.Sprintf("Evidence loses half its weight in %d days, and is kept for %d.", rates.HalfLife, rates.DaysKept)},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
@@ -82,9 +82,10 @@ var scores = &measure{
 		return func(r operators.Reader) error {
 			answer, err := query.Ask(r, &operators.NoQuestion{})
 			if p, _ := answer.(*rates.PlaceScores); p != nil {
-				const best = int64(state.One)
 				stores := countIf(len(p.ExecutionTerms) > 0)
-				s.add(&fact{byPlace: r.Key()}, 1, int64(p.Service), best, stores*int64(p.Execution), stores*best, countIf(p.RanksLast), countIf(p.Alert != ""))
+				s.add(&fact{byPlace: r.Key()}, sumPlaces.plus(1), sumScores.plus(int64(p.Service)),
+					sumStores.plus(stores), sumExecution.plus(stores*int64(p.Execution)),
+					sumRankingLast.plusOneIf(p.RanksLast), sumAlerted.plusOneIf(p.Alert != ""))
 			}
 			return err
 		}, nil

@@ -46,6 +46,7 @@ func (q Question) Validate() error {
 type query struct {
 	Question
 	measure *measure
+	layout  *sumLayout // also has the sums of the figures that are hidden from brands
 	by      []dimension
 	filters fact
 
@@ -58,7 +59,7 @@ func checkQuestion(asked Question) (*query, error) {
 	if at < 0 {
 		return nil, refusef("there is no measure %q", asked.Measure)
 	}
-	q := &query{Question: asked, measure: measures[at]}
+	q := &query{Question: asked, measure: measures[at], layout: newSumLayout(measures[at].figures)}
 	for _, check := range []func() error{q.checkGrouping, q.checkFilters, q.checkDays, q.checkComparison, q.checkBrands} {
 		if err := check(); err != nil {
 			return nil, err

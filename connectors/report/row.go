@@ -13,23 +13,31 @@ type row struct {
 	// isProvisional says that what was added may move to other rows, as imported sales do. If all has, nothing has happened here.
 	isProvisional bool
 	sums          []state.WideDecimal
+	layout        *sumLayout  // of sums
 	last          lastCounted // in a measure of fulfilment
 	total         *row        // if set, what counts here counts there too
 
 	values []string // of the dimensions that were asked for
 }
 
-func newRow(sums int) *row { return &row{sums: make([]state.WideDecimal, sums)} }
+func newRow(layout *sumLayout) *row {
+	return &row{sums: make([]state.WideDecimal, layout.size), layout: layout}
+}
 
-func (x *row) addNumber(sum int, n int64) { x.addWide(sum, state.Decimal(n).Widen()) }
+func (x *row) findSum(sum sumName) *state.WideDecimal { return &x.sums[x.layout.indexOf(sum)] }
 
-func (x *row) addNumbers(numbers []int64) {
-	for sum, n := range numbers {
-		x.addNumber(sum, n)
+func (x *row) add(addends ...addend) {
+	for _, a := range addends {
+		kept := x.findSum(a.sum)
+		*kept = kept.Add(a.value)
 	}
 }
 
-func (x *row) addWide(sum int, n state.WideDecimal) { x.sums[sum] = x.sums[sum].Add(n) }
+// addNumber is [row.add] for one number. It builds no list, since a journal has millions of lines.
+func (x *row) addNumber(sum sumName, n int64) {
+	kept := x.findSum(sum)
+	*kept = kept.Add(state.Decimal(n).Widen())
+}
 
 // dropEmptyRows drops the provisional rows that have come to nothing.
 func (s *scan) dropEmptyRows() {

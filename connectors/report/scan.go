@@ -11,7 +11,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -31,7 +30,7 @@ type scan struct {
 	view        connectors.View
 	reader      operators.Reader // of the key that is being read
 	locations   operators.Broadcast[event.Location]
-	zones       reference.TimeZones
+	calendar    policy.Calendar
 	classes     map[string]placeClass // by place
 	usesClasses bool
 
@@ -90,44 +89,29 @@ func (s *scan) isTooLarge() bool {
 }
 
 // add adds a fact's numbers to the sums of its row, unless it is filtered out.
-func (s *scan) add(f *fact, numbers ...int64) {
-	if x := s.ensureRow(f, len(numbers)); x != nil {
-		x.addNumbers(numbers)
-	}
-}
-
-// addAmount is [scan.add] for a measure whose last sum is money.
-func (s *scan) addAmount(f *fact, amount state.WideDecimal, numbers ...int64) {
-	s.addAmounts(f, numbers, amount)
-}
-
-// addAmounts is [scan.add] for a measure whose sums are some counts, and then several amounts.
-func (s *scan) addAmounts(f *fact, counts []int64, amounts ...state.WideDecimal) {
-	if x := s.ensureRow(f, len(counts)+len(amounts)); x != nil {
-		x.addNumbers(counts)
-		for i, amount := range amounts {
-			x.addWide(len(counts)+i, amount)
-		}
+func (s *scan) add(f *fact, addends ...addend) {
+	if x := s.ensureRow(f); x != nil {
+		x.add(addends...)
 	}
 }
 
 // ensureRow returns a fact's row, or nil if the fact is filtered out.
-func (s *scan) ensureRow(f *fact, sums int) *row {
+func (s *scan) ensureRow(f *fact) *row {
 	if s.deriveDimensions(f); !s.admits(f, nil) || s.isTooLarge() {
 		return nil
 	}
-	return s.openRow(f, sums)
+	return s.openRow(f)
 }
 
 // openRow returns the row that has a fact's dimensions, which may be new.
-func (s *scan) openRow(f *fact, sums int) *row {
+func (s *scan) openRow(f *fact) *row {
 	if s.lastRow != nil && s.isLastRow(f) {
 		return s.lastRow
 	}
 	s.key = s.appendKey(s.key[:0], f)
 	x := s.rows[string(s.key)]
 	if x == nil {
-		x = newRow(sums)
+		x = newRow(s.layout)
 		s.rows[s.rowTexts.New(s.key)] = x
 		s.keyBytes += len(s.key)
 		x.values = make([]string, len(s.by))
@@ -218,9 +202,7 @@ func (s *scan) classifyPlace(place string) (class placeClass) {
 // formatDay returns the day of a time by UTC, or at a place if the question asks for local days.
 func (s *scan) formatDay(place string, at state.Time) string {
 	if s.LocalDays {
-		if l := s.locations.Get(s.reader, place); l != nil {
-			return s.zones.LocalDate(l.Timezone, at)
-		}
+		return s.calendar.DateAtLocation(s.reader, s.locations, place, at)
 	}
 	return at.Wall().Format(time.DateOnly)
 }

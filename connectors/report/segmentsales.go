@@ -10,20 +10,11 @@ import (
 	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
 // This file has the measure of what the members of segments buy.
-
-// The sums of its rows.
-const (
-	sumOfMembers = iota
-	sumOfBuyers
-	sumOfUnits
-	sumOfSales
-	sumOfRefunds
-	sumOfNetSales
-)
 
 // ofBuyers are the dimensions of a sale. One buyer may be in several rows of each.
 var ofBuyers = byPlaceAndDay(byChannel, byBrand, bySegment)
@@ -33,13 +24,13 @@ var segmentSales = &measure{
 	jobs:       forMarketers,
 	dimensions: slices.Concat(ofBuyers, []dimension{byCurrency}), usual: []dimension{bySegment}, always: []dimension{byCurrency}, overlapping: ofBuyers,
 	figures: []figure{
-		newCount("members", sumOfMembers, "All customers who are in the segment now, whether or not they have bought"),
-		newCount("buyers", sumOfBuyers, "Those with an order or a sale in this row"),
-		newCount("units", sumOfUnits, "Units that they have ordered or bought at a till"),
-		newAmount("sales", sumOfSales, "The price of those after discounts"),
-		newAmount("refunds", sumOfRefunds, "What was cancelled or paid back"),
-		newAmount("net_sales", sumOfNetSales, "sales − refunds"),
-		newMeanAmount("per_buyer", sumOfNetSales, sumOfBuyers, "net_sales ÷ buyers"),
+		newCount("members", sumCustomers, "All customers who are in the segment now, whether or not they have bought"),
+		newCount("buyers", sumBuyers, "Those with an order or a sale in this row"),
+		newCount("units", sumUnits, "Units that they have ordered or bought at a till"),
+		newAmount("sales", sumAmount, "The price of those after discounts"),
+		newAmount("refunds", sumReturns, "What was cancelled or paid back"),
+		newAmount("net_sales", sumNet, "sales − refunds"),
+		newMeanAmount("per_buyer", sumNet, sumBuyers, "net_sales ÷ buyers"),
 	},
 	limits: []string{
 		"Past sales count for the segments that their customer is in now. Those of anonymous and erased customers are left out.",
@@ -97,27 +88,27 @@ func (t *segmentTally) countCustomer(c *census) {
 	facts, past := c.customer.ReadPast(maxPastFacts)
 	brandrecord.VisitPaidLines(facts, func(line *event.Fact) { t.addLine(c, line) })
 	hasBoughtHere := len(t.counted) > 0
-	if gap := past.LastPurchaseGap; (isOurs || hasBoughtHere) && gap != 0 && formatDayNumber(int64(gap/state.Day)+1) >= c.From { // a local day may be one ahead
+	if gap := past.LastPurchaseGap; (isOurs || hasBoughtHere) && gap != 0 && reference.FormatDay(int64(gap/state.Day)+1) >= c.From { // a local day may be one ahead
 		t.partial++
 	}
 }
 
 func (t *segmentTally) addLine(c *census, line *event.Fact) {
-	day := c.zones.LocalDate(policy.FindZone(c.reader, t.policies, c.locations, line.Location), line.Time)
+	day := c.calendar.DateAtLocationOrDefault(c.reader, t.policies, c.locations, line.Location, line.Time)
 	amount := int64(line.Amount)
 	for _, segment := range c.segments {
 		f := fact{byPlace: line.Location, byDay: day, byChannel: line.Channel, byBrand: line.Brand, bySegment: segment, byCurrency: line.Currency}
-		x := c.ensureRow(&f, sumOfNetSales+1)
+		x := c.ensureRow(&f)
 		if x == nil {
 			continue
 		}
 		x.isProvisional = true // a share of a discount may come and go
 		if profile.IsRefund(line) {
-			x.addNumbers([]int64{sumOfRefunds: amount, sumOfNetSales: -amount})
+			x.add(sumReturns.plus(amount), sumNet.plus(-amount))
 			continue
 		}
 		isNewBuyer := (line.Quantity > 0 || amount > 0) && !t.counted[x]
-		x.addNumbers([]int64{sumOfBuyers: countIf(isNewBuyer), sumOfUnits: line.Quantity, sumOfSales: amount, sumOfNetSales: amount})
+		x.add(sumBuyers.plusOneIf(isNewBuyer), sumUnits.plus(line.Quantity), sumAmount.plus(amount), sumNet.plus(amount))
 		t.counted[x] = t.counted[x] || isNewBuyer
 	}
 }
@@ -130,6 +121,6 @@ func (t *segmentTally) addMembers(s *scan) {
 		if at >= 0 {
 			segment = x.values[at]
 		}
-		x.addNumber(sumOfMembers, t.members[segment])
+		x.addNumber(sumCustomers, t.members[segment])
 	}
 }

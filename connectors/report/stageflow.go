@@ -3,13 +3,12 @@ package report
 import (
 	"cmp"
 	"strings"
-	"time"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/state"
+	"anabranch.dev/operators/reference"
 )
 
 // This file has the measure of moves between lifecycle stages.
@@ -23,7 +22,7 @@ const (
 var stageFlow = &measure{
 	name: "stage-flow", help: "How often customers have moved from one stage with a brand to another", role: "customers", stage: stageOfBrands,
 	dimensions: []dimension{byBrand, byFromStage, byToStage, byDay, byMonth}, usual: []dimension{byBrand, byFromStage, byToStage},
-	figures:   []figure{newCount("moves", 0, "Moves since the cluster was formed")},
+	figures:   []figure{newCount("moves", sumEvents, "Moves since the cluster was formed")},
 	limits:    []string{limitOfLeaving, limitOfBrands},
 	forBrands: true,
 	begin:     beginStageFlow,
@@ -32,11 +31,12 @@ var stageFlow = &measure{
 func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 	addMoves := func(r operators.Reader, day, from, to string, moves int64) {
 		if moves != 0 { // all may have been taken back
-			s.add(&fact{byBrand: findBrand(r), byDay: day, byFromStage: cmp.Or(from, noStage), byToStage: cmp.Or(to, noStage)}, moves)
+			s.add(&fact{byBrand: findBrand(r), byDay: day, byFromStage: cmp.Or(from, noStage), byToStage: cmp.Or(to, noStage)},
+				sumEvents.plus(moves))
 		}
 	}
 	addDaily := func(r operators.Reader, f *customerstats.DailyFlow) {
-		addMoves(r, formatDayNumber(f.Day), f.From, f.To, f.Moves)
+		addMoves(r, reference.FormatDay(f.Day), f.From, f.To, f.Moves)
 	}
 	s.warnIfNoDefaultZone(r)
 	if s.Brands != nil {
@@ -78,9 +78,4 @@ func (q *query) skipOtherBrands(read readKey) readKey {
 		}
 		return read(r)
 	}
-}
-
-// formatDayNumber takes the days since 1970.
-func formatDayNumber(day int64) string {
-	return (state.Time(day) * state.Day).Wall().Format(time.DateOnly)
 }

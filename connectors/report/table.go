@@ -103,9 +103,9 @@ func (t *table) listTotals(rows [][]any) [][]any {
 func (s *scan) sumRows() *scan {
 	total := &scan{query: s.askForTotal(), rows: map[string]*row{}, bases: map[string]int64{}}
 	for _, x := range s.rows {
-		sum := total.openRow(s.describeRow(x.values), len(x.sums))
+		sum := total.openRow(s.describeRow(x.values))
 		for i := range x.sums {
-			sum.addWide(i, x.sums[i])
+			sum.sums[i] = sum.sums[i].Add(x.sums[i])
 		}
 	}
 	for _, base := range s.bases {
@@ -176,9 +176,9 @@ func (s *scan) computeCell(x *row, f *figure) any {
 	return formatQuotient(sum.Millionths(), divisor)
 }
 
-func (s *scan) readSum(x *row, number int) state.WideDecimal {
-	if number == sumOfBase {
+func (s *scan) readSum(x *row, sum sumName) state.WideDecimal {
+	if sum == sumOfBase {
 		return state.Decimal(s.bases[s.joinBaseKey(s.describeRow(x.values))]).Widen()
 	}
-	return x.sums[number]
+	return *x.findSum(sum)
 }

@@ -38,11 +38,11 @@ var anonymousOrders = &measure{
 	name: "anonymous-orders", help: "Orders and till sales without a customer, at order time and after later links", role: "orders", stage: "orders",
 	dimensions: byPlaceAndDay(byChannel), usual: []dimension{byPlace},
 	figures: []figure{
-		newCount("orders", 0, "Orders placed and till sales, whatever became of them"),
-		newCount("anonymous_at_order", 1, "Those that named no customer"),
-		newCount("anonymous_now", 2, "Those whose payment token has not been linked to a person since"),
-		newShare("share_at_order", 1, 0, "anonymous_at_order ÷ orders"),
-		newShare("share_now", 2, 0, "anonymous_now ÷ orders"),
+		newCount("orders", sumOrders, "Orders placed and till sales, whatever became of them"),
+		newCount("anonymous_at_order", sumAnonymous, "Those that named no customer"),
+		newCount("anonymous_now", sumStillAnonymous, "Those whose payment token has not been linked to a person since"),
+		newShare("share_at_order", sumAnonymous, sumOrders, "anonymous_at_order ÷ orders"),
+		newShare("share_now", sumStillAnonymous, sumOrders, "anonymous_now ÷ orders"),
 	},
 	daysKept: customer.CensusLimits.OrderDays,
 	limits: []string{limitOfOrderDays,
@@ -51,7 +51,8 @@ var anonymousOrders = &measure{
 		s.warnOfUTC(r)
 		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
 			if d.Orders > 0 {
-				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, d.Orders, d.Anonymous, d.Anonymous-d.Identified)
+				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel},
+					sumOrders.plus(d.Orders), sumAnonymous.plus(d.Anonymous), sumStillAnonymous.plus(d.Anonymous-d.Identified))
 			}
 		}), nil
 	},
@@ -61,9 +62,9 @@ var conversion = &measure{
 	name: "conversion", help: "Visits to stores, and orders per visit", role: "orders", stage: "orders",
 	dimensions: byPlaceAndDay(byChannel), usual: []dimension{byPlace},
 	figures: []figure{
-		newCount("visits", 0, "Completed visits that beacons have detected"),
-		newCount("orders", 1, "Orders and till sales of the same place, channel and day"),
-		newShare("conversion", 1, 0, "orders ÷ visits"),
+		newCount("visits", sumVisits, "Completed visits that beacons have detected"),
+		newCount("orders", sumOrders, "Orders and till sales of the same place, channel and day"),
+		newShare("conversion", sumOrders, sumVisits, "orders ÷ visits"),
 	},
 	daysKept: customer.CensusLimits.OrderDays,
 	limits: []string{limitOfOrderDays,
@@ -73,13 +74,13 @@ var conversion = &measure{
 		s.finish = func() {
 			exceeds := false
 			for _, x := range s.rows {
-				exceeds = exceeds || x.sums[1].Exceeds(x.sums[0])
+				exceeds = exceeds || x.findSum(sumOrders).Exceeds(*x.findSum(sumVisits))
 			}
 			s.warnIf(exceeds, "There are more orders than visits, so beacons miss many visitors. Read conversion only as a trend.")
 		}
 		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
 			if d.Visits > 0 {
-				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, d.Visits, d.Orders)
+				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, sumVisits.plus(d.Visits), sumOrders.plus(d.Orders))
 			}
 		}), nil
 	},
@@ -89,9 +90,9 @@ var unmetDemand = &measure{
 	name: "unmet-demand", help: "Goods that were asked for or ordered where too few could be promised", role: "stock", stage: "inventory",
 	dimensions: byPlaceAndDay(byBrand, byCategory, bySKU, byKind), usual: []dimension{bySKU},
 	figures: []figure{
-		newCount("enquiries", 0, "A known customer counts once per SKU and day"),
-		newCount("anonymous", 1, "Those that named no customer"),
-		newCount("units", 2, "Units asked for"),
+		newCount("enquiries", sumEvents, "A known customer counts once per SKU and day"),
+		newCount("anonymous", sumAnonymous, "Those that named no customer"),
+		newCount("units", sumUnits, "Units asked for"),
 	},
 	daysKept:  int(inventory.UnmetKept / state.Day),
 	limits:    []string{"A failed line of an order is one enquiry of the kind order. It counts only while the policy reports says count_sales."},
@@ -109,7 +110,7 @@ var unmetDemand = &measure{
 			if p := products.Get(r, r.Key()); p != nil {
 				f[byBrand], f[byCategory], units = p.Brand, p.Category, event.WholeUnits(units, p.Decimals)
 			}
-			s.add(&f, u.Customers+u.Anonymous, u.Anonymous, units)
+			s.add(&f, sumEvents.plus(u.Customers+u.Anonymous), sumAnonymous.plus(u.Anonymous), sumUnits.plus(units))
 		}), nil
 	},
 }
@@ -120,7 +121,7 @@ func addFailedLines(j *journalScan, e *journal.Entry, lines []journal.Line) {
 		if l := &lines[i]; l.Unmet > 0 {
 			f := j.describeLine(e, l, byFulfiller)
 			f[byPlace], f[byKind] = cmp.Or(l.Location, e.Origin), "order"
-			j.add(f, countIf(!l.HadFailed), countIf(!l.HadFailed && l.IsAnonymous), l.Unmet)
+			j.add(f, sumEvents.plusOneIf(!l.HadFailed), sumAnonymous.plusOneIf(!l.HadFailed && l.IsAnonymous), sumUnits.plus(l.Unmet))
 		}
 	}
 }
@@ -135,7 +136,7 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 	return &measure{
 		name: name, help: help, role: "orders", stage: stageOfSums,
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCategory, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
-		figures:  []figure{newCount("units", 0, "Units that have left"), newAmount("amount", 1, "Their price after discounts, before returns")},
+		figures:  []figure{newCount("units", sumUnits, "Units that have left"), newAmount("amount", sumAmount, "Their price after discounts, before returns")},
 		daysKept: statistics.DaysKept,
 		limits: []string{
 			"Live sales count only while the policy reports says count_sales. An order counts when it ships. Its fees have no fulfiller."},
@@ -157,8 +158,10 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 
 // addUnitsAndAmountScan is [scan.addGoodsScan] for a measure with those two figures.
 func (s *scan) addUnitsAndAmountScan(kind journal.Kind, describeShared func(*journalScan, *journal.Entry, *journal.Line)) {
-	addToRow := func(x *row, _ goodsClass, goods goodsSums) { x.addNumbers([]int64{goods.units, goods.amount}) }
-	s.addGoodsScan(goodsRule{kinds: []journal.Kind{kind}, describeShared: describeShared, sums: 2, addToRow: addToRow})
+	addToRow := func(x *row, _ goodsClass, goods goodsSums) {
+		x.add(sumUnits.plus(goods.units), sumAmount.plus(goods.amount))
+	}
+	s.addGoodsScan(goodsRule{kinds: []journal.Kind{kind}, describeShared: describeShared, addToRow: addToRow})
 }
 
 const limitOfStatistics = "Counting begins with feature level 6."
@@ -166,7 +169,7 @@ const limitOfStatistics = "Counting begins with feature level 6."
 var returns = &measure{
 	name: "returns", help: "Goods that came back, and why", role: "orders", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byReason, byCurrency), usual: []dimension{bySKU, byReason}, always: []dimension{byCurrency},
-	figures:   []figure{newCount("units", 0, "Units that came back"), newAmount("amount", 1, "What was paid back for them")},
+	figures:   []figure{newCount("units", sumUnits, "Units that came back"), newAmount("amount", sumAmount, "What was paid back for them")},
 	daysKept:  statistics.DaysKept,
 	limits:    []string{limitOfStatistics},
 	forBrands: true,
@@ -182,7 +185,7 @@ var returns = &measure{
 var feedback = &measure{
 	name: "feedback", help: "Praise, complaints and wishes, and their reasons", role: "act", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byKind, byReason), usual: []dimension{bySKU, byKind, byReason},
-	figures:   []figure{newCount("feedback", 0, "Events of the type feedback.given")},
+	figures:   []figure{newCount("feedback", sumEvents, "Events of the type feedback.given")},
 	daysKept:  statistics.DaysKept,
 	limits:    []string{limitOfStatistics},
 	forBrands: true,
@@ -192,7 +195,7 @@ var feedback = &measure{
 var emptySearches = &measure{
 	name: "empty-searches", help: "Searches that found nothing", role: "act", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byTerm), usual: []dimension{byTerm},
-	figures:  []figure{newCount("searches", 0, "Events of the type product.searched whose found is 0 or missing")},
+	figures:  []figure{newCount("searches", sumEvents, "Events of the type product.searched whose found is 0 or missing")},
 	daysKept: statistics.SearchDaysKept,
 	limits:   []string{limitOfStatistics},
 	begin:    readSums(event.StatisticSearches, "searches", byPlace),
@@ -209,7 +212,11 @@ func readSums(subject, table string, place dimension) func(*scan, operators.Read
 			f := describeSum(sum)
 			f[byPlace] = f[place]
 			overflowed = overflowed || sum.Statistic.Reason == statistics.Other && s.hasBrand(sum.Brand)
-			s.addAmount(&f, sum.Amount, sum.Count)
+			if subject == event.StatisticSales || subject == event.StatisticReturns {
+				s.add(&f, sumUnits.plus(sum.Count), sumAmount.plusWide(sum.Amount))
+			} else {
+				s.add(&f, sumEvents.plus(sum.Count))
+			}
 		})
 		return func(r operators.Reader) error {
 			if !strings.HasPrefix(r.Key(), subject+"/") {

@@ -7,9 +7,9 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
-	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -23,9 +23,9 @@ var worth = &measure{
 	dimensions: []dimension{byBrand, byDay, byMonth, byCurrency}, usual: []dimension{byBrand}, always: []dimension{byCurrency},
 	overlapping: []dimension{byBrand, byDay, byMonth},
 	figures: []figure{
-		newCount("customers", 0, "Those who have engaged with the brand"),
-		newAmount("worth", 1, "The sum of their value indexes"),
-		newMeanAmount("per_customer", 1, 0, "worth ÷ customers"),
+		newCount("customers", sumCustomers, "Those who have engaged with the brand"),
+		newAmount("worth", sumAmount, "The sum of their value indexes"),
+		newMeanAmount("per_customer", sumAmount, sumCustomers, "worth ÷ customers"),
 	},
 	limits: []string{
 		"Figures are those at the end of a row's last day, or now. Days follow the timezone of the policy actions.",
@@ -47,21 +47,22 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	for _, p := range s.view.Positions() {
 		now = max(now, p.LogTime)
 	}
-	today := customerstats.FindLocalDay(&s.zones, zone, now)
+	today := s.calendar.DayInDefaultZone(r, s.findPolicies(), now)
 	last := today
-	if s.To != "" {
-		last = min(last, countDays(s.To))
+	if to, isSet := reference.ParseDay(s.To); isSet {
+		last = min(last, to)
 	}
 	if s.Brands != nil {
 		return beginOwnWorth(s, r, today, last), nil
 	}
 
 	t := &worthTally{currency: policy.Value(r, s.findPolicies()).Value.Currency, rows: map[string][]*row{}}
-	for day := last; day >= 0 && formatDayNumber(day) >= s.From; day-- {
-		f := fact{byDay: formatDayNumber(day)}
+	var zones reference.TimeZones
+	for day := last; day >= 0 && reference.FormatDay(day) >= s.From; day-- {
+		f := fact{byDay: reference.FormatDay(day)}
 		s.deriveDimensions(&f)
 		if s.endsPeriod(day, last) && s.passesFilters(&f, []dimension{byBrand, byCurrency}) {
-			t.periods = append(t.periods, worthPeriod{f[byDay], min(now, s.zones.TimeAt(zone, day+1, 0)-1), day == today})
+			t.periods = append(t.periods, worthPeriod{f[byDay], min(now, zones.TimeAt(zone, day+1, 0)-1), day == today})
 		}
 	}
 	c, err := beginCensus(s, r)
@@ -73,9 +74,6 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	}
 	return c.readHome, err
 }
-
-// countDays returns the days since 1970 of a day that has been checked.
-func countDays(day string) int64 { return parseDay(day).Unix() / int64(state.Day/state.Second) }
 
 // endsPeriod reports whether a level has a row for a day, up to a last one. Both are days since 1970.
 func (q *query) endsPeriod(day, last int64) bool {
@@ -124,7 +122,7 @@ func (t *worthTally) addValue(c *census, period int, fold *profile.PartialProfil
 	index := c.homes.ComputeIndex(fold, t.periods[period].end)
 	addTo := func(brand string) {
 		if x := t.ensureRow(c.scan, brand, period); x != nil {
-			x.addNumbers([]int64{1, int64(index)})
+			x.add(sumCustomers.plus(1), sumAmount.plus(int64(index)))
 		}
 	}
 	if !c.uses(byBrand) {
@@ -146,7 +144,7 @@ func (t *worthTally) ensureRow(s *scan, brand string, period int) *row {
 		t.rows[brand] = rows
 	}
 	if rows[period] == nil {
-		rows[period] = s.ensureRow(&fact{byBrand: brand, byDay: t.periods[period].lastDay, byCurrency: t.currency}, 2)
+		rows[period] = s.ensureRow(&fact{byBrand: brand, byDay: t.periods[period].lastDay, byCurrency: t.currency})
 	}
 	return rows[period]
 }

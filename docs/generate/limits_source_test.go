@@ -25,7 +25,7 @@ func TestForgottenLabelsAgreeWithMarks(t *testing.T) {
 			marked[m[1]] = c
 		}
 	}
-	for _, file := range parseProduct(t, "Forgotten(") {
+	for _, file := range parseProduct(t, "Forgotten(", "OverflowLabel:") {
 		ast.Inspect(file.File, func(n ast.Node) bool {
 			switch label := findLabel(n).(type) {
 			case nil:
@@ -34,7 +34,7 @@ func TestForgottenLabelsAgreeWithMarks(t *testing.T) {
 				counted[name] = file.name
 			default:
 				// Only what implements the counting passes a label on.
-				if text := types.ExprString(label); text != "limit" && text != "e.key" {
+				if text := types.ExprString(label); text != "limit" && text != "e.key" && text != "d.OverflowLabel" {
 					t.Errorf("%s: the label %s is no literal", file.name, text)
 				}
 			}
@@ -53,8 +53,12 @@ func TestForgottenLabelsAgreeWithMarks(t *testing.T) {
 	}
 }
 
-// findLabel returns the label, if a node calls operators.CountForgotten or the core's addForgotten.
+// findLabel returns the label, if a node calls operators.CountForgotten or the core's addForgotten, or sets the
+// label of a statistics.Daily.
 func findLabel(n ast.Node) ast.Expr {
+	if field, isField := n.(*ast.KeyValueExpr); isField && types.ExprString(field.Key) == "OverflowLabel" {
+		return field.Value
+	}
 	call, isCall := n.(*ast.CallExpr)
 	if !isCall {
 		return nil
@@ -68,9 +72,9 @@ func findLabel(n ast.Node) ast.Expr {
 	return nil
 }
 
-func parseProduct(t *testing.T, needle string) (files []commentedFile) {
+func parseProduct(t *testing.T, needles ...string) (files []commentedFile) {
 	t.Helper()
-	err := searchProduct(moduleRoot, []string{needle}, func(name string, text []byte) error {
+	err := searchProduct(moduleRoot, needles, func(name string, text []byte) error {
 		file, err := parseCommentedFile(name, text)
 		files = append(files, file)
 		return err
@@ -107,6 +111,7 @@ func TestUnmarkedBoundIsFound(t *testing.T) {
 		"const maxThings = 1\nvar isFull = table.Count(c) >= maxThings":                               1,
 		"const maxThings = 1\nfunc f() { t.ScanFrom(c, a, b, func() bool { return n < maxThings }) }": 1,
 		"const maxAge = 1\nfunc f() { t.Scan(c, a, func() bool { return at > now-maxAge }) }":         0,
+		"const maxThings = 1\nvar sums = Daily[T]{MaxRows: maxThings}":                                1,
 		"const maxCached = 1\nvar isFull = len(cache) >= maxCached":                                   0,
 		"const stepThings = 1\nvar step = list[:min(len(list), stepThings)]":                          0,
 	} {
@@ -145,6 +150,10 @@ func findUnmarkedBounds(files []commentedFile) (unmarked []declaredConstant) {
 // findBounding returns the text of what a node cuts a list to, or compares a table's rows or a scan's progress with.
 func findBounding(n ast.Node) (text string) {
 	switch n := n.(type) {
+	case *ast.KeyValueExpr:
+		if types.ExprString(n.Key) == "MaxRows" {
+			return types.ExprString(n.Value)
+		}
 	case *ast.SliceExpr:
 		for _, end := range []ast.Expr{n.Low, n.High} {
 			if end != nil {

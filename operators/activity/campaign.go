@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/policy"
 )
 
 // CampaignReporter is the part of [Interactions] that tells package campaign of impressions, clicks and their cost.
@@ -84,8 +83,7 @@ func (p *CampaignReporter) reportMeeting(c operators.Context, policies operators
 	if n.Placement.Campaign == "" || c.Level() < feature.CampaignReports {
 		return
 	}
-	zone := policy.FindZone(c, policies, p.Locations, m.location)
-	n.Day = operators.Scratch[slabs](c).zones.LocalDate(zone, c.EventTime())
+	n.Day = operators.Scratch[slabs](c).calendar.DateAtLocationOrDefault(c, policies, p.Locations, m.location, c.EventTime())
 	n.Placement.Brand = event.FindCampaignOwner(c, p.Owners, n.Placement.Campaign)
 	if m.isNamed && m.kind != event.TouchViewed {
 		p.Touch.Emit(c, c.Key(), &event.CampaignTouch{Placement: n.Placement, Kind: m.kind, Time: c.EventTime(), Day: n.Day})

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/review"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -39,7 +39,7 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 		}
 		if kind == "product.reviewed" {
 			counted := &event.ReviewCounted{SKU: e.SKU, Location: e.Location, Channel: e.Channel, Rating: e.Score, Time: c.EventTime()}
-			o.CountReview.Emit(c, review.Key(counted), counted)
+			o.CountReview.Emit(c, statistics.ReviewKey(counted), counted)
 		}
 		if kind == "product.searched" && e.Found == 0 && c.Level() >= feature.Proposals {
 			o.reportEmptySearch(c, e)

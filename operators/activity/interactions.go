@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -59,7 +58,7 @@ type Interactions struct {
 	Campaigns CampaignReporter                   `opts:"part"`
 	Rated     operators.Out[event.FeedbackGiven] `name:"contact.rated" since:"feature.ServiceReports"` // to the contact
 
-	CountReview operators.Out[event.ReviewCounted] `name:"review.counted" since:"feature.ProductReviews"` // to the [review.Key]
+	CountReview operators.Out[event.ReviewCounted] `name:"review.counted" since:"feature.ProductReviews"` // to the [statistics.ReviewKey]
 
 	Off policy.OffReporter `opts:"part"`
 
@@ -128,7 +127,7 @@ type slabs struct {
 	messages operators.Slab[event.ActivityRecorded]
 	items    operators.Slab[event.FactItem]
 
-	zones reference.TimeZones // here because a stage has one scratch
+	calendar policy.Calendar // here because a stage has one scratch
 }
 
 // emitFact completes a fact and sends it to the identifier. It returns nil if the person is

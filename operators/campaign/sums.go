@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -29,9 +30,6 @@ const (
 	// Beyond (forgets campaign_details): Further sources and media are summed as `(other)`.
 	MaxSums = 50_000 // anybody can make up a link
 )
-
-// Other stands for the details that found no room.
-const Other = "(other)"
 
 // CodeSpendInvalid rejects a day's cost.
 //
@@ -57,9 +55,9 @@ func (s *DaySum) rowKey() string {
 	return s.Day + operators.RowNumber(event.HashContent(nil, x.Campaign, x.Brand, x.Source, x.Medium, x.Channel, s.Currency))
 }
 
-// IsEmpty reports whether nothing is left of what was counted.
-func (s *DaySum) IsEmpty() bool {
-	return *s == DaySum{Placement: s.Placement, Day: s.Day, Currency: s.Currency}
+var daySums = statistics.Daily[DaySum]{
+	RowKey: (*DaySum).rowKey, MaxRows: MaxSums, OverflowLabel: "campaign_details",
+	Overflow: func(s *DaySum) { s.Placement.Source, s.Placement.Medium = statistics.Other, statistics.Other },
 }
 
 // Spend is the latest statement of a day's cost. Its Cost is a part of a [DaySum].
@@ -75,26 +73,14 @@ func (o *Sums) addCounts(c operators.Context, e *event.CampaignCounted) error {
 }
 
 func (o *Sums) addToDay(c operators.Context, e *event.CampaignCounted) {
-	s := DaySum{Placement: e.Placement, Day: e.Day, Currency: e.Currency}
-	row := s.rowKey()
-	if o.days.Stored(c, row) == nil && o.days.Count(c) >= MaxSums {
-		operators.CountForgotten(c, "campaign_details", 1)
-		s.Placement.Source, s.Placement.Medium = Other, Other
-		row = s.rowKey()
-	}
-	if stored := o.days.Stored(c, row); stored != nil {
-		s = *stored
-	}
-	s.Impressions += e.Impressions
-	s.Clicks += e.Clicks
-	s.Orders += e.Orders
-	s.Shortened += e.Shortened
-	s.Cost, s.Revenue = s.Cost.Add(e.Cost.Widen()), s.Revenue.Add(e.Revenue.Widen())
-	if s.IsEmpty() {
-		o.days.Delete(c, row)
-	} else {
-		o.days.Set(c, row, s)
-	}
+	details := DaySum{Placement: e.Placement, Day: e.Day, Currency: e.Currency}
+	statistics.Add(c, o.days, &daySums, details, func(s *DaySum) {
+		s.Impressions += e.Impressions
+		s.Clicks += e.Clicks
+		s.Orders += e.Orders
+		s.Shortened += e.Shortened
+		s.Cost, s.Revenue = s.Cost.Add(e.Cost.Widen()), s.Revenue.Add(e.Revenue.Widen())
+	})
 }
 
 // replaceSpend books a day's cost in place of what was stated before. Of two with the same time, the later to arrive wins.

@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
@@ -73,15 +74,12 @@ func (o *Budget) countEverywhere(c operators.Context, totals *Totals, e *Counted
 }
 
 func addToRow(c operators.Context, table operators.Table[Counted], most int, n Counted) {
-	row := operators.RowKey(n.Place, n.Brand)
-	if table.Count(c) >= most && table.Stored(c, row) == nil {
-		operators.CountForgotten(c, "campaign_rows", 1)
-		row, n.Place, n.Brand = operators.RowKey("", ""), "", ""
+	sums := statistics.Daily[Counted]{ // without a day: a row covers the whole campaign
+		RowKey:     func(n *Counted) string { return operators.RowKey(n.Place, n.Brand) },
+		KeepsEmpty: true, MaxRows: most, OverflowLabel: "campaign_rows",
+		Overflow: func(n *Counted) { n.Place, n.Brand = "", "" },
 	}
-	if before := table.Stored(c, row); before != nil {
-		n.Counts.Add(&before.Counts)
-	}
-	table.Set(c, row, n)
+	statistics.Add(c, table, &sums, Counted{Place: n.Place, Brand: n.Brand}, func(sum *Counted) { sum.Counts.Add(&n.Counts) })
 }
 
 // CampaignQuestion asks for a campaign's counters, with one page of its places.

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -68,7 +67,7 @@ type booking struct {
 	entries  []event.CreditEntry // the first is that of [AccountSales]
 	accounts []string
 	balances []Balance // of each of the accounts
-	zones    reference.TimeZones
+	calendar policy.Calendar
 }
 
 // bookChange stores a sale, and books what has changed for anybody.
@@ -96,7 +95,7 @@ func (o *Ledger) bookChange(c operators.Context, before, s *Sale, reason string)
 	} else if len(before.Parties) > 0 {
 		at = max(at, c.EventTime())
 	}
-	day := o.Reference.findDay(c, &b.zones, s.Location, at)
+	day := b.calendar.DateAtLocation(c, o.Reference.Locations, s.Location, at)
 	for i, account := range b.accounts {
 		if b.balances[i] != (Balance{}) {
 			o.Post.Emit(c, account, &Posting{Day: day, Currency: s.Currency, Balance: b.balances[i]})

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -77,16 +78,13 @@ func (s *Sale) sumReturned() state.Decimal {
 	return max(-s.Exchanged, s.Sold) - s.worth() + s.Exchanged
 }
 
+var guidedSums = statistics.Daily[GuidedSum]{RowKey: func(s *GuidedSum) string { return s.Day + s.Currency + s.Location }}
+
 func (o *Accounts) addGuidedSale(c operators.Context, e *GuidedSale) error {
-	row := e.Day + e.Currency + e.Location
-	sum, _ := o.guided.Get(c, row)
-	sum.Sales += e.Sales
-	sum.Amount, sum.Returned = sum.Amount.Add(e.Amount.Widen()), sum.Returned.Add(e.Returned.Widen())
-	sum.Day, sum.Location, sum.Currency = e.Day, e.Location, e.Currency
-	if sum == (GuidedSum{Day: e.Day, Location: e.Location, Currency: e.Currency}) {
-		o.guided.Delete(c, row)
-	} else {
-		o.guided.Set(c, row, sum)
-	}
+	details := GuidedSum{Day: e.Day, Location: e.Location, Currency: e.Currency}
+	statistics.Add(c, o.guided, &guidedSums, details, func(sum *GuidedSum) {
+		sum.Sales += e.Sales
+		sum.Amount, sum.Returned = sum.Amount.Add(e.Amount.Widen()), sum.Returned.Add(e.Returned.Widen())
+	})
 	return nil
 }

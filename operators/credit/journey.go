@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -86,7 +86,7 @@ type Customer struct {
 	Table     operators.Table[Journey] // row: the identifier's key
 
 	journeys []*journey // by key
-	zones    reference.TimeZones
+	calendar policy.Calendar
 }
 
 // journey shares its lists with the stored row until it is edited.

@@ -188,10 +188,10 @@ func (o *Ledger) applyPath(c operators.Context, w *campaign.Walk) error {
 	return nil
 }
 
-// findSaleDay returns the day on which a sale counts for campaigns and guides. Accounts have their own: see [Reference.findDay].
+// findSaleDay returns the day on which a sale counts for campaigns and guides. Accounts use [policy.Calendar.DateAtLocation].
 func (o *Ledger) findSaleDay(c operators.Context, s *Sale) string {
-	zone := policy.FindZone(c, o.Policies, o.Reference.Locations, s.Location)
-	return operators.Scratch[booking](c).zones.LocalDate(zone, s.Time)
+	calendar := &operators.Scratch[booking](c).calendar
+	return calendar.DateAtLocationOrDefault(c, o.Policies, o.Reference.Locations, s.Location, s.Time)
 }
 
 func (o *Ledger) endWait(c operators.Context, _ string) error {

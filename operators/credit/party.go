@@ -7,7 +7,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -71,14 +70,6 @@ func (ref Reference) findDepartment(r operators.Reader, staff string) string {
 		return cmp.Or(s.Department, s.Location, departmentUnassigned)
 	}
 	return departmentUnassigned
-}
-
-func (ref Reference) findDay(r operators.Reader, zones *reference.TimeZones, location string, at state.Time) string {
-	zone := ""
-	if l := ref.Locations.Get(r, location); l != nil {
-		zone = l.Timezone
-	}
-	return zones.LocalDate(zone, at)
 }
 
 // findChannel returns the channel class of a location. A warehouse and an unknown place have none.

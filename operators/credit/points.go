@@ -47,7 +47,8 @@ func (u *Customer) isSettled(e Effort) bool {
 
 // recordEffort adds an effort, in place of an earlier one for the same sale. Without a kind it only withdraws that.
 func (u *Customer) recordEffort(key string, e Effort, location string, at state.Time) {
-	e.Day, e.Department = u.Reference.findDay(u.Context, &u.zones, location, at), u.Reference.findDepartment(u.Context, e.Staff)
+	e.Day = u.calendar.DateAtLocation(u.Context, u.Reference.Locations, location, at)
+	e.Department = u.Reference.findDepartment(u.Context, e.Staff)
 	if u.isSettled(e) {
 		return
 	}

@@ -3,9 +3,9 @@ package customer
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -33,7 +33,7 @@ type factRecorder struct {
 	locations operators.Broadcast[event.Location]
 	staff     operators.Broadcast[event.Staff]
 
-	days customerstats.Calendar
+	days policy.Calendar
 }
 
 // recordFact adds a fact to its member, and publishes what follows from it. Most facts leave the
@@ -101,7 +101,7 @@ func (fr *factRecorder) recordAnonymousOrder(key string, m Member, f *event.Fact
 	if f.Location == "" {
 		return
 	}
-	if day := fr.days.FindDay(fr.c, fr.policies.table, fr.locations, f.Location, f.Time); day != f.Time {
+	if day := fr.days.DayOfOrders(fr.c, fr.policies.table, fr.locations, f.Location, f.Time); day != f.Time {
 		f = new(*f)
 		f.Ordered = day
 	}

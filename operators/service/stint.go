@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -32,7 +31,7 @@ type Stint struct {
 // Details are what stints are summed by.
 type Details struct {
 	Agent    string `v:"agent"` // or [Robot], or empty for nobody
-	Day      string `v:"day"`   // on which the stint began; see [policy.FindZone]
+	Day      string `v:"day"`   // on which the stint began; see [policy.Calendar.DateAtLocationOrDefault]
 	Location string `v:"location"`
 	Channel  string `v:"channel"`
 	Medium   string `v:"medium"`
@@ -155,8 +154,7 @@ func (tx *contactTxn) describeContact(agent, skill string, at state.Time) Detail
 }
 
 func (tx *contactTxn) findDay(location string, at state.Time) string {
-	zone := policy.FindZone(tx.c, tx.o.Policies, tx.o.Locations, location)
-	return operators.Scratch[reference.TimeZones](tx.c).LocalDate(zone, at)
+	return operators.Scratch[policy.Calendar](tx.c).DateAtLocationOrDefault(tx.c, tx.o.Policies, tx.o.Locations, location, at)
 }
 
 func (tx *contactTxn) beginStint(s Stint) {

@@ -3,6 +3,7 @@ package service
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -10,7 +11,7 @@ import (
 type Sums struct {
 	Counted operators.In[Counted] `name:"stint.counted" call:"addStint" since:"feature.ServiceReports"`
 
-	days operators.Table[DaySum] `name:"days" lifetime:"DaysKept*state.Day" opts:"piecemeal"` // row: see [Details.rowKey]
+	days operators.Table[DaySum] `name:"days" lifetime:"DaysKept*state.Day" opts:"piecemeal"` // row: see [DaySum.rowKey]
 }
 
 const (
@@ -21,9 +22,6 @@ const (
 	// Beyond (forgets service_details): Further media and skills are summed as `(other)`.
 	MaxSums = 200_000
 )
-
-// Other stands for the details that found no room.
-const Other = "(other)"
 
 func sumsKey(agent string) string { return "agent/" + agent }
 
@@ -50,26 +48,18 @@ type DaySum struct {
 	Scores   state.WideDecimal `v:"scores"`
 }
 
-func (d *Details) rowKey() string {
+func (sum *DaySum) rowKey() string {
+	d := &sum.Details
 	return d.Day + operators.RowNumber(event.HashContent(nil, d.Location, d.Channel, d.Medium, d.Skill))
 }
 
+var daySums = statistics.Daily[DaySum]{
+	RowKey: (*DaySum).rowKey, MaxRows: MaxSums, OverflowLabel: "service_details",
+	Overflow: func(sum *DaySum) { sum.Details.Medium, sum.Details.Skill = statistics.Other, statistics.Other },
+}
+
 func (o *Sums) addStint(c operators.Context, e *Counted) error {
-	details := e.Stint.Details
-	row := details.rowKey()
-	if o.days.Stored(c, row) == nil && o.days.Count(c) >= MaxSums {
-		operators.CountForgotten(c, "service_details", 1)
-		details.Medium, details.Skill = Other, Other
-		row = details.rowKey()
-	}
-	sum, _ := o.days.Get(c, row)
-	sum.Details = details
-	sum.addCounted(e)
-	if sum == (DaySum{Details: details}) {
-		o.days.Delete(c, row)
-	} else {
-		o.days.Set(c, row, sum)
-	}
+	statistics.Add(c, o.days, &daySums, DaySum{Details: e.Stint.Details}, func(sum *DaySum) { sum.addCounted(e) })
 	return nil
 }
 

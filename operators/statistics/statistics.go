@@ -1,6 +1,7 @@
-// Package statistics keeps the running totals of each currency ([Totals]), and the daily sums that reports need
-// and no other stage has ([Operator]): feedback and searches that found nothing. Sales and returns are summed here
-// only below feature.TradeJournal, and then go to the child package journal.
+// Package statistics has the mechanism for daily sums ([Daily] and [Add]), and the sums that reports need and no other
+// stage has: the running totals of each currency ([Totals]), reviews ([Reviews]), and feedback and searches that found
+// nothing ([Operator]). Sales and returns are summed here only below feature.TradeJournal, and then go to the child
+// package journal.
 //
 // The stage that owns an event sends it here once, so the sums equal a batch count over the applied events.
 // Nothing is decided from them, and they name no person.
@@ -10,12 +11,11 @@ package statistics
 
 import (
 	"cmp"
-	"math"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
@@ -46,9 +46,6 @@ const (
 	MaxSums = 20_000 // of one key, beyond which further details become [Other]
 )
 
-// Other stands for the details that found no room.
-const Other = "(other)"
-
 // Sum is what has been added with the same details.
 type Sum struct {
 	Statistic event.Statistic   `v:"statistic"`
@@ -70,22 +67,24 @@ func (s *Sum) rowKey() string {
 	return operators.RowNumber(event.HashContent(nil, s.Day, s.SKU, s.Brand, s.Category, x.Origin, x.Channel, x.Currency, x.Kind, x.Reason, x.Term))
 }
 
-// scratch is the memory that the calls share.
-type scratch struct {
-	zones  reference.TimeZones
-	writer journal.Writer
-
-	day  int64  // counted from 1970
-	date string // of that day
+// sharedSums describes the rows that count against the limit of the whole key, and not of one brand.
+var sharedSums = Daily[Sum]{
+	RowKey: (*Sum).rowKey, KeepsEmpty: true, MaxRows: MaxSums, OverflowLabel: "report_details",
+	Overflow: func(s *Sum) {
+		s.overflowWithinBrand()
+		s.Brand = Other
+	},
 }
 
-// formatDay returns the local date. Most events have that of the event before.
-func (m *scratch) formatDay(zone string, at state.Time) string {
-	day, _ := m.zones.LocalTime(zone, at)
-	if day != m.day || m.date == "" {
-		m.day, m.date = day, m.zones.LocalDate(zone, at)
-	}
-	return m.date
+func (s *Sum) overflowWithinBrand() {
+	x := &s.Statistic
+	s.SKU, s.Category, x.Kind, x.Reason, x.Term = Other, Other, Other, Other, Other
+}
+
+// scratch is the memory that the calls share.
+type scratch struct {
+	calendar policy.Calendar
+	writer   journal.Writer
 }
 
 func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error {
@@ -93,16 +92,14 @@ func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error 
 		o.recountSales(c, e)
 		return nil
 	}
-	zone, table := "", o.sums
-	if l := o.Locations.Get(c, cmp.Or(e.Statistic.Location, e.Statistic.Origin)); l != nil {
-		zone = l.Timezone
-	}
+	table := o.sums
 	if e.Statistic.Subject == event.StatisticSearches {
 		table = o.searches
 	}
-	day := operators.Scratch[scratch](c).formatDay(zone, e.Time)
+	location := cmp.Or(e.Statistic.Location, e.Statistic.Origin)
+	day := operators.Scratch[scratch](c).calendar.DateAtLocation(c, o.Locations, location, e.Time)
 	for _, item := range e.Items {
-		s := Sum{Statistic: e.Statistic, Day: day, Count: item.Count}
+		s := Sum{Statistic: e.Statistic, Day: day}
 		if e.Statistic.Subject != event.StatisticSales {
 			s.SKU = item.SKU
 		}
@@ -112,51 +109,34 @@ func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error 
 		if p := o.Products.Get(c, item.SKU); p != nil {
 			s.Brand, s.Category = p.Brand, p.Category
 		}
-		o.addSum(c, table, s, item.Amount)
+		o.addSum(c, table, s, item.Count, item.Amount)
 	}
 	return nil
 }
 
-// claimRow takes the room for a new row, if there is any.
-func (o *Operator) claimRow(c operators.Context, table operators.Table[Sum], brand string) (hasRoom bool) {
-	if !hasOwnRoom(c, brand) {
-		return table.Count(c) < MaxSums
+func (o *Operator) addSum(c operators.Context, table operators.Table[Sum], details Sum, count int64, amount state.Decimal) {
+	if c.Level() < feature.WideSums {
+		addNarrowSum(c, table, details, count, amount)
+		return
 	}
+	daily := sharedSums
+	var claimRow func() bool
+	if brand := details.Brand; brand != "" {
+		daily.Overflow = (*Sum).overflowWithinBrand
+		claimRow = func() bool { return o.claimBrandRow(c, brand) }
+	}
+	addWithClaim(c, table, &daily, claimRow, details, func(s *Sum) {
+		s.Count += count
+		s.Amount = s.Amount.Add(amount.Widen())
+	})
+}
+
+// claimBrandRow takes the room for a brand's new row, if there is any.
+func (o *Operator) claimBrandRow(c operators.Context, brand string) (hasRoom bool) {
 	used, _ := o.brands.Get(c, brand)
 	if used.Rows >= MaxSums {
 		return false
 	}
 	o.brands.Set(c, brand, BrandSums{Rows: used.Rows + 1})
 	return true
-}
-
-func hasOwnRoom(c operators.Context, brand string) bool {
-	return brand != "" && c.Level() >= feature.TradeJournal
-}
-
-func (o *Operator) addSum(c operators.Context, table operators.Table[Sum], s Sum, amount state.Decimal) {
-	row := s.rowKey()
-	hasRoom := table.Stored(c, row) != nil || o.claimRow(c, table, s.Brand)
-	if !hasRoom {
-		operators.CountForgotten(c, "report_details", 1)
-		x := &s.Statistic
-		s.SKU, s.Category, x.Kind, x.Reason, x.Term = Other, Other, Other, Other, Other
-		if !hasOwnRoom(c, s.Brand) {
-			s.Brand = Other
-		}
-		row = s.rowKey()
-	}
-	before, _ := table.Get(c, row)
-	for c.Level() < feature.WideSums && isHalfFull(before.Amount) { // it continues in another row before it can overflow
-		row += "+"
-		before, _ = table.Get(c, row)
-	}
-	s.Count, s.Amount = s.Count+before.Count, before.Amount
-	event.AddToSum(c.Level(), &s.Amount, amount)
-	table.Set(c, row, s)
-}
-
-func isHalfFull(sum state.WideDecimal) bool {
-	amount, _ := sum.Narrow() // it fits at the levels that ask
-	return max(amount, -amount) > math.MaxInt64/2
 }

@@ -12,6 +12,16 @@ import (
 )
 
 // Declare implements [operators.Operator].
+func (o *Reviews) Declare(d *operators.Declaration) {
+	o.Counted = operators.On(d, "review.counted", o.addReview)
+	o.Counted.Since = feature.ProductReviews
+	o.Locations = operators.Reads[event.Location](d, "locations")
+	o.Products = operators.Reads[event.Product](d, "products")
+	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.sums = operators.Keeps[ReviewSum](d, "sums", operators.Lifetime(ReviewDaysKept*state.Day))
+}
+
+// Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.Journal = operators.Emits[journal.Batch](d, "trade.counted")
 	o.Journal.Since = feature.TradeJournal
@@ -30,6 +40,28 @@ func (o *Totals) Declare(d *operators.Declaration) {
 	o.totals = operators.Keeps[Total](d, "totals", operators.MaxRows(maxOutcomes))
 	o.totalsQuery = operators.Answers(d, "totals", o.answerTotals)
 	o.totalsQuery.Lookup = &operators.Lookup{Route: "/v1/totals/{currency}", Help: "Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"}
+}
+
+func (x *ReviewSum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.SKU).String(x.Location).String(x.Day).String(x.Channel).Int(x.Rating).String(x.Brand).String(x.Category).String(x.Style).
+			Int(x.Reviews))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.SKU).String(&x.Location).String(&x.Day).String(&x.Channel).Int(&x.Rating).String(&x.Brand).String(&x.Category).String(&x.Style).
+			Int(&x.Reviews)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(53 + len(x.SKU) + len(x.Location) + len(x.Day) + len(x.Channel) + len(x.Brand) + len(x.Category) + len(x.Style))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("day", &x.Day)
+		v.String("channel", &x.Channel)
+		v.Int("rating", &x.Rating)
+		v.String("brand", &x.Brand)
+		v.String("category", &x.Category)
+		v.String("style", &x.Style)
+		v.Int("reviews", &x.Reviews)
+	}
 }
 
 func (x *Sum) Visit(v state.Visitor) {

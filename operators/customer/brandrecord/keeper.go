@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -31,7 +32,7 @@ type Keeper struct {
 
 	workspace profile.Workspace
 	fold      profile.Fold
-	zones     reference.TimeZones
+	calendar  policy.Calendar
 }
 
 // AddFact gives each brand its lines of an identifier's fact, and values its customer anew. ownID is the customer

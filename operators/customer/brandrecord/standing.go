@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -137,12 +136,11 @@ func (k *Keeper) countChange(before, now *Standing) {
 		return
 	}
 	c := k.Home.Context()
-	zone := policy.FindDefaultZone(c, k.Policies)
 	if before.Stage != now.Stage {
-		now.MovedDay = customerstats.FindLocalDay(&k.zones, zone, now.Moved)
+		now.MovedDay = k.calendar.DayInDefaultZone(c, k.Policies, now.Moved)
 	}
 	// In a zone further west it may still be the day before. The old value must not leave the sum before it has entered it.
-	now.ValuedDay = max(before.ValuedDay, customerstats.FindLocalDay(&k.zones, zone, now.Valued))
+	now.ValuedDay = max(before.ValuedDay, k.calendar.DayInDefaultZone(c, k.Policies, now.Valued))
 	k.Valued.Emit(c, customerstats.BrandKey(now.Brand), &customerstats.BrandValued{
 		From: before.Stage, To: now.Stage, Moves: 1, MovedDay: now.MovedDay,
 		Changes: append(before.listWorth(-1), now.listWorth(1)...), ValuedDay: now.ValuedDay,

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -53,7 +54,7 @@ type OrdersAnswer struct {
 type lastDay struct {
 	start        state.Time
 	channel, row string
-	days         Calendar
+	days         policy.Calendar
 }
 
 func (o *OrderCounts) addCounts(c operators.Context, e *event.OrdersCounted) error {
@@ -62,7 +63,7 @@ func (o *OrderCounts) addCounts(c operators.Context, e *event.OrdersCounted) err
 	}
 	last, at := operators.Scratch[lastDay](c), e.Time
 	if !e.IsCorrection() {
-		at = last.days.FindDay(c, o.Policies, o.Locations, c.Key(), at)
+		at = last.days.DayOfOrders(c, o.Policies, o.Locations, c.Key(), at)
 	}
 	if start := at - at%state.Day; start != last.start || e.Channel != last.channel || start <= 0 {
 		last.start, last.channel, last.row = start, e.Channel, at.Wall().Format(time.DateOnly)+"/"+e.Channel

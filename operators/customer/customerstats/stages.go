@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -53,7 +52,7 @@ type Flow struct {
 
 // DailyFlow is how often customers have gone from one stage to another on one day.
 type DailyFlow struct {
-	Day   int64  `v:"day"` // see [FindLocalDay]
+	Day   int64  `v:"day"` // see [policy.Calendar.DayInDefaultZone]
 	From  string `v:"from"`
 	To    string `v:"to"`
 	Moves int64  `v:"moves"`
@@ -86,28 +85,6 @@ func checkStages(from, to string) error {
 	return nil
 }
 
-// FindLocalDay returns the days since 1970 of a time in a zone, which is that of [policy.FindDefaultZone].
-// An earlier time counts on day 0, since the keys of rows have no sign.
-func FindLocalDay(zones *reference.TimeZones, zone string, t state.Time) int64 {
-	day, _ := zones.LocalTime(zone, t)
-	return max(0, day)
-}
-
-// defaultZone keeps that zone from call to call.
-type defaultZone struct {
-	policies operators.BroadcastVersion // of name
-	name     string
-	zones    reference.TimeZones
-}
-
-func (z *defaultZone) findDay(c operators.Context, policies operators.Broadcast[event.Policy], t state.Time) int64 {
-	changed := z.policies.Update(c)
-	if changed {
-		z.name = policy.FindDefaultZone(c, policies)
-	}
-	return FindLocalDay(&z.zones, z.name, t)
-}
-
 func addFlow(c operators.Context, table operators.Table[DailyFlow], f DailyFlow) {
 	b := operators.AppendRowNumber(make([]byte, 0, operators.RowKeyBytes), uint64(f.Day))
 	row := string(append(append(append(b, f.From...), '>'), f.To...))
@@ -123,7 +100,7 @@ func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error 
 	}
 	if c.Level() >= feature.DailyFlows {
 		at := min(c.EventTime(), c.LogTime()) // never in the future, whatever a sender's clock says
-		day := operators.Scratch[defaultZone](c).findDay(c, o.Policies, at)
+		day := operators.Scratch[policy.Calendar](c).DayInDefaultZone(c, o.Policies, at)
 		addFlow(c, o.dailyFlows, DailyFlow{Day: day, From: e.From, To: e.To, Moves: 1})
 		return nil
 	}

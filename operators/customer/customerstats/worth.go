@@ -10,7 +10,7 @@ type BrandValued struct {
 	From     string `v:"from"` // a stage, or "" for none. It equals To unless the customer has moved
 	To       string `v:"to"`
 	Moves    int64  `v:"moves"`     // 1, or -1 to take a move back
-	MovedDay int64  `v:"moved_day"` // see [FindLocalDay]
+	MovedDay int64  `v:"moved_day"` // see [policy.Calendar.DayInDefaultZone]
 
 	Changes   []Worth `v:"changes"`
 	ValuedDay int64   `v:"valued_day"` // likewise
@@ -30,7 +30,7 @@ func (w Worth) Add(other Worth) Worth {
 
 // DailyWorth is how a brand's worth has changed on one day. The worth at the end of a day is the sum of all up to it.
 type DailyWorth struct {
-	Day    int64 `v:"day"` // see [FindLocalDay]
+	Day    int64 `v:"day"` // see [policy.Calendar.DayInDefaultZone]
 	Change Worth `v:"change"`
 }
 

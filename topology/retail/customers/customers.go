@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/review"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/masterdata"
 	"anabranch.dev/topology/retail/ordering"
@@ -58,7 +58,7 @@ type stages struct {
 	membership     *customer.Memberships
 	walker         *customer.Walker
 	brandDirectory *customer.BrandDirectory
-	reviews        *review.Operator
+	reviews        *statistics.Reviews
 }
 
 // Attach implements [topology.Feature].
@@ -84,7 +84,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	s.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
 	s.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
-	s.reviews = topology.Attach(b, StageReviews, &review.Operator{})
+	s.reviews = topology.Attach(b, StageReviews, &statistics.Reviews{})
 
 	s.connectInteractions(b, orders)
 	s.connectIdentities(b, master, orders)
