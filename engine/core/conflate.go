@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 	"anabranch.dev/topology"
 )
 

@@ -2,9 +2,9 @@ package core
 
 import (
 	"anabranch.dev/engine/core/internal/mention"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // letterSearch is the part that deletes the dead letters which mention an erased name.

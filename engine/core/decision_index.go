@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"anabranch.dev/engine/core/internal/blocklist"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 	"anabranch.dev/topology"
 )
 

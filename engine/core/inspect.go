@@ -9,9 +9,9 @@ import (
 
 	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 	"anabranch.dev/topology"
 )
 

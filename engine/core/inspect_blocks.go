@@ -8,9 +8,9 @@ import (
 	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // This file is the half of [Inspect] that checks the group's blocks against the shards' rows.

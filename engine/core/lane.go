@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // lanes is the part that keeps messages to other shards until they are acknowledged. A lane

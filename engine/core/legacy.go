@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 	"anabranch.dev/topology"
 )
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 	"anabranch.dev/topology"
 )
 

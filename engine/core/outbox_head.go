@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // This file is the half of [outbox] that stores the heads of the shards' outboxes. They share

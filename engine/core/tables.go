@@ -10,10 +10,10 @@ import (
 	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/engine/core/internal/changelog"
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/engine/core/internal/timerqueue"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 	"anabranch.dev/topology"
 )
 

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // claimStore hides how a resource's claims are stored. Most resources have few open ones, and these
@@ -165,10 +166,10 @@ type KeyedClaim struct {
 // List returns the claims by key.
 func (c Claims) List() (list []KeyedClaim) {
 	for at, from := 0, 0; at < len(c.Tags); at += tagBytes {
-		u := unpacker(c.Packed[from:][:c.Tags[at+1]])
-		from += len(u)
-		key := u.readString()
-		list = append(list, KeyedClaim{key, unpackClaim(key, string(u))})
+		claim := c.Packed[from:][:c.Tags[at+1]]
+		from += len(claim)
+		key, fieldsAt := packing.StringAt(claim, 0)
+		list = append(list, KeyedClaim{key, unpackClaim(key, claim[fieldsAt:])})
 	}
 	slices.SortFunc(list, func(a, b KeyedClaim) int { return strings.Compare(a.Key, b.Key) })
 	return list
@@ -192,7 +193,7 @@ func (c Claims) locate(key string) (at, from, to int) {
 	}
 	for at, to = len(c.Tags)-tagBytes, len(c.Packed); at >= 0; at, to = at-tagBytes, from {
 		if from = to - int(c.Tags[at+1]); c.Tags[at] == tag {
-			if u := unpacker(c.Packed[from:to]); u.readString() == key {
+			if stored, _ := packing.StringAt(c.Packed[from:to], 0); stored == key {
 				return at, from, to
 			}
 		}
@@ -206,9 +207,8 @@ func (c Claims) find(key string) (fields string, found bool) {
 	if at < 0 {
 		return "", false
 	}
-	u := unpacker(c.Packed[from:to])
-	u.readString()
-	return string(u), true
+	_, fieldsAt := packing.StringAt(c.Packed, from)
+	return c.Packed[fieldsAt:to], true
 }
 
 func (c Claims) without(key string) (rest Claims, removed bool) {
@@ -227,14 +227,15 @@ func (c Claims) hasRoom() bool { return len(c.Packed) < maxPackedBytes }
 
 // with adds a claim whose key is new, unless that is too large.
 func (c Claims) with(key string, claim *Claim) (all Claims, fits bool) {
-	b, final := appendString(appendString(appendString(make([]byte, 0, 128), key), claim.Order), claim.State), int64(0)
+	b, final := packing.AppendString(make([]byte, 0, 128), key), int64(0)
+	b = packing.AppendString(packing.AppendString(b, claim.Order), claim.State)
 	if claim.Final {
 		final = 1
 	}
 	b = appendInt(appendInt(appendInt(b, claim.Attempt), claim.Round<<1|final), claim.Number)
 	for i := range claim.Parts {
 		p := &claim.Parts[i]
-		b = appendInt(appendString(appendString(appendInt(b, p.Line), p.Location), p.Pool), p.Quantity)
+		b = appendInt(packing.AppendString(packing.AppendString(appendInt(b, p.Line), p.Location), p.Pool), p.Quantity)
 	}
 	if len(b) > math.MaxUint8 {
 		return c, false
@@ -250,36 +251,18 @@ func (c Claims) with(key string, claim *Claim) (all Claims, fits bool) {
 }
 
 func unpackClaim(key, fields string) Claim {
-	u := unpacker(fields)
-	c := Claim{Order: u.readString(), State: u.readString(), Attempt: u.readInt(), Round: u.readInt(), Number: u.readInt()}
-	for c.Round, c.Final = c.Round>>1, c.Round&1 == 1; u != ""; {
-		c.Parts = append(c.Parts, event.HoldPart{Line: u.readInt(), Location: u.readString(), Pool: u.readString(), Quantity: u.readInt()})
+	r := packing.NewOperatorReader(fields)
+	c := Claim{Order: r.ReadString(), State: r.ReadString(),
+		Attempt: int64(r.ReadUint()), Round: int64(r.ReadUint()), Number: int64(r.ReadUint())}
+	c.Round, c.Final = c.Round>>1, c.Round&1 == 1
+	for r.HasMore() {
+		c.Parts = append(c.Parts, event.HoldPart{Line: int64(r.ReadUint()), Location: r.ReadString(), Pool: r.ReadString(),
+			Quantity: int64(r.ReadUint())})
 	}
 	return ExpandClaim(key, &c)
 }
 
 func appendInt(b []byte, n int64) []byte { return binary.AppendUvarint(b, uint64(n)) }
-
-func appendString(b []byte, s string) []byte { return append(appendInt(b, int64(len(s))), s...) }
-
-// unpacker is the rest of what is being read. Reading beyond its end panics, which fails the call.
-type unpacker string
-
-func (u *unpacker) readInt() (n int64) {
-	for shift := 0; ; shift += 7 {
-		b := (*u)[0]
-		if *u, n = (*u)[1:], n|int64(b&0x7f)<<shift; b < 0x80 {
-			return n
-		}
-	}
-}
-
-func (u *unpacker) readString() string {
-	n := u.readInt()
-	s := (*u)[:n]
-	*u = (*u)[n:]
-	return string(s)
-}
 
 // Tombstones remembers that keys were used, such as those of ended claims, in one row of a
 // resource. Each shipped line leaves two, and a row of its own would cost more than the booking.

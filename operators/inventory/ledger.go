@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/journal"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // From feature.Deficits on every addition settles found units. A shelf's book is then its last count
@@ -249,21 +250,16 @@ const movementHeadBytes = 8 + 4
 func cutMovement(packed string) (at, expires state.Time, size int) {
 	size = movementHeadBytes
 	for range 2 {
-		for packed[size] >= 0x80 {
-			size++
-		}
-		size++
+		size = packing.SkipNumber(packed, size)
 	}
 	le := binary.LittleEndian
 	return state.Time(le.Uint64([]byte(packed[:8]))), state.Time(le.Uint32([]byte(packed[8:movementHeadBytes]))) * state.Minute, size
 }
 
-func unpackMovement(packed string) (m Movement) {
-	varints := []byte(packed[movementHeadBytes:])
-	delta, size := binary.Varint(varints)
-	m.Delta = delta
-	m.Found, _ = binary.Varint(varints[size:])
-	return m
+func unpackMovement(packed string) Movement {
+	delta, at := packing.IntAt(packed, movementHeadBytes)
+	found, _ := packing.IntAt(packed, at)
+	return Movement{Delta: delta, Found: found}
 }
 
 // readMovement returns a shelf's movement at an event time, and whether it is kept.

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // This file tells places what counts for their service score: deadlines, refunds and complaints.
@@ -39,13 +40,11 @@ type Shipper struct {
 }
 
 func (s *Shipper) listLines() (lines []event.HoldPart) {
-	for b := s.Lines; len(b) > 0; {
-		line, lineBytes := binary.Varint(b)
-		units, unitBytes := binary.Varint(b[max(0, lineBytes):])
-		if lineBytes <= 0 || unitBytes <= 0 {
-			panic("order: a shipper's lines are damaged")
-		}
-		lines, b = append(lines, event.HoldPart{Line: line, Quantity: units}), b[lineBytes+unitBytes:]
+	for at := 0; at < len(s.Lines); {
+		var l event.HoldPart
+		l.Line, at = packing.IntAt(s.Lines, at)
+		l.Quantity, at = packing.IntAt(s.Lines, at)
+		lines = append(lines, l)
 	}
 	return lines
 }

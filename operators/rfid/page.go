@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // page holds the tracks of up to 17 tags whose keys differ only in a last digit. Such tags mostly
@@ -110,21 +111,12 @@ func (c *trackCodec) packTrack(digit byte, k *track) []byte {
 func (c *trackCodec) unpackTrack(packed []byte) track {
 	at, n := trackHeaderBytes, uint64(0)
 	for _, p := range c.numbers.ints {
-		n, at = readVarint(packed, at)
+		n, at = packing.UintAt(packed, at)
 		*p = int64(n)
 	}
 	for _, p := range c.numbers.uints {
-		*p, at = readVarint(packed, at)
+		*p, at = packing.UintAt(packed, at)
 	}
 	c.track.Item, c.track.SKU = packed[at] == 1, string(packed[at+1:])
 	return c.track
-}
-
-// readVarint is [binary.Uvarint] for bytes that are known to be valid.
-func readVarint(b []byte, at int) (n uint64, next int) {
-	shift := 0
-	for ; b[at] >= 0x80; at, shift = at+1, shift+7 {
-		n |= uint64(b[at]&0x7f) << (shift & 63)
-	}
-	return n | uint64(b[at])<<(shift&63), at + 1
 }

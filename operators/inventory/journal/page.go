@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Page has consecutive movements of all shelves of an SKU. They are packed, so that adding one looks at no other.
@@ -53,44 +54,37 @@ type entry struct {
 
 // findEntry returns a shelf's movement, and whether the page has it.
 func (p *Page) findEntry(at hold.Place, sequence uint64) (entry, bool) {
-	u := unpacker{packed: p.Packed, text: string(p.Packed)}
-	for u.offset < len(u.packed) {
-		if e := u.readEntry(); e.Sequence == sequence && e.place == at {
+	r := packing.NewOperatorReader(string(p.Packed)) // one copy, so that reading a text allocates nothing
+	for r.HasMore() {
+		if e := readEntry(&r); e.Sequence == sequence && e.place == at {
 			return e, true
 		}
 	}
 	return entry{}, false
 }
 
-// unpacker reads a page from its beginning.
-type unpacker struct {
-	packed []byte
-	text   string // the same bytes, so that reading a text allocates nothing
-	offset int
-}
+func readEntry(r *packing.Reader) (e entry) {
+	e.Sequence = uint64(r.ReadInt())
+	e.previousPage = uint64(r.ReadInt())
+	why := Cause{Kind: Kind(r.ReadInt())}
+	e.Booked = state.Time(r.ReadInt())
+	e.Time = e.Booked - state.Time(r.ReadInt())
+	e.Quantity = r.ReadInt()
+	e.Change = r.ReadInt()
+	e.OnHand = r.ReadInt()
+	e.Deficit = r.ReadInt()
+	deficitChange := r.ReadInt()
+	e.Withheld = r.ReadInt()
+	e.Partition = r.ReadInt()
+	e.Offset = r.ReadInt()
 
-func (u *unpacker) readEntry() (e entry) {
-	e.Sequence = uint64(u.readNumber())
-	e.previousPage = uint64(u.readNumber())
-	why := Cause{Kind: Kind(u.readNumber())}
-	e.Booked = state.Time(u.readNumber())
-	e.Time = e.Booked - state.Time(u.readNumber())
-	e.Quantity = u.readNumber()
-	e.Change = u.readNumber()
-	e.OnHand = u.readNumber()
-	e.Deficit = u.readNumber()
-	deficitChange := u.readNumber()
-	e.Withheld = u.readNumber()
-	e.Partition = u.readNumber()
-	e.Offset = u.readNumber()
-
-	e.place.Location = u.readText()
-	e.place.Pool = u.readText()
-	why.Document = u.readText()
-	why.Detail = u.readText()
-	e.Source = u.readText()
-	e.EventID = u.readText()
-	e.Topic = u.readText()
+	e.place.Location = readText(r)
+	e.place.Pool = readText(r)
+	why.Document = readText(r)
+	why.Detail = readText(r)
+	e.Source = readText(r)
+	e.EventID = readText(r)
+	e.Topic = readText(r)
 
 	e.Cause, e.Document, e.Detail = why.Kind.String(), why.showDocument(), why.Detail
 	e.Note = chooseNote(why.Kind, &e.Movement, deficitChange)
@@ -104,17 +98,5 @@ func (u *unpacker) readEntry() (e entry) {
 	return e
 }
 
-func (u *unpacker) readNumber() int64 {
-	n, size := binary.Varint(u.packed[u.offset:])
-	if size <= 0 {
-		panic("journal: a page ends within a movement")
-	}
-	u.offset += size
-	return n
-}
-
-func (u *unpacker) readText() string {
-	size := int(u.readNumber())
-	u.offset += size
-	return u.text[u.offset-size : u.offset]
-}
+// readText differs from [packing.Reader.ReadString] in that the length is signed.
+func readText(r *packing.Reader) string { return r.ReadFixed(uint64(r.ReadInt())) }

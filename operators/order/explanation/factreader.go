@@ -1,13 +1,13 @@
 package explanation
 
 import (
-	"encoding/binary"
 	"encoding/hex"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // factReader unpacks what a [factWriter] has packed, method by method. Past the end it returns
@@ -20,8 +20,10 @@ type factReader struct {
 }
 
 func newFactReader(stored []byte) factReader {
-	if n, size := binary.Varint(stored); n == layoutCompact || n == layoutSparse {
-		return factReader{b: stored[size:], layout: n}
+	k := factReader{b: stored}
+	k.layout = k.readInt()
+	if k.layout == layoutCompact || k.layout == layoutSparse {
+		return k
 	}
 	return factReader{b: stored}
 }
@@ -29,21 +31,21 @@ func newFactReader(stored []byte) factReader {
 func (k *factReader) fail() { k.broken, k.b = true, nil }
 
 func (k *factReader) readInt() int64 {
-	n, size := binary.Varint(k.b)
-	if size <= 0 {
+	if !packing.HasNumber(k.b) {
 		k.fail()
 		return 0
 	}
+	n, size := packing.IntAt(k.b, 0)
 	k.b = k.b[size:]
 	return n
 }
 
 func (k *factReader) readUint() uint64 {
-	n, size := binary.Uvarint(k.b)
-	if size <= 0 {
+	if !packing.HasNumber(k.b) {
 		k.fail()
 		return 0
 	}
+	n, size := packing.UintAt(k.b, 0)
 	k.b = k.b[size:]
 	return n
 }

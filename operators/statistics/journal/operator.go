@@ -3,6 +3,7 @@ package journal
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Operator appends entries to pages; key.go says under which keys.
@@ -108,15 +109,8 @@ func appendRepeats(page, batch, head []byte) (filled, rest []byte) {
 
 // skipText returns the end of the text that begins at a position.
 func skipText(b []byte, at int) int {
-	length := 0
-	for shift := 0; ; shift += 7 {
-		digit := b[at]
-		at++
-		length |= int(digit&0x7f) << (shift & 63)
-		if digit < 0x80 {
-			return at + length
-		}
-	}
+	length, at := packing.UintAt(b, at)
+	return at + int(length)
 }
 
 // Batch ("trade.counted", → the hour and the sender) is a sequence of entries, each with its head.

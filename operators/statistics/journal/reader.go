@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Reader unpacks a page. Its texts are parts of the page, so clone those that you keep.
@@ -45,14 +46,14 @@ func (r *Reader) NextEntry() bool {
 	if at >= len(page) {
 		return false
 	}
-	headBytes, at := readUnsigned(page, at)
+	headBytes, at := packing.UintAt(page, at)
 	if headBytes > 0 {
-		e.Day, at = readNumber(page, at)
-		e.Origin, at = readText(page, at)
-		e.Channel, at = readText(page, at)
-		e.Currency, at = readText(page, at)
+		e.Day, at = packing.IntAt(page, at)
+		e.Origin, at = packing.StringAt(page, at)
+		e.Channel, at = packing.StringAt(page, at)
+		e.Currency, at = packing.StringAt(page, at)
 	}
-	bodyBytes, at := readUnsigned(page, at)
+	bodyBytes, at := packing.UintAt(page, at)
 	r.linesEnd = at + int(bodyBytes)
 
 	first := page[at]
@@ -62,11 +63,11 @@ func (r *Reader) NextEntry() bool {
 	}
 	e.Kind, e.Marks, e.Serial = Kind(first&kindMask), Marks(first&^hasSerial>>marksShift), 0
 	if first&hasSerial != 0 {
-		e.Serial, at = readUnsigned(page, at)
+		e.Serial, at = packing.UintAt(page, at)
 	}
 	if e.Kind == Returned {
-		e.Reason, at = readText(page, at)
-		e.ReturnChannel, at = readText(page, at)
+		e.Reason, at = packing.StringAt(page, at)
+		e.ReturnChannel, at = packing.StringAt(page, at)
 	}
 	r.linesAt = at
 	return true
@@ -95,7 +96,6 @@ func (r *Reader) ReadLines() []Line {
 }
 
 // The functions below take a position and return the next, which the compiler keeps in a register.
-// Package binary can't read from a string.
 
 func (r *Reader) readPlainLine(l *Line, packed string, at int) (next int) {
 	h := plainHeader(readWord(packed, at))
@@ -168,59 +168,35 @@ func readWord(packed string, at int) uint64 {
 func readFullLine(l *Line, packed string, at int) (next int) {
 	fields := uint16(packed[at])<<8 | uint16(packed[at+1])
 	l.IsUnserved, l.HadFailed, l.IsAnonymous = fields&isUnserved != 0, fields&hadFailed != 0, fields&isAnonymous != 0
-	l.Units, at = readNumber(packed, at+2)
+	l.Units, at = packing.IntAt(packed, at+2)
 	if fields&hasLocation != 0 {
-		l.Location, at = readText(packed, at)
+		l.Location, at = packing.StringAt(packed, at)
 	}
 	if fields&hasSKU != 0 {
-		l.SKU, at = readText(packed, at)
+		l.SKU, at = packing.StringAt(packed, at)
 	}
 	if fields&hasBrand != 0 {
-		l.Brand, at = readText(packed, at)
+		l.Brand, at = packing.StringAt(packed, at)
 	}
 	if fields&hasCategory != 0 {
-		l.Category, at = readText(packed, at)
+		l.Category, at = packing.StringAt(packed, at)
 	}
 	if fields&hasStyle != 0 {
-		l.Style, at = readText(packed, at)
+		l.Style, at = packing.StringAt(packed, at)
 	}
 	var amount, daysLater, discount int64
 	if fields&hasAmount != 0 {
-		amount, at = readNumber(packed, at)
+		amount, at = packing.IntAt(packed, at)
 	}
 	if fields&hasDay != 0 {
-		daysLater, at = readNumber(packed, at)
+		daysLater, at = packing.IntAt(packed, at)
 	}
 	if fields&hasDiscount != 0 {
-		discount, at = readNumber(packed, at)
+		discount, at = packing.IntAt(packed, at)
 	}
 	if fields&hasUnmet != 0 {
-		l.Unmet, at = readNumber(packed, at)
+		l.Unmet, at = packing.IntAt(packed, at)
 	}
 	l.Amount, l.Day, l.Discount = state.Decimal(amount), l.Day+daysLater, state.Decimal(discount)
 	return at
-}
-
-// readUnsigned returns early for a number of one byte, as most are.
-func readUnsigned(packed string, at int) (n uint64, next int) {
-	n = uint64(packed[at])
-	if n < 0x80 {
-		return n, at + 1
-	}
-	for unit := uint64(0x80); packed[at] >= 0x80; unit <<= 7 {
-		at++
-		n += (uint64(packed[at]) - 1) * unit // the 1 takes back the high bit of the byte before
-	}
-	return n, at + 1
-}
-
-// readNumber reads a varint in zigzag encoding.
-func readNumber(packed string, at int) (int64, int) {
-	n, at := readUnsigned(packed, at)
-	return int64((n >> 1) ^ -(n & 1)), at
-}
-
-func readText(packed string, at int) (string, int) {
-	length, at := readUnsigned(packed, at)
-	return packed[at : at+int(length)], at + int(length)
 }

@@ -5,8 +5,8 @@ import (
 
 	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Agenda is the reminders of one group. A parameter named now is the log time.

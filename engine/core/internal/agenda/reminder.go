@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Reminder says that something may be due in a cell.

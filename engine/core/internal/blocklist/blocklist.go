@@ -29,8 +29,8 @@ package blocklist
 
 import (
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 const (

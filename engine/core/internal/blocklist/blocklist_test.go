@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
+	"anabranch.dev/state/packing"
 )
 
 var table = NewTable("stage", "lists")

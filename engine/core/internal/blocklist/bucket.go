@@ -3,8 +3,8 @@ package blocklist
 import (
 	"encoding/binary"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // A bucket is a list that holds the items of one span of time. Its name is the [packing.NumberKey] of

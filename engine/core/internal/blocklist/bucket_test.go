@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 func TestBucketsAreFoundPastSealedBlocks(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Meta is a working copy of the core's bookkeeping for one cell: its next expiry, its

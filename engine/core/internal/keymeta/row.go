@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // This file is the stored form of a [Meta]. Most calls need little of it or nothing, so it is packed into one

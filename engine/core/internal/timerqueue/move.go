@@ -3,8 +3,8 @@ package timerqueue
 import (
 	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // ExportShard moves a shard's timers into its own rows, where they don't fire. It rewrites all buckets.

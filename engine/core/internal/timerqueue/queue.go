@@ -6,9 +6,9 @@ import (
 
 	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Queue is the timers of one stage in one group.

@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"strings"
 
-	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 // Ref says when a timer is due and whose it is. Timers fire in the order of these fields, and then of arrival.

@@ -19,7 +19,7 @@ func AppendCause(b []byte, c *operators.Cause, base state.Time) []byte {
 
 // ReadCause overwrites c with what [AppendCause] wrote with the same base.
 func (r *Reader) ReadCause(c *operators.Cause, base state.Time) {
-	c.Topic, c.Partition, c.Offset, c.Index = r.ReadString(), r.readInt(), r.readInt(), r.readInt()
+	c.Topic, c.Partition, c.Offset, c.Index = r.ReadString(), r.ReadInt(), r.ReadInt(), r.ReadInt()
 	c.Source, c.ID, c.Time, c.Trace = r.ReadString(), r.ReadString(), r.ReadTime(base), r.ReadString()
 }
 

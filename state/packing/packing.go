@@ -1,7 +1,7 @@
-// Package packing writes and reads the fields of which the core's packed items are made, such as reminders and timers.
+// Package packing writes and reads the fields of which packed rows are made, such as timers, claims and journals.
 //
 // The simple way to store an item is a struct that the codec encodes. But the codec reads and writes a row whole,
-// and the core mostly wants less: to append an item to hundreds of others, to copy one unread, or to read only
+// and a hot path mostly wants less: to append an item to hundreds of others, to copy one unread, or to read only
 // the first fields. So such items are bytes inside one field of a row, their fields one after the other:
 //
 //	uvarint  as [binary.AppendUvarint] writes it
@@ -12,10 +12,10 @@
 //	cause    see [AppendCause]
 //	topic    see [TopicIDs]
 //
-// The layouts in the core's comments use these words. Packed bytes have no tags and name no feature level. So a
+// The layouts in the writers' comments use these words. Packed bytes have no tags and name no feature level. So a
 // released layout never changes, and other fields need a new field or table. Equal values give equal bytes.
 //
-// Start at [Reader].
+// Start at [Reader]. [UintAt] and its siblings read the same fields in the tightest loops.
 package packing
 
 import (
@@ -61,17 +61,30 @@ func ParseNumberKey(row string) (uint64, bool) {
 	return binary.BigEndian.Uint64([]byte(row)), true
 }
 
-// Reader reads packed fields, and raises a [state.Fault] if they end early. The strings that it
+// Reader reads packed fields, and panics if they end early. The strings that it
 // returns share its memory, so one that is kept for long keeps all the packed bytes alive.
 type Reader struct {
 	packed string
 	at     int
+	owner  uint8 // a position in shortErrors
 }
 
-var errShort = fmt.Errorf("%w: a packed row of the core ends early", state.ErrDamaged)
+// The owner of a row decides what fails if the row ends early.
+const (
+	ownerCore = iota
+	ownerOperator
+)
 
-// NewReader returns a reader at the first field.
+var shortErrors = [...]any{
+	ownerCore:     &state.Fault{Err: fmt.Errorf("%w: a packed row of the core ends early", state.ErrDamaged)},
+	ownerOperator: "packing: a row of an operator ends early",
+}
+
+// NewReader returns a reader at the first field of a row of the core. It raises a [state.Fault], which stops the replica.
 func NewReader(packed string) Reader { return Reader{packed: packed} }
+
+// NewOperatorReader returns a reader at the first field of an operator's row. Its panic fails only the call.
+func NewOperatorReader(packed string) Reader { return Reader{packed: packed, owner: ownerOperator} }
 
 // HasMore reports whether any bytes are left.
 func (r *Reader) HasMore() bool { return r.at < len(r.packed) }
@@ -85,7 +98,7 @@ func (r *Reader) Since(offset int) string { return r.packed[offset:r.at] }
 // Rest returns the bytes that are left.
 func (r *Reader) Rest() string { return r.packed[r.at:] }
 
-// ReadUint reads a uvarint.
+// ReadUint reads a uvarint. It does not call [UintAt], because that cannot raise a fault.
 func (r *Reader) ReadUint() (n uint64) {
 	for at, shift := r.at, 0; at < len(r.packed); at, shift = at+1, shift+7 {
 		b := r.packed[at]
@@ -94,10 +107,11 @@ func (r *Reader) ReadUint() (n uint64) {
 			return n
 		}
 	}
-	panic(&state.Fault{Err: errShort})
+	panic(shortErrors[r.owner])
 }
 
-func (r *Reader) readInt() int64 {
+// ReadInt reads a varint.
+func (r *Reader) ReadInt() int64 {
 	n := r.ReadUint()
 	return int64(n>>1) ^ -int64(n&1)
 }
@@ -105,7 +119,7 @@ func (r *Reader) readInt() int64 {
 // ReadFixed reads so many bytes.
 func (r *Reader) ReadFixed(size uint64) string {
 	if size > uint64(len(r.packed)-r.at) {
-		panic(&state.Fault{Err: errShort})
+		panic(shortErrors[r.owner])
 	}
 	r.at += int(size)
 	return r.packed[r.at-int(size) : r.at]
@@ -123,10 +137,10 @@ func (r *Reader) ReadTime(base state.Time) state.Time {
 		r.at++
 		return base
 	}
-	n := r.readInt()
+	n := r.ReadInt()
 	t := base + state.Time(n>>1)*state.Second
 	if n&1 != 0 {
-		t += state.Time(r.readInt())
+		t += state.Time(r.ReadInt())
 	}
 	return t
 }
