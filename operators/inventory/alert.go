@@ -55,11 +55,6 @@ func (tx *txn) updateStockAlert(sh *shelf, others *otherStock) {
 	}
 }
 
-// decidedATP is a shelf's ATP without undecided holds.
-func (rs *rules) decidedATP(row *Shelf) int64 {
-	return rs.reservableUnits(row) - row.Marks.Reserved + row.Marks.Undecided
-}
-
 // alertsOnDepletion reports whether a location alerts on running out, without an enquiry.
 func (tx *txn) alertsOnDepletion(location string) bool {
 	switch tx.rules.depleted {
@@ -129,7 +124,7 @@ func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAske
 // alert.
 func (tx *txn) updateSafetyAlert(sh *shelf) {
 	safety := tx.rules.safety
-	was, is := freeUnits(&sh.before), freeUnits(&sh.row)
+	was, is := sh.before.freeUnits(), sh.row.freeUnits()
 	switch {
 	case safety > 0 && is < safety && !neverStocked(&sh.row):
 		if tx.findCondition(event.AlertBelowSafety, sh.at) == nil {
@@ -151,10 +146,6 @@ func (tx *txn) alertReturn(at hold.Place, e *event.GoodsMoved) {
 	if l := tx.o.lookupLocation(tx.c, at.Location); l != nil && !l.TakesReturns {
 		tx.emitAlert(at, &event.StockAlert{Kind: event.AlertReturnsNotTaken, Document: e.Document, Quantity: e.Quantity})
 	}
-}
-
-func freeUnits(row *Shelf) int64 {
-	return row.OnHand - row.Withheld - row.Marks.Reserved - row.NotFound.countUnits()
 }
 
 func neverStocked(row *Shelf) bool { return row.Counted == 0 && row.Moved == 0 }

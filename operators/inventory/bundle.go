@@ -25,7 +25,7 @@ func refuseBundleStock(c operators.Context) error {
 
 // alertBundleStock tells of a shelf whose units were on offer until their product became a bundle.
 func (tx *txn) alertBundleStock(sh *shelf) {
-	if free := freeUnits(&sh.row); free > 0 && sh.before.Promised > 0 {
+	if free := sh.row.freeUnits(); free > 0 && sh.before.Promised > 0 {
 		tx.emitAlert(sh.at, &event.StockAlert{Kind: event.AlertBundleStock, Here: free})
 	}
 }

@@ -233,19 +233,6 @@ func (tx *txn) countDemand(sh *shelf) int64 {
 	return 0
 }
 
-// describeLevel returns a shelf's record and its key, or nil if nothing in it has changed.
-func (tx *txn) describeLevel(sh *shelf) (key string, level *event.StockLevel) {
-	row, was, sku := &sh.row, &sh.before, tx.c.Key()
-	if sh.stored != nil && row.Promised == was.Promised && row.OnHand == was.OnHand && row.Marks.Reserved == was.Marks.Reserved &&
-		row.Withheld == was.Withheld && row.InTransit == was.InTransit && row.Safety == was.Safety && row.Doubt == was.Doubt {
-		return "", nil
-	}
-	e := tx.levels.New()
-	e.SKU, e.Location, e.Pool, e.OnHand, e.Reserved = sku, row.Location, row.Pool, row.OnHand, row.Marks.Reserved
-	e.Withheld, e.InTransit, e.SafetyStock, e.ATP, e.Confidence = row.Withheld, row.InTransit, row.Safety, row.Promised, row.Confidence()
-	return tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e
-}
-
 func (tx *txn) keepsLevelNumber(sh *shelf) bool {
 	return sh.row.LevelNumber > 0 || sh.stored == nil && tx.c.Level() >= feature.ShelfNumbers
 }
@@ -286,7 +273,8 @@ func (tx *txn) announceSupply() {
 func (tx *txn) requestReview() {
 	due := false
 	for _, sh := range tx.shelves {
-		due = due || sh.suppliedUnits() != 0 || sh.row.Withheld != sh.before.Withheld || (sh.row.Promised == 0) != (sh.atp == 0)
+		due = due || sh.suppliedUnits() != 0 || sh.row.unsellableUnits() != sh.before.unsellableUnits() ||
+			(sh.row.Promised == 0) != (sh.atp == 0)
 	}
 	if due {
 		tx.o.RequestReview.Emit(tx.c, tx.c.Key(), &event.ReviewRequested{})

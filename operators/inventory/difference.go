@@ -210,7 +210,7 @@ func (v *comparison) markShelves() {
 func spreadLoss(shelves []*shelf, units int64) []int64 {
 	shares := make([]int64, len(shelves))
 	for i, sh := range shelves {
-		shares[i] = clampUnits(freeUnits(&sh.row)+sh.row.NotFound.countUnits(), 0, units)
+		shares[i] = clampUnits(sh.row.position(0).Unclaimed(), 0, units)
 		units -= shares[i]
 	}
 	for i, sh := range shelves {

@@ -13,7 +13,7 @@
 // commit (commit.go), which stores them, raises alerts (alert.go) and publishes stock.level. Receipts,
 // transfers and till sales are in movement.go, counts and the booking itself in ledger.go, and goods
 // on order in supplier.go. Order lines wait for new units in package backorder. Package journal
-// keeps each booking with its cause.
+// keeps each booking with its cause. figures.go says what a shelf can promise.
 //
 // # Invariants
 //

@@ -70,16 +70,3 @@ func (o *Operator) answerHistory(r operators.Reader, q *journal.Question) (*jour
 	}
 	return a, nil
 }
-
-func (fd *finder) explainFigures(row *Shelf) *journal.Statement {
-	p := fd.describePlace(row, &StockQuestion{}, fd.c.LogTime())
-	s := &journal.Statement{Location: p.Location, Pool: p.Pool, OnHand: p.OnHand, Reserved: p.Reserved, Withheld: p.Withheld,
-		SafetyStock: p.SafetyStock, ATP: p.ATP, Confidence: p.Confidence, InTransit: p.InTransit, Deficit: p.Deficit,
-		Counted: row.Counted, CountDocument: row.CountDocument}
-	s.ExplainBlocked(journal.Blockers{IsDeleted: p.IsDeleted, IsBundle: fd.rules.isBundle(), HasUnfound: p.NotFound > 0,
-		HasMissingTags: p.Missing > 0, IsDoubted: p.Confidence < fd.rules.floor || row.Doubt > 0 && fd.rules.weight > 0})
-	if s.Reserved > 0 {
-		s.ReservedFor = journal.ListHolders(fd.c, &fd.o.book, row.place())
-	}
-	return s
-}

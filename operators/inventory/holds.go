@@ -48,21 +48,6 @@ func (o *Operator) quoteAvailability(r operators.Reader, e *event.AvailabilityRe
 	return run.Emitted[0].Event.(*event.AvailabilityAnswered), nil
 }
 
-// describeShelves says what some shelves could promise. It overwrites buffer.
-func (tx *txn) describeShelves(buffer []event.Available, rows []*Shelf) []event.Available {
-	all, rules := slices.Grow(buffer[:0], len(rows))[:len(rows)], &tx.rules
-	for i, row := range rows {
-		at := &all[i]
-		at.Location, at.Pool, at.OnHand, at.Withheld = row.Location, row.Pool, row.OnHand, row.Withheld
-		at.Reserved, at.Undecided, at.Confidence, at.BidPrice = row.Marks.Reserved, row.Marks.Undecided, row.Confidence(), 0
-		at.SafetyStock, at.ATP = rules.safety, max(0, rules.undoubtedUnits(row)-at.Reserved)
-		if row.isDoubted() {
-			at.SafetyStock, at.ATP = rules.keptBack(row), rules.atp(row)
-		}
-	}
-	return all
-}
-
 // listAvailability lists the availability of all shelves by location and pool. If not all places fit, half are those that
 // best serve the demand and half those that have most. It overwrites buffer.
 func (tx *txn) listAvailability(buffer []event.Available, shelves []*Shelf, w demand) []event.Available {

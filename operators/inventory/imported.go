@@ -49,7 +49,7 @@ func (o *Operator) importHold(c operators.Context, e *event.HoldImported) error 
 		p := &held[i]
 		at, free := hold.Place{Location: p.Location, Pool: p.Pool}, int64(0)
 		if row := o.shelves.Find(c, at); row != nil {
-			free = max(0, freeUnits(row)-taken[at])
+			free = max(0, row.freeUnits()-taken[at])
 		}
 		if p.Quantity = min(p.Quantity, free); p.Quantity > 0 {
 			taken[at] += p.Quantity

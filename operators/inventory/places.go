@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/atlas"
-	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -121,30 +120,6 @@ func (fd *finder) listNearest(q *StockQuestion, now state.Time) (shelves []*Shel
 		}
 	}
 	return s.listRead(), true
-}
-
-func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) StockPlace {
-	o, r := fd.o, fd.c
-	p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
-		Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: fd.rules.safety, ATP: fd.rules.atp(s), Deficit: s.Found,
-		Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance, NotFound: s.NotFound.countUnits()}
-	if fd.isDeleted(s.Location) {
-		p.IsDeleted, p.ATP = true, 0
-	}
-	if o.unseen.HasRows(r) {
-		mark, _ := o.unseen.Get(r, s.place().Key())
-		p.Missing = mark.Units
-	}
-	if at := o.Acceptances.Get(r, s.Location); at != nil {
-		p.Acceptance = at.Probability
-	}
-	if l := o.lookupLocation(r, s.Location); l != nil {
-		p.Described, p.Hours = true, describeHours(&fd.zones, l, now)
-		if q.Near != nil && (l.Lat != 0 || l.Lon != 0) {
-			p.Distance = reference.Metres(q.Near.Lat, q.Near.Lon, l.Lat, l.Lon)
-		}
-	}
-	return p
 }
 
 // MaxUnmet is how many days and locations of unmet demand an answer lists.

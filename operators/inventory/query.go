@@ -51,30 +51,6 @@ type StockAnswer struct {
 	HasMoreUnmet   bool   `v:"more_unmet" since:"feature.SteppedScans" rare:"true"`      // the list of unmet demand is cut
 }
 
-// StockPlace is the stock at one location and pool.
-type StockPlace struct {
-	Location    string        `v:"location"`
-	Pool        string        `v:"pool"`
-	OnHand      int64         `v:"on_hand"`
-	Reserved    int64         `v:"reserved"`
-	Withheld    int64         `v:"withheld"`
-	InTransit   int64         `v:"in_transit"`
-	SafetyStock int64         `v:"safety_stock"`
-	ATP         int64         `v:"atp"`
-	Confidence  state.Decimal `v:"confidence"`
-	Counted     state.Time    `v:"counted"`                                   // event time of the last count
-	Described   bool          `v:"described"`                                 // reference data know the location
-	Distance    int64         `v:"distance_m"`                                // metres; -1 if not asked or not known
-	Acceptance  state.Decimal `v:"acceptance"`                                // how likely the location serves an order
-	Missing     int64         `v:"missing" since:"feature.ShelfObservations"` // not promised, because their tags are not seen
-	Deficit     int64         `v:"deficit" since:"feature.Deficits"`          // taken beyond the book; additions settle it first
-
-	Hours *PlaceHours `v:"hours" since:"feature.DeliveryServices" rare:"true"` // of a described location
-
-	NotFound  int64 `v:"not_found" since:"feature.UnfoundUnits" rare:"true"` // not promised, because the location could not find them for an order
-	IsDeleted bool  `v:"deleted" since:"feature.UnfitPlaces" rare:"true"`    // the location is deleted, so it promises nothing
-}
-
 // LedgerQuestion ("ledger") asks for an SKU's accounts and holds.
 type LedgerQuestion struct {
 	Holds int64 `v:"holds"` // list at most this many open holds; 0: none

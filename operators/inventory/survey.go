@@ -41,24 +41,6 @@ func (sv *surveyor) answerSearch(a *event.AvailabilityAnswered, e *event.Availab
 // maxNamedBytes bounds the named places of an answer. The order keeps them in one row with the survey.
 const maxNamedBytes = 44 << 10
 
-// sizeOf bounds the bytes of an offer, and of the reservation that may come of it. Most offers are of a few units.
-func sizeOf(at *event.Available) int {
-	const smallBytes = 18 // if each number takes one
-	size := len(at.Location) + len(at.Pool) + smallBytes
-	for _, number := range [...]int64{at.OnHand, at.Reserved, at.Withheld, at.SafetyStock, at.ATP, at.Undecided, int64(at.BidPrice)} {
-		switch {
-		case number < 1<<7:
-		case number < 1<<16:
-			size += 2
-		case number < 1<<32:
-			size += 4
-		default:
-			size += 8
-		}
-	}
-	return size
-}
-
 // fitNamed leaves out the shelves that have least, if not all fit.
 func fitNamed(places []event.Available) (_ []event.Available, overflows bool) {
 	size := 0

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
@@ -137,50 +136,6 @@ func (o *Operator) rulesUnder(r operators.Reader, p *event.AllocationPolicy) rul
 	}
 	return rs
 }
-
-// reservableUnits is how many units of a shelf may be reserved at all.
-func (rs *rules) reservableUnits(s *Shelf) int64 {
-	units := rs.undoubtedUnits(s)
-	if s.isDoubted() && units > 0 {
-		units -= rs.doubtDiscount(units, s)
-	}
-	return units
-}
-
-func (s *Shelf) isDoubted() bool { return s.Doubt != 0 || s.NotFound != nil }
-
-// undoubtedUnits is reservableUnits before the discount for doubt.
-func (rs *rules) undoubtedUnits(s *Shelf) int64 {
-	switch {
-	case s.Confidence() < rs.floor:
-		return 0
-	case planted.Is("inventory: withheld units promised"):
-		return max(0, s.OnHand-rs.safety)
-	}
-	return max(0, s.OnHand-s.Withheld-rs.safety)
-}
-
-// doubtDiscount is how many of a shelf's units not to promise because of doubt: those that were not found
-// or whose tags are missing, which may be the same, and a share of the others, rounded up.
-func (rs *rules) doubtDiscount(units int64, s *Shelf) int64 {
-	mark, _ := rs.unseen.Get(rs.reader, operators.RowKey(s.Location, s.Pool))
-	missing := min(units, max(mark.Units, s.NotFound.countUnits()))
-	units -= missing
-	share := int64(rs.weight * s.Doubt / state.One)
-	whole, rest := units/int64(state.One), units%int64(state.One)
-	return missing + whole*share + (rest*share+int64(state.One)-1)/int64(state.One)
-}
-
-// keptBack is what of a shelf's free units is not promised for safety or doubt.
-func (rs *rules) keptBack(s *Shelf) int64 {
-	if !s.isDoubted() {
-		return rs.safety
-	}
-	return rs.safety + rs.doubtDiscount(max(0, s.OnHand-s.Withheld-rs.safety), s)
-}
-
-// atp is how many units of a shelf can still be promised.
-func (rs *rules) atp(s *Shelf) int64 { return max(0, rs.reservableUnits(s)-s.Marks.Reserved) }
 
 // lookupLocation returns a location's reference data, or nil.
 func (o *Operator) lookupLocation(r operators.Reader, name string) *event.Location {

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/reference"
 )
@@ -53,8 +54,19 @@ func newGetStock() *cobra.Command {
 	return api.NewLookupCommand(cmd, "/v1/stock/{sku}", printStock)
 }
 
+// listUnitStates returns the deductions whose columns follow ON HAND. Safety stock and doubt are shown beside the ATP.
+func listUnitStates(p *hold.Position) []hold.Deduction {
+	return slices.DeleteFunc(p.Deductions(), func(d hold.Deduction) bool {
+		return d.Name == hold.DeductionSafety || d.Name == hold.DeductionInDoubt
+	})
+}
+
 func renderStock(s *inventory.StockAnswer, w *ui.Page) {
-	columns := []string{"LOCATION", "POOL", ">ON HAND", ">RESERVED", ">WITHHELD", ">IN TRANSIT", ">SAFETY", ">ATP", ">CONFIDENCE", ">DISTANCE"}
+	columns := []string{"LOCATION", "POOL", ">ON HAND"}
+	for _, d := range listUnitStates(&hold.Position{}) {
+		columns = append(columns, ">"+strings.ToUpper(d.Name))
+	}
+	columns = append(columns, ">IN TRANSIT", ">SAFETY", ">ATP", ">CONFIDENCE", ">DISTANCE")
 	if slices.ContainsFunc(s.Places, func(p inventory.StockPlace) bool { return p.Hours != nil }) {
 		columns = append(columns, "LOCAL TIME", "HOURS")
 	}
@@ -78,7 +90,11 @@ func renderStock(s *inventory.StockAnswer, w *ui.Page) {
 			onHand += fmt.Sprintf(" (deficit %d)", p.Deficit)
 		}
 		localTime, hours := describeHours(zones, p.Hours)
-		row := []any{p.Location, p.Pool, onHand, p.Reserved, p.Withheld, p.InTransit, p.SafetyStock, p.ATP, p.Confidence, distance, localTime, hours}
+		row := []any{p.Location, p.Pool, onHand}
+		for _, d := range listUnitStates(p.Position()) {
+			row = append(row, d.Units)
+		}
+		row = append(row, p.InTransit, p.SafetyStock, p.ATP, p.Confidence, distance, localTime, hours)
 		t.AddRow(row[:len(columns)]...)
 	}
 	w.PrintTable(t)

@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/journal"
 )
 
@@ -62,10 +63,18 @@ func renderFigures(s *journal.Statement, w *ui.Page) {
 			w.Printf("  %d %s\n", units, what)
 		}
 	}
-	printUnits(s.Reserved, joinNonEmpty("reserved", ": ", describeHolders(s)))
-	printUnits(s.Withheld, "withheld")
-	printUnits(min(s.SafetyStock, s.OnHand-s.Reserved-s.Withheld), "kept as safety stock")
-	printUnits(s.Blocked, "blocked: "+strings.ReplaceAll(strings.Join(s.BlockedBy, ", "), "_", " "))
+	for _, d := range s.Position().Deductions() {
+		switch d.Name {
+		case hold.DeductionReserved:
+			printUnits(d.Units, joinNonEmpty(d.Name, ": ", describeHolders(s)))
+		case hold.DeductionSafety:
+			printUnits(min(d.Units, s.Position().Unclaimed()), "kept as safety stock")
+		case hold.DeductionInDoubt:
+			printUnits(d.Units, "blocked: "+strings.ReplaceAll(strings.Join(s.BlockedBy, ", "), "_", " "))
+		default:
+			printUnits(d.Units, d.Name)
+		}
+	}
 	printUnits(s.Deficit, "taken beyond the book, which the next additions settle")
 	printUnits(s.InTransit, "in transit, not yet on hand")
 	if s.Counted != 0 {

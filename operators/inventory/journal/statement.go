@@ -76,12 +76,17 @@ type Statement struct {
 	History History `v:"history"`
 }
 
+// Position counts all blocked units as in doubt. A statement does not say how many of them were not found.
+func (s *Statement) Position() *hold.Position {
+	return &hold.Position{OnHand: s.OnHand, Reserved: s.Reserved, Withheld: s.Withheld, SafetyStock: s.SafetyStock,
+		InDoubt: s.Blocked}
+}
+
 // Blockers say what may keep a shelf's free units from being promised.
 type Blockers struct{ IsDeleted, IsBundle, HasUnfound, HasMissingTags, IsDoubted bool }
 
-// ExplainBlocked sets Blocked to what the other figures leave unexplained, and names the reasons.
+// ExplainBlocked names the reasons for Blocked, which is what the other figures leave unexplained.
 func (s *Statement) ExplainBlocked(b Blockers) {
-	s.Blocked = max(0, s.OnHand-s.Reserved-s.Withheld-s.SafetyStock) - s.ATP
 	addReason := func(applies bool, reason string) {
 		if applies && s.Blocked > 0 {
 			s.BlockedBy = append(s.BlockedBy, reason)

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
 )
 
@@ -61,13 +62,12 @@ func (m *Market) countDoubted(at *event.Available, s *SKU) int64 {
 }
 
 func describeStock(at *event.Available, doubted, decimals int64) string {
-	text := fmt.Sprintf("%d on hand", event.InUnits(at.OnHand, decimals))
-	for _, part := range []struct {
-		units int64
-		name  string
-	}{{at.Reserved, "reserved"}, {at.Withheld, "withheld"}, {at.SafetyStock - doubted, "safety"}, {doubted, "in doubt"}} {
-		if part.units > 0 {
-			text += fmt.Sprintf(", %d %s", event.InUnits(part.units, decimals), part.name)
+	p := hold.PositionOf(at)
+	p.SafetyStock, p.InDoubt = p.SafetyStock-doubted, doubted
+	text := fmt.Sprintf("%d on hand", event.InUnits(p.OnHand, decimals))
+	for _, d := range p.Deductions() {
+		if d.Units > 0 {
+			text += fmt.Sprintf(", %d %s", event.InUnits(d.Units, decimals), d.Name)
 		}
 	}
 	return text

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/policy"
@@ -95,7 +96,7 @@ type Offer struct {
 
 // potentialATP is what a place could promise if other orders released their undecided holds.
 func potentialATP(at *event.Available) int64 {
-	return max(at.ATP, at.OnHand-at.Withheld-at.SafetyStock-(at.Reserved-at.Undecided))
+	return max(at.ATP, hold.PositionOf(at).Reservable()-(at.Reserved-at.Undecided))
 }
 
 // Place is a location as one order sees it.
