@@ -25,7 +25,7 @@
 //
 // The commands about retail, which this package does not import:
 //
-//	retailcmd  get, order, policy and others; sample is its shop for dev, importfile reads the files of import
+//	retailcmd  get, order, policy and others; sample is its shop for dev
 //	toolcmd    bench, sim, replay and fit
 //
 // Start at [Program]. Files are named after their commands.

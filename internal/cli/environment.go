@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/textfile"
 )
 
 // otherVariables are read by tests, their builds and shell completion.
@@ -38,7 +39,7 @@ func (p *Program) checkEnvironment(root *cobra.Command) (warnings []string) {
 	}
 	for _, name := range unknown {
 		if !slices.Contains(known, name) {
-			warnings = append(warnings, name+" is not a setting and is ignored"+ui.SuggestName(name, known))
+			warnings = append(warnings, name+" is not a setting and is ignored"+textfile.SuggestName(name, known))
 		}
 	}
 	return warnings

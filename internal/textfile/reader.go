@@ -3,6 +3,8 @@
 // [Reader] turns a file into UTF-8, and [Table] finds its rows and parses their cells. A
 // number or date with two readings is an error, never a guess. Errors name the file, the
 // line and the cause.
+//
+// [ConvertYAML] reads the values of a YAML file. [SuggestName] and [JoinErrorLines] format error messages.
 package textfile
 
 import (

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/engine/archive/restore"
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/textfile"
 )
 
 // The work folder and the list of told records lie beside the backup, and have its name with these suffixes.
@@ -69,7 +70,7 @@ from now on is not in the backup. See docs/operate/point-in-time.md.`,
 			return err
 		}
 		if err := r.restoreArchive(cmd); err != nil {
-			return ui.JoinErrorLines(addAdvice(err))
+			return textfile.JoinErrorLines(addAdvice(err))
 		}
 		err := out.PrintValue(r.report, func(w *ui.Page) { r.report.render(w, ui.ProgramName(cmd)) })
 		ui.PrintWarnings(cmd, r.report.Warnings)

@@ -29,6 +29,7 @@ import (
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/retailbacktest"
+	"anabranch.dev/internal/textfile"
 )
 
 // PolicyReader returns a policy's file as JSON, or its faults.
@@ -103,7 +104,7 @@ func (c *command) runBacktest() error {
 		bar.Finish()
 	}
 	if err != nil {
-		return ui.JoinErrorLines(err)
+		return textfile.JoinErrorLines(err)
 	}
 	err = errors.Join(c.writePage(result), c.out.PrintValue(result, func(w *ui.Page) { renderResult(w, result) }))
 	ui.PrintWarnings(c.Command, result.Warnings)

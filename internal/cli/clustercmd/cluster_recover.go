@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/textfile"
 )
 
 // newClusterRecover rewrites the data directory of a stopped node, through node.Recover.
@@ -68,7 +69,7 @@ loses nothing. A recent backup is a consistent alternative.`,
 			return err
 		})
 		if err != nil {
-			return ui.JoinErrorLines(err)
+			return textfile.JoinErrorLines(err)
 		}
 		return out.PrintValue(done, func(w *ui.Page) { renderRecovery(w, done, r.Now) })
 	}

@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/textfile"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -163,7 +164,7 @@ func (o *eventOutcome) findHint(plan *topology.Plan, shifted bool) string {
 		for _, in := range plan.Inputs {
 			types = append(types, in.Type)
 		}
-		return "'anabranch topology show' lists the types" + ui.SuggestName(o.Type, types)
+		return "'anabranch topology show' lists the types" + textfile.SuggestName(o.Type, types)
 	case o.DeadLetter != "":
 		return "correct the event and send it again, or mend the cause and run 'anabranch dead-letters redrive " + o.DeadLetter + "'"
 	}

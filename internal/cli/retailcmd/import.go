@@ -1,6 +1,7 @@
 package retailcmd
 
 import (
+	"os"
 	"strings"
 	"time"
 
@@ -8,8 +9,8 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/cli/api"
-	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/importfile"
 	"anabranch.dev/internal/textfile"
 	"anabranch.dev/topology/retail"
 )
@@ -69,7 +70,7 @@ docs/reference/import-files.md for the columns.`,
 			return err
 		}
 		if *printsMapping {
-			return printImportMapping(cmd, config, files)
+			return printImportMapping(cmd.OutOrStdout(), config, files)
 		}
 		run.errs = cmd.ErrOrStderr()
 		return run.importFiles(cmd.Context(), config, files, out)
@@ -140,7 +141,7 @@ func (in *importFlags) makeConfig() (_ *importfile.Config, err error) {
 			config.IgnoresShipped = true
 			continue
 		}
-		m, err := importfile.OpenMapping(name)
+		m, err := importfile.OpenMapping(name, func(path string) ([]byte, error) { return ui.ReadFile(os.Stdin, path) })
 		if err != nil {
 			return nil, err
 		}
@@ -152,17 +153,6 @@ func (in *importFlags) makeConfig() (_ *importfile.Config, err error) {
 	}
 	config.Shapes, err = wire.Shapes(plan)
 	return config, err
-}
-
-func printImportMapping(cmd *cobra.Command, config *importfile.Config, files []importfile.File) error {
-	if len(files) > 1 {
-		return ui.Usagef("--print-mapping takes one file")
-	}
-	var page ui.Page
-	if err := importfile.PrintMapping(&page, config, files[0]); err != nil {
-		return err
-	}
-	return page.FlushTo(cmd.OutOrStdout())
 }
 
 func parseTimeFlag(name, text string, zone *time.Location, to *time.Time) error {

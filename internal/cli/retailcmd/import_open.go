@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli/api"
-	"anabranch.dev/internal/cli/importfile"
+	"anabranch.dev/internal/importfile"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"

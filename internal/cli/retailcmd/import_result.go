@@ -8,8 +8,8 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
-	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/importfile"
 )
 
 // importResult is what the command prints.

@@ -17,9 +17,9 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/cli/api"
-	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/importfile"
 	"anabranch.dev/operators"
 )
 
@@ -69,7 +69,7 @@ func (r *importRun) importFiles(ctx context.Context, config *importfile.Config, 
 	defer r.files.Close()
 	if out.String() == "table" { // the other formats have it in the result
 		var page ui.Page
-		r.files.Preview.Print(&page, config.Zone)
+		printImportPreview(&page, &r.files.Preview, config.Zone)
 		if err := page.FlushTo(r.errs); err != nil {
 			return err
 		}

@@ -22,6 +22,7 @@ import (
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/textfile"
 )
 
 // server runs the node that a configuration file describes, with its HTTP API.
@@ -120,7 +121,7 @@ func (s *server) run(ctx context.Context) (err error) {
 	}
 	assembly.UseHugePages(hugePageBytes)
 	limitMemory(func() int64 { return cfg.Limits.HotMemory })
-	defer func() { err = ui.JoinErrorLines(summariseDiskFull(cfg.Node.Data, errors.Join(err, s.close()))) }()
+	defer func() { err = textfile.JoinErrorLines(summariseDiskFull(cfg.Node.Data, errors.Join(err, s.close()))) }()
 	if err := s.open(ctx); err != nil {
 		return err
 	}

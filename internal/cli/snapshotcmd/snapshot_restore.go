@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/textfile"
 )
 
 // newSnapshotRestore checks a saved snapshot and creates a stopped node's data directory
@@ -84,7 +85,7 @@ If a restore is interrupted, run it again; until then the node refuses to start.
 		}
 		made, err := restoreNode(cmd, args[0], m, loaded, key.AsOf(m.Fingerprint), o)
 		if err != nil {
-			return ui.JoinErrorLines(err)
+			return textfile.JoinErrorLines(err)
 		}
 		return out.PrintValue(made, func(w *ui.Page) {
 			w.PrintTable(manifestTable(m))

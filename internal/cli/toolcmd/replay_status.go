@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/textfile"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -65,7 +66,7 @@ func (r *replayRun) awaitInputs(ctx context.Context) (clusterStatus, error) {
 		}
 		if !told && time.Since(began) > time.Second {
 			told = true
-			ui.Printf(r.errs, "waiting up to %s for the node: %v\n", r.flags.stall, ui.JoinErrorLines(err))
+			ui.Printf(r.errs, "waiting up to %s for the node: %v\n", r.flags.stall, textfile.JoinErrorLines(err))
 		}
 		if err := api.Sleep(ctx, pollInterval); err != nil {
 			return s, err

@@ -12,6 +12,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/textfile"
 )
 
 // readTopicFile reads one topic from each YAML document of a file.
@@ -51,7 +52,7 @@ func decodeTopic(doc *yaml.Node) (t connectors.Topic, err error) {
 	for i := 0; doc.Kind == yaml.MappingNode && i < len(doc.Content); i += 2 {
 		switch key, value := doc.Content[i].Value, doc.Content[i+1]; {
 		case key == "mapping":
-			mapping, err := ui.ConvertYAML(value)
+			mapping, err := textfile.ConvertYAML(value)
 			if err != nil {
 				return t, err
 			}

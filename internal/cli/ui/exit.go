@@ -8,7 +8,6 @@ package ui
 import (
 	"errors"
 	"fmt"
-	"strings"
 )
 
 // Exit codes.
@@ -51,12 +50,4 @@ func ExitCode(err error) int {
 		return e.code
 	}
 	return ExitFailed
-}
-
-// JoinErrorLines makes one line of an error that has several, as those of errors.Join do.
-func JoinErrorLines(err error) error {
-	if err == nil || !strings.Contains(err.Error(), "\n") {
-		return err
-	}
-	return errors.New(strings.ReplaceAll(err.Error(), "\n", "; "))
 }

@@ -8,8 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/cli/importfile"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/importfile"
 	"anabranch.dev/topology"
 )
 
@@ -56,7 +55,7 @@ func (c readCase) prepare(t *testing.T) (*importfile.Config, []importfile.File, 
 		files = append(files, importfile.File{Path: write(string(rune('f'+i)), text), Kind: words[0]})
 	}
 	if c.mapping != "" {
-		m, err := importfile.OpenMapping(write("m.yaml", c.mapping))
+		m, err := importfile.OpenMapping(write("m.yaml", c.mapping), os.ReadFile)
 		config.Mappings = []*importfile.Mapping{m}
 		return config, files, err
 	}
@@ -124,12 +123,14 @@ func (c readCase) checkPrintedMapping(t *testing.T, want string) {
 		return
 	}
 	config, files, err := c.prepare(t)
-	var page ui.Page
-	var text strings.Builder
-	if err != nil || importfile.PrintMapping(&page, config, files[0]) != nil || page.FlushTo(&text) != nil {
-		t.Fatalf("PrintMapping(%q) has failed", c.text)
+	if err != nil {
+		t.Fatal(err)
 	}
-	c.mapping = text.String()
+	text, _, err := importfile.FindMappingText(config, files[0])
+	if err != nil {
+		t.Fatalf("FindMappingText(%q): %v", c.text, err)
+	}
+	c.mapping = string(text)
 	if got, said := c.read(t); got != want {
 		t.Errorf("the mapping\n%s\ngives\n%s%s\nwant\n%s", c.mapping, got, said, want)
 	}
@@ -211,41 +212,8 @@ mapping: {type: stock.counted, fields: {sku: $.item, location: $.key, quantity: 
 	})
 }
 
-func TestPreview(t *testing.T) {
-	t.Chdir(t.TempDir())
-	c := readCase{flags: "history", text: "InvoiceNo;date;email;sku;quantity;unit_price;note\nA;13/03/2024;anna@example.org;x;2;1,50;\nA;;;coffee;0,250;20;\nA;;;gift;1;-1;\nB;01/04/2024;anna@example.org;x;1;2;\n"}
-	config, files, err := c.prepare(t)
-	if err != nil {
-		t.Fatal(err)
-	}
-	im, err := importfile.Read(t.Context(), config, files)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer im.Close()
-	const want = `f (4 rows, UTF-8, times in CET, dates as dmy, decimal comma)
-  used      InvoiceNo as order, date as time, email as customer, sku, quantity, unit_price
-  unused    note
-  line 2    order.placed time=2024-03-12T23:00:00Z order=A currency=EUR email=an…@example.org (2 × x at 1.50, 0.25 × coffee at 20.00, 1 × gift at -1.00)
-  line 5    order.placed time=2024-03-31T23:00:00Z order=B currency=EUR email=an…@example.org (1 × x at 2.00)
-
-READ          EVENTS  UNITS    AMOUNT  DAYS
-order.placed       2   3.25  9.00 EUR  2024-03-13 to 2024-04-01
-
-IDENTIFIER  IN                DISTINCT  MOST FREQUENT
-email       orders and sales         1  an…@example.org (2)
-
-`
-	var page ui.Page
-	var got strings.Builder
-	im.Preview.Print(&page, config.Zone)
-	if err := page.FlushTo(&got); err != nil || got.String() != want {
-		t.Errorf("the preview is\n%s%v\nwant\n%s", &got, err, want)
-	}
-}
-
 func TestDocumentedImportMapping(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/import-files.md")
+	page, err := os.ReadFile("../../docs/reference/import-files.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,26 +1,28 @@
-package importfile
+package retailcmd
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/importfile"
 )
 
-// Print shows the preview, with days in a zone.
-func (p *Preview) Print(page *ui.Page, zone *time.Location) {
+// printImportPreview shows the preview, with days in a zone.
+func printImportPreview(page *ui.Page, p *importfile.Preview, zone *time.Location) {
 	for _, f := range p.Files {
-		f.print(page)
+		printFilePreview(page, f)
 	}
 	sums := ui.NewTable("READ", ">EVENTS", ">UNITS", ">AMOUNT", "DAYS")
 	for _, s := range p.Sums {
 		units, amount, days := "", "", ""
-		if s.Units != (Total{}) {
+		if s.Units != (importfile.Total{}) {
 			units = strings.TrimSuffix(s.Units.String(), ".00")
 		}
-		if s.Amount != (Total{}) || s.Currency != "" {
+		if s.Amount != (importfile.Total{}) || s.Currency != "" {
 			amount = strings.TrimSpace(s.Amount.String() + " " + s.Currency)
 		}
 		if !s.First.IsZero() {
@@ -40,7 +42,7 @@ func (p *Preview) Print(page *ui.Page, zone *time.Location) {
 	page.Println()
 }
 
-func (f *FilePreview) print(page *ui.Page) {
+func printFilePreview(page *ui.Page, f *importfile.FilePreview) {
 	facts := []string{ui.Plural(f.Rows, "row")}
 	addFact := func(before, value string) {
 		if value != "" && !slices.Contains(facts, before+value) {
@@ -54,12 +56,7 @@ func (f *FilePreview) print(page *ui.Page) {
 	for _, c := range f.Used {
 		addFact("decimal ", map[string]string{".": "point", ",": "comma"}[c.DecimalMark])
 		addFact("dates as ", c.DateOrder)
-		fields := strings.NewReplacer("lines.", "", ".value", "").Replace(strings.Join(c.Fields, " and "))
-		if fields == "" || isNamed(fields, c.Column) {
-			used = append(used, c.Column)
-		} else {
-			used = append(used, c.Column+" as "+fields)
-		}
+		used = append(used, c.Describe())
 	}
 	page.Printf("%s (%s)\n", f.File, strings.Join(facts, ", "))
 	if used != nil {
@@ -71,4 +68,23 @@ func (f *FilePreview) print(page *ui.Page) {
 	for _, s := range f.Samples {
 		page.Printf("  line %-4d %s\n", s.Line, s.Event)
 	}
+}
+
+func printImportMapping(w io.Writer, config *importfile.Config, files []importfile.File) error {
+	if len(files) > 1 {
+		return ui.Usagef("--print-mapping takes one file")
+	}
+	text, isGenerated, err := importfile.FindMappingText(config, files[0])
+	if err != nil {
+		return err
+	}
+	var page ui.Page
+	if isGenerated {
+		page.PrintYAML(text)
+	} else {
+		for line := range strings.Lines(string(text)) {
+			page.Println(strings.TrimSuffix(line, "\n"))
+		}
+	}
+	return page.FlushTo(w)
 }

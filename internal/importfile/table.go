@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors/mapping"
-	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/textfile"
 )
 
@@ -75,7 +74,7 @@ func (t *tableReader) bindMapping() (err error) {
 			t.uses = append(t.uses, use)
 		} else if t.mapping != nil && t.mapping.Header == nil { // a misspelled column would lose its field for good
 			return fmt.Errorf("%s: has no column %q, which %s reads%s; to let columns be missing, list the others under the key header",
-				t.file.Path, use.Name, t.mapping.Name, strings.TrimSuffix(ui.SuggestName(use.Name, t.source.names), "?"))
+				t.file.Path, use.Name, t.mapping.Name, strings.TrimSuffix(textfile.SuggestName(use.Name, t.source.names), "?"))
 		}
 	}
 	t.used = listColumns(t.uses, func(*mapping.Use) bool { return true })

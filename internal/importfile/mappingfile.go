@@ -8,14 +8,13 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"sync"
 
 	"go.yaml.in/yaml/v4"
 
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/textfile"
 )
 
 //go:embed shops/*.yaml
@@ -70,8 +69,8 @@ var listShipped = sync.OnceValues(func() (all []*Mapping, err error) {
 	return all, err
 })
 
-// OpenMapping returns the shipped mapping of a name, or else reads that file.
-func OpenMapping(name string) (*Mapping, error) {
+// OpenMapping returns the shipped mapping of a name, or else the mapping in the text that readFile returns.
+func OpenMapping(name string, readFile func(name string) ([]byte, error)) (*Mapping, error) {
 	shipped, err := listShipped()
 	if err != nil {
 		return nil, err
@@ -83,7 +82,7 @@ func OpenMapping(name string) (*Mapping, error) {
 		}
 		names = append(names, m.Name)
 	}
-	text, err := ui.ReadFile(os.Stdin, name)
+	text, err := readFile(name)
 	if errors.Is(err, fs.ErrNotExist) || name == "" {
 		return nil, fmt.Errorf("--mapping %q is no file, and none of %s", name, strings.Join(names, ", "))
 	} else if err != nil {
@@ -97,7 +96,7 @@ var mappingKeys = strings.Fields("title holds header column set assume unpivot m
 func parseMapping(name string, text []byte) (*Mapping, error) {
 	m := &Mapping{Name: name, text: text}
 	if err := m.decode(); err != nil {
-		return nil, fmt.Errorf("%s: %w", name, ui.JoinErrorLines(err))
+		return nil, fmt.Errorf("%s: %w", name, textfile.JoinErrorLines(err))
 	}
 	return m, nil
 }
@@ -114,7 +113,7 @@ func (m *Mapping) decode() error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if !slices.Contains(mappingKeys, key) {
-			return fmt.Errorf("unknown key %q; the rules stand below \"mapping\"%s", key, ui.SuggestName(key, mappingKeys))
+			return fmt.Errorf("unknown key %q; the rules stand below \"mapping\"%s", key, textfile.SuggestName(key, mappingKeys))
 		}
 	}
 	if err := yaml.Unmarshal(m.text, m); err != nil {
@@ -131,7 +130,7 @@ func (m *Mapping) decode() error {
 
 // copySpec returns the rules, which the caller may change.
 func (m *Mapping) copySpec() (object, error) {
-	value, err := ui.ConvertYAML(&m.Mapping)
+	value, err := textfile.ConvertYAML(&m.Mapping)
 	spec, _ := value.(object)
 	return spec, err
 }
@@ -192,25 +191,22 @@ func overlay[M ~map[string]string](defaults, flags M) M {
 	return both
 }
 
-// PrintMapping writes the mapping by which a CSV file would be read, as a file for --mapping.
-func PrintMapping(page *ui.Page, config *Config, f File) error {
+// FindMappingText returns the mapping by which a CSV file would be read, as a file for --mapping.
+// A mapping that is generated from the flags is JSON. Any other mapping is the text of its file.
+func FindMappingText(config *Config, f File) (text []byte, isGenerated bool, err error) {
 	p, err := planTable(config, &file{File: f, preview: new(FilePreview)}, new(Findings))
 	if err != nil {
-		return err
+		return nil, false, err
 	}
 	if p.mapping != nil {
-		for line := range strings.Lines(string(p.mapping.text)) {
-			page.Println(strings.TrimSuffix(line, "\n"))
-		}
-		return nil
+		return p.mapping.text, false, nil
 	}
-	text, err := json.Marshal(struct {
+	text, err = json.Marshal(struct {
 		Holds   string            `json:"holds,omitempty"`
 		Column  map[string]string `json:"column,omitempty"`
 		Set     map[string]string `json:"set,omitempty"`
 		Assume  Assumptions       `json:"assume,omitempty"`
 		Mapping object            `json:"mapping"`
 	}{f.Kind, config.Columns, config.Defaults, config.Assume, p.spec})
-	page.PrintYAML(text)
-	return err
+	return text, true, err
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/cli/importfile"
+	"anabranch.dev/internal/importfile"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 )

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors/mapping"
-	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/textfile"
 	"anabranch.dev/operators/event"
 )
@@ -102,7 +101,7 @@ func (c *Config) compileMapping(f *file, m *Mapping, spec object, table mapping.
 	if fault, ok := errors.AsType[*mapping.ConstantError](err); ok && slices.Contains(slices.Collect(maps.Values(c.Defaults)), fault.Text) {
 		return nil, fmt.Errorf("--set: %q is not %s", fault.Text, fault.Want)
 	} else if err != nil {
-		return nil, fmt.Errorf("%s: %s: %w", f.Path, cmp.Or(m.Name, "the mapping that --print-mapping shows"), ui.JoinErrorLines(err))
+		return nil, fmt.Errorf("%s: %s: %w", f.Path, cmp.Or(m.Name, "the mapping that --print-mapping shows"), textfile.JoinErrorLines(err))
 	}
 	return mapper, nil
 }

@@ -40,6 +40,15 @@ type ColumnPreview struct {
 	DateOrder   string   `json:"date_order,omitempty"`
 }
 
+// Describe returns the column's name, followed by its fields if they are named differently.
+func (c ColumnPreview) Describe() string {
+	fields := strings.NewReplacer("lines.", "", ".value", "").Replace(strings.Join(c.Fields, " and "))
+	if fields == "" || isNamed(fields, c.Column) {
+		return c.Column
+	}
+	return c.Column + " as " + fields
+}
+
 // Sample is one of a file's first events in short, with its identifiers masked.
 type Sample struct {
 	Line  int    `json:"line"`

@@ -1,4 +1,4 @@
-package ui
+package textfile
 
 import (
 	"encoding/json"
