@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/fit/value"
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -16,7 +16,7 @@ type bin struct{ customers, expected, buyers, squaredError, uncalibrated float64
 
 // measureChances compares each earlier buyer's chance with whether they bought.
 func measureChances(s *shop, data *sales) (bins [5]bin, all bin, err error) {
-	buyers := findFirstBaskets(data.later, data.start.AddDate(0, 0, customer.ChanceDays))
+	buyers := findFirstBaskets(data.later, data.start.AddDate(0, 0, profile.ChanceDays))
 	for name := range findFirstBaskets(data.past, data.start) {
 		view, err := s.readCustomer(name)
 		if err != nil {
@@ -41,8 +41,8 @@ func (b bin) scoreBrier() (score, base float64) {
 }
 
 func printCalibration(s *shop, data *sales) error {
-	if days := int(data.later[len(data.later)-1].Time.Sub(data.start).Hours()/24) + 1; days < customer.ChanceDays {
-		fmt.Printf("\nThe sales end after %d of the chance's %d days, so too few customers have bought below.\n", days, customer.ChanceDays)
+	if days := int(data.later[len(data.later)-1].Time.Sub(data.start).Hours()/24) + 1; days < profile.ChanceDays {
+		fmt.Printf("\nThe sales end after %d of the chance's %d days, so too few customers have bought below.\n", days, profile.ChanceDays)
 	}
 	if err := printChances("built-in", s, data); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/fit/neighbours"
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )
 
@@ -25,7 +25,7 @@ func measureMonths(data *sales) (months []monthlyChances, err error) {
 	}
 	all := slices.Concat(data.past, data.later)
 	end, sold := all[len(all)-1].Time, len(data.past)
-	for start := data.start; !end.Before(start.AddDate(0, 0, customer.ChanceDays-1)); start = start.AddDate(0, 1, 0) {
+	for start := data.start; !end.Before(start.AddDate(0, 0, profile.ChanceDays-1)); start = start.AddDate(0, 1, 0) {
 		earlier := slices.IndexFunc(all, func(b neighbours.Basket) bool { return !b.Time.Before(start) })
 		s.sellBaskets(all[sold:earlier])
 		s.advanceClock(start)

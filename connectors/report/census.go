@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/brandrecord"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 )
@@ -33,10 +34,10 @@ type census struct {
 	// Of the customer who is being counted.
 	customer   *customer.Record
 	fact       fact
-	brand      *customer.Brand // nil unless the question is about brands
-	segments   []string        // only "" if they are in none
-	goods      *customer.Goods // nil until they are read
-	onlineTier *string         // likewise
+	brand      *profile.Brand // nil unless the question is about brands
+	segments   []string       // only "" if they are in none
+	goods      *profile.Goods // nil until they are read
+	onlineTier *string        // likewise
 
 	severalGroups bool
 	seed          maphash.Seed
@@ -186,7 +187,7 @@ func (c *census) countSegments(f *fact) {
 	}
 }
 
-func (c *census) readGoods() *customer.Goods {
+func (c *census) readGoods() *profile.Goods {
 	if c.goods == nil {
 		goods, full := c.customer.ReadGoods()
 		c.goods = &goods

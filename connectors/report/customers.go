@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/identity"
 )
 
@@ -41,7 +42,7 @@ var customers = &measure{
 	begin: readCustomers(func(c *census, f *fact) {
 		x := c.customer
 		recognisable := slices.ContainsFunc(x.Identifiers, identity.NamesPerson)
-		understood := slices.ContainsFunc(x.Facts.Brands, func(b customer.Brand) bool { return b.Brand != "" }) || len(c.readGoods().Categories) > 0
+		understood := slices.ContainsFunc(x.Facts.Brands, func(b profile.Brand) bool { return b.Brand != "" }) || len(c.readGoods().Categories) > 0
 		serviceable := recognisable && (x.Facts.Visits > 0 || x.Facts.Destination.Time != 0)
 		c.add(f, sumCustomers.plus(1), sumRecognisable.plusOneIf(recognisable), sumUnderstood.plusOneIf(understood),
 			sumReachable.plusOneIf(c.isReachable(f)), sumServiceable.plusOneIf(serviceable))

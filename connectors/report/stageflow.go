@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
@@ -52,7 +51,7 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIf(undated > 0 && s.usesDays(), "Moves from before feature level 7 have no day, and are in no period: %d.", undated)
 	}
 	readDaily := readRows(s, "daily_flows", addDaily)
-	readUndated := readRows(s, "flows", func(r operators.Reader, f *customer.Flow) {
+	readUndated := readRows(s, "flows", func(r operators.Reader, f *customerstats.Flow) {
 		undated += f.Customers
 		addMoves(r, "", f.From, f.To, f.Customers)
 	})
@@ -68,7 +67,9 @@ func (s *scan) warnIfNoDefaultZone(r operators.Reader) {
 func (q *query) usesDays() bool { return q.uses(byDay) || q.uses(byMonth) || q.From+q.To != "" }
 
 // findBrand returns the brand of a key of [stageOfBrands].
-func findBrand(r operators.Reader) string { return strings.TrimPrefix(r.Key(), customer.BrandKey("")) }
+func findBrand(r operators.Reader) string {
+	return strings.TrimPrefix(r.Key(), customerstats.BrandKey(""))
+}
 
 // skipOtherBrands reads only those keys of [stageOfBrands] that the question is about.
 func (q *query) skipOtherBrands(read readKey) readKey {

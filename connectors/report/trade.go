@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
@@ -49,7 +50,7 @@ var anonymousOrders = &measure{
 		fmt.Sprintf("A link reaches the last %d combinations of day, place and channel of a payment token.", customer.CensusLimits.AnonymousDays)},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnOfUTC(r)
-		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
+		return readRows(s, "days", func(r operators.Reader, d *customerstats.OrderDay) {
 			if d.Orders > 0 {
 				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel},
 					sumOrders.plus(d.Orders), sumAnonymous.plus(d.Anonymous), sumStillAnonymous.plus(d.Anonymous-d.Identified))
@@ -78,7 +79,7 @@ var conversion = &measure{
 			}
 			s.warnIf(exceeds, "There are more orders than visits, so beacons miss many visitors. Read conversion only as a trend.")
 		}
-		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
+		return readRows(s, "days", func(r operators.Reader, d *customerstats.OrderDay) {
 			if d.Visits > 0 {
 				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, sumVisits.plus(d.Visits), sumOrders.plus(d.Orders))
 			}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
@@ -44,10 +44,10 @@ func TestWhatWasBoughtIsNotNew(t *testing.T) {
 			}
 			order.Items = append(order.Items, event.FactItem{SKU: sku, Category: "mugs", Quantity: 1, Amount: state.One})
 		}
-		rules := customer.NewValueRules(policy.Default(policy.NameValue))
-		var known customer.PartialProfile
+		rules := profile.NewValueRules(policy.Default(policy.NameValue))
+		var known profile.PartialProfile
 		known.AddFact(&order, rules)
-		p := customer.BuildProfile(fmt.Sprint("c", test.bought), []*customer.PartialProfile{&known}, w.Now(), rules)
+		p := profile.BuildProfile(fmt.Sprint("c", test.bought), []*profile.PartialProfile{&known}, w.Now(), rules)
 		p.Presence = &event.Presence{Location: "S1", Since: w.Now()}
 		p.Consents = []event.Consent{{Purpose: "marketing", Granted: true, Time: 1}}
 		offers := tell("action.asked", &event.ActionTriggered{Portrait: p, Trigger: event.Fact{Kind: "visit.started", Time: w.Now(), Location: "S1"}})

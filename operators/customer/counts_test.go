@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -19,7 +20,7 @@ const now = 20_000 * state.Day
 func rig(t *testing.T) *operatortest.Rig {
 	t.Helper()
 	plan := storytest.CutPlan(t, &customers.Feature{}, []string{"stages", "orders"}, func(b *topology.Builder) {
-		topology.FeedPort(b, "customers", "stages<stage.moved", func(e *event.StageMoved) string { return customer.BrandKey(e.Brand) })
+		topology.FeedPort(b, "customers", "stages<stage.moved", func(e *event.StageMoved) string { return customerstats.BrandKey(e.Brand) })
 		topology.FeedPort(b, "customers", "orders<orders.counted", func(e *event.OrdersCounted) string { return e.Location })
 	})
 	r, err := operatortest.NewRig(plan, now)
@@ -48,11 +49,11 @@ func TestAnonymousOrders(t *testing.T) {
 	}
 	want := func(atOrder, later state.Decimal) {
 		t.Helper()
-		got, err := r.Query("orders", "orders", "sanlitun", &customer.OrdersQuestion{Day: "2024-10-04"})
+		got, err := r.Query("orders", "orders", "sanlitun", &customerstats.OrdersQuestion{Day: "2024-10-04"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a := got.(*customer.OrdersAnswer); a.AtOrder != atOrder || a.Now != later {
+		if a := got.(*customerstats.OrdersAnswer); a.AtOrder != atOrder || a.Now != later {
 			t.Errorf("anonymous at order %s, now %s; want %s, %s", a.AtOrder, a.Now, atOrder, later)
 		}
 	}
@@ -71,12 +72,12 @@ func TestFlowReconciles(t *testing.T) {
 	for _, move := range [][2]string{{"", "interested"}, {"", "aware"}, {"aware", "interested"}, {"interested", "purchased"}, {"", "loyal"}, {"loyal", ""}, {"aware", "aware"}} {
 		tell(t, r, "stage.moved", &event.StageMoved{Brand: "Lumen", From: move[0], To: move[1]})
 	}
-	got, err := r.Query("stages", "stages", customer.BrandKey("Lumen"), &customer.StagesQuestion{})
+	got, err := r.Query("stages", "stages", customerstats.BrandKey("Lumen"), &customerstats.StagesQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []customer.StageCount{{Stage: "aware"}, {Stage: "interested", Customers: 1}, {Stage: "purchased", Customers: 1}, {Stage: "loyal"}}
-	if a := got.(*customer.StagesAnswer); !slices.Equal(a.Stages, want) || len(a.Flows) != 6 {
+	want := []customerstats.StageCount{{Stage: "aware"}, {Stage: "interested", Customers: 1}, {Stage: "purchased", Customers: 1}, {Stage: "loyal"}}
+	if a := got.(*customerstats.StagesAnswer); !slices.Equal(a.Stages, want) || len(a.Flows) != 6 {
 		t.Errorf("stages = %v by %v; want %v by 6 flows", a.Stages, a.Flows, want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
@@ -39,7 +40,7 @@ func checkPackedRanker(t *testing.T, e *event.ActionTriggered) {
 		return
 	}
 	unpacked := *e
-	unpacked.Ranker = customer.UnpackRanker(e.Ranker.Pack())
+	unpacked.Ranker = profile.UnpackRanker(e.Ranker.Pack())
 	if got, want := operatortest.Print(&unpacked), operatortest.Print(e); got != want || strings.Contains(e.Ranker.Pack(), "fact-") {
 		t.Fatalf("packed as %q, a trigger is %s; want %s", e.Ranker.Pack(), got, want)
 	}

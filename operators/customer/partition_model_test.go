@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/identity/matching"
@@ -323,15 +323,15 @@ func answers(set []happening, strict bool) map[string]who {
 		}
 	}
 	customers, _ := identity.Partition(links, members, g)
-	result, rules := map[string]who{}, customer.NewValueRules(&event.Policy{Name: policy.NameValue, Value: plainValue()})
+	result, rules := map[string]who{}, profile.NewValueRules(&event.Policy{Name: policy.NameValue, Value: plainValue()})
 	for _, c := range customers {
-		all := &customer.PartialProfile{}
+		all := &profile.PartialProfile{}
 		for _, key := range c.Members {
 			for _, f := range o.facts[key] {
 				all.AddFact(f, rules)
 			}
 		}
-		p := customer.BuildProfile(c.ID, []*customer.PartialProfile{all}, start+rest, rules)
+		p := profile.BuildProfile(c.ID, []*profile.PartialProfile{all}, start+rest, rules)
 		w := whoOf(&p)
 		for _, key := range c.Members {
 			result[key] = w

@@ -10,7 +10,7 @@ import (
 
 	"anabranch.dev/internal/fit/value"
 	"anabranch.dev/internal/testing/dataset"
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -47,9 +47,9 @@ func TestFadedWorthForeseesPurchases(t *testing.T) {
 		t.Fatal(err)
 	}
 	const customers = 2357
-	r := customer.NewValueRules(policy.Default(policy.NameValue))
+	r := profile.NewValueRules(policy.Default(policy.NameValue))
 	now := state.TimeOf(time.Date(1997, 10, 1, 0, 0, 0, 0, time.UTC)) - 1
-	parts, later := make([]customer.PartialProfile, customers), make([]float64, customers)
+	parts, later := make([]profile.PartialProfile, customers), make([]float64, customers)
 	for line := range strings.Lines(strings.TrimSpace(string(text))) {
 		cells := strings.Fields(line)
 		n, errNumber := strconv.Atoi(cells[1])
@@ -66,11 +66,11 @@ func TestFadedWorthForeseesPurchases(t *testing.T) {
 	}
 	var atChange, atNow []float64
 	for i := range parts {
-		one := []*customer.PartialProfile{&parts[i]}
-		var s customer.Inactivity
+		one := []*profile.PartialProfile{&parts[i]}
+		var s profile.Inactivity
 		s.StartAtNewestFact("c", &parts[i], "", r)
 		s.AdvanceTo(now)
-		atChange, atNow = append(atChange, float64(s.Value.Index)), append(atNow, float64(customer.BuildProfile("c", one, now, r).Value.Index))
+		atChange, atNow = append(atChange, float64(s.Value.Index)), append(atNow, float64(profile.BuildProfile("c", one, now, r).Value.Index))
 	}
 	stale, faded := value.EvaluateScores(atChange, later), value.EvaluateScores(atNow, later)
 	t.Logf("at the last change %+.3v, now %+.3v", stale, faded)

@@ -16,7 +16,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/state"
 )
 
@@ -52,7 +52,7 @@ type oneOrder struct {
 func (o oneOrder) Key() string { return o.place }
 
 func (o oneOrder) ScanRows(_ *state.Table, _, _ string, fn func(string, state.Visitable) bool) {
-	fn("", &customer.OrderDay{Orders: 1})
+	fn("", &customerstats.OrderDay{Orders: 1})
 }
 
 func TestWhoGetsWhichReport(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -81,13 +81,13 @@ func correlateRanks(a, b []float64) float64 {
 // profiles are the customers as the cluster would hold them at the end of a day.
 type profiles struct {
 	customers []Customer
-	parts     []*customer.PartialProfile
+	parts     []*profile.PartialProfile
 	now       state.Time
 }
 
 // buildProfiles folds the purchases up to and including day end.
 func buildProfiles(lines []Line, end int64) *profiles {
-	r := &customer.ValueRules{} // price statistics do not affect the value
+	r := &profile.ValueRules{} // price statistics do not affect the value
 	p := &profiles{customers: SummariseCustomers(lines, end), now: state.Time(end+1)*state.Day - 1}
 	name := ""
 	for i := range lines {
@@ -96,7 +96,7 @@ func buildProfiles(lines []Line, end int64) *profiles {
 		}
 		if len(p.parts) == 0 || lines[i].Customer != name {
 			name = lines[i].Customer
-			p.parts = append(p.parts, &customer.PartialProfile{})
+			p.parts = append(p.parts, &profile.PartialProfile{})
 		}
 		f := lines[i].toFact()
 		p.parts[len(p.parts)-1].AddFact(&f, r)
@@ -106,10 +106,10 @@ func buildProfiles(lines []Line, end int64) *profiles {
 
 // scoreCustomers returns each customer's value under a policy.
 func (p *profiles) scoreCustomers(v *event.ValuePolicy) []float64 {
-	r := customer.NewValueRules(&event.Policy{Value: v})
+	r := profile.NewValueRules(&event.Policy{Value: v})
 	scores := make([]float64, len(p.parts))
 	for i, part := range p.parts {
-		scores[i] = float64(customer.BuildProfile("", []*customer.PartialProfile{part}, p.now, r).Value.Index)
+		scores[i] = float64(profile.BuildProfile("", []*profile.PartialProfile{part}, p.now, r).Value.Index)
 	}
 	return scores
 }

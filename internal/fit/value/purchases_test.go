@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/fit/value"
-	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -36,10 +36,10 @@ func TestExpected(t *testing.T) {
 func TestClusterForeseesTheSame(t *testing.T) {
 	p := policy.Default(policy.NameValue)
 	p.Value.Purchases = cdnow.ToPolicy(26)
-	r, rng := customer.NewValueRules(p), rand.New(rand.NewPCG(5, 6))
+	r, rng := profile.NewValueRules(p), rand.New(rand.NewPCG(5, 6))
 	for range 2_000 {
 		age := 1 + rng.Int64N(700)
-		var part customer.PartialProfile
+		var part profile.PartialProfile
 		x, last := 0, int64(0)
 		for day := range age {
 			if day == 0 || rng.Int64N(age) < 8 {
@@ -47,7 +47,7 @@ func TestClusterForeseesTheSame(t *testing.T) {
 				x, last = x+min(1, int(day)), day
 			}
 		}
-		got := customer.BuildProfile("", []*customer.PartialProfile{&part}, state.Time(20_000+age)*state.Day, r).Value.Terms
+		got := profile.BuildProfile("", []*profile.PartialProfile{&part}, state.Time(20_000+age)*state.Day, r).Value.Terms
 		stays := probabilityAlive(&cdnow, x, float64(last)/7, float64(age)/7)
 		if a := float64(got.Alive) / 1e6; math.Abs(a-stays) > 0.00001 {
 			t.Fatalf("%d purchases, last on day %d of %d: alive = %.6f; want %.6f", x, last, age, a, stays)

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
@@ -84,7 +85,7 @@ func queryCustomer(f *sim.Final, key string) (k resolution, err error) {
 // resolveOffline resolves all identifiers independently of event order, and counts those
 // that are linked.
 func (p *People) resolveOffline(early map[[2]string]bool) (all map[string]resolution, linked int64) {
-	guards, rules := identity.NewGuards(policy.Default(policy.NameIdentity).Identity), customer.NewValueRules(policy.Default(policy.NameValue))
+	guards, rules := identity.NewGuards(policy.Default(policy.NameIdentity).Identity), profile.NewValueRules(policy.Default(policy.NameValue))
 	var links []identity.Link
 	members, facts := map[string]*identity.Member{}, map[string][]event.Fact{}
 	add := func(key string) *identity.Member {
@@ -118,13 +119,13 @@ func (p *People) resolveOffline(early map[[2]string]bool) (all map[string]resolu
 	all = map[string]resolution{}
 	customers, _ := identity.Partition(links, list, guards)
 	for _, c := range customers {
-		sum := &customer.PartialProfile{}
+		sum := &profile.PartialProfile{}
 		for _, key := range c.Members {
 			for i := range facts[key] {
 				sum.AddFact(&facts[key][i], rules)
 			}
 		}
-		portrait := customer.BuildProfile(c.ID, []*customer.PartialProfile{sum}, 0, rules)
+		portrait := profile.BuildProfile(c.ID, []*profile.PartialProfile{sum}, 0, rules)
 		for _, key := range c.Members {
 			all[key] = resolution{c.ID, portrait.Purchases}
 		}

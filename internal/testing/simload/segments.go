@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
@@ -118,7 +119,7 @@ func (w *Segments) Check(f *sim.Final) (errs []error) {
 	}
 	errs = append(errs, checkHoldOutLedgers(f)...)
 	isTombstone := func(v state.Visitable) bool {
-		m, is := v.(*customer.Membership)
+		m, is := v.(*livesegment.Membership)
 		return is && len(m.Segments) == 0
 	}
 	return append(errs, findErasedPersons(f, isTombstone, retail.StageMembership, retail.StageCustomer)...)

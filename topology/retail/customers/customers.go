@@ -9,6 +9,9 @@ import (
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/calibration"
+	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/customer/livesegment"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/statistics"
@@ -52,11 +55,11 @@ type stages struct {
 	action         *action.Operator
 	propensity     *rates.Propensity
 	bestseller     *rates.Bestsellers
-	orderCounts    *customer.OrderCounts
-	stageCounts    *customer.StageCounts
+	orderCounts    *customerstats.OrderCounts
+	stageCounts    *customerstats.StageCounts
 	surveyor       *calibration.Surveyor
-	membership     *customer.Memberships
-	walker         *customer.Walker
+	membership     *livesegment.Memberships
+	walker         *livesegment.Walker
 	brandDirectory *customer.BrandDirectory
 	reviews        *statistics.Reviews
 }
@@ -74,15 +77,15 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.block = topology.Attach(b, StageBlock, &identity.MatchBlock{})
 	s.customer = topology.Attach(b, StageCustomer, &customer.Operator{})
 	s.directory = topology.Attach(b, StageDirectory, &customer.Directory{})
-	s.action = topology.Attach(b, StageAction, &action.Operator{UnpackRanker: customer.UnpackRanker})
+	s.action = topology.Attach(b, StageAction, &action.Operator{UnpackRanker: profile.UnpackRanker})
 	s.alert = topology.Attach(b, StageAlert, &action.AlertRouter{})
 	s.propensity = topology.Attach(b, StagePropensity, &rates.Propensity{})
 	s.bestseller = topology.Attach(b, StageBestseller, &rates.Bestsellers{})
-	s.orderCounts = topology.Attach(b, StageOrders, &customer.OrderCounts{})
-	s.stageCounts = topology.Attach(b, StageStages, &customer.StageCounts{})
+	s.orderCounts = topology.Attach(b, StageOrders, &customerstats.OrderCounts{})
+	s.stageCounts = topology.Attach(b, StageStages, &customerstats.StageCounts{})
 	s.surveyor = topology.Attach(b, StageCalibration, &calibration.Surveyor{HomeStage: StageCustomer})
-	s.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
-	s.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
+	s.membership = topology.Attach(b, StageMembership, &livesegment.Memberships{})
+	s.walker = topology.Attach(b, StageWalker, &livesegment.Walker{HomeStage: StageCustomer})
 	s.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
 	s.reviews = topology.Attach(b, StageReviews, &statistics.Reviews{})
 
