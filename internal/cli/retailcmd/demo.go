@@ -15,7 +15,6 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/runcmd"
 	"anabranch.dev/internal/cli/sample"
@@ -33,7 +32,7 @@ func newSample() *runcmd.Sample {
 	stores := sample.MinStores
 	return &runcmd.Sample{
 		Name:    "sample shop",
-		NewDemo: func(env cli.DemoEnv) (*cli.Demo, error) { return newDemo(env, stores) },
+		NewDemo: func(env runcmd.DemoEnv) (*runcmd.Demo, error) { return newDemo(env, stores) },
 		AddFlags: func(dev *cobra.Command) {
 			dev.Flags().IntVar(&stores, "stores", stores, "stores of the sample shop; a data directory keeps those that it has")
 			dev.PreRunE = func(*cobra.Command, []string) error { return checkStores(dev, stores) }
@@ -54,8 +53,8 @@ func checkStores(dev *cobra.Command, stores int) error {
 
 // newDemo connects dev's output records to the screen and, on the wall clock, to the
 // sample shop, which reacts to them as a warehouse and its staff would.
-func newDemo(env cli.DemoEnv, stores int) (demo *cli.Demo, err error) {
-	demo = &cli.Demo{Topics: []string{retail.TopicAllocations, retail.TopicAlerts, retail.TopicCustomers, retail.TopicService, retail.TopicCredits, retail.TopicSegments, retail.TopicDeadLetters}}
+func newDemo(env runcmd.DemoEnv, stores int) (demo *runcmd.Demo, err error) {
+	demo = &runcmd.Demo{Topics: []string{retail.TopicAllocations, retail.TopicAlerts, retail.TopicCustomers, retail.TopicService, retail.TopicCredits, retail.TopicSegments, retail.TopicDeadLetters}}
 	var shop *sample.Shop
 	switch {
 	case env.NoSample:
@@ -94,7 +93,7 @@ func newDemo(env cli.DemoEnv, stores int) (demo *cli.Demo, err error) {
 	screen := newScreen(env.Out, env.Quiet)
 	demo.HandleRecord = func(value []byte) error {
 		if env.Quiet && !screen.first && shop == nil {
-			return cli.ErrSeenEnough
+			return runcmd.ErrSeenEnough
 		}
 		switch printed, err := screen.printFormatted(value); {
 		case err == nil && printed && shop != nil:
@@ -169,7 +168,7 @@ type origin struct {
 }
 
 // sampleCluster implements [sample.Cluster] on dev's first node.
-type sampleCluster struct{ cli.DemoEnv }
+type sampleCluster struct{ runcmd.DemoEnv }
 
 func (c sampleCluster) SendEvent(ctx context.Context, topic, key string, e *operators.Event) error {
 	record := connectors.OutRecord{Topic: c.Node.Topics[topic], Key: []byte(key), Value: wire.MarshalEvent(e)}

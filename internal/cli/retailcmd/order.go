@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -57,7 +56,7 @@ event's id, or a hash of the file if it has none.`,
 
 // readJSONFile reads the file named by -f, and reports the line of a syntax error.
 func readJSONFile(stdin io.Reader, file string) ([]byte, error) {
-	body, err := cli.ReadFile(stdin, file)
+	body, err := ui.ReadFile(stdin, file)
 	if err != nil {
 		return nil, err
 	}

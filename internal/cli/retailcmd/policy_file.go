@@ -15,7 +15,7 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
-	"anabranch.dev/internal/cli"
+	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 )
@@ -23,7 +23,7 @@ import (
 // readPolicy turns a YAML or JSON file into a policy.published event in JSON. A file
 // without an id gets a new one each time. Nothing in this file contacts a node.
 func readPolicy(stdin io.Reader, file string, shadow bool) ([]byte, error) {
-	body, err := cli.ReadFile(stdin, file)
+	body, err := ui.ReadFile(stdin, file)
 	if err != nil {
 		return nil, err
 	}
