@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -30,6 +31,20 @@ func (p *Problem) Error() string {
 		text += "; try again, 'anabranch cluster status' shows what is the matter"
 	}
 	return text
+}
+
+// HasStatus reports whether err is a [Problem] with one of the HTTP statuses.
+func HasStatus(err error, statuses ...int) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && slices.Contains(statuses, p.Status)
+}
+
+// ProblemCode returns the code of a [Problem], or "" for any other error.
+func ProblemCode(err error) string {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.Code
+	}
+	return ""
 }
 
 func decodeProblem(addr string, status int, answer []byte) error {

@@ -42,8 +42,7 @@ func (c *command) askOwner(ctx context.Context, r api.Request) (comparison.Statu
 	const tries, pause = 200, 50 * time.Millisecond
 	for try := 1; ; try++ {
 		status, _, err := api.Call[comparison.Status](ctx, c.client, r)
-		problem, isProblem := errors.AsType[*api.Problem](err)
-		isElsewhere := isProblem && problem.Status == http.StatusNotFound
+		isElsewhere := api.HasStatus(err, http.StatusNotFound)
 		if err == nil || try == tries || !isElsewhere && !api.IsTemporary(err) {
 			return status, err
 		}

@@ -3,7 +3,6 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -36,8 +35,7 @@ func changeMembers(ctx context.Context, c *api.Client, wait time.Duration, route
 }
 
 func isOutcomeUnknown(err error) bool {
-	p, ok := errors.AsType[*api.Problem](err)
-	return ok && p.Status == http.StatusGatewayTimeout
+	return api.HasStatus(err, http.StatusGatewayTimeout)
 }
 
 func newClusterAdd() *cobra.Command {

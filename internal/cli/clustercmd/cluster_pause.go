@@ -2,7 +2,6 @@ package clustercmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -73,7 +72,7 @@ func pauseCluster(ctx context.Context, c *api.Client, undo bool, deadline time.T
 				return &answer, nil
 			}
 			err = fmt.Errorf("%s for Kafka and %s between groups are left", ui.Plural(records, "record"), ui.Plural(messages, "message"))
-		} else if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusServiceUnavailable && p.Status != http.StatusGatewayTimeout {
+		} else if !api.HasStatus(err, http.StatusServiceUnavailable, http.StatusGatewayTimeout) {
 			return nil, fmt.Errorf("%w; 'cluster status' shows whether some groups are paused", err)
 		}
 		if time.Now().After(deadline) || api.Sleep(ctx, 100*time.Millisecond) != nil {

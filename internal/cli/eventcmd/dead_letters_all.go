@@ -67,7 +67,7 @@ func (a *redriveAccount) redrivePages(ctx context.Context, c *api.Client, code s
 	}
 	for body := map[string]string{"code": code}; ; {
 		page, _, err := api.Call[response](ctx, c, api.Post(body, "dead-letters", "redrive"))
-		if p, is := errors.AsType[*api.Problem](err); is && p.Status == http.StatusMethodNotAllowed {
+		if api.HasStatus(err, http.StatusMethodNotAllowed) {
 			return fmt.Errorf("the node runs an earlier release; name the ids to 'anabranch dead-letters redrive': %w", err)
 		}
 		if err != nil {

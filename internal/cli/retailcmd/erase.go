@@ -3,7 +3,6 @@ package retailcmd
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -80,10 +79,7 @@ for an identifier that was unknown. See docs/operate/privacy.md.`,
 // or "". Other errors are ignored: they must not prevent an erasure.
 func lookupProblemCode(ctx context.Context, c *api.Client, typ, value string) string {
 	_, err := c.Send(ctx, api.Get(nil, "customers", typ, value))
-	if p, ok := errors.AsType[*api.Problem](err); ok {
-		return p.Code
-	}
-	return ""
+	return api.ProblemCode(err)
 }
 
 // isKeyRotated reports whether the pseudonym key has several versions. An error counts

@@ -3,7 +3,6 @@ package retailcmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -118,14 +117,9 @@ func decodeImported[E state.Visitable](d *wire.Decoder, row *importfile.Row) (pa
 	return payload, at, err
 }
 
-func isNotFound(err error) bool {
-	p, ok := errors.AsType[*api.Problem](err)
-	return ok && p.Status == http.StatusNotFound
-}
-
 func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, open []importbody.ImportLine) error {
 	known, err := callPatiently[struct{ Imported string }](ctx, f.run, api.Get(nil, "orders", e.Order))
-	if !isNotFound(err) && known.Imported != orderrow.ImportedPast { // it would reserve nothing more
+	if !api.HasStatus(err, http.StatusNotFound) && known.Imported != orderrow.ImportedPast { // it would reserve nothing more
 		return err
 	}
 	for i, l := range e.Lines {
@@ -149,7 +143,7 @@ func (f *stockForecast) loadPlaces(ctx context.Context, sku string) error {
 		return nil
 	}
 	stock, err := callPatiently[answer[inventory.StockAnswer]](ctx, f.run, api.Get(nil, "stock", sku))
-	if err != nil && !isNotFound(err) {
+	if err != nil && !api.HasStatus(err, http.StatusNotFound) {
 		return err
 	}
 	f.places[sku] = stock.value.Places

@@ -94,7 +94,7 @@ func (r *importRun) listWeighed(ctx context.Context) (map[string]int64, error) {
 	all := map[string]int64{}
 	for query := (url.Values{}); ; {
 		page, err := callPatiently[importbody.WeighedProducts](ctx, r, api.Get(query, "imports", "weighed"))
-		if p, ok := errors.AsType[*api.Problem](err); ok && (p.Status == http.StatusNotFound || p.Code == operators.CodeLevelNeeded) {
+		if api.HasStatus(err, http.StatusNotFound) || api.ProblemCode(err) == operators.CodeLevelNeeded {
 			return nil, importfile.ErrWeighedUnknown
 		}
 		maps.Copy(all, page.Decimals)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,7 +56,7 @@ declared under that name stays as it is.`,
 			next["expected_version"] = inForce.value.Current.Version + 1 // without a shadow, the one in force is the newest
 		}
 		err = printAnswer(cmd.Context(), c, out, api.Post(next, "policies"), (*policyAnswer).renderTables)
-		if p, is := errors.AsType[*api.Problem](err); is && p.Code == operators.CodeLevelNeeded {
+		if api.ProblemCode(err) == operators.CodeLevelNeeded {
 			return fmt.Errorf("%s needs a newer feature level; run 'anabranch cluster upgrade' first: %w", s.Name, err)
 		}
 		return err

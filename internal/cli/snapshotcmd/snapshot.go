@@ -2,7 +2,6 @@ package snapshotcmd
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -114,8 +113,7 @@ func retryWhileUnavailable[T any](ctx context.Context, call func(context.Context
 	defer cancel()
 	for {
 		v, err := call(ctx)
-		p, ok := errors.AsType[*api.Problem](err)
-		retry := ok && (p.Status == http.StatusServiceUnavailable || p.Status == http.StatusGatewayTimeout)
+		retry := api.HasStatus(err, http.StatusServiceUnavailable, http.StatusGatewayTimeout)
 		if !retry || api.Sleep(ctx, 200*time.Millisecond) != nil {
 			return v, err
 		}
