@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/state"
 )
 
@@ -23,7 +23,7 @@ type server struct {
 }
 
 // replicaStatus returns the status of the node's replica of group 0.
-func (n *server) replicaStatus(ctx context.Context) (r httpapi.GroupBody, err error) {
+func (n *server) replicaStatus(ctx context.Context) (r clusterapi.GroupBody, err error) {
 	return r, n.get(ctx, "v1/groups/0", &r)
 }
 

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"text/template"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/connectors/wire"
 )
 
@@ -150,7 +150,7 @@ func (s *servers) sumTerms(ctx context.Context, groups int) (sum uint64, err err
 	for g := range groups {
 		var highest uint64
 		for _, n := range s.all {
-			var r httpapi.GroupBody
+			var r clusterapi.GroupBody
 			if err := n.get(ctx, fmt.Sprint("v1/groups/", g), &r); err != nil {
 				return 0, err
 			}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/subprocess"
 	"anabranch.dev/topology/retail"
 )
@@ -200,7 +200,7 @@ func (r *sizingRun) awaitApplied(ctx context.Context, records int64, drain bool)
 func (r *sizingRun) readProgress(ctx context.Context) (applied int64, pending int, err error) {
 	next, terms := map[string]int64{}, map[int]int64{}
 	for _, n := range r.servers.all {
-		var status httpapi.ClusterBody
+		var status clusterapi.ClusterBody
 		if err := n.awaitGet(ctx, "v1/cluster", &status); err != nil {
 			return 0, 0, err
 		}

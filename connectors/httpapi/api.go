@@ -43,11 +43,11 @@ type Config struct {
 	// Without these, NamedTokens and Credentials there is no authentication.
 	Tokens []string
 	// NamedTokens are further tokens, each with its roles and locations.
-	NamedTokens []Token
+	NamedTokens []access.Token
 	// Credentials are those that change while the server runs.
 	Credentials Credentials
 	// Audit, if set, records reads of customers.
-	Audit AuditFunc
+	Audit access.AuditFunc
 	// MetricsTokens grant access to /metrics only. If there are any, /metrics requires one of them
 	// or a token that may operate; otherwise it is open.
 	MetricsTokens []string

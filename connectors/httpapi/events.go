@@ -27,7 +27,7 @@ type eventAPI struct {
 
 // addRoute admits whoever may send some event. Each event has a rule of its own, which the document shows too.
 func (a *eventAPI) addRoute(r *route.Router, plan *topology.Plan, policy access.Policy) {
-	senders := access.Allow(access.ScopeOwn, RoleOrders, RoleAct, RoleOperate, RoleGuide, RoleMarketer)
+	senders := access.Allow(access.ScopeOwn, access.RoleOrders, access.RoleAct, access.RoleOperate, access.RoleGuide, access.RoleMarketer)
 	op := route.Add(r, route.Route{Pattern: "POST /v1/events", Rule: senders.ForBrands(access.ScopeOwn),
 		ID: "submit-event", Summary: "Bring any event or a batch of them in, idempotent by (source, id)",
 		Request: r.Schemas.DescribeAnyEvent(), TakesParameter: backend.IsReaderParameter,

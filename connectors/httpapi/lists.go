@@ -20,9 +20,6 @@ import (
 	"anabranch.dev/topology"
 )
 
-// List is what a route and a command are derived from.
-type List = operators.List
-
 // FindLists returns the lists of a plan, each once. The faults of the others are a [*topology.Invalid].
 func FindLists(plan *topology.Plan) (lists []operators.List, err error) {
 	var faults []string

@@ -31,7 +31,7 @@ type liveAPI struct {
 // addRoute admits every token. Each record has a rule of its own, which the document shows too.
 // example is a value of the parameter types, or empty.
 func (a *liveAPI) addRoute(r *route.Router, plan *topology.Plan, example string) {
-	op := route.Add(r, route.Route{Pattern: "GET " + livePath, Rule: access.Allow(access.ScopeOwn, ListRoles()...).ForBrands(access.ScopeOwn), Streams: true,
+	op := route.Add(r, route.Route{Pattern: "GET " + livePath, Rule: access.Allow(access.ScopeOwn, access.ListRoles()...).ForBrands(access.ScopeOwn), Streams: true,
 		ID: "live", Summary: "Decisions as they are replicated, as server-sent events",
 		Description: "The event name is the record's type, the id its decision id, the data what goes to Kafka. " +
 			"A reader that is too slow gets an event \"lost\" with {\"records\":N} in place of what it missed."},
@@ -50,7 +50,7 @@ func (a *liveAPI) addRoute(r *route.Router, plan *topology.Plan, example string)
 
 // listRecordRules returns the rule of each record type of a plan.
 func listRecordRules(plan *topology.Plan, policy access.Policy) map[string]access.Rule {
-	rules := map[string]access.Rule{core.DeadLetterType: {Roles: []Role{RoleOperate}, Also: []Role{RoleCustomers}, Scope: access.ScopeNone}}
+	rules := map[string]access.Rule{core.DeadLetterType: {Roles: []access.Role{access.RoleOperate}, Also: []access.Role{access.RoleCustomers}, Scope: access.ScopeNone}}
 	for _, s := range plan.Sinks {
 		rule := policy.FindRecordRule(s)
 		if other, shared := rules[s.Port.Name]; shared && !reflect.DeepEqual(other, rule) { // readers choose by name alone

@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 )
 
 func addTenants(c *httpapi.Config) {
 	c.Tokens = []string{"retailer"}
 	for secret, brand := range map[string]string{"north": "north", "north-again": "north", "south": "south"} {
-		c.NamedTokens = append(c.NamedTokens, httpapi.Token{Secret: secret, Roles: httpapi.ListRoles(), Brands: []string{brand}})
+		c.NamedTokens = append(c.NamedTokens, access.Token{Secret: secret, Roles: access.ListRoles(), Brands: []string{brand}})
 	}
 }
 

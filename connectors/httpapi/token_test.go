@@ -15,12 +15,12 @@ import (
 )
 
 func TestWithdrawnTokenEndsItsFeed(t *testing.T) {
-	till := httpapi.Token{Secret: "secret-till", Roles: httpapi.ListRoles()}
-	set := access.NewTokenSet(nil, []httpapi.Token{till})
+	till := access.Token{Secret: "secret-till", Roles: access.ListRoles()}
+	set := access.NewTokenSet(nil, []access.Token{till})
 	h := newHandler(t, running(), func(c *httpapi.Config) { c.Credentials.Tokens = set })
 	address, _ := serve(t, h)
 	till.Name = "renamed"
-	for _, next := range [][]httpapi.Token{{till}, nil} {
+	for _, next := range [][]access.Token{{till}, nil} {
 		feed := apitest.OpenFeedAs(t, address, "till", "")
 		set.Replace(next)
 		if rest, err := io.ReadAll(feed); err != nil || !strings.Contains(string(rest), "withdrawn") {
@@ -36,7 +36,7 @@ func TestWithdrawnTokenEndsItsFeed(t *testing.T) {
 type hourlyProvider struct{ access.Provider }
 
 func (hourlyProvider) VerifyToken(context.Context, string) (*access.Caller, error) {
-	return &access.Caller{Roles: httpapi.ListRoles(), Expires: time.Now().Add(time.Hour)}, nil
+	return &access.Caller{Roles: access.ListRoles(), Expires: time.Now().Add(time.Hour)}, nil
 }
 
 func TestExpiredTokenEndsItsFeed(t *testing.T) {
@@ -68,7 +68,7 @@ func TestProviderAloneClosesTheAPI(t *testing.T) {
 func TestTokenTellsItsStaffAndImpliedRoles(t *testing.T) {
 	h := newHandler(t, running(), func(c *httpapi.Config) {
 		apitest.AddTokens(c)
-		c.NamedTokens = append(c.NamedTokens, httpapi.Token{Secret: "secret-mei", Name: "mei", Roles: []httpapi.Role{httpapi.RoleGuide}, Staff: "g-1"})
+		c.NamedTokens = append(c.NamedTokens, access.Token{Secret: "secret-mei", Name: "mei", Roles: []access.Role{access.RoleGuide}, Staff: "g-1"})
 	})
 	for token, want := range map[string]string{
 		"mei": `"roles":["guide"],"staff":"g-1",`,

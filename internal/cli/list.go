@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/operators"
 )
 
 // addLists adds the command list, if the plan has lists and the program no command of that name.
@@ -33,7 +34,7 @@ func (p *Program) addLists(root *cobra.Command) {
 	root.AddCommand(cmd)
 }
 
-func (p *Program) newListCommand(l httpapi.List) *cobra.Command {
+func (p *Program) newListCommand(l operators.List) *cobra.Command {
 	help := "List " + strings.ToLower(l.Help[:1]) + l.Help[1:]
 	cmd := &cobra.Command{Use: l.Name, Short: help, Args: cobra.NoArgs, Example: "  " + p.Name + " list " + l.Name + " --all -o json",
 		Long: help + ".\nRepeat a filter for any of several values. Over HTTP this is GET /v1/" + l.Name + "."}

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/linearizability"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
@@ -100,7 +100,7 @@ func (g *growth) growToSix() {
 			g.t.Errorf("node %s holds %d groups; want 2 of the 12 replicas", n.Node, len(n.Groups))
 		}
 	}
-	if i := slices.IndexFunc(s.Problems, func(p httpapi.Finding) bool { return p.Code == "zone_crowded" }); i >= 0 {
+	if i := slices.IndexFunc(s.Problems, func(p clusterapi.Finding) bool { return p.Code == "zone_crowded" }); i >= 0 {
 		g.t.Errorf("%s; want a replica in each zone", s.Problems[i].Message)
 	}
 	if out := g.command("verify"); !strings.Contains(out, "nothing is off") {
@@ -182,13 +182,13 @@ func (g *growth) crash(i int) {
 
 // crashDuringMove kills the node that a replica is on its way to, and then the one that directs the moves.
 func (g *growth) crashDuringMove() {
-	var s httpapi.ClusterBody
+	var s clusterapi.ClusterBody
 	process.WaitUntil(g.t, 2*time.Minute, "a replica on its way", func() bool {
-		s = httpapi.ClusterBody{}
+		s = clusterapi.ClusterBody{}
 		return g.nodes[0].Get("/v1/cluster", &s) == nil && s.Layout.Move != nil && s.Layout.Move.To != ""
 	})
 	g.crash(int(s.Layout.Move.To[1] - '1'))
-	var first httpapi.GroupBody
+	var first clusterapi.GroupBody
 	process.WaitUntil(g.t, 2*time.Minute, "a leader of group 0", func() bool {
 		return g.nodes[0].Get("/v1/groups/0", &first) == nil && first.Role != "joining" && first.Leader != ""
 	})
@@ -196,9 +196,9 @@ func (g *growth) crashDuringMove() {
 }
 
 // awaitLayout waits until the cluster has so many members, all are ready, and no replica has to move.
-func (g *growth) awaitLayout(members int) (s httpapi.ClusterBody) {
+func (g *growth) awaitLayout(members int) (s clusterapi.ClusterBody) {
 	process.WaitUntil(g.t, 2*time.Minute, "the replicas have followed", func() bool {
-		s = httpapi.ClusterBody{}
+		s = clusterapi.ClusterBody{}
 		replicas := 0
 		if g.nodes[0].Get("/v1/cluster", &s) != nil || len(s.Nodes) != members || s.Layout.MovesLeft > 0 {
 			return false

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 )
@@ -77,15 +77,15 @@ func formFive(t *testing.T, broker string) *healing {
 	return h
 }
 
-func (h *healing) readStatus(asked int) (s httpapi.ClusterBody) {
+func (h *healing) readStatus(asked int) (s clusterapi.ClusterBody) {
 	process.WaitUntil(h.t, process.Timeout, "a status", func() bool { return h.nodes[asked].Get("/v1/cluster", &s) == nil })
 	return s
 }
 
 // findDecider returns the node that leads the first group.
 func (h *healing) findDecider() (i int) {
-	leadsFirst := func(n httpapi.NodeBody) bool {
-		return slices.ContainsFunc(n.Groups, func(g httpapi.GroupBody) bool { return g.Group == 0 && g.Role == "leader" })
+	leadsFirst := func(n clusterapi.NodeBody) bool {
+		return slices.ContainsFunc(n.Groups, func(g clusterapi.GroupBody) bool { return g.Group == 0 && g.Role == "leader" })
 	}
 	process.WaitUntil(h.t, process.Timeout, "a leader of group 0", func() bool {
 		i = slices.IndexFunc(h.readStatus(0).Nodes, leadsFirst)

@@ -11,7 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/operators/policy"
 )
@@ -26,7 +27,7 @@ var eventsOfFeatures = map[string][]string{
 func TestEveryFeatureSaysThatItIsOffUntilEnabled(t *testing.T) {
 	d := process.StartDev(t, "--no-sample", "--clock", "replay") // which switches nothing on
 	process.WaitUntil(t, time.Minute, "a status with the features", func() bool {
-		var status httpapi.ClusterBody
+		var status clusterapi.ClusterBody
 		return d.Get("/v1/cluster", &status) == nil && len(status.Off) > 0
 	})
 	runOK := func(args ...string) string {
@@ -111,14 +112,14 @@ func writeFeatureEvent(t *testing.T, file string, id int, fields string) {
 }
 
 // fetchOff returns the member off of an answer, which may be a problem.
-func fetchOff(t *testing.T, d *process.Dev, path string) []httpapi.FeatureOff {
+func fetchOff(t *testing.T, d *process.Dev, path string) []route.FeatureOff {
 	t.Helper()
 	resp, err := http.Get("http://" + d.HTTP + path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	var body struct{ Off []httpapi.FeatureOff }
+	var body struct{ Off []route.FeatureOff }
 	if err := json.NewDecoder(resp.Body).Decode(&body); err != nil {
 		t.Fatal(err)
 	}

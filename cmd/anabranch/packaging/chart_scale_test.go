@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -95,7 +95,7 @@ func (r *release) startPods(t *testing.T) {
 func (r *release) awaitReplicas(t *testing.T, want int) {
 	t.Helper()
 	process.WaitUntil(t, process.Timeout, fmt.Sprint(want, " replicas"), func() bool {
-		var s httpapi.ClusterBody
+		var s clusterapi.ClusterBody
 		status := r.volumes[0].startProcess(t, "cluster", "status", "-o", "json")
 		if status.AwaitExit() != 0 {
 			return false

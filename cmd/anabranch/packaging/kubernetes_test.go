@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -191,9 +191,9 @@ func (in *installation) hasMembers(t *testing.T, want int) bool {
 	if status.AwaitExit() != 0 {
 		return false
 	}
-	var s httpapi.ClusterBody
+	var s clusterapi.ClusterBody
 	checkError(t, json.Unmarshal([]byte(status.Stdout()), &s))
-	unsettled := slices.ContainsFunc(s.Nodes, func(n httpapi.NodeBody) bool { return n.State != "member" || len(n.Groups) == 0 })
+	unsettled := slices.ContainsFunc(s.Nodes, func(n clusterapi.NodeBody) bool { return n.State != "member" || len(n.Groups) == 0 })
 	return len(s.Nodes) == want && !unsettled && s.Layout.MovesLeft == 0
 }
 

@@ -13,30 +13,30 @@ import (
 
 type documentedRule struct {
 	Open        bool
-	Roles, Also []httpapi.Role
+	Roles, Also []access.Role
 	Locations   string
 }
 
-func (r *documentedRule) admits(token httpapi.Token) bool {
-	has := func(role httpapi.Role) bool {
-		if slices.Contains(httpapi.ListRoles(), role) {
+func (r *documentedRule) admits(token access.Token) bool {
+	has := func(role access.Role) bool {
+		if slices.Contains(access.ListRoles(), role) {
 			return slices.Contains(token.Roles, role)
 		}
-		isImplied := len(token.Roles) == len(httpapi.ListRoles()) && token.Locations == nil
-		counts := role != httpapi.RoleGuide || token.Locations != nil || len(r.Roles) == len(access.ListKnownRoles())
+		isImplied := len(token.Roles) == len(access.ListRoles()) && token.Locations == nil
+		counts := role != access.RoleGuide || token.Locations != nil || len(r.Roles) == len(access.ListKnownRoles())
 		return isImplied || counts && slices.Contains(token.Roles, role)
 	}
-	lacks := func(role httpapi.Role) bool { return !has(role) }
+	lacks := func(role access.Role) bool { return !has(role) }
 	return r.Open || slices.ContainsFunc(r.Roles, has) && !slices.ContainsFunc(r.Also, lacks) && (token.Locations == nil || r.Locations != "none")
 }
 
 func TestEveryRouteEnforcesItsDocumentedRule(t *testing.T) {
-	var tokens []httpapi.Token
+	var tokens []access.Token
 	h := newHandler(t, fakeWithAnswers(nil), func(c *httpapi.Config) {
 		declareLookup(c.Plan, "inventory", "ledger", "/v1/depots/{depot}", newDepotQuestion)
 		addTokens(c)
 		c.Tokens = []string{"secret-plain"}
-		tokens = append(slices.Clone(c.NamedTokens), httpapi.Token{Name: "plain", Roles: httpapi.ListRoles()})
+		tokens = append(slices.Clone(c.NamedTokens), access.Token{Name: "plain", Roles: access.ListRoles()})
 	})
 	var document struct {
 		Paths map[string]map[string]struct {
@@ -49,7 +49,7 @@ func TestEveryRouteEnforcesItsDocumentedRule(t *testing.T) {
 	for path, operations := range document.Paths {
 		for method, op := range operations {
 			// All rights are the default of a lookup, which will do only for a user's.
-			if op.Rule == nil || len(op.Rule.Also) == len(httpapi.ListRoles())-1 && !regexp.MustCompile(`^/v1/(depots|queries|cluster/snapshots|topics/)`).MatchString(path) {
+			if op.Rule == nil || len(op.Rule.Also) == len(access.ListRoles())-1 && !regexp.MustCompile(`^/v1/(depots|queries|cluster/snapshots|topics/)`).MatchString(path) {
 				t.Errorf("%s %s has no rule: state one in its feature", method, path)
 				continue
 			}
@@ -73,7 +73,7 @@ func TestEveryRouteEnforcesItsDocumentedRule(t *testing.T) {
 
 // The walk above believes the document. This says what the most important rules must be.
 func TestWhoIsAdmitted(t *testing.T) {
-	var tokens []httpapi.Token
+	var tokens []access.Token
 	h := newHandler(t, fakeWithAnswers(nil), func(c *httpapi.Config) {
 		declareLookup(c.Plan, "inventory", "ledger", "/v1/depots/{depot}", newDepotQuestion)
 		addTokens(c)

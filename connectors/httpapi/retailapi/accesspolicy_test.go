@@ -13,6 +13,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -121,7 +122,7 @@ func TestWithoutFeaturesRecordsNeedAllRights(t *testing.T) {
 	feeds := map[string]*bufio.Reader{}
 	for _, token := range append(listRestrictedTokens(), "all") {
 		role, _, _ := strings.Cut(token, "@")
-		if role == "all" || slices.Contains(httpapi.ListRoles(), httpapi.Role(role)) { // a job role gets no feed at all
+		if role == "all" || slices.Contains(access.ListRoles(), access.Role(role)) { // a job role gets no feed at all
 			feeds[token] = openFeedAs(t, address, token, "")
 		}
 	}

@@ -17,7 +17,7 @@ type namingProvider struct{ access.Provider }
 
 func (namingProvider) VerifyToken(_ context.Context, token string) (*access.Caller, error) {
 	name, _, _ := strings.Cut(token, ".")
-	return &access.Caller{Name: name, Subject: token, Roles: httpapi.ListRoles()}, nil
+	return &access.Caller{Name: name, Subject: token, Roles: access.ListRoles()}, nil
 }
 
 func TestAuthorIsWhoHasSignedIn(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/index/indextest"
@@ -37,15 +38,15 @@ const (
 // openMall starts a node that knows the tokens of so many other brands. Nodes with one key have the same pseudonyms.
 func openMall(t *testing.T, key wire.Key, brands int) *mall {
 	m := &mall{Shop: openShop(t, 1, func(cfg *assembly.Config) { cfg.Key, cfg.Durability = key, "memory" })}
-	tokens := []httpapi.Token{
-		{Secret: ourBrand, Name: "ours", Roles: httpapi.ListRoles(), Brands: []string{ourBrand}},
-		{Secret: inShopB, Name: "ours-in-B", Roles: httpapi.ListRoles(), Brands: []string{ourBrand}, Locations: []string{"B"}},
+	tokens := []access.Token{
+		{Secret: ourBrand, Name: "ours", Roles: access.ListRoles(), Brands: []string{ourBrand}},
+		{Secret: inShopB, Name: "ours-in-B", Roles: access.ListRoles(), Brands: []string{ourBrand}, Locations: []string{"B"}},
 	}
-	tokens = append(tokens, httpapi.Token{Secret: twoBrands, Name: "group", Roles: httpapi.ListRoles(), Brands: []string{ourBrand, otherBrands + "0"}})
+	tokens = append(tokens, access.Token{Secret: twoBrands, Name: "group", Roles: access.ListRoles(), Brands: []string{ourBrand, otherBrands + "0"}})
 	for i := range brands {
 		brand := fmt.Sprint(otherBrands, i)
 		m.others = append(m.others, brand)
-		tokens = append(tokens, httpapi.Token{Secret: brand, Name: "theirs", Roles: httpapi.ListRoles(), Brands: []string{brand}})
+		tokens = append(tokens, access.Token{Secret: brand, Name: "theirs", Roles: access.ListRoles(), Brands: []string{brand}})
 	}
 	n := m.Cluster.Nodes[0]
 	var err error

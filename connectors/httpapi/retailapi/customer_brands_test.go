@@ -19,9 +19,9 @@ import (
 // the two brands, 2 only from Birch, and 3 only from Alder.
 func openShopOfBrands(t *testing.T) *indextest.Shop {
 	s := openShop(t, 1, func(*assembly.Config) {})
-	var tokens []httpapi.Token
+	var tokens []access.Token
 	for _, name := range []string{"Alder", "Birch", "Birch,Alder"} {
-		tokens = append(tokens, httpapi.Token{Secret: name, Roles: []httpapi.Role{access.RoleCustomers}, Brands: strings.Split(name, ",")})
+		tokens = append(tokens, access.Token{Secret: name, Roles: []access.Role{access.RoleCustomers}, Brands: strings.Split(name, ",")})
 	}
 	n := s.Cluster.Nodes[0]
 	var err error

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/engine/core"
 )
 
@@ -23,7 +23,7 @@ func TestUnreadable(t *testing.T) {
 	} {
 		body := strings.Replace(orderBody, tt.old, tt.now, 1)
 		w := call(t, newHandler(t, &fake{}, nil), "POST", "/v1/orders", body, "Idempotency-Key", "k-1")
-		var p httpapi.Problem
+		var p problem.Problem
 		if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil || w.Code != 422 || p.Field != tt.field || p.Detail != tt.detail {
 			t.Errorf("%s = %d: %s; want field %q, detail %q", tt.now, w.Code, w.Body, tt.field, tt.detail)
 		}

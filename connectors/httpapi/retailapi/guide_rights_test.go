@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 )
 
 // ofEveryToken is what a guide's token gets even without locations.
@@ -59,7 +59,7 @@ func TestAllThatAGuideMayDo(t *testing.T) {
 	}
 
 	rules := document.Paths["/v1/events"]["post"].ByType
-	maps.DeleteFunc(rules, func(_ string, r documentedRule) bool { return !slices.Contains(r.Roles, httpapi.RoleGuide) })
+	maps.DeleteFunc(rules, func(_ string, r documentedRule) bool { return !slices.Contains(r.Roles, access.RoleGuide) })
 	wantSame("the events of a guide", slices.Collect(maps.Keys(rules)), guideEvents)
 
 	if w := callAs(t, h, "guide", "GET /v1/orders", ""); !strings.Contains(w.Body.String(), "counts only for a token that is limited to locations") {

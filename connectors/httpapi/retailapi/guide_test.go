@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/engine/index/indextest"
 	"anabranch.dev/internal/assembly"
@@ -31,14 +32,14 @@ type guidedShop struct {
 }
 
 func openGuidedShop(t *testing.T) *guidedShop {
-	var tokens []httpapi.Token
+	var tokens []access.Token
 	for secret, staff := range map[string]string{ann: ann, bob: bob, nameless: ""} {
-		tokens = append(tokens, httpapi.Token{Secret: "secret-" + secret, Name: secret, Roles: []httpapi.Role{httpapi.RoleGuide}, Locations: []string{"B"}, Staff: staff})
+		tokens = append(tokens, access.Token{Secret: "secret-" + secret, Name: secret, Roles: []access.Role{access.RoleGuide}, Locations: []string{"B"}, Staff: staff})
 	}
 	return openShopFor(t, tokens)
 }
 
-func openShopFor(t *testing.T, tokens []httpapi.Token) *guidedShop {
+func openShopFor(t *testing.T, tokens []access.Token) *guidedShop {
 	s := &guidedShop{Shop: openShop(t, 1, func(cfg *assembly.Config) { cfg.Durability = "memory" })}
 	n := s.Cluster.Nodes[0]
 	var err error

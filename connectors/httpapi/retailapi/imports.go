@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -40,15 +41,15 @@ func addImportRoutes(r *route.Router, parts backend.Parts) {
 	a := &importAPI{plan: parts.Plan, cluster: parts.Cluster, decoder: parts.Decoder, stages: parts.Stages, timeout: parts.Timeout}
 	// The rule joins those of all event types that can be imported.
 	rule := access.Rule{Roles: []access.Role{access.RoleOperate}, Also: []access.Role{access.RoleOrders, access.RoleAct}, Scope: access.ScopeNone}
-	batch := r.Schemas.DescribeType(reflect.TypeFor[ImportBatch]())
+	batch := r.Schemas.DescribeType(reflect.TypeFor[importbody.ImportBatch]())
 	route.Add(r, route.Route{Pattern: "POST /v1/imports", Rule: rule,
 		ID: "import-rows", Summary: "Take in history, stock and open orders of any age; a repeat changes nothing", Request: batch},
-		func(ctx context.Context, in *backend.EventBody) (*route.Response[ImportAnswer], error) {
+		func(ctx context.Context, in *backend.EventBody) (*route.Response[importbody.ImportAnswer], error) {
 			return a.importRows(ctx, in, true)
 		})
 	route.Add(r, route.Route{Pattern: "POST /v1/imports/check", Rule: rule,
 		ID: "check-import", Summary: "Check rows to be imported, or rehearse their import, and change nothing", Request: batch},
-		func(ctx context.Context, in *backend.EventBody) (*route.Response[ImportAnswer], error) {
+		func(ctx context.Context, in *backend.EventBody) (*route.Response[importbody.ImportAnswer], error) {
 			return a.importRows(ctx, in, false)
 		})
 	route.Add(r, route.Route{Pattern: "GET /v1/imports/weighed", Rule: rule,
@@ -59,13 +60,13 @@ func addImportRoutes(r *route.Router, parts backend.Parts) {
 // must leave room for the requests of a live cluster.
 const importWorkers = 200
 
-func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submits bool) (*route.Response[ImportAnswer], error) {
-	var batch ImportBatch
+func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submits bool) (*route.Response[importbody.ImportAnswer], error) {
+	var batch importbody.ImportBatch
 	body := json.NewDecoder(bytes.NewReader(in.RawBody))
 	body.DisallowUnknownFields() // such as dry_run
 	// The error is not shown, since it may quote a person's data.
-	if err := body.Decode(&batch); err != nil || body.More() || len(batch.Rows) > MaxImportRows {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, fmt.Sprintf("want an ImportBatch of /openapi.json, with at most %d rows", MaxImportRows))
+	if err := body.Decode(&batch); err != nil || body.More() || len(batch.Rows) > importbody.MaxImportRows {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, fmt.Sprintf("want an ImportBatch of /openapi.json, with at most %d rows", importbody.MaxImportRows))
 	}
 	if batch.Rehearse {
 		if submits { // its sender expects that nothing is written
@@ -93,7 +94,7 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 	} else if batch.Rehearse {
 		a.rehearseRows(ctx, rows, now)
 	}
-	answer := &route.Response[ImportAnswer]{Body: ImportAnswer{Rows: make([]ImportOutcome, len(rows))}}
+	answer := &route.Response[importbody.ImportAnswer]{Body: importbody.ImportAnswer{Rows: make([]importbody.ImportOutcome, len(rows))}}
 	for i, row := range rows {
 		answer.Body.Rows[i], answer.Index = row.ImportOutcome, max(answer.Index, row.index)
 	}
@@ -109,7 +110,7 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 // Beyond (refusal): The request gets 422 `not_one_event`, and no row is imported.
 const maxSurplusEvents = 10_000
 
-func (a *importAPI) decodeRows(sent []ImportRow) ([]*pastRow, error) {
+func (a *importAPI) decodeRows(sent []importbody.ImportRow) ([]*pastRow, error) {
 	rows, surplus := make([]*pastRow, len(sent)), 0
 	for i := range rows {
 		rows[i] = a.decodeRow(&sent[i])
@@ -150,7 +151,7 @@ func (a *importAPI) moveReplayClock(ctx context.Context, to state.Time) error {
 func (a *importAPI) submitRows(ctx context.Context, rows []*pastRow) {
 	latest, queue := make(map[string]*pastRow, len(rows)), make(chan *pastRow, len(rows))
 	for _, row := range rows {
-		if row.Outcome == ImportRefused {
+		if row.Outcome == importbody.ImportRefused {
 			continue
 		}
 		for _, subject := range row.subjects {
@@ -159,7 +160,7 @@ func (a *importAPI) submitRows(ctx context.Context, rows []*pastRow) {
 			}
 			latest[subject] = row
 		}
-		row.Outcome, row.done = ImportAgain, make(chan struct{})
+		row.Outcome, row.done = importbody.ImportAgain, make(chan struct{})
 		queue <- row
 	}
 	close(queue)
@@ -170,7 +171,7 @@ func (a *importAPI) submitRows(ctx context.Context, rows []*pastRow) {
 			for row := range queue {
 				if row.awaitTurn() && time.Now().Before(lastStart) {
 					if err := a.submitRow(ctx, row); err != nil {
-						row.Outcome, row.Detail = ImportAgain, err.Error()
+						row.Outcome, row.Detail = importbody.ImportAgain, err.Error()
 					}
 				}
 				close(row.done)
@@ -183,7 +184,7 @@ func (a *importAPI) submitRows(ctx context.Context, rows []*pastRow) {
 // awaitTurn reports whether all rows that must precede this one have taken effect or were refused.
 func (r *pastRow) awaitTurn() bool {
 	for _, other := range r.before {
-		if <-other.done; other.Outcome == ImportAgain {
+		if <-other.done; other.Outcome == importbody.ImportAgain {
 			return false
 		}
 	}
@@ -219,7 +220,7 @@ func (a *importAPI) awaitHolds(ctx context.Context, key string, row *pastRow) er
 			return err
 		}
 		if !s.Waiting {
-			row.Shortages = route.MapBodies(s.Shortages, func(s order.Shortage) ImportShortage { return ImportShortage(s) })
+			row.Shortages = route.MapBodies(s.Shortages, func(s order.Shortage) importbody.ImportShortage { return importbody.ImportShortage(s) })
 			return nil
 		}
 		select {

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -60,7 +61,7 @@ func (a *importAPI) rehearseRows(ctx context.Context, rows []*pastRow, now state
 func (a *importAPI) groupByKey(rows []*pastRow, now state.Time) (references, others []*rehearsedKey) {
 	keys := map[[2]string]*rehearsedKey{}
 	for _, row := range rows {
-		if row.Outcome == ImportRefused {
+		if row.Outcome == importbody.ImportRefused {
 			continue
 		}
 		e := &row.events[0]
@@ -80,7 +81,7 @@ func (a *importAPI) groupByKey(rows []*pastRow, now state.Time) (references, oth
 				others = append(others, k)
 			}
 		}
-		row.Outcome = ImportAgain
+		row.Outcome = importbody.ImportAgain
 		k.rows = append(k.rows, row)
 		k.question.Rows = append(k.question.Rows, rehearsal.Row{Time: e.Time, Event: payload})
 	}
@@ -148,9 +149,9 @@ func (k *rehearsedKey) takeAnswer(answer *rehearsal.Answer, index uint64) {
 		case outcome.Code != "":
 			row.refuse(outcome.Code, outcome.Detail)
 		case outcome.IsDuplicate:
-			row.Outcome = ImportDuplicate
+			row.Outcome = importbody.ImportDuplicate
 		default:
-			row.Outcome = ImportValid
+			row.Outcome = importbody.ImportValid
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
@@ -24,7 +25,7 @@ import (
 
 // pastRow is a row of an import on its way to the log.
 type pastRow struct {
-	ImportOutcome
+	importbody.ImportOutcome
 	events   []operators.Event // the row's, and its variants
 	subjects []string          // see [importAPI.submitRows]
 	before   []*pastRow
@@ -49,15 +50,15 @@ const (
 const maxOpenParts = 32
 
 func (r *pastRow) refuse(code, detail string) *pastRow {
-	r.Outcome, r.Code, r.Detail = ImportRefused, code, problem.TruncateDetail(detail)
+	r.Outcome, r.Code, r.Detail = importbody.ImportRefused, code, problem.TruncateDetail(detail)
 	return r
 }
 
 // importHeaders give no time, or a repeat would have another.
 var importHeaders = []connectors.Header{{Key: "ce_source", Value: []byte(backend.APISource)}, {Key: "ce_id", Value: []byte("row")}}
 
-func (a *importAPI) decodeRow(in *ImportRow) *pastRow {
-	row := &pastRow{ImportOutcome: ImportOutcome{Outcome: ImportValid}}
+func (a *importAPI) decodeRow(in *importbody.ImportRow) *pastRow {
+	row := &pastRow{ImportOutcome: importbody.ImportOutcome{Outcome: importbody.ImportValid}}
 	record := connectors.RawRecord{Value: in.Event, Headers: importHeaders}
 	record.OnUnknown = func(field string) { row.Unknown = wire.AddUnknownName(row.Unknown, field) }
 	if len(in.Event) > 0 {
@@ -146,7 +147,7 @@ func (a *importAPI) convertToImport(e *operators.Event, row *pastRow) bool {
 }
 
 // addOpenLines makes the row's order an open one. Orders that reserve at the same place get its stock in their order.
-func (r *pastRow) addOpenLines(lines []ImportLine) error {
+func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 	e, _ := r.events[0].Payload.Value.(*event.OrderImported)
 	if e == nil || e.Placed == nil || len(lines) != len(e.Placed.Lines) {
 		return fmt.Errorf("the event is no order.placed of %d lines", len(lines))
@@ -154,7 +155,7 @@ func (r *pastRow) addOpenLines(lines []ImportLine) error {
 	for i, l := range lines {
 		ordered, units := &e.Placed.Lines[i], l.Cancelled
 		valid := 0 <= units && units <= ordered.Quantity && len(l.Reserved)+len(l.Shipped) <= maxOpenParts
-		convert := func(p ImportPart) event.Part {
+		convert := func(p importbody.ImportPart) event.Part {
 			valid = valid && 0 < p.Quantity && p.Quantity <= event.MaxQuantity && (p.Location+p.Pool == "" || event.CheckName("location", p.Location+p.Pool) == nil)
 			units += p.Quantity
 			return event.Part{Location: strings.TrimSpace(p.Location), Pool: strings.TrimSpace(p.Pool), Quantity: p.Quantity}

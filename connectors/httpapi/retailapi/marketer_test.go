@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/report/audience"
 	"anabranch.dev/connectors/wire"
@@ -29,7 +30,7 @@ func openMarketedShop(t *testing.T, groups, shards int) marketedShop {
 	var err error
 	s.APIs[0], err = httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder,
 		Features: retailapi.Features(), Timeout: time.Minute, Tokens: []string{"all"},
-		NamedTokens: []httpapi.Token{{Secret: "of-marketer", Name: "mia", Roles: []httpapi.Role{httpapi.RoleMarketer}}}})
+		NamedTokens: []access.Token{{Secret: "of-marketer", Name: "mia", Roles: []access.Role{access.RoleMarketer}}}})
 	s.Check(err)
 	return marketedShop{s}
 }

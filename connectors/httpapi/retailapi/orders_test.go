@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -22,7 +22,7 @@ func TestPlaceOrder(t *testing.T) {
 	}
 	e := f.Submitted[0]
 	p := e.Payload.Value.(*event.OrderPlaced)
-	if e.ID != "k-1" || e.Source != httpapi.APISource || e.Type != "order.placed" || e.Time == 0 || p.Order != "W-1" {
+	if e.ID != "k-1" || e.Source != backend.APISource || e.Type != "order.placed" || e.Time == 0 || p.Order != "W-1" {
 		t.Errorf("submitted = %+v, %+v", e, p)
 	}
 	if len(p.Customer) != 1 || strings.Contains(p.Customer[0].Value, "138") {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 )
 
 const (
@@ -18,13 +18,13 @@ const (
 	solved      = "{'outcome':'solved'}"
 )
 
-func listServiceTokens() []httpapi.Token {
-	agent := []httpapi.Role{"agent"}
-	return []httpapi.Token{
+func listServiceTokens() []access.Token {
+	agent := []access.Role{"agent"}
+	return []access.Token{
 		{Secret: "secret-" + ann, Name: ann, Roles: agent, Staff: ann},
 		{Secret: "secret-" + bob, Name: bob, Roles: agent, Staff: bob},
 		{Secret: "secret-" + nameless, Name: nameless, Roles: agent},
-		{Secret: "secret-" + boss, Name: boss, Roles: []httpapi.Role{"supervisor"}},
+		{Secret: "secret-" + boss, Name: boss, Roles: []access.Role{"supervisor"}},
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
@@ -91,7 +92,7 @@ func (s *Shop) StartNodes() {
 	for i, n := range c.Nodes {
 		s.APIs[i], err = httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder,
 			Features: s.program.Features, Timeout: time.Minute, Tokens: []string{"all"},
-			NamedTokens: []httpapi.Token{{Secret: "of-B", Roles: []httpapi.Role{httpapi.RoleStock, httpapi.RoleOrders, httpapi.RoleAct}, Locations: []string{"B"}}},
+			NamedTokens: []access.Token{{Secret: "of-B", Roles: []access.Role{access.RoleStock, access.RoleOrders, access.RoleAct}, Locations: []string{"B"}}},
 			Audit: func(_ context.Context, _, _ string, customers []string) error {
 				s.Audited = append(s.Audited, customers...)
 				return nil

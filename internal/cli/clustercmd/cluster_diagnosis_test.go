@@ -5,23 +5,23 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 )
 
 // healthyThree is a cluster of three that is well.
 func healthyThree() clusterStatus {
-	member := func(id, role string) httpapi.NodeBody {
-		return httpapi.NodeBody{Node: id, Peer: id + ":8471", Ready: true, Groups: []httpapi.GroupBody{
+	member := func(id, role string) clusterapi.NodeBody {
+		return clusterapi.NodeBody{Node: id, Peer: id + ":8471", Ready: true, Groups: []clusterapi.GroupBody{
 			{Replica: id + ".1", Leader: "n1", Role: role, Term: 2, Voters: 3, Delivery: "waiting: not leader"}}}
 	}
-	s := clusterStatus{ClusterBody: httpapi.ClusterBody{Node: "n2", Ready: true, Nodes: []httpapi.NodeBody{member("n1", "leader"), member("n2", "follower"), member("n3", "follower")}}}
+	s := clusterStatus{ClusterBody: clusterapi.ClusterBody{Node: "n2", Ready: true, Nodes: []clusterapi.NodeBody{member("n1", "leader"), member("n2", "follower"), member("n3", "follower")}}}
 	s.Nodes[0].Groups[0].Delivery = "ready"
 	return s
 }
 
 func (s *clusterStatus) lose(i int) {
 	n := &s.Nodes[i]
-	*n = httpapi.NodeBody{Node: n.Node, Peer: n.Peer, Unreachable: "connection refused"}
+	*n = clusterapi.NodeBody{Node: n.Node, Peer: n.Peer, Unreachable: "connection refused"}
 }
 
 // What stands above the tables in the situations that wake people up.
@@ -55,27 +55,27 @@ func TestVerdict(t *testing.T) {
 			for i := range s.Nodes {
 				n := &s.Nodes[i]
 				n.Ready, n.NotReady = false, "group 0 is being opened"
-				n.Groups = []httpapi.GroupBody{{Role: "joining", Damaged: "being opened"}, {Group: 1, Role: "stopped"}}
+				n.Groups = []clusterapi.GroupBody{{Role: "joining", Damaged: "being opened"}, {Group: 1, Role: "stopped"}}
 			}
 		}, `1. nodes n1, n2, n3 are starting, so groups 0, 1 have no leader: nothing is decided
    -> wait, and restart nothing: a node reads its log before it votes
 `},
 		{"one refusal in two groups, with a backlog", func(s *clusterStatus) {
-			s.Nodes[0].Groups[0].CatchingUp = &httpapi.CatchUpBody{Records: 5}
-			s.Nodes[0].Alarms = []httpapi.AlarmBody{{Code: "delivery_refused", Message: "group 0: x refuses 3 records", Action: "do"}}
-			s.Nodes[1].Alarms = []httpapi.AlarmBody{{Code: "delivery_refused", Message: "group 1: x refuses 4 records", Action: "do"}}
+			s.Nodes[0].Groups[0].CatchingUp = &clusterapi.CatchUpBody{Records: 5}
+			s.Nodes[0].Alarms = []clusterapi.AlarmBody{{Code: "delivery_refused", Message: "group 0: x refuses 3 records", Action: "do"}}
+			s.Nodes[1].Alarms = []clusterapi.AlarmBody{{Code: "delivery_refused", Message: "group 1: x refuses 4 records", Action: "do"}}
 		}, `1. nodes n1, n2: groups 0, 1: x refuses 3 records
    -> do
 `},
 		{"a wrong password for Kafka", func(s *clusterStatus) {
-			s.Nodes[0].Alarms = []httpapi.AlarmBody{{Code: "delivery_refused", Message: "group 0: SASL_AUTHENTICATION_FAILED"}}
-			s.Inputs = []httpapi.InputBody{{Name: "retail.sales", State: "waiting: no answer for 10s"}}
+			s.Nodes[0].Alarms = []clusterapi.AlarmBody{{Code: "delivery_refused", Message: "group 0: SASL_AUTHENTICATION_FAILED"}}
+			s.Inputs = []clusterapi.InputBody{{Name: "retail.sales", State: "waiting: no answer for 10s"}}
 		}, `1. signing in to Kafka fails: SASL_AUTHENTICATION_FAILED; not read: retail.sales
    -> check kafka.sasl and kafka.tls on n1 against the brokers; a renewed password file or client certificate needs no restart
 `},
 		{"catching up", func(s *clusterStatus) {
 			g := &s.Nodes[0].Groups[0]
-			g.CatchingUp = &httpapi.CatchUpBody{Reached: now.Add(-time.Hour), Records: 70000, EstimateSeconds: 95}
+			g.CatchingUp = &clusterapi.CatchUpBody{Reached: now.Add(-time.Hour), Records: 70000, EstimateSeconds: 95}
 			g.OutboxRecords, g.OutboxOldest = 9, now.Add(-time.Hour)
 		}, `1. the cluster is catching up: it has reached 2026-06-01T02:00:00Z, 1h0m0s ago; 70000 records are left, for about 1m35s
    -> wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/operate/on-call.md, Catching up
@@ -95,15 +95,15 @@ func TestVerdict(t *testing.T) {
 		{"kafka away", func(s *clusterStatus) {
 			g := &s.Nodes[0].Groups[0]
 			g.Delivery, g.OutboxRecords, g.OutboxOldest = "waiting: broker not available", 41, now.Add(-time.Minute)
-			s.Inputs = append(s.Inputs, httpapi.InputBody{Name: "retail.sales", State: "waiting: dial: refused"},
-				httpapi.InputBody{Name: "retail.sales", Partition: 1, State: "waiting: dial: refused"},
-				httpapi.InputBody{Name: "retail.stock", State: "waiting: dial: refused"})
+			s.Inputs = append(s.Inputs, clusterapi.InputBody{Name: "retail.sales", State: "waiting: dial: refused"},
+				clusterapi.InputBody{Name: "retail.sales", Partition: 1, State: "waiting: dial: refused"},
+				clusterapi.InputBody{Name: "retail.stock", State: "waiting: dial: refused"})
 		}, `1. Kafka does not serve the cluster: broker not available; group 0: 41 decided records wait for Kafka, the oldest from 2026-06-01T02:59:00Z; not read: retail.sales, retail.stock
    -> look at the brokers, and at the way from n1 to them; decisions are kept, and all goes on by itself when Kafka is back: do not restart nodes
 `},
 		{"delivery stopped, and a gap", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].Delivery = "stopped: topic denies access"
-			s.Inputs = append(s.Inputs, httpapi.InputBody{Name: "retail.sales", State: "stopped: retention: offsets 100-250 are gone"})
+			s.Inputs = append(s.Inputs, clusterapi.InputBody{Name: "retail.sales", State: "stopped: retention: offsets 100-250 are gone"})
 		}, `1. group 0: 0 decided records wait for Kafka, and it is not tried again: topic denies access
    -> mend that, then have it begin anew: anabranch cluster transfer 0, or restart the leading node
 2. not read: retail.sales, stopped: retention: offsets 100-250 are gone
@@ -111,7 +111,7 @@ func TestVerdict(t *testing.T) {
 `},
 		{"delivery refused", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].Delivery = "refused: no right to Write topic x"
-			s.Nodes[0].Alarms = []httpapi.AlarmBody{{Message: "group 0: nothing is delivered: no right to Write topic x", Action: "grant the right"}}
+			s.Nodes[0].Alarms = []clusterapi.AlarmBody{{Message: "group 0: nothing is delivered: no right to Write topic x", Action: "grant the right"}}
 		}, `1. node n1: group 0: nothing is delivered: no right to Write topic x
    -> grant the right
 `},
@@ -170,7 +170,7 @@ func TestVerdict(t *testing.T) {
 }
 
 func TestClockOfAskedNodeIsOff(t *testing.T) {
-	s := clusterStatus{ClusterBody: httpapi.ClusterBody{Node: "n1", Nodes: []httpapi.NodeBody{
+	s := clusterStatus{ClusterBody: clusterapi.ClusterBody{Node: "n1", Nodes: []clusterapi.NodeBody{
 		{Node: "n1", Ready: true}, {Node: "n2", Ready: true, ClockAheadUS: -9e6}, {Node: "n3", Ready: true, ClockAheadUS: -9e6 - 1}}}}
 	if list := s.FindProblems(time.Now()); len(list) != 1 || list[0].Message != "node n1: its clock is 9s off that of n2" {
 		t.Errorf("troubles = %v; want n1 alone blamed", list)
@@ -178,7 +178,7 @@ func TestClockOfAskedNodeIsOff(t *testing.T) {
 }
 
 func TestLeaderThatDoesNotServeIsTrouble(t *testing.T) {
-	s := clusterStatus{ClusterBody: httpapi.ClusterBody{Node: "n1", Nodes: []httpapi.NodeBody{{Node: "n1", NotReady: "group 0 has no leader", Groups: []httpapi.GroupBody{{Role: "leader"}}}}}}
+	s := clusterStatus{ClusterBody: clusterapi.ClusterBody{Node: "n1", Nodes: []clusterapi.NodeBody{{Node: "n1", NotReady: "group 0 has no leader", Groups: []clusterapi.GroupBody{{Role: "leader"}}}}}}
 	if got := s.formatDiagnosis(time.Now()); !strings.Contains(got, "n1 is not ready") {
 		t.Errorf("verdict = %s; want the node named as not ready", got)
 	}

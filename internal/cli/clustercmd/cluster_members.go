@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -67,7 +67,7 @@ the replicas, one at a time. 'cluster status' shows how far they are.`,
 			}
 			// The new node may be there to replace one that is dead.
 			living := *s
-			living.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(other httpapi.NodeBody) bool { return other.Unreachable != "" && other.Node != n.Node })
+			living.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(other clusterapi.NodeBody) bool { return other.Unreachable != "" && other.Node != n.Node })
 			return living.explainNotReady()
 		})
 		if err != nil {

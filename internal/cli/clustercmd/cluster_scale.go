@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -152,7 +152,7 @@ func (sc *scaling) removeNext(ctx context.Context, s *clusterStatus) (string, er
 			return "draining " + n.Node, sc.requestChange(ctx, "drain", map[string]any{"node": n.Node})
 		}
 	}
-	if l := s.Layout; l != nil && l.Move != nil && l.Move.Waiting != "" && !sc.isSurplus(httpapi.NodeBody{Node: l.Move.To}) {
+	if l := s.Layout; l != nil && l.Move != nil && l.Move.Waiting != "" && !sc.isSurplus(clusterapi.NodeBody{Node: l.Move.To}) {
 		return "", errors.New(l.Move.Waiting)
 	}
 	for _, n := range s.Nodes {
@@ -173,7 +173,7 @@ func (sc *scaling) removeNext(ctx context.Context, s *clusterStatus) (string, er
 
 // checkRemaining returns why the nodes that stay can't take over.
 func (sc *scaling) checkRemaining(s *clusterStatus) error {
-	if sc.isSurplus(httpapi.NodeBody{Node: s.Node}) {
+	if sc.isSurplus(clusterapi.NodeBody{Node: s.Node}) {
 		return fmt.Errorf("%w through node %s, which is to go: ask another one, with --addr", errCannotScale, s.Node)
 	}
 	staying := slices.DeleteFunc(slices.Clone(s.Nodes), sc.isSurplus)
@@ -203,7 +203,7 @@ func (sc *scaling) maySurplusRun(ctx context.Context, lookUp func(context.Contex
 	return false
 }
 
-func (sc *scaling) isSurplus(n httpapi.NodeBody) bool {
+func (sc *scaling) isSurplus(n clusterapi.NodeBody) bool {
 	suffix, named := strings.CutPrefix(n.Node, sc.name+"-")
 	i, err := strconv.Atoi(suffix)
 	return named && err == nil && i >= sc.count

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
@@ -70,7 +70,7 @@ func (s *clusterStatus) sumUpFindings() error {
 // isFailing reports whether the member makes the command exit with 3. Scripts ask for the
 // status before init and while a node is down or catching up, so those do not. Every new leader
 // catches up with reference data.
-func isFailing(n httpapi.NodeBody) bool {
+func isFailing(n clusterapi.NodeBody) bool {
 	catchingUp := strings.Contains(n.NotReady, " is catching up") || strings.HasSuffix(n.NotReady, "refer to are being read")
 	return !n.Ready && n.Unreachable == "" && !strings.HasPrefix(n.NotReady, "waiting for cluster init") && !catchingUp
 }
@@ -148,7 +148,7 @@ func (s *clusterStatus) describeMoves() string {
 
 func nodeTable(s clusterStatus) *ui.Table {
 	columns := []string{"NODE", "READY", ">CLOCK", "VERSION", ">LEVEL", "API", "PEERS"}
-	if slices.ContainsFunc(s.Nodes, func(n httpapi.NodeBody) bool { return n.Zone != "" }) {
+	if slices.ContainsFunc(s.Nodes, func(n clusterapi.NodeBody) bool { return n.Zone != "" }) {
 		columns = append(columns, "ZONE")
 	}
 	t := ui.NewTable(columns...)
@@ -177,7 +177,7 @@ func replicaTable(s clusterStatus) *ui.Table {
 	commit := s.CommitIndexes()
 	type replica struct {
 		node string
-		httpapi.GroupBody
+		clusterapi.GroupBody
 	}
 	var list []replica
 	for _, n := range s.Nodes {
@@ -222,19 +222,19 @@ func (s *clusterStatus) fetchInputsFromLeaders(ctx context.Context, c *api.Clien
 		return
 	}
 	for _, n := range s.Nodes {
-		leads := slices.ContainsFunc(n.Groups, func(g httpapi.GroupBody) bool { return g.Role == "leader" })
+		leads := slices.ContainsFunc(n.Groups, func(g clusterapi.GroupBody) bool { return g.Role == "leader" })
 		if n.Node == s.Node || !leads {
 			continue
 		}
 		theirs, err := fetchInputs(ctx, c, n.HTTP)
 		if err != nil {
-			s.readerProblems = append(s.readerProblems, httpapi.Finding{Message: fmt.Sprintf("how node %s gets on with the inputs that it reads is not known: %v", n.Node, err),
+			s.readerProblems = append(s.readerProblems, clusterapi.Finding{Message: fmt.Sprintf("how node %s gets on with the inputs that it reads is not known: %v", n.Node, err),
 				Action: "ask that node itself, with --addr"})
 			continue
 		}
 		for i := range s.Inputs {
 			in := &s.Inputs[i]
-			j := slices.IndexFunc(theirs, func(t httpapi.InputBody) bool { return t.Name == in.Name && t.Partition == in.Partition })
+			j := slices.IndexFunc(theirs, func(t clusterapi.InputBody) bool { return t.Name == in.Name && t.Partition == in.Partition })
 			if j >= 0 && in.End < 0 && theirs[j].State != "waiting" && !strings.HasPrefix(theirs[j].State, "read by ") {
 				*in = theirs[j]
 			}
@@ -244,7 +244,7 @@ func (s *clusterStatus) fetchInputsFromLeaders(ctx context.Context, c *api.Clien
 
 const inputsTimeout = 3 * time.Second
 
-func fetchInputs(ctx context.Context, c *api.Client, addr string) ([]httpapi.InputBody, error) {
+func fetchInputs(ctx context.Context, c *api.Client, addr string) ([]clusterapi.InputBody, error) {
 	ctx, cancel := context.WithTimeout(ctx, inputsTimeout)
 	defer cancel()
 	s, _, err := fetchStatus(ctx, c.ForNode(addr))

@@ -7,15 +7,15 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 )
 
 // clusterStatus is what the cluster commands and verify read of GET /v1/cluster.
 type clusterStatus struct {
-	httpapi.ClusterBody
+	clusterapi.ClusterBody
 
-	readerProblems []httpapi.Finding // leaders that could not be asked about their inputs
+	readerProblems []clusterapi.Finding // leaders that could not be asked about their inputs
 }
 
 func fetchStatus(ctx context.Context, c *api.Client) (clusterStatus, []byte, error) {
@@ -57,8 +57,8 @@ func (s *clusterStatus) explainNotReady() string {
 }
 
 // findNode returns nil if no member has the id.
-func (s *clusterStatus) findNode(id string) *httpapi.NodeBody {
-	if i := slices.IndexFunc(s.Nodes, func(n httpapi.NodeBody) bool { return n.Node == id }); i >= 0 {
+func (s *clusterStatus) findNode(id string) *clusterapi.NodeBody {
+	if i := slices.IndexFunc(s.Nodes, func(n clusterapi.NodeBody) bool { return n.Node == id }); i >= 0 {
 		return &s.Nodes[i]
 	}
 	return nil

@@ -3,12 +3,12 @@ package clustercmd
 import (
 	"testing"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 )
 
 func TestSilentNodeIsNamed(t *testing.T) {
 	for id, name := range map[string]string{"n2": "n2", "": "host:8471"} {
-		s := clusterStatus{ClusterBody: httpapi.ClusterBody{Nodes: []httpapi.NodeBody{{Node: id, Peer: "host:8471", Unreachable: "refused"}}}}
+		s := clusterStatus{ClusterBody: clusterapi.ClusterBody{Nodes: []clusterapi.NodeBody{{Node: id, Peer: "host:8471", Unreachable: "refused"}}}}
 		if got, want := s.explainNotReady(), "node "+name+" does not answer: refused"; got != want {
 			t.Errorf("explainNotReady = %q; want %q", got, want)
 		}

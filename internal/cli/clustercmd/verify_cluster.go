@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/engine/verify"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
@@ -121,13 +121,15 @@ func inspectCluster(ctx context.Context, c *api.Client) (*clusterReport, error) 
 // reachableNode is a node that answers at its own address, or through the queried node.
 type reachableNode struct {
 	name   string
-	client *api.Client         // nil if it answers only through the queried node
-	groups []httpapi.GroupBody // its own replicas
+	client *api.Client            // nil if it answers only through the queried node
+	groups []clusterapi.GroupBody // its own replicas
 }
 
 // votesIn reports whether the node has a replica of a group that has caught up once.
 func (n reachableNode) votesIn(group int) bool {
-	return slices.ContainsFunc(n.groups, func(g httpapi.GroupBody) bool { return g.Group == group && g.Role != "joining" && g.Role != "damaged" })
+	return slices.ContainsFunc(n.groups, func(g clusterapi.GroupBody) bool {
+		return g.Group == group && g.Role != "joining" && g.Role != "damaged"
+	})
 }
 
 // checkReadiness blames a node only for what is wrong with it. A cause that lies elsewhere is reported once.

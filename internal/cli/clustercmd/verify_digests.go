@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/engine/verify"
 	"anabranch.dev/internal/cli/api"
 )
@@ -57,8 +57,8 @@ func (r *clusterReport) noteUncompared(nodes []reachableNode) {
 type nodeDigests struct {
 	node  string
 	index uint64
-	sum   string              // of all shards
-	list  []httpapi.ShardBody // per shard
+	sum   string                 // of all shards
+	list  []clusterapi.ShardBody // per shard
 }
 
 // compareCheckpoints compares the newest checkpoint that all nodes have, and reports
@@ -93,23 +93,23 @@ func (r *clusterReport) compareCheckpoints(group int, nodes []reachableNode) boo
 }
 
 // fetchDigests queries all nodes at once, and returns their digests by node name.
-func fetchDigests(ctx context.Context, nodes []reachableNode) map[string][]httpapi.ShardBody {
+func fetchDigests(ctx context.Context, nodes []reachableNode) map[string][]clusterapi.ShardBody {
 	var mu sync.Mutex // guards answers
-	answers := map[string][]httpapi.ShardBody{}
+	answers := map[string][]clusterapi.ShardBody{}
 	var wg sync.WaitGroup
 	for _, n := range nodes {
 		if n.client == nil {
 			continue
 		}
 		wg.Go(func() {
-			a, _, err := api.Call[struct{ Shards []httpapi.ShardBody }](ctx, n.client, api.Get(nil, "shards"))
+			a, _, err := api.Call[struct{ Shards []clusterapi.ShardBody }](ctx, n.client, api.Get(nil, "shards"))
 			if err != nil {
 				return // checkNodes reports nodes that do not answer
 			}
 			mu.Lock()
 			defer mu.Unlock()
 			// For the other groups it has asked their leaders.
-			answers[n.name] = slices.DeleteFunc(a.Shards, func(s httpapi.ShardBody) bool { return !n.votesIn(s.Group) })
+			answers[n.name] = slices.DeleteFunc(a.Shards, func(s clusterapi.ShardBody) bool { return !n.votesIn(s.Group) })
 		})
 	}
 	wg.Wait()
@@ -117,15 +117,15 @@ func fetchDigests(ctx context.Context, nodes []reachableNode) map[string][]httpa
 }
 
 // groupDigests arranges the answers by group, each sorted by node name.
-func groupDigests(answers map[string][]httpapi.ShardBody) map[int][]nodeDigests {
+func groupDigests(answers map[string][]clusterapi.ShardBody) map[int][]nodeDigests {
 	groups := map[int][]nodeDigests{}
 	for node, list := range answers {
-		slices.SortFunc(list, func(a, b httpapi.ShardBody) int {
+		slices.SortFunc(list, func(a, b clusterapi.ShardBody) int {
 			return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Shard, b.Shard))
 		})
 		for len(list) > 0 {
 			group := list[0].Group
-			end := slices.IndexFunc(list, func(d httpapi.ShardBody) bool { return d.Group != group })
+			end := slices.IndexFunc(list, func(d clusterapi.ShardBody) bool { return d.Group != group })
 			if end < 0 {
 				end = len(list)
 			}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -59,7 +59,7 @@ for an identifier that was unknown. See docs/operate/privacy.md.`,
 		if isKeyRotated(cmd.Context(), c) {
 			ui.Printf(cmd.ErrOrStderr(), "the pseudonym key was rotated, and links hold within one version of it: erase each other identifier of theirs too\n")
 		}
-		before, _, err := api.Call[httpapi.ErasuresBody](cmd.Context(), c, api.Get(nil, "erasures"))
+		before, _, err := api.Call[clusterapi.ErasuresBody](cmd.Context(), c, api.Get(nil, "erasures"))
 		if err != nil {
 			return err
 		}
@@ -104,13 +104,13 @@ func submitErasure(ctx context.Context, c *api.Client, out *ui.Output, body any)
 
 // awaitSweep asks all replicas to sweep their files and prints their progress, until each
 // has finished an erasure newer than the one in before.
-func awaitSweep(ctx context.Context, w io.Writer, c *api.Client, before httpapi.ErasuresBody) error {
+func awaitSweep(ctx context.Context, w io.Writer, c *api.Client, before clusterapi.ErasuresBody) error {
 	last, printed := map[string]uint64{}, map[string]string{}
 	for _, r := range before.Replicas {
 		last[fmt.Sprintf("%s, group %d", r.Node, r.Group)] = r.Entry
 	}
 	for {
-		now, _, err := api.Call[httpapi.ErasuresBody](ctx, c, api.Post(nil, "erasures"))
+		now, _, err := api.Call[clusterapi.ErasuresBody](ctx, c, api.Post(nil, "erasures"))
 		if err != nil {
 			return err
 		}

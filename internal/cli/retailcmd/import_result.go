@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/importfile"
 )
@@ -21,7 +21,7 @@ type importResult struct {
 	Notes     []string             `json:"notes"`
 	Doubts    []*importfile.Doubt  `json:"doubts,omitempty"`
 	Preview   *importfile.Preview  `json:"preview"`
-	Off       []httpapi.FeatureOff `json:"off,omitempty"`
+	Off       []route.FeatureOff   `json:"off,omitempty"`
 }
 
 type importCount struct {

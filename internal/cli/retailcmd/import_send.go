@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
@@ -88,7 +88,7 @@ func (r *importRun) importFiles(ctx context.Context, config *importfile.Config, 
 // listWeighed returns the decimals of the cluster's weighed products.
 func (r *importRun) listWeighed(ctx context.Context) (map[string]int64, error) {
 	// A wrong address is reported at once, and not after the patience for a restart.
-	if _, _, err := api.Call[httpapi.ClusterBody](ctx, r.client, api.Get(nil, "cluster")); err != nil {
+	if _, _, err := api.Call[clusterapi.ClusterBody](ctx, r.client, api.Get(nil, "cluster")); err != nil {
 		return nil, err
 	}
 	all := map[string]int64{}
@@ -143,7 +143,7 @@ func (r *importRun) importRows(ctx context.Context) error {
 }
 
 func (r *importRun) checkCluster(ctx context.Context) error {
-	status, _, err := api.Call[httpapi.ClusterBody](ctx, r.client, api.Get(nil, "cluster"))
+	status, _, err := api.Call[clusterapi.ClusterBody](ctx, r.client, api.Get(nil, "cluster"))
 	switch {
 	case err != nil:
 		return err
@@ -304,7 +304,7 @@ func (r *importRun) awaitGroups(ctx context.Context) error {
 				return err
 			}
 		}
-		status, err := callPatiently[httpapi.ClusterBody](ctx, r, api.Get(nil, "cluster"))
+		status, err := callPatiently[clusterapi.ClusterBody](ctx, r, api.Get(nil, "cluster"))
 		if err != nil {
 			return err
 		}

@@ -3,14 +3,13 @@ package runcmd
 import (
 	"context"
 
-	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
 )
 
 // openAudit returns what records a node's reads of customers, or nil without a topic.
-func (c *closers) openAudit(cfg kafka.Config, topic, node string) (httpapi.AuditFunc, error) {
+func (c *closers) openAudit(cfg kafka.Config, topic, node string) (access.AuditFunc, error) {
 	if topic == "" {
 		return nil, nil
 	}

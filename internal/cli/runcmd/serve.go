@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
@@ -39,7 +40,7 @@ type server struct {
 	admin     *kafka.Admin
 	node      *assembly.Node
 
-	audit       httpapi.AuditFunc
+	audit       access.AuditFunc
 	credentials apiCredentials
 	hosts       []string // host names that the API answers to
 	warnings    []string // about ports that are open to the network

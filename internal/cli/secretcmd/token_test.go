@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/cli/tokenfile"
 	"anabranch.dev/internal/cli/ui"
 )
 
-func readTokens(t *testing.T, path string) ([]httpapi.Token, error) {
+func readTokens(t *testing.T, path string) ([]access.Token, error) {
 	return tokenfile.Parse(path, clitest.ReadSecretFiles(t, filepath.Dir(path))[filepath.Base(path)])
 }
 
@@ -33,8 +33,8 @@ func TestTokenCreate(t *testing.T) {
 			want = nil
 		}
 		want = append(want, strings.TrimSpace(out))
-		if got, err := readTokens(t, args[0]); err != nil || !slices.EqualFunc(got, want, func(t httpapi.Token, secret string) bool {
-			return reflect.DeepEqual(t, httpapi.Token{Secret: secret, Roles: httpapi.ListRoles()})
+		if got, err := readTokens(t, args[0]); err != nil || !slices.EqualFunc(got, want, func(t access.Token, secret string) bool {
+			return reflect.DeepEqual(t, access.Token{Secret: secret, Roles: access.ListRoles()})
 		}) {
 			t.Errorf("%s holds %v, %v; want %v", args[0], got, err, want)
 		}
@@ -58,7 +58,7 @@ func TestTokenCreateWithRights(t *testing.T) {
 		}
 	}
 	_, out, _ := run(t, "token", "create", path, "--name=till-7", "--roles=stock,orders", "--locations=Old Town", "--locations=三里屯")
-	want := []httpapi.Token{{Secret: strings.TrimSpace(out), Name: "till-7", Roles: []httpapi.Role{"stock", "orders"}, Locations: []string{"Old Town", "三里屯"}}}
+	want := []access.Token{{Secret: strings.TrimSpace(out), Name: "till-7", Roles: []access.Role{"stock", "orders"}, Locations: []string{"Old Town", "三里屯"}}}
 	if got, err := readTokens(t, path); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("Read = %v, %v; want %v", got, err, want)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/engine/backup"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/nodeconfig"
@@ -121,7 +121,7 @@ func retryWhileUnavailable[T any](ctx context.Context, call func(context.Context
 }
 
 func (s *snapshotClient) fetchDescription(ctx context.Context, r api.Request) (connectors.Snapshot, error) {
-	got, _, err := api.Call[httpapi.SnapshotBody](ctx, s.client, r)
+	got, _, err := api.Call[clusterapi.SnapshotBody](ctx, s.client, r)
 	if err != nil {
 		return connectors.Snapshot{}, err
 	}

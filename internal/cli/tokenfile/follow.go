@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/internal/reload"
 	"anabranch.dev/internal/secretfile"
@@ -71,6 +70,6 @@ func (f *follower) mayBeCutOff(rest, target string) bool {
 	return strings.TrimSpace(rest) != "" && !slices.Contains(f.lines, rest) && target == f.target
 }
 
-func isRestricted(t httpapi.Token) bool {
-	return t.Locations != nil || t.Brands != nil || !slices.Equal(t.Roles, httpapi.ListRoles())
+func isRestricted(t access.Token) bool {
+	return t.Locations != nil || t.Brands != nil || !slices.Equal(t.Roles, access.ListRoles())
 }

@@ -20,7 +20,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/internal/secretfile"
 )
 
@@ -55,7 +55,7 @@ const minTokenLength = 16
 var errNoToken = errors.New("holds no token")
 
 // Parse reads one token per line; # starts a comment. path names the text in errors.
-func Parse(path, text string) (tokens []httpapi.Token, err error) {
+func Parse(path, text string) (tokens []access.Token, err error) {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
@@ -63,7 +63,7 @@ func Parse(path, text string) (tokens []httpapi.Token, err error) {
 			continue
 		}
 		token, err := ParseLine(line)
-		earlier := slices.IndexFunc(tokens, func(t httpapi.Token) bool { return t.Secret == token.Secret })
+		earlier := slices.IndexFunc(tokens, func(t access.Token) bool { return t.Secret == token.Secret })
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("%s:%d: %w", path, number, err)
@@ -84,9 +84,9 @@ var tokenSetting = regexp.MustCompile(`^(name|roles?|locations?|brands?|staff)=`
 
 // ParseLine reads a line such as "TOKEN name=till-7 roles=stock,orders locations=riverside". Its errors quote
 // nothing, since any word may be a secret.
-func ParseLine(line string) (_ httpapi.Token, err error) {
+func ParseLine(line string) (_ access.Token, err error) {
 	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
-	t := httpapi.Token{Secret: words[0], Roles: httpapi.ListRoles()}
+	t := access.Token{Secret: words[0], Roles: access.ListRoles()}
 	if tokenSetting.MatchString(t.Secret) {
 		return t, errors.New("settings follow their token on the same line")
 	}
@@ -108,7 +108,7 @@ func ParseLine(line string) (_ httpapi.Token, err error) {
 		case setting == "roles":
 			t.Roles = nil
 			for role := range strings.SplitSeq(value, ",") {
-				t.Roles = append(t.Roles, httpapi.Role(role))
+				t.Roles = append(t.Roles, access.Role(role))
 			}
 		case setting == "locations":
 			t.Locations, err = unescapeNames("location", value)

@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
@@ -23,18 +23,18 @@ import (
 
 // clusterStatus is what replay reads of GET /v1/cluster, to wait for the cluster and to
 // count the outcomes of its events.
-type clusterStatus httpapi.ClusterBody
+type clusterStatus clusterapi.ClusterBody
 
 // isOfTopic reports whether the input belongs to a topic. Older nodes report no topic ids.
-func isOfTopic(in httpapi.InputBody, name, id string) bool {
+func isOfTopic(in clusterapi.InputBody, name, id string) bool {
 	return in.Name == name && in.Partition >= 0 && cmp.Or(in.TopicID, id) == id
 }
 
 // readsTopic reports whether the node reads a topic. A partition that waits for a leader has
 // no topic id, and must not pass for that of an older node.
 func (s *clusterStatus) readsTopic(name, id string) bool {
-	hasIDs := slices.ContainsFunc(s.Inputs, func(in httpapi.InputBody) bool { return in.Name == name && in.TopicID != "" })
-	return slices.ContainsFunc(s.Inputs, func(in httpapi.InputBody) bool { return isOfTopic(in, name, id) && (in.TopicID != "" || !hasIDs) })
+	hasIDs := slices.ContainsFunc(s.Inputs, func(in clusterapi.InputBody) bool { return in.Name == name && in.TopicID != "" })
+	return slices.ContainsFunc(s.Inputs, func(in clusterapi.InputBody) bool { return isOfTopic(in, name, id) && (in.TopicID != "" || !hasIDs) })
 }
 
 func (r *replayRun) fetchStatus(ctx context.Context) (clusterStatus, error) {
@@ -133,13 +133,13 @@ func (s *clusterStatus) findTopicName(alias string) string {
 	return ""
 }
 
-func (s *clusterStatus) findInput(p connectors.PartitionID) httpapi.InputBody {
+func (s *clusterStatus) findInput(p connectors.PartitionID) clusterapi.InputBody {
 	for _, in := range s.Inputs {
 		if isOfTopic(in, p.Topic, p.TopicID) && in.Partition == p.Partition {
 			return in
 		}
 	}
-	return httpapi.InputBody{State: "not open"}
+	return clusterapi.InputBody{State: "not open"}
 }
 
 // countUnread counts the records before ends that are not applied, and says where most are.
@@ -181,11 +181,11 @@ func (s *clusterStatus) replayTime() time.Time {
 	return latest
 }
 
-func (s *clusterStatus) countGroups() int { return (*httpapi.ClusterBody)(s).CountGroups() }
+func (s *clusterStatus) countGroups() int { return (*clusterapi.ClusterBody)(s).CountGroups() }
 
 // listReplicas returns the replicas of all nodes, because the asked one may hold only some groups.
-func (s *clusterStatus) listReplicas() (list []httpapi.GroupBody) {
-	for _, n := range (*httpapi.ClusterBody)(s).ListNodes() {
+func (s *clusterStatus) listReplicas() (list []clusterapi.GroupBody) {
+	for _, n := range (*clusterapi.ClusterBody)(s).ListNodes() {
 		list = append(list, n.Groups...)
 	}
 	return list

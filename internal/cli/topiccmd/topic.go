@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
@@ -37,10 +37,10 @@ the file does not name stay as they are. See docs/guides/existing-topics.md.`,
 		if err != nil {
 			return err
 		}
-		var applied httpapi.TopicsBody
+		var applied clusterapi.TopicsBody
 		for i, t := range topics {
-			settings := httpapi.TopicSettings{Input: t.Input, Start: t.Start, Mapping: json.RawMessage(t.Mapping)}
-			stored, _, err := api.Call[httpapi.TopicBody](cmd.Context(), c, api.Put(settings, "topics", t.Name))
+			settings := clusterapi.TopicSettings{Input: t.Input, Start: t.Start, Mapping: json.RawMessage(t.Mapping)}
+			stored, _, err := api.Call[clusterapi.TopicBody](cmd.Context(), c, api.Put(settings, "topics", t.Name))
 			if err != nil {
 				return fmt.Errorf("%s: %d of %s applied: %w", *file, i, ui.Plural(len(topics), "topic"), err)
 			}
@@ -51,7 +51,7 @@ the file does not name stay as they are. See docs/guides/existing-topics.md.`,
 	return cmd
 }
 
-func printTopics(list *httpapi.TopicsBody, w *ui.Page) {
+func printTopics(list *clusterapi.TopicsBody, w *ui.Page) {
 	if len(list.Topics) == 0 {
 		w.Println("only the topics of the nodes' configuration are read, without mappings")
 		return
@@ -80,11 +80,11 @@ func newTopicGet() *cobra.Command {
 	cmd := &cobra.Command{Use: "get TOPIC", Short: "Show a topic with its mapping, as a file to apply", Example: "  anabranch topic get erp.changes", Args: cobra.ExactArgs(1)}
 	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		list, _, err := api.Call[httpapi.TopicsBody](cmd.Context(), c, api.Get(nil, "topics"))
+		list, _, err := api.Call[clusterapi.TopicsBody](cmd.Context(), c, api.Get(nil, "topics"))
 		if err != nil {
 			return err
 		}
-		i := slices.IndexFunc(list.Topics, func(t httpapi.TopicBody) bool { return t.Topic == args[0] })
+		i := slices.IndexFunc(list.Topics, func(t clusterapi.TopicBody) bool { return t.Topic == args[0] })
 		if i < 0 {
 			return fmt.Errorf("topic %s was not applied; see 'anabranch topic list'", args[0])
 		}

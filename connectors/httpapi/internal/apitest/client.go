@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/problem"
 )
 
 // Call sends one request. headers come in pairs.
@@ -37,7 +37,7 @@ func CallAs(t *testing.T, h http.Handler, token, route, body string) *httptest.R
 // WantProblem fails the test unless an answer is a problem document with this status and code.
 func WantProblem(t *testing.T, status int, h http.Header, body []byte, wantStatus int, wantCode string) {
 	t.Helper()
-	var p httpapi.Problem
+	var p problem.Problem
 	if err := json.Unmarshal(body, &p); err != nil {
 		t.Fatalf("not a problem: %v: %s", err, body)
 	}

@@ -63,14 +63,14 @@ func newDecoder(t *testing.T) *wire.Decoder {
 
 // AddTokens adds a token for each role and "all", and each again as "ROLE@here", limited to that location.
 func AddTokens(c *httpapi.Config) {
-	add := func(name string, roles ...httpapi.Role) {
-		c.NamedTokens = append(c.NamedTokens, httpapi.Token{Secret: "secret-" + name, Name: name, Roles: roles},
-			httpapi.Token{Secret: "secret-" + name + "@here", Name: name + "@here", Roles: roles, Locations: []string{"here"}})
+	add := func(name string, roles ...access.Role) {
+		c.NamedTokens = append(c.NamedTokens, access.Token{Secret: "secret-" + name, Name: name, Roles: roles},
+			access.Token{Secret: "secret-" + name + "@here", Name: name + "@here", Roles: roles, Locations: []string{"here"}})
 	}
 	for _, role := range access.ListKnownRoles() {
 		add(string(role), role)
 	}
-	add("all", httpapi.ListRoles()...)
+	add("all", access.ListRoles()...)
 }
 
 // Serve runs the API on a free port until the test ends.
