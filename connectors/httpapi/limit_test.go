@@ -67,7 +67,7 @@ func serveLimited(t *testing.T, connections, feeds httpapi.Limit) hostListener {
 	ctx, stop := context.WithCancel(context.Background())
 	var server sync.WaitGroup
 	server.Go(func() {
-		if err := httpapi.ServeLimited(ctx, l, h, connections, slog.New(slog.DiscardHandler)); err != nil {
+		if err := httpapi.Serve(ctx, l, h, connections, slog.New(slog.DiscardHandler)); err != nil {
 			t.Error(err)
 		}
 	})

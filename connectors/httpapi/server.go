@@ -16,14 +16,9 @@ import (
 
 // Serve answers requests on the listener until ctx ends, then ends the live
 // feeds, lets requests in flight finish for a short while and cuts off the
-// rest. It closes the listener, and returns nil after an orderly stop. It keeps
-// 16,384 connections at most, and 2,048 per host.
-func Serve(ctx context.Context, l net.Listener, h http.Handler, log *slog.Logger) error {
-	return ServeLimited(ctx, l, h, Limit{}, log)
-}
-
-// ServeLimited is [Serve] with another limit on connections.
-func ServeLimited(ctx context.Context, l net.Listener, h http.Handler, connections Limit, log *slog.Logger) error {
+// rest. It closes the listener, and returns nil after an orderly stop. The zero
+// Limit allows 16,384 connections, and 2,048 per host.
+func Serve(ctx context.Context, l net.Listener, h http.Handler, connections Limit, log *slog.Logger) error {
 	limited := &limitedListener{Listener: l, quota: newQuota(connections, defaultConnections), log: log,
 		logRate: rate.Sometimes{Interval: 30 * time.Second}}
 	requests := context.WithValue(context.WithoutCancel(ctx), shutdownKey{}, ctx.Done())

@@ -81,7 +81,7 @@ func startNear(t *testing.T) *nearCluster {
 		if err != nil {
 			t.Fatal(err)
 		}
-		background(t, "API", func(ctx context.Context) error { return httpapi.ServeLimited(ctx, listeners[i], h, oneHost, quiet) })
+		background(t, "API", func(ctx context.Context) error { return httpapi.Serve(ctx, listeners[i], h, oneHost, quiet) })
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), process.Timeout)
 	defer cancel()

@@ -120,7 +120,7 @@ func TestReportOutlivesItsRequest(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	served := make(chan error, 1)
-	go func() { served <- httpapi.Serve(ctx, l, h, slog.New(slog.DiscardHandler)) }()
+	go func() { served <- httpapi.Serve(ctx, l, h, httpapi.Limit{}, slog.New(slog.DiscardHandler)) }()
 	var body retailapi.ReportBody
 	ask := func(run string) int {
 		resp, err := http.Get("http://" + l.Addr().String() + "/v1/reports/anonymous-orders?run=" + run)

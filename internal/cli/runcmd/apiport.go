@@ -24,7 +24,7 @@ func (c *closers) startAPIPort(l net.Listener, connections httpapi.Limit, log *s
 	p := &apiPort{Startup: httpapi.NewStartup(), stop: stop, stopped: make(chan struct{})}
 	go func() {
 		defer close(p.stopped)
-		p.err = httpapi.ServeLimited(ctx, l, p.Startup, connections, log)
+		p.err = httpapi.Serve(ctx, l, p.Startup, connections, log)
 	}()
 	c.deferClose(func() error {
 		p.stop()

@@ -82,7 +82,7 @@ func Serve(t *testing.T, h http.Handler) (address string, stop func() error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	go func() { done <- httpapi.Serve(ctx, l, h, slog.New(slog.DiscardHandler)) }()
+	go func() { done <- httpapi.Serve(ctx, l, h, httpapi.Limit{}, slog.New(slog.DiscardHandler)) }()
 	stopped := false
 	stop = func() error {
 		if stopped {
