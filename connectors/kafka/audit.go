@@ -64,14 +64,9 @@ func NewAuditor(cfg Config, topic, node string) (*Auditor, error) {
 }
 
 // RecordReads writes a record for each customer, and returns once all in-sync replicas have them.
-// token is a token's name. After an error, some records may be written all the same.
-func (a *Auditor) RecordReads(ctx context.Context, token, route string, customers []string) error {
-	return a.RecordAccountReads(ctx, token, "", route, customers)
-}
-
-// RecordAccountReads is [Auditor.RecordReads] with the id that an identity provider has for the reader, if any.
-// Unlike a name, it can't be changed or given to somebody else.
-func (a *Auditor) RecordAccountReads(ctx context.Context, name, subject, route string, customers []string) error {
+// name is a token's name. subject is the id that an identity provider has for the reader, if any; unlike a
+// name, it can't be changed or given to somebody else. After an error, some records may be written all the same.
+func (a *Auditor) RecordReads(ctx context.Context, name, subject, route string, customers []string) error {
 	record := auditRecord{Type: "customer.read", Time: time.Now().UTC(), Node: a.node, Token: name, Subject: subject, Route: route}
 	for chunk := range slices.Chunk(customers, auditChunk) {
 		if err := a.writeChunk(ctx, record, chunk); err != nil {

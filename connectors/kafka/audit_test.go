@@ -15,7 +15,7 @@ func TestAuditorWritesBeforeItReturns(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	if err := a.RecordReads(b.ctx, "crm", "GET /", []string{"early"}); err == nil {
+	if err := a.RecordReads(b.ctx, "crm", "", "GET /", []string{"early"}); err == nil {
 		t.Error("RecordReads without its topic = nil; want an error")
 	}
 	partition := b.topic("audit", 1)[0]
@@ -23,7 +23,7 @@ func TestAuditorWritesBeforeItReturns(t *testing.T) {
 	for i := range customers {
 		customers[i] = strconv.Itoa(i)
 	}
-	if err := a.RecordReads(b.ctx, "crm", "GET /", customers); err != nil {
+	if err := a.RecordReads(b.ctx, "crm", "", "GET /", customers); err != nil {
 		t.Fatal(err)
 	}
 	values, _ := b.readAll(partition, 0)

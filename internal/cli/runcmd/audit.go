@@ -19,7 +19,7 @@ func (c *closers) openAudit(cfg kafka.Config, topic, node string) (access.AuditF
 	}
 	c.deferClose(func() error { auditor.Close(); return nil })
 	return func(ctx context.Context, name, route string, customers []string) error {
-		return auditor.RecordAccountReads(ctx, name, access.CallerOf(ctx).Subject, route, customers)
+		return auditor.RecordReads(ctx, name, access.CallerOf(ctx).Subject, route, customers)
 	}, nil
 }
 
