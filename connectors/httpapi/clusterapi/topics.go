@@ -67,11 +67,7 @@ func newTopicBody(t connectors.Topic) TopicBody {
 func (a *topicAPI) listTopics(ctx context.Context, _ *struct{}) (*route.Response[TopicsBody], error) {
 	return callTopicKeeper(ctx, a, "topics", func(k connectors.TopicKeeper) (TopicsBody, error) {
 		list, err := k.ListTopics(ctx)
-		body := TopicsBody{Topics: []TopicBody{}}
-		for _, t := range list {
-			body.Topics = append(body.Topics, newTopicBody(t))
-		}
-		return body, err
+		return TopicsBody{Topics: route.MapBodies(list, newTopicBody)}, err
 	})
 }
 

@@ -35,7 +35,7 @@ type batchFacts map[rehearsal.Name]rehearsal.Fact
 
 // requireRehearsals refuses a request while some node may not know its questions.
 func (a *importAPI) requireRehearsals() error {
-	if levels, ok := a.cluster.(connectors.LevelReader); ok && levels.ReadLevel() < feature.ImportRehearsal {
+	if !a.stages.HasLevel(feature.ImportRehearsal) {
 		return problem.New(http.StatusConflict, operators.CodeLevelNeeded, "run cluster upgrade first")
 	}
 	return nil

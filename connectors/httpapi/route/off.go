@@ -89,6 +89,6 @@ func (s *Switches) noteOff(ctx huma.Context, next func(huma.Context)) {
 
 // allowOff adds the member off to an operation's answers.
 func (s *Schemas) allowOff(op *huma.Operation) {
-	item := s.registry.Schema(reflect.TypeFor[FeatureOff](), true, "")
+	item := s.DescribeType(reflect.TypeFor[FeatureOff]())
 	s.allowMember(op, "off", &huma.Schema{Type: huma.TypeArray, Items: item, Description: "the features that the route needs, and that are switched off"})
 }

@@ -80,10 +80,7 @@ func (s *Schemas) AllowUnknownNames(op *huma.Operation) {
 func (s *Schemas) allowMember(op *huma.Operation, name string, member *huma.Schema) {
 	for _, response := range op.Responses {
 		for _, content := range response.Content {
-			schema := content.Schema
-			if schema != nil && schema.Ref != "" {
-				schema = s.registry.SchemaFromRef(schema.Ref)
-			}
+			schema := s.resolve(content.Schema)
 			if schema == nil || schema.AdditionalProperties != false || schema.Properties[name] != nil {
 				continue
 			}
