@@ -2,7 +2,6 @@ package retailcmd
 
 import (
 	"crypto/rand"
-	"encoding/json"
 	"strconv"
 	"strings"
 
@@ -84,11 +83,7 @@ func newIntervention(action, short, long, exampleFlags string) *cobra.Command {
 			body.Lines = append(body.Lines, line)
 		}
 		body.ID = rand.Text()
-		doc, err := json.Marshal(body)
-		if err != nil {
-			return err
-		}
-		return printAnswer(cmd.Context(), c, out, api.Post(doc, "orders", args[0], "interventions"), renderOrder)
+		return printAnswer(cmd.Context(), c, out, api.Post(body, "orders", args[0], "interventions"), renderOrder)
 	}
 	return cmd
 }

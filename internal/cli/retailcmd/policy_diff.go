@@ -105,11 +105,8 @@ func flattenFile(stdin io.Reader, file string) (map[string]string, error) {
 
 // flattenPolicy returns the fields that are set, by path. Rules are keyed by name.
 func flattenPolicy(body []byte) (map[string]string, error) {
-	p, fault, err := decodePolicy(body)
-	switch {
-	case err != nil:
-		return nil, err
-	case fault != "":
+	p, fault := decodePolicy(body)
+	if fault != "" {
 		return nil, fmt.Errorf("not a policy: %s", fault)
 	}
 	doc, err := wire.MarshalJSON(p)

@@ -56,9 +56,9 @@ func checkPolicyFile(stdin io.Reader, file string, shadow bool) (body []byte, fa
 	if body, err = readPolicy(stdin, file, shadow); err != nil {
 		return nil, nil, err
 	}
-	p, fault, err := decodePolicy(body)
-	if err != nil || fault != "" {
-		return nil, []string{fault}, err
+	p, fault := decodePolicy(body)
+	if fault != "" {
+		return nil, []string{fault}, nil
 	}
 	unknown, err := findUnknownFields(body)
 	return body, append(unknown, policy.CheckInDetail(p)...), err
@@ -116,16 +116,16 @@ func listFieldTypes(t reflect.Type) map[string]reflect.Type {
 }
 
 // decodePolicy decodes a policy as a node would, or says what is wrong with it.
-func decodePolicy(body []byte) (p *event.PolicyPublished, fault string, err error) {
+func decodePolicy(body []byte) (p *event.PolicyPublished, fault string) {
 	decoder := wire.NewKeylessDecoder(retailwire.Formats()...)
 	e := decoder.Unmarshal(policyType, body)
 	if e.Reject != nil {
 		_, fault := wire.ExplainReject(e.Reject)
-		return nil, fault, nil
+		return nil, fault
 	}
 	p, ok := e.Payload.Value.(*event.PolicyPublished)
 	if !ok {
-		return nil, "type " + e.Type + " is not " + policyType, nil
+		return nil, "type " + e.Type + " is not " + policyType
 	}
-	return p, "", nil
+	return p, ""
 }

@@ -184,9 +184,9 @@ func TestPartialStockPolicyKeepsDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, fault, err := decodePolicy(body)
-	if err != nil || fault != "" {
-		t.Fatal(fault, err)
+	got, fault := decodePolicy(body)
+	if fault != "" {
+		t.Fatal(fault)
 	}
 	want := event.DefaultStockPolicy()
 	want.Shelves.Book, want.Shelves.CountGrace = event.BookCounts, 0
