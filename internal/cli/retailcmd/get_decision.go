@@ -111,10 +111,7 @@ func formatTerms(t event.CostTerms) (text string) {
 	if t.Markdown != 0 {
 		text += " - markdown " + t.Markdown.String()
 	}
-	if text == "" {
-		return ""
-	}
-	return " = " + text
+	return prefixText(" = ", text)
 }
 
 // tabulatePlaces has a column for each term of ALONE, where HANDLING counts once for each unit that a place

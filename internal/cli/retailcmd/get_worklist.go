@@ -42,9 +42,6 @@ func renderWorklist(list *worklist.Worklist, w *ui.Page) {
 // formatEstimate rounds to two places.
 func formatEstimate(amount state.Decimal, currency string) string {
 	const cent = state.One / 100
-	text := ((amount + cent/2) / cent * cent).String()
-	if currency != "" {
-		text += " " + currency
-	}
-	return text
+	rounded := (amount + cent/2) / cent * cent
+	return joinNonEmpty(rounded.String(), " ", currency)
 }

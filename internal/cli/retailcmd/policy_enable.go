@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
@@ -67,11 +68,8 @@ declared under that name stays as it is.`,
 // hasExpectedVersions reports whether the cluster can refuse a policy that would overwrite another's. If its level
 // can't be read, the publication goes unguarded, as it does in earlier releases.
 func hasExpectedVersions(ctx context.Context, c *api.Client) bool {
-	type status struct {
-		Level int `json:"level_in_force"`
-	}
-	s, _, err := api.Call[status](ctx, c, api.Get(nil, "cluster"))
-	return err == nil && s.Level >= feature.ExpectedVersions
+	s, _, err := api.Call[httpapi.ClusterBody](ctx, c, api.Get(nil, "cluster"))
+	return err == nil && s.LevelInForce >= feature.ExpectedVersions
 }
 
 // draftEnabled returns the policy to publish, or nil if it would equal the one in force. It edits the node's JSON,

@@ -99,8 +99,5 @@ func renderShadow(w *ui.Page, s *policyShadow) {
 
 func formatSources(c event.Choice, wanted int64) string {
 	text := fmt.Sprintf("%d of %d", c.Filled, wanted)
-	if len(c.From) > 0 {
-		text += " from " + strings.Join(c.From, ", ")
-	}
-	return text
+	return joinNonEmpty(text, " from ", strings.Join(c.From, ", "))
 }

@@ -149,7 +149,7 @@ func addCustomerRows(t *ui.Table, c *bench.CustomerTimes) {
 	t.AddRow("become known", pace(c.Linked))
 	t.AddRow("regulars click", pace(c.Regulars))
 	t.AddRow("anybody clicks", pace(c.Anybody))
-	t.AddRow("found", fmt.Sprintf("p50 %s, p99 %s, max %s; %d asked for", formatMicros(c.Found.P50), formatMicros(c.Found.P99), formatMicros(c.Found.Max), c.Asked))
+	t.AddRow("found", fmt.Sprintf("%s; %d asked for", formatLatency(c.Found), c.Asked))
 }
 
 func addRFIDRows(t *ui.Table, r *bench.RFIDTimes) {
