@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/signin"
+	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/tokenfile"
 	"anabranch.dev/internal/config"
 	"anabranch.dev/internal/reload"
@@ -123,10 +124,8 @@ func followFiles[T any](ctx context.Context, files *reload.Value[T]) {
 	}
 	for {
 		files.Refresh()
-		select {
-		case <-ctx.Done():
+		if api.Sleep(ctx, time.Second) != nil {
 			return
-		case <-time.After(time.Second):
 		}
 	}
 }

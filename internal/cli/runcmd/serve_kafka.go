@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/cli/api"
 )
 
 const (
@@ -53,9 +54,8 @@ func (s *server) prepareTopics(ctx context.Context) error {
 			return fmt.Errorf("kafka: %w", err)
 		}
 		s.log.Debug("output topics wait for kafka", "err", err) // the node warns of an outage
-		select {
-		case <-ctx.Done():
-		case <-time.After(topicsRetryInterval):
+		if api.Sleep(ctx, topicsRetryInterval) != nil {
+			return nil
 		}
 	}
 }
