@@ -6,32 +6,28 @@ import "context"
 // record, so the order of records can be checked.
 type canceller struct {
 	orders    chan int
-	end       context.CancelFunc
-	done      chan error
-	cancelled map[int]bool // read after done
+	stop      func() error
+	cancelled map[int]bool // read after stop
 }
 
 // One in cancelEach decided orders is cancelled.
 const cancelEach = 10
 
 func (r *moveRun) startCanceller(ctx context.Context) *canceller {
-	working, end := context.WithCancel(ctx)
-	c := &canceller{orders: make(chan int, 1<<12), end: end, done: make(chan error, 1), cancelled: map[int]bool{}}
-	go func() {
+	c := &canceller{orders: make(chan int, 1<<12), cancelled: map[int]bool{}}
+	c.stop = startTask(ctx, func(working context.Context) error {
 		for {
 			select {
 			case <-working.Done():
-				c.done <- nil
-				return
+				return nil
 			case n := <-c.orders:
 				if err := r.stream.produceEvent(ctx, n, r.stream.shop.cancelEvent(n)); err != nil {
-					c.done <- err
-					return
+					return err
 				}
 				c.cancelled[n] = true
 			}
 		}
-	}()
+	})
 	return c
 }
 
@@ -44,11 +40,6 @@ func (c *canceller) sampleOrder(n int) {
 	case c.orders <- n:
 	default:
 	}
-}
-
-func (c *canceller) stop() error {
-	c.end()
-	return <-c.done
 }
 
 // expectedRecords is the number of records that the decision topic must have for an order.

@@ -12,13 +12,6 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// consumer reads an output topic from its start with read_committed isolation.
-type consumer struct {
-	fetcher *kafka.Fetcher
-	cancel  context.CancelFunc
-	done    chan error
-}
-
 // seenDecision is a consumed record of an output topic.
 type seenDecision struct {
 	key   string
@@ -28,7 +21,7 @@ type seenDecision struct {
 
 // startConsumer calls fn, on another goroutine, with the order and arrival time of every
 // decision until stop is called or ctx ends.
-func (t *topics) startConsumer(ctx context.Context, fn func(order int, at time.Time)) (*consumer, error) {
+func (t *topics) startConsumer(ctx context.Context, fn func(order int, at time.Time)) (stop func() error, err error) {
 	return t.consumeTopic(ctx, retail.TopicAllocations, func(d *seenDecision) {
 		if n, ok := orderNumber(d.key); ok {
 			fn(n, d.at)
@@ -37,14 +30,14 @@ func (t *topics) startConsumer(ctx context.Context, fn func(order int, at time.T
 }
 
 // consumeTopic is startConsumer for the records of any output topic.
-func (t *topics) consumeTopic(ctx context.Context, alias string, handle func(*seenDecision)) (*consumer, error) {
+// It reads the topic from its start with read_committed isolation.
+func (t *topics) consumeTopic(ctx context.Context, alias string, handle func(*seenDecision)) (stop func() error, err error) {
 	fetcher, _, err := t.fetchTopic(ctx, alias)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	c := &consumer{fetcher: fetcher, cancel: cancel, done: make(chan error, 1)}
-	go func() {
+	return startTask(ctx, func(ctx context.Context) error {
+		defer fetcher.Close()
 		for ctx.Err() == nil {
 			fetches, err := fetcher.Poll(ctx)
 			now := time.Now()
@@ -53,20 +46,12 @@ func (t *topics) consumeTopic(ctx context.Context, alias string, handle func(*se
 			}
 			for i := range fetches {
 				if err := eachDecision(&fetches[i], now, handle); err != nil {
-					c.done <- err
-					return
+					return err
 				}
 			}
 		}
-		c.done <- nil
-	}()
-	return c, nil
-}
-
-func (c *consumer) stop() error {
-	c.cancel()
-	defer c.fetcher.Close()
-	return <-c.done
+		return nil
+	}), nil
 }
 
 func eachDecision(f *connectors.Fetch, now time.Time, fn func(d *seenDecision)) error {

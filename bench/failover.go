@@ -81,7 +81,7 @@ type failoverRun struct {
 
 // runUnderLoad measures leader changes under load and fills in the report.
 func (r *failoverRun) runUnderLoad(ctx context.Context, times *FailoverTimes, replaceLeader func() error) error {
-	consumer, err := r.topics.startConsumer(ctx, r.visible.recordDecision)
+	stopConsumer, err := r.topics.startConsumer(ctx, r.visible.recordDecision)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (r *failoverRun) runUnderLoad(ctx context.Context, times *FailoverTimes, re
 	if err = errors.Join(err, loadErr); err == nil {
 		err = r.cfg.awaitCount(ctx, r.stream.producedCount(), r.visible.decidedCount)
 	}
-	if err = errors.Join(err, consumer.stop()); err != nil {
+	if err = errors.Join(err, stopConsumer()); err != nil {
 		return err
 	}
 	report := r.report

@@ -53,11 +53,11 @@ func (c *KafkaConfig) Validate() error {
 // measureLatency times the decisions at a consumer, then checks the decision topic.
 func (r *kafkaRun) measureLatency(ctx context.Context, cluster *assembly.Cluster) error {
 	meter := newLatencyMeter(r.cfg.warmupEvents(), r.cfg.totalEvents())
-	consumer, err := r.topics.startConsumer(ctx, meter.recordDecision)
+	stopConsumer, err := r.topics.startConsumer(ctx, meter.recordDecision)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(r.offerOrders(ctx, cluster, meter), consumer.stop()); err != nil {
+	if err := errors.Join(r.offerOrders(ctx, cluster, meter), stopConsumer()); err != nil {
 		return err
 	}
 	meter.fillReport(r.report)

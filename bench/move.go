@@ -117,7 +117,7 @@ func (r *moveRun) readPlacement(ctx context.Context) error {
 // measureMoves moves shards under load and fills in the report.
 func (r *moveRun) measureMoves(ctx context.Context) error {
 	cancelling := r.startCanceller(ctx)
-	consumer, err := r.topics.startConsumer(ctx, func(n int, at time.Time) {
+	stopConsumer, err := r.topics.startConsumer(ctx, func(n int, at time.Time) {
 		if r.meter.recordDecision(n, at) {
 			cancelling.sampleOrder(n)
 		}
@@ -128,7 +128,7 @@ func (r *moveRun) measureMoves(ctx context.Context) error {
 	cpu := cpuSeconds()
 	terms, err := r.servers.sumTerms(ctx, r.cfg.Groups)
 	if err != nil {
-		return errors.Join(err, cancelling.stop(), consumer.stop())
+		return errors.Join(err, cancelling.stop(), stopConsumer())
 	}
 	r.stream.start(ctx)
 	before, during, err := r.runPhases(ctx)
@@ -141,7 +141,7 @@ func (r *moveRun) measureMoves(ctx context.Context) error {
 	if err == nil {
 		err = r.cfg.awaitCount(ctx, len(cancelling.cancelled), func() int { _, n := r.meter.countOrders(); return int(n) })
 	}
-	if err = errors.Join(err, consumer.stop()); err != nil {
+	if err = errors.Join(err, stopConsumer()); err != nil {
 		return err
 	}
 	now, err := r.servers.sumTerms(ctx, r.cfg.Groups)

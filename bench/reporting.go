@@ -73,13 +73,7 @@ func (r *decideRun) startReports(ctx context.Context, into *Report) (stop func()
 		return func() error { return nil }
 	}
 	into.Reports = &ReportTimes{Measure: r.cfg.Measure, Customers: r.cfg.Profiles, during: newHistogram(), between: newHistogram()}
-	ctx, cancel := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- r.repeatReport(ctx, into.Reports) }()
-	return func() error {
-		cancel()
-		return <-ended
-	}
+	return startTask(ctx, func(ctx context.Context) error { return r.repeatReport(ctx, into.Reports) })
 }
 
 func (r *decideRun) repeatReport(ctx context.Context, times *ReportTimes) error {
@@ -97,10 +91,8 @@ func (r *decideRun) repeatReport(ctx context.Context, times *ReportTimes) error 
 		times.Seconds = append(times.Seconds, round3(time.Since(began).Seconds()))
 		times.LastPercent = 0
 		r.meter.phase.Store(times.between)
-		select {
-		case <-ctx.Done():
+		if sleepFor(ctx, time.Since(began)) != nil {
 			return nil
-		case <-time.After(time.Since(began)):
 		}
 	}
 }

@@ -73,16 +73,16 @@ type restartRun struct {
 
 func (r *restartRun) measureRestarts(ctx context.Context, s *servers) error {
 	r.servers = s
-	consumer, err := r.topics.startConsumer(ctx, r.seen.recordDecision)
+	stopConsumer, err := r.topics.startConsumer(ctx, r.seen.recordDecision)
 	if err != nil {
 		return err
 	}
 	for _, step := range []func(ctx context.Context) error{r.fillState, r.restartCleanly, r.restartAfterKill} {
 		if err := step(ctx); err != nil {
-			return errors.Join(err, consumer.stop())
+			return errors.Join(err, stopConsumer())
 		}
 	}
-	if err := errors.Join(r.cfg.awaitCount(ctx, r.stream.producedCount(), r.seen.decidedCount), consumer.stop()); err != nil {
+	if err := errors.Join(r.cfg.awaitCount(ctx, r.stream.producedCount(), r.seen.decidedCount), stopConsumer()); err != nil {
 		return err
 	}
 	r.report.Restart, r.report.Events = &r.times, int64(r.stream.producedCount())

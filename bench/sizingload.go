@@ -106,7 +106,7 @@ func (r *sizingRun) loadFixtures(ctx context.Context) (err error) {
 func (r *sizingRun) timeClicks(ctx context.Context, count int) error {
 	alerts := newAlertTracker(0, 0, "cart.added", r.cfg.warmupEvents(), count)
 	var unreadable error
-	consumer, err := r.topics.consumeTopic(ctx, retail.TopicAlerts, func(d *seenDecision) {
+	stopConsumer, err := r.topics.consumeTopic(ctx, retail.TopicAlerts, func(d *seenDecision) {
 		a, err := readAlert(&connectors.OutRecord{Value: d.value})
 		if err != nil {
 			unreadable = fmt.Errorf("alert %s: %w", d.key, err)
@@ -131,7 +131,7 @@ func (r *sizingRun) timeClicks(ctx context.Context, count int) error {
 	if err == nil {
 		err = r.cfg.awaitCount(ctx, count, alerts.meter.timedCount)
 	}
-	if err := errors.Join(err, consumer.stop()); err != nil {
+	if err := errors.Join(err, stopConsumer()); err != nil {
 		return err
 	}
 	var seen MixTimes

@@ -19,35 +19,30 @@ type orderStream struct {
 
 	next atomic.Int64 // number of the next order
 	load schedule     // since the last start
-	end  context.CancelFunc
-	done chan error
-	busy time.Duration // read after done
+	end  func() error
+	busy time.Duration // read after end
 }
 
 // endless is more orders than any run makes.
 const endless = 1 << 40
 
 func (s *orderStream) start(ctx context.Context) {
-	var offering context.Context
-	offering, s.end = context.WithCancel(ctx)
-	s.done = make(chan error, 1)
 	from := s.producedCount()
 	s.load = schedule{began: time.Now(), rate: s.cfg.Rate}
 	s.load.began = s.load.dueAt(-from) // the next order is due now
-	go func() {
+	s.end = startTask(ctx, func(offering context.Context) error {
 		busy, err := s.load.offerEvents(offering, from, endless, func(_, to int) error { return s.produceUpTo(ctx, to) })
 		s.busy += busy
 		if errors.Is(err, context.Canceled) {
 			err = nil // told to stop
 		}
-		s.done <- err
-	}()
+		return err
+	})
 }
 
 // stop flushes the producer and returns the time spent generating orders.
 func (s *orderStream) stop(ctx context.Context) (time.Duration, error) {
-	s.end()
-	err := <-s.done
+	err := s.end()
 	return s.busy, errors.Join(err, s.producer.Flush(ctx))
 }
 

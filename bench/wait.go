@@ -59,3 +59,14 @@ func (c *Config) awaitCount(ctx context.Context, enough int, count func() int) e
 		return most >= enough || time.Since(grown) > c.idleTimeout, nil
 	})
 }
+
+// startTask runs a task in the background. stop cancels the task's context and waits for its result. Call it once.
+func startTask(ctx context.Context, task func(context.Context) error) (stop func() error) {
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan error, 1)
+	go func() { done <- task(ctx) }()
+	return func() error {
+		cancel()
+		return <-done
+	}
+}
