@@ -87,7 +87,6 @@ type chainRun struct {
 	result     *ChainResult
 	lookupRate float64
 	load       *chainGenerator
-	partitions []*memoryPartition // of each event
 
 	front       *storefront
 	tally       chainTally
@@ -168,12 +167,11 @@ func (r *chainRun) openStores(ctx context.Context) error {
 // generateEvents generates all events and returns a schedule that starts soon afterwards.
 func (r *chainRun) generateEvents() schedule {
 	const each = 20 * time.Microsecond // usually enough to generate one
-	r.partitions = make([]*memoryPartition, 2*r.cfg.totalEvents())
-	s := schedule{rate: 2 * r.cfg.Rate, began: time.Now().Add(time.Duration(len(r.partitions)) * each)}
-	for n := range r.partitions {
+	events := 2 * r.cfg.totalEvents()
+	s := schedule{rate: 2 * r.cfg.Rate, began: time.Now().Add(time.Duration(events) * each)}
+	for n := range events {
 		topic, value := r.load.drawEvent(n, s.dueAt(n))
-		r.partitions[n] = r.partitionOf(topic, int32(n/2)%r.cfg.Partitions)
-		r.partitions[n].addRecord(value)
+		r.scheduleEvent(topic, n/2, value)
 	}
 	s.began = laterOf(s.began, time.Now())
 	return s
@@ -202,22 +200,15 @@ func (r *chainRun) offerLoad(ctx context.Context, report *Report) error {
 	if _, err := fmt.Fprintf(r.progress, "offering %g orders/s and as many other events for %v after a warm-up of %v\n", r.cfg.Rate, r.cfg.Duration, r.cfg.Warmup); err != nil {
 		return err
 	}
-	publish := func(from, to int) error {
-		for _, p := range r.partitions[from:to] {
-			p.publishRecords(1)
-		}
-		r.kafka.wakeFetchers()
-		return nil
-	}
 	warmups := 2 * r.cfg.warmupEvents()
 	r.front.began, r.orders.phaseAt = s.dueAt(warmups), r.front.findPhase
 	r.orders.setSchedule(s.everyNth(2, 0))
-	if _, err := s.offerEvents(ctx, 0, warmups, publish); err != nil {
+	if _, err := s.offerEvents(ctx, 0, warmups, r.publishEvents); err != nil {
 		return err
 	}
 	m, lookedUp := startUsageMeter(r.cluster, r.leaderships.Load()), make(chan error, 1)
 	go func() { lookedUp <- r.front.lookUpInTurns(ctx, r.lookupRate) }()
-	busy, err := s.offerEvents(ctx, warmups, len(r.partitions), publish)
+	busy, err := s.offerEvents(ctx, warmups, len(r.scheduled), r.publishEvents)
 	if err := errors.Join(err, <-lookedUp); err != nil {
 		return err
 	}

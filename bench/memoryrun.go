@@ -27,6 +27,8 @@ type memoryRun struct {
 	leaders  chan string // ids of new leaders
 	progress io.Writer
 
+	scheduled []*memoryPartition // of each event of the timed load
+
 	dir         string
 	leaderships atomic.Int64 // started so far
 }
@@ -52,6 +54,22 @@ func newMemoryRun(cfg Config, progress io.Writer, aliases ...string) *memoryRun 
 
 func (r *memoryRun) partitionOf(alias string, p int32) *memoryPartition {
 	return r.kafka.partitionOf(r.topics[alias], p)
+}
+
+// scheduleEvent adds the next event of the timed load to a topic. Partition numbers wrap around.
+func (r *memoryRun) scheduleEvent(alias string, partition int, value []byte) {
+	p := r.partitionOf(alias, int32(partition)%r.cfg.Partitions)
+	p.addRecord(value)
+	r.scheduled = append(r.scheduled, p)
+}
+
+// publishEvents makes the scheduled events [from, to) visible to the fetchers.
+func (r *memoryRun) publishEvents(from, to int) error {
+	for _, p := range r.scheduled[from:to] {
+		p.publishRecords(1)
+	}
+	r.kafka.wakeFetchers()
+	return nil
 }
 
 // recordLeader is called when a node opens its sink, which only a leader does.

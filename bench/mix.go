@@ -50,7 +50,6 @@ type mixRun struct {
 	*memoryRun
 	events, warmups int // whole rounds
 	load            *mixGenerator
-	partitions      []*memoryPartition // of each event
 	offered         map[string]int64
 	applied         time.Time // when the last event was applied
 
@@ -165,24 +164,13 @@ func (r *mixRun) generateEvents() schedule {
 	const each = 4 * time.Microsecond // usually enough to generate one
 	s := schedule{rate: r.cfg.Rate, began: time.Now().Add(time.Duration(r.events) * each)}
 	r.load = newMixGenerator(r.cfg.Workload, s)
-	r.partitions = make([]*memoryPartition, r.events)
 	for n := range r.events {
 		stream, value := r.load.eventAt(n)
-		r.partitions[n] = r.partitionOf(stream, int32(n/perRound)%r.cfg.Partitions)
-		r.partitions[n].addRecord(value)
+		r.scheduleEvent(stream, n/perRound, value)
 		r.offered[stream]++
 	}
 	s.began = laterOf(s.began, time.Now())
 	return s
-}
-
-// publishEvents makes events [from, to) visible to the fetchers.
-func (r *mixRun) publishEvents(from, to int) error {
-	for _, p := range r.partitions[from:to] {
-		p.publishRecords(1)
-	}
-	r.kafka.wakeFetchers()
-	return nil
 }
 
 // awaitApplied waits until every event is applied and every order decided.
