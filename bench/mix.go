@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -132,12 +131,11 @@ var cartRule = event.ActionRule{Rule: "wanted_now", Action: "help_to_decide", Pu
 	About: event.AboutTrigger, Suits: "stock.here + stock.elsewhere > 0", To: event.ToAgent, Once: event.OncePerTrigger,
 	Valid: state.Hour, Propensity: state.One / 2, Context: state.One, Lever: state.One, Say: "has put it into the cart"}
 
-// actionPolicyEvent publishes the default action policy with cartRule added.
-func actionPolicyEvent(at time.Time) operators.Event {
+// newActionPolicy returns the default action policy with cartRule added.
+func newActionPolicy() *event.PolicyPublished {
 	p := *policy.Default(policy.NameActions).Actions
 	p.Rules = append([]event.ActionRule{cartRule}, p.Rules...)
-	return operators.Event{Source: "bench", ID: "policy", Type: "policy.published", Time: state.TimeOf(at),
-		Payload: state.Nested{Value: &event.PolicyPublished{Name: policy.NameActions, Actions: &p}}}
+	return &event.PolicyPublished{Name: policy.NameActions, Actions: &p}
 }
 
 // loadFixtures loads reference data, stock and the action policy.
@@ -149,14 +147,7 @@ func (r *mixRun) loadFixtures(ctx context.Context) error {
 	for _, e := range around {
 		r.partitionOf(retail.TopicReference, 0).addRecord(e.value)
 	}
-	if err := r.loadShop(ctx); err != nil {
-		return err
-	}
-	reply, err := leaderOf(r.cluster).Submit(ctx, actionPolicyEvent(time.Now()), false)
-	if err == nil && reply.Outcome != core.OutcomeApplied {
-		err = fmt.Errorf("policy was not taken: %s %s", reply.Outcome, reply.Code)
-	}
-	return err
+	return r.openShop(ctx, newActionPolicy())
 }
 
 // generateEvents generates all events and returns a schedule that starts soon afterwards.

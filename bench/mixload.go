@@ -213,7 +213,7 @@ type Record struct {
 
 // NewMixLoad schedules the mix from began on, at rate events a second.
 func NewMixLoad(w Workload, began time.Time, rate float64) (*MixLoad, error) {
-	s := &MixLoad{Rules: actionPolicyEvent(began), load: newMixGenerator(w, schedule{began: began, rate: rate})}
+	s := &MixLoad{Rules: policyEvent(newActionPolicy(), began), load: newMixGenerator(w, schedule{began: began, rate: rate})}
 	around, err := s.load.fixtureRecords()
 	if err != nil {
 		return nil, err

@@ -124,12 +124,16 @@ func (r *memoryRun) openShop(ctx context.Context, p *event.PolicyPublished) erro
 }
 
 func (r *memoryRun) publishPolicy(ctx context.Context, p *event.PolicyPublished) error {
-	reply, err := leaderOf(r.cluster).Submit(ctx, operators.Event{Source: "bench", ID: "policy", Type: "policy.published", Time: state.TimeOf(time.Now()),
-		Payload: state.Nested{Value: p}}, false)
+	reply, err := leaderOf(r.cluster).Submit(ctx, policyEvent(p, time.Now()), false)
 	if err == nil && reply.Outcome != core.OutcomeApplied {
 		err = fmt.Errorf("policy was not taken: %s %s", reply.Outcome, reply.Code)
 	}
 	return err
+}
+
+func policyEvent(p *event.PolicyPublished, at time.Time) operators.Event {
+	return operators.Event{Source: "bench", ID: "policy", Type: "policy.published", Time: state.TimeOf(at),
+		Payload: state.Nested{Value: p}}
 }
 
 // readString returns the rest of the JSON string that begins with a prefix, or "". Decoding the record would

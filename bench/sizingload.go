@@ -95,7 +95,7 @@ func (r *sizingRun) loadFixtures(ctx context.Context) (err error) {
 	if err := r.produceInputs(ctx, r.topics.names[retail.TopicReference], facts); err != nil {
 		return err
 	}
-	policy := actionPolicyEvent(time.Now())
+	policy := policyEvent(newActionPolicy(), time.Now())
 	if err := r.servers.all[0].sendRequest(ctx, moveClient, http.MethodPost, "v1/policies", bytes.NewReader(wire.MarshalEvent(&policy)), nil); err != nil {
 		return err
 	}
