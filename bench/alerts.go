@@ -77,10 +77,8 @@ func (c *alertTracker) fillReport(checks *Checks, m *MixTimes) Latency {
 	c.meter.timeMissed(c.seen)
 	m.Alerts += int64(c.seen.deliveredCount())
 	m.Unanswered += int64(c.expectedAlerts() - c.seen.deliveredCount())
-	c.seen.mu.Lock()
-	defer c.seen.mu.Unlock()
-	for _, n := range c.seen.times {
-		checks.Doubled += int64(max(int(n), 1) - 1)
-	}
+	var seen Checks
+	c.seen.fillChecks(&seen)
+	checks.Doubled += seen.Doubled // a missing alert counts as unanswered, not as lost
 	return latencyOf(c.meter.latency)
 }
