@@ -8,11 +8,11 @@ import (
 )
 
 // A coupon's code is a secret that must not enter the log, as a person's identifier must not. That is a privacy
-// rule of two shipped events, and so it holds in every Decoder and Encoder, whatever its formats. Package
-// couponcode has the cipher.
+// rule of two shipped events, and so it holds in every Decoder and Encoder, whatever its formats.
+// [couponKey] has the cipher.
 
 // CouponCode returns the code of the coupon with an id, or "" if that is no id.
-func (p *Pseudonymiser) CouponCode(coupon string) string { return p.coupons.MakeCode(coupon) }
+func (p *Pseudonymiser) CouponCode(coupon string) string { return p.coupons.makeCode(coupon) }
 
 const couponCodeType = "coupon_code"
 
@@ -30,7 +30,7 @@ func (r *reader) readCouponCode(name string, f *Field, p *string) {
 	case !r.decoder.takesType("redemption.requested"): // a user's topology has always got the code itself
 		r.setString(p, code)
 	default:
-		stored := []byte(r.decoder.privacy.coupons.FindCoupon(string(code)))
+		stored := []byte(r.decoder.privacy.coupons.findCoupon(string(code)))
 		if len(stored) == 0 {
 			stored = r.privacy.appendHash(nil, couponCodeType, string(code))
 		}

@@ -77,8 +77,8 @@ func TestCodesAcrossARotation(t *testing.T) {
 		{"granted after", rotated.CouponCode(after), after},
 		{"granted after, made with the old key", old.CouponCode(after), ""},
 	} {
-		if got := rotated.coupons.FindCoupon(test.code); got != test.want {
-			t.Errorf("FindCoupon(%s) = %q; want %q", test.what, got, test.want)
+		if got := rotated.coupons.findCoupon(test.code); got != test.want {
+			t.Errorf("findCoupon(%s) = %q; want %q", test.what, got, test.want)
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/nyaruka/phonenumbers"
 
-	"anabranch.dev/connectors/wire/internal/couponcode"
 	"anabranch.dev/operators/identity/matching/keyed"
 	"anabranch.dev/state"
 )
@@ -27,7 +26,7 @@ type Pseudonymiser struct {
 	globs       []string        // blocked patterns
 	macs        sync.Pool       // of *mac
 	hashers     sync.Pool       // of *keyed.Hasher
-	coupons     *couponcode.Key
+	coupons     *couponKey
 	fingerprint string
 
 	from     state.Time     // event time from which this version of the key is used
@@ -96,13 +95,13 @@ func NewPseudonymiser(cfg Privacy) (*Pseudonymiser, error) {
 
 func newPseudonymiser(cfg Privacy) *Pseudonymiser {
 	p := &Pseudonymiser{region: cfg.Region, words: map[string]bool{}, fingerprint: cfg.Key.Fingerprint(), from: cfg.Key.from}
-	var previousCoupons *couponcode.Key
+	var previousCoupons *couponKey
 	if before := cfg; cfg.Key.previous != nil {
 		before.Key = *cfg.Key.previous
 		p.previous = newPseudonymiser(before)
 		previousCoupons = p.previous.coupons
 	}
-	p.coupons = couponcode.NewKey(cfg.Key.secret, cfg.Key.from, previousCoupons)
+	p.coupons = newCouponKey(cfg.Key.secret, cfg.Key.from, previousCoupons)
 	p.macs.New = func() any { return &mac{hash: hmac.New(sha256.New, cfg.Key.secret)} }
 	p.hashers.New = func() any { return cfg.Key.Hasher() }
 	blocked := cfg.Blocked

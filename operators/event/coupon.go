@@ -26,7 +26,7 @@ const (
 //
 //	seconds since 1970 (4 bytes, big endian) | bytes 4 to 11 of the seed's SHA-256 (8)
 //
-// They are packed by hand because connectors/wire/internal/couponcode must fit them and four zero bytes into
+// They are packed by hand because connectors/wire/couponcode.go must fit them and four zero bytes into
 // one AES block, and reads the second from the id alone.
 func NewCouponID(granted state.Time, seed string) string {
 	sum := sha256.Sum256([]byte(seed))

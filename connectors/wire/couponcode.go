@@ -1,22 +1,4 @@
-// Package couponcode turns a coupon's public id into its secret code, and back.
-//
-// The simple way would be to draw a random code for each coupon and store it. Then every log, backup
-// and replica would hold codes that are worth money. So a code is computed from the id where it leaves
-// the cluster, and the id is computed from the code where it comes back. The package stores nothing.
-//
-// A code is one AES block, encrypted and written as 26 digits. The plain block is:
-//
-//	bytes  0-3   when the coupon was granted, in seconds since 1970, big-endian
-//	bytes  4-11  the rest of the id
-//	bytes 12-15  zero
-//
-// Knowing any number of ids and codes does not help to find another code, and the zeros tell a
-// granted code from a guess or a typo. Only the version of the key that was in force at the grant
-// is taken for a coupon. A code therefore outlives a rotation, and a leaked version forges no coupon
-// that was granted after its end.
-//
-// Codes are in customers' hands, so none of this may change. Start at [Key.MakeCode].
-package couponcode
+package wire
 
 import (
 	"crypto/aes"
@@ -38,15 +20,33 @@ var codeDigits = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPadd
 // typedCode undoes what people add or confuse when they print or type a code.
 var typedCode = strings.NewReplacer(" ", "", "-", "", "O", "0", "I", "1", "L", "1")
 
-// Key encrypts the ids of coupons, in one or more versions. It is safe for concurrent use.
-type Key struct {
+// couponKey turns a coupon's public id into its secret code, and back. It has one or more versions, and is
+// safe for concurrent use.
+//
+// The simple way would be to draw a random code for each coupon and store it. Then every log, backup
+// and replica would hold codes that are worth money. So a code is computed from the id where it leaves
+// the cluster, and the id is computed from the code where it comes back. Nothing is stored.
+//
+// A code is one AES block, encrypted and written as 26 digits. The plain block is:
+//
+//	bytes  0-3   when the coupon was granted, in seconds since 1970, big-endian
+//	bytes  4-11  the rest of the id
+//	bytes 12-15  zero
+//
+// Knowing any number of ids and codes does not help to find another code, and the zeros tell a
+// granted code from a guess or a typo. Only the version of the key that was in force at the grant
+// is taken for a coupon. A code therefore outlives a rotation, and a leaked version forges no coupon
+// that was granted after its end.
+//
+// Codes are in customers' hands, so none of this may change.
+type couponKey struct {
 	cipher   cipher.Block
 	from     state.Time // the first grant that this version is for
-	previous *Key
+	previous *couponKey
 }
 
-// NewKey derives a version from that of the pseudonym key. previous is nil for the first.
-func NewKey(secret []byte, from state.Time, previous *Key) *Key {
+// newCouponKey derives a version from that of the pseudonym key. previous is nil for the first.
+func newCouponKey(secret []byte, from state.Time, previous *couponKey) *couponKey {
 	mac := hmac.New(sha256.New, secret)
 	// No pseudonym equals the cipher's key, since the text of each pseudonym has a zero byte.
 	mac.Write([]byte("anabranch pseudonym key, coupons"))
@@ -54,11 +54,11 @@ func NewKey(secret []byte, from state.Time, previous *Key) *Key {
 	if err != nil {
 		panic(err) // 32 bytes are a valid key
 	}
-	return &Key{cipher: block, from: from, previous: previous}
+	return &couponKey{cipher: block, from: from, previous: previous}
 }
 
 // findVersion returns the version that was in force when the coupon with an id was granted.
-func (k *Key) findVersion(id []byte) *Key {
+func (k *couponKey) findVersion(id []byte) *couponKey {
 	granted := state.Time(binary.BigEndian.Uint32(id)) * state.Second
 	for k.previous != nil && granted < k.from {
 		k = k.previous
@@ -66,8 +66,8 @@ func (k *Key) findVersion(id []byte) *Key {
 	return k
 }
 
-// MakeCode returns the code of the coupon with an id, or "" if that is no id.
-func (k *Key) MakeCode(coupon string) string {
+// makeCode returns the code of the coupon with an id, or "" if that is no id.
+func (k *couponKey) makeCode(coupon string) string {
 	id, err := hex.DecodeString(strings.TrimPrefix(coupon, event.CouponIDPrefix))
 	if err != nil || len(id) != event.CouponIDBytes {
 		return ""
@@ -78,8 +78,8 @@ func (k *Key) MakeCode(coupon string) string {
 	return codeDigits.EncodeToString(block)
 }
 
-// FindCoupon undoes [Key.MakeCode]. It returns "" for a code that this key has not made.
-func (k *Key) FindCoupon(code string) string {
+// findCoupon undoes [couponKey.makeCode]. It returns "" for a code that this key has not made.
+func (k *couponKey) findCoupon(code string) string {
 	code = typedCode.Replace(strings.ToUpper(code))
 	block, err := codeDigits.DecodeString(code)
 	if err != nil || len(block) != aes.BlockSize || codeDigits.EncodeToString(block) != code { // the last digit has spare bits
