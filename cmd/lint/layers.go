@@ -26,7 +26,7 @@ var layers = []layer{
 	// Connectors and programs know retail's event types, but none of its operators.
 	{"events", "operator-api", "operators/event/... operators/fixed/... operators/identity/matching/... " +
 		"operators/rfid/epc/... operators/tenant/..."},
-	{"connectors", "connector-api core events libraries", "connectors/... connectors/httpapi/retailapi/importbody"},
+	{"connectors", "connector-api core events libraries", "connectors/..."},
 	{"programs", "connectors engine", "engine/program/... internal/app/..."},
 
 	// Retail.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
@@ -68,7 +68,7 @@ declared under that name stays as it is.`,
 // hasExpectedVersions reports whether the cluster can refuse a policy that would overwrite another's. If its level
 // can't be read, the publication goes unguarded, as it does in earlier releases.
 func hasExpectedVersions(ctx context.Context, c *api.Client) bool {
-	s, _, err := api.Call[httpapi.ClusterBody](ctx, c, api.Get(nil, "cluster"))
+	s, _, err := api.Call[clusterapi.ClusterBody](ctx, c, api.Get(nil, "cluster"))
 	return err == nil && s.LevelInForce >= feature.ExpectedVersions
 }
 

@@ -95,7 +95,6 @@ test("the node still says the fixed words of every node: entry", () => {
     "operators",
     "connectors/report",
     "connectors/wire",
-    "connectors/httpapi/retailapi/serviceapi",
     "connectors/comparison",
     "connectors/httpapi/retailapi",
     "connectors/httpapi/problem",
