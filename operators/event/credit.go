@@ -173,3 +173,21 @@ func ShareOf[N ~int64](amount state.Decimal, before, part, whole N) state.Decima
 	}
 	return upTo(before+part) - upTo(before)
 }
+
+// DivideAmount returns shares that add up to an amount exactly. If all weights are 0, the first takes it.
+// Nothing may be negative.
+func DivideAmount(amount state.Decimal, weights []state.Decimal) []state.Decimal {
+	var whole, before state.Decimal
+	for _, weight := range weights {
+		whole += weight
+	}
+	shares := make([]state.Decimal, len(weights))
+	for i, weight := range weights {
+		shares[i] = ShareOf(amount, before, weight, whole)
+		before += weight
+	}
+	if whole == 0 && len(shares) > 0 {
+		shares[0] = amount
+	}
+	return shares
+}

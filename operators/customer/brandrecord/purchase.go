@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -125,10 +124,10 @@ func (p *Purchase) listShares() []state.Decimal {
 	}
 	excess := p.Discount - allPrices
 	if excess <= 0 || p.LastRefunded == 0 {
-		return trade.Divide(max(0, p.Discount), prices)
+		return event.DivideAmount(max(0, p.Discount), prices)
 	}
 	// Goods were refunded without their share. Mostly it follows in the next fact.
-	shares := trade.Divide(min(excess, allWithheld), withheld)
+	shares := event.DivideAmount(min(excess, allWithheld), withheld)
 	shares[p.LastRefunded-1] += max(0, excess-allWithheld)
 	for i := range shares {
 		shares[i] += prices[i]

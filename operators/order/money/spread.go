@@ -102,7 +102,7 @@ func (s *Spread) spreadRest(rest state.Decimal) {
 			weights[i] = l.DiscountOf(0, l.Sold)
 		}
 	}
-	for i, share := range trade.Divide(rest, weights) {
+	for i, share := range event.DivideAmount(rest, weights) {
 		remaining[i].Paid = remaining[i].PriceOf(0, remaining[i].Sold) - share
 	}
 	s.sold = remaining

@@ -178,7 +178,7 @@ func setAmount(goods []trade.RefundLine, amount state.Decimal) {
 	for i := range goods {
 		weights[i] = goods[i].Amount
 	}
-	for i, share := range trade.Divide(amount, weights) {
+	for i, share := range event.DivideAmount(amount, weights) {
 		goods[i].Amount, goods[i].IsPriced = share, true
 	}
 }

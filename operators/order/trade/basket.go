@@ -81,26 +81,9 @@ func (b Basket) deductFrom(lines []int, discount state.Decimal) {
 	for k, i := range lines {
 		weights[k] = b[i].Paid
 	}
-	for k, share := range Divide(discount, weights) {
+	for k, share := range event.DivideAmount(discount, weights) {
 		b[lines[k]].Paid -= share
 	}
-}
-
-// Divide returns shares that add up to an amount exactly. If all weights are 0, the first takes it. Nothing may be negative.
-func Divide(amount state.Decimal, weights []state.Decimal) []state.Decimal {
-	var whole, before state.Decimal
-	for _, weight := range weights {
-		whole += weight
-	}
-	shares := make([]state.Decimal, len(weights))
-	for i, weight := range weights {
-		shares[i] = event.ShareOf(amount, before, weight, whole)
-		before += weight
-	}
-	if whole == 0 && len(shares) > 0 {
-		shares[0] = amount
-	}
-	return shares
 }
 
 // SumDiscounts returns what the discount lines give, as a positive amount.
