@@ -1,13 +1,14 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatQuantity } from "$lib/format";
+  import { describeHolding } from "$lib/position";
   import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
-  import { describeHolding, explainReason } from "./reasons";
+  import { explainReason } from "./reasons";
 
   let { explanation, order }: { explanation: Schemas["Decision"]; order: Schemas["Order"] } = $props();
   const rows = $derived(

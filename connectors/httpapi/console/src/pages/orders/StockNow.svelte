@@ -3,10 +3,10 @@
   import { allowMissing, get } from "$lib/api";
   import { formatQuantity } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { describeHolding } from "$lib/position";
   import { t } from "$lib/translate";
   import Loaded from "$ui/Loaded.svelte";
   import Ref from "$ui/Ref.svelte";
-  import { describeHolding } from "./reasons";
 
   let props: { sku: string; decimals: number } = $props();
   const { sku, decimals } = $derived(props);

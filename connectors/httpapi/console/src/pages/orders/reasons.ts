@@ -1,5 +1,5 @@
 import type { Schemas } from "$lib/api";
-import { formatMoney, formatQuantity, formatSentence } from "$lib/format";
+import { formatMoney, formatSentence } from "$lib/format";
 import { t, translateSentence } from "$lib/translate";
 
 export type Decision = Schemas["Decision"]["decision"];
@@ -71,26 +71,4 @@ export function listTerms(terms: Terms, currency: string) {
     size: Number(terms[term]),
     text: formatMoney(terms[term], currency),
   }));
-}
-
-type Place = Schemas["Stock"]["places"][number];
-type Holding = Pick<Place, "on_hand" | "atp" | "reserved" | "withheld" | "safety_stock"> & { not_found?: number };
-
-/** Says what a place has, and what keeps that from being promised. */
-export function describeHolding(stock: Holding, decimals = 0): string {
-  if (stock.on_hand <= 0) return t("none in stock");
-  const safety = Math.min(stock.safety_stock, stock.on_hand - stock.reserved - stock.withheld);
-  const describeShare = (units: number, describe: (quantity: string) => string) =>
-    units > 0 ? [describe(formatQuantity(units, decimals))] : [];
-  const shares = [
-    ...describeShare(stock.atp, (quantity) => t("{quantity} free", { quantity })),
-    ...describeShare(stock.reserved, (quantity) => t("{quantity} promised", { quantity })),
-    ...describeShare(stock.withheld, (quantity) => t("{quantity} held back", { quantity })),
-    ...describeShare(stock.not_found ?? 0, (quantity) => t("{quantity} not found", { quantity })),
-    ...describeShare(safety, (quantity) => t("{quantity} kept as safety stock", { quantity })),
-  ];
-  return t("{quantity} in stock: {shares}", {
-    quantity: formatQuantity(stock.on_hand, decimals),
-    shares: shares.join(", ") || t("none free"),
-  });
 }

@@ -3,6 +3,7 @@
   import { allowMissing, get } from "$lib/api";
   import { formatQuantity } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
+  import { listDeductions } from "$lib/position";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
@@ -66,8 +67,9 @@
       {#if shelf}
         <Facts>
           <Fact label={t("In the book")} figure={formatQuantity(shelf.on_hand, decimals)} />
-          <Fact label={t("Promised")} figure={formatQuantity(shelf.reserved, decimals)} />
-          <Fact label={t("Held back")} figure={formatQuantity(shelf.withheld, decimals)} />
+          {#each listDeductions(shelf) as { field, label, units } (field)}
+            <Fact {label} figure={formatQuantity(units, decimals)} />
+          {/each}
           <Fact label={t("Free to promise")} figure={formatQuantity(shelf.atp, decimals)} />
         </Facts>
         <Table
