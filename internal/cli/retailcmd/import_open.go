@@ -128,8 +128,9 @@ func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, 
 				return err
 			}
 			at := f.findPlace(l.SKU, p.Location, p.Pool)
-			held := max(0, min(p.Quantity, at.OnHand-at.Withheld-at.Reserved))
-			if at.Reserved += held; held < p.Quantity {
+			held := max(0, min(p.Quantity, at.Position().Free()))
+			at.Reserved += held
+			if held < p.Quantity {
 				f.run.result.Shortages = append(f.run.result.Shortages, importShortage{e.Order,
 					importbody.ImportShortage{Line: l.Line, SKU: l.SKU, Location: p.Location, Pool: at.Pool, Wanted: p.Quantity, Held: held}})
 			}
@@ -153,7 +154,11 @@ func (f *stockForecast) loadPlaces(ctx context.Context, sku string) error {
 			return err
 		}
 		if at := f.findPlace(sku, count.Location, count.Pool); counted > at.Counted {
-			at.OnHand, at.Counted = count.Quantity, counted
+			if at.NotFound > 0 { // only a count after the search clears them, and the API does not give the search's time
+				f.run.addNote("units of %s were not found at %s; the dry run assumes that the file's count was made afterwards",
+					sku, at.Location)
+			}
+			at.OnHand, at.NotFound, at.Counted = count.Quantity, 0, counted
 		}
 	}
 	return nil
