@@ -9,7 +9,7 @@
 //	id       4 bytes, big endian; ids are hashes, which a varint would make longer
 //	string   length (uvarint) | bytes
 //	time     the distance from another time; see [AppendTime]
-//	cause    see [AppendCause]
+//	cause    see AppendCause in the core's package keymeta
 //	topic    see [TopicIDs]
 //
 // The layouts in the writers' comments use these words. Packed bytes have no tags and name no feature level. So a

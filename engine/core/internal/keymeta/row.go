@@ -93,7 +93,7 @@ func (m *Meta) packMeta(buf []byte) []byte {
 	for i := range r.Timers {
 		t := &r.Timers[i]
 		b = packing.AppendTime(packing.AppendString(binary.BigEndian.AppendUint32(b, uint32(t.Port)), t.ID), t.Due, due)
-		b = packing.AppendCause(append(b, m.topicIDs.Pack(t.TopicID)...), &t.Cause, due)
+		b = AppendCause(append(b, m.topicIDs.Pack(t.TopicID)...), &t.Cause, due)
 	}
 	b = binary.AppendUvarint(b, uint64(len(r.Numbers)))
 	last := due // expiries mostly equal the one before
@@ -121,7 +121,7 @@ func (m *Meta) unpackRow(stored *CellRow) {
 		r.Timers = slices.Grow(r.Timers, 1)[:i+1]
 		t := &r.Timers[i]
 		t.Port, t.ID, t.Due, t.TopicID = uint64(u.ReadID()), u.ReadString(), u.ReadTime(due), m.topicIDs.Unpack(&u)
-		u.ReadCause(&t.Cause, due)
+		ReadCause(&u, &t.Cause, due)
 	}
 	last := due
 	for range u.ReadUint() {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"strings"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/packing"
@@ -42,7 +43,7 @@ func bucketOf(t state.Time) uint64 { return uint64(t) >> bucketBits }
 // during an operator's call, which may be rolled back.
 func (q *Queue) Add(ref Ref, topicID string, cause *operators.Cause, level uint8, event state.Visitable) (err error) {
 	// The rest is packed first, because its length precedes it. The item follows it in the same buffer.
-	b := packing.AppendCause(append(q.buffer[:0], q.topicIDs.Pack(topicID)...), cause, ref.Due)
+	b := keymeta.AppendCause(append(q.buffer[:0], q.topicIDs.Pack(topicID)...), cause, ref.Due)
 	if event != nil {
 		if b, err = q.codec.Append(b, level, event); err != nil {
 			return err
@@ -70,7 +71,7 @@ func visitTimers(bucket uint64, items []byte, fn func(t Timer)) {
 func (q *Queue) Unpack(t *Timer, cause *operators.Cause) (topicID string, event []byte) {
 	u := packing.NewReader(t.rest)
 	topicID = q.topicIDs.Unpack(&u)
-	u.ReadCause(cause, t.Due)
+	keymeta.ReadCause(&u, cause, t.Due)
 	if u.HasMore() {
 		event = []byte(u.Rest())
 	}

@@ -3,25 +3,7 @@ package packing
 import (
 	"encoding/binary"
 	"encoding/hex"
-
-	"anabranch.dev/operators"
-	"anabranch.dev/state"
 )
-
-// AppendCause appends the cause that a timer inherits, with its time as the distance from base:
-//
-//	topic's name (string) | partition (varint) | offset (varint) | index (varint) |
-//	source (string) | id (string) | time (time) | trace (string)
-func AppendCause(b []byte, c *operators.Cause, base state.Time) []byte {
-	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(AppendString(b, c.Topic), c.Partition), c.Offset), c.Index)
-	return AppendString(AppendTime(AppendString(AppendString(b, c.Source), c.ID), c.Time, base), c.Trace)
-}
-
-// ReadCause overwrites c with what [AppendCause] wrote with the same base.
-func (r *Reader) ReadCause(c *operators.Cause, base state.Time) {
-	c.Topic, c.Partition, c.Offset, c.Index = r.ReadString(), r.ReadInt(), r.ReadInt(), r.ReadInt()
-	c.Source, c.ID, c.Time, c.Trace = r.ReadString(), r.ReadString(), r.ReadTime(base), r.ReadString()
-}
 
 // TopicIDs packs and unpacks the ids of Kafka topics. An id in lower-case hex digits is stored as the
 // bytes that they spell, which are half as many. Any other id is stored as it is:

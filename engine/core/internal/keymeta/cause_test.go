@@ -1,4 +1,4 @@
-package packing
+package keymeta
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
 )
 
 func TestCauseIsStoredAsDocumented(t *testing.T) {
@@ -15,19 +16,8 @@ func TestCauseIsStoredAsDocumented(t *testing.T) {
 		t.Errorf("AppendCause(%+v) = %s; want %s", cause, got, want)
 	}
 	var got operators.Cause
-	r := NewReader(string(b))
-	if r.ReadCause(&got, state.Day); got != cause {
+	r := packing.NewReader(string(b))
+	if ReadCause(&r, &got, state.Day); got != cause {
 		t.Errorf("ReadCause(%x) = %+v; want %+v", b, got, cause)
-	}
-}
-
-func TestTopicIDsAreStoredAsDocumented(t *testing.T) {
-	var writer, reader TopicIDs
-	for _, c := range []struct{ id, want string }{{"", "01"}, {"0aff", "050aff"}, {"0aff", "050aff"}, {"0A", "043041"}, {"abc", "06616263"}} {
-		packed := writer.Pack(c.id)
-		r := NewReader(packed)
-		if got, back := fmt.Sprintf("%x", packed), reader.Unpack(&r); got != c.want || back != c.id {
-			t.Errorf("Pack(%q) = %s, which reads as %q; want %s", c.id, got, back, c.want)
-		}
 	}
 }
