@@ -16,7 +16,7 @@ type waker struct {
 func (w *waker) openQueue() *backorder.Waker {
 	if o := w.o; w.queue == nil {
 		w.queue = &backorder.Waker{Tables: &o.backorders, Stock: w, Ready: o.BackorderReady,
-			SupplyTimer: o.supplyTimer, StepTimer: o.offerTimer, RetryTimer: o.retryTimer, LineTimer: o.lineTimer}
+			SupplyTimer: o.supplyTimer, OfferSteps: &o.offerSteps, RetryTimer: o.retryTimer, LineSteps: &o.lineSteps}
 		w.queue.Screen.Policies = o.Policies
 		n := &w.queue.Screen.Network
 		n.Locations, n.Products, n.Services, n.Rates = o.Locations, o.Products, o.Services, o.ExchangeRates
@@ -97,9 +97,9 @@ func (o *Operator) serveBacklog(c operators.Context, id string) error {
 	return nil
 }
 
-func (o *Operator) continueOffers(c operators.Context, _ string) error {
+func (o *Operator) continueOffers(c operators.Context, _ string) (operators.Progress, error) {
 	o.resumeWaking(c).TakeStep(c)
-	return nil
+	return operators.Done(), nil // the waker schedules its next step at the end of every call
 }
 
 func (o *Operator) retryOffer(c operators.Context, id string) error {
@@ -107,7 +107,6 @@ func (o *Operator) retryOffer(c operators.Context, id string) error {
 	return nil
 }
 
-func (o *Operator) continueLineReview(c operators.Context, id string) error {
-	o.resumeWaking(c).ContinueLineReview(c, id)
-	return nil
+func (o *Operator) continueLineReview(c operators.Context, id string) (operators.Progress, error) {
+	return o.resumeWaking(c).ContinueLineReview(c, id), nil
 }

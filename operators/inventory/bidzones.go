@@ -29,19 +29,20 @@ func (sums *stockSums) addShelves(fd *finder, shelves []*Shelf) {
 
 // beginStocktaking makes the first step. It replaces a run that is under way, since that may have failed.
 func (pr *pricer) beginStocktaking(shelves []*Shelf, next string) {
-	pr.takeStock(Stocktaking{Zoning: bidprice.NewZoning(pr.o.DemandMap.Get(pr.c, event.DestinationsKey))}, shelves, next)
+	run := Stocktaking{Zoning: bidprice.NewZoning(pr.o.DemandMap.Get(pr.c, event.DestinationsKey))}
+	pr.o.stocktakingSteps.Continue(pr.c, pr.takeStock(run, shelves, next))
 }
 
-func (o *Operator) continueStocktaking(c operators.Context, _ string) error {
+func (o *Operator) continueStocktaking(c operators.Context, _ string) (operators.Progress, error) {
 	if run, isRunning := o.stocktakings.Get(c, ""); isRunning {
 		tx := o.beginTxn(c)
 		shelves, next := tx.listStep(run.Next)
-		tx.pricer.takeStock(run, shelves, next)
+		return tx.pricer.takeStock(run, shelves, next), nil
 	}
-	return nil
+	return operators.Done(), nil
 }
 
-func (pr *pricer) takeStock(run Stocktaking, shelves []*Shelf, next string) {
+func (pr *pricer) takeStock(run Stocktaking, shelves []*Shelf, next string) operators.Progress {
 	run.Next = next
 	run.Sums.addShelves(&pr.finder, shelves)
 	if pr.pricing != nil {
@@ -49,14 +50,14 @@ func (pr *pricer) takeStock(run Stocktaking, shelves []*Shelf, next string) {
 	}
 	if next != "" {
 		pr.o.stocktakings.Set(pr.c, "", run)
-		pr.o.stocktakingTimer.Set(pr.c, "", operators.NextStep(pr.c))
-		return
+		return operators.More("")
 	}
 	pr.o.stocktakings.Delete(pr.c, "")
 	pr.renewSheet(run.Sums, func(sheet *bidprice.Sheet, p *bidprice.Problem) {
 		pr.solver.SolveZones(&run.Zoning, p)
 		sheet.Curves, sheet.Zoning = nil, &run.Zoning
 	})
+	return operators.Done()
 }
 
 // deriveCurves returns a sheet with the curves that the zones give to the locations of some offers.

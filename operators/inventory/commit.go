@@ -68,7 +68,7 @@ func (tx *txn) storeChanges() error {
 	}
 	for _, sh := range tx.shelves {
 		if sh.unfinished {
-			tx.o.resumeTimer.Set(tx.c, sh.at.Key(), tx.c.LogTime())
+			tx.o.resumeSteps.Start(tx.c, sh.at.Key())
 		}
 		sh.row.Safety, sh.row.Promised = tx.rules.safety, tx.finder.publishedATP(&sh.row)
 		sh.row.Demands += tx.countDemand(sh)
@@ -282,9 +282,9 @@ func (tx *txn) requestReview() {
 }
 
 // catchUp continues work that one call could not finish.
-func (o *Operator) catchUp(c operators.Context, id string) error {
+func (o *Operator) catchUp(c operators.Context, id string) (operators.Progress, error) {
 	if id == "" {
-		return o.refreshLevels(c, "")
+		return operators.Done(), o.beginRefresh(c)
 	}
 	var row *Shelf
 	o.shelves.Scan(c, id, func(key string, s *Shelf) bool {
@@ -294,11 +294,11 @@ func (o *Operator) catchUp(c operators.Context, id string) error {
 		return false
 	})
 	if row == nil {
-		return nil
+		return operators.Done(), nil
 	}
 	tx := o.beginTxn(c)
 	tx.loadShelf(row.place())
-	return tx.commit()
+	return operators.Done(), tx.commit() // which starts the next step for each unfinished shelf
 }
 
 // refreshProduct refreshes levels now and again in a minute, since the product's broadcast may arrive
@@ -316,8 +316,8 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 			return err
 		}
 	}
-	o.resumeTimer.Set(c, "", c.LogTime()+state.Minute)
-	return o.refreshLevels(c, "")
+	o.resumeSteps.Set(c, "", c.LogTime()+state.Minute)
+	return o.beginRefresh(c)
 }
 
 // maxRefreshed bounds the levels that one call refreshes.
@@ -326,9 +326,15 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 // Beyond (steps): A timer publishes the others.
 const maxRefreshed = 256
 
+func (o *Operator) beginRefresh(c operators.Context) error {
+	first, err := o.refreshLevels(c, "")
+	o.refreshSteps.Continue(c, first)
+	return err
+}
+
 // refreshLevels commits the shelves whose ATP or safety stock a new policy or product has changed. It
 // goes through many shelves in steps, from a row key on.
-func (o *Operator) refreshLevels(c operators.Context, from string) error {
+func (o *Operator) refreshLevels(c operators.Context, from string) (operators.Progress, error) {
 	tx := o.beginTxn(c)
 	if tx.indexer.readIndexState() != indexNeedless {
 		return tx.refreshSomeLevels(from)
@@ -343,12 +349,12 @@ func (o *Operator) refreshLevels(c operators.Context, from string) error {
 		tx.loadShelf(at)
 	}
 	if len(stale) > maxRefreshed {
-		o.resumeTimer.Set(c, "", c.LogTime())
+		o.resumeSteps.Start(c, "")
 	}
-	return tx.commit()
+	return operators.Done(), tx.commit()
 }
 
-func (tx *txn) refreshSomeLevels(from string) error {
+func (tx *txn) refreshSomeLevels(from string) (operators.Progress, error) {
 	var stale []hold.Place
 	shelves, next := tx.listStep(from)
 	for _, row := range shelves {
@@ -356,11 +362,8 @@ func (tx *txn) refreshSomeLevels(from string) error {
 			stale = append(stale, row.place())
 		}
 	}
-	if next != "" {
-		tx.o.refreshTimer.Set(tx.c, next, operators.NextStep(tx.c))
-	}
 	for _, at := range stale {
 		tx.loadShelf(at)
 	}
-	return tx.commit()
+	return operators.MoreFrom(next), tx.commit()
 }

@@ -13,7 +13,7 @@ func (o *Operator) followDeletion(c operators.Context, e *reference.DeletionChan
 	for _, row := range o.shelves.listAtLeast(c, e.Location) {
 		if row.Location == e.Location {
 			sh := tx.loadShelf(row.place())
-			o.resumeTimer.Set(c, sh.at.Key(), afterBroadcast)
+			o.resumeSteps.Set(c, sh.at.Key(), afterBroadcast)
 		}
 	}
 	if tx.pricing != nil && o.shelves.HasSeveral(c) {

@@ -46,44 +46,40 @@ func (ct *counter) beginCount(sh *shelf, k PendingCount) {
 		return
 	}
 	if other, _ := ct.o.pendingCounts.Get(ct.c, sh.at.Key()); !k.isOlderThan(other.Time, other.Document) {
-		ct.postponeCount(sh, k)
+		ct.o.pendingCounts.Set(ct.c, sh.at.Key(), k)
+		ct.o.countSteps.Start(ct.c, sh.at.Key())
 	}
 }
 
-func (ct *counter) postponeCount(sh *shelf, k PendingCount) {
-	ct.o.pendingCounts.Set(ct.c, sh.at.Key(), k)
-	ct.o.countTimer.Set(ct.c, sh.at.Key(), operators.NextStep(ct.c))
-}
-
 // continueCount takes the next step of a shelf's pending count, unless a newer one has overtaken it.
-func (o *Operator) continueCount(c operators.Context, key string) error {
+func (o *Operator) continueCount(c operators.Context, key string) (operators.Progress, error) {
 	k, isPending := o.pendingCounts.Get(c, key)
 	if !isPending {
-		return nil
+		return operators.Done(), nil
 	}
 	o.pendingCounts.Delete(c, key)
 	tx := o.beginTxn(c)
 	sh := tx.loadShelf(hold.Place{Location: k.Location, Pool: k.Pool})
 	if k.isOlderThan(sh.row.Counted, sh.row.CountDocument) {
-		return nil
+		return operators.Done(), nil
 	}
 	if isLeft := tx.counter.addMovementsStep(sh, &k); isLeft {
-		tx.counter.postponeCount(sh, k)
-		return nil
+		o.pendingCounts.Set(c, key, k)
+		return operators.More(key), nil
 	}
 	tx.counter.finishCount(sh, &k)
-	return tx.commit()
+	return operators.Done(), tx.commit()
 }
 
 // addMovementsStep adds one step of movements to a count, if more than that are left, and reports whether it has.
 func (ct *counter) addMovementsStep(sh *shelf, k *PendingCount) bool {
-	if k.Through >= sh.row.Moved || ct.c.Level() < feature.SteppedScans {
+	if k.Through >= sh.row.Moved || !ct.o.countSteps.IsStepped(ct.c) {
 		return false
 	}
 	var sum int64
 	seen, through, isLeft := 0, k.Through, false
 	ct.o.movements.ScanFrom(ct.c, sh.at.Key(), movementKey(sh.at, k.Through+1), func(key string, m *Movement) bool {
-		if isLeft = seen == stepMovements; !isLeft {
+		if isLeft = seen == ct.o.countSteps.Bound; !isLeft {
 			seen, sum, through = seen+1, sum+m.Delta, parseMovementTime(key)
 		}
 		return !isLeft

@@ -32,20 +32,22 @@ func (o *Operator) beginListing(c operators.Context) error {
 	}
 	l.Begun = true
 	o.listing.Set(c, "", l)
-	return o.continueListing(c, "")
+	first, err := o.continueListing(c, "")
+	o.listingSteps.Continue(c, first)
+	return err
 }
 
-func (o *Operator) continueListing(c operators.Context, from string) error {
-	listed := 0
+func (o *Operator) continueListing(c operators.Context, from string) (operators.Progress, error) {
+	listed, next := 0, ""
 	o.shelves.ScanFrom(c, "", from, func(row string, s *Shelf) bool {
-		if listed++; listed > maxListed {
-			o.listingTimer.Set(c, row, c.LogTime())
+		if listed++; listed > o.listingSteps.Bound {
+			next = row
 			return false
 		}
 		o.listAt(c, s.Location)
 		return true
 	})
-	return nil
+	return operators.MoreFrom(next), nil
 }
 
 // listAt enters the SKU in a location's index, where an observed one already is. Stock events take

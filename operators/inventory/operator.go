@@ -118,26 +118,26 @@ type Operator struct {
 	// For SKUs with many shelves.
 	AskNumbers   operators.Out[placeset.NumbersRequested] `name:"numbers.asked" since:"feature.PlaceSearch"`
 	index        stockIndex                               `opts:"part"`
-	indexTimer   operators.Timer                          `name:"stock_index" call:"maintainIndex"`
-	refreshTimer operators.Timer                          `name:"refresh" call:"refreshLevels"` // id: the next shelf
+	indexSteps   operators.Steps                          `name:"stock_index" call:"maintainIndex"`
+	refreshSteps operators.Steps                          `name:"refresh" call:"refreshLevels"` // id: the next shelf
 
 	BidPricesPage operators.Query[BidPricesQuestion, BidPricesAnswer] `name:"bids_page" call:"answerBidPricesPage"`
 
 	transferQuery    operators.Query[TransferQuestion, TransferEnds] `name:"transfer" call:"answerTransfer"`
 	stocktakings     operators.Table[Stocktaking]                    `name:"stocktaking" rows:"1"`
-	stocktakingTimer operators.Timer                                 `name:"stocktaking" call:"continueStocktaking"`
+	stocktakingSteps operators.Steps                                 `name:"stocktaking" call:"continueStocktaking"`
 
 	// For waking backorders.
 	Services   operators.Broadcast[event.DeliveryService] `name:"delivery_services"`
-	offerTimer operators.Timer                            `name:"offers" call:"continueOffers"`
+	offerSteps operators.Steps                            `name:"offers" call:"continueOffers"`
 	retryTimer operators.Timer                            `name:"offer_retry" call:"retryOffer"`         // id: the shelf
-	lineTimer  operators.Timer                            `name:"line_review" call:"continueLineReview"` // id: the backorder's row
+	lineSteps  operators.Steps                            `name:"line_review" call:"continueLineReview"` // id: the backorder's row
 
 	// For work that goes on in steps.
-	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"` // as shelves
-	countTimer    operators.Timer               `name:"count" call:"continueCount"`       // id: its row
+	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"`                                                      // as shelves
+	countSteps    operators.Steps               `name:"count" call:"continueCount" bound:"stepMovements" stepped_since:"feature.SteppedScans"` // id: its row
 	noticeRound   operators.Table[NoticeRound]  `name:"notice_round" rows:"1"`
-	noticeTimer   operators.Timer               `name:"notice_round" call:"continueNotices"`
+	noticeSteps   operators.Steps               `name:"notice_round" call:"continueNotices" bound:"stepWatchers" stepped_since:"feature.SteppedScans"`
 
 	book        hold.Book                    `opts:"part"`
 	shelves     shelfStore                   `opts:"part"`
@@ -158,16 +158,16 @@ type Operator struct {
 	unmet      operators.Table[Unmet]     `name:"unmet_demand" lifetime:"UnmetKept"`                // by day and location
 	watchers   operators.Table[Watcher]   `name:"watchers" lifetime:"WatchersKept" erase:"remains"` // by customer
 
-	listing      operators.Table[Listing]     `name:"listing" opts:"main"`            // one row
-	observations operators.Table[Observation] `name:"observations" rows:"MaxShelves"` // by location
-	unseen       operators.Table[Unseen]      `name:"unseen" rows:"MaxShelves"`       // as shelves
-	listingTimer operators.Timer              `name:"listing" call:"continueListing"` // id: the next shelf to list
-	findingTimer operators.Timer              `name:"finding" call:"reviewFindings"`  // id: location
+	listing      operators.Table[Listing]     `name:"listing" opts:"main"`                                                               // one row
+	observations operators.Table[Observation] `name:"observations" rows:"MaxShelves"`                                                    // by location
+	unseen       operators.Table[Unseen]      `name:"unseen" rows:"MaxShelves"`                                                          // as shelves
+	listingSteps operators.Steps              `name:"listing" call:"continueListing" bound:"maxListed" pace:"operators.Context.LogTime"` // id: the next shelf to list
+	findingTimer operators.Timer              `name:"finding" call:"reviewFindings"`                                                     // id: location
 
-	resumeTimer   operators.Timer `name:"again" call:"catchUp"`               // id: shelf with unfinished claims, shortfall or level; "": refreshLevels
-	supplyTimer   operators.Timer `name:"supply" call:"serveBacklog"`         // wakes backorders
-	transferTimer operators.Timer `name:"forgotten_transfer" call:"writeOff"` // id: idle transfer
-	restockTimer  operators.Timer `name:"restocked" call:"notifyWatchers"`    // sends restock notices
+	resumeSteps   operators.Steps `name:"again" call:"catchUp" pace:"operators.Context.LogTime"` // id: shelf with unfinished claims, shortfall or level; "": refreshLevels
+	supplyTimer   operators.Timer `name:"supply" call:"serveBacklog"`                            // wakes backorders
+	transferTimer operators.Timer `name:"forgotten_transfer" call:"writeOff"`                    // id: idle transfer
+	restockTimer  operators.Timer `name:"restocked" call:"notifyWatchers"`                       // sends restock notices
 }
 
 // Bounds of what is kept.

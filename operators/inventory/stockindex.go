@@ -115,7 +115,7 @@ func (ix *indexer) beginIndex() {
 	head.Safety, head.Floor, head.Weight = ix.rules.safety, ix.rules.floor, ix.rules.weight
 	head.IsBuilt, head.HasShelves, head.Next = false, false, ""
 	ix.o.index.head.Set(ix.c, "", head)
-	ix.o.indexTimer.Set(ix.c, timerBuild, ix.c.LogTime())
+	ix.o.indexSteps.Set(ix.c, timerBuild, ix.c.LogTime())
 }
 
 // followShelf brings the index up to date with a shelf that was just stored.
@@ -146,7 +146,7 @@ func (tx *txn) sumEntry(shelves []*Shelf) (entry stockEntry) {
 }
 
 // maintainIndex handles the timers of the index.
-func (o *Operator) maintainIndex(c operators.Context, id string) error {
+func (o *Operator) maintainIndex(c operators.Context, id string) (operators.Progress, error) {
 	tx := o.beginRead(c)
 	switch status := tx.indexer.readIndexState(); {
 	case id == timerNumbers:
@@ -154,12 +154,12 @@ func (o *Operator) maintainIndex(c operators.Context, id string) error {
 	case status == indexMissing:
 		tx.indexer.beginIndex()
 	case status == indexBuilding:
-		tx.indexer.buildIndexStep()
+		return tx.indexer.buildIndexStep(), nil
 	}
-	return nil
+	return operators.Done(), nil
 }
 
-func (ix *indexer) buildIndexStep() {
+func (ix *indexer) buildIndexStep() operators.Progress {
 	head, _ := ix.o.index.head.Get(ix.c, "")
 	var shelves []*Shelf
 	if !head.HasShelves {
@@ -172,14 +172,12 @@ func (ix *indexer) buildIndexStep() {
 		head.HasArrivals = head.HasArrivals || head.IsBuilt
 	}
 	ix.o.index.head.Set(ix.c, "", head)
-	if !head.IsBuilt {
-		ix.o.indexTimer.Set(ix.c, timerBuild, operators.NextStep(ix.c))
-	}
 	w := ix.beginIndexWrite()
 	for pools := range splitByLocation(shelves) {
 		w.setEntry(pools[0].Location, ix.o.index.Numbers.Get(ix.c, pools[0].Location), ix.sumEntry(pools))
 	}
 	w.finish()
+	return operators.MoreIf(!head.IsBuilt, timerBuild)
 }
 
 // listStep returns the shelves of whole locations from a row key on, and where the next step begins. That is "" after the last.
@@ -234,7 +232,7 @@ func (ix *indexer) adoptNumbers() {
 	}
 	index.head.Set(ix.c, "", head)
 	if head.Pause > 0 {
-		ix.o.indexTimer.Set(ix.c, timerNumbers, ix.c.LogTime()+head.Pause)
+		ix.o.indexSteps.Set(ix.c, timerNumbers, ix.c.LogTime()+head.Pause)
 	}
 	w.finish()
 }
@@ -327,7 +325,7 @@ func (w *indexWrite) finish() {
 	if head, _ := o.index.head.Get(c, ""); head.Pause == 0 {
 		head.Pause = firstNumberPause
 		o.index.head.Set(c, "", head)
-		o.indexTimer.Set(c, timerNumbers, c.LogTime()+head.Pause)
+		o.indexSteps.Set(c, timerNumbers, c.LogTime()+head.Pause)
 	}
 }
 

@@ -34,7 +34,7 @@ func (ct *counter) beginTableCount(sh *shelf, k PendingCount, settles state.Time
 	if k.Quantity >= sh.row.Marks.Reserved {
 		if isPending {
 			ct.o.pendingCounts.Delete(ct.c, key)
-			ct.o.countTimer.Clear(ct.c, key)
+			ct.o.countSteps.Clear(ct.c, key)
 		}
 		ct.beginCount(sh, k)
 		return
@@ -46,8 +46,8 @@ func (ct *counter) beginTableCount(sh *shelf, k PendingCount, settles state.Time
 	ct.o.pendingCounts.Set(ct.c, key, k)
 	switch {
 	case k.Quantity > 0 || earlier.Settles == 0:
-		ct.o.countTimer.Set(ct.c, key, k.Settles)
+		ct.o.countSteps.Set(ct.c, key, k.Settles)
 	case earlier.Quantity > 0:
-		ct.o.countTimer.Set(ct.c, key, settles)
+		ct.o.countSteps.Set(ct.c, key, settles)
 	}
 }

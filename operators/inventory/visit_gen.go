@@ -118,20 +118,20 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Journal.Declare(d)
 	o.History = operators.Answers(d, "history", o.answerHistory)
 	o.index.Declare(d)
-	o.indexTimer = operators.OnTimer(d, "stock_index", operators.LogClock, o.maintainIndex)
-	o.refreshTimer = operators.OnTimer(d, "refresh", operators.LogClock, o.refreshLevels)
+	o.indexSteps = operators.OnSteps(d, "stock_index", operators.Steps{}, o.maintainIndex)
+	o.refreshSteps = operators.OnSteps(d, "refresh", operators.Steps{}, o.refreshLevels)
 	o.BidPricesPage = operators.Answers(d, "bids_page", o.answerBidPricesPage)
 	o.transferQuery = operators.Answers(d, "transfer", o.answerTransfer)
 	o.stocktakings = operators.Keeps[Stocktaking](d, "stocktaking", operators.MaxRows(1))
-	o.stocktakingTimer = operators.OnTimer(d, "stocktaking", operators.LogClock, o.continueStocktaking)
+	o.stocktakingSteps = operators.OnSteps(d, "stocktaking", operators.Steps{}, o.continueStocktaking)
 	o.Services = operators.Reads[event.DeliveryService](d, "delivery_services")
-	o.offerTimer = operators.OnTimer(d, "offers", operators.LogClock, o.continueOffers)
+	o.offerSteps = operators.OnSteps(d, "offers", operators.Steps{}, o.continueOffers)
 	o.retryTimer = operators.OnTimer(d, "offer_retry", operators.LogClock, o.retryOffer)
-	o.lineTimer = operators.OnTimer(d, "line_review", operators.LogClock, o.continueLineReview)
+	o.lineSteps = operators.OnSteps(d, "line_review", operators.Steps{}, o.continueLineReview)
 	o.pendingCounts = operators.Keeps[PendingCount](d, "pending_counts", operators.MaxRows(MaxShelves))
-	o.countTimer = operators.OnTimer(d, "count", operators.LogClock, o.continueCount)
+	o.countSteps = operators.OnSteps(d, "count", operators.Steps{Bound: stepMovements, Since: feature.SteppedScans}, o.continueCount)
 	o.noticeRound = operators.Keeps[NoticeRound](d, "notice_round", operators.MaxRows(1))
-	o.noticeTimer = operators.OnTimer(d, "notice_round", operators.LogClock, o.continueNotices)
+	o.noticeSteps = operators.OnSteps(d, "notice_round", operators.Steps{Bound: stepWatchers, Since: feature.SteppedScans}, o.continueNotices)
 	o.book.Declare(d)
 	o.shelves.Declare(d)
 	o.movements = operators.Keeps[Movement](d, "movements", operators.Lifetime(MovementsKept))
@@ -151,9 +151,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.listing = operators.Keeps[Listing](d, "listing", operators.Main())
 	o.observations = operators.Keeps[Observation](d, "observations", operators.MaxRows(MaxShelves))
 	o.unseen = operators.Keeps[Unseen](d, "unseen", operators.MaxRows(MaxShelves))
-	o.listingTimer = operators.OnTimer(d, "listing", operators.LogClock, o.continueListing)
+	o.listingSteps = operators.OnSteps(d, "listing", operators.Steps{Bound: maxListed, Pace: operators.Context.LogTime}, o.continueListing)
 	o.findingTimer = operators.OnTimer(d, "finding", operators.LogClock, o.reviewFindings)
-	o.resumeTimer = operators.OnTimer(d, "again", operators.LogClock, o.catchUp)
+	o.resumeSteps = operators.OnSteps(d, "again", operators.Steps{Pace: operators.Context.LogTime}, o.catchUp)
 	o.supplyTimer = operators.OnTimer(d, "supply", operators.LogClock, o.serveBacklog)
 	o.transferTimer = operators.OnTimer(d, "forgotten_transfer", operators.LogClock, o.writeOff)
 	o.restockTimer = operators.OnTimer(d, "restocked", operators.LogClock, o.notifyWatchers)
@@ -334,6 +334,92 @@ func (x *FirstCounts) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Packed))
 	} else {
 		v.String("packed", &x.Packed)
+	}
+}
+
+func (x *StockPlace) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.InTransit).Int(x.SafetyStock).Int(x.ATP).
+			Int(int64(x.Confidence)).Int(int64(x.Counted)).Bool(x.Described).Int(x.Distance).Int(int64(x.Acceptance)))
+		if e.Level() >= feature.ShelfObservations {
+			e.End(e.Fields(1).Int(x.Missing))
+		}
+		if e.Level() >= feature.Deficits {
+			e.End(e.Fields(1).Int(x.Deficit))
+		}
+		if e.Level() >= feature.DeliveryServices && (x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
+			e.End(e.Fields(1).Optional(e, x.Hours != nil, x.Hours))
+		}
+		if e.Level() >= feature.UnfoundUnits && (x.NotFound != 0 || x.IsDeleted) {
+			e.End(e.Fields(1).Int(x.NotFound))
+		}
+		if e.Level() >= feature.UnfitPlaces && (x.IsDeleted) {
+			e.End(e.Fields(1).Bool(x.IsDeleted))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(13).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.InTransit).Int(&x.SafetyStock).Int(&x.ATP).
+			Int((*int64)(&x.Confidence)).Int((*int64)(&x.Counted)).Bool(&x.Described).Int(&x.Distance).Int((*int64)(&x.Acceptance))
+		if d.Level() >= feature.ShelfObservations {
+			d.Fields(1).Int(&x.Missing)
+		}
+		if d.Level() >= feature.Deficits {
+			d.Fields(1).Int(&x.Deficit)
+		}
+		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
+			state.VisitOptional(v, "hours", &x.Hours)
+		}
+		if d.Level() >= feature.UnfoundUnits && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.NotFound)
+		}
+		if d.Level() >= feature.UnfitPlaces && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsDeleted)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(101 + len(x.Location) + len(x.Pool))
+		if b.Level() >= feature.ShelfObservations {
+			b.Add(9)
+		}
+		if b.Level() >= feature.Deficits {
+			b.Add(9)
+		}
+		if b.Level() >= feature.DeliveryServices && (x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
+			b.Add(5).AddStruct(x.Hours != nil, x.Hours)
+		}
+		if b.Level() >= feature.UnfoundUnits && (x.NotFound != 0 || x.IsDeleted) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.UnfitPlaces && (x.IsDeleted) {
+			b.Add(1)
+		}
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("withheld", &x.Withheld)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Int("atp", &x.ATP)
+		v.Decimal("confidence", &x.Confidence)
+		v.Time("counted", &x.Counted)
+		v.Bool("described", &x.Described)
+		v.Int("distance_m", &x.Distance)
+		v.Decimal("acceptance", &x.Acceptance)
+		if v.Level() >= feature.ShelfObservations {
+			v.Int("missing", &x.Missing)
+		}
+		if v.Level() >= feature.Deficits {
+			v.Int("deficit", &x.Deficit)
+		}
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
+			state.VisitOptional(v, "hours", &x.Hours)
+		}
+		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFound != 0 || x.IsDeleted) {
+			v.Int("not_found", &x.NotFound)
+		}
+		if v.Level() >= feature.UnfitPlaces && state.VisitsRare(v, x.IsDeleted) {
+			v.Bool("deleted", &x.IsDeleted)
+		}
 	}
 }
 
@@ -938,92 +1024,6 @@ func (x *StockAnswer) Visit(v state.Visitor) {
 		}
 		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.HasMoreUnmet) {
 			v.Bool("more_unmet", &x.HasMoreUnmet)
-		}
-	}
-}
-
-func (x *StockPlace) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.InTransit).Int(x.SafetyStock).Int(x.ATP).
-			Int(int64(x.Confidence)).Int(int64(x.Counted)).Bool(x.Described).Int(x.Distance).Int(int64(x.Acceptance)))
-		if e.Level() >= feature.ShelfObservations {
-			e.End(e.Fields(1).Int(x.Missing))
-		}
-		if e.Level() >= feature.Deficits {
-			e.End(e.Fields(1).Int(x.Deficit))
-		}
-		if e.Level() >= feature.DeliveryServices && (x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
-			e.End(e.Fields(1).Optional(e, x.Hours != nil, x.Hours))
-		}
-		if e.Level() >= feature.UnfoundUnits && (x.NotFound != 0 || x.IsDeleted) {
-			e.End(e.Fields(1).Int(x.NotFound))
-		}
-		if e.Level() >= feature.UnfitPlaces && (x.IsDeleted) {
-			e.End(e.Fields(1).Bool(x.IsDeleted))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(13).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.InTransit).Int(&x.SafetyStock).Int(&x.ATP).
-			Int((*int64)(&x.Confidence)).Int((*int64)(&x.Counted)).Bool(&x.Described).Int(&x.Distance).Int((*int64)(&x.Acceptance))
-		if d.Level() >= feature.ShelfObservations {
-			d.Fields(1).Int(&x.Missing)
-		}
-		if d.Level() >= feature.Deficits {
-			d.Fields(1).Int(&x.Deficit)
-		}
-		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
-			state.VisitOptional(v, "hours", &x.Hours)
-		}
-		if d.Level() >= feature.UnfoundUnits && d.VisitsRare(false) {
-			d.Fields(1).Int(&x.NotFound)
-		}
-		if d.Level() >= feature.UnfitPlaces && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.IsDeleted)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(101 + len(x.Location) + len(x.Pool))
-		if b.Level() >= feature.ShelfObservations {
-			b.Add(9)
-		}
-		if b.Level() >= feature.Deficits {
-			b.Add(9)
-		}
-		if b.Level() >= feature.DeliveryServices && (x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
-			b.Add(5).AddStruct(x.Hours != nil, x.Hours)
-		}
-		if b.Level() >= feature.UnfoundUnits && (x.NotFound != 0 || x.IsDeleted) {
-			b.Add(9)
-		}
-		if b.Level() >= feature.UnfitPlaces && (x.IsDeleted) {
-			b.Add(1)
-		}
-	} else {
-		v.String("location", &x.Location)
-		v.String("pool", &x.Pool)
-		v.Int("on_hand", &x.OnHand)
-		v.Int("reserved", &x.Reserved)
-		v.Int("withheld", &x.Withheld)
-		v.Int("in_transit", &x.InTransit)
-		v.Int("safety_stock", &x.SafetyStock)
-		v.Int("atp", &x.ATP)
-		v.Decimal("confidence", &x.Confidence)
-		v.Time("counted", &x.Counted)
-		v.Bool("described", &x.Described)
-		v.Int("distance_m", &x.Distance)
-		v.Decimal("acceptance", &x.Acceptance)
-		if v.Level() >= feature.ShelfObservations {
-			v.Int("missing", &x.Missing)
-		}
-		if v.Level() >= feature.Deficits {
-			v.Int("deficit", &x.Deficit)
-		}
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Hours != nil || x.NotFound != 0 || x.IsDeleted) {
-			state.VisitOptional(v, "hours", &x.Hours)
-		}
-		if v.Level() >= feature.UnfoundUnits && state.VisitsRare(v, x.NotFound != 0 || x.IsDeleted) {
-			v.Int("not_found", &x.NotFound)
-		}
-		if v.Level() >= feature.UnfitPlaces && state.VisitsRare(v, x.IsDeleted) {
-			v.Bool("deleted", &x.IsDeleted)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -61,11 +60,11 @@ func (o *Operator) notifyWatchers(c operators.Context, _ string) error {
 	if o.beginRead(c).totalATP() == 0 {
 		return nil
 	}
-	if c.Level() >= feature.SteppedScans && o.watchers.Count(c) > stepWatchers {
+	if o.watchers.Count(c) > o.noticeSteps.Limit(c) {
 		if !o.noticeRound.HasRows(c) { // else the round under way will do
 			o.noticeRound.Set(c, "", NoticeRound{})
 		}
-		o.noticeTimer.Set(c, "", c.LogTime()) // even then, since a step may have failed
+		o.noticeSteps.Set(c, "", c.LogTime()) // even then, since a step may have failed
 		return nil
 	}
 	type watcher struct {
@@ -99,13 +98,13 @@ type NoticeRound struct {
 }
 
 // continueNotices takes one step of a [NoticeRound].
-func (o *Operator) continueNotices(c operators.Context, _ string) error {
+func (o *Operator) continueNotices(c operators.Context, _ string) (operators.Progress, error) {
 	round, _ := o.noticeRound.Get(c, "")
 	from, oldest, seen := round.Next, slices.Clone(round.Oldest), 0
 	var due []string
 	round.Next = ""
 	o.watchers.ScanFrom(c, "", from, func(customer string, w *Watcher) bool {
-		if seen == stepWatchers {
+		if seen == o.noticeSteps.Bound {
 			round.Next = customer
 			return false
 		}
@@ -124,10 +123,9 @@ func (o *Operator) continueNotices(c operators.Context, _ string) error {
 	if round.IsSending && (round.Next == "" || len(oldest) == 0) {
 		o.noticeRound.Delete(c, "")
 		o.restockTimer.Set(c, "", c.LogTime()+NoticeInterval)
-		return nil
+		return operators.Done(), nil
 	}
 	round.Oldest, round.IsSending = oldest, round.IsSending || round.Next == ""
 	o.noticeRound.Set(c, "", round)
-	o.noticeTimer.Set(c, "", operators.NextStep(c))
-	return nil
+	return operators.More(""), nil
 }

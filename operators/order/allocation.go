@@ -174,9 +174,9 @@ type Allocation struct {
 	legacyDecisions operators.Table[explanation.Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
 	orderTimer   operators.Timer `name:"order" call:"forceDecision"`
-	stepTimer    operators.Timer `name:"step" call:"continueAttempt"`
+	steps        operators.Steps `name:"step" call:"continueAttempt"`
 	expiryTimer  operators.Timer `name:"expiry" call:"expireReservations"`
-	parkedTimer  operators.Timer `name:"parked" call:"dispatchParked"`
+	resumeSteps  operators.Steps `name:"parked" call:"dispatchParked" bound:"maxResumedLines" stepped_since:"feature.SteppedScans"`
 	promiseTimer operators.Timer `name:"promise" call:"expireBackorders"` // ends the wait for supply
 	orphanTimer  operators.Timer `name:"stranger" call:"expireOrphan"`    // id: parked event whose order has not come
 	forgetTimer  operators.Timer `name:"forget" call:"forgetReservation"`

@@ -18,7 +18,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 		head := o.heads.Stored(r, orderrow.HeadKey)
 		return head != nil && head.Expand().Phase == orderrow.Decided
 	}
-	o.parking = intake.Parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	o.parking = intake.Parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.resumeSteps.Timer, OrphanTimer: o.orphanTimer}
 	o.documentLog = intake.DocumentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
@@ -74,11 +74,11 @@ func (o *Order) bindParts(a *Allocation) {
 		requester: &o.requester, parking: &a.parking, Reserved: a.Reserved, DecideStock: a.DecideStock,
 		AskBackorder: a.AskBackorder, DecideCapacity: a.DecideCapacity, Resume: a.Resume, Decided: a.Decided,
 		DecisionFailed: a.DecisionFailed, decisions: a.decisions, explanations: a.explanations, deliveries: a.deliveries,
-		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.stepTimer, expiryTimer: a.expiryTimer,
+		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.steps.Timer, expiryTimer: a.expiryTimer,
 		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs, changes: &o.changes, watcher: &o.watcher}
 	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
-		stepTimer: a.stepTimer}
+		steps: &a.steps}
 
 	o.matcher = matcher{call: c, rows: &o.rows, documentLog: &a.documentLog}
 	o.versionLog = versionLog{call: c, sentLines: a.sentLines, rows: &o.rows, parking: &a.parking, documentLog: &a.documentLog,

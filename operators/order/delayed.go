@@ -13,7 +13,7 @@ const delayedWait = 5 * state.Second
 func (sg *saga) postponeAttempt() {
 	sg.rows.ForgetAnswers()
 	sg.head.PostponeAttempt()
-	sg.stepTimer.Set(sg.c, timerStep, sg.c.LogTime()+delayedWait)
+	sg.steps.Set(sg.c, timerStep, sg.c.LogTime()+delayedWait)
 }
 
 // resumeAttempt begins a postponed attempt again. Its rounds count on, since resources remember the claims of the earlier ones.

@@ -26,9 +26,9 @@ const (
 
 // dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
 // once.
-func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
+func (o *Allocation) dispatchParked(c operators.Context, _ string) (operators.Progress, error) {
 	if o.parking.IsStepping(c) { // its end resumes the others
-		return nil
+		return operators.Done(), nil
 	}
 	var events []string
 	hasNotice := false
@@ -39,12 +39,12 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 		operators.EndImport(c)
 	}
 	head := o.heads.Stored(c, orderrow.HeadKey)
-	isStepped := head != nil && len(events) > 0 && c.Level() >= feature.SteppedScans
+	isStepped := head != nil && len(events) > 0 && o.resumeSteps.IsStepped(c)
 	if isStepped {
 		const perEvent = 3 // what an event costs beside its lines
 		next := c.LogTime()
-		if most := max(1, maxResumedLines/int(head.Lines+perEvent)); len(events) > most {
-			events, next = events[:most], operators.NextStep(c)
+		if most := max(1, o.resumeSteps.Bound/int(head.Lines+perEvent)); len(events) > most {
+			events, next = events[:most], o.resumeSteps.NextDue(c)
 		}
 		o.parking.BeginStep(c, next)
 	}
@@ -55,7 +55,7 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	if isStepped {
 		o.Resume.Emit(c, c.Key(), &Resumed{Row: resumeEnd})
 	}
-	return nil
+	return operators.Done(), nil // the last message schedules the next step; see [intake.Parking.EndStep]
 }
 
 // maxResumedLines bounds a step of parked events, each of which may walk all lines of the order.

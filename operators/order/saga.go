@@ -30,7 +30,7 @@ type saga struct {
 	Resume     operators.Out[Resumed]
 	Locations  operators.Broadcast[event.Location]
 	orderTimer operators.Timer
-	stepTimer  operators.Timer
+	steps      *operators.Steps
 
 	// Memory that calls reuse.
 	demands     []*orderrow.Demand
@@ -174,7 +174,7 @@ func (sg *saga) listLaterCapacities(a *attempt) (keys []string) {
 func (sg *saga) claimNext(from string) {
 	next := sg.claimFrom(from)
 	if next == "" {
-		sg.stepTimer.Set(sg.c, timerStep, sg.c.LogTime())
+		sg.steps.Set(sg.c, timerStep, sg.c.LogTime())
 		return
 	}
 	sg.head.Pending = 1
@@ -218,7 +218,7 @@ func (sg *saga) advanceRound(row string) {
 	sg.head.Pending--
 	switch {
 	case sg.head.Round > 1 && sg.head.Refused > 0 && sg.head.Round < MaxRounds:
-		sg.stepTimer.Set(sg.c, timerStep, sg.c.LogTime())
+		sg.steps.Set(sg.c, timerStep, sg.c.LogTime())
 	case sg.head.Round > 1:
 		sg.claimNext(row)
 	case sg.head.Pending == 0:
@@ -252,11 +252,11 @@ func (sg *saga) loadClaimed() *attempt {
 // continueAttempt ends the wait of a delayed order, the pause of a search, or a round after the first. Such a round often ends because another order has
 // decided. It runs from a timer that is due at once, since a long queue of orders that wake each
 // other by message would exceed the core's limit on the depth of messages.
-func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
+func (o *Allocation) continueAttempt(c operators.Context, _ string) (operators.Progress, error) {
 	order, known := o.openOrder(c)
 	switch {
 	case !known || order.head.Pending > 0:
-		return nil
+		return operators.Done(), nil
 	case order.head.IsPostponed():
 		order.saga.resumeAttempt()
 	case order.head.Phase == orderrow.Asking && order.rows.Search != nil:
@@ -264,10 +264,10 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 	case order.head.Phase == orderrow.Holding && order.head.Round >= 2:
 		order.saga.endRound()
 	default:
-		return nil
+		return operators.Done(), nil
 	}
 	order.save()
-	return nil
+	return operators.Done(), nil // the saga schedules its next step itself, often only after a response
 }
 
 // forceDecision handles the order's timeout.

@@ -107,7 +107,7 @@ func (sg *saga) askPlaces(withSurveys bool) {
 		return
 	}
 	s.Offers, s.Cause = 0, new(sg.c.Cause())
-	sg.stepTimer.Set(sg.c, timerStep, operators.NextStep(sg.c))
+	sg.steps.Start(sg.c, timerStep)
 }
 
 // countOffers bounds the offers that the named places make.

@@ -68,7 +68,7 @@ func (w *Waker) continueReview() {
 }
 
 // reviewLine has the shelves offered to a line that it could take from. It goes through many in steps.
-func (w *Waker) reviewLine(key string, b Line) {
+func (w *Waker) reviewLine(key string, b Line) operators.Progress {
 	var shelves []event.Available
 	next, t := "", cmp.Or(b.Terms, &event.BackorderTerms{})
 	if t.NamedStore() != "" || w.Stock.SumGroup(t.LocationGroup) > 0 {
@@ -87,20 +87,19 @@ func (w *Waker) reviewLine(key string, b Line) {
 			w.scheduleOffer(f)
 		}
 	}
-	if next != "" {
-		w.LineTimer.Set(w.c, key, operators.NextStep(w.c))
-	}
 	if next != b.NextShelf {
 		b.NextShelf = next
 		w.lines.Set(w.c, key, b)
 	}
+	return operators.MoreIf(next != "", key)
 }
 
 // ContinueLineReview takes the next step of a line that reviews the shelves. key is its row.
-func (w *Waker) ContinueLineReview(c operators.Context, key string) {
+func (w *Waker) ContinueLineReview(c operators.Context, key string) (progress operators.Progress) {
 	if b, waits := w.lines.Get(c, key); waits {
 		w.begin(c)
-		w.reviewLine(key, b)
+		progress = w.reviewLine(key, b)
 		w.finish()
 	}
+	return progress
 }

@@ -89,10 +89,10 @@ type Waker struct {
 	Screen sourcing.Screen
 	Ready  operators.Out[event.BackorderReady]
 
-	SupplyTimer operators.Timer // calls [Waker.ServeBacklog]
-	StepTimer   operators.Timer // calls [Waker.TakeStep]
-	RetryTimer  operators.Timer // calls [Waker.RetryOffer]
-	LineTimer   operators.Timer // calls [Waker.ContinueLineReview]
+	SupplyTimer operators.Timer  // calls [Waker.ServeBacklog]
+	OfferSteps  *operators.Steps // calls [Waker.TakeStep]
+	RetryTimer  operators.Timer  // calls [Waker.RetryOffer]
+	LineSteps   *operators.Steps // calls [Waker.ContinueLineReview]
 
 	c            operators.Context
 	q, stored    Backlog // the call's working copy, and what it has read
@@ -141,19 +141,19 @@ func (w *Waker) finish() {
 // setStepTimer has the next step taken when there is work. After a full step other events pass first, however soon its orders report.
 func (w *Waker) setStepTimer() {
 	if w.isSpent() {
-		w.q.Rest = operators.NextStep(w.c)
+		w.q.Rest = w.OfferSteps.NextDue(w.c)
 	}
 	due := w.c.LogTime()
 	if !w.q.IsReviewing {
 		first := w.findDueOffer()
 		if first == nil {
-			w.StepTimer.Clear(w.c, "")
+			w.OfferSteps.Clear(w.c, "")
 			return
 		}
 		due = max(due, first.Due)
 	}
-	rest := min(w.q.Rest, operators.NextStep(w.c)) // log time may have been rewound
-	w.StepTimer.Set(w.c, "", max(due, rest))
+	rest := min(w.q.Rest, w.OfferSteps.NextDue(w.c)) // log time may have been rewound
+	w.OfferSteps.Set(w.c, "", max(due, rest))
 }
 
 // TakeStep advances the offers that are due, and then the review. So a review opens no offer while another has work.
