@@ -3,7 +3,6 @@ package inventory
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -19,7 +18,7 @@ type Arrival struct {
 
 // hasIndex reports whether the SKU's index was ever begun. From then on all changes of dated supply are listed.
 func (o *Operator) hasIndex(c operators.Context) bool {
-	return c.Level() >= feature.PlaceSearch && o.index.head.Stored(c, "") != nil
+	return o.index.head.Stored(c, "") != nil
 }
 
 func (o *Operator) storeInbound(c operators.Context, location, key string, in Inbound) {

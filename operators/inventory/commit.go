@@ -119,10 +119,7 @@ const stepReclaimed = 32
 // reclaimShortfalls takes reservations back, the newest first, where less is on hand than
 // is reserved.
 func (tx *txn) reclaimShortfalls() {
-	budget := hold.MaxAnswers
-	if tx.c.Level() >= feature.SteppedScans {
-		budget = stepReclaimed
-	}
+	budget := limitsOf(tx.c).reclaimed
 	for i := 0; i < len(tx.shelves); i++ {
 		sh := tx.shelves[i]
 		short := sh.row.Marks.Reserved - sh.row.OnHand
@@ -212,11 +209,10 @@ func (sh *shelf) suppliedUnits() int64 { return sh.row.OnHand - sh.before.OnHand
 func (tx *txn) meterSupply(sh *shelf) {
 	switch units := sh.suppliedUnits(); {
 	case units == 0:
-	case tx.c.Level() >= feature.ShelfSupply:
+	case tx.c.Level() < feature.ShelfSupply:
+		tx.meterLegacySupply(sh, units)
+	default:
 		sh.row.Supplied += units
-	case tx.c.Level() >= feature.Proposals:
-		s, _ := tx.o.legacySupplies.Get(tx.c, sh.at.Key())
-		tx.o.legacySupplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
 	}
 }
 

@@ -42,8 +42,8 @@ func (d *Document) matches(content uint64) bool { return d.Content == 0 || d.Con
 // recordMovement is recordDocument for outside events, of which one document may have several:
 // an event is new unless an earlier one said the same.
 func (tx *txn) recordMovement(content uint64, kind, document string, more ...string) bool {
-	if tx.c.Level() < feature.DocumentContent || document == "" {
-		return tx.recordDocument(kind, document, more...)
+	if document == "" {
+		return true
 	}
 	key := documentKey(kind, document, more...)
 	return tx.recordContent(key, tx.o.documents.Stored(tx.c, key), content, 0)
@@ -53,8 +53,8 @@ const kindReceived = "received"
 
 // recordReceipt is recordMovement for a receipt, whose units are kept for its list.
 func (tx *txn) recordReceipt(content uint64, e *event.StockReceived) bool {
-	if tx.c.Level() < feature.Lists || e.Document == "" {
-		return tx.recordMovement(content, kindReceived, e.Document, e.Location, e.Pool)
+	if e.Document == "" {
+		return true
 	}
 	key := documentKey(kindReceived, e.Document, e.Location, e.Pool)
 	return tx.recordContent(key, tx.o.documents.Stored(tx.c, key), content, e.Quantity)
@@ -69,7 +69,9 @@ func (tx *txn) recordContent(key string, first *Document, content uint64, units 
 	if first != nil {
 		key = further
 	}
-	tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime(), Content: content, Quantity: units})
+	d := Document{Time: tx.c.EventTime(), Content: content, Quantity: units}
+	d.trimToLevel(tx.c.Level())
+	tx.o.documents.Set(tx.c, key, d)
 	return true
 }
 
@@ -77,8 +79,8 @@ func (tx *txn) recordContent(key string, first *Document, content uint64, units 
 // return to an earlier result.
 func (tx *txn) recordCount(e *event.StockCounted) bool {
 	const kind = "counted"
-	if tx.c.Level() < feature.DocumentContent || e.Document == "" {
-		return tx.recordDocument(kind, e.Document, e.Location, e.Pool)
+	if e.Document == "" {
+		return true
 	}
 	key := documentKey(kind, e.Document, e.Location, e.Pool)
 	newest := tx.o.documents.Stored(tx.c, key)
@@ -158,7 +160,7 @@ func (tx *txn) findFirstCount(key string) (units int64, at state.Time, known boo
 // addFirstCount remembers the current event, and returns false if it can't.
 func (tx *txn) addFirstCount(key string, units int64) bool {
 	c, le, packed := tx.c, binary.LittleEndian, tx.listFirstCounts()
-	if c.Level() < feature.FirstCounts || len(packed) >= maxFirstCounts*firstCountBytes {
+	if len(packed) >= limitsOf(c).firstCounts*firstCountBytes {
 		return false
 	}
 	added := le.AppendUint64(le.AppendUint64(make([]byte, 0, firstCountBytes), xxh3.HashString(key)), uint64(c.EventTime()))
@@ -171,9 +173,6 @@ func (tx *txn) addFirstCount(key string, units int64) bool {
 // give each unit a line. Times can't tell that: a batch of receipts may share one.
 func (tx *txn) continuesReceipt(e *event.GoodsMoved) bool {
 	const linesBack = 4
-	if tx.c.Level() < feature.DemandPosterior {
-		return false
-	}
 	for line := e.Line - 1; line >= max(1, e.Line-linesBack); line-- {
 		if tx.hasDocument(documentKey(e.Kind, e.Document, strconv.FormatInt(line, 10), e.Location)) {
 			return true

@@ -98,7 +98,7 @@ func (ct *counter) addMovementsStep(sh *shelf, k *PendingCount) bool {
 
 // addToPendingCount keeps the invariant for a movement that is older than the shelf's latest.
 func (ct *counter) addToPendingCount(sh *shelf, units int64, at state.Time) {
-	if ct.c.Level() < feature.SteppedScans || !ct.o.pendingCounts.HasRows(ct.c) {
+	if !ct.o.pendingCounts.HasRows(ct.c) {
 		return
 	}
 	if k, isPending := ct.o.pendingCounts.Get(ct.c, sh.at.Key()); isPending && k.Time <= at && at <= k.Through {

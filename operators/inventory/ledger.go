@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/state/packing"
 )
 
-// From feature.Deficits on every addition settles found units. A shelf's book is then its last count
+// Every addition settles found units. A shelf's book is then its last count
 // plus the movements since: on hand if positive, and its deficit if negative.
 
 // bookMovement moves units from an account onto a shelf, or back if negative. The event time may precede
@@ -45,21 +45,23 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	m, _ := tx.readMovement(sh, at)
 	m.Delta += units
 	sh.row.Moved = max(sh.row.Moved, at)
-	if short := -sh.row.OnHand; short > 0 {
-		tx.bookFound(sh, short, -units)
-		if tx.c.Level() < feature.Deficits {
-			tx.dateFind(sh, &m, short, at)
-		}
-	}
-	tx.storeMovement(sh, at, m)
-	switch {
-	case units <= 0 || sh.row.Found == 0:
-	case tx.c.Level() >= feature.Deficits:
-		tx.settleFound(sh, min(units, sh.row.Found))
-	case at <= sh.row.FoundAt:
-		tx.reverseFinds(sh, units, at)
+	if tx.c.Level() < feature.Deficits {
+		tx.storeWithFinds(sh, at, m, units)
+	} else {
+		tx.storeMovement(sh, at, m)
+		tx.updateDeficit(sh, units)
 	}
 	tx.recorder.noteBooking(sh, before, units, at, why)
+}
+
+// updateDeficit follows a movement. Units taken beyond the stock add to the deficit, and added units settle it.
+func (tx *txn) updateDeficit(sh *shelf, units int64) {
+	if short := -sh.row.OnHand; short > 0 {
+		tx.bookFound(sh, short, -units)
+	}
+	if units > 0 && sh.row.Found != 0 {
+		tx.settleFound(sh, min(units, sh.row.Found))
+	}
 }
 
 // absorbIntoCount handles a movement before the last count. The count includes it, so only the count's
@@ -288,7 +290,7 @@ func (tx *txn) storeMovement(sh *shelf, at state.Time, m Movement) {
 		}
 		rest = rest[size:]
 	}
-	if !replaces && (tx.c.Level() < feature.ShelfMovements || others >= maxShelfMovements ||
+	if !replaces && (others >= limitsOf(tx.c).shelfMovements ||
 		tx.o.movements.HasRows(tx.c) && tx.o.movements.Stored(tx.c, movementKey(sh.at, at)) != nil) {
 		tx.o.movements.Set(tx.c, movementKey(sh.at, at), m)
 		return
@@ -319,73 +321,4 @@ func (tx *txn) listMovements(sh *shelf, after state.Time) []datedMovement {
 	})
 	slices.SortFunc(list, func(a, b datedMovement) int { return cmp.Compare(a.at, b.at) })
 	return list
-}
-
-// Below feature.Deficits found units are kept by event time, and only an addition that happened before
-// them takes them back.
-
-// dateFind records that a movement has found units.
-func (tx *txn) dateFind(sh *shelf, m *Movement, units int64, at state.Time) {
-	m.Found += units
-	tx.adjustFind(movementKey(sh.at, at), units)
-	sh.row.FoundAt = max(sh.row.FoundAt, at)
-}
-
-// adjustFind adjusts the found units of a movement.
-func (tx *txn) adjustFind(movement string, units int64) {
-	f, _ := tx.o.finds.Get(tx.c, movement)
-	f.Units += units
-	if f.Units <= 0 {
-		tx.o.finds.Delete(tx.c, movement)
-		return
-	}
-	tx.o.finds.Set(tx.c, movement, f)
-}
-
-// reverseFinds reverses the finds from an event time on that a late receipt explains.
-func (tx *txn) reverseFinds(sh *shelf, units int64, at state.Time) {
-	type change struct {
-		key  string
-		back int64
-	}
-	var changes []change
-	tx.o.finds.ScanFrom(tx.c, sh.at.Key(), movementKey(sh.at, at), func(key string, f *Find) bool {
-		back := min(units, f.Units)
-		units -= back
-		changes = append(changes, change{key, back})
-		tx.settleFound(sh, back)
-		return units > 0
-	})
-	for _, ch := range changes {
-		tx.adjustFind(ch.key, -ch.back)
-		moved := parseMovementTime(ch.key)
-		if m, kept := tx.readMovement(sh, moved); kept {
-			m.Found = max(0, m.Found-ch.back)
-			tx.storeMovement(sh, moved, m)
-		}
-	}
-}
-
-// replayFinds is replayMovements, which judges each find anew.
-func (tx *txn) replayFinds(sh *shelf, counted int64, at state.Time) (onHand, found, foundBefore int64, foundAt state.Time) {
-	onHand = counted
-	if at >= sh.row.Moved {
-		return onHand, 0, 0, 0
-	}
-	for _, m := range tx.listMovements(sh, at) {
-		foundBefore += m.Found
-		onHand += m.Delta
-		short := max(0, -onHand)
-		onHand += short
-		found += short
-		if short > 0 {
-			// An upper bound of the last find's time.
-			foundAt = sh.row.Moved
-		}
-		if short != m.Found {
-			tx.storeMovement(sh, m.at, Movement{Delta: m.Delta, Found: short})
-			tx.adjustFind(movementKey(sh.at, m.at), short-m.Found)
-		}
-	}
-	return onHand, found, foundBefore, foundAt
 }

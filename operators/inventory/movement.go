@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strconv"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
@@ -264,7 +263,7 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 		if t.Coming() == 0 || e.Arrives > t.Arrives { // a transfer has one date: promise the later
 			t.Arrives = e.Arrives
 		}
-		if c.Level() >= feature.Lists && !t.Known {
+		if !t.Known {
 			t.From = e.Location
 		}
 		t.Document, t.Known, t.Sent = e.Document, true, t.Sent+e.Quantity
@@ -277,7 +276,7 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 // supply, excess booked as found, and its expiry.
 func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf) {
 	coming, dated := t.Coming(), inboundKey(&t)
-	if tx.c.Level() >= feature.Lists && t.Sent+t.Received == 0 {
+	if t.Sent+t.Received == 0 {
 		t.Began = tx.c.EventTime()
 	}
 	received := t.Received
@@ -303,6 +302,7 @@ func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf)
 			tx.o.storeInbound(tx.c, t.Location, now, Inbound{Document: t.Document})
 		}
 	}
+	t.trimToLevel(tx.c.Level())
 	tx.o.transfers.Set(tx.c, t.Document, t)
 	kept := TransferKept
 	if t.Known && t.Coming() == 0 {
@@ -347,7 +347,7 @@ func (o *Operator) writeOff(c operators.Context, document string) error {
 // tags is always sent, since they may be carried into another store. Position tells apart equal
 // movements of one document: a line number or a running total.
 func (tx *txn) notifyGates(sh *shelf, position int64, m event.GoodsBooked) {
-	if tx.c.Level() < feature.Gates || m.Quantity <= 0 || len(m.EPCs) == 0 && !tx.o.Gates.HadAnyGate(tx.c, sh.at.Location) {
+	if m.Quantity <= 0 || len(m.EPCs) == 0 && !tx.o.Gates.HadAnyGate(tx.c, sh.at.Location) {
 		return
 	}
 	booked, cause := m, tx.c.Cause() // only the copy is on the heap

@@ -68,7 +68,7 @@ type Operator struct {
 
 	// With exits and dock doors.
 	Scanned operators.In[event.TransferScanned] `name:"transfer.scanned" call:"receiveScanned"`
-	Booked  operators.Out[event.GoodsBooked]    `name:"goods.booked"` // key location
+	Booked  operators.Out[event.GoodsBooked]    `name:"goods.booked" since:"feature.Gates"` // key location
 	Gates   reference.GateIndex                 `opts:"part"`
 
 	Stock  operators.Query[StockQuestion, StockAnswer]                              `name:"stock" call:"answerStock"`

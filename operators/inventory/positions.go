@@ -3,7 +3,6 @@ package inventory
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -13,7 +12,7 @@ import (
 func (o *Operator) reportPositions(c operators.Context, e *event.PositionsRequested) error {
 	tx, a := o.beginRead(c), &event.PositionsReported{From: e.From}
 	var shelves []*Shelf
-	if e.InSteps && c.Level() >= feature.PlaceSearch && o.shelves.listFew(c) == nil {
+	if e.InSteps && o.shelves.listFew(c) == nil {
 		shelves, a.Next = tx.listStep(e.From)
 	} else {
 		shelves = tx.listShelves()

@@ -88,20 +88,17 @@ const maxSessionMovements = 2048
 
 // hasMovedTooOften reports whether the location's shelves have more than [maxSessionMovements] from an event time on.
 func (v *comparison) hasMovedTooOften(since state.Time) bool {
-	if v.tx.c.Level() < feature.SteppedScans {
-		return false
-	}
-	moved := 0
+	moved, most := 0, limitsOf(v.tx.c).sessionMovements
 	for _, sh := range v.tx.shelves {
 		if sh.row.Moved < since {
 			continue
 		}
 		v.tx.o.movements.ScanFrom(v.tx.c, sh.at.Key(), movementKey(sh.at, since), func(string, *Movement) bool {
 			moved++
-			return moved <= maxSessionMovements
+			return moved <= most
 		})
 	}
-	return moved > maxSessionMovements
+	return moved > most
 }
 
 // sightingsOf is when a session first and last saw the SKU. An unseen one is zero at its end.

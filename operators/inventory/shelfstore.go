@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
@@ -150,7 +149,7 @@ func hasShortNames(s *Shelf) bool {
 
 // joinRows makes one row of the shelves' rows, if they are few.
 func (s *shelfStore) joinRows(c operators.Context) {
-	if c.Level() < feature.FewShelves || s.many.Count(c) > maxFewShelves {
+	if s.many.Count(c) > limitsOf(c).fewShelves {
 		return
 	}
 	var all []*Shelf

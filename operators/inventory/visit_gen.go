@@ -32,6 +32,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.PlaceObserved = operators.Emits[event.PlaceObserved](d, "place.observed")
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Booked = operators.Emits[event.GoodsBooked](d, "goods.booked")
+	o.Booked.Since = feature.Gates
 	o.ImportHeld = operators.Emits[event.HoldImported](d, "hold.imported")
 	o.ImportHeld.Since = feature.Imports
 	o.Positions = operators.Emits[event.PositionsReported](d, "positions.reported")

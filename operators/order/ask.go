@@ -24,7 +24,7 @@ type firstCall struct {
 const maxDirectLines = 512
 
 func (sg *saga) beginFirstCall(buyer Buyer, beginsAttempt bool) {
-	if sg.head.Lines > maxDirectLines || sg.level < feature.CompactOrders && sg.head.Lines > orderrow.MaxSmallLines {
+	if sg.head.Lines > sg.limits().directLines {
 		sg.rows.IsLarge = true
 	}
 	if sg.rows.IsLarge || !beginsAttempt {
@@ -38,7 +38,7 @@ func (sg *saga) beginFirstCall(buyer Buyer, beginsAttempt bool) {
 // beginAttempt starts an attempt to serve the order's demands. It asks each SKU once, for all its lines.
 func (sg *saga) beginAttempt() {
 	sg.head.BeginAttempt(sg.c.LogTime())
-	if sg.head.Attempt == maxInferredAttempts+1 && sg.level >= feature.SteppedScans {
+	if sg.head.Attempt-1 == sg.limits().inferredAttempts {
 		sg.head.EditExtras().ListsShipments = true
 	}
 	to := sg.head.Destination

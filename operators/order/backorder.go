@@ -36,3 +36,10 @@ func listFullDays(w *orderrow.Rows, m *sourcing.Market, sku string) []string {
 	}
 	return days.Keys
 }
+
+// resendTerms sends the order's changed terms to the SKUs for which it waits, in a separate call.
+func (sg *saga) resendTerms() {
+	if sg.level >= feature.FittingWakes {
+		sg.Resume.Emit(sg.c, sg.c.Key(), &Resumed{Row: resumeRest})
+	}
+}

@@ -65,7 +65,7 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 		l.AddFormer(cn.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		units -= got
-		gone := l.TakeFailed(cn.level, units)
+		gone := l.TakeFailed(units)
 		l.Expired -= units - gone
 		changed = l.AppendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
 		cn.rows.SetLine(l)
@@ -78,7 +78,7 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 	}
 
 	u.releaseParts(reasonCancelled)
-	if err := checkMatchedWorth(cn.level, given); err != nil {
+	if err := checkMatchedWorth(cn.limits(), given); err != nil {
 		return err
 	}
 	money.NoteCancellation(cn.level, cn.rows, cancelled, changed)

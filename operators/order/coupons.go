@@ -3,7 +3,6 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -104,7 +103,7 @@ func (o *Allocation) addCoupon(c operators.Context, e *event.CouponUse) error {
 // reportToCoupons says nothing during an attempt, so an order that is sourced again keeps its coupons.
 func (o *Order) reportToCoupons(known bool) {
 	switch {
-	case o.level < feature.CouponReturns || known && !o.head.IsDecided() || !o.coupons.hasUses(o.r):
+	case known && !o.head.IsDecided() || !o.coupons.hasUses(o.r):
 	case known:
 		o.coupons.reportDecided(o.c, o.rows.ListLines(nil), o.parking)
 	default:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
@@ -166,7 +165,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		line.Waiting -= want.Quantity
 		line.Backordered += later
 		line.Failed += open
-		if later > 0 && d.level >= feature.Deadlines {
+		if later > 0 {
 			line.SupplyDue = deadline.FindSupplyDue(s.Inbound, d.head.PromisedBy, d.c.LogTime())
 		}
 		if d.isCounted {
@@ -176,7 +175,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
 			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered})
-		} else if want.Waited && (line.Cancelled > 0 || len(line.Former) > 0 || d.level >= feature.FittingWakes) {
+		} else if want.Waited {
 			// The SKU waits for an answer to its supply notice. It may also have queued the line again, if a change crossed that.
 			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line})
 		}
@@ -284,10 +283,12 @@ func (d *decision) publishDecision() {
 	}
 }
 
+// alwaysFit is how many lines fit into any record. Weighing them would cost every order.
+const alwaysFit = 2
+
 // splitRecord returns what the decision's record has no room for, or nil.
 func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.AllocationDecided) {
-	const alwaysFit = 2 // lines: weighing them would cost every order
-	if len(e.Lines) <= alwaysFit && len(e.Deliveries) <= alwaysFit || d.level < feature.LargeShipments {
+	if max(len(e.Lines), len(e.Deliveries)) <= d.shared.limits().wholeLines {
 		return nil
 	}
 	if d.shared.isQuote { // it makes no record
@@ -320,8 +321,9 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 	if d.market.SeeksStore() && len(d.usedPlaces()) > 0 { // the pickup stays at the store that was found
 		d.head.EditExtras().Store = d.market.Places[d.usedPlaces()[0]].Location
 	}
-	if len(d.waiting) > 0 && d.level >= feature.FittingWakes { // once is enough, since supply starts an attempt for one SKU
+	if len(d.waiting) > 0 { // once is enough, since supply starts an attempt for one SKU
 		d.waiting[0].FullDays = listFullDays(d.rows, &d.market, d.waiting[0].SKU)
+		d.trimLegacyRequests()
 	}
 	d.rows.ClearAttempt()
 	d.head.BecomeDecided(d.level)

@@ -65,9 +65,7 @@ var noOffers sourcing.SKU
 func (d *decision) storeDecision(lines []byte) {
 	d.row.Lines = lines
 	if d.level < feature.CompactOrders {
-		row := d.row
-		row.Plan, row.Lines = bytes.Clone(row.Plan), bytes.Clone(lines)
-		d.legacyDecisions.Set(d.c, orderrow.AttemptRow(row.Attempt), row)
+		d.storeLegacyDecision()
 		return
 	}
 	row := d.decisionRows.New()

@@ -3,7 +3,6 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
@@ -69,11 +68,8 @@ func (d *decision) findReadyAtStore() state.Time {
 const deliveriesPerRow = 256
 
 func (d *decision) storeDeliveries() {
-	perRow, row := deliveriesPerRow, orderrow.AttemptRow(d.head.Attempt)
-	if d.level < feature.PlaceSearch {
-		perRow = len(d.dates)
-	}
-	for dates := range slices.Chunk(d.dates, perRow) {
+	row := orderrow.AttemptRow(d.head.Attempt)
+	for dates := range slices.Chunk(d.dates, d.shared.limits().deliveriesPerRow) {
 		d.deliveries.Set(d.c, row, orderrow.Deliveries{List: dates})
 		row += "+" // which sorts after it
 	}

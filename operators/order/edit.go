@@ -65,7 +65,7 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 	if err != nil {
 		return err
 	}
-	keepShipped(edits, ed.level >= feature.ShipmentsAsSent)
+	keepShipped(edits)
 	b := editBatch{releaseBatch: ed.releaser.newReleaseBatch(), removals: ed.removals, edit: p, released: ed.totals.newTotal(trade.OutcomeReleased)}
 	var before, after worthSum
 	for i := range edits {
@@ -76,10 +76,10 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 		}
 		after.addLine(l.UnitPrice, l.Quantity, l.Decimals)
 	}
-	if err := after.checkGrowth(ed.level, before); err != nil {
+	if err := after.checkGrowth(ed.limits(), before); err != nil {
 		return err
 	}
-	ed.rows.NoteRemovedBundles(p.Lines)
+	ed.rows.NoteRemovedBundles(p.Lines, ed.limits().removedParts)
 	numberLines(edits)
 	waits := false
 	for i := range edits {
@@ -104,8 +104,8 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 	if moves {
 		ed.reconsiderParts(p)
 	}
-	if waits && ed.level >= feature.FittingWakes { // its SKUs must hear of the new terms
-		ed.saga.Resume.Emit(ed.c, ed.c.Key(), &Resumed{Row: resumeRest})
+	if waits { // its SKUs must hear of the new terms
+		ed.saga.resendTerms()
 	}
 	hasWaited := p.Since != 0 && ed.c.LogTime() >= p.Since+delayedWait // while it was parked
 	if p.Edit.IsDelayed && !hasWaited && ed.rows.HasDemand() {
@@ -149,7 +149,7 @@ func (ed *editor) listEdits(p *intake.Parked) ([]lineEdit, error) {
 		}
 	}
 	for _, w := range wanted { // the order's own recipes may have more of a part than the product's
-		if err := checkMatchedUnits(ed.level, []event.Line{w.Line}); err != nil {
+		if err := checkMatchedUnits(ed.limits(), []event.Line{w.Line}); err != nil {
 			return nil, err
 		}
 	}
@@ -202,14 +202,14 @@ func (ed *editor) reopenLines(lines []orderrow.Line, p *intake.Parked) {
 func (ed *editor) reconsiderParts(p *intake.Parked) {
 	change := event.OrderChanged{Change: event.ChangeReaddressed, At: p.Time}
 	lines := ed.rows.CopyLines()
-	isTooWide := ed.level >= feature.PlaceSearch && slices.ContainsFunc(lines, isTooWideToHold)
+	isTooWide := slices.ContainsFunc(lines, ed.isTooWideToHold)
 	var moved, stays bool
 	for i := range lines {
 		l := &lines[i]
 		var free, picked []orderrow.ReservedPart
 		var staying []event.Part
 		for _, part := range l.Parts {
-			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.IsPicked(part.Location, part.DecidedBy()) {
+			if len(lines) > ed.limits().heldLines || isTooWide || ed.rows.IsPicked(part.Location, part.DecidedBy()) {
 				picked, staying = append(picked, part), orderrow.AddPart(staying, part.Place())
 			} else {
 				free = append(free, part)
@@ -226,8 +226,8 @@ func (ed *editor) reconsiderParts(p *intake.Parked) {
 		}
 	}
 	switch {
-	case ed.hasTooManyToHold(len(lines)):
-		change.Because = "not decided again: more than " + strconv.Itoa(maxHeldLines) + " lines"
+	case len(lines) > ed.limits().heldLines:
+		change.Because = "not decided again: more than " + strconv.Itoa(ed.limits().heldLines) + " lines"
 	case isTooWide:
 		change.Because = "not decided again: a line has too many places"
 	case moved && stays:

@@ -20,7 +20,7 @@ type editBatch struct {
 // editLine sets a line's quantity and price. Units that need an attempt are left unaccounted.
 func (b *editBatch) editLine(e *lineEdit) error {
 	l, before := &e.line, e.line
-	l.NoteFailed(b.level)
+	l.NoteFailed()
 	if e.want.SKU != "" && e.want.Decimals != l.Decimals {
 		return operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", e.want.Line.Line, e.want.Decimals, l.Decimals)
 	}

@@ -38,7 +38,7 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *orderrow.Line, uni
 		l.AddFormer(sh.c, elsewhere.taken, false)
 	}
 	rest -= sh.releaser.cancelBackorder(l, rest)
-	rest -= l.TakeFailed(sh.level, rest)
+	rest -= l.TakeFailed(rest)
 	rest -= orderrow.TakeUnits(&l.Cancelled, rest)
 	if rest > 0 {
 		sh.totals.restoreUnits(l, rest)

@@ -3,7 +3,6 @@ package order
 import (
 	"strconv"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -61,10 +60,8 @@ func (o *Allocation) applyOrPark(c operators.Context, p *intake.Parked) error {
 	if h := &order.head; !h.IsDecided() || isRefusedAtOnce(h.Kind(), h.Phase, p.Kind) {
 		return order.Apply(p) // which parks or refuses it
 	}
-	// A timer has just decided the order, and its parked events follow in the next entry. What undoes or repeats one must not pass it.
-	// Once they may take several steps, no event does.
-	undoes := (p.Renewed || p.Kind == intake.KindVoided || p.Kind == intake.KindReturned) && order.level >= feature.ShipmentsAsSent
-	if o.parking.HasQueue(c) || undoes && o.parking.CountParked(c) > 0 {
+	// A timer has just decided the order, and its parked events follow in the next entry. No event may pass them.
+	if o.parking.HasQueue(c) || o.mustFollowLegacyParked(c, p) {
 		return o.parking.JoinQueue(c, p)
 	}
 	return order.applyEvent(p)

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
@@ -17,14 +16,6 @@ import (
 // over, or its own after a change of address. It chooses as though they were free, claims only what it
 // needs beyond them, and releases the rest when it decides. So there is no moment in which another order
 // could take them, and a refused claim falls back on them.
-
-// maxHeldLines bounds an order whose attempt has held units, since each may cost its decision a second message.
-// No limit: from feature.LargeShipments on, a call has room for those of any order.
-const maxHeldLines = 2_000
-
-func (c *call) hasTooManyToHold(lines int) bool {
-	return lines > maxHeldLines && c.level < feature.LargeShipments
-}
 
 // maxHandedBytes keeps a handover far below what one node can send to another. A larger message would block its lane.
 //
@@ -56,14 +47,16 @@ func weighParts(parts []orderrow.ReservedPart) (bytes int) {
 	return bytes
 }
 
-func isTooWideToHold(l orderrow.Line) bool { return weighParts(l.Parts) > maxHeldBytes }
+func (c *call) isTooWideToHold(l orderrow.Line) bool {
+	return weighParts(l.Parts) > c.limits().heldBytes
+}
 
 // isTooWideToTake is isTooWideToHold for what a reservation hands over.
-func isTooWideToTake(parts []event.HandedPart) bool {
+func (c *call) isTooWideToTake(parts []event.HandedPart) bool {
 	bytes := map[string]int{}
 	for _, p := range parts {
 		bytes[p.SKU] += weighPart(p.Part.Location, p.Part.Pool)
-		if bytes[p.SKU] > maxHeldBytes {
+		if bytes[p.SKU] > c.limits().heldBytes {
 			return true
 		}
 	}

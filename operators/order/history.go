@@ -3,7 +3,6 @@ package order
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -57,7 +56,7 @@ const maxUnindexed = 64
 // Invariant: from [orderrow.Extras.IndexedFrom] on, the index has every such entry since the last void of its document.
 func (cl *changeLog) indexEntry(e *event.OrderChanged, x *orderrow.Extras) {
 	isOfParcel := e.Change == event.ChangeShipped || e.Change == event.ChangeSubstituted || e.Change == event.ChangeVoided || e.Change == event.ChangeSentToStore
-	if x.Changes <= maxUnindexed || cl.level < feature.SteppedScans {
+	if x.Changes <= cl.limits().unindexedChanges {
 		return
 	}
 	x.IndexedFrom = cmp.Or(x.IndexedFrom, x.Changes)
@@ -90,10 +89,7 @@ func (cl *changeLog) listEntries(document string) (entries []*event.OrderChanged
 // countFitting returns how many of some lines the next entry takes.
 func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 	lines = lines[:min(len(lines), changeLines)]
-	if cl.level < feature.LargeShipments {
-		return len(lines)
-	}
-	n, _ := countFitting(lines, changeRoom, weighChanged)
+	n, _ := countFitting(lines, cl.limits().changeRoom, weighChanged)
 	return n
 }
 
@@ -106,10 +102,8 @@ func (cl *changeLog) publishChange(e event.OrderChanged) {
 		return
 	}
 	for rest := e.Lines; ; {
-		record, n := e, len(rest)
-		if cl.level >= feature.LargeShipments {
-			n, _ = countFitting(rest, recordRoom, weighChanged)
-		}
+		record := e
+		n, _ := countFitting(rest, cl.limits().recordRoom, weighChanged)
 		record.Lines, rest = rest[:n], rest[n:]
 		cl.Changed.Emit(cl.c, e.Order, &record)
 		if len(rest) == 0 {

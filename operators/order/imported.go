@@ -209,7 +209,7 @@ func (im *importer) applyPastDocument(p *intake.Parked) error {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
 		}
 	}
-	if err := checkMatchedWorth(im.level, given); err != nil {
+	if err := checkMatchedWorth(im.limits(), given); err != nil {
 		return err
 	}
 	sum.emit()

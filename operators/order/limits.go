@@ -1,11 +1,12 @@
 package order
 
 import (
+	"math"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
 )
@@ -33,30 +34,59 @@ const (
 	maxSearchResources = maxKeptLines + 4*sourcing.MaxParcelDays*sourcing.MaxSuppliers
 )
 
+// limits are the bounds that had other values at earlier feature levels.
+type limits struct {
+	directLines, inferredAttempts, unindexedChanges int64
+	keptLines, removedParts                         int // of an order
+	heldLines, heldBytes, handedBytes               int // of an attempt that begins with held units
+	wholeLines, recordRoom                          int // of a published record
+	changeRoom, deliveriesPerRow                    int // of a row
+	joinedBytes, releasedParts                      int // of a message
+	quantity                                        int64
+	worth                                           state.WideDecimal
+	raised                                          raisedLimits
+}
+
+// raisedLimits replace the core's limits, unless they are 0.
+type raisedLimits struct{ effects, rowBytes, lineRows, resourceRows int }
+
+var limitsByLevel = listLimits(limits{
+	directLines: maxDirectLines, inferredAttempts: maxInferredAttempts, unindexedChanges: maxUnindexed,
+	keptLines: maxKeptLines, removedParts: orderrow.MaxRemovedParts,
+	heldLines: math.MaxInt, heldBytes: maxHeldBytes, handedBytes: maxHandedBytes,
+	wholeLines: alwaysFit, recordRoom: recordRoom,
+	changeRoom: changeRoom, deliveriesPerRow: deliveriesPerRow,
+	joinedBytes: maxJoinedBytes, releasedParts: math.MaxInt,
+	quantity: event.MaxQuantity, worth: maxWorth.Widen(),
+	raised: raisedLimits{maxEffects, maxWideRowBytes, maxKeptLines, maxSearchResources},
+})
+
+func (c *call) limits() *limits { return &limitsByLevel[c.level] }
+
 // FindRaisedLimit tells the core which limits of a call the largest orders need raised.
 func (o *Allocation) FindRaisedLimit(level uint8, code string, t *state.Table) int {
+	raised := limitsByLevel[level].raised
 	switch {
-	case level < feature.LargeShipments:
 	case code == operators.CodeTooManyEmits:
-		return maxEffects
+		return raised.effects
 	case code == operators.CodeRowTooLarge:
 		// These rows list the places of a line or the lines of a place, or a fixed number of entries with names of any length.
 		wide := []*state.Table{o.lineRows.Spec, o.demandRows.Spec, o.resourceRows.Spec, o.plans.Spec, o.searches.Spec, o.parked.Spec,
 			o.decisions.Spec, o.explanations.Spec, o.deliveries.Spec, o.history.Spec, o.shippers.Spec}
 		if slices.Contains(wide, t) {
-			return maxWideRowBytes
+			return raised.rowBytes
 		}
 	case t == o.lineRows.Spec || t == o.demandRows.Spec:
-		return maxKeptLines
+		return raised.lineRows
 	case t == o.resourceRows.Spec:
-		return maxSearchResources
+		return raised.resourceRows
 	}
 	return 0
 }
 
 // checkKeptLines refuses an event that would leave the order with so many lines.
 func (c *call) checkKeptLines(lines int) error {
-	if lines > maxKeptLines && c.level >= feature.LargeShipments {
+	if lines > c.limits().keptLines {
 		return operators.Rejectf(event.CodeLines, "%d lines with substitutes and removed ones, at most %d", lines, maxKeptLines)
 	}
 	return nil

@@ -49,8 +49,11 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		return nil, nil, err
 	}
 	// An import numbers lines by their rows, and may split one. So the sender's numbers need not fit.
-	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (!m.rows.Head.IsImported() || m.level < feature.ImportDetails || m.rows.IsEdited())
-	spread := bySKU || m.level < feature.ShipmentsAsSent || needsNumbers
+	needsNumbers := (p.Kind == intake.KindCancelled || p.Kind == intake.KindRejected) && (!m.rows.Head.IsImported() || m.rows.IsEdited())
+	if m.level < feature.ImportDetails {
+		needsNumbers = needsLegacyNumbers(m.level, p.Kind)
+	}
+	spread := bySKU || needsNumbers
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
 		l, known := m.rows.ReadLine(given[i].Line)
@@ -87,10 +90,10 @@ func (m *matcher) readSigns(p *intake.Parked) (given []event.Line, bySKU bool) {
 		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(m.rows))
 		bySKU = true
 	}
-	if p.Kind == intake.KindReturned {
-		hasDropped := money.DropChanceNumbers(m.level, m.rows, given)
+	if p.Kind == intake.KindReturned && m.level >= feature.SpreadDiscounts {
+		hasDropped := money.DropChanceNumbers(m.rows, given)
 		bySKU = bySKU || hasDropped
-		given = money.NumberBundles(m.level, m.rows, given)
+		given = money.NumberBundles(m.rows, given)
 	}
 	return given, bySKU
 }
@@ -132,7 +135,7 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 		units = orderrow.TakeUnits(&g.Quantity, units)
 		if units > 0 {
 			price := g.UnitPrice
-			if kind == intake.KindReturned {
+			if isLikeReceipt {
 				price = blender.BlendPrice(found[to], units, price)
 			}
 			found[to] = event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: found[to].Quantity + units, UnitPrice: price, Decimals: g.Decimals}
@@ -168,7 +171,7 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 		move(g, first[i], g.Quantity)
 	}
 	spread = slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 })
-	return spread, checkMatchedUnits(m.level, spread)
+	return spread, checkMatchedUnits(m.limits(), spread)
 }
 
 // resolveLines corrects the line numbers of an event about an edited order, whose sender may

@@ -62,7 +62,7 @@ func (a *attempt) narrowToMove(m *orderrow.Move) {
 func (d *decision) takeMovedUnits(m *orderrow.Move) {
 	left, released := d.releaser.newReleaseBatch(), d.totals.newTotal(trade.OutcomeReleased)
 	var moved []event.ChangedLine
-	revived := revival{level: d.level, bundles: map[int64]bool{}}
+	revived := revival{bundles: map[int64]bool{}}
 	for i := range d.skus {
 		s := &d.skus[i]
 		s.lines = slices.DeleteFunc(s.lines, func(want orderrow.Demand) bool { return len(want.Parts) == 0 })
@@ -123,7 +123,6 @@ func (a *attempt) mayReadmit() bool {
 
 // revival collects the failed units that count as bought again.
 type revival struct {
-	level   uint8
 	lines   []event.Line
 	failed  event.TotalsAdded // negative
 	bundles map[int64]bool    // by their line
@@ -131,7 +130,7 @@ type revival struct {
 
 func (r *revival) takeFailed(l *orderrow.Line, units int64) int64 {
 	before := orderrow.Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}
-	units = l.TakeFailed(r.level, units)
+	units = l.TakeFailed(units)
 	addDifference(&r.failed, &before, &orderrow.Line{Quantity: l.Failed, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 	r.lines = l.AppendNotice(r.lines, units, l.UnitPrice)
 	if units > 0 && l.Bundle != nil {

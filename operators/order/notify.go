@@ -207,7 +207,7 @@ func (nt *notifier) emitFacts(p *intake.Parked, amounts ...state.Decimal) {
 		if kind != factPlaced { // it would make a purchase a refund
 			f.Ordered = nt.head.Placed
 		}
-		if kind == event.FactShipped && nt.level >= feature.JoinedShipments {
+		if kind == event.FactShipped {
 			nt.joinLines(f, lines)
 		}
 		if !f.IsJoined() {
@@ -240,7 +240,7 @@ func (nt *notifier) joinLines(f *event.Fact, lines []event.Line) {
 		item := nt.itemOf(&lines[i])
 		size := itemBytes + len(item.SKU) + len(item.Brand) + len(item.Category)
 		total += size
-		if size > maxItemBytes || total > maxJoinedBytes {
+		if size > maxItemBytes || total > nt.limits().joinedBytes {
 			break
 		}
 		f.Items, id = append(f.Items, item), append(strconv.AppendInt(id, lines[i].Line, 10), 0)

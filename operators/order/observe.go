@@ -108,7 +108,7 @@ func (rp *reporter) observeDeadline(location string, attempt int64, began, done 
 	if !rp.shared.load().scoresOn {
 		return
 	}
-	if rp.level >= feature.Deadlines && rp.rows.ReadProgress(location).Blamed >= max(1, attempt) { // it has counted as late already
+	if rp.rows.ReadProgress(location).Blamed >= max(1, attempt) { // it has counted as late already
 		return
 	}
 	due, rows := rp.head.PromisedBy, orderrow.AttemptRow(attempt)

@@ -3,7 +3,6 @@ package order
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -143,8 +142,8 @@ func (o *Order) dispatchEvent(p *intake.Parked) error {
 	if err != nil {
 		return err
 	}
-	if len(p.Substitutes) > 0 && o.level >= feature.FittingWakes { // rules may read its number of lines, so its SKUs must hear of that
-		o.saga.Resume.Emit(o.c, o.c.Key(), &Resumed{Row: resumeRest})
+	if len(p.Substitutes) > 0 { // rules may read its number of lines, so its SKUs must hear of that
+		o.saga.resendTerms()
 	}
 	if o.head.Reserved == 0 && o.head.Expiry != 0 {
 		o.head.Expiry = 0

@@ -138,7 +138,7 @@ func (k *packer) packUnreserved(l *orderrow.Line, units int64) (packed int64) {
 	}
 	wanted := replaced + k.sent.cancelBackorder(l, units-replaced)
 	wanted += orderrow.TakeUnits(&l.Expired, units-wanted)
-	failed := l.TakeFailed(k.c.Level(), units-wanted)
+	failed := l.TakeFailed(units - wanted)
 	wanted += failed
 	k.revived = l.AppendNotice(k.revived, wanted-replaced, l.UnitPrice)
 	k.unlost = l.AppendNotice(k.unlost, failed, l.UnitPrice)

@@ -53,8 +53,8 @@ func pairLines(lines []orderrow.Line, wanted []event.ResolvedLine) []lineEdit {
 }
 
 // keepShipped raises wanted quantities to what has shipped. The excess counts towards other lines
-// of the SKU, so that merging or splitting lines sends nothing twice. With notesExcess, the lines note what is left of it.
-func keepShipped(edits []lineEdit, notesExcess bool) {
+// of the SKU, so that merging or splitting lines sends nothing twice. The lines note what is left of it.
+func keepShipped(edits []lineEdit) {
 	excess, raised := map[string]int64{}, make([]int64, len(edits))
 	for i := range edits {
 		e := &edits[i]
@@ -66,7 +66,7 @@ func keepShipped(edits []lineEdit, notesExcess bool) {
 		e := &edits[i]
 		excess[e.line.SKU] -= orderrow.TakeUnits(&e.want.Quantity, min(excess[e.line.SKU], e.want.Quantity-e.line.Shipped))
 	}
-	for i := 0; notesExcess && i < len(edits); i++ {
+	for i := range edits {
 		l := &edits[i].line
 		l.Excess = min(raised[i], excess[l.SKU])
 		excess[l.SKU] -= l.Excess

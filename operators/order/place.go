@@ -1,7 +1,6 @@
 package order
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -56,9 +55,7 @@ func (pc *placer) recordOrder(e *event.OrderPlaced) error {
 	pc.head.BeginOrder(&t, c.EventTime(), max(len(t.Lines), len(resolved)))
 	pc.head.Request = c.Request()
 	cause := c.Cause()
-	if pc.level >= feature.OrderEdits {
-		pc.head.Source, pc.head.Event = cause.Source, intake.HashID(cause.ID)
-	}
+	pc.head.Source, pc.head.Event = cause.Source, intake.HashID(cause.ID)
 	if pc.shared.load().creditOn && !pc.head.IsReservation() {
 		pc.head.EditExtras().Credited = true
 	}

@@ -3,7 +3,6 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -235,13 +234,13 @@ func (u *releaseBatch) sendParcels(document string) {
 
 // listRecords returns the lines of each release record: one for each attempt, unless that has too many.
 func (u *releaseBatch) listRecords() []attemptLines {
-	if u.level < feature.LargeShipments || len(u.attempts) == 1 && len(u.attempts[0].lines) == 1 {
+	if len(u.attempts) == 1 && len(u.attempts[0].lines) == 1 {
 		return u.attempts
 	}
 	records := make([]attemptLines, 0, len(u.attempts))
 	for _, t := range u.attempts {
 		for rest := t.lines; len(rest) > 0; {
-			n, _ := countFitting(rest, recordRoom, weighReleased)
+			n, _ := countFitting(rest, u.limits().recordRoom, weighReleased)
 			records, rest = append(records, attemptLines{t.attempt, rest[:n]}), rest[n:]
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strings"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -81,9 +80,7 @@ func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 	}
 	order.rows.ClearLines()
 	o.history.DeletePrefix(c, "")
-	if c.Level() >= feature.LineRows {
-		o.sentLines.DeletePrefix(c, "")
-	}
+	o.sentLines.DeletePrefix(c, "")
 	o.versions.Delete(c, orderrow.VersionKey)
 	o.heads.Delete(c, orderrow.HeadKey)
 	return nil
@@ -153,8 +150,8 @@ func (hv *handover) recordEnd(at state.Time) {
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the
 // answer comes, or the order's timeout.
 func (hv *handover) requestHandover(reservation string) error {
-	if hv.hasTooManyToHold(int(hv.head.Lines)) {
-		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in an order that takes a reservation over", hv.head.Lines, maxHeldLines)
+	if most := hv.limits().heldLines; int(hv.head.Lines) > most {
+		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in an order that takes a reservation over", hv.head.Lines, most)
 	}
 	ask := &event.HandoverRequested{Order: hv.c.Key()}
 	for _, d := range hv.rows.ListDemands(nil, "") {
@@ -188,7 +185,7 @@ func (hv *handover) applyHandover(p *intake.Parked) {
 			answer.Parts = append(answer.Parts, event.HandedPart{SKU: k.sku, Attempt: k.attempt, Round: k.round, Part: part})
 		}
 	}
-	if hv.level >= feature.LargeShipments && weighHanded(answer.Parts) > maxHandedBytes {
+	if weighHanded(answer.Parts) > hv.limits().handedBytes {
 		u.releaseClaims(reasonCancelled)
 		answer.Parts, answer.Because = nil, "has too many parts"
 	}
@@ -210,7 +207,7 @@ func (o *Order) takeHandover(e *event.HandedOver) {
 		releaseHanded(o.c, o.releaser.ReleaseStock, e)
 		return
 	}
-	if o.level >= feature.PlaceSearch && isTooWideToTake(e.Parts) {
+	if o.isTooWideToTake(e.Parts) {
 		releaseHanded(o.c, o.releaser.ReleaseStock, e)
 		e = &event.HandedOver{Because: "has a line at too many places"}
 	}
@@ -218,11 +215,12 @@ func (o *Order) takeHandover(e *event.HandedOver) {
 	o.save()
 }
 
-// releaseHanded sends one message for each part. From feature.PlaceSearch on it is one for each claim, since parts may outnumber a call's effects.
+// releaseHanded sends one message for each claim, since parts may outnumber a call's effects.
 func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased], e *event.HandedOver) {
+	most := limitsByLevel[c.Level()].releasedParts
 	for rest := e.Parts; len(rest) > 0; {
 		p, parts := rest[0], []event.HoldPart{rest[0].Part}
-		for rest = rest[1:]; c.Level() >= feature.PlaceSearch && len(rest) > 0 && rest[0].SKU == p.SKU && rest[0].Attempt == p.Attempt; rest = rest[1:] {
+		for rest = rest[1:]; len(parts) < most && len(rest) > 0 && rest[0].SKU == p.SKU && rest[0].Attempt == p.Attempt; rest = rest[1:] {
 			parts = append(parts, rest[0].Part)
 		}
 		release.Emit(c, p.SKU, &event.HoldReleased{Order: e.Reservation, Attempt: p.Attempt, Round: p.Round, Resource: p.SKU, Reason: reasonCancelled, Parts: parts})

@@ -39,11 +39,9 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 		event.CheckName("document", e.Document),
 		event.CheckName("location", e.Location),
 		event.CheckLines(e.Lines, event.MinNamedPrice(c.Level())),
+		o.checkLegacyReturnLocation(c, e.Location),
 	); err != nil {
 		return err
-	}
-	if l := o.Locations.Get(c, e.Location); l != nil && !l.TakesReturns && c.Level() < feature.LateReturns {
-		return operators.Rejectf(CodeNoReturns, "location %s", e.Location)
 	}
 	e = o.returnBooker.separateReturnedRow(c, e)
 	switch {
@@ -224,34 +222,27 @@ func (rt *orderReturns) applyReturn(p *intake.Parked) error {
 // bookRefund notes lines as returned, and tells totals, reports and the buyer what is paid back.
 func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, given []event.Line, isLive bool) error {
 	var listed []event.Line // at the stated prices, or else at the order's
-	sum := rt.totals.newTotal(trade.OutcomeReturned)
 	for i, g := range given {
 		price := cmp.Or(g.UnitPrice, lines[i].UnitPrice)
 		listed = lines[i].AppendNotice(listed, g.Quantity, price)
-		sum.addLine(g.Quantity, price, lines[i].Decimals)
 	}
-	if err := checkMatchedWorth(rt.level, listed); err != nil {
+	if err := checkMatchedWorth(rt.limits(), listed); err != nil {
 		return err
 	}
 	deductions, err := rt.listDeductions(p)
 	if err != nil {
 		return err
 	}
+	if rt.level < feature.SpreadDiscounts {
+		return rt.bookLegacyRefund(p, lines, given, listed, isLive)
+	}
 	refund := money.TakeBack(rt.level, rt.rows, lines, given, deductions, p.Currency)
 	goods := trade.ListGoods(refund)
-	spreads := rt.level >= feature.SpreadDiscounts
-	if spreads {
-		trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
-	} else {
-		sum.emit()
-	}
+	trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
 	if isLive {
 		rt.reporter.observeRefund(listed)
 	}
 	rt.returnBooker.countReturn(rt.c, p, rt.head.Location, rt.head.Channel, rt.head.Currency, goods)
-	if !spreads {
-		return rt.notifier.notifyCustomer(p, "return.received", listed)
-	}
 	rt.notifier.notifyRefund(p, refund)
 	return nil
 }
@@ -273,10 +264,7 @@ func (rt *orderReturns) checkReturn(l *orderrow.Line, units int64, at state.Time
 	if left := l.Shipped - l.Returned; units > left {
 		return operators.Rejectf(trade.CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
 	}
-	if rt.level < feature.LateReturns && rt.isLate(l, at) {
-		return operators.Rejectf(trade.CodeReturnLate, "line %d: more than %d days after shipment", l.Line, trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU))
-	}
-	return nil
+	return rt.checkLegacyPeriod(l, at)
 }
 
 func (rt *orderReturns) isLate(l *orderrow.Line, at state.Time) bool {

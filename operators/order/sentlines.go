@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -127,9 +126,6 @@ func (vl *versionLog) readSentLines() map[int64]SentLine {
 
 // storeSentLines stores the lines of the newest version, if the order has received rows.
 func (vl *versionLog) storeSentLines(r *repeat) {
-	if vl.level < feature.LineRows {
-		return
-	}
 	if r.sentLines == nil { // the version replaces all lines
 		if operators.LinesOf(vl.c) == "" && !vl.sentLines.HasRows(vl.c) {
 			return

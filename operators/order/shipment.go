@@ -54,6 +54,11 @@ type shipment struct {
 	hasExcess      bool // it adds to what the order is worth
 }
 
+const (
+	textNothingToShip = "nothing is reserved there; if goods have left, name their location and lines"
+	textShipExceeds   = "line %d: %d shipped, %d reserved; name the location that they left from"
+)
+
 // applyShipment books the goods that have left, and ends their reservations.
 func (sh *shipping) applyShipment(p *intake.Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
@@ -77,11 +82,8 @@ func (sh *shipping) applyShipment(p *intake.Parked) (err error) {
 	if sh.head.ReadExtras().WithoutStock {
 		changed = sh.shipWithoutStock(&s, changed)
 	}
-	if s.sum.sum.Lines == 0 && sh.level >= feature.ShipmentsAsSent {
-		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there; if goods have left, name their location and lines")
-	}
 	if s.sum.sum.Lines == 0 {
-		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there")
+		return operators.Rejectf(CodeShipExceeds, "%s", operators.Public(wordAt(sh.level, textNothingToShip)))
 	}
 
 	if x := sh.head.ReadExtras(); x.Consigned > 0 && slices.ContainsFunc(s.sent.claims, func(k claimParts) bool { return x.IsOnItsWay(k.attempt) }) {
@@ -141,7 +143,7 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 			ordered := l.Quantity
 			got += sh.shipUnreserved(s, l, units-got)
 			if got < units && len(p.Lines) > 0 {
-				return nil, sh.rejectShipment(l, units, got)
+				return nil, operators.Rejectf(CodeShipExceeds, wordAt(sh.level, textShipExceeds), l.Line, units, got)
 			}
 			if s.repeats && l.Quantity > ordered {
 				return nil, operators.Rejectf(CodeShipExceeds, "line %d: shipment %q is booked already, and this report of it would exceed the order", l.Line, intake.TrimDocument(p.Document))
@@ -150,13 +152,6 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 		changed = sh.addShipped(s, l, got, changed)
 	}
 	return changed, nil
-}
-
-func (sh *shipping) rejectShipment(l *orderrow.Line, units, got int64) error {
-	if sh.level < feature.ShipmentsAsSent {
-		return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved there", l.Line, units, got)
-	}
-	return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved; name the location that they left from", l.Line, units, got)
 }
 
 // addShipped counts units of a line as shipped, and stores the line.
@@ -186,7 +181,7 @@ func (sh *shipping) shipUnreserved(s *shipment, l *orderrow.Line, units int64) i
 		rest := from.Quantity - s.elsewhere.takeParts(l, from.Quantity, true, anyPart)
 		rest -= sh.releaser.cancelBackorder(l, rest)
 		rest -= orderrow.TakeUnits(&l.Expired, rest)
-		rest -= l.TakeFailed(sh.level, rest)
+		rest -= l.TakeFailed(rest)
 		rest -= orderrow.TakeUnits(&l.Cancelled, rest)
 		sh.totals.restoreUnits(l, rest)
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -61,8 +60,8 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	switch {
 	case s.resource.State == orderrow.ResourceRefused:
 		return "taken by others"
-	case usable > 0 && a.timedOut && a.c.Level() >= feature.TimeoutReason:
-		return whyTimedOut
+	case usable > 0 && a.timedOut:
+		return wordAt(a.c.Level(), whyTimedOut)
 	case usable > 0:
 		return sourcing.WhyShort
 	case objection != "":

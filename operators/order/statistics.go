@@ -1,7 +1,6 @@
 package order
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -10,7 +9,7 @@ import (
 
 // countsFulfilment leaves out reservations: a cart is no order yet, and would count again when it becomes one.
 func (rp *reporter) countsFulfilment() bool {
-	return rp.shared.load().countsSales && rp.level >= feature.TradeJournal && !rp.head.IsReservation()
+	return rp.shared.load().countsSales && !rp.head.IsReservation()
 }
 
 // reportDemand tells the destination's catchment of an online order, served or not.

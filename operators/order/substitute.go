@@ -49,7 +49,7 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 		if !known {
 			return nil, operators.Rejectf(CodeShipExceeds, "substitute %s: name the location that it left from", sub.SKU)
 		}
-		price, err := priceSubstitute(sh.level, &sub, paid)
+		price, err := priceSubstitute(sh.limits(), &sub, paid)
 		if err != nil {
 			return nil, err
 		}
@@ -85,7 +85,7 @@ func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []
 		released.addLine(g.Quantity-rest, l.UnitPrice, l.Decimals)
 		rest -= sh.releaser.cancelBackorder(&l, rest)
 		rest -= orderrow.TakeUnits(&l.Expired, rest)
-		l.NoteFailed(sh.level)
+		l.NoteFailed()
 		l.Failed, l.Cancelled, l.Substituted = l.Failed-rest, l.Cancelled+g.Quantity, l.Substituted+g.Quantity
 		sh.rows.SetLine(&l)
 		cancelled.addLine(g.Quantity, l.UnitPrice, l.Decimals)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strconv"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -73,10 +72,8 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	}
 
 	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.IsReservation(), vl.rows.HasShipped()
-	r.IsImported, r.WasClosed = vl.level >= feature.TableChanges && h.IsImported(), vl.documentLog.LatestClosing(vl.c) != 0
-	if vl.level >= feature.OrderChanges {
-		r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
-	}
+	r.IsImported, r.WasClosed = h.IsImported(), vl.documentLog.LatestClosing(vl.c) != 0
+	r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
 
 	r.sent, r.newest = newVersion(&r.terms, vl.c.EventTime()), vl.readVersion()
 	r.newest.Time = vl.findLatestTime(&r.newest)
@@ -86,6 +83,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	r.KnownContent = vl.hasSeen(kindVersionContent, r.sent.Content)
 	r.Unchanged = r.sent.Content == r.newest.Content && !vl.changesUnhashed(&r)
 	r.SaysReopen = r.SaysReopen && !vl.documentLog.KeepsCancellation(vl.c, r.Repeat, h.Kind() == orderrow.PastOrder)
+	r.trimToLevel(vl.level, e)
 	return r
 }
 

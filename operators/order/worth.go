@@ -1,7 +1,6 @@
 package order
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -32,8 +31,8 @@ func (w *worthSum) addLine(unitPrice state.Decimal, quantity, decimals int64) {
 
 // checkGrowth refuses an event that makes an order worth more than [maxWorth]. An order that an earlier level has
 // let grow beyond it can still be served and corrected.
-func (w worthSum) checkGrowth(level uint8, before worthSum) error {
-	if level < feature.WideSums || !w.sum.Exceeds(maxWorth.Widen()) || !w.sum.Exceeds(before.sum) {
+func (w worthSum) checkGrowth(most *limits, before worthSum) error {
+	if !w.sum.Exceeds(most.worth) || !w.sum.Exceeds(before.sum) {
 		return nil
 	}
 	return operators.Rejectf(event.CodeAmount, "with these quantities at its prices, the order would be worth %s, at most %s", w.sum, maxWorth)
@@ -41,9 +40,9 @@ func (w worthSum) checkGrowth(level uint8, before worthSum) error {
 
 // checkMatchedUnits checks a document's quantities again once its lines have become those of its order. That has
 // multiplied the quantities of bundles, and may have joined lines of one SKU.
-func checkMatchedUnits(level uint8, lines []event.Line) error {
+func checkMatchedUnits(most *limits, lines []event.Line) error {
 	for _, l := range lines {
-		if level >= feature.WideSums && l.Quantity > event.MaxQuantity {
+		if l.Quantity > most.quantity {
 			return operators.Rejectf(event.CodeQuantityLarge, "line %d of the order: quantity %d, at most %d", l.Line, l.Quantity, event.MaxQuantity)
 		}
 	}
@@ -52,27 +51,24 @@ func checkMatchedUnits(level uint8, lines []event.Line) error {
 
 // checkMatchedWorth checks the worth of a document whose own prices count, once its lines have become those of its order.
 // Lines that were joined have the price of the last.
-func checkMatchedWorth(level uint8, lines []event.Line) error {
-	if level < feature.WideSums {
-		return nil
-	}
+func checkMatchedWorth(most *limits, lines []event.Line) error {
 	var worth worthSum
 	for _, l := range lines {
 		worth.addLine(l.UnitPrice, l.Quantity, l.Decimals)
 	}
-	if worth.sum.Exceeds(maxWorth.Widen()) {
+	if worth.sum.Exceeds(most.worth) {
 		return operators.Rejectf(event.CodeAmount, "as lines of its order it would be worth %s, at most %s; give each SKU one price, send it in parts, or void a mistyped shipment", worth.sum, maxWorth)
 	}
 	return nil
 }
 
 // priceSubstitute returns a substitute's unit price: its own, or that at which it costs what was paid for the replaced goods.
-func priceSubstitute(level uint8, sub *event.Substitute, paid state.Decimal) (state.Decimal, error) {
+func priceSubstitute(most *limits, sub *event.Substitute, paid state.Decimal) (state.Decimal, error) {
 	if sub.UnitPrice != 0 {
 		return sub.UnitPrice, nil
 	}
 	exact := (paid / state.Decimal(sub.Quantity)).Times(event.Scale(sub.Decimals))
-	if level >= feature.WideSums && exact.Exceeds(maxWorth.Widen()) {
+	if exact.Exceeds(most.worth) {
 		return 0, operators.Rejectf(event.CodeAmount, "substitute %s: a whole unit would cost %s, at most %s", sub.SKU, exact, maxWorth)
 	}
 	price, _ := exact.Narrow() // it wraps only at an earlier level
@@ -81,12 +77,9 @@ func priceSubstitute(level uint8, sub *event.Substitute, paid state.Decimal) (st
 
 // checkWorth refuses an event that has added units to the order, if it is now worth too much.
 func (sh *shipping) checkWorth() error {
-	if sh.level < feature.WideSums { // reading the lines would count as work
-		return nil
-	}
 	var worth worthSum
 	for _, l := range sh.rows.ListLines(nil) {
 		worth.addLine(l.UnitPrice, l.Quantity, l.Decimals)
 	}
-	return worth.checkGrowth(sh.level, worthSum{})
+	return worth.checkGrowth(sh.limits(), worthSum{})
 }

@@ -41,8 +41,16 @@ func (w *Waker) queueWithoutTerms(key string, e *event.BackorderRequested) {
 	w.SupplyTimer.Set(c, "", c.LogTime()) // supply may have come while the order was deciding
 }
 
-func (w *Waker) wakeForSupply() {
+func (w *Waker) wakeForSupply(isReplan bool) {
 	c := w.c
+	if isReplan {
+		if w.q.Retry <= c.LogTime() {
+			w.beginPause()
+			w.SupplyTimer.Set(c, timerRetry, w.q.Retry)
+			w.storeBacklog()
+		}
+		return
+	}
 	w.q.Served, w.q.Pause, w.q.Retry = 0, 0, c.LogTime()+firstRetryPause
 	w.SupplyTimer.Set(c, timerRetry, w.q.Retry) // for orders that return after others were woken
 	if !operators.IsImport(c) {

@@ -45,11 +45,13 @@ func lineKey(order string, line int64) string {
 // UpdateLine queues an order line, changes it or withdraws it. A woken line that returns keeps its turn.
 func (w *Waker) UpdateLine(c operators.Context, e *event.BackorderRequested) {
 	w.begin(c)
-	if key := lineKey(e.Order, e.Line); c.Level() >= feature.FittingWakes {
-		w.queueWithTerms(key, e)
-	} else {
+	key := lineKey(e.Order, e.Line)
+	if c.Level() < feature.FittingWakes {
 		w.queueWithoutTerms(key, e)
+		w.storeBacklog()
+		return
 	}
+	w.queueWithTerms(key, e)
 	w.finish()
 }
 

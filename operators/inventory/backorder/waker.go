@@ -118,9 +118,7 @@ func (w *Waker) begin(c operators.Context) {
 	w.c, w.tries, w.wakes = c, 0, 0
 	w.stored, _ = w.backlog.Get(c, "")
 	w.q = w.stored
-	if c.Level() >= feature.FittingWakes {
-		w.Screen.Begin(c)
-	}
+	w.Screen.Begin(c)
 }
 
 func (w *Waker) isSpent() bool {
@@ -129,10 +127,12 @@ func (w *Waker) isSpent() bool {
 
 // finish stores the backlog, and sets the timers that follow from it.
 func (w *Waker) finish() {
-	if w.c.Level() >= feature.FittingWakes {
-		w.setStepTimer()
-		w.setReviewTimer()
-	}
+	w.setStepTimer()
+	w.setReviewTimer()
+	w.storeBacklog()
+}
+
+func (w *Waker) storeBacklog() {
 	if w.q != w.stored {
 		w.backlog.Set(w.c, "", w.q)
 	}
@@ -184,12 +184,13 @@ const (
 // choosing has released them, it does so only after a pause.
 func (w *Waker) OfferSupply(c operators.Context, gained []hold.Place, isReplan bool) {
 	w.begin(c)
-	switch {
-	case isReplan:
+	if c.Level() < feature.FittingWakes {
+		w.wakeForSupply(isReplan)
+		return
+	}
+	if isReplan {
 		w.scheduleRetry(gained)
-	case c.Level() < feature.FittingWakes:
-		w.wakeForSupply()
-	default:
+	} else {
 		w.offerUnits(gained)
 	}
 	w.finish()
@@ -215,19 +216,17 @@ func (w *Waker) offerUnits(gained []hold.Place) {
 
 // scheduleRetry has some shelves offered after the pause that is running, or else after a new one.
 func (w *Waker) scheduleRetry(gained []hold.Place) {
-	isRunning := w.q.Retry > w.c.LogTime()
-	if !isRunning {
-		w.q.Pause = min(max(2*w.q.Pause, firstRetryPause), maxRetryPause)
-		w.q.Retry = w.c.LogTime() + w.q.Pause
+	if w.q.Retry <= w.c.LogTime() {
+		w.beginPause()
 	}
-	switch {
-	case w.c.Level() >= feature.FittingWakes:
-		for _, at := range gained {
-			w.RetryTimer.Set(w.c, at.Key(), w.q.Retry)
-		}
-	case !isRunning:
-		w.SupplyTimer.Set(w.c, timerRetry, w.q.Retry)
+	for _, at := range gained {
+		w.RetryTimer.Set(w.c, at.Key(), w.q.Retry)
 	}
+}
+
+func (w *Waker) beginPause() {
+	w.q.Pause = min(max(2*w.q.Pause, firstRetryPause), maxRetryPause)
+	w.q.Retry = w.c.LogTime() + w.q.Pause
 }
 
 // RetryOffer offers a shelf whose pause has ended. id is its [hold.Place.Key].
@@ -245,10 +244,10 @@ func (w *Waker) RetryOffer(c operators.Context, id string) {
 // ServeBacklog tries all shelves for all lines. From feature.FittingWakes on that is a review, also for a timer of an earlier level.
 func (w *Waker) ServeBacklog(c operators.Context, id string) {
 	w.begin(c)
-	if c.Level() >= feature.FittingWakes {
-		w.beginReview()
-	} else {
+	if c.Level() < feature.FittingWakes {
 		w.rescanLines(id)
+		return
 	}
+	w.beginReview()
 	w.finish()
 }

@@ -116,3 +116,9 @@ func (k *factReader) readLegacyOffers(offers []LineOffered, places []PlaceTerms)
 		pool = o.Pool
 	}
 }
+
+// listLegacyPlaces ranks the plans, and leaves the places in the order in which they are shown.
+func (w *Writer) listLegacyPlaces(m *sourcing.Market, result *sourcing.Choice) []int {
+	m.RankPlans()
+	return w.pickPlaces(m.Places, result)
+}

@@ -30,10 +30,13 @@ type Writer struct {
 // WritePlan turns a market's last choice into the facts that its decision will keep. They are valid until the
 // next plan. It sets [sourcing.Place.Listed], by which the facts of lines name places.
 func (w *Writer) WritePlan(m *sourcing.Market, result *sourcing.Choice) []byte {
+	var listed []int
 	if m.Level < feature.CompactOrders {
-		m.RankPlans()
+		listed = w.listLegacyPlaces(m, result)
+	} else {
+		listed = w.listPlaces(m, result)
 	}
-	listed, f := w.listPlaces(m, result), &w.plan
+	f := &w.plan
 	f.begin(m.Level)
 	f.writeInt(int64(len(listed)))
 	f.writeNames(m.Places, listed)
@@ -65,10 +68,9 @@ func CountOmissions(r operators.Reader, m *sourcing.Market, result *sourcing.Cho
 	}
 }
 
-// listPlaces picks the places to explain: those chosen, then the other candidates, then the rest.
-// From feature.CompactOrders on they are stored by location, and put in that order when they are read.
-func (w *Writer) listPlaces(m *sourcing.Market, result *sourcing.Choice) []int {
-	places, n := m.Places, 0
+// pickPlaces picks the places to explain: those chosen, then the other candidates, then the rest.
+func (w *Writer) pickPlaces(places []sourcing.Place, result *sourcing.Choice) []int {
+	n := 0
 	listed := w.listed[:min(len(places), maxExplainedPlaces)]
 	add := func(k int) {
 		if p := &places[k]; p.Listed == 0 && n < len(listed) {
@@ -76,21 +78,27 @@ func (w *Writer) listPlaces(m *sourcing.Market, result *sourcing.Choice) []int {
 			n++
 		}
 	}
-	if len(listed) < len(places) || m.Level < feature.CompactOrders {
-		for _, k := range result.Best.Places {
-			add(k)
-		}
-		for _, k := range result.Candidates {
-			add(k)
-		}
-		for k := 0; n < len(listed); k++ {
-			add(k)
-		}
-		if m.Level < feature.CompactOrders {
-			return listed
-		}
+	for _, k := range result.Best.Places {
+		add(k)
 	}
-	for k, all, i := 0, n == 0, 0; k < len(places); k++ {
+	for _, k := range result.Candidates {
+		add(k)
+	}
+	for k := 0; n < len(listed); k++ {
+		add(k)
+	}
+	return listed
+}
+
+// listPlaces returns the places to explain, by location. A reader restores the order of [Writer.pickPlaces].
+func (w *Writer) listPlaces(m *sourcing.Market, result *sourcing.Choice) []int {
+	places := m.Places
+	listed := w.listed[:min(len(places), maxExplainedPlaces)]
+	all := len(listed) == len(places)
+	if !all {
+		w.pickPlaces(places, result)
+	}
+	for k, i := 0, 0; k < len(places); k++ {
 		if p := &places[k]; all || p.Listed != 0 {
 			listed[i], p.Listed = k, int64(i+1)
 			i++

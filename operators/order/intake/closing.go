@@ -45,7 +45,7 @@ func (dl *DocumentLog) NotePlacement(c operators.Context, saysReopen bool) {
 // KeepsCancellation reports whether reopen must not undo what another system, such as a warehouse, has cancelled of a
 // partly shipped order. A sender of states says reopen each time, and means only its own closings.
 func (dl *DocumentLog) KeepsCancellation(c operators.Context, r terms.Repeat, isImportedPast bool) bool {
-	if c.Level() < feature.TableChanges || !r.Cancelled || !r.PartlyShipped || r.SaysEdit || r.Awaited {
+	if !r.Cancelled || !r.PartlyShipped || r.SaysEdit || r.Awaited {
 		return false
 	}
 	isClosed := r.WasClosed && dl.LatestClosing(c) >= dl.LatestCancellation(c)

@@ -28,7 +28,7 @@ func (dl *DocumentLog) AdmitDocument(c operators.Context, p *Parked) error {
 		used = !corrects
 	}
 	if used {
-		if c.Level() < feature.ShipmentsAsSent || !dl.isRenewed(c, row, p) {
+		if !dl.isRenewed(c, row, p) {
 			return operators.ErrDuplicate
 		}
 		p.Document += "#" + operators.RowNumber(uint64(p.Time))
@@ -65,10 +65,8 @@ func (dl *DocumentLog) RecordDocument(c operators.Context, row string, p *Parked
 }
 
 func (dl *DocumentLog) recordHashed(c operators.Context, row string, p *Parked, content uint64) {
-	d := Document{Time: c.EventTime()}
-	if c.Level() >= feature.DocumentContent {
-		d.Content = content
-	}
+	d := Document{Time: c.EventTime(), Content: content}
+	d.trimToLevel(c.Level())
 	dl.Rows.Set(c, row, d)
 	if p.Kind == KindCancelled && c.Level() >= feature.SteppedScans {
 		dl.noteCancellation(c, d.Time)

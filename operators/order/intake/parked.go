@@ -107,10 +107,7 @@ func (pk *Parking) storeChunks(c operators.Context, event string, chunk int64, p
 	lines, parts := p.Lines, p.Parts
 	for next = chunk; next == chunk || len(lines)+len(parts) > 0; next++ {
 		row := *p
-		row.Lines, row.Parts = lines[:min(parkedLines, len(lines))], parts
-		if c.Level() >= feature.LargeShipments {
-			row.Parts = parts[:min(parkedLines, len(parts))]
-		}
+		row.Lines, row.Parts = lines[:min(parkedLines, len(lines))], parts[:min(partsPerRowAt(c.Level()), len(parts))]
 		lines, parts = lines[len(row.Lines):], parts[len(row.Parts):]
 		pk.Rows.Set(c, event+"/"+ZeroPad(next, 3), row)
 	}
@@ -172,29 +169,6 @@ func (pk *Parking) mergeParked(c operators.Context, p *Parked) bool {
 		chunk++
 	}
 	pk.storeChunks(c, same, chunk, &merged)
-	return true
-}
-
-// mergeAsRow is mergeParked below feature.SteppedScans, where each merged event has a row.
-func (pk *Parking) mergeAsRow(c operators.Context, p *Parked) bool {
-	same, chunks := "", int64(0)
-	pk.Rows.Scan(c, "", func(row string, x *Parked) bool {
-		event, first := strings.CutSuffix(row, firstChunk)
-		if first && same != "" {
-			return false
-		}
-		if first && x.Kind == p.Kind && x.Attempt == p.Attempt && !x.Told {
-			same = event
-		}
-		if same != "" {
-			chunks++
-		}
-		return true
-	})
-	if same == "" {
-		return false
-	}
-	pk.Rows.Set(c, same+"/"+ZeroPad(chunks, 3), *p)
 	return true
 }
 

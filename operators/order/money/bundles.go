@@ -4,15 +4,14 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 )
 
 // NumberBundles divides returned bundles among the order's lines that have whole ones out, beginning with that of the
 // same number. Otherwise their parts would be taken from any line, at its price. What finds no room stays as it was sent.
-func NumberBundles(level uint8, rows *orderrow.Rows, given []event.Line) (numbered []event.Line) {
-	if level < feature.SpreadDiscounts || !rows.Head.ReadExtras().Bundles {
+func NumberBundles(rows *orderrow.Rows, given []event.Line) (numbered []event.Line) {
+	if !rows.Head.ReadExtras().Bundles {
 		return given
 	}
 	parts, outBySKU := orderrow.ListParts(rows), map[string]map[int64]int64{}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -14,8 +13,8 @@ import (
 // DropChanceNumbers clears the numbers by which returned goods would be taken for the discount that has their SKU,
 // and reports whether there were any. A return often numbers its own lines. So a line without a price is that
 // discount only if all the goods that are out stand beside it. Some are enough if the return has the order's numbers.
-func DropChanceNumbers(level uint8, rows *orderrow.Rows, given []event.Line) (hasDropped bool) {
-	if level < feature.SpreadDiscounts || !rows.Head.ReadExtras().WithoutStock {
+func DropChanceNumbers(rows *orderrow.Rows, given []event.Line) (hasDropped bool) {
+	if !rows.Head.ReadExtras().WithoutStock {
 		return false
 	}
 	sent, out := trade.SumBySKU(given), map[string]int64{}
@@ -75,7 +74,7 @@ type Blender struct {
 
 // BlendPrice returns the average price of the units found so far and some more.
 func (b *Blender) BlendPrice(found event.Line, units int64, price state.Decimal) state.Decimal {
-	if found.Quantity == 0 || found.UnitPrice == price || b.Level < feature.SpreadDiscounts {
+	if found.Quantity == 0 || found.UnitPrice == price {
 		return price
 	}
 	before, added := b.completePrice(found.Line, found.UnitPrice), b.completePrice(found.Line, price)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -16,13 +15,12 @@ import (
 // return's version of each line, with a price of 0 if it states none. What is kept for its deductions follows those lines.
 func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given, deductions []event.Line, currency string) []trade.RefundLine {
 	isPriced := cmp.Or(currency, rows.Head.Currency) == rows.Head.Currency // prices in another currency are not used
-	var goods []trade.RefundLine
-	var unrefunded state.Decimal
-	if level < feature.SpreadDiscounts {
-		goods, unrefunded = priceLegacyRefund(lines, given, isPriced)
-	} else {
-		goods, unrefunded = priceRefund(Load(level, rows), rows, lines, given, deductions, isPriced)
-	}
+	goods, unrefunded := priceRefund(Load(level, rows), rows, lines, given, deductions, isPriced)
+	storeReturned(rows, lines, given, unrefunded)
+	return goods
+}
+
+func storeReturned(rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, unrefunded state.Decimal) {
 	for i, l := range lines {
 		l.Returned += countTaken(&l, &given[i])
 		rows.SetLine(&l)
@@ -30,7 +28,6 @@ func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given, de
 	if unrefunded != 0 && rows.Head.ReadExtras().Credited {
 		rows.Head.EditExtras().Unrefunded += unrefunded
 	}
-	return goods
 }
 
 // countTaken allows for a discount line, of which each return may name a part.
@@ -130,17 +127,4 @@ func (s *Spread) readReclaimed() trade.Reclaimed {
 	unrefunded := s.head.ReadExtras().Unrefunded
 	named := max(0, s.sumBooked(countReturned)+min(0, unrefunded))
 	return trade.Reclaimed{Taken: named, Named: named, Priced: min(max(0, unrefunded), due)}
-}
-
-// priceLegacyRefund takes each line by itself.
-func priceLegacyRefund(lines []orderrow.Line, given []event.Line, isPriced bool) (goods []trade.RefundLine, unrefunded state.Decimal) {
-	for i, g := range given {
-		l := &lines[i]
-		goods = append(goods, trade.RefundLine{GoodsLine: newGoodsLine(l, g)})
-		price := min(max(cmp.Or(g.UnitPrice, l.UnitPrice), min(0, l.UnitPrice)), max(0, l.UnitPrice))
-		if isPriced {
-			unrefunded += event.Amount(l.UnitPrice-price, g.Quantity, l.Decimals)
-		}
-	}
-	return goods, unrefunded
 }

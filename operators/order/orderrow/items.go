@@ -12,7 +12,10 @@ func (w *Rows) ReadLine(number int64) (Line, bool) { return w.lines.get(itemKey{
 
 func (w *Rows) EditLine(number int64) *Line { return w.lines.edit(itemKey{line: number}) }
 
-func (w *Rows) SetLine(l *Line) { w.lines.set(itemKey{line: l.Line}, l) }
+func (w *Rows) SetLine(l *Line) {
+	l.trimToLevel(w.level)
+	w.lines.set(itemKey{line: l.Line}, l)
+}
 
 // ListLines appends the lines to a list, by number.
 func (w *Rows) ListLines(to []*Line) []*Line { return w.lines.appendAll(to) }

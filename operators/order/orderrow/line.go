@@ -43,17 +43,15 @@ type Line struct {
 }
 
 // TakeFailed takes up to units from the failed ones, and returns how many.
-func (l *Line) TakeFailed(level uint8, units int64) int64 {
-	l.NoteFailed(level)
+func (l *Line) TakeFailed(units int64) int64 {
+	l.NoteFailed()
 	return TakeUnits(&l.Failed, units)
 }
 
 // NoteFailed must precede whatever lowers the failed units, since they may be tried and fail again.
 // They are unmet demand only once.
-func (l *Line) NoteFailed(level uint8) {
-	if level >= feature.TradeJournal {
-		l.MostFailed = max(l.MostFailed, l.Failed)
-	}
+func (l *Line) NoteFailed() {
+	l.MostFailed = max(l.MostFailed, l.Failed)
 }
 
 // NewLine returns an ordered line, whose units the caller must put somewhere. [ListOrdered] undoes it.

@@ -84,9 +84,9 @@ func (h *Head) BecomeDecided(level uint8) {
 	}
 }
 
-// compact prepares a copy of the head for storage. From feature.CompactOrders on, a row omits the usual phase.
-func (h *Head) compact(level uint8) {
-	if level >= feature.CompactOrders && h.IsDecided() {
+// compact prepares a copy of the head for storage. A row omits the usual phase.
+func (h *Head) compact() {
+	if h.IsDecided() {
 		h.Phase = ""
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -20,14 +19,14 @@ type RemovedPart struct {
 	Bundle    event.Bundle  `v:"bundle"`
 }
 
-// maxRemovedParts keeps an order's [Version] within a row, even with the longest SKUs.
+// MaxRemovedParts keeps an order's [Version] within a row, even with the longest SKUs.
 // No limit: a bundle that finds no room is removed all the same, and a shipment can name its parts.
-const maxRemovedParts = 50
+const MaxRemovedParts = 50
 
 // NoteRemovedBundles remembers the bundles that a new version no longer has, and forgets those that it has again.
 // It must be called before the lines change.
-func (w *Rows) NoteRemovedBundles(sent []event.Line) {
-	if w.level < feature.LargeShipments || !w.Head.ReadExtras().Bundles {
+func (w *Rows) NoteRemovedBundles(sent []event.Line, mostParts int) {
+	if !w.Head.ReadExtras().Bundles {
 		return
 	}
 	isOrdered := map[string]bool{}
@@ -40,7 +39,7 @@ func (w *Rows) NoteRemovedBundles(sent []event.Line) {
 	v.Removed = slices.DeleteFunc(slices.Clone(v.Removed), func(p RemovedPart) bool { return isOrdered[p.Bundle.SKU] })
 	for _, sku := range slices.Sorted(maps.Keys(parts)) {
 		isNoted := slices.ContainsFunc(v.Removed, func(p RemovedPart) bool { return p.Bundle.SKU == sku })
-		if isOrdered[sku] || isNoted || len(v.Removed)+len(parts[sku]) > maxRemovedParts {
+		if isOrdered[sku] || isNoted || len(v.Removed)+len(parts[sku]) > mostParts {
 			continue
 		}
 		for _, l := range parts[sku] {
@@ -52,7 +51,7 @@ func (w *Rows) NoteRemovedBundles(sent []event.Line) {
 
 // listRemovedParts is [ListParts] for the bundles that edits have removed. Its lines have no units.
 func listRemovedParts(rows *Rows) map[string][]*Line {
-	if rows.level < feature.LargeShipments || !rows.Head.ReadExtras().Bundles {
+	if !rows.Head.ReadExtras().Bundles {
 		return nil
 	}
 	parts := map[string][]*Line{}

@@ -99,7 +99,11 @@ type smallRow struct {
 
 // Store writes the head, and with it all of a small order.
 func (w *Rows) Store() {
-	if !w.IsLarge && w.level >= feature.CompactOrders && !w.fitsHead() {
+	if w.level < feature.CompactOrders {
+		w.storeLegacy()
+		return
+	}
+	if !w.IsLarge && !w.fitsHead() {
 		w.spill()
 	}
 	if w.Search != nil {
@@ -107,16 +111,14 @@ func (w *Rows) Store() {
 	}
 	row := w.smallRows.New()
 	row.head = *w.Head
-	row.head.compact(w.level)
+	row.head.compact()
 	if w.IsLarge {
 		w.tables.Heads.Set(w.c, HeadKey, row.head)
 		return
 	}
 	row.head.Small = &row.small
 	row.small.Lines = append(row.line[:0], w.lines.items...)
-	if w.level >= feature.CompactOrders {
-		w.replaceExpiry(row.small.Lines, w.Head.Expiry, 0)
-	}
+	w.replaceExpiry(row.small.Lines, w.Head.Expiry, 0)
 	if !w.Head.IsDecided() || len(w.demands.items) > 0 {
 		row.small.Demands, row.small.Resources = slices.Clone(w.demands.items), slices.Clone(w.resources.items)
 		row.small.Plan = bytes.Clone(w.plan)

@@ -1,7 +1,6 @@
 package orderrow
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -20,14 +19,6 @@ func (w *Rows) fitsHead() bool {
 func (w *Rows) smallBytes() int {
 	s := Small{Lines: w.lines.items, Demands: w.demands.items, Resources: w.resources.items, Plan: w.plan}
 	return s.maxBytes()
-}
-
-// spillLegacy must follow every change of a small order. Below feature.CompactOrders an order is large as
-// soon as it outgrows its row, even if it would fit again when the call ends.
-func (w *Rows) spillLegacy() {
-	if w.level < feature.CompactOrders && w.smallBytes() > maxSmallBytes {
-		w.spill()
-	}
 }
 
 // maxBytes is an upper bound of the encoded size.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
@@ -64,6 +63,7 @@ type assessor struct {
 	services     []*event.DeliveryService
 	store        *event.Location // of a pickup that may be shipped there, or nil
 	minded       traits
+	ignored      traits     // those that do not even delay a parcel
 	soon         state.Time // see [assessor.findSoon]
 	anyRanked    bool       // some place so far has another rank than the usual
 }
@@ -71,7 +71,7 @@ type assessor struct {
 // prepare works out what is the same for all places.
 func (a *assessor) prepare(wanted int64) {
 	a.wanted, a.dated = wanted, false
-	a.store, a.anyRanked = nil, false
+	a.store, a.anyRanked, a.ignored = nil, false, 0
 	if a.Pickup.MayBeShipped() {
 		a.aimAtStore()
 	}
@@ -88,9 +88,10 @@ func (a *assessor) prepare(wanted int64) {
 	a.hasOptions = a.dated || a.Policy.LocalDays || a.Pickup != nil || a.HoldsUnits || a.Preferred != "" || a.IsReservation
 
 	d := a.Destination // it may be only a region
-	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
+	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0)
 	a.hasPosition, a.minded, a.soon = false, a.listMinded(), a.findSoon()
 	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
+	a.ignoreLaterTraits()
 }
 
 // The simple way to assess a place is to schedule it, price it, and try each reason for leaving it out. That is
@@ -222,7 +223,7 @@ const MaxParcelDays = 3
 
 // scheduleLimited finds the day whose capacity a place without options takes. Only closed days make it need a schedule.
 func (a *assessor) scheduleLimited(p *Place, supplied state.Time) (why string) {
-	if len(p.row.Closed) > 0 && a.Level >= feature.UnfitPlaces {
+	if len(p.row.Closed) > 0 && a.minded&hasClosedDays != 0 {
 		return a.schedulePlace(p, p.row, supplied)
 	}
 	a.pickParcelDay(p, a.Policy.CapacityPrice)

@@ -64,15 +64,13 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 	for i := range m.SKUs {
 		m.Wanted += m.SKUs[i].Quantity * m.ScaleOf(&m.SKUs[i])
 	}
-	if m.Level >= feature.WideSums {
-		m.capHandling(r)
-	}
 	a := &m.assessor
 	a.Request, a.r, a.network = &m.Request, r, n
 	a.prepare(m.Wanted)
 
 	sites := m.sites.findOffers(r, n, m)
 	if m.Level >= feature.WideSums {
+		m.capHandling(r)
 		a.capPricePerKM(min(m.Wanted, int64(len(sites))))
 	}
 	places := resizeBuffer(m.Places, len(sites))

@@ -3,7 +3,6 @@ package sourcing
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -45,9 +44,6 @@ func (a *assessor) findSoon() state.Time {
 
 // listMinded returns the traits that matter to the order.
 func (a *assessor) listMinded() traits {
-	if a.Level < feature.UnfitPlaces {
-		return hasLowScore
-	}
 	minded := hasLowScore | isDeleted | hasClosedDays
 	if a.hasDistances && a.network.anyLocated {
 		minded |= lacksPosition
@@ -78,7 +74,7 @@ func (o *opening) findStart(zones *reference.TimeZones, l *event.Location, from 
 
 // findStart returns when a location can begin with goods that are there from a time on.
 func (a *assessor) findStart(l *event.Location, from state.Time) state.Time {
-	if a.Level < feature.UnfitPlaces || traitsOf(l)&(hasHours|hasClosedDays) == 0 {
+	if traitsOf(l)&^a.ignored&(hasHours|hasClosedDays) == 0 {
 		return from
 	}
 	return new(opening).findStart(&a.network.Zones, l, from)

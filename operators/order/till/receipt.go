@@ -147,9 +147,7 @@ const (
 
 // findRetention returns how long the content of a sale with a return period is kept.
 func findRetention(level uint8, days int64) state.Time {
-	if level >= feature.LateReturns {
-		days += lateReturnDays
-	}
+	days += limitsByLevel[level].lateDays
 	return state.Time(min(days, maxContentDays)) * state.Day
 }
 
@@ -165,7 +163,7 @@ func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []e
 	}
 	from := max(c.LogTime(), c.EventTime())
 	periodEnd, until := from+state.Time(min(days, maxContentDays))*state.Day, from+findRetention(c.Level(), days)
-	if c.Level() >= feature.OneRowReceipts && notes == nil && len(e.Lines) <= contentLines && periodEnd < c.LogTime()+ReceiptLifetime {
+	if notes == nil && len(e.Lines) <= limitsByLevel[c.Level()].inlineLines && periodEnd < c.LogTime()+ReceiptLifetime {
 		o.receipts.Put(c, rowReceipt, &Receipt{Time: c.EventTime(), Booked: c.LogTime(), FirstRow: findFirstRow(c, e),
 			Content: &ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: e.Lines}})
 		o.receiptTimer.Set(c, "", periodEnd)
@@ -228,9 +226,9 @@ func (o *Sales) keepForLateReturns(c operators.Context, r *Receipt) {
 
 // deleteContents waits while credit is on, because only a sale's lines say how much of it a late return takes back.
 func (o *Sales) deleteContents(c operators.Context, prefix string) error {
-	if c.Level() >= feature.LateReturns && policy.Credit(c, o.Policies).Credit.Enabled {
+	if policy.Credit(c, o.Policies).Credit.Enabled {
 		sold, _ := parseSaleTime(prefix)
-		if until := sold + maxContentDays*state.Day; until > c.LogTime() {
+		if until := sold + limitsByLevel[c.Level()].keptForCredit; until > c.LogTime() {
 			o.expiryTimer.Set(c, prefix, until)
 			return nil
 		}

@@ -79,7 +79,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		answer.Sold = sale.time
 	}
 	if sale.lines == nil { // only the time is left, or the sale is older than feature.SaleContent
-		return o.checkPeriod(c, e.Lines, sale.time)
+		return o.checkLegacyPeriod(c, e.Lines, sale.time)
 	}
 	// A repeat that is sent before the first is answered is not known at the return's own key yet.
 	content := intake.HashGoods(intake.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
@@ -96,7 +96,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		e.Lines = trade.ReadRefund(e.Lines, sold, true)
 	}
 	goods, credit, err := sale.takeLines(c.Level(), &e.ReturnReceived)
-	if err := cmp.Or(err, o.checkPeriod(c, e.Lines, sale.time)); err != nil {
+	if err := cmp.Or(err, o.checkLegacyPeriod(c, e.Lines, sale.time)); err != nil {
 		return err
 	}
 	o.returns.Set(c, row, intake.Document{Time: c.EventTime()})
@@ -113,19 +113,6 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		}
 	}
 	answer.Currency, answer.Goods = sale.currency, trade.ListGoods(goods)
-	return nil
-}
-
-// checkPeriod refuses a late return at the levels that do not book it.
-func (o *Sales) checkPeriod(c operators.Context, lines []event.Line, sold state.Time) error {
-	if c.Level() >= feature.LateReturns {
-		return nil
-	}
-	for _, l := range lines {
-		if days := trade.ReturnDays(c, o.Products, o.Policies, l.SKU); l.UnitPrice >= 0 && c.EventTime() > sold+state.Time(days)*state.Day {
-			return operators.Rejectf(trade.CodeReturnLate, "line %d: more than %d days after the sale", l.Line, days)
-		}
-	}
 	return nil
 }
 

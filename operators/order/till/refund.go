@@ -97,34 +97,6 @@ func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade
 	return lines, credit, nil
 }
 
-// takeLegacyRefund prices each return as if no other had named a discount.
-func (s *storedSale) takeLegacyRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {
-	spreads := !isPriced || !slices.ContainsFunc(sent, trade.IsDiscount)
-	for _, l := range sent {
-		if l.UnitPrice < 0 && !isPriced {
-			continue
-		}
-		first := len(lines)
-		lines, err = s.takeLine(lines, &l, s.bySKU[l.SKU])
-		if err != nil {
-			return nil, 0, err
-		}
-		for i := first; spreads && i < len(lines); i++ {
-			back := &lines[i]
-			item := &s.basket[back.Item]
-			back.Amount = event.ShareOf(max(0, item.Paid), item.Returned, back.Quantity, item.Quantity)
-			item.Returned += back.Quantity
-		}
-		if isPriced && l.UnitPrice > 0 {
-			setAmount(lines[first:], event.LineAmount(&l))
-		}
-	}
-	for i := range lines {
-		credit += lines[i].Amount
-	}
-	return lines, credit, nil
-}
-
 // takeLine appends the goods of a return's line at their price before discounts, from the first of the sold lines that have any left.
 func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line, sold []int) ([]trade.RefundLine, error) {
 	if l.UnitPrice < 0 {

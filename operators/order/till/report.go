@@ -21,18 +21,19 @@ func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted, booked []
 	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
 		Buyer: identity.AnchorKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken))}
 	for i := range e.Lines {
-		if l := &e.Lines[i]; l.Quantity < 0 && c.Level() >= feature.TillRefunds { // weighed goods are rounded as when they were sold
+		if l := &e.Lines[i]; l.Quantity < 0 { // weighed goods are rounded as when they were sold
 			s.Sold -= trade.NewGoodsLine(event.ResolvedLine{Line: *l}).Amount
 		} else {
 			s.Sold += event.LineAmount(l)
 		}
 	}
+	roundLegacySale(c.Level(), s, e.Lines)
 	s.Exchanged = sumExchanged(c.Level(), e.Lines)
 	s.Fulfillers = []event.Fulfiller{{Location: e.Location, Amount: s.Sold}}
 	if s.Exchanged > 0 { // the location has its part in a refund too
 		s.Fulfillers[0].Amount = max(s.Sold, s.Exchanged)
 	}
-	if s.Buyer != "" && c.Level() >= feature.CampaignReports {
+	if s.Buyer != "" {
 		s.Brands = trade.SumBrands(c, o.Products, newBasket(booked, noteBundles(resolved)).ListKept)
 	}
 	o.Stated.Emit(c, event.ReceiptSale(c.Key(), s.Time), s)

@@ -62,14 +62,24 @@ type Sales struct {
 // No limit: it allows for a sale or return of the most lines, each of which tells its SKU and its buyer.
 const maxEffects = 8 * event.MaxLines
 
+// limits are the bounds that had other values at earlier feature levels.
+type limits struct {
+	effects, contentRows int        // 0 leaves the core's limit
+	inlineLines          int        // that a receipt's own row can hold
+	lateDays             int64      // for which content is kept after the return period
+	keptForCredit        state.Time // from the time of the sale
+}
+
+var limitsByLevel = listLimits(limits{effects: maxEffects, contentRows: maxRaisedRows, inlineLines: contentLines,
+	lateDays: lateReturnDays, keptForCredit: maxContentDays * state.Day})
+
 // FindRaisedLimit tells the core which limits of a call the largest receipts need raised.
 func (o *Sales) FindRaisedLimit(level uint8, code string, t *state.Table) int {
 	switch {
-	case level < feature.LargeShipments:
 	case code == operators.CodeTooManyEmits:
-		return maxEffects
+		return limitsByLevel[level].effects
 	case code == operators.CodeTooManyRows && t == o.contents.Spec:
-		return maxRaisedRows
+		return limitsByLevel[level].contentRows
 	}
 	return 0
 }
@@ -195,7 +205,7 @@ func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, reso
 		} else {
 			sold, sells = append(sold, parts...), sells || l.IsSold()
 		}
-		trade.EmitMovements(c, o.Moved, o.Products, m, parts, e.EPCs.At(i))
+		trade.EmitMovements(c, o.Moved, o.Products, m, parts, trade.LineEPCs(c, e.EPCs, i))
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeReturned, returned)
