@@ -2,7 +2,6 @@ package customer
 
 import (
 	"anabranch.dev/operators/customer/brandrecord"
-	"anabranch.dev/operators/customer/timeline"
 )
 
 // assemble gives each part of a view the tables, ports and parts that it uses.
@@ -12,7 +11,7 @@ func (v *view) assemble(o *Operator) {
 	v.stays = stayIndex{call: c, stays: o.stays}
 	v.roster = roster{call: c, stays: &v.stays, members: o.members, links: o.links, summaries: o.summaries}
 	v.legacy = legacyRows{call: c, policies: &v.policies, partials: o.partials, goods: o.goods, timeline: o.timeline}
-	v.blocks = timeline.Store{Blocks: o.blocks, Log: &o.Purchases}
+	v.blocks = blockStore{blocks: o.blocks, log: &o.Purchases}
 	v.histories = historyStore{
 		call: c, policies: &v.policies, legacy: &v.legacy, blocks: &v.blocks, histories: o.histories, packedGoods: o.packedGoods,
 	}

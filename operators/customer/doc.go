@@ -21,7 +21,7 @@
 // do, keyed by customer id. Package customerstats counts across customers, and package livesegment
 // publishes the live segments that homes find. Package holdout counts purchases for the report of lift, and
 // package calibration corrects the chance of a purchase. Package brandrecord keeps each brand's own record of a person,
-// package timeline the newest facts, and package purchaselog the purchases that have left those.
+// and package purchaselog the purchases that have left a timeline.
 //
 // # The parts of a home
 //
@@ -48,7 +48,8 @@
 // These keep the rows of each member, all of which memberData (memberdata.go) moves and deletes:
 //
 //	historyStore        history.go      partial, goods and latest facts
-//	legacyRows          legacy.go       both, as earlier feature levels stored them
+//	blockStore          timeline*.go    the older facts of a timeline
+//	legacyRows          legacy.go       all of these, as earlier feature levels stored them
 //	currencyConverter   money.go        the rates at which amounts were counted
 //	consentStore        consent.go      consents and refusals
 //	traitStore          trait.go        traits

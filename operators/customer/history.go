@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/customer/purchaselog"
-	"anabranch.dev/operators/customer/timeline"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -20,7 +19,7 @@ type historyStore struct {
 	*call
 	policies *homePolicies
 	legacy   *legacyRows
-	blocks   *timeline.Store
+	blocks   *blockStore
 
 	histories   operators.Table[profile.History]
 	packedGoods operators.Table[profile.PackedGoods]
@@ -88,9 +87,9 @@ func (hs *historyStore) sealJournal(key string, h *profile.History) {
 	if goods != nil {
 		hs.packedGoods.Put(hs.c, key, goods)
 	}
-	hs.blocks.AppendBlock(hs.c, key, h, block)
+	hs.blocks.appendBlock(hs.c, key, h, block)
 	lines := h.SealedLines
-	hs.blocks.TrimBlocks(hs.c, key, h, hs.keepsPurchases())
+	hs.blocks.trimBlocks(hs.c, key, h, hs.keepsPurchases())
 	operators.CountForgotten(hs.c, "timeline_facts", int(lines-h.SealedLines))
 }
 
@@ -100,7 +99,7 @@ func (hs *historyStore) convertLegacyRows(key string) profile.History {
 	hs.legacy.deleteLegacyPartial(key)
 	hs.packedGoods.Put(hs.c, key, hs.workspace.PackGoods(new(part.InlineGoods())))
 	h := profile.NewHistory(part)
-	hs.blocks.StoreLines(hs.c, key, &h, timeline.ListNewestLines(hs.legacy.takeLegacyTimeline(key)), false)
+	hs.blocks.storeLines(hs.c, key, &h, listNewestLines(hs.legacy.takeLegacyTimeline(key)), false)
 	return h
 }
 
@@ -143,9 +142,9 @@ func (hs *historyStore) addToRanker(r *profile.Ranker, key string) {
 func (hs *historyStore) readTimeline(key string) []event.Fact {
 	h := hs.findHistory(key)
 	if h == nil {
-		return timeline.ListNewestLines(hs.legacy.readLegacyTimeline(key))
+		return listNewestLines(hs.legacy.readLegacyTimeline(key))
 	}
-	return timeline.ListNewestLines(profile.AppendFacts(hs.blocks.ReadBlocks(hs.r, key), h.Journal))
+	return listNewestLines(profile.AppendFacts(hs.blocks.readBlocks(hs.r, key), h.Journal))
 }
 
 // keepsPurchases reports whether those that leave a timeline in this call go to its log. An import would otherwise push
@@ -161,7 +160,7 @@ func (hs *historyStore) appendKeptFacts(facts []event.Fact, key string) []event.
 		return append(facts, hs.legacy.readLegacyTimeline(key)...)
 	}
 	if h.SealedLines > 0 {
-		facts = hs.blocks.AppendKeptFacts(hs.r, facts, key)
+		facts = hs.blocks.appendKeptFacts(hs.r, facts, key)
 	}
 	return profile.AppendFacts(facts, h.Journal)
 }
@@ -206,7 +205,7 @@ type HandedHistory struct {
 func (hs *historyStore) takeHistory(key string, handed *HandedHistory) {
 	handed.Goods, _ = hs.packedGoods.Get(hs.c, key)
 	if handed.History.SealedLines > 0 {
-		handed.Blocks, handed.Purchases = hs.blocks.TakeBlocks(hs.c, key), hs.blocks.Log.TakePages(hs.c, key)
+		handed.Blocks, handed.Purchases = hs.blocks.takeBlocks(hs.c, key), hs.blocks.log.TakePages(hs.c, key)
 	}
 	hs.packedGoods.Delete(hs.c, key)
 	hs.histories.Delete(hs.c, key)

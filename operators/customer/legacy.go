@@ -4,7 +4,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/timeline"
 	"anabranch.dev/operators/event"
 )
 
@@ -92,7 +91,7 @@ func (lr *legacyRows) addLegacyTimelineRow(key string, m *Member, part *profile.
 		if before := lr.timeline.Stored(lr.c, row); before != nil && !f.IsJoined() {
 			return
 		} else if before != nil {
-			f, added = f.WithLines(timeline.ListNewestLines([]event.Fact{*before, *f})), -int64(before.CountLines())
+			f, added = f.WithLines(listNewestLines([]event.Fact{*before, *f})), -int64(before.CountLines())
 		}
 	}
 	lr.timeline.Put(lr.c, row, f)

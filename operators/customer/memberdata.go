@@ -5,7 +5,6 @@ import (
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/timeline"
 	"anabranch.dev/operators/event"
 )
 
@@ -16,7 +15,7 @@ type memberData struct {
 	*call
 	roster    *roster
 	legacy    *legacyRows
-	blocks    *timeline.Store
+	blocks    *blockStore
 	histories *historyStore
 	consents  *consentStore
 	traits    *traitStore
@@ -99,6 +98,6 @@ func (md *memberData) storeHandedHistory(key string, handed *HandedHistory) {
 	if handed.Conversions != nil {
 		md.converter.storeConversions(key, handed.Conversions)
 	}
-	md.blocks.StoreBlocks(md.c, key, handed.Blocks)
-	md.blocks.Log.StorePages(md.c, key, handed.Purchases)
+	md.blocks.storeBlocks(md.c, key, handed.Blocks)
+	md.blocks.log.StorePages(md.c, key, handed.Purchases)
 }

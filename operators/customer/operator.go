@@ -11,7 +11,6 @@ import (
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/customer/purchaselog"
-	"anabranch.dev/operators/customer/timeline"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 )
@@ -123,8 +122,6 @@ const (
 	maxHomeLinks = 8_000
 	// No limit: it is the room of the tables, for homes that have grown before maxHomeLinks was in force.
 	maxLinks = 64 * MaxMembers
-	// No limit: these are the bounds of package timeline.
-	MaxTimeline, maxFactBlocks = timeline.MaxFacts, timeline.MaxBlocks
 	// Limit (customers): Consents and refusals of one identifier, by purpose, medium and brand.
 	// Beyond (forgets consents): A further consent is dropped. A refusal takes the place of a consent, or else refuses its whole purpose, for which a known purpose always has room.
 	maxConsents = 64

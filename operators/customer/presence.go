@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer/timeline"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -36,7 +35,7 @@ func (s *Whereabouts) applyFact(f *event.Fact) {
 		keepNewest(&s.Location, &s.Arrived, f.Location, f.Time)
 	case event.FactVisitEnded, event.FactVisitWithdrawn:
 		until := max(f.Time, f.Until)
-		if f.Location == s.Location && s.Arrived <= until+timeline.VisitSlack { // other evidence dated the arrival a little later
+		if f.Location == s.Location && s.Arrived <= until+visitSlack { // other evidence dated the arrival a little later
 			until = max(until, s.Arrived)
 		}
 		if f.Location == s.Location || f.Time >= s.Arrived {

@@ -5,7 +5,6 @@ import (
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/timeline"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -70,7 +69,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	for _, key := range in.histories.latestActive(list) {
 		v.Timeline = append(v.Timeline, in.histories.readTimeline(key)...)
 	}
-	v.Timeline = timeline.Build(v.Timeline)
+	v.Timeline = buildTimeline(v.Timeline)
 	v.Segments = o.querySegments(r, &v.Profile)
 	v.HeldOut, v.HoldOutTotals = o.listHoldOuts(r, id), in.ledgers.sumTotals(list)
 	if q.Links {

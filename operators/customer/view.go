@@ -2,7 +2,6 @@ package customer
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer/timeline"
 )
 
 // view is the parts that reading a home needs. Queries and a [Census] have one of their own, without a context,
@@ -14,7 +13,7 @@ type view struct {
 	stays     stayIndex
 	roster    roster
 	legacy    legacyRows
-	blocks    timeline.Store
+	blocks    blockStore
 	histories historyStore
 	totals    runningTotals
 	consents  consentStore

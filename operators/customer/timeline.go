@@ -1,4 +1,4 @@
-package timeline
+package customer
 
 import (
 	"cmp"
@@ -8,9 +8,9 @@ import (
 	"anabranch.dev/state"
 )
 
-// ListNewestLines splits joined facts and returns the newest [MaxFacts] facts, oldest first.
+// listNewestLines splits joined facts and returns the newest [MaxTimeline] facts, oldest first.
 // Of two with the same time, event, kind and SKU, the first stays.
-func ListNewestLines(facts []event.Fact) (lines []event.Fact) {
+func listNewestLines(facts []event.Fact) (lines []event.Fact) {
 	for i := range facts {
 		lines = slices.AppendSeq(lines, facts[i].Lines)
 	}
@@ -20,7 +20,7 @@ func ListNewestLines(facts []event.Fact) (lines []event.Fact) {
 	}
 	slices.SortStableFunc(lines, compare)
 	lines = slices.CompactFunc(lines, func(a, b event.Fact) bool { return compare(a, b) == 0 })
-	return lines[max(0, len(lines)-MaxFacts):]
+	return lines[max(0, len(lines)-MaxTimeline):]
 }
 
 // endKinds maps the fact that begins a stay to those that describe the whole stay.
@@ -30,11 +30,11 @@ var endKinds = map[string][]string{
 	event.FactDistrictEntered: {event.FactDistrictLeft, event.FactDistrictWithdrawn},
 }
 
-// VisitSlack is how far other evidence of a visit may lie outside what beacons show.
-const VisitSlack = 5 * state.Minute
+// visitSlack is how far other evidence of a visit may lie outside what beacons show.
+const visitSlack = 5 * state.Minute
 
-// Build returns the newest facts, newest first, with each stay only once.
-func Build(facts []event.Fact) []event.Fact {
+// buildTimeline returns the newest facts, newest first, with each stay only once.
+func buildTimeline(facts []event.Fact) []event.Fact {
 	slices.SortStableFunc(facts, func(a, b event.Fact) int {
 		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.Source, b.Source), cmp.Compare(a.ID, b.ID))
 	})
@@ -45,7 +45,7 @@ func Build(facts []event.Fact) []event.Fact {
 		}
 	}
 	shown := facts[:0]
-	for i := 0; i < len(facts) && len(shown) < MaxFacts; i++ {
+	for i := 0; i < len(facts) && len(shown) < MaxTimeline; i++ {
 		if !slices.ContainsFunc(stays, func(stay event.Fact) bool { return isCoveredBy(&facts[i], &stay) }) {
 			shown = append(shown, facts[i])
 		}
@@ -65,5 +65,5 @@ func isCoveredBy(f, stay *event.Fact) bool {
 	visit := f.Kind == event.FactVisitStarted || f.Kind == event.FactVisitEnded
 	return visit && f.Reason != "" && stay.Kind == event.FactVisitEnded &&
 		(stay.Reason == "" || f.Kind == event.FactVisitStarted) &&
-		f.Time >= stay.Time-VisitSlack && max(f.Time, f.Until) <= stay.Until+VisitSlack
+		f.Time >= stay.Time-visitSlack && max(f.Time, f.Until) <= stay.Until+visitSlack
 }
