@@ -35,7 +35,6 @@
 //	conflater     conflate.go    the latest record per key of conflated sinks
 //	changelog     internal/      the order and identity of a database's changes
 //	triage        internal/      which dead letter a full shard gives up
-//	wiring        internal/      how a plan's ports are connected
 //	deadLetters   deadletter.go  messages that failed
 //	letterSearch  deadletter_search.go  the search of dead letters for erased names
 //	erasures      erasure.go     the last erasure and unfinished ones

@@ -1,7 +1,6 @@
 package core
 
 import (
-	"anabranch.dev/engine/core/internal/wiring"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -78,7 +77,7 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 	for _, s := range plan.Stages {
 		for _, in := range s.Decl.Ins {
 			if in.Refuse != nil {
-				isAnswer[wiring.AnswerPortOf(in)] = true
+				isAnswer[answerPortOf(in)] = true
 			}
 		}
 	}
@@ -101,7 +100,7 @@ func (r *router) ensureRoute(out *operators.OutPort) *route {
 	if via := r.routes[key]; via != nil {
 		return via
 	}
-	via := &route{routeKey: key, sink: plan.SinkOf(out), answer: wiring.FindDirectAnswerPort(plan, out, r.level), addsDepth: !r.isAnswer[out]}
+	via := &route{routeKey: key, sink: plan.SinkOf(out), answer: findDirectAnswerPort(plan, out, r.level), addsDepth: !r.isAnswer[out]}
 	_, erases := out.New().(operators.Erasing)
 	for _, in := range plan.TargetsAt(out, r.level) {
 		via.targets = append(via.targets, target{in, plan.Stage(in.Stage), !erases})
@@ -111,7 +110,7 @@ func (r *router) ensureRoute(out *operators.OutPort) *route {
 	via.together = len(via.targets) > 0 && via.targets[0].stage.Together
 	_, via.sized = out.New().(operators.Sized)
 	_, sums := out.New().(operators.Summable)
-	via.summable = sums && len(via.targets) == 1 && via.addsDepth && !wiring.ReachesClock(plan, via.targets[0].stage, r.level, map[*topology.Stage]bool{})
+	via.summable = sums && len(via.targets) == 1 && via.addsDepth && !reachesClock(plan, via.targets[0].stage, r.level, map[*topology.Stage]bool{})
 	r.routes[key] = via
 	return via
 }
