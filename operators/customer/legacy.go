@@ -118,9 +118,7 @@ func (lr *legacyRows) dropOldestFacts(key string, excess int64) int64 {
 		rows, left = append(rows, row), left-n
 		return left > 0
 	})
-	for _, row := range rows {
-		lr.timeline.Delete(lr.c, row)
-	}
+	lr.timeline.DeleteKeys(lr.c, rows)
 	return excess - left
 }
 

@@ -99,11 +99,7 @@ func (o *Operator) endShadow(c operators.Context, name string) {
 		return
 	}
 	o.shadows.Delete(c, rowShadow)
-	var rows []string
-	o.differences.Scan(c, "", func(row string, _ *Difference) bool { rows = append(rows, row); return true })
-	for _, row := range rows {
-		o.differences.Delete(c, row)
-	}
+	o.differences.DeletePrefix(c, "")
 	o.Policies.Withdraw(c, shadowRow(name))
 }
 
