@@ -55,13 +55,7 @@ func (tx *txn) addItem(sku string, exchange bool) {
 
 // itemOf joins a lookup with the customer's interest in the SKU.
 func (tx *txn) itemOf(l StockLookup) item {
-	it := item{StockLookup: l}
-	for i := range tx.profile.Interests {
-		if x := &tx.profile.Interests[i]; x.SKU == l.SKU {
-			it.interest = x
-			break
-		}
-	}
+	it := item{StockLookup: l, interest: findInterest(tx.profile.Interests, l.SKU)}
 	it.inCoolDown = tx.isResting(l.SKU, it.interest) || !l.Exchange && tx.isWrongSize(l.SKU)
 	return it
 }

@@ -1,6 +1,8 @@
 package action
 
 import (
+	"cmp"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -76,9 +78,7 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 			x.Message = reasonWords[x.Reason] + o.nameProduct(r, x.Because)
 		}
 		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, k.findOwnItem(x.SKU)))
-		if product := o.Products.Get(r, x.SKU); product != nil {
-			x.Decimals = product.Decimals
-		}
+		x.Decimals = cmp.Or(o.Products.Get(r, x.SKU), noProduct).Decimals
 		s.Items = append(s.Items, x)
 	}
 	return s, nil
