@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/storytest"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/event"
@@ -72,7 +73,7 @@ func TestFlowReconciles(t *testing.T) {
 	for _, move := range [][2]string{{"", "interested"}, {"", "aware"}, {"aware", "interested"}, {"interested", "purchased"}, {"", "loyal"}, {"loyal", ""}, {"aware", "aware"}} {
 		tell(t, r, "stage.moved", &event.StageMoved{Brand: "Lumen", From: move[0], To: move[1]})
 	}
-	got, err := r.Query("stages", "stages", customerstats.BrandKey("Lumen"), &customerstats.StagesQuestion{})
+	got, err := r.Query("stages", "stages", customerstats.BrandKey("Lumen"), &operators.NoQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}

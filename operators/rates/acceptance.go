@@ -22,7 +22,7 @@ type Acceptance struct {
 	days         operators.Table[AcceptanceDay] `name:"days" lifetime:"DaysKept*state.Day"` // by day
 	publishTimer operators.Timer                `name:"again" call:"publishRate"`           // a day later, while something is broadcast
 
-	acceptanceQuery operators.Query[AcceptanceQuestion, AcceptanceAnswer] `name:"acceptance" call:"answerAcceptance"`
+	acceptanceQuery operators.Query[operators.NoQuestion, AcceptanceAnswer] `name:"acceptance" call:"answerAcceptance"`
 
 	// The scores of the place; see standing.go.
 	Observed        operators.In[event.PlaceObserved]     `name:"place.observed" call:"scoreObservation" since:"feature.PlaceScores"`
@@ -51,13 +51,7 @@ type AcceptanceDay struct {
 	Rejected int64 `v:"rejected"` // rejections
 }
 
-// AcceptanceQuestion ("acceptance") asks how likely a place serves what it is given.
-type AcceptanceQuestion struct{}
-
-// Visit implements [state.Visitable]: a question has no fields.
-func (*AcceptanceQuestion) Visit(state.Visitor) {}
-
-// AcceptanceAnswer answers an [AcceptanceQuestion] with decayed counts.
+// AcceptanceAnswer says how likely a place serves what it is given, with decayed counts.
 type AcceptanceAnswer struct {
 	Location    string        `v:"location"`
 	Probability state.Decimal `v:"probability"`
@@ -100,7 +94,7 @@ func (o *Acceptance) decayedCounts(r operators.Reader) Counts {
 	return sumDays(r, o.days, func(d *AcceptanceDay) (yes, no int64) { return d.Accepted, d.Rejected })
 }
 
-func (o *Acceptance) answerAcceptance(r operators.Reader, _ *AcceptanceQuestion) (*AcceptanceAnswer, error) {
+func (o *Acceptance) answerAcceptance(r operators.Reader, _ *operators.NoQuestion) (*AcceptanceAnswer, error) {
 	p := o.decayedCounts(r)
 	if p == (Counts{}) {
 		return nil, nil

@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/state"
 )
 
 // StageCounts counts customers who move between lifecycle stages, and sums their values. Its key is a [BrandKey].
@@ -29,7 +28,7 @@ type StageCounts struct {
 	ownFlows operators.Table[DailyFlow]  `name:"own_flows" rows:"maxDailyRows" opts:"piecemeal"` // row: day, from>to
 	worth    operators.Table[DailyWorth] `name:"worth" rows:"maxDailyRows" opts:"piecemeal"`     // row: day, currency
 
-	stagesQuery operators.Query[StagesQuestion, StagesAnswer] `name:"stages" call:"queryStages"`
+	stagesQuery operators.Query[operators.NoQuestion, StagesAnswer] `name:"stages" call:"queryStages"`
 }
 
 // No limit: it is the room of a table, for all kinds of moves on every day of centuries.
@@ -58,13 +57,7 @@ type DailyFlow struct {
 	Moves int64  `v:"moves"`
 }
 
-// StagesQuestion ("stages") asks for the flow matrix of a brand.
-type StagesQuestion struct{}
-
-// Visit implements [state.Visitable]: a question has no fields.
-func (*StagesQuestion) Visit(state.Visitor) {}
-
-// StagesAnswer answers a [StagesQuestion].
+// StagesAnswer is the flow matrix of a brand.
 type StagesAnswer struct {
 	Stages []StageCount `v:"stages"` // the lowest first
 	Flows  []Flow       `v:"flows"`
@@ -110,7 +103,7 @@ func (o *StageCounts) countMove(c operators.Context, e *event.StageMoved) error 
 	return nil
 }
 
-func (o *StageCounts) queryStages(r operators.Reader, _ *StagesQuestion) (*StagesAnswer, error) {
+func (o *StageCounts) queryStages(r operators.Reader, _ *operators.NoQuestion) (*StagesAnswer, error) {
 	a := &StagesAnswer{Flows: o.sumFlows(r)}
 	for _, stage := range event.Stages {
 		a.Stages = append(a.Stages, StageCount{Stage: stage})
