@@ -51,6 +51,16 @@ func (s *Stage) HasClock() bool {
 	return s.Decl.Watermark || slices.ContainsFunc(s.Decl.Timers, func(t *operators.TimerPort) bool { return t.Clock == operators.EventClock })
 }
 
+// MustTable returns the table with a stored name. Such names never change, so it panics if the stage has none.
+func (s *Stage) MustTable(name string) *state.Table {
+	for _, t := range s.Decl.Tables {
+		if t.Name == name {
+			return t
+		}
+	}
+	panic("topology: stage " + s.Name + " has no table " + name)
+}
+
 // Input takes one event type from outside to the stage that owns its primary
 // key.
 type Input struct {

@@ -33,17 +33,12 @@ func newRun(plan *topology.Plan) run {
 	return run{
 		orders: orders.Operator.(*preview.Operator).Allocation, orderStage: orders.Decl,
 		stock: stock.Operator.(*inventory.Operator), stockStage: stock.Decl,
-		heads:       findTable[orderrow.Head](orders.Decl, "heads"),
-		lines:       findTable[orderrow.Line](orders.Decl, "lines"),
-		transfers:   findTable[inventory.Transfer](stock.Decl, "transfers"),
-		accounts:    findTable[inventory.Accounts](stock.Decl, "accounts"),
+		heads:       operators.Table[orderrow.Head]{Spec: orders.MustTable("heads")},
+		lines:       operators.Table[orderrow.Line]{Spec: orders.MustTable("lines")},
+		transfers:   operators.Table[inventory.Transfer]{Spec: stock.MustTable("transfers")},
+		accounts:    operators.Table[inventory.Accounts]{Spec: stock.MustTable("accounts")},
 		deadLetters: map[string]int64{},
 	}
-}
-
-func findTable[R any](d *operators.Declaration, name string) operators.Table[R] {
-	i := slices.IndexFunc(d.Tables, func(t *state.Table) bool { return t.Name == name })
-	return operators.Table[R]{Spec: d.Tables[i]}
 }
 
 func (r *run) countDeadLetters(records []*operators.Record) {

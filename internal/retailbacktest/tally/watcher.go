@@ -2,7 +2,6 @@ package tally
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"anabranch.dev/connectors/comparison"
@@ -58,11 +57,11 @@ func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	orders, actions := plan.Stage(ordering.StageAllocation), plan.Stage(customers.StageAction)
 	w := &watcher{tally: t, run: int64(len(t.watchers)), name: name,
 		orderStage: orders, actionStage: actions, allocation: orders.Operator.(*preview.Operator).Allocation}
-	w.heads.table.Spec, w.lineRows.Spec = findTable(orders, "heads"), findTable(orders, "lines")
-	w.decisions.Spec, w.explanations.Spec = findTable(orders, "packed_decisions"), findTable(orders, "explanations")
-	w.buyerKeys.Spec = findTable(orders, "buyer_key")
+	w.heads.table.Spec, w.lineRows.Spec = orders.MustTable("heads"), orders.MustTable("lines")
+	w.decisions.Spec, w.explanations.Spec = orders.MustTable("packed_decisions"), orders.MustTable("explanations")
+	w.buyerKeys.Spec = orders.MustTable("buyer_key")
 	if t.cfg.Actions {
-		w.alerts.Spec = findTable(actions, "alerts")
+		w.alerts.Spec = actions.MustTable("alerts")
 		w.actions = &comparison.ActionCounts{ByAction: map[string]int64{}, ByReason: map[string]int64{}}
 	}
 	w.observePort(plan.Stage(ordering.StageInventory).Operator.(*inventory.Operator).HoldSettled.InPort, w.observeShipment)
@@ -75,15 +74,6 @@ func (t *Tally) watchRun(name string, plan *topology.Plan) {
 	})
 	w.heads.followCalls(orders.Decl)
 	t.watchers = append(t.watchers, w)
-}
-
-// findTable goes by a stored name, which never changes.
-func findTable(stage *topology.Stage, name string) *state.Table {
-	at := slices.IndexFunc(stage.Decl.Tables, func(t *state.Table) bool { return t.Name == name })
-	if at < 0 {
-		panic(fmt.Sprintf("tally: stage %s has no table %s", stage.Name, name))
-	}
-	return stage.Decl.Tables[at]
 }
 
 func (w *watcher) observePort(port *operators.InPort, observe func(operators.Context, state.Visitable)) {

@@ -321,17 +321,8 @@ func visitCells(r state.Reader, shard state.Shard, stages []*topology.Stage, fn 
 	return nil
 }
 
-func (c *cell) tableID(name string) state.TableID {
-	for _, t := range c.stage.Decl.Tables {
-		if t.Name == name {
-			return t.ID
-		}
-	}
-	panic("check: stage " + c.stage.Name + " has no table " + name)
-}
-
 func forEachRow[R state.Visitable](c *cell, table string, fn func(row string, value R)) {
-	id := c.tableID(table)
+	id := c.stage.MustTable(table).ID
 	for _, r := range c.rows {
 		if r.table == id {
 			fn(r.key, r.value.(R))
