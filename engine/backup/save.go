@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
@@ -100,7 +100,7 @@ func (s *Saver) writeFolder(ctx context.Context, c *connectors.Snapshot, m *Mani
 			}
 			g.Files[i].SHA256 = sum
 		}
-		if err := raftlog.SyncDir(groupDir); err != nil {
+		if err := faultdisk.SyncDir(groupDir); err != nil {
 			return err
 		}
 	}
@@ -113,10 +113,10 @@ func (s *Saver) writeFolder(ctx context.Context, c *connectors.Snapshot, m *Mani
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(writeFile(filepath.Join(dir, manifestName), text), raftlog.SyncDir(dir)); err != nil {
+	if err := errors.Join(writeFile(filepath.Join(dir, manifestName), text), faultdisk.SyncDir(dir)); err != nil {
 		return err
 	}
-	return errors.Join(os.Rename(dir, s.Dir), raftlog.SyncDir(filepath.Dir(s.Dir)))
+	return errors.Join(os.Rename(dir, s.Dir), faultdisk.SyncDir(filepath.Dir(s.Dir)))
 }
 
 // fetchFile writes one file, and returns its checksum.

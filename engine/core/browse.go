@@ -36,7 +36,7 @@ func (b *Browser) LogTime() state.Time { return b.txn.logTime }
 
 // PlacementOf says which group owns a shard, as far as this group knows.
 func (b *Browser) PlacementOf(s state.Shard) Placement {
-	return Placement{Shard: s, Group: b.placement.groupOf(s), Version: b.placement.versionOf(s)}
+	return b.placement.describeShard(s)
 }
 
 // ReadCell returns the rows of one key.

@@ -92,6 +92,10 @@ func (p *placement) groupOf(s state.Shard) int { return int(p.shards[s].Group) }
 
 func (p *placement) versionOf(s state.Shard) uint64 { return p.shards[s].Version }
 
+func (p *placement) describeShard(s state.Shard) Placement {
+	return Placement{Shard: s, Group: p.groupOf(s), Version: p.versionOf(s)}
+}
+
 func (p *placement) ownsShard(s state.Shard) bool {
 	return int(s) < len(p.shards) && p.groupOf(s) == p.cfg.Group
 }

@@ -38,7 +38,7 @@ func (c Causes) LaneApplied(from, to state.Shard) (applied uint64) {
 
 // PlacementOf says which group owns a shard, as far as this group knows.
 func (c Causes) PlacementOf(s state.Shard) Placement {
-	return Placement{Shard: s, Group: c.placement.groupOf(s), Version: c.placement.versionOf(s)}
+	return c.placement.describeShard(s)
 }
 
 // HasCancelled reports whether this group has cancelled a move to it, or a later one of the same shard.

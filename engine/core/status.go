@@ -144,7 +144,7 @@ func (c *Core) IsFrozen(s state.Shard) bool { return c.placement.ownsShard(s) &&
 func (c *Core) Placements() []Placement {
 	all := make([]Placement, c.txn.cfg.Shards)
 	for s := range state.Shard(len(all)) {
-		all[s] = Placement{Shard: s, Group: c.placement.groupOf(s), Version: c.placement.versionOf(s)}
+		all[s] = c.placement.describeShard(s)
 	}
 	return all
 }

@@ -173,7 +173,7 @@ func (f *failure) writeDamageNote(fault error) {
 	}
 	if err == nil {
 		_, err = fmt.Fprintln(note, fault)
-		err = errors.Join(err, note.Sync(), note.Close(), raftlog.SyncDir(f.cfg.Dir))
+		err = errors.Join(err, note.Sync(), note.Close(), faultdisk.SyncDir(f.cfg.Dir))
 	}
 	if err != nil {
 		f.cfg.Log.Warn("damage not noted", "err", err)

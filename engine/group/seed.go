@@ -73,7 +73,7 @@ func MakeSeed(ctx context.Context, s SeedConfig) (out SeedInfo, err error) {
 		return out, err
 	}
 	dir := filepath.Join(s.Dir, seedDir)
-	return out, errors.Join(writeSynced(filepath.Join(dir, seedFile), text.MarshalCompact()), raftlog.SyncDir(dir), raftlog.SyncDir(s.Dir), faultdisk.RemoveAll(s.From))
+	return out, errors.Join(writeSynced(filepath.Join(dir, seedFile), text.MarshalCompact()), faultdisk.SyncDir(dir), faultdisk.SyncDir(s.Dir), faultdisk.RemoveAll(s.From))
 }
 
 // writeState brings the state to the start of the new incarnation and checkpoints it.

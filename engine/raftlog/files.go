@@ -32,7 +32,7 @@ func copyState(from, to string, files []snapshotFile) error {
 			return err
 		}
 	}
-	return SyncDir(to)
+	return faultdisk.SyncDir(to)
 }
 
 // linkOrCopy copies where it can't link: a group's directory may be a volume of its own.
@@ -81,12 +81,9 @@ func MakeDir(dir string) error {
 	}
 	// An existing directory may date from just before a crash, so its parent is synced too, if
 	// we have permission.
-	err := SyncDir(above)
+	err := faultdisk.SyncDir(above)
 	if missing == nil && errors.Is(err, os.ErrPermission) {
 		return nil
 	}
 	return err
 }
-
-// SyncDir makes a directory's entries durable.
-func SyncDir(dir string) error { return faultdisk.SyncDir(dir) }

@@ -95,7 +95,7 @@ func (o Options) withDefaults() (Options, error) {
 		}
 		// A segment's directory entry is synced with its first record. The last run may have ended
 		// before that.
-		if err := SyncDir(o.Dir); err != nil {
+		if err := faultdisk.SyncDir(o.Dir); err != nil {
 			return o, err
 		}
 	}

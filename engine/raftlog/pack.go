@@ -136,7 +136,7 @@ func unpackSnapshot(r io.Reader, dir string) error {
 			return fmt.Errorf("unpack snapshot file %s: %w", f.Name, err)
 		}
 	}
-	return SyncDir(dir)
+	return faultdisk.SyncDir(dir)
 }
 
 func unpackFile(r io.Reader, dir string, f snapshotFile) error {

@@ -106,7 +106,7 @@ func (k *Sink) commitFiles() error {
 	if err := writeFile(filepath.Join(k.path, snapshotMeta), text.MarshalCompact()); err != nil {
 		return err
 	}
-	if err := errors.Join(SyncDir(k.Dir()), SyncDir(k.path)); err != nil {
+	if err := errors.Join(faultdisk.SyncDir(k.Dir()), faultdisk.SyncDir(k.path)); err != nil {
 		return err
 	}
 	return k.publishSnapshot(m)
@@ -136,7 +136,7 @@ func (k *Sink) publishSnapshot(m *storedMeta) error {
 		return err
 	}
 	k.done = true
-	if err := SyncDir(s.dir); err != nil {
+	if err := faultdisk.SyncDir(s.dir); err != nil {
 		return err
 	}
 	s.metas = append(s.metas, m)

@@ -287,7 +287,7 @@ func (s *Snapshots) removeSnapshot(id string) error {
 		return err
 	}
 	if !planted.Is("disk: a removed snapshot may come back in part") {
-		if err := SyncDir(s.dir); err != nil {
+		if err := faultdisk.SyncDir(s.dir); err != nil {
 			return err
 		}
 	}

@@ -264,7 +264,7 @@ func (d *DataDir) loadKey() error {
 		return fmt.Errorf("%s is missing: without it the people in the state can't be recognised; put it back", keyName)
 	}
 	d.Key, err = wire.CreateKey(path)
-	return errors.Join(err, raftlog.SyncDir(filepath.Dir(path)))
+	return errors.Join(err, faultdisk.SyncDir(filepath.Dir(path)))
 }
 
 // writeFile replaces a file atomically and durably.
@@ -277,7 +277,7 @@ func writeFile(path string, text []byte) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
 	}
-	return errors.Join(faultdisk.Rename(path+".new", path), raftlog.SyncDir(filepath.Dir(path)))
+	return errors.Join(faultdisk.Rename(path+".new", path), faultdisk.SyncDir(filepath.Dir(path)))
 }
 
 // stripPath removes the path from a file error, for callers that name it themselves.

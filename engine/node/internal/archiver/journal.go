@@ -20,7 +20,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
-	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // journal keeps erasures from their entry until their upload, in memory and in a file that exists only meanwhile.
@@ -103,7 +103,7 @@ func (j *journal) syncFile() {
 	}
 	file, err := os.OpenFile(j.path, os.O_WRONLY, 0)
 	if err == nil {
-		err = errors.Join(file.Sync(), file.Close(), raftlog.SyncDir(filepath.Dir(j.path)))
+		err = errors.Join(file.Sync(), file.Close(), faultdisk.SyncDir(filepath.Dir(j.path)))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		j.cfg.Log.Error("erasures that wait for the archive may not outlast a power cut", "err", err)

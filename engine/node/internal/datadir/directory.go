@@ -152,7 +152,7 @@ func WriteIdentity(path string, id Identity) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("data directory %s: %w", partial, err)
 	}
-	if err := errors.Join(faultdisk.Rename(partial, path), raftlog.SyncDir(filepath.Dir(path))); err != nil {
+	if err := errors.Join(faultdisk.Rename(partial, path), faultdisk.SyncDir(filepath.Dir(path))); err != nil {
 		return fmt.Errorf("data directory %w", err)
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // Recover rewrites a surviving node's data directory, offline, after the cluster has lost its
@@ -70,7 +71,7 @@ func Recover(ctx context.Context, cfg config.Config, r RecoverOptions) (out *Rec
 		return nil, err
 	}
 	out.Before = fmt.Sprintf("%s.before-incarnation-%d-%s", cfg.Dir, next.Incarnation, r.Now.UTC().Format("20060102T150405Z"))
-	return out, errors.Join(os.Rename(cfg.Dir, out.Before), os.Rename(partial, cfg.Dir), raftlog.SyncDir(filepath.Dir(filepath.Clean(cfg.Dir))))
+	return out, errors.Join(os.Rename(cfg.Dir, out.Before), os.Rename(partial, cfg.Dir), faultdisk.SyncDir(filepath.Dir(filepath.Clean(cfg.Dir))))
 }
 
 // RecoverOptions holds the options of [Recover].

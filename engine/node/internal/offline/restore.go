@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/state"
 )
 
@@ -59,7 +60,7 @@ func Restore(ctx context.Context, cfg config.Config, r RestoreOptions) error {
 	if err := os.Remove(cfg.Dir); err != nil && !errors.Is(err, fs.ErrNotExist) { // it is empty
 		return fmt.Errorf("data directory %w", err)
 	}
-	return errors.Join(os.Rename(partial, cfg.Dir), raftlog.SyncDir(filepath.Dir(filepath.Clean(cfg.Dir))))
+	return errors.Join(os.Rename(partial, cfg.Dir), faultdisk.SyncDir(filepath.Dir(filepath.Clean(cfg.Dir))))
 }
 
 // restorer makes the seeds of a restore.

@@ -139,7 +139,7 @@ func (s *Slot) DeleteFiles() error {
 	for _, dir := range append(dirs, s.dir.GroupDir(s.id)) {
 		err = errors.Join(err, faultdisk.RemoveAll(dir))
 	}
-	if err = errors.Join(err, raftlog.SyncDir(s.dir.Path())); err != nil {
+	if err = errors.Join(err, faultdisk.SyncDir(s.dir.Path())); err != nil {
 		return fmt.Errorf("group %d: delete the replica that has moved away: %w", s.id, err)
 	}
 	return nil
@@ -159,7 +159,7 @@ func (s *Slot) QuarantineFiles(now time.Time) (moved string, err error) {
 	moved = filepath.Join(parent, fmt.Sprintf("group-%d-%s", s.id, now.UTC().Format(quarantineTime)))
 	reason := fmt.Sprintf("replica %s, set aside %s\n%s\n", s.ReplicaID(), now.UTC().Format(time.RFC3339), s.LoadState().Damage)
 	if err := errors.Join(faultdisk.Rename(from, moved), os.WriteFile(filepath.Join(moved, reasonFile), []byte(reason), 0o644),
-		raftlog.SyncDir(parent), raftlog.SyncDir(s.dir.Path())); err != nil {
+		faultdisk.SyncDir(parent), faultdisk.SyncDir(s.dir.Path())); err != nil {
 		return "", fmt.Errorf("quarantine: %w", err)
 	}
 	s.mu.Lock()
