@@ -25,8 +25,6 @@ type (
 	RecoverOptions = offline.RecoverOptions
 	// Recovered reports what [Recover] keeps of a node.
 	Recovered = offline.Recovered
-	// RecoveredGroup reports what is kept of this node's replica of a group.
-	RecoveredGroup = offline.RecoveredGroup
 )
 
 // PartialSuffix ends the name of a data directory while it is being built.

@@ -96,7 +96,6 @@ type Config struct {
 type Node struct {
 	*node.Node
 	ID      string
-	HTTP    string // of its configuration
 	Plan    *topology.Plan
 	Topics  map[string]string // alias → Kafka's name
 	Decoder connectors.Decoder
@@ -163,7 +162,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	if err != nil {
 		return nil, parts, err
 	}
-	n = &Node{ID: cfg.ID, HTTP: cfg.HTTP, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: encoder, Metrics: cfg.Metrics, key: cfg.Key}
+	n = &Node{ID: cfg.ID, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: encoder, Metrics: cfg.Metrics, key: cfg.Key}
 	if usesKafka {
 		n.broker = &cfg.Kafka
 	}

@@ -41,11 +41,3 @@ func (c *Costs) Fill(a *Atlas, costOf func(p *Place) Cost) {
 func (c Cost) lowerTo(other Cost) Cost {
 	return Cost{Parcel: min(c.Parcel, other.Parcel), Unit: min(c.Unit, other.Unit)}
 }
-
-// Least returns the least costs of any place.
-func (c *Costs) Least() Cost {
-	if len(c.regions) == 0 {
-		return Cost{}
-	}
-	return c.regions[0]
-}

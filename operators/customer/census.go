@@ -34,7 +34,7 @@ func (o *Operator) NewCensus(r operators.Reader) *Census {
 type Record struct {
 	Identifiers  []string                // their keys
 	Facts        *profile.PartialProfile // with each visit once, without refunded purchases and without goods
-	Stages       []event.BrandStage      // as [StageCounts] has counted them
+	Stages       []event.BrandStage      // as [customerstats.StageCounts] has counted them
 	PurchaseDays int64
 
 	view    *view

@@ -19,7 +19,7 @@ type Member struct {
 	Tier         string             `v:"tier"`     // Tier, Stage and Strategy: as last published for OwnID
 	Stage        string             `v:"stage"`
 	Strategy     string             `v:"strategy"`
-	Stages       []event.BrandStage `v:"stages"` // as counted by [StageCounts] for OwnID
+	Stages       []event.BrandStage `v:"stages"` // as counted by [customerstats.StageCounts] for OwnID
 	Identified   bool               `v:"found"`  // its anonymous orders are counted as identified
 	TimelineRows int64              `v:"items"`  // above 0 if it has facts
 	Consents     int64              `v:"consents"`

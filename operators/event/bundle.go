@@ -36,9 +36,12 @@ const CodeBundleInvalid = "bundle_invalid"
 // Beyond (refusal): The event is refused with `bundle_invalid`.
 const maxBundleDepth = 4
 
-// ResolveLines does what [CheckDecimals] does, and replaces each bundle by its parts. The first part keeps the
+// ResolveLines replaces each bundle by its parts. The first part keeps the
 // bundle's line number, and the others get numbers above all that were sent. It returns nil if every line
 // is one of plain goods, as most are. Quantities keep their sign.
+//
+// It rejects lines whose decimals differ from their product's: sender and catalogue disagree by a factor of 1000.
+// A line of an unknown product is trusted.
 func ResolveLines(c operators.Context, products operators.Broadcast[Product], lines []Line) ([]ResolvedLine, error) {
 	plain, last := true, int64(0)
 	for i := range lines {

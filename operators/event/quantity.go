@@ -58,18 +58,6 @@ func AddToSum(level uint8, sum *state.WideDecimal, amount state.Decimal) {
 	}
 }
 
-// CheckDecimals rejects lines whose decimals differ from their product's: sender and
-// catalogue disagree by a factor of 1000. A line of an unknown product is trusted.
-func CheckDecimals(c operators.Context, products operators.Broadcast[Product], lines []Line) error {
-	for i := range lines {
-		l := &lines[i]
-		if p := products.Get(c, l.SKU); p != nil && p.Decimals != l.Decimals {
-			return rejectDecimals(l, p)
-		}
-	}
-	return nil
-}
-
 func rejectDecimals(l *Line, p *Product) error {
 	return operators.Rejectf(CodeDecimals, "line %d: %d decimals, its product has %d", l.Line, l.Decimals, p.Decimals)
 }

@@ -10,7 +10,6 @@ import (
 // misses than a map.
 type cellSet struct {
 	shards []cellBuckets
-	count  int64
 }
 
 type cellBuckets struct {
@@ -42,7 +41,6 @@ func (s *cellSet) findCell(hash uint64, id state.CellID) *cell {
 
 func (s *cellSet) addCell(c *cell) {
 	b := s.bucketsOf(c.id.Shard)
-	s.count++
 	if b.count++; 2*b.count > len(b.heads) {
 		grown := cellBuckets{make([]*cell, 2*len(b.heads)), b.count}
 		for other := range s.inShard(c.id.Shard) {
@@ -61,7 +59,6 @@ func (s *cellSet) removeCell(c *cell) {
 	}
 	*link, c.next = c.next, nil
 	b.count--
-	s.count--
 }
 
 // inShard visits a shard's cells, in no order.

@@ -76,7 +76,7 @@ func (s *Store) endEntry(index uint64) {
 	s.tick++
 	s.dropCopies()
 	s.freeMemory()
-	s.counts.cells, s.counts.hot = s.cells.count, s.hotBytes()
+	s.counts.hot = s.hotBytes()
 	s.queue.counts = s.counts
 }
 

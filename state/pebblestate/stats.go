@@ -4,8 +4,6 @@ import "sync/atomic"
 
 // Stats are the store's counters and gauges, for metrics and tests.
 type Stats struct {
-	Applied, Written, Durable uint64 // indexes
-
 	Hits      uint64 // cells found in memory
 	Misses    uint64 // cells not found in memory
 	Loads     uint64 // cells, or tables of them, that were looked for in Pebble
@@ -14,15 +12,13 @@ type Stats struct {
 	Evictions uint64 // cells evicted
 	Trims     uint64 // segments of the row log evicted
 
-	Cells    int64 // open
 	HotBytes int64 // estimated memory of rows
 
 	QueueEntries int    // of runs that wait or are being written
 	QueueBytes   int64  // of those runs
 	QueueWaits   uint64 // times Commit had to wait for room
 
-	Batches    uint64 // written to Pebble
-	Rows       uint64 // in those batches
+	Rows       uint64 // written to Pebble
 	BatchBytes uint64 // of the keys and values of those rows
 	Flushes    uint64
 	DiskBytes  uint64
@@ -31,13 +27,12 @@ type Stats struct {
 // counters belong to the apply goroutine, which publishes a copy in the queue after every entry.
 type counters struct {
 	uses, misses, loads, fetches, partial, evictions, trims uint64
-	cells, hot                                              int64
+	hot                                                     int64
 }
 
-type writerStats struct{ batches, rows, bytes, flushes atomic.Uint64 }
+type writerStats struct{ rows, bytes, flushes atomic.Uint64 }
 
 func (w *writerStats) countRun(rows int, bytes int64) {
-	w.batches.Add(1)
 	w.rows.Add(uint64(rows))
 	w.bytes.Add(uint64(bytes))
 }
@@ -50,11 +45,10 @@ func (s *Store) Stats() Stats {
 	defer q.mu.Unlock()
 	c := &q.counts
 	return Stats{
-		Applied: q.index, Written: s.Written(), Durable: s.Durable(),
 		Hits: c.uses - c.misses, Misses: c.misses, Loads: c.loads, Fetches: c.fetches, Partial: c.partial,
-		Evictions: c.evictions, Trims: c.trims, Cells: c.cells, HotBytes: c.hot,
+		Evictions: c.evictions, Trims: c.trims, HotBytes: c.hot,
 		QueueEntries: q.unwritten.entries, QueueBytes: q.unwritten.bytes, QueueWaits: q.waits,
-		Batches: w.batches.Load(), Rows: w.rows.Load(), BatchBytes: w.bytes.Load(), Flushes: w.flushes.Load(),
+		Rows: w.rows.Load(), BatchBytes: w.bytes.Load(), Flushes: w.flushes.Load(),
 		DiskBytes: m.DiskSpaceUsage(),
 	}
 }

@@ -34,7 +34,6 @@ type Outcome struct {
 	From, To state.Time
 	Groups   int      // of the cluster
 	Replayed []int    // those that were replayed
-	Entries  int      // that the trials have followed
 	Warnings []string // whole sentences, for whoever reads the result
 }
 

@@ -124,7 +124,6 @@ func (r *run) replayEntry(ctx context.Context, group int, e replay.Entry) error 
 		return nil
 	}
 
-	r.outcome.Entries += len(h.entries)
 	r.step = Step{Group: group, Time: h.out.Time, History: Effects{h.out.Records, h.cores}, Trials: r.step.Trials[:0]}
 	for _, c := range r.clusters {
 		if err := c.followStep(ctx); err != nil {

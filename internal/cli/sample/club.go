@@ -16,7 +16,6 @@ const clubLevel = max(feature.Credits, feature.ServiceRouting, feature.Coupons, 
 
 // Names to look up.
 const (
-	FirstMember     = "member-1" // a loyalty number
 	FirstGuide      = "lin"
 	WelcomeCampaign = "welcome"
 	CarelessStore   = "taikoo" // it rejects orders until its scores have fallen

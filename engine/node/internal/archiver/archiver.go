@@ -56,7 +56,7 @@ func New(
 		a.logs = append(a.logs, &groupLog{cfg: cfg, slot: slot, pace: a.pace, faults: a.faults, journal: a.journal})
 	}
 	a.spool = &spool{limitBytes: cfg.Archive.SpoolBytes, disk: disk, pace: a.pace, logs: a.logs}
-	a.reports = &reports{cfg: cfg, peers: peers, transport: transport, pace: a.pace, buildOwnReport: a.buildOwnReport}
+	a.reports = &reports{peers: peers, transport: transport, pace: a.pace, buildOwnReport: a.buildOwnReport}
 	a.snapshots = &snapshots{cfg: cfg, disk: disk, pace: a.pace, faults: a.faults, reports: a.reports}
 	return a
 }

@@ -7,14 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
 )
 
 // reports keeps what the other members last said.
 type reports struct {
-	cfg            *config.Config
 	peers          *roster.Peers
 	transport      *rpc.Transport
 	pace           *pace
