@@ -3,8 +3,6 @@ package wire
 import (
 	"crypto/aes"
 	"crypto/cipher"
-	"crypto/hmac"
-	"crypto/sha256"
 	"encoding/base32"
 	"encoding/binary"
 	"encoding/hex"
@@ -47,10 +45,8 @@ type couponKey struct {
 
 // newCouponKey derives a version from that of the pseudonym key. previous is nil for the first.
 func newCouponKey(secret []byte, from state.Time, previous *couponKey) *couponKey {
-	mac := hmac.New(sha256.New, secret)
 	// No pseudonym equals the cipher's key, since the text of each pseudonym has a zero byte.
-	mac.Write([]byte("anabranch pseudonym key, coupons"))
-	block, err := aes.NewCipher(mac.Sum(nil))
+	block, err := aes.NewCipher(computeHMAC(secret, "anabranch pseudonym key, coupons"))
 	if err != nil {
 		panic(err) // 32 bytes are a valid key
 	}

@@ -98,13 +98,17 @@ func CreateKey(path string) (Key, error) {
 // Fingerprint identifies a key without revealing it. Each rotation appends "+" and a hash of the
 // new version and its time.
 func (k Key) Fingerprint() string {
-	mac := hmac.New(sha256.New, k.secret)
-	mac.Write([]byte("anabranch pseudonym key, fingerprint"))
+	const purpose = "anabranch pseudonym key, fingerprint"
 	if k.previous == nil {
-		return hex.EncodeToString(mac.Sum(nil)[:8])
+		return hex.EncodeToString(computeHMAC(k.secret, purpose)[:8])
 	}
-	mac.Write([]byte(k.fromText()))
-	return k.previous.Fingerprint() + "+" + hex.EncodeToString(mac.Sum(nil)[:8])
+	return k.previous.Fingerprint() + "+" + hex.EncodeToString(computeHMAC(k.secret, purpose+k.fromText())[:8])
+}
+
+func computeHMAC(secret []byte, text string) []byte {
+	mac := hmac.New(sha256.New, secret)
+	mac.Write([]byte(text))
+	return mac.Sum(nil)
 }
 
 // Hasher hashes descriptions of persons under the key, so that two of them can be
@@ -193,11 +197,8 @@ func newSecret() []byte {
 // pseudonym key nor another snapshot's.
 func (k Key) BackupKey(snapshotID string) []byte {
 	// In two steps, so that no identifier's pseudonym is such a key.
-	mac := hmac.New(sha256.New, k.secret)
-	mac.Write([]byte("anabranch pseudonym key, backups"))
-	mac = hmac.New(sha256.New, mac.Sum(nil))
-	mac.Write([]byte(snapshotID))
-	return mac.Sum(nil)
+	backups := computeHMAC(k.secret, "anabranch pseudonym key, backups")
+	return computeHMAC(backups, snapshotID)
 }
 
 // ArchiveKey derives the key that authenticates an archive. It comes from the first version, so an
@@ -207,9 +208,6 @@ func (k Key) ArchiveKey() []byte {
 		k = *k.previous
 	}
 	// In two steps, so that no identifier's pseudonym is this key.
-	mac := hmac.New(sha256.New, k.secret)
-	mac.Write([]byte("anabranch pseudonym key, archives"))
-	mac = hmac.New(sha256.New, mac.Sum(nil))
-	mac.Write([]byte("archive"))
-	return mac.Sum(nil)
+	archives := computeHMAC(k.secret, "anabranch pseudonym key, archives")
+	return computeHMAC(archives, "archive")
 }
