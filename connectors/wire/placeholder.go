@@ -93,13 +93,10 @@ func (r *reader) isWithdrawal(payload uint32) bool {
 }
 
 func (r *reader) listsOnlyPlaceholders() bool {
-	d, list := r.doc, r.outer[len(r.outer)-1].node
-	for item := list + 1; item < d.Nodes[list].Next; item = d.Nodes[item].Next {
-		if d.Nodes[item].Kind != document.KindObject {
-			return false
-		}
-		value, _ := d.FindMember(item, "value")
-		if value != document.None && d.Nodes[value].Kind == document.KindString && !IsPlaceholder(string(d.ValueText(&d.Nodes[value]))) {
+	list := valueAt(r.doc, r.outer[len(r.outer)-1].node)
+	for _, item := range list.All {
+		value := item.Member("value")
+		if item.Kind != Object || value.Kind == Text && !IsPlaceholder(string(value.Bytes())) {
 			return false
 		}
 	}

@@ -156,9 +156,5 @@ func (tx *txn) decodeLargeReport(maxBytes int) {
 }
 
 func holdsType(d *document.Document, name string) bool {
-	if d.Nodes[0].Kind != document.KindObject {
-		return false
-	}
-	i, _ := d.FindMember(0, "type")
-	return i != document.None && string(d.ValueText(&d.Nodes[i])) == name
+	return string(valueAt(d, 0).Member("type").Bytes()) == name
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators/event"
 )
@@ -102,16 +101,14 @@ func (r *reader) takesFromLanding(name string) bool {
 	if name != "campaign" || r.kind == nil || r.kind != kindsByName[typePromotionClicked] {
 		return false
 	}
-	readText := func(object uint32, member string) string {
-		if object == document.None || r.doc.Nodes[object].Kind != document.KindObject {
-			return ""
+	readText := func(object Value, member string) string {
+		if v := object.Member(member); v.Kind == Text {
+			return string(v.Bytes())
 		}
-		i, _ := r.doc.FindMember(object, member)
-		if i == document.None || r.doc.Nodes[i].Kind != document.KindString {
-			return ""
-		}
-		return string(r.doc.ValueText(&r.doc.Nodes[i]))
+		return ""
 	}
-	utm, _ := r.doc.FindMember(r.frame.node, "utm")
-	return NewUTM(readText(utm, "campaign"), readText(utm, "source"), readText(utm, "medium")) != nil || ReadUTM(readText(r.frame.node, "url")) != nil
+	click := valueAt(r.doc, r.frame.node)
+	utm := click.Member("utm")
+	return NewUTM(readText(utm, "campaign"), readText(utm, "source"), readText(utm, "medium")) != nil ||
+		ReadUTM(readText(click, "url")) != nil
 }
