@@ -2,6 +2,7 @@ package comparison
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -102,10 +103,8 @@ func (s *DifferenceSide) Explain(other *DifferenceSide) string {
 
 func (s *DifferenceSide) hasChosen(location string) bool {
 	for _, a := range s.Attempts {
-		for _, p := range a.Places {
-			if p.Chosen && p.Location == location {
-				return true
-			}
+		if slices.ContainsFunc(a.Places, func(p ExplainedPlace) bool { return p.Chosen && p.Location == location }) {
+			return true
 		}
 	}
 	return false

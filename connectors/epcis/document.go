@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 )
@@ -216,10 +217,7 @@ func textOf(value any) string {
 	case json.Number:
 		return string(value)
 	case bool:
-		if value {
-			return "true"
-		}
-		return "false"
+		return strconv.FormatBool(value)
 	}
 	return ""
 }
