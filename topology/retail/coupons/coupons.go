@@ -21,12 +21,6 @@ const (
 // Feature is wallets, budgets and coupons.
 type Feature struct{}
 
-type stages struct {
-	wallet *coupon.Wallet
-	budget *coupon.Budget
-	coupon *coupon.Coupon
-}
-
 // aside marks a connection for which the receiver's watermark does not wait.
 var aside = topology.Aside()
 
@@ -36,37 +30,30 @@ func (*Feature) Attach(b *topology.Builder) {
 	people := topology.Include(b, &customers.Feature{})
 	topology.Include(b, &proposals.Feature{}) // it publishes the campaigns
 
-	s := new(stages)
-	s.wallet = topology.Attach(b, StageWallet, &coupon.Wallet{})
-	s.budget = topology.Attach(b, StageBudget, &coupon.Budget{})
-	s.coupon = topology.Attach(b, StageCoupon, &coupon.Coupon{})
+	wallet := topology.Attach(b, StageWallet, &coupon.Wallet{})
+	budget := topology.Attach(b, StageBudget, &coupon.Budget{})
+	code := topology.Attach(b, StageCoupon, &coupon.Coupon{})
 	// A budget promises what is scarce, so it joins the stages that decide orders.
 	topology.Together(b, StageBudget)
 
-	s.connectCustomers(b, people)
-	s.connectWallets(b)
-	topology.Connect(b, s.coupon.Used, orders.Allocation.CouponUsed, aside)
-	topology.Connect(b, orders.Allocation.CouponsChanged, s.coupon.Changed, aside)
-}
-
-// connectCustomers leads claims, redemptions, and customers' merges and splits to the stages that answer.
-func (s *stages) connectCustomers(b *topology.Builder, people *customers.Feature) {
+	// Lead claims, redemptions, and customers' merges and splits to the stages that answer.
 	for _, from := range people.Requests {
-		topology.Connect(b, from.Claim, s.wallet.Claimed, aside)
+		topology.Connect(b, from.Claim, wallet.Claimed, aside)
 	}
-	topology.Connect(b, people.Customer.SuccessionsWallet, s.wallet.Succeeded, aside)
-	topology.Connect(b, people.Interactions.Redeem, s.coupon.Redeemed, aside)
-}
+	topology.Connect(b, people.Customer.SuccessionsWallet, wallet.Succeeded, aside)
+	topology.Connect(b, people.Interactions.Redeem, code.Redeemed, aside)
 
-// connectWallets connects wallets with each other, with budgets and with coupons.
-func (s *stages) connectWallets(b *topology.Builder) {
-	topology.Connect(b, s.wallet.HandOver, s.wallet.Handed, aside)
-	topology.Connect(b, s.wallet.Disown, s.wallet.Claimed, aside)
-	topology.Connect(b, s.wallet.AskBudget, s.budget.Asked, aside)
-	topology.Connect(b, s.budget.Answered, s.wallet.Answered, aside)
-	topology.Connect(b, s.wallet.EndHold, s.budget.Ended, aside)
-	topology.Connect(b, s.wallet.Count, s.budget.Counted, aside)
-	topology.Connect(b, s.wallet.Issue, s.coupon.Issued, aside)
-	topology.Connect(b, s.wallet.Flag, s.coupon.Extra, aside)
-	topology.Connect(b, s.coupon.Count, s.budget.Counted, aside)
+	// Connect wallets with each other, with budgets and with coupons.
+	topology.Connect(b, wallet.HandOver, wallet.Handed, aside)
+	topology.Connect(b, wallet.Disown, wallet.Claimed, aside)
+	topology.Connect(b, wallet.AskBudget, budget.Asked, aside)
+	topology.Connect(b, budget.Answered, wallet.Answered, aside)
+	topology.Connect(b, wallet.EndHold, budget.Ended, aside)
+	topology.Connect(b, wallet.Count, budget.Counted, aside)
+	topology.Connect(b, wallet.Issue, code.Issued, aside)
+	topology.Connect(b, wallet.Flag, code.Extra, aside)
+	topology.Connect(b, code.Count, budget.Counted, aside)
+
+	topology.Connect(b, code.Used, orders.Allocation.CouponUsed, aside)
+	topology.Connect(b, orders.Allocation.CouponsChanged, code.Changed, aside)
 }

@@ -26,15 +26,6 @@ const (
 // Feature is reviews, campaigns and worklists.
 type Feature struct{}
 
-type stages struct {
-	proposal  *proposal.Operator
-	catchment *proposal.Catchment
-	campaign  *proposal.Campaigns
-	worklist  *worklist.Operator
-	category  *proposal.Categories
-	shop      *proposal.Shop
-}
-
 // aside marks a connection for which the receiver's watermark does not wait.
 var aside = topology.Aside()
 
@@ -43,51 +34,41 @@ func (*Feature) Attach(b *topology.Builder) {
 	orders := topology.Include(b, &ordering.Feature{})
 	people := topology.Include(b, &customers.Feature{})
 
-	s := new(stages)
-	s.proposal = topology.Attach(b, StageProposal, &proposal.Operator{})
-	s.catchment = topology.Attach(b, StageCatchment, &proposal.Catchment{})
-	s.campaign = topology.Attach(b, StageCampaign, &proposal.Campaigns{})
-	s.worklist = topology.Attach(b, StageWorklist, &worklist.Operator{})
-	s.category = topology.Attach(b, StageCategory, &proposal.Categories{})
-	s.shop = topology.Attach(b, StageTrend, &proposal.Shop{})
+	review := topology.Attach(b, StageProposal, &proposal.Operator{})
+	catchment := topology.Attach(b, StageCatchment, &proposal.Catchment{})
+	campaign := topology.Attach(b, StageCampaign, &proposal.Campaigns{})
+	lists := topology.Attach(b, StageWorklist, &worklist.Operator{})
+	category := topology.Attach(b, StageCategory, &proposal.Categories{})
+	shop := topology.Attach(b, StageTrend, &proposal.Shop{})
 	topology.Together(b, StageProposal) // a review asks the stock of its own SKU
 
-	s.connectReviews(b, orders)
-	s.connectDemand(b, orders, people)
-	s.connectWorklists(b, people)
-	masterdata.ConnectOff(b, s.campaign.Off)
-	masterdata.ConnectOff(b, s.worklist.Off)
-}
+	// Connect the periodic review of each SKU.
+	topology.Connect(b, campaign.Review, review.Requested, aside)
+	topology.Connect(b, orders.Inventory.RequestReview, review.Requested, aside)
+	topology.Connect(b, review.AskPositions, orders.Inventory.PositionsAsked, aside)
+	topology.Connect(b, orders.Inventory.Positions, review.Positions)
+	topology.Connect(b, review.Alert, orders.Inventory.AlertRaised, aside)
+	topology.Connect(b, review.Report, category.Reported, aside)
+	topology.Connect(b, review.ReportOutcome, shop.Reported, aside)
 
-// connectReviews connects the periodic review of each SKU.
-func (s *stages) connectReviews(b *topology.Builder, orders *ordering.Feature) {
-	topology.Connect(b, s.campaign.Review, s.proposal.Requested, aside)
-	topology.Connect(b, orders.Inventory.RequestReview, s.proposal.Requested, aside)
-	topology.Connect(b, s.proposal.AskPositions, orders.Inventory.PositionsAsked, aside)
-	topology.Connect(b, orders.Inventory.Positions, s.proposal.Positions)
-	topology.Connect(b, s.proposal.Alert, orders.Inventory.AlertRaised, aside)
-	topology.Connect(b, s.proposal.Report, s.category.Reported, aside)
-	topology.Connect(b, s.proposal.ReportOutcome, s.shop.Reported, aside)
-}
+	// Lead unmet demand and imported history to the forecast.
+	topology.Connect(b, orders.Inventory.Demand, catchment.Observed, aside)
+	topology.Connect(b, orders.Allocation.Demand, catchment.Observed, aside)
+	topology.Connect(b, people.Interactions.Demand, catchment.Observed, aside)
+	topology.Connect(b, catchment.Forward, catchment.Observed, aside)
+	topology.Connect(b, catchment.Assigned, review.Demanded, aside)
+	topology.Connect(b, review.Assortment, catchment.Reviewed, aside)
 
-// connectDemand leads unmet demand and imported history to the forecast.
-func (s *stages) connectDemand(b *topology.Builder, orders *ordering.Feature, people *customers.Feature) {
-	topology.Connect(b, orders.Inventory.Demand, s.catchment.Observed, aside)
-	topology.Connect(b, orders.Allocation.Demand, s.catchment.Observed, aside)
-	topology.Connect(b, people.Interactions.Demand, s.catchment.Observed, aside)
-	topology.Connect(b, s.catchment.Forward, s.catchment.Observed, aside)
-	topology.Connect(b, s.catchment.Assigned, s.proposal.Demanded, aside)
-	topology.Connect(b, s.proposal.Assortment, s.catchment.Reviewed, aside)
+	topology.Connect(b, orders.Allocation.PastDemand, review.PastDemand, aside)
+	topology.Connect(b, orders.Receipt.PastDemand, review.PastDemand, aside)
 
-	topology.Connect(b, orders.Allocation.PastDemand, s.proposal.PastDemand, aside)
-	topology.Connect(b, orders.Receipt.PastDemand, s.proposal.PastDemand, aside)
-}
+	// Lead proposals to the worklists, and the answers back.
+	topology.Connect(b, review.Worklists.Report, lists.Changed, aside)
+	topology.Connect(b, catchment.Worklists.Report, lists.Changed, aside)
+	topology.Connect(b, lists.MarkSKU, review.Worklists.Marked, aside)
+	topology.Connect(b, lists.MarkSearch, catchment.Worklists.Marked, aside)
+	topology.Connect(b, people.Alert.AnswerProposal, lists.AlertAnswered, aside)
 
-// connectWorklists leads proposals to the worklists, and the answers back.
-func (s *stages) connectWorklists(b *topology.Builder, people *customers.Feature) {
-	topology.Connect(b, s.proposal.Worklists.Report, s.worklist.Changed, aside)
-	topology.Connect(b, s.catchment.Worklists.Report, s.worklist.Changed, aside)
-	topology.Connect(b, s.worklist.MarkSKU, s.proposal.Worklists.Marked, aside)
-	topology.Connect(b, s.worklist.MarkSearch, s.catchment.Worklists.Marked, aside)
-	topology.Connect(b, people.Alert.AnswerProposal, s.worklist.AlertAnswered, aside)
+	masterdata.ConnectOff(b, campaign.Off)
+	masterdata.ConnectOff(b, lists.Off)
 }

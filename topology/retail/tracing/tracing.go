@@ -24,14 +24,6 @@ const (
 // Feature is the EPCIS repository and its bookings.
 type Feature struct{}
 
-type stages struct {
-	epcis   *trace.Event
-	object  *trace.Object
-	booking *trace.Booking
-	archive *trace.Archive
-	index   *trace.Index
-}
-
 // aside marks a connection for which the receiver's watermark does not wait.
 var aside = topology.Aside()
 
@@ -41,39 +33,31 @@ func (*Feature) Attach(b *topology.Builder) {
 	orders := topology.Include(b, &ordering.Feature{})
 	store := topology.Include(b, &stores.Feature{})
 
-	s := new(stages)
-	s.epcis = topology.Attach(b, StageEPCISEvent, &trace.Event{})
-	s.object = topology.Attach(b, StageEPCISObject, &trace.Object{})
-	s.booking = topology.Attach(b, StageEPCISBooking, &trace.Booking{})
-	s.archive = topology.Attach(b, StageEPCISArchive, &trace.Archive{})
-	s.index = topology.Attach(b, StageEPCISIndex, &trace.Index{})
+	epcis := topology.Attach(b, StageEPCISEvent, &trace.Event{})
+	object := topology.Attach(b, StageEPCISObject, &trace.Object{})
+	booking := topology.Attach(b, StageEPCISBooking, &trace.Booking{})
+	archive := topology.Attach(b, StageEPCISArchive, &trace.Archive{})
+	index := topology.Attach(b, StageEPCISIndex, &trace.Index{})
 
-	s.connectEvents(b, orders, store)
-	s.connectGates(b, master, store)
-}
+	// Lead EPCIS events to their archive, to tags and to stock.
+	topology.Connect(b, epcis.Claimed, index.Claimed)
+	topology.Connect(b, index.Admitted, epcis.Admitted, aside)
+	topology.Connect(b, epcis.Archived, archive.Archived)
+	topology.Connect(b, archive.Indexed, index.Indexed)
 
-// connectEvents leads EPCIS events to their archive, to tags and to stock.
-func (s *stages) connectEvents(b *topology.Builder, orders *ordering.Feature, store *stores.Feature) {
-	topology.Connect(b, s.epcis.Claimed, s.index.Claimed)
-	topology.Connect(b, s.index.Admitted, s.epcis.Admitted, aside)
-	topology.Connect(b, s.epcis.Archived, s.archive.Archived)
-	topology.Connect(b, s.archive.Indexed, s.index.Indexed)
+	topology.Connect(b, epcis.Packed, object.Packed)
+	topology.Connect(b, epcis.Fanout.Moved, object.Moved)
+	topology.Connect(b, object.Fanout.Moved, object.Moved, aside)
+	topology.Connect(b, object.Sighted, store.Tag.Sighted, aside)
+	topology.Connect(b, object.Marked, store.Checkout.Marked, aside)
 
-	topology.Connect(b, s.epcis.Packed, s.object.Packed)
-	topology.Connect(b, s.epcis.Fanout.Moved, s.object.Moved)
-	topology.Connect(b, s.object.Fanout.Moved, s.object.Moved, aside)
-	topology.Connect(b, s.object.Sighted, store.Tag.Sighted, aside)
-	topology.Connect(b, s.object.Marked, store.Checkout.Marked, aside)
+	topology.Connect(b, object.Shared, booking.Shared)
+	topology.Connect(b, booking.Moved, orders.Inventory.Moved, aside)
+	topology.Connect(b, booking.Booked, store.Gate.Booked, aside)
+	topology.Connect(b, booking.Refused, booking.Retried, aside)
+	topology.Connect(b, epcis.Refused, epcis.Late, aside)
 
-	topology.Connect(b, s.object.Shared, s.booking.Shared)
-	topology.Connect(b, s.booking.Moved, orders.Inventory.Moved, aside)
-	topology.Connect(b, s.booking.Booked, store.Gate.Booked, aside)
-	topology.Connect(b, s.booking.Refused, s.booking.Retried, aside)
-	topology.Connect(b, s.epcis.Refused, s.epcis.Late, aside)
-}
-
-// connectGates tells bookings which places have gates, and which of those are heard.
-func (s *stages) connectGates(b *topology.Builder, master *masterdata.Feature, store *stores.Feature) {
-	topology.Broadcast(b, master.Reference.Gates, s.booking.Gates.Described)
-	topology.Broadcast(b, store.Gate.Heard, s.booking.Gates.Heard)
+	// Tell bookings which places have gates, and which of those are heard.
+	topology.Broadcast(b, master.Reference.Gates, booking.Gates.Described)
+	topology.Broadcast(b, store.Gate.Heard, booking.Gates.Heard)
 }
