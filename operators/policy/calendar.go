@@ -11,8 +11,8 @@ import (
 // docs/reference/features/reports.md says which measure follows which. A new figure should use
 // [Calendar.DateAtLocationOrDefault].
 //
-// The trade journal and unmet demand look up their locations themselves. Both follow [Calendar.DateAtLocation], except
-// that unmet demand treats a deleted location as unknown.
+// The trade journal and unmet demand look up their locations themselves. Both follow [Calendar.DateAtLocation].
+// A deleted location has no row, so every rule treats it as unknown.
 //
 // Zones and policies may change at any time, so a caller that may correct a figure later must store its day.
 // The zero value is ready for use. It caches zones and policies, so keep it in [operators.Scratch].
