@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
@@ -120,16 +118,9 @@ func (p *accessPolicy) NarrowPage(ctx context.Context, q *connectors.PageQuestio
 	if c := access.CallerOf(ctx); !c.IsLimited() && !c.IsTenant() {
 		return items, nil
 	}
-	narrowed := make([]state.Visitable, len(items))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i, item := range items {
-		group.Go(func() (err error) {
-			narrowed[i], err = p.applyViews(p.newReading(ctx, q.Filters), item)
-			return err
-		})
-	}
-	err := group.Wait()
+	narrowed, err := backend.ReadEach(ctx, items, func(ctx context.Context, item state.Visitable) (state.Visitable, error) {
+		return p.applyViews(p.newReading(ctx, q.Filters), item)
+	})
 	return slices.DeleteFunc(narrowed, func(item state.Visitable) bool { return item == nil }), err
 }
 

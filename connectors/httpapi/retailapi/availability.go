@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
@@ -69,29 +67,24 @@ func (a *availabilityAPI) getAvailability(ctx context.Context, in *availabilityI
 		return nil, problem.Of("availability", err)
 	}
 	question := &inventory.AvailabilityQuestion{LocationGroup: in.LocationGroup, Locations: in.Locations}
-	list, indexes := &inventory.AvailabilityList{SKUs: make([]inventory.Availability, len(in.SKUs))}, make([]uint64, len(in.SKUs))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i, sku := range in.SKUs {
-		group.Go(func() error {
-			answer, index, err := backend.Query[inventory.Availability](ctx, a.stages, "inventory", "stocked", sku, question, in.Consistency)
-			if err == nil {
-				list.SKUs[i], indexes[i] = *answer, index
-			}
-			return err
-		})
+	type indexed struct {
+		answer *inventory.Availability
+		index  uint64
 	}
-	if err := group.Wait(); err != nil {
+	answers, err := backend.ReadEach(ctx, in.SKUs, func(ctx context.Context, sku string) (indexed, error) {
+		answer, index, err := backend.Query[inventory.Availability](ctx, a.stages, "inventory", "stocked", sku, question, in.Consistency)
+		return indexed{answer, index}, err
+	})
+	if err != nil {
 		return nil, problem.Of("availability", err)
 	}
+	list := &inventory.AvailabilityList{SKUs: route.MapBodies(answers, func(x indexed) inventory.Availability { return *x.answer })}
+	indexes := route.MapBodies(answers, func(x indexed) uint64 { return x.index })
 	if list.SKUs[0].IsUnknownGroup {
 		return nil, refuseGroup(in.LocationGroup)
 	}
 	return route.EncodeAnswer("availability", list, slices.Min(indexes), nil)
 }
-
-// questionsAtOnce are asked together, so that they share the check of leadership.
-const questionsAtOnce = 32
 
 func refuseGroup(name string) error {
 	return problem.New(http.StatusNotFound, problem.CodeNotFound, fmt.Sprintf("no location is in the location group %q", name))

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/internal/feature"
@@ -117,18 +115,11 @@ func (k *eventCheck) chargesForeignStaff(ctx context.Context, sale *event.SaleCo
 
 // listForeignTags returns the tags that another location's readers see. Once sold, they would pass its exits without an alert.
 func (k *eventCheck) listForeignTags(ctx context.Context, codes []string) ([]string, error) {
-	foreign := make([]string, len(codes))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i, code := range codes {
-		group.Go(func() error {
-			tag, err := askIfKnown[rfid.TagStatus](ctx, k.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
-			if tag != nil && tag.Present && k.isForeign(tag.Location) {
-				foreign[i] = code
-			}
-			return err
-		})
-	}
-	err := group.Wait()
-	return slices.DeleteFunc(foreign, func(code string) bool { return code == "" }), err
+	return backend.ReadFound(ctx, codes, func(ctx context.Context, code string) (*string, error) {
+		tag, err := askIfKnown[rfid.TagStatus](ctx, k.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
+		if tag != nil && tag.Present && k.isForeign(tag.Location) {
+			return &code, nil
+		}
+		return nil, err
+	})
 }

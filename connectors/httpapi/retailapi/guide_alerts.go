@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators"
@@ -65,7 +66,7 @@ func (a *guideAPI) listAlerts(ctx context.Context, in *WorkInput) (*route.Respon
 	slices.SortFunc(waiting, func(x, y *action.AlertItem) int {
 		return cmp.Or(cmp.Compare(rankAlert(x, c.Staff), rankAlert(y, c.Staff)), cmp.Compare(y.Time, x.Time), cmp.Compare(x.ID, y.ID))
 	})
-	alerts, err := readEach(ctx, keepFirst(waiting, in.Limit), func(ctx context.Context, item *action.AlertItem) (*GuideAlert, error) {
+	alerts, err := backend.ReadFound(ctx, keepFirst(waiting, in.Limit), func(ctx context.Context, item *action.AlertItem) (*GuideAlert, error) {
 		return a.describeAlert(ctx, item, in.Consistency)
 	})
 	if err != nil {

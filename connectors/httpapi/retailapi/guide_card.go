@@ -156,7 +156,7 @@ func (a *guideAPI) listInterests(ctx context.Context, served *servedCustomer, st
 	shown := slices.DeleteFunc(slices.Clone(served.Profile.Interests), func(x event.Interest) bool {
 		return x.SKU == "" || nameInterest(&x) == "" || !served.allowsAdvice(x.Brand)
 	})
-	return readEach(ctx, keepFirst(shown, shownInterests), func(ctx context.Context, x event.Interest) (*GuideInterest, error) {
+	return backend.ReadFound(ctx, keepFirst(shown, shownInterests), func(ctx context.Context, x event.Interest) (*GuideInterest, error) {
 		found, err := a.findStock(ctx, &event.StockRequested{SKU: x.SKU, Location: store})
 		if err != nil {
 			return nil, err

@@ -68,7 +68,7 @@ func (a *guideAPI) listOrders(ctx context.Context, in *guideOrdersInput) (*route
 	if err != nil {
 		return nil, err
 	}
-	orders, err := readEach(ctx, numbers, func(ctx context.Context, number string) (*GuideOrder, error) {
+	orders, err := backend.ReadFound(ctx, numbers, func(ctx context.Context, number string) (*GuideOrder, error) {
 		s, _, err := backend.Query[orderrow.State](ctx, a.stages, "allocation", "order", number, &order.Question{}, in.Consistency)
 		if errors.Is(err, connectors.ErrNotFound) { // it has just expired
 			return nil, nil

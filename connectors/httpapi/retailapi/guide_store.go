@@ -1,10 +1,7 @@
 package retailapi
 
 import (
-	"context"
 	"net/http"
-
-	"golang.org/x/sync/errgroup"
 
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
@@ -33,29 +30,6 @@ func chooseStore(c *access.Caller, named string) (string, error) {
 		return "", err
 	}
 	return named, backend.CheckKey("location", named)
-}
-
-// readEach calls read for all items, several at a time, and returns the results that are not nil in the items' order.
-func readEach[T, R any](ctx context.Context, items []T, read func(context.Context, T) (*R, error)) ([]R, error) {
-	results := make([]*R, len(items))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i, item := range items {
-		group.Go(func() (err error) {
-			results[i], err = read(ctx, item)
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
-		return nil, err
-	}
-	found := []R{}
-	for _, result := range results {
-		if result != nil {
-			found = append(found, *result)
-		}
-	}
-	return found, nil
 }
 
 func keepFirst[T any](items []T, most int) []T { return items[:min(len(items), most)] }

@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
@@ -93,18 +91,9 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 // askAvailability appends the answers of a stage's keys.
 func askAvailability(ctx context.Context, stages *backend.Stages, stage string, known []event.AvailabilityAnswered, questions []event.AvailabilityRequested,
 	consistency connectors.Consistency) ([]event.AvailabilityAnswered, error) {
-	answers := make([]event.AvailabilityAnswered, len(questions))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i := range questions {
-		group.Go(func() error {
-			answer, _, err := backend.Query[event.AvailabilityAnswered](ctx, stages, stage, "availability", questions[i].Resource, &questions[i], consistency)
-			if err == nil {
-				answers[i] = *answer
-			}
-			return err
-		})
-	}
-	err := group.Wait()
+	answers, err := backend.ReadFound(ctx, questions, func(ctx context.Context, q event.AvailabilityRequested) (*event.AvailabilityAnswered, error) {
+		answer, _, err := backend.Query[event.AvailabilityAnswered](ctx, stages, stage, "availability", q.Resource, &q, consistency)
+		return answer, err
+	})
 	return append(known, answers...), err
 }

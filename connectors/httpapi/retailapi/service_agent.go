@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
@@ -74,16 +72,11 @@ func (a *serviceAPI) listHeldContacts(ctx context.Context, agent *service.AgentV
 			names = append(names, line.Contact)
 		}
 	}
-	found := make([][]service.ContactView, len(names))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i, name := range names {
-		group.Go(func() (err error) {
-			found[i], _, err = a.readNamesakes(ctx, name, consistency)
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
+	found, err := backend.ReadEach(ctx, names, func(ctx context.Context, name string) ([]service.ContactView, error) {
+		namesakes, _, err := a.readNamesakes(ctx, name, consistency)
+		return namesakes, err
+	})
+	if err != nil {
 		return nil, err
 	}
 	contacts := []ServiceContact{}

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/operators"
@@ -28,28 +26,20 @@ func newCatalogue(stages *backend.Stages, consistency connectors.Consistency) *c
 	return &catalogue{stages: stages, consistency: consistency, products: map[string]*event.Product{}}
 }
 
-// questionsAtOnce are asked together, so that they share the check of leadership.
-const questionsAtOnce = 32
-
 // load asks for each product at its own key, which knows it as soon as its event was answered.
 func (c *catalogue) load(ctx context.Context, skus []string) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for _, sku := range slices.Compact(slices.Sorted(slices.Values(skus))) {
-		if c.isLoaded(sku) || backend.CheckKey("sku", sku) != nil {
-			continue
+	missing := slices.Compact(slices.Sorted(slices.Values(skus)))
+	missing = slices.DeleteFunc(missing, func(sku string) bool { return c.isLoaded(sku) || backend.CheckKey("sku", sku) != nil })
+	_, err := backend.ReadEach(ctx, missing, func(ctx context.Context, sku string) (*event.Product, error) {
+		key := reference.ProductKey(&event.Product{SKU: sku})
+		p, _, err := backend.Query[event.Product](ctx, c.stages, "reference", "product", key, &operators.NoQuestion{}, c.consistency)
+		if err != nil && !errors.Is(err, connectors.ErrNotFound) {
+			return nil, err
 		}
-		group.Go(func() error {
-			key := reference.ProductKey(&event.Product{SKU: sku})
-			p, _, err := backend.Query[event.Product](ctx, c.stages, "reference", "product", key, &operators.NoQuestion{}, c.consistency)
-			if err != nil && !errors.Is(err, connectors.ErrNotFound) {
-				return err
-			}
-			c.note(sku, p)
-			return nil
-		})
-	}
-	return group.Wait()
+		c.note(sku, p)
+		return p, nil
+	})
+	return err
 }
 
 func (c *catalogue) isLoaded(sku string) bool {

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/operators/event"
@@ -184,20 +182,14 @@ func (s *Sender) dropOtherTags(ctx context.Context, byLine event.LineEPCs) error
 
 // readTaggedSKUs returns the SKU of each tag, or "" if it has none.
 func (s *Sender) readTaggedSKUs(ctx context.Context, codes []string) ([]string, error) {
-	skus := make([]string, len(codes))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(questionsAtOnce)
-	for i, code := range codes {
-		group.Go(func() error {
-			tag, _, err := backend.Query[rfid.TagStatus](ctx, s.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{}, connectors.Linearizable)
-			if errors.Is(err, connectors.ErrNotFound) {
-				return nil
-			}
-			if err == nil {
-				skus[i] = tag.SKU
-			}
-			return err
-		})
-	}
-	return skus, group.Wait()
+	return backend.ReadEach(ctx, codes, func(ctx context.Context, code string) (string, error) {
+		tag, _, err := backend.Query[rfid.TagStatus](ctx, s.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{}, connectors.Linearizable)
+		if errors.Is(err, connectors.ErrNotFound) {
+			return "", nil
+		}
+		if err != nil {
+			return "", err
+		}
+		return tag.SKU, nil
+	})
 }
