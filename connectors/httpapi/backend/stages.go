@@ -63,6 +63,19 @@ func Query[A any](ctx context.Context, s *Stages, stage, query, key string, ques
 	return any(answer).(*A), index, nil
 }
 
+// QueryIfKnown is a linearizable [Query] that returns nil if there is no answer, or if the plan has no such query.
+// An invalid key has no answer either, and is left for the event's operator to reject.
+func QueryIfKnown[A any](ctx context.Context, s *Stages, stage, query, key string, question state.Visitable) (*A, error) {
+	if !s.HasQuery(stage, query) || CheckKey(query, key) != nil {
+		return nil, nil
+	}
+	answer, _, err := Query[A](ctx, s, stage, query, key, question, connectors.Linearizable)
+	if errors.Is(err, connectors.ErrNotFound) {
+		return nil, nil
+	}
+	return answer, err
+}
+
 // ReadPage reads a page of a list.
 func (s *Stages) ReadPage(ctx context.Context, q connectors.PageQuestion) (connectors.Page, error) {
 	page, err := connectors.Page{}, connectors.ErrNoIndex

@@ -113,7 +113,7 @@ func (k *linkCheck) findHolder(ctx context.Context, key string) (*holder, error)
 
 // listMembers returns the keys of all identifiers of a customer, or none if the key is nobody's.
 func (k *linkCheck) listMembers(ctx context.Context, key string) ([]string, error) {
-	place, err := askIfKnown[identity.Status](ctx, k.homes.stages, "identifier", "place", key, &identity.Question{})
+	place, err := backend.QueryIfKnown[identity.Status](ctx, k.homes.stages, "identifier", "place", key, &identity.Question{})
 	if err != nil || place == nil || place.Excluded != "" || place.Home == "" {
 		return nil, err
 	}

@@ -2,10 +2,8 @@ package retailapi
 
 import (
 	"context"
-	"errors"
 	"slices"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
@@ -21,23 +19,11 @@ import (
 // This file checks the transfers, cases, tags and employees that an event mentions. One that the cluster
 // does not know is nobody's.
 
-// askIfKnown returns nil if there is no answer. An invalid key has none, and is left for the event's operator to refuse.
-func askIfKnown[A any](ctx context.Context, stages *backend.Stages, stage, query, key string, question state.Visitable) (*A, error) {
-	if !stages.HasQuery(stage, query) || backend.CheckKey(query, key) != nil {
-		return nil, nil
-	}
-	answer, _, err := backend.Query[A](ctx, stages, stage, query, key, question, connectors.Linearizable)
-	if errors.Is(err, connectors.ErrNotFound) {
-		return nil, nil
-	}
-	return answer, err
-}
-
 func (k *eventCheck) findTransfer(ctx context.Context, sku, document string) (*inventory.TransferEnds, error) {
 	if backend.CheckKey("transfer", document) != nil || !k.stages.HasLevel(feature.OwnerQueries) {
 		return nil, nil
 	}
-	return askIfKnown[inventory.TransferEnds](ctx, k.stages, "inventory", "transfer", sku, &inventory.TransferQuestion{Document: document})
+	return backend.QueryIfKnown[inventory.TransferEnds](ctx, k.stages, "inventory", "transfer", sku, &inventory.TransferQuestion{Document: document})
 }
 
 // checkArrival admits both ends of a transfer, since its goods may come back to their sender.
@@ -63,7 +49,7 @@ func (k *eventCheck) checkCase(ctx context.Context, e *event.ServiceContacted) e
 	if !k.stages.HasLevel(feature.OwnerQueries) {
 		return nil
 	}
-	parties, err := askIfKnown[service.CaseParties](ctx, k.stages, "contact", "case", e.Case, &operators.NoQuestion{})
+	parties, err := backend.QueryIfKnown[service.CaseParties](ctx, k.stages, "contact", "case", e.Case, &operators.NoQuestion{})
 	if err != nil || parties == nil || k.caller.HasLocation(parties.Location) {
 		return err
 	}
@@ -109,14 +95,14 @@ func (k *eventCheck) chargesForeignStaff(ctx context.Context, sale *event.SaleCo
 	if amount >= 0 || !k.stages.HasLevel(feature.OwnerQueries) {
 		return false, nil
 	}
-	workplace, err := askIfKnown[credit.Workplace](ctx, k.stages, "account", "workplace", sale.Staff, &operators.NoQuestion{})
+	workplace, err := backend.QueryIfKnown[credit.Workplace](ctx, k.stages, "account", "workplace", sale.Staff, &operators.NoQuestion{})
 	return workplace != nil && k.isForeign(workplace.Location), err
 }
 
 // listForeignTags returns the tags that another location's readers see. Once sold, they would pass its exits without an alert.
 func (k *eventCheck) listForeignTags(ctx context.Context, codes []string) ([]string, error) {
 	return backend.ReadFound(ctx, codes, func(ctx context.Context, code string) (*string, error) {
-		tag, err := askIfKnown[rfid.TagStatus](ctx, k.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
+		tag, err := backend.QueryIfKnown[rfid.TagStatus](ctx, k.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
 		if tag != nil && tag.Present && k.isForeign(tag.Location) {
 			return &code, nil
 		}

@@ -29,7 +29,7 @@ func readServedOrder(ctx context.Context, stages *backend.Stages, c *access.Call
 	if err != nil || hasWholeOrder(c, s) || !stages.HasLevel(feature.OwnerQueries) {
 		return s, err
 	}
-	stored, err := askIfKnown[orderrow.State](ctx, stages, "allocation", "lines", key, &operators.NoQuestion{})
+	stored, err := backend.QueryIfKnown[orderrow.State](ctx, stages, "allocation", "lines", key, &operators.NoQuestion{})
 	if err != nil || stored == nil {
 		return s, err
 	}

@@ -3,10 +3,8 @@ package tenancy
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -183,11 +181,8 @@ func (s *Sender) dropOtherTags(ctx context.Context, byLine event.LineEPCs) error
 // readTaggedSKUs returns the SKU of each tag, or "" if it has none.
 func (s *Sender) readTaggedSKUs(ctx context.Context, codes []string) ([]string, error) {
 	return backend.ReadEach(ctx, codes, func(ctx context.Context, code string) (string, error) {
-		tag, _, err := backend.Query[rfid.TagStatus](ctx, s.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{}, connectors.Linearizable)
-		if errors.Is(err, connectors.ErrNotFound) {
-			return "", nil
-		}
-		if err != nil {
+		tag, err := backend.QueryIfKnown[rfid.TagStatus](ctx, s.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
+		if tag == nil {
 			return "", err
 		}
 		return tag.SKU, nil

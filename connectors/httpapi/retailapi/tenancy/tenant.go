@@ -2,7 +2,6 @@ package tenancy
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -193,14 +192,7 @@ func (t *Tenant) hasOrder(ctx context.Context, key string, skus []string) (bool,
 
 // readOrder returns nil if there is no such order.
 func (t *Tenant) readOrder(ctx context.Context, key string) (*orderrow.State, error) {
-	if backend.CheckKey("order", key) != nil {
-		return nil, nil
-	}
-	s, _, err := backend.Query[orderrow.State](ctx, t.stages, "allocation", "order", key, &order.Question{}, connectors.Linearizable)
-	if errors.Is(err, connectors.ErrNotFound) {
-		return nil, nil
-	}
-	return s, err
+	return backend.QueryIfKnown[orderrow.State](ctx, t.stages, "allocation", "order", key, &order.Question{})
 }
 
 // ResolveCampaign returns the campaign of a name that the retailer runs for one of the tenant's brands, or else the tenant's own.
