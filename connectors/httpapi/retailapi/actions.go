@@ -23,19 +23,11 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// actionAPI ranks actions for a customer. It only reads, and alerts nobody.
-type actionAPI struct {
-	people *personFinder
-	ranker *actionRanker
-	audit  access.AuditFunc
-}
-
 func addActionRoutes(r *route.Router, parts backend.Parts) {
 	if !hasActions(parts.Plan) {
 		return
 	}
-	a := &actionAPI{people: newPersonFinder(parts.Stages, parts.Intake), ranker: &actionRanker{stages: parts.Stages},
-		audit: parts.Audit}
+	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "POST /v1/actions", Rule: access.Allow(access.ScopeNone, access.RoleCustomers), ReadsOnly: true,
 		ID: "next-actions", Summary: "What is best done for a customer now, ranked, with what speaks against it; nothing is told to anybody",
 		Request: r.Schemas.DescribeType(reflect.TypeFor[actionsBody]()), Response: r.Schemas.RegisterSchema("Actions", contract.OutputSchema(&Actions{}))}, a.postActions)
@@ -87,7 +79,8 @@ type occasion struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-func (a *actionAPI) postActions(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
+// postActions ranks actions for a customer. It only reads, and alerts nobody.
+func (a *customerAPI) postActions(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
 	var q actionsBody
 	d := json.NewDecoder(bytes.NewReader(in.RawBody))
 	d.DisallowUnknownFields()
@@ -113,7 +106,7 @@ func (a *actionAPI) postActions(ctx context.Context, in *backend.EventBody) (*ro
 	if q.Context != nil {
 		trigger = q.Context.toFact(&p.Profile)
 	}
-	next, err := a.ranker.rankActions(ctx, &p.Profile, p.Timeline, trigger, connectors.Linearizable)
+	next, err := a.rankActions(ctx, &p.Profile, p.Timeline, trigger, connectors.Linearizable)
 	return route.EncodeAnswer("answer", next, p.index, err)
 }
 
@@ -175,14 +168,9 @@ const (
 	maxQuestions = maxAliases + action.MaxStockRounds
 )
 
-// actionRanker asks the action stage for a ranking.
-type actionRanker struct {
-	stages *backend.Stages
-}
-
 // rankActions queries a customer's actions. It follows aliases, and looks up the stock that the action
 // stage asks for.
-func (a *actionRanker) rankActions(ctx context.Context, p *event.CustomerProfile, timeline []event.Fact, trigger *event.Fact,
+func (a *customerAPI) rankActions(ctx context.Context, p *event.CustomerProfile, timeline []event.Fact, trigger *event.Fact,
 	consistency connectors.Consistency) (*Actions, error) {
 	q := &action.NextQuestion{Asked: event.ActionTriggered{Trigger: *trigger, Portrait: *p}}
 	if profile.NeedsComplaint(trigger) {

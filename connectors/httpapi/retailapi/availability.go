@@ -17,16 +17,12 @@ import (
 	"anabranch.dev/operators/inventory"
 )
 
-// availabilityAPI tells a storefront what many SKUs can promise.
-type availabilityAPI struct {
-	stages *backend.Stages
-}
-
+// addAvailabilityRoutes adds the route that tells a storefront what many SKUs can promise.
 func addAvailabilityRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "inventory", "stocked") == nil {
 		return
 	}
-	a := &availabilityAPI{stages: parts.Stages}
+	a := &stockAPI{stages: parts.Stages}
 	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
 		ID: "get-availability", Summary: "What up to 100 SKUs can promise in a location group, or at up to 100 locations",
 		Response: r.Schemas.RegisterSchema("Availability", contract.OutputSchema(new(inventory.AvailabilityList)))}, a.getAvailability)
@@ -56,7 +52,7 @@ func (in *availabilityInput) check() error {
 }
 
 // getAvailability asks each SKU by itself, so that orders pass between them. Its index is the lowest of theirs.
-func (a *availabilityAPI) getAvailability(ctx context.Context, in *availabilityInput) (*route.RawResponse, error) {
+func (a *stockAPI) getAvailability(ctx context.Context, in *availabilityInput) (*route.RawResponse, error) {
 	if err := in.check(); err != nil {
 		return nil, err
 	}

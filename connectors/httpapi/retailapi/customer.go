@@ -16,11 +16,15 @@ import (
 	"anabranch.dev/state"
 )
 
-// customerAPI shows a person's profile.
+// customerAPI shows a person's profile, next best actions and recommendations.
 type customerAPI struct {
 	people *personFinder
-	ranker *actionRanker
+	stages *backend.Stages
 	audit  access.AuditFunc
+}
+
+func newCustomerAPI(parts backend.Parts) *customerAPI {
+	return &customerAPI{people: newPersonFinder(parts.Stages, parts.Intake), stages: parts.Stages, audit: parts.Audit}
 }
 
 // addCustomerRoutes adds the routes for customers and their erasure.
@@ -30,8 +34,7 @@ func addCustomerRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "customer", "customer") == nil {
 		return
 	}
-	a := &customerAPI{people: newPersonFinder(parts.Stages, parts.Intake), ranker: &actionRanker{stages: parts.Stages},
-		audit: parts.Audit}
+	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}", Rule: rule,
 		ID: "get-customer", Summary: "A person, by any of his identifiers: who he is, what he is worth, what he did, and what is best done now",
 		Response: r.Schemas.RegisterSchema("Customer", contract.OutputSchema(&Customer{}))}, a.getCustomer)
@@ -104,7 +107,7 @@ func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*rout
 	if err := a.audit.RecordCustomers(ctx, revealed...); err != nil {
 		return nil, err
 	}
-	next, err := a.ranker.rankActions(ctx, &p.Profile, p.Timeline, defaultTrigger(&p.Profile), in.Consistency)
+	next, err := a.rankActions(ctx, &p.Profile, p.Timeline, defaultTrigger(&p.Profile), in.Consistency)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,7 @@
 // Package retailapi holds the HTTP routes of the shipped operators, and says who may use them.
 // A program serves them by giving [Features] to httpapi.
 //
-// Each feature has a file that begins with its type, its routes and their access rules. It adds a route
+// Each feature has a file that begins with its routes and their access rules. It adds a route
 // only if the plan has the operator that answers it. Nothing here keeps state between requests, except
 // for reports, which the server owns while they run. A raw identifier is never repeated in an answer.
 //

@@ -9,12 +9,14 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
 )
 
-// guideAPI serves the routes below /v1/guide: a store's open orders and alerts with the most urgent first, and
-// a customer's card and consent. All need the role guide, and refuse a token that is limited to brands.
+// guideAPI serves the routes below /v1/guide: a store's open orders and alerts with the most urgent first,
+// a customer's card and consent, and an employee's own credit. All need the role guide, and refuse a token that is
+// limited to brands.
 //
 // A guide reads no profile. Whatever is said here of a person has passed the one check in guide_customeraccess.go,
 // which is linearizable and fails closed, and is audited before it is answered. The answers are built field by
@@ -24,6 +26,7 @@ type guideAPI struct {
 	cluster connectors.Cluster
 	stages  *backend.Stages
 	audit   access.AuditFunc
+	credit  *operators.QueryPort // of any employee; nil if the topology has no credit
 }
 
 func addGuideRoutes(r *route.Router, parts backend.Parts) {
@@ -35,7 +38,10 @@ func addGuideRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/guide/orders", Rule: guidesOnly,
 		ID: "list-guide-orders", Summary: "The orders that a store has to pick, ship or hand over, the most urgent first"}, a.listOrders)
 	if q := findShipped(parts.Plan, "account", "staff"); q != nil {
-		addGuideCreditRoute(r, parts, q)
+		a.credit = q
+		route.Add(r, route.Route{Pattern: "GET /v1/guide/credit", Rule: guidesOnly,
+			ID: "get-own-credit", Summary: "The credit and the points of the employee who holds the token",
+			Response: r.Schemas.DescribeAnswer(q, "Staff")}, a.getCredit)
 	}
 	if !hasActions(parts.Plan) {
 		return

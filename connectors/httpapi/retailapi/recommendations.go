@@ -14,18 +14,11 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// recommendationAPI picks the best items for a customer.
-type recommendationAPI struct {
-	people *personFinder
-	stages *backend.Stages
-	audit  access.AuditFunc
-}
-
 func addRecommendationRoutes(r *route.Router, parts backend.Parts) {
 	if !hasActions(parts.Plan) {
 		return
 	}
-	a := &recommendationAPI{people: newPersonFinder(parts.Stages, parts.Intake), stages: parts.Stages, audit: parts.Audit}
+	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}/recommendations", Rule: access.Allow(access.ScopeNone, access.RoleCustomers),
 		ID: "get-recommendations", Summary: "The best items for a customer that are in stock at a place, each with its reason; reading them is no offer",
 		Response: r.Schemas.RegisterSchema("Recommendations", contract.OutputSchema(&Recommendations{}))}, a.getRecommendations)
@@ -53,7 +46,7 @@ type recommendationsInput struct {
 	IgnoreRest bool   `query:"ignore_rest" doc:"also list what was recently bought or offered"`
 }
 
-func (a *recommendationAPI) getRecommendations(ctx context.Context, in *recommendationsInput) (*route.RawResponse, error) {
+func (a *customerAPI) getRecommendations(ctx context.Context, in *recommendationsInput) (*route.RawResponse, error) {
 	if in.Location != "" {
 		if err := backend.CheckKey("location", in.Location); err != nil {
 			return nil, err
