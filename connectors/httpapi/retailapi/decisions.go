@@ -119,8 +119,5 @@ func (a *decisionAPI) explainLoss(ctx context.Context, in *decisionInput) (*rout
 		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter, "why_not is for decisions about orders and reservations, and "+in.ID+" is none")
 	}
 	answer, index, err := backend.Query[order.DecisionState](ctx, a.stages, stage, "decision", key, &order.DecisionQuestion{ID: in.ID, WhyNot: in.WhyNot}, in.Consistency)
-	if err != nil {
-		return nil, problem.Of(what, err)
-	}
-	return a.answers.Reveal(ctx, what, answer, index, nil)
+	return a.answers.Reveal(ctx, what, answer, index, err)
 }

@@ -42,11 +42,6 @@ type holder struct {
 	isKnown bool // before this body, they had an identifier that names a person
 }
 
-// anonymousTypes are the types of identifiers that do not say who somebody is.
-var anonymousTypes = []string{"cookie", "session", "device", "payment_token"}
-
-func namesPerson(key string) bool { return !slices.Contains(anonymousTypes, identity.TypeOf(key)) }
-
 // dropOtherCustomers leaves an event with the identifiers of at most one known customer. The strongest identifier always
 // stays, so the event counts for the same person, and a retry is still recognised.
 func (k *linkCheck) dropOtherCustomers(ctx context.Context, fields linkFields) (dropped []string, err error) {
@@ -104,7 +99,7 @@ func (k *linkCheck) findHolder(ctx context.Context, key string) (*holder, error)
 	if err != nil {
 		return nil, err
 	}
-	h := &holder{keys: slices.Concat(members, []string{key}), isKnown: slices.ContainsFunc(members, namesPerson)}
+	h := &holder{keys: slices.Concat(members, []string{key}), isKnown: slices.ContainsFunc(members, identity.NamesPerson)}
 	for _, member := range h.keys {
 		k.holders[member] = h
 	}

@@ -21,11 +21,8 @@ import (
 // still being decided), it waits for the order's first decision.
 func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, placed *event.OrderPlaced, decision string) (*route.RawResponse, error) {
 	key := placed.Order
-	if err := backend.CheckKey("order", key); err != nil {
-		return nil, err
-	}
 	for {
-		before, _, err := backend.Query[orderrow.State](ctx, a.stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
+		before, err := readOrder(ctx, a.stages, key)
 		if err != nil {
 			return nil, problem.Of("order "+key, err)
 		}

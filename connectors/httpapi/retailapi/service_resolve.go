@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/service"
 	"anabranch.dev/state"
@@ -33,7 +34,7 @@ func (a *serviceAPI) resolveContact(ctx context.Context, in *resolveInput) (*out
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "no case of this name is going on, so give the source of the contact that is meant")
 	}
 	if served.State == service.EndResolved {
-		return &outcomeResponse{Index: served.index, Body: ServiceOutcome{Outcome: outcomeDuplicate}}, nil
+		return &outcomeResponse{Index: served.index, Body: ServiceOutcome{Outcome: core.OutcomeDuplicate}}, nil
 	}
 	if served.isShadowed() {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "another contact of this name is going on, and must end first")
@@ -50,7 +51,7 @@ func (a *serviceAPI) resolveContact(ctx context.Context, in *resolveInput) (*out
 	if err != nil {
 		return nil, err
 	}
-	if err := a.confirmResolution(ctx, served, at, answer.Body.Outcome == outcomeDuplicate); err != nil {
+	if err := a.confirmResolution(ctx, served, at, answer.Body.Outcome == core.OutcomeDuplicate); err != nil {
 		return nil, err
 	}
 	return answer, nil

@@ -135,8 +135,8 @@ func (a *serviceAPI) listTargets(ctx context.Context, in *targetsInput) (*route.
 		}
 	}
 	return &route.Response[TransferTargets]{Index: index, Body: TransferTargets{
-		Agents:  agents[:min(len(agents), in.Limit)],
-		Skills:  skills[:min(len(skills), in.Limit)],
+		Agents:  keepFirst(agents, in.Limit),
+		Skills:  keepFirst(skills, in.Limit),
 		HasMore: max(len(agents), len(skills)) > in.Limit || desk.GroupsLeftOut,
 	}}, nil
 }

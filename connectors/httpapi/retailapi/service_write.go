@@ -34,8 +34,6 @@ type ServiceOutcome struct {
 	Outcome string `json:"outcome" enum:"applied,duplicate" doc:"duplicate: it had been done before"`
 }
 
-const outcomeDuplicate = "duplicate"
-
 type outcomeResponse = route.Response[ServiceOutcome]
 
 // serviceWrite is an event that is made for a request.

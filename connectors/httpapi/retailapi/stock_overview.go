@@ -67,15 +67,15 @@ func (a *stockAPI) getOverview(ctx context.Context, in *stockOverviewInput) (*ro
 	slices.SortStableFunc(places, func(x, y inventory.StockPlace) int {
 		return cmp.Or(cmp.Compare(y.ATP, x.ATP), cmp.Compare(y.OnHand, x.OnHand))
 	})
-	overview.Places = takeFirst(places[min(in.Offset, len(places)):], in.Limit)
+	overview.Places = keepFirst(places[min(in.Offset, len(places)):], in.Limit)
 	overview.PlaceCount = int64(len(places))
 
 	inbound := selectItems(slices.Concat(stock.Inbound, undated), func(d *event.Inbound) bool { return isWanted(d.Location) })
-	overview.Inbound = takeFirst(inbound, in.Limit)
+	overview.Inbound = keepFirst(inbound, in.Limit)
 	overview.HasMoreInbound = len(inbound) > in.Limit || len(stock.Inbound) == inventory.MaxInbound
 
 	unmet := selectItems(stock.Unmet, func(u *inventory.Unmet) bool { return isWanted(u.Location) })
-	overview.Unmet = takeFirst(unmet, in.Limit)
+	overview.Unmet = keepFirst(unmet, in.Limit)
 	overview.HasMoreUnmet = len(unmet) > in.Limit || stock.HasMoreUnmet
 	return route.EncodeAnswer("stock "+stock.SKU, overview, index, nil)
 }
@@ -96,5 +96,3 @@ func listUndatedTransfers(stock *inventory.StockAnswer) (undated []event.Inbound
 	}
 	return undated
 }
-
-func takeFirst[T any](items []T, limit int) []T { return items[:min(limit, len(items))] }

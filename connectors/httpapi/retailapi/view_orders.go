@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/explanation"
@@ -43,7 +44,7 @@ func (v orderView) narrowOrder(ctx context.Context, s orderrow.State) (state.Vis
 	for _, l := range s.Lines {
 		s.Reserved += l.Reserved()
 	}
-	s.Decisions = v.narrowExplanations(s.Decisions)
+	s.Decisions = route.MapBodies(s.Decisions, v.narrowExplanation)
 	s.Deadlines = selectItems(s.Deadlines, func(d *orderrow.Deadline) bool { return v.HasLocation(d.Location) })
 	s.History = selectItems(s.History, func(change *event.OrderChanged) bool {
 		isOfWholeOrder := change.Location == "" && len(change.Lines) == 0
@@ -64,13 +65,6 @@ func (v orderView) narrowLines(lines []orderrow.Line, share orderShare) []orderr
 		l.Parts = v.narrowReserved(l.Parts)
 		return hasAllGoods || share[l.Line] > 0
 	})
-}
-
-func (v orderView) narrowExplanations(decisions []explanation.DecisionRow) (narrowed []explanation.DecisionRow) {
-	for _, d := range decisions {
-		narrowed = append(narrowed, v.narrowExplanation(d))
-	}
-	return narrowed
 }
 
 func (v orderView) narrowExplanation(d explanation.DecisionRow) explanation.DecisionRow {
@@ -114,7 +108,7 @@ func (v orderView) narrowReservation(ctx context.Context, r order.ReservationSta
 	if err != nil || share == nil {
 		return &r, err
 	}
-	r.Decisions = v.narrowExplanations(r.Decisions)
+	r.Decisions = route.MapBodies(r.Decisions, v.narrowExplanation)
 	r.Lines = selectItems(r.Lines, func(l *order.ReservedLine) bool {
 		l.Parts = v.narrowParts(l.Parts)
 		return share[l.Line] > 0

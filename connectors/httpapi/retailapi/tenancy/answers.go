@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
@@ -41,7 +42,7 @@ func (t *Tenant) requireOrder(ctx context.Context, key string, skus []string) er
 
 // NarrowReservation returns a reservation without its costs.
 func NarrowReservation(r order.ReservationState) *order.ReservationState {
-	r.Decisions = hideCosts(r.Decisions)
+	r.Decisions = route.MapBodies(r.Decisions, hideCost)
 	return &r
 }
 
@@ -116,7 +117,7 @@ func (t *Tenant) NarrowOrder(ctx context.Context, s orderrow.State) (_ *orderrow
 		s.Reserved += l.Reserved()
 	}
 	if t.hasMade(s.Order) {
-		s.Decisions, s.History = hideCosts(s.Decisions), slices.Clone(s.History)
+		s.Decisions, s.History = route.MapBodies(s.Decisions, hideCost), slices.Clone(s.History)
 		for i := range s.History {
 			s.History[i].Lines = selectLines(t, s.History[i].Lines, skuOfChanged)
 		}
@@ -154,13 +155,6 @@ func narrowRetailersOrder(s *orderrow.State) *orderrow.State {
 		}
 	}
 	return part
-}
-
-func hideCosts(decisions []explanation.DecisionRow) (shown []explanation.DecisionRow) {
-	for _, d := range decisions {
-		shown = append(shown, hideCost(d))
-	}
-	return shown
 }
 
 func hideCost(d explanation.DecisionRow) explanation.DecisionRow {
