@@ -3,7 +3,6 @@ package report
 import (
 	"hash/maphash"
 	"slices"
-	"sync"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
@@ -34,7 +33,8 @@ func (c *census) limitToBrands(r operators.Reader) error {
 	}
 	c.warnIfNoRecords(r)
 	if c.severalGroups {
-		c.laterPasses = []pass{c.checkOwnRecords()}
+		isOwn := func(e *brandrecord.Entry) bool { return c.hasBrand(e.Brand) }
+		c.laterPasses = []pass{countUnseen(c, "brand_directory", "entries", isOwn)}
 	}
 	if at := slices.Index(c.limits, limitOfBrands); at >= 0 {
 		c.limits = slices.Replace(c.limits, at, at+1, limitOfOwnRecords, limitOfLapses)
@@ -56,18 +56,6 @@ func (c *census) readOwnHome(r operators.Reader) {
 			c.seen = append(c.seen, maphash.String(c.seed, id))
 		}
 	}
-}
-
-// checkOwnRecords is checkIdentifiers for the brands' records.
-func (c *census) checkOwnRecords() pass {
-	const stage = "brand_directory"
-	sortSeen := sync.OnceFunc(func() { slices.Sort(c.seen) })
-	return pass{stage: stage, read: readRowsOf(c.plan, stage, "entries", func(r operators.Reader, e *brandrecord.Entry) {
-		sortSeen()
-		if _, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key())); !found && c.hasBrand(e.Brand) && len(c.seen) < maxSeen {
-			c.leftOut++
-		}
-	})}
 }
 
 // countOwnCustomer counts a customer once for all the token's brands, or for each if the question is about brands.

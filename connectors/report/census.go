@@ -79,7 +79,8 @@ func beginCensus(s *scan, r operators.Reader) (*census, error) {
 		s.findMissingTier = c.findOnlineTier
 	}
 	if c.severalGroups {
-		s.laterPasses = []pass{c.checkIdentifiers()}
+		hasHome := func(status *identity.Status) bool { return status.Home != "" && status.Excluded == "" }
+		s.laterPasses = []pass{countUnseen(c, "identifier", "place", hasHome)}
 	}
 	switch {
 	case s.Brands != nil:
@@ -125,13 +126,13 @@ func (c *census) readHome(r operators.Reader) error {
 	return nil
 }
 
-// checkIdentifiers returns the pass that counts the identifiers which have a home, and were in none.
-func (c *census) checkIdentifiers() pass {
-	const stage = "identifier"
+// countUnseen returns the pass that counts a stage's keys as left out if the census should have seen them, and has not.
+func countUnseen[R any](c *census, stage, table string, isExpected func(*R) bool) pass {
 	sortSeen := sync.OnceFunc(func() { slices.Sort(c.seen) })
-	return pass{stage: stage, read: readRowsOf(c.plan, stage, "place", func(r operators.Reader, status *identity.Status) {
+	return pass{stage: stage, read: readRowsOf(c.plan, stage, table, func(r operators.Reader, stored *R) {
 		sortSeen()
-		if _, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key())); !found && status.Home != "" && status.Excluded == "" && len(c.seen) < maxSeen {
+		_, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key()))
+		if !found && isExpected(stored) && len(c.seen) < maxSeen {
 			c.leftOut++
 		}
 	})}
