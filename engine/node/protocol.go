@@ -5,23 +5,34 @@ import (
 	"fmt"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/node/internal/admin"
+	"anabranch.dev/engine/node/internal/archiver"
+	"anabranch.dev/engine/node/internal/bulkread"
+	"anabranch.dev/engine/node/internal/cluster"
+	"anabranch.dev/engine/node/internal/feed"
+	"anabranch.dev/engine/node/internal/gateway"
+	"anabranch.dev/engine/node/internal/ingest"
+	"anabranch.dev/engine/node/internal/intergroup"
+	"anabranch.dev/engine/node/internal/monitor"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
+	"anabranch.dev/engine/node/internal/supervision"
 )
 
 // newHandlers collects the calls between nodes, except hello and goodbye, from the parts that answer them.
 // Their names and messages are the peer protocol, which released builds must go on understanding.
 func (n *Node) newHandlers() rpc.Handlers {
 	return rpc.MergeHandlers(
-		n.relay.Handlers(),
-		n.views.Handlers(), n.lentRows.Handlers(), n.lists.Handlers(),
-		n.topics.Handlers(), n.summaries.Handlers(), n.inputs.Handlers(), n.topicEditor.Handlers(),
-		n.formation.Handlers(), n.balancer.Handlers(), n.membership.Handlers(), n.layoutController.Handlers(), n.upgrader.Handlers(),
-		n.lanes.Handlers(), n.mover.Handlers(), n.merger.Handlers(), n.pacer.Handlers(),
-		n.archiver.Handlers(), n.supervisor.Handlers(), n.digests.Handlers(),
-		n.requests.Handlers(),
-		n.deadLetters.Handlers(), n.snapshots.Handlers(), n.repairer.Handlers(), n.erasures.Handlers(),
-		n.reporter.Handlers(),
+		feed.Handlers(n.relay),
+		bulkread.Handlers(n.views, n.lentRows, n.lists),
+		ingest.Handlers(n.topics, n.summaries, n.inputs, n.topicEditor),
+		cluster.Handlers(n.formation, n.balancer, n.membership, n.layoutController, n.upgrader),
+		intergroup.Handlers(n.lanes, n.mover, n.merger, n.pacer),
+		archiver.Handlers(n.archiver),
+		supervision.Handlers(n.supervisor, n.digests),
+		gateway.Handlers(n.requests),
+		admin.Handlers(n.deadLetters, n.snapshots, n.repairer, n.erasures),
+		monitor.Handlers(n.reporter),
 	)
 }
 

@@ -21,41 +21,23 @@ const (
 	callErasures     = "erasures"
 )
 
-// Handlers returns the calls that [DeadLetters] answers.
-func (dl *DeadLetters) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(dl *DeadLetters, sn *Snapshots, rp *Repairer, er *Erasures) rpc.Handlers {
 	return rpc.Handlers{
-		callDeadLetters: rpc.NewHandler(dl.serveList),
-		callDeadLetter:  rpc.NewHandler(dl.serveFind),
-		callRedrive:     rpc.NewHandler(dl.serveRedrive),
-	}
-}
-
-// Handlers returns the calls that [Snapshots] answers.
-func (sn *Snapshots) Handlers() rpc.Handlers {
-	return rpc.Handlers{
+		callDeadLetters:  rpc.NewHandler(dl.serveList),
+		callDeadLetter:   rpc.NewHandler(dl.serveFind),
+		callRedrive:      rpc.NewHandler(dl.serveRedrive),
 		callHoldLanes:    rpc.NewHandler(sn.serveHoldLanes),
 		callBeginCopy:    rpc.NewHandler(sn.serveBeginCopy),
 		callReleaseLanes: rpc.NewHandler(sn.serveReleaseLanes),
 		callCopied:       rpc.NewHandler(sn.serveDescribeCopy),
 		callReadCopy:     rpc.NewHandler(sn.serveReadCopy),
 		callDropCopy:     rpc.NewHandler(rpc.WithEmptyAnswer(sn.serveDropCopies)),
-	}
-}
-
-// Handlers returns the calls that [Repairer] answers.
-func (rp *Repairer) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callSkip:        rpc.NewHandler(rpc.WithEmptyAnswer(rp.serveSkip)),
-		callRepair:      rpc.NewHandler(rp.serveRepairProgress),
-		callAcceptClock: rpc.NewHandler(rp.serveAcceptClock),
-		callPause:       rpc.NewHandler(rp.servePause(true)),
-		callResume:      rpc.NewHandler(rp.servePause(false)),
-	}
-}
-
-// Handlers returns the calls that [Erasures] answers.
-func (er *Erasures) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callErasures: rpc.NewHandler(er.serveProgress),
+		callSkip:         rpc.NewHandler(rpc.WithEmptyAnswer(rp.serveSkip)),
+		callRepair:       rpc.NewHandler(rp.serveRepairProgress),
+		callAcceptClock:  rpc.NewHandler(rp.serveAcceptClock),
+		callPause:        rpc.NewHandler(rp.servePause(true)),
+		callResume:       rpc.NewHandler(rp.servePause(false)),
+		callErasures:     rpc.NewHandler(er.serveProgress),
 	}
 }

@@ -13,8 +13,8 @@ import (
 // callArchive is a call of its own, and no part of the hello, so that it needs no feature level.
 const callArchive = "archive"
 
-// Handlers returns the calls that [Archiver] answers.
-func (a *Archiver) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(a *Archiver) rpc.Handlers {
 	serveReport := func(context.Context, *rpc.Empty) (*report, error) { return a.buildOwnReport(), nil }
 	return rpc.Handlers{callArchive: rpc.NewHandler(serveReport)}
 }

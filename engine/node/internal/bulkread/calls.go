@@ -13,25 +13,13 @@ const (
 	callPage      = "page"
 )
 
-// Handlers returns the calls that [Views] answers.
-func (vs *Views) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(vs *Views, lr *LentRows, ls *Lists) rpc.Handlers {
 	return rpc.Handlers{
 		callReadIndex: rpc.NewHandler(vs.serveReadIndex),
-	}
-}
-
-// Handlers returns the calls that [LentRows] answers.
-func (lr *LentRows) Handlers() rpc.Handlers {
-	return rpc.Handlers{
 		callOpenRows:  rpc.NewHandler(lr.serveOpen),
 		callReadRows:  rpc.NewHandler(lr.serveRead),
 		callCloseRows: rpc.NewHandler(rpc.WithEmptyAnswer(lr.serveClose)),
-	}
-}
-
-// Handlers returns the calls that [Lists] answers.
-func (ls *Lists) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callPage: rpc.NewHandler(ls.servePage),
+		callPage:      rpc.NewHandler(ls.servePage),
 	}
 }

@@ -9,8 +9,8 @@ const (
 	callRecords     = "records"
 )
 
-// Handlers returns the calls that [Relay] answers.
-func (rl *Relay) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(rl *Relay) rpc.Handlers {
 	return rpc.Handlers{
 		callKeepRecords: rpc.NewHandler(rl.serveKeep),
 		callRecords:     rpc.NewHandler(rl.serveRecords),

@@ -12,8 +12,8 @@ const (
 	callAskStale = "ask_stale"
 )
 
-// Handlers returns the calls that [Requests] answers.
-func (rq *Requests) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(rq *Requests) rpc.Handlers {
 	return rpc.Handlers{
 		callAsk:          rpc.NewHandler(rq.serveAsk),
 		callAskStale:     rpc.NewHandler(rq.serveAskStale),

@@ -13,30 +13,12 @@ const (
 	callSummary = "summary"
 )
 
-// Handlers returns the calls that [Topics] answers.
-func (tp *Topics) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(tp *Topics, sm *Summaries, in *Inputs, te *TopicEditor) rpc.Handlers {
 	return rpc.Handlers{
-		callTopics: rpc.NewHandler(tp.serveList),
-	}
-}
-
-// Handlers returns the calls that [Summaries] answers.
-func (sm *Summaries) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callSummary: rpc.NewHandler(sm.serveSummary),
-	}
-}
-
-// Handlers returns the calls that [Inputs] answers.
-func (in *Inputs) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callOpened: rpc.NewHandler(in.serveOpenTopics),
-	}
-}
-
-// Handlers returns the calls that [TopicEditor] answers.
-func (te *TopicEditor) Handlers() rpc.Handlers {
-	return rpc.Handlers{
+		callTopics:    rpc.NewHandler(tp.serveList),
+		callSummary:   rpc.NewHandler(sm.serveSummary),
+		callOpened:    rpc.NewHandler(in.serveOpenTopics),
 		callSetTopics: rpc.NewHandler(te.serveSetList),
 		callUseTopics: rpc.NewHandler(rpc.WithEmptyAnswer(te.serveUseList)),
 	}

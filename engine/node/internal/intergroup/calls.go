@@ -12,32 +12,14 @@ const (
 	callPace    = "pace"
 )
 
-// Handlers returns the calls that [Lanes] answers.
-func (l *Lanes) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(l *Lanes, m *Mover, mg *Merger, pc *Pacer) rpc.Handlers {
 	return rpc.Handlers{
-		callLanes: rpc.NewHandler(rpc.WithEmptyAnswer(l.serveBatch)),
-	}
-}
-
-// Handlers returns the calls that [Mover] answers.
-func (m *Mover) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callMove:   rpc.NewHandler(m.serveMove),
-		callMoving: rpc.NewHandler(m.serveMoveState),
-		callImport: rpc.NewHandler(m.serveImport),
-	}
-}
-
-// Handlers returns the calls that [Merger] answers.
-func (mg *Merger) Handlers() rpc.Handlers {
-	return rpc.Handlers{
+		callLanes:   rpc.NewHandler(rpc.WithEmptyAnswer(l.serveBatch)),
+		callMove:    rpc.NewHandler(m.serveMove),
+		callMoving:  rpc.NewHandler(m.serveMoveState),
+		callImport:  rpc.NewHandler(m.serveImport),
 		callAdvance: rpc.NewHandler(mg.serveAdvance),
-	}
-}
-
-// Handlers returns the calls that [Pacer] answers.
-func (pc *Pacer) Handlers() rpc.Handlers {
-	return rpc.Handlers{
-		callPace: rpc.NewHandler(pc.servePace),
+		callPace:    rpc.NewHandler(pc.servePace),
 	}
 }

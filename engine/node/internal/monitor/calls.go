@@ -8,8 +8,8 @@ const (
 	callShards = "shards"
 )
 
-// Handlers returns the calls that [Reporter] answers.
-func (rp *Reporter) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(rp *Reporter) rpc.Handlers {
 	return rpc.Handlers{
 		callStatus: rpc.NewHandler(rp.serveStatus),
 		callShards: rpc.NewHandler(rp.serveShards),

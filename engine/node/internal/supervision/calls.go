@@ -9,17 +9,11 @@ const (
 	callDigests = "digests"
 )
 
-// Handlers returns the calls that [Supervisor] answers.
-func (sv *Supervisor) Handlers() rpc.Handlers {
+// Handlers returns the calls that this package answers.
+func Handlers(sv *Supervisor, dc *DigestChecker) rpc.Handlers {
 	return rpc.Handlers{
-		callAdmit:  rpc.NewHandler(sv.serveAdmit),
-		callRemove: rpc.NewHandler(rpc.WithEmptyAnswer(sv.serveRemove)),
-	}
-}
-
-// Handlers returns the calls that [DigestChecker] answers.
-func (dc *DigestChecker) Handlers() rpc.Handlers {
-	return rpc.Handlers{
+		callAdmit:   rpc.NewHandler(sv.serveAdmit),
+		callRemove:  rpc.NewHandler(rpc.WithEmptyAnswer(sv.serveRemove)),
 		callDigests: rpc.NewHandler(dc.serveDigests),
 	}
 }
