@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"anabranch.dev/bench"
+	"anabranch.dev/internal/stored"
 )
 
 // session is one invocation of the soak, up to the end of its last complete run.
@@ -125,12 +126,7 @@ func (s *soak) writeReport() error {
 
 // replaceFile writes a file atomically.
 func replaceFile(path, text string) error {
-	f, err := os.Create(path + ".new")
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err := stored.WriteFile(os.OpenFile, path+".new", []byte(text), os.O_TRUNC, 0o666); err != nil {
 		return err
 	}
 	return os.Rename(path+".new", path)

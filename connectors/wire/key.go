@@ -176,13 +176,8 @@ func (k Key) fileText() string {
 
 // writeNew writes the key to a file that does not exist yet.
 func (k Key) writeNew(path string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
+	if err := secretfile.Create(path, []byte(k.fileText()+"\n")); err != nil {
 		return fmt.Errorf("%w: %w", ErrKey, err)
-	}
-	_, err = f.WriteString(k.fileText() + "\n")
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(fmt.Errorf("%w: %w", ErrKey, err), os.Remove(path))
 	}
 	return nil
 }

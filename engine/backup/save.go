@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/stored"
 	"anabranch.dev/state"
 )
 
@@ -113,7 +114,8 @@ func (s *Saver) writeFolder(ctx context.Context, c *connectors.Snapshot, m *Mani
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(writeFile(filepath.Join(dir, manifestName), text), faultdisk.SyncDir(dir)); err != nil {
+	err = stored.WriteFile(os.OpenFile, filepath.Join(dir, manifestName), text, os.O_EXCL, 0o600)
+	if err := errors.Join(err, faultdisk.SyncDir(dir)); err != nil {
 		return err
 	}
 	return errors.Join(os.Rename(dir, s.Dir), faultdisk.SyncDir(filepath.Dir(s.Dir)))
@@ -147,13 +149,4 @@ func (s *Saver) fetchFile(ctx context.Context, id string, group int, f File, dir
 
 func createFile(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-}
-
-func writeFile(path string, b []byte) error {
-	f, err := createFile(path)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	return errors.Join(err, f.Sync(), f.Close())
 }

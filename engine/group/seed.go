@@ -128,12 +128,7 @@ func (s *SeedConfig) writeState(ctx context.Context, store Store, out *SeedInfo)
 }
 
 func writeSynced(path string, b []byte) error {
-	f, err := faultdisk.Create(path)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	return errors.Join(err, f.Sync(), f.Close())
+	return stored.WriteFile(faultdisk.OpenFile, path, b, os.O_TRUNC, 0o666)
 }
 
 // installSeed turns the seed, if any, into the group's first snapshot. A crash leaves the

@@ -269,12 +269,7 @@ func (d *DataDir) loadKey() error {
 
 // writeFile replaces a file atomically and durably.
 func writeFile(path string, text []byte) error {
-	f, err := faultdisk.Create(path + ".new")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err := stored.WriteFile(faultdisk.OpenFile, path+".new", text, os.O_TRUNC, 0o666); err != nil {
 		return err
 	}
 	return errors.Join(faultdisk.Rename(path+".new", path), faultdisk.SyncDir(filepath.Dir(path)))

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"anabranch.dev/internal/secretfile"
 )
 
 // readPEM reads the first PEM block of a file, which must be of the given kind.
@@ -52,14 +54,7 @@ func readKey(path string) (crypto.Signer, error) {
 
 // createPEM fails if the file exists.
 func createPEM(path, kind string, der []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(pem.Encode(f, &pem.Block{Type: kind, Bytes: der}), f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
-	}
-	return nil
+	return secretfile.Create(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 }
 
 // replacePEM replaces a file atomically, because a node may be reading it.

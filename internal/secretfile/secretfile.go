@@ -1,8 +1,9 @@
-// Package secretfile checks the permissions of files that hold keys, passwords or
-// tokens. It also reads AWS's credentials files.
+// Package secretfile creates files that hold keys, passwords or tokens, and checks their
+// permissions. It also reads AWS's credentials files.
 package secretfile
 
 import (
+	"errors"
 	"fmt"
 	"os"
 )
@@ -28,6 +29,20 @@ func Check(path string) error {
 			what = "its group may change it"
 		}
 		return fmt.Errorf("%s has mode %04o: %s; run chmod 600 %s", path, mode, what, path)
+	}
+	return nil
+}
+
+// Create writes and syncs a file that only its owner may read. It fails if the file exists. It removes a file
+// that it could not complete, so that the caller can retry.
+func Create(path string, content []byte) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return errors.Join(err, os.Remove(path))
 	}
 	return nil
 }

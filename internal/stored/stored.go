@@ -10,7 +10,7 @@
 //   - An older version is upgraded step by step, each a [Migration]. A newer one is refused
 //     with [ErrNewer]; it is not damage.
 //
-// Start at [Format.Read] and [Format.Write].
+// Start at [Format.Read] and [Format.Write]. [WriteFile] writes and syncs a file of any format.
 package stored
 
 import (

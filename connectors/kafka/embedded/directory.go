@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+
+	"anabranch.dev/internal/stored"
 )
 
 // A directory is a data directory, locked against other processes until unlock.
@@ -96,22 +98,12 @@ func refuseForeign(path string) error {
 }
 
 func appendSynced(path string, data []byte) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	return errors.Join(err, f.Sync(), f.Close())
+	return stored.WriteFile(os.OpenFile, path, data, os.O_APPEND, 0o644)
 }
 
 // replaceSynced replaces a file atomically.
 func replaceSynced(path string, data []byte) error {
-	f, err := os.Create(path + ".tmp")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err := stored.WriteFile(os.OpenFile, path+".tmp", data, os.O_TRUNC, 0o666); err != nil {
 		return err
 	}
 	return os.Rename(path+".tmp", path)

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/engine/archive"
+	"anabranch.dev/internal/secretfile"
 )
 
 func newKeyCreateIdentity() *cobra.Command {
@@ -40,13 +40,8 @@ func createIdentity(path string) (recipient string, err error) {
 	if err != nil {
 		return "", err
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
+	if err := secretfile.Create(path, fmt.Appendf(nil, "# public key: %s\n%s\n", recipient, identity)); err != nil {
 		return "", err
-	}
-	_, err = fmt.Fprintf(file, "# public key: %s\n%s\n", recipient, identity)
-	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
-		return "", errors.Join(err, os.Remove(path))
 	}
 	return recipient, nil
 }

@@ -22,6 +22,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/internal/secretfile"
+	"anabranch.dev/internal/stored"
 )
 
 // Append adds a token's line to a file, below a comment that names the holder if there is one. It creates
@@ -41,12 +42,7 @@ func Append(path, line, holder string) error {
 	if len(text) > 0 && text[len(text)-1] != '\n' {
 		lines = "\n" + lines
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(lines)
-	return errors.Join(err, f.Sync(), f.Close())
+	return stored.WriteFile(os.OpenFile, path, []byte(lines), os.O_APPEND, 0o600)
 }
 
 // minTokenLength keeps tokens hard to guess.
