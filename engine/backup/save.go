@@ -14,7 +14,6 @@ import (
 	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/stored"
-	"anabranch.dev/state"
 )
 
 // Saver downloads a snapshot of a running cluster into a new folder. Dir and From are
@@ -71,7 +70,7 @@ func manifestOf(c *connectors.Snapshot, taken time.Time) *Manifest {
 		Cluster: c.Cluster, Incarnation: c.Incarnation, Topology: c.Topology, FeatureLevel: c.FeatureLevel, Shards: c.Shards,
 		Clock: c.Clock, Lateness: c.Lateness.String(), Fingerprint: c.Fingerprint, Origin: c.Origin}
 	for _, p := range c.Parts {
-		g := Group{Group: p.Group, Index: p.Index, Term: p.Term, LogTime: timeOf(p.LogTime)}
+		g := Group{Group: p.Group, Index: p.Index, Term: p.Term, LogTime: p.LogTime.Wall()}
 		for _, f := range p.Files {
 			g.Files = append(g.Files, File{Name: f.Name, Size: f.Size})
 		}
@@ -79,8 +78,6 @@ func manifestOf(c *connectors.Snapshot, taken time.Time) *Manifest {
 	}
 	return m
 }
-
-func timeOf(t state.Time) time.Time { return time.UnixMicro(int64(t)).UTC() }
 
 // writeFolder writes the folder under a temporary name, then renames it.
 func (s *Saver) writeFolder(ctx context.Context, c *connectors.Snapshot, m *Manifest) error {

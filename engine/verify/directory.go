@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,10 +52,7 @@ func checkNode(ctx context.Context, cfg Config, path string, r *Report) (err err
 		return err
 	}
 	defer func() { err = errors.Join(err, o.Close()) }()
-	name := o.Node
-	if name == "" {
-		name = path
-	}
+	name := cmp.Or(o.Node, path)
 	for _, f := range faults {
 		r.addFinding(name, -1, Identity, f.place, f.text)
 	}

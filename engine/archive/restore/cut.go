@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -74,9 +75,7 @@ func (c *CutState) addGroup(group int, g *core.Core, topics map[string]string) {
 	})
 	for _, p := range g.Partitions() {
 		alias, name := core.SplitAlias(p.Partition.Topic)
-		if name == "" {
-			name = topics[alias]
-		}
+		name = cmp.Or(name, topics[alias])
 		c.Inputs = append(c.Inputs, Input{name, p.Partition.TopicID, int(p.Partition.Partition), p.Next})
 	}
 }

@@ -155,7 +155,7 @@ func (ms *Membership) proposeList(ctx context.Context, next *core.Members) (take
 
 // isHealthyVoter reports whether a member answers and votes in every group that it has fully received.
 func (ms *Membership) isHealthyVoter(node string) bool {
-	if v := ms.peers.ViewOf(node); node != ms.cfg.ID && (!v.IsFresh() || v.Hello.Stage != string(datadir.StageFormed)) {
+	if node != ms.cfg.ID && !ms.peers.ViewOf(node).IsPresent() {
 		return false
 	}
 	l := ms.dir.Layout()

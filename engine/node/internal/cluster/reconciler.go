@@ -158,7 +158,7 @@ func (rc *Reconciler) pruneReplicas(ctx context.Context, id int, g *group.Group)
 
 // inviteMember tells a joining node that it is a member, since it may not know whom to ask.
 func (rc *Reconciler) inviteMember(ctx context.Context, m datadir.Member) {
-	if v := rc.peers.ViewOf(m.ID); v.IsFresh() && v.Hello.Stage == string(datadir.StageFormed) {
+	if rc.peers.ViewOf(m.ID).IsPresent() {
 		return
 	}
 	id := rc.dir.Identity()

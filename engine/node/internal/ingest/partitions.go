@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/config"
+	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
 )
 
@@ -126,7 +127,7 @@ func (in *Inputs) fetchOpenTopics(ctx context.Context) (topicIDs, error) {
 	ctx, cancel := context.WithTimeout(ctx, openedTimeout)
 	defer cancel()
 	open := topicIDs{}
-	var moved []movedShard
+	var moved []replica.ShardPlace
 	for id := range in.cfg.Groups {
 		q := &rpc.GroupRequest{Group: uint64(id)}
 		a, err := rpc.RouteToGroup(ctx, in.router, id, callOpened, rpc.Idempotent, q, in.serveOpenTopics)
@@ -157,7 +158,7 @@ func (in *Inputs) serveOpenTopics(ctx context.Context, q *rpc.GroupRequest) (*op
 			}
 		}
 		for _, m := range moved {
-			a.Moved = append(a.Moved, movedShard{Shard: uint64(m.Shard), Group: uint64(m.Group), Version: m.Version})
+			a.Moved = append(a.Moved, replica.ShardPlace{Shard: uint64(m.Shard), Group: uint64(m.Group), Version: m.Version})
 		}
 		return nil
 	})
@@ -165,18 +166,11 @@ func (in *Inputs) serveOpenTopics(ctx context.Context, q *rpc.GroupRequest) (*op
 
 // openedAnswer lists a group's open topics, and the shards that it knows to have moved.
 type openedAnswer struct {
-	Topics []openTopic  `v:"topics"`
-	Moved  []movedShard `v:"moved"`
+	Topics []openTopic          `v:"topics"`
+	Moved  []replica.ShardPlace `v:"moved"`
 }
 
 type openTopic struct {
 	Alias string `v:"alias"`
 	ID    string `v:"id"`
-}
-
-// movedShard is a [core.Placement] on the wire.
-type movedShard struct {
-	Shard   uint64 `v:"shard"`
-	Group   uint64 `v:"group"`
-	Version uint64 `v:"version"`
 }

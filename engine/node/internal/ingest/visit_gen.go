@@ -33,20 +33,6 @@ func (x *openTopic) Visit(v state.Visitor) {
 	}
 }
 
-func (x *movedShard) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Uint(x.Shard).Uint(x.Group).Uint(x.Version))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Uint(&x.Shard).Uint(&x.Group).Uint(&x.Version)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(27)
-	} else {
-		v.Uint("shard", &x.Shard)
-		v.Uint("group", &x.Group)
-		v.Uint("version", &x.Version)
-	}
-}
-
 func (x *summaryRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Uint(x.Group).Bool(x.Counts).Uint(x.TopicsVersion))

@@ -238,7 +238,7 @@ func recoverGroup(ctx context.Context, c *config.Config, partial string, r *Repl
 			continue
 		}
 		out.Index, out.Term, out.Unreadable = l.last, l.term, l.left
-		out.LogTime = time.UnixMicro(int64(seeded.LogTime)).UTC()
+		out.LogTime = seeded.LogTime.Wall()
 		out.OutboxRecords, out.LaneMessages, out.placements = seeded.OutboxRecords, seeded.LaneMessages, seeded.Placements
 		out.Faults = append(out.Faults, l.faults...)
 		if err := r.RecordedDamage(); err != nil { // its files may look good
