@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/topology/retail"
 )
 
@@ -115,8 +116,8 @@ func (r *failoverRun) runUnderLoad(ctx context.Context, times *FailoverTimes, re
 // runSteady waits for d, and then until there has been a new decision.
 func (r *failoverRun) runSteady(ctx context.Context, d time.Duration) error {
 	before := r.visible.decidedCount()
-	if err := sleepFor(ctx, d); err != nil {
-		return err
+	if !wait.Sleep(ctx, d) {
+		return ctx.Err()
 	}
 	return r.cfg.awaitCount(ctx, before+1, r.visible.decidedCount)
 }

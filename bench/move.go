@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -160,12 +161,12 @@ func (r *moveRun) measureMoves(ctx context.Context) error {
 
 // runPhases waits out the warm-up and the baseline period, then moves shards.
 func (r *moveRun) runPhases(ctx context.Context) (before, during span, err error) {
-	if err := sleepFor(ctx, r.cfg.Warmup); err != nil {
-		return before, during, err
+	if !wait.Sleep(ctx, r.cfg.Warmup) {
+		return before, during, ctx.Err()
 	}
 	before.from = time.Now()
-	if err := sleepFor(ctx, r.cfg.Duration); err != nil {
-		return before, during, err
+	if !wait.Sleep(ctx, r.cfg.Duration) {
+		return before, during, ctx.Err()
 	}
 	before.to = time.Now()
 	during.from = before.to
@@ -178,8 +179,8 @@ func (r *moveRun) runPhases(ctx context.Context) (before, during span, err error
 		if t > 0 {
 			took = append(took, t)
 		}
-		if err := sleepFor(ctx, 50*time.Millisecond+rand.N(100*time.Millisecond)); err != nil {
-			return before, during, err
+		if !wait.Sleep(ctx, 50*time.Millisecond+rand.N(100*time.Millisecond)) {
+			return before, during, ctx.Err()
 		}
 	}
 	during.to = time.Now()

@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/report"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
@@ -91,7 +92,7 @@ func (r *decideRun) repeatReport(ctx context.Context, times *ReportTimes) error 
 		times.Seconds = append(times.Seconds, round3(time.Since(began).Seconds()))
 		times.LastPercent = 0
 		r.meter.phase.Store(times.between)
-		if sleepFor(ctx, time.Since(began)) != nil {
+		if !wait.Sleep(ctx, time.Since(began)) {
 			return nil
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"anabranch.dev/internal/wait"
 )
 
 // Restart fills a node's state with orders, then measures how long it takes
@@ -149,10 +151,7 @@ func (r *restartRun) restartCleanly(ctx context.Context) error {
 func (r *restartRun) restartAfterKill(ctx context.Context) error {
 	node := r.servers.all[0]
 	r.stream.start(ctx)
-	select {
-	case <-ctx.Done():
-	case <-time.After(r.cfg.Duration):
-	}
+	wait.Sleep(ctx, r.cfg.Duration)
 	state, err := node.replicaStatus(ctx)
 	if err == nil {
 		r.times.Replayed = int64(state.Applied) - int64(state.Written)

@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/subprocess"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/topology/retail"
 )
 
@@ -114,8 +115,8 @@ const (
 func (r *sizingRun) awaitRest(ctx context.Context, window time.Duration) (clusterSample, error) {
 	last, err := r.sampleNodes(ctx)
 	for err == nil {
-		if err := sleepFor(ctx, window); err != nil {
-			return last, err
+		if !wait.Sleep(ctx, window) {
+			return last, ctx.Err()
 		}
 		var next clusterSample
 		if next, err = r.sampleNodes(ctx); err == nil && next.sumCPU()-last.sumCPU() < next.at.Sub(last.at)/2 {
@@ -190,8 +191,8 @@ func (r *sizingRun) awaitApplied(ctx context.Context, records int64, drain bool)
 			return fmt.Errorf("no progress for %v: %d of %d records applied, %d messages and records pending", r.cfg.idleTimeout, applied, records, pending)
 		}
 		// A status costs the nodes processor time, so ask seldom while much is left.
-		if err := sleepFor(ctx, min(time.Second, 50*time.Millisecond+time.Duration(records-applied)*50*time.Microsecond)); err != nil {
-			return err
+		if !wait.Sleep(ctx, min(time.Second, 50*time.Millisecond+time.Duration(records-applied)*50*time.Microsecond)) {
+			return ctx.Err()
 		}
 	}
 }

@@ -22,15 +22,6 @@ func pollUntil(ctx context.Context, interval time.Duration, done func() (bool, e
 	}
 }
 
-func sleepFor(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
-}
-
 // awaitInput waits until the first partition of an input topic is applied up to
 // an offset.
 func awaitInput(ctx context.Context, inputs func(ctx context.Context) ([]inputPosition, error), topic string, next int64) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/wait"
 )
 
 // Load writes a script and returns the number of records, marks included. Events with
@@ -185,10 +186,8 @@ func (l *loader) awaitDue(began time.Time, pace Pace, i int, elapsed time.Durati
 	if left <= 0 {
 		return l.ctx.Err()
 	}
-	select {
-	case <-l.ctx.Done():
+	if !wait.Sleep(l.ctx, left) {
 		return l.ctx.Err()
-	case <-time.After(left):
-		return nil
 	}
+	return nil
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"anabranch.dev/internal/wait"
 )
 
 // newClient returns a client with the shared connection options and more. It dials lazily.
@@ -53,12 +55,7 @@ func retryBackoff(tries int) time.Duration {
 
 // awaitRetry sleeps for the backoff. It returns false if ctx ends first.
 func awaitRetry(ctx context.Context, tries int) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(retryBackoff(tries)):
-		return true
-	}
+	return wait.Sleep(ctx, retryBackoff(tries))
 }
 
 func (s *SASL) loadMechanism(log *slog.Logger) (sasl.Mechanism, error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 )
 
@@ -71,10 +72,8 @@ func (r *Registry) awaitFiles(ctx context.Context, id schemaID, wasMissing bool)
 		if isLast || !errors.Is(err, ErrSchemaUnknown) && !errors.Is(err, errMissingReference) {
 			return files, err
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, min(pause, time.Until(r.beginWait(id.subject)))) {
 			return nil, fmt.Errorf("the registry does not know it yet: %w", ctx.Err())
-		case <-time.After(min(pause, time.Until(r.beginWait(id.subject)))):
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 )
 
@@ -155,10 +156,8 @@ func (lp *leadLoop) RepairProgress(ctx context.Context) (repaired bool, err erro
 		case !pending:
 			return done > before, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 20*time.Millisecond) {
 			return false, fmt.Errorf("the repair goes on: %w", ctx.Err())
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }

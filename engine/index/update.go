@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/view"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -116,10 +117,8 @@ func (w *updater) applyUpdate(ctx context.Context, u *update) bool {
 			if failures++; failures == int(time.Minute/retryPause) {
 				w.cfg.Log.Warn("lists have not been updated for a minute; it is tried again", "error", err)
 			}
-			select {
-			case <-ctx.Done():
+			if !wait.Sleep(ctx, retryPause) {
 				return false
-			case <-time.After(retryPause):
 			}
 		}
 	}

@@ -25,7 +25,6 @@
 // The parts are in the packages under internal. Each package imports only those above it in this
 // list, and a part holds only the parts that it uses.
 //
-//	wait         waits for a change on the node, or for some time
 //	config       holds the configuration, its defaults and its checks
 //	datadir      locks the data directory and stores node.json
 //	diskspace    knows how much room the disk has, and when it will have none

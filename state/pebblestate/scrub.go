@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"anabranch.dev/internal/reclaim"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 )
 
@@ -186,10 +187,8 @@ func (s *throttledFS) awaitBudget(n int) error {
 	if ahead < time.Millisecond {
 		return nil
 	}
-	select {
-	case <-time.After(ahead):
-		return nil
-	case <-s.ctx.Done():
+	if !wait.Sleep(s.ctx, ahead) {
 		return s.ctx.Err()
 	}
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/wait"
 )
 
 // placementAPI forms and upgrades a cluster, and moves shards and leaders.
@@ -86,10 +87,8 @@ func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput
 		if out.Body.Leader != "" && (out.Body.Leader != out.Body.From || in.Body.To == out.Body.From) {
 			return out, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 5*time.Millisecond) {
 			return nil, problem.OfCommand("transfer is done; new leader", ctx.Err())
-		case <-time.After(5 * time.Millisecond):
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
@@ -162,10 +163,8 @@ func awaitAnswer[A any, P interface {
 		if err != nil || isFinal(answer) {
 			return a.answers.Reveal(ctx, what, P(answer), index, err)
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 2*time.Millisecond) {
 			return nil, problem.Of(what+" is still being decided", connectors.ErrUnavailable)
-		case <-time.After(2 * time.Millisecond):
 		}
 	}
 }

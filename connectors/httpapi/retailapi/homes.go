@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 )
@@ -47,10 +48,8 @@ func (h *homeFinder) findByKey(ctx context.Context, key string, d detail, consis
 		if p != nil {
 			return p, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, moveRetryInterval) {
 			return nil, problem.Of(shown, ctx.Err())
-		case <-time.After(moveRetryInterval):
 		}
 	}
 	return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, shown+": all that is known is just being moved; ask again")

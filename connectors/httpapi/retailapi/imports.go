@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
@@ -223,10 +224,8 @@ func (a *importAPI) awaitHolds(ctx context.Context, key string, row *pastRow) er
 			row.Shortages = route.MapBodies(s.Shortages, func(s order.Shortage) importbody.ImportShortage { return importbody.ImportShortage(s) })
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, pause) {
 			return errors.Join(errors.New("the order's SKUs have not answered yet"), ctx.Err())
-		case <-time.After(pause):
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
@@ -49,10 +50,8 @@ func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, plac
 		if decision != "" {
 			return a.decisions.queryDecision(ctx, decision, connectors.Linearizable)
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 5*time.Millisecond) {
 			return nil, problem.Of("order "+key+" has no decision to show", connectors.ErrUnavailable)
-		case <-time.After(5 * time.Millisecond):
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/service"
@@ -101,10 +102,8 @@ func (a *serviceAPI) awaitContact(ctx context.Context, name, source string, isRe
 		if isReached(&all[at]) {
 			return &all[at], nil
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, awaitInterval) {
 			return nil, explainUnknownOutcome(ctx.Err())
-		case <-time.After(awaitInterval):
 		}
 	}
 }

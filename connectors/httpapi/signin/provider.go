@@ -13,6 +13,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/internal/reload"
+	"anabranch.dev/internal/wait"
 )
 
 const (
@@ -92,18 +93,10 @@ func (p *Provider) Run(ctx context.Context) {
 			return
 		}
 		p.recordFetch(fetched, err)
-		pause(ctx, fetchPause, nil)
+		wait.Sleep(ctx, fetchPause)
 		if err == nil {
-			pause(ctx, fetchEvery-fetchPause, p.fetchWanted)
+			wait.SleepOrWake(ctx, fetchEvery-fetchPause, p.fetchWanted)
 		}
-	}
-}
-
-func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	case <-wake:
 	}
 }
 

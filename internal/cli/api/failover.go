@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 // The port of a frozen process still accepts connections, and a request may rightly take long. So a node counts as
@@ -90,7 +91,7 @@ func (c *Client) sendWhileAlive(ctx context.Context, addr string, send sendFunc)
 	defer watchdog.Wait()
 	defer cancel(nil)
 	watchdog.Go(func() {
-		for Sleep(ctx, probeEvery) == nil {
+		for wait.Sleep(ctx, probeEvery) {
 			if isHanging(c.probeNode(ctx, addr)) {
 				cancel(errHanging)
 			}

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -94,16 +93,6 @@ func CallAndPrint[T any](ctx context.Context, c *Client, out *ui.Output, r Reque
 		return err
 	}
 	return out.PrintDocument(doc, func(w *ui.Page) { render(&v, w) })
-}
-
-// Sleep waits between two polls. It returns ctx's error if ctx ends first.
-func Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // Lookup is one run of a get command, which reads what a node has under a key.

@@ -13,8 +13,8 @@ import (
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/archive/restore"
 	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/retailbacktest"
+	"anabranch.dev/internal/wait"
 )
 
 const runElsewhere = "run 'anabranch backtest --config' on another machine"
@@ -85,8 +85,8 @@ func (j *nodeJob) awaitArchived(ctx context.Context) (isCurrent bool, err error)
 		if status := j.node.ReadArchive(); status.Restorable && !slices.ContainsFunc(status.Groups, isBehind) {
 			return true, nil
 		}
-		if err := api.Sleep(ctx, pause); err != nil {
-			return false, err
+		if !wait.Sleep(ctx, pause) {
+			return false, ctx.Err()
 		}
 	}
 	return false, nil

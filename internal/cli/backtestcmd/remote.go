@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors/comparison"
 	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/wait"
 )
 
 // runOnNode starts the backtest at --addr, and follows it to its end.
@@ -46,8 +47,8 @@ func (c *command) askOwner(ctx context.Context, r api.Request) (comparison.Statu
 		if err == nil || try == tries || !isElsewhere && !api.IsTemporary(err) {
 			return status, err
 		}
-		if err := api.Sleep(ctx, pause); err != nil {
-			return status, err
+		if !wait.Sleep(ctx, pause) {
+			return status, ctx.Err()
 		}
 	}
 }

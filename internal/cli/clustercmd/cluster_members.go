@@ -13,15 +13,16 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 // changeMembers requests a change of membership and waits until pending reports nothing
 // left to do. The cluster carries the change out even if the wait times out.
-func changeMembers(ctx context.Context, c *api.Client, wait time.Duration, route string, body map[string]any, pending func(*clusterStatus) string) ([]byte, clusterStatus, error) {
-	ctx, cancel := context.WithTimeout(ctx, wait)
+func changeMembers(ctx context.Context, c *api.Client, maxWait time.Duration, route string, body map[string]any, pending func(*clusterStatus) string) ([]byte, clusterStatus, error) {
+	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
 	member, doc, err := api.Call[struct{ Node, State string }](ctx, c, api.Post(body, "cluster", route))
-	for isOutcomeUnknown(err) && api.Sleep(ctx, 100*time.Millisecond) == nil { // as when a move changes the leader; repeating is safe
+	for isOutcomeUnknown(err) && wait.Sleep(ctx, 100*time.Millisecond) { // as when a move changes the leader; repeating is safe
 		member, doc, err = api.Call[struct{ Node, State string }](ctx, c, api.Post(body, "cluster", route))
 	}
 	if err != nil {

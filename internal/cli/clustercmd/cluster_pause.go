@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/wait"
 )
 
 func newClusterPause() *cobra.Command {
@@ -75,7 +76,7 @@ func pauseCluster(ctx context.Context, c *api.Client, undo bool, deadline time.T
 		} else if !api.HasStatus(err, http.StatusServiceUnavailable, http.StatusGatewayTimeout) {
 			return nil, fmt.Errorf("%w; 'cluster status' shows whether some groups are paused", err)
 		}
-		if time.Now().After(deadline) || api.Sleep(ctx, 100*time.Millisecond) != nil {
+		if time.Now().After(deadline) || !wait.Sleep(ctx, 100*time.Millisecond) {
 			return nil, fmt.Errorf("not done, and some groups may be paused: %w; see 'cluster status', then run this again or with --undo", err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 func newClusterScale() *cobra.Command {
@@ -83,8 +84,8 @@ type scaleStep func(context.Context, *clusterStatus) (string, error)
 // errCannotScale marks an obstacle that waiting does not remove.
 var errCannotScale = errors.New("the cluster can't be scaled")
 
-// repeatStep takes steps until all is done or they have failed for as long as wait.
-func (sc *scaling) repeatStep(ctx context.Context, step scaleStep, wait time.Duration, log io.Writer) (clusterStatus, []byte, error) {
+// repeatStep takes steps until all is done or they have failed for as long as maxWait.
+func (sc *scaling) repeatStep(ctx context.Context, step scaleStep, maxWait time.Duration, log io.Writer) (clusterStatus, []byte, error) {
 	for succeeded, logged := time.Now(), ""; ; {
 		doing := ""
 		s, doc, err := fetchStatus(ctx, sc.client)
@@ -99,7 +100,7 @@ func (sc *scaling) repeatStep(ctx context.Context, step scaleStep, wait time.Dur
 			return s, doc, nil
 		case err == nil:
 			succeeded = time.Now()
-		case errors.Is(err, errCannotScale) || time.Since(succeeded) > wait:
+		case errors.Is(err, errCannotScale) || time.Since(succeeded) > maxWait:
 			return s, nil, err
 		default:
 			doing = "waiting: " + err.Error()
@@ -108,8 +109,8 @@ func (sc *scaling) repeatStep(ctx context.Context, step scaleStep, wait time.Dur
 			ui.Printf(log, "%s\n", ui.Lines(doing))
 			logged = doing
 		}
-		if err := api.Sleep(ctx, 250*time.Millisecond); err != nil {
-			return s, nil, err
+		if !wait.Sleep(ctx, 250*time.Millisecond) {
+			return s, nil, ctx.Err()
 		}
 	}
 }

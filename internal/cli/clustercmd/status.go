@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/wait"
 )
 
 // clusterStatus is what the cluster commands and verify read of GET /v1/cluster.
@@ -37,7 +38,7 @@ func awaitStatus(ctx context.Context, c *api.Client, pending func(*clusterStatus
 		} else if ctx.Err() == nil {
 			reason = err.Error()
 		}
-		if api.Sleep(ctx, 100*time.Millisecond) != nil {
+		if !wait.Sleep(ctx, 100*time.Millisecond) {
 			return s, nil, fmt.Errorf("%s; 'anabranch cluster status' shows how it goes on", reason)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/wait"
 )
 
 // verifyCluster checks a running cluster with read-only requests to every node. While all
@@ -22,9 +23,10 @@ import (
 func verifyCluster(cmd *cobra.Command, c *api.Client, out *ui.Output) error {
 	r, err := inspectCluster(cmd.Context(), c)
 	for n := 1; err == nil && r.isTransient() && n < maxInspections; n++ {
-		if err = api.Sleep(cmd.Context(), inspectInterval); err == nil {
-			r, err = inspectCluster(cmd.Context(), c)
+		if !wait.Sleep(cmd.Context(), inspectInterval) {
+			return cmd.Context().Err()
 		}
+		r, err = inspectCluster(cmd.Context(), c)
 	}
 	if err != nil {
 		return err

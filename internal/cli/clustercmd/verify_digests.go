@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/engine/verify"
 	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/wait"
 )
 
 // checkDigests compares the replicas of each group at a common index. It uses a recent
@@ -31,8 +32,8 @@ func (r *clusterReport) checkDigests(ctx context.Context, groups int, nodes []re
 		}
 		seen := groupDigests(fetchDigests(ctx, nodes))
 		open = slices.DeleteFunc(open, func(g int) bool { return r.compareShards(g, seen[g]) })
-		if err := api.Sleep(ctx, digestInterval); err != nil {
-			return err
+		if !wait.Sleep(ctx, digestInterval) {
+			return ctx.Err()
 		}
 	}
 	for _, g := range open {

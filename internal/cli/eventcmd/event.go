@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -147,7 +148,7 @@ func sendEvent(ctx context.Context, c *api.Client, text []byte) ([]eventOutcome,
 			return []eventOutcome{a.eventOutcome}, nil
 		case isProblem && (p.Status == http.StatusUnprocessableEntity || p.Status == http.StatusRequestEntityTooLarge):
 			return []eventOutcome{{Outcome: core.OutcomeRefused, Code: p.Code, Detail: p.Detail}}, nil
-		case !api.IsTemporary(err) || time.Since(began) > resendFor || api.Sleep(ctx, retryPause) != nil:
+		case !api.IsTemporary(err) || time.Since(began) > resendFor || !wait.Sleep(ctx, retryPause):
 			return nil, err
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 // NewTail returns the command that prints the live feed of the HTTP API.
@@ -69,8 +70,8 @@ func (t *tail) followFeeds(ctx context.Context, request api.Request) error {
 		case t.client.LastAddr == "" || refused && !api.IsTemporary(err):
 			return err
 		}
-		if err := api.Sleep(ctx, retryPause); err != nil {
-			return err
+		if !wait.Sleep(ctx, retryPause) {
+			return ctx.Err()
 		}
 	}
 }

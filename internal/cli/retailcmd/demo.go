@@ -15,10 +15,10 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/runcmd"
 	"anabranch.dev/internal/cli/sample"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
@@ -240,8 +240,8 @@ func retryRequest(ctx context.Context, request func() error) error {
 		if !errors.Is(err, connectors.ErrNotFound) && !errors.Is(err, connectors.ErrUnavailable) && !errors.Is(err, connectors.ErrUnknown) {
 			return err
 		}
-		if err := api.Sleep(ctx, 10*time.Millisecond); err != nil {
-			return err
+		if !wait.Sleep(ctx, 10*time.Millisecond) {
+			return ctx.Err()
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 // newErase submits a subject.erased event and waits until the replicas have swept their
@@ -131,8 +132,8 @@ func awaitSweep(ctx context.Context, w io.Writer, c *api.Client, before clustera
 		if done {
 			return nil
 		}
-		if err := api.Sleep(ctx, time.Second); err != nil {
-			return err
+		if !wait.Sleep(ctx, time.Second) {
+			return ctx.Err()
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/importfile"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators"
 )
 
@@ -219,8 +220,8 @@ func (r *importRun) sendRows(ctx context.Context, rows []*importfile.Row) error 
 			progressed = time.Now()
 		} else if time.Since(progressed) > r.patience {
 			return fmt.Errorf("%s: no progress in %s: %s", rows[0].Position, r.patience, outcomes[0].Detail)
-		} else if err := api.Sleep(ctx, 10*importPause); err != nil {
-			return err
+		} else if !wait.Sleep(ctx, 10*importPause) {
+			return ctx.Err()
 		}
 	}
 	return nil
@@ -262,8 +263,8 @@ func callPatiently[T any](ctx context.Context, r *importRun, request api.Request
 		if !api.IsTemporary(err) || time.Since(began) > r.patience {
 			return answer, err
 		}
-		if err := api.Sleep(ctx, pause); err != nil {
-			return answer, err
+		if !wait.Sleep(ctx, pause) {
+			return answer, ctx.Err()
 		}
 	}
 }
@@ -323,8 +324,8 @@ func (r *importRun) awaitGroups(ctx context.Context) error {
 			r.addNote("the groups were still exchanging messages after %s", r.patience)
 			return nil
 		default:
-			if err := api.Sleep(ctx, importPause); err != nil {
-				return err
+			if !wait.Sleep(ctx, importPause) {
+				return ctx.Err()
 			}
 		}
 	}

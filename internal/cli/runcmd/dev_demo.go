@@ -15,8 +15,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 // Sample is a source of input that a program brings along, so that dev has something to show.
@@ -159,7 +159,7 @@ func (r *outputReader) run(ctx context.Context) error {
 		fetches, err := r.fetcher.Poll(ctx)
 		if err != nil {
 			// The node logs the outage.
-			if api.Sleep(ctx, pollRetryInterval) != nil {
+			if !wait.Sleep(ctx, pollRetryInterval) {
 				break
 			}
 			continue

@@ -11,11 +11,11 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/signin"
-	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/tokenfile"
 	"anabranch.dev/internal/config"
 	"anabranch.dev/internal/reload"
 	"anabranch.dev/internal/secretfile"
+	"anabranch.dev/internal/wait"
 )
 
 // apiCredentials are how the API and its callers prove who they are. What is not configured is nil.
@@ -124,7 +124,7 @@ func followFiles[T any](ctx context.Context, files *reload.Value[T]) {
 	}
 	for {
 		files.Refresh()
-		if api.Sleep(ctx, time.Second) != nil {
+		if !wait.Sleep(ctx, time.Second) {
 			return
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/wait"
 )
 
 const (
@@ -54,7 +54,7 @@ func (s *server) prepareTopics(ctx context.Context) error {
 			return fmt.Errorf("kafka: %w", err)
 		}
 		s.log.Debug("output topics wait for kafka", "err", err) // the node warns of an outage
-		if api.Sleep(ctx, topicsRetryInterval) != nil {
+		if !wait.Sleep(ctx, topicsRetryInterval) {
 			return nil
 		}
 	}

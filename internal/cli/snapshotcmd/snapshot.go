@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 )
 
@@ -114,7 +115,7 @@ func retryWhileUnavailable[T any](ctx context.Context, call func(context.Context
 	for {
 		v, err := call(ctx)
 		retry := api.HasStatus(err, http.StatusServiceUnavailable, http.StatusGatewayTimeout)
-		if !retry || api.Sleep(ctx, 200*time.Millisecond) != nil {
+		if !retry || !wait.Sleep(ctx, 200*time.Millisecond) {
 			return v, err
 		}
 	}

@@ -15,8 +15,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/wait"
 )
 
 // loadScript writes the events that the node's Kafka does not hold yet, and returns the ends
@@ -123,7 +123,7 @@ func (l *scriptLoader) awaitApplied(ctx context.Context) error {
 			least = unread
 			l.watchdog.Reset(l.flags.stall)
 		}
-		if api.Sleep(ctx, pause) != nil {
+		if !wait.Sleep(ctx, pause) {
 			return cmp.Or(cause, fmt.Errorf("%d records are not applied%s", unread, where))
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/settled"
 	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -68,8 +69,8 @@ func (r *replayRun) awaitInputs(ctx context.Context) (clusterStatus, error) {
 			told = true
 			ui.Printf(r.errs, "waiting up to %s for the node: %v\n", r.flags.stall, textfile.JoinErrorLines(err))
 		}
-		if err := api.Sleep(ctx, pollInterval); err != nil {
-			return s, err
+		if !wait.Sleep(ctx, pollInterval) {
+			return s, ctx.Err()
 		}
 	}
 }
@@ -107,8 +108,8 @@ func (r *replayRun) awaitSettled(ctx context.Context, ends offsets) (clusterStat
 		if time.Since(progressed) > r.flags.stall {
 			return s, fmt.Errorf("loaded, but no progress for %s: %w; see 'anabranch cluster status'", r.flags.stall, cause)
 		}
-		if err := api.Sleep(ctx, pollInterval); err != nil {
-			return s, err
+		if !wait.Sleep(ctx, pollInterval) {
+			return s, ctx.Err()
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"math/rand/v2"
 	"time"
+
+	"anabranch.dev/internal/wait"
 )
 
 // nemesis injects seeded faults into a cluster.
@@ -35,7 +37,7 @@ var faults = []struct {
 
 // run injects faults until ctx ends, then heals the cluster.
 func (x *nemesis) run(ctx context.Context) {
-	for sleep(ctx, x.randomMillis(200, 800)) {
+	for wait.Sleep(ctx, x.randomMillis(200, 800)) {
 		f := faults[x.dice.IntN(len(faults))]
 		if f.do(x, ctx) {
 			x.counts[f.name]++
@@ -60,7 +62,7 @@ func (x *nemesis) killOne(ctx context.Context, i int) bool {
 		return false
 	}
 	x.killNode(i, x.dice)
-	sleep(ctx, x.randomMillis(50, 2500))
+	wait.Sleep(ctx, x.randomMillis(50, 2500))
 	x.startNode(i)
 	return true
 }
@@ -73,7 +75,7 @@ func (x *nemesis) killSlowly(ctx context.Context, i int) bool {
 	for _, p := range x.paths(i, true, false) {
 		x.net.setSlow(p, 200*time.Millisecond)
 	}
-	sleep(ctx, x.randomMillis(100, 300))
+	wait.Sleep(ctx, x.randomMillis(100, 300))
 	defer x.net.heal()
 	return x.killOne(ctx, i)
 }
@@ -91,7 +93,7 @@ func (x *nemesis) killAllSlow(ctx context.Context, i int) bool {
 			}
 		}
 	}
-	sleep(ctx, x.randomMillis(100, 300))
+	wait.Sleep(ctx, x.randomMillis(100, 300))
 	defer x.net.heal()
 	return x.killOne(ctx, i)
 }
@@ -120,7 +122,7 @@ func (x *nemesis) cutOff(ctx context.Context, i int, from, to bool) bool {
 	for _, p := range x.paths(i, from, to) {
 		x.net.setCut(p, true)
 	}
-	sleep(ctx, x.randomMillis(200, 3000))
+	wait.Sleep(ctx, x.randomMillis(200, 3000))
 	x.net.heal()
 	return true
 }
@@ -134,7 +136,7 @@ func (x *nemesis) pauseNode(ctx context.Context, i int) bool {
 	for _, p := range x.paths(i, true, true) {
 		x.net.setCut(p, true)
 	}
-	sleep(ctx, x.randomMillis(100, 2000))
+	wait.Sleep(ctx, x.randomMillis(100, 2000))
 	x.members[i].paused.Store(false)
 	x.net.heal()
 	return true
@@ -147,7 +149,7 @@ func (x *nemesis) slowDisks(ctx context.Context) bool {
 			m.disk.slow.Store(int64(x.randomMillis(5, 300)))
 		}
 	}
-	sleep(ctx, x.randomMillis(200, 2000))
+	wait.Sleep(ctx, x.randomMillis(200, 2000))
 	for _, m := range x.members {
 		m.disk.slow.Store(0)
 	}
@@ -163,7 +165,7 @@ func (x *nemesis) slowDown(ctx context.Context, i int) bool {
 	for _, p := range x.paths(i, false, true) {
 		x.net.setSlow(p, late)
 	}
-	sleep(ctx, x.randomMillis(500, 2000))
+	wait.Sleep(ctx, x.randomMillis(500, 2000))
 	x.net.heal()
 	return true
 }
@@ -188,9 +190,9 @@ func (x *nemesis) handOverSlowly(ctx context.Context, i int) bool {
 	for _, p := range x.paths(i, false, true) {
 		x.net.setSlow(p, 300*time.Millisecond)
 	}
-	sleep(ctx, x.randomMillis(10, 100))
+	wait.Sleep(ctx, x.randomMillis(10, 100))
 	done := x.handOver(ctx, i)
-	sleep(ctx, x.randomMillis(100, 500))
+	wait.Sleep(ctx, x.randomMillis(100, 500))
 	x.net.heal()
 	return done
 }

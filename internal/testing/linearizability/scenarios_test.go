@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"anabranch.dev/internal/wait"
 )
 
 // scenario is a cluster whose clients follow a script.
@@ -41,7 +43,7 @@ func (s *scenario) readAt(node int, every time.Duration) (enough func()) {
 	var asked sync.WaitGroup
 	reading, stop := context.WithCancel(s.ctx)
 	asked.Go(func() {
-		for i := 1; sleep(reading, every); i++ {
+		for i := 1; wait.Sleep(reading, every); i++ {
 			asked.Go(func() { s.newClient(i).readStock(s.ctx, node, Counted, false) })
 		}
 	})
@@ -65,7 +67,7 @@ func (s *scenario) handOverTo(node int) bool {
 	}()
 	defer func() { <-done }()
 	for s.roleOf(node) != "leader" {
-		if !sleep(s.ctx, time.Millisecond) {
+		if !wait.Sleep(s.ctx, time.Millisecond) {
 			return false
 		}
 	}
@@ -92,7 +94,7 @@ func lateAnswers(s *scenario) {
 		}
 		cancel()
 		s.net.heal()
-		sleep(s.ctx, time.Second) // what was delayed arrives
+		wait.Sleep(s.ctx, time.Second) // what was delayed arrives
 	}
 	s.t.Logf("%d hand-overs succeeded", handOvers)
 	if handOvers == 0 {
@@ -106,15 +108,15 @@ func handOverWithLateAnswers(s *scenario, old int) (handedOver bool) {
 	for _, p := range s.paths(old, false, true) {
 		s.net.setSlow(p, 300*time.Millisecond)
 	}
-	sleep(s.ctx, time.Second) // answers are on their way
+	wait.Sleep(s.ctx, time.Second) // answers are on their way
 	next := (old + 1) % nodes
 	enough := s.readAt(old, 3*time.Millisecond)
 	var both sync.WaitGroup
 	both.Go(func() { handedOver = s.handOverTo(next) })
-	for s.roleOf(next) != "leader" && sleep(s.ctx, time.Millisecond) {
+	for s.roleOf(next) != "leader" && wait.Sleep(s.ctx, time.Millisecond) {
 	}
 	s.receiveAt(next)
-	sleep(s.ctx, 400*time.Millisecond)
+	wait.Sleep(s.ctx, 400*time.Millisecond)
 	enough()
 	both.Wait()
 	return handedOver
@@ -124,7 +126,7 @@ func handOverWithLateAnswers(s *scenario, old int) (handedOver bool) {
 // and fast heartbeats it takes a while to learn of them.
 func newLeader(s *scenario) {
 	old := s.findLeader()
-	sleep(s.ctx, time.Second)
+	wait.Sleep(s.ctx, time.Second)
 	s.receiveAt(old)
 	var enough []func()
 	for i, m := range s.members {
@@ -134,9 +136,9 @@ func newLeader(s *scenario) {
 		}
 	}
 	s.killNode(old, s.dice)
-	for s.findLeader() < 0 && sleep(s.ctx, time.Millisecond) {
+	for s.findLeader() < 0 && wait.Sleep(s.ctx, time.Millisecond) {
 	}
-	sleep(s.ctx, 600*time.Millisecond)
+	wait.Sleep(s.ctx, 600*time.Millisecond)
 	for _, f := range enough {
 		f()
 	}
@@ -174,12 +176,12 @@ func answerLost(s *scenario) {
 	old := s.findLeader()
 	through, third := (old+1)%nodes, (old+2)%nodes
 	s.net.setSlow(path{s.members[old].address, s.members[through].address}, 300*time.Millisecond)
-	sleep(s.ctx, time.Second)
+	wait.Sleep(s.ctx, time.Second)
 	c := s.newClient(0)
 	var asked sync.WaitGroup
 	asked.Go(func() { s.receiveAt(through) })
 	for before := c.readStock(s.ctx, third, Counted, true).Stock; c.readStock(s.ctx, third, Counted, true).Stock == before; {
-		if !sleep(s.ctx, time.Millisecond) {
+		if !wait.Sleep(s.ctx, time.Millisecond) {
 			return
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"anabranch.dev/internal/wait"
 )
 
 // Shop runs clients that send random requests to random nodes and record them in a [History].
@@ -66,21 +68,11 @@ func (s *Shop) Open(ctx context.Context) error {
 // tryNodes tries the nodes in turn until done returns true.
 func (s *Shop) tryNodes(ctx context.Context, done func(node int) bool) error {
 	for node := 0; !done(node % s.Nodes); node++ {
-		if !sleep(ctx, 20*time.Millisecond) {
+		if !wait.Sleep(ctx, 20*time.Millisecond) {
 			return ctx.Err()
 		}
 	}
 	return nil
-}
-
-// sleep waits for d and returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Run runs the clients until ctx ends.
@@ -89,7 +81,7 @@ func (s *Shop) Run(ctx context.Context, clients int) {
 	for id := 1; id <= clients; id++ {
 		c := s.newClient(id)
 		running.Go(func() {
-			for sleep(ctx, time.Duration(c.rng.Int64N(int64(s.Pause)))) {
+			for wait.Sleep(ctx, time.Duration(c.rng.Int64N(int64(s.Pause)))) {
 				c.doRandomOperation(ctx)
 			}
 		})
@@ -105,7 +97,7 @@ func (s *Shop) Close(ctx context.Context) error {
 			for _, sku := range allSKUs() {
 				c := s.newClient(node)
 				for c.readStock(ctx, node, sku, stale).Outcome != Done {
-					if !sleep(ctx, 20*time.Millisecond) {
+					if !wait.Sleep(ctx, 20*time.Millisecond) {
 						return fmt.Errorf("node %d does not answer: %w", node+1, ctx.Err())
 					}
 				}

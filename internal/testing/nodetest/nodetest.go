@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology"
 )
@@ -156,10 +157,8 @@ func (s *System) Next(alias string) string {
 // watchDeadLetters returns an error once there is a dead letter that the test has not read, or ctx ends.
 func (s *System) watchDeadLetters(ctx context.Context) error {
 	for {
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 2*time.Second) {
 			return ctx.Err()
-		case <-time.After(2 * time.Second):
 		}
 		letters, err := s.node.DeadLetters(ctx, connectors.DeadLetterFilter{Limit: s.lettersRead + 1})
 		if err != nil {

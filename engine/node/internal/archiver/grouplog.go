@@ -11,9 +11,9 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/wait"
 )
 
 // groupLog ships the log of whichever replica of one group is on this node.

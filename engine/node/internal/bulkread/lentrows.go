@@ -11,9 +11,9 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/view"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/state/pebblestate"
 )

@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/view"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/state/pebblestate"
 )

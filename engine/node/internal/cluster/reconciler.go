@@ -12,8 +12,8 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
+	"anabranch.dev/internal/wait"
 )
 
 // Reconciler carries out the changes that [Membership] has decided: it moves leaderships off a

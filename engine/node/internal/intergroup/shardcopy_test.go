@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/node/internal/wait"
+	"anabranch.dev/internal/wait"
 )
 
 // TestPatienceBeginsAnew copies a shard that takes far longer than a move may

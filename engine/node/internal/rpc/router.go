@@ -15,9 +15,9 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/wait"
 	"anabranch.dev/state"
 )
 

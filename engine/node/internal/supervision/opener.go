@@ -20,9 +20,9 @@ import (
 	"anabranch.dev/engine/node/internal/intergroup"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/wait"
 )
 
 // Opener opens replicas and connects their callbacks to the parts that serve them. The

@@ -18,8 +18,8 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
+	"anabranch.dev/internal/wait"
 )
 
 // Supervisor keeps a voting replica of every group that lives here: it runs the replica, has a new one
