@@ -39,6 +39,22 @@ func TestDeclare(t *testing.T) {
 	}
 }
 
+func TestStepsTags(t *testing.T) {
+	for _, tt := range []struct{ tags, want string }{
+		{``, `o.A = operators.OnSteps(d, "a", operators.Steps{}, o.f)`},
+		{`bound:"2 * n" pace:"slowly"`, `operators.Steps{Bound: 2 * n, Pace: slowly}`},
+		{`stepped_since:"7" opts:"whole_in_replay"`, `operators.Steps{Since: 7, WholeInReplay: true}`},
+		{`stepped_since:"feature.Gates"`, `"anabranch.dev/internal/feature"`},
+		{`erasing:"true"`, `IsErasing: func(id string) bool { return true }`},
+		{`erasing:"id == erased"`, `IsErasing: func(id string) bool { return id == erased }`},
+	} {
+		got, err := generateOperator(t, `A operators.Steps 'name:"a" call:"f" `+tt.tags+`'`)
+		if !strings.Contains(got, tt.want) {
+			t.Errorf("%s gives %s, %v; want %s in it", tt.tags, got, err, tt.want)
+		}
+	}
+}
+
 // A package that was written before there were such tags and variables generates as it did.
 func TestOwnNamesAreLeftAlone(t *testing.T) {
 	got, err := generateOperator(t, `}; func (o *Op) Declare(*operators.Declaration) {`)
@@ -61,6 +77,10 @@ func TestMistakesInPortsAreNamed(t *testing.T) {
 		`A operators.In[Row] 'name:"a" call:"f" answer:"old"'`:        "the tag answer needs the tag refuse",
 		`A operators.Table[Row] 'name:"a"'`:                           "a table needs a bound",
 		`A operators.Query[Row, Row] 'name:"a" call:"f" route:"/a"'`:  "the tag route needs the tag help",
+		`A operators.Steps 'name:"a"'`:                                "needs the tag call",
+		`A operators.Steps 'name:"a" call:"f" since:"7"'`:             "unknown tag since",
+		`A operators.Steps 'name:"a" call:"f" opts:"event_clock"'`:    `unknown option "event_clock"`,
+		`A operators.Steps 'name:"a" call:"f" erasing:"id =="'`:       "not a Go expression",
 		`A store`: `opts:"part"`,
 	} {
 		if _, err := generateOperator(t, fields); !strings.Contains(fmt.Sprint(err), want) {

@@ -52,17 +52,16 @@ func (o *Interactions) recordAbsence(c operators.Context, e *identity.AbsenceCha
 	}
 	if e.Absence.Returned == 0 {
 		o.contacts.DeletePrefix(c, "") // they go on, and hear from the identifier that they are nobody's
-		o.eraseListed(c, e.Absence.Erased)
+		o.eraseSteps.Continue(c, o.eraseListed(c, e.Absence.Erased))
 		o.idleTimer.Clear(c, "")
 		return nil
 	}
-	o.forgetAbsentCases(c, "")
+	o.absenceSteps.Continue(c, o.forgetAbsentCases(c, ""))
 	return nil
 }
 
-// forgetAbsentCases erases the cases and orders of an absence that has ended, from a row on. It reports whether
-// that is done. Otherwise a timer takes the next step.
-func (o *Interactions) forgetAbsentCases(c operators.Context, from string) (done bool) {
+// forgetAbsentCases erases one step of the cases and orders of an absence that has ended, from a row on.
+func (o *Interactions) forgetAbsentCases(c operators.Context, from string) operators.Progress {
 	absence, _ := o.absences.Get(c, "")
 	erased := newCaseErasure(c, absence.Erased)
 	next := "" // both lists go on at the lower of their next rows
@@ -70,7 +69,7 @@ func (o *Interactions) forgetAbsentCases(c operators.Context, from string) (done
 		var covered []string
 		seen := 0
 		list.ScanFrom(c, "", from, func(row string, ref *CaseRef) bool {
-			if seen == erasedPerStep/2 {
+			if seen == o.absenceSteps.Limit(c)/2 {
 				next = min(cmp.Or(next, row), row)
 				return false
 			}
@@ -84,20 +83,11 @@ func (o *Interactions) forgetAbsentCases(c operators.Context, from string) (done
 			o.Forget.Emit(c, row, erased)
 		}
 	}
-	if next == "" {
-		return true
-	}
-	o.absenceTimer.Set(c, next, operators.NextStep(c))
-	identity.MarkErasing(c, true)
-	return false
+	return operators.MoreFrom(next)
 }
 
-func (o *Interactions) continueForgetting(c operators.Context, from string) error {
-	done := o.forgetAbsentCases(c, from)
-	if done {
-		identity.MarkErasing(c, false)
-	}
-	return nil
+func (o *Interactions) continueForgetting(c operators.Context, from string) (operators.Progress, error) {
+	return o.forgetAbsentCases(c, from), nil
 }
 
 // isErased reports whether the current event is ignored.
@@ -123,7 +113,7 @@ func (tx *txn) optsIn(e *event.ActivityRecorded) bool {
 func (o *Visits) recordAbsence(c operators.Context, e *identity.AbsenceChanged) error {
 	o.absences.Set(c, "", e.Absence)
 	if e.Overdue && e.Absence.Returned == 0 {
-		o.deleteVisits(c)
+		o.eraseSteps.Continue(c, o.deleteVisits(c))
 	}
 	return nil
 }

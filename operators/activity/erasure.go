@@ -1,14 +1,12 @@
 package activity
 
 import (
-	"math"
 	"slices"
 	"strings"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 )
 
@@ -21,29 +19,21 @@ import (
 // Beyond (forgets visited_stores): Help at a further store gets no try-on.
 const maxErasedPlaces = 2_000
 
-// deleteVisits deletes the identifier's rows, and tells the locations at which it is heard or has stayed. It reports
-// whether that is done. Otherwise a timer takes the next step.
-func (o *Visits) deleteVisits(c operators.Context) (done bool) {
-	done = c.Level() < feature.SteppedScans || o.stays.Count(c) <= erasedPerStep
-	if done {
-		o.erasePresence(c, append(o.tracks.Keys(c, ""), o.stays.Keys(c, "")...))
-		o.Erased.EraseRows(c)
-	} else {
-		stays := o.stays.DeleteKeys(c, o.stays.FirstKeys(c, "", erasedPerStep))
-		o.erasePresence(c, append(o.tracks.DeletePrefix(c, ""), stays...))
-		o.eraseTimer.Set(c, "", operators.NextStep(c))
-		identity.MarkErasing(c, true)
-	}
+// deleteVisits deletes one step of the identifier's rows, and tells the locations at which it is heard or has stayed.
+func (o *Visits) deleteVisits(c operators.Context) operators.Progress {
 	o.silenceTimer.Clear(c, "")
-	return done
+	rows := o.tracks.DeletePrefix(c, "")
+	o.eraseSteps.Drain(c, operators.Drained{Table: o.stays.Spec, Visit: func(row string) { rows = append(rows, row) }})
+	o.erasePresence(c, rows)
+	if o.stays.HasRows(c) {
+		return operators.More("")
+	}
+	o.Erased.EraseRows(c)
+	return operators.Done()
 }
 
-func (o *Visits) continueErasure(c operators.Context, _ string) error {
-	done := o.deleteVisits(c)
-	if done {
-		identity.MarkErasing(c, false)
-	}
-	return nil
+func (o *Visits) continueErasure(c operators.Context, _ string) (operators.Progress, error) {
+	return o.deleteVisits(c), nil
 }
 
 // erasePresence tells the locations among some rows of tracks and stays. Only an erasure without steps has too many.
@@ -87,48 +77,26 @@ func newCaseErasure(c operators.Context, at state.Time) *event.IdentifierErased 
 	return &event.IdentifierErased{Time: at, AtCase: c.Level() >= feature.SteppedLetters}
 }
 
-// eraseListed passes an erasure on to all that the identifier lists, and deletes its rows. It reports whether that is
-// done. Otherwise a timer takes the next step.
-func (o *Interactions) eraseListed(c operators.Context, at state.Time) (done bool) {
-	e := newCaseErasure(c, at)
-	lists := [...]struct {
-		table  operators.Table[CaseRef]
-		notify func(row string)
-	}{
-		{o.assistedAt, func(row string) { o.ForgetVisitor.Emit(c, row, &event.VisitorErased{Identifier: c.Key()}) }},
-		{o.contacts, func(row string) { o.EraseContact.Emit(c, row, &event.ContactErased{Identifier: c.Key()}) }},
-		{o.cases, func(row string) { o.Forget.Emit(c, row, e) }},
-		{o.orders, func(row string) { o.Forget.Emit(c, row, e) }},
-	}
-	left := erasedPerStep
-	if c.Level() < feature.SteppedScans {
-		left = math.MaxInt
-	}
-	for _, list := range lists {
-		rows := list.table.FirstKeys(c, "", left)
-		for _, row := range rows {
-			list.notify(row)
-		}
-		if c.Level() >= feature.SteppedScans { // or the next step would find them again
-			list.table.DeleteKeys(c, rows)
-		}
-		left -= len(rows)
-		if left == 0 {
-			o.eraseTimer.Set(c, "", operators.NextStep(c))
-			identity.MarkErasing(c, true)
-			return false
-		}
+// eraseListed passes an erasure on to one step of what the identifier lists. The last step deletes its other rows.
+func (o *Interactions) eraseListed(c operators.Context, at state.Time) operators.Progress {
+	erased := newCaseErasure(c, at)
+	forgetVisitor := func(row string) { o.ForgetVisitor.Emit(c, row, &event.VisitorErased{Identifier: c.Key()}) }
+	eraseContact := func(row string) { o.EraseContact.Emit(c, row, &event.ContactErased{Identifier: c.Key()}) }
+	forgetCase := func(row string) { o.Forget.Emit(c, row, erased) }
+	hasMore := o.eraseSteps.Drain(c,
+		operators.Drained{Table: o.assistedAt.Spec, Visit: forgetVisitor},
+		operators.Drained{Table: o.contacts.Spec, Visit: eraseContact},
+		operators.Drained{Table: o.cases.Spec, Visit: forgetCase},
+		operators.Drained{Table: o.orders.Spec, Visit: forgetCase})
+	if hasMore {
+		return operators.More("")
 	}
 	o.Erased.EraseRows(c)
-	return true
+	return operators.Done()
 }
 
-func (o *Interactions) continueErasure(c operators.Context, _ string) error {
+func (o *Interactions) continueErasure(c operators.Context, _ string) (operators.Progress, error) {
 	erasure, _ := o.erasures.Get(c, rowErased)
-	done := o.eraseListed(c, erasure.Time)
 	o.idleTimer.Clear(c, "")
-	if done {
-		identity.MarkErasing(c, false)
-	}
-	return nil
+	return o.eraseListed(c, erasure.Time), nil
 }

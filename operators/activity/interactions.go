@@ -79,8 +79,9 @@ type Interactions struct {
 	absences   operators.Table[identity.Absence] `name:"absences" rows:"1" erase:"remains"`
 	idleTimer  operators.Timer                   `name:"idle" call:"closeIdleSessions"`
 
-	eraseTimer   operators.Timer `name:"erase" call:"continueErasure"`
-	absenceTimer operators.Timer `name:"absence" call:"continueForgetting"` // id: the next row of cases and orders
+	eraseSteps operators.Steps `name:"erase" call:"continueErasure" bound:"erasedPerStep" stepped_since:"feature.SteppedScans" erasing:"true"`
+	// id: the next row of cases and orders
+	absenceSteps operators.Steps `name:"absence" call:"continueForgetting" bound:"erasedPerStep" erasing:"true"`
 
 	_ operators.Watermark
 }
@@ -246,7 +247,7 @@ func (o *Interactions) eraseIdentifier(c operators.Context, e *event.IdentifierE
 	if o.predatesErasure(c, e.Time) {
 		return nil
 	}
-	o.eraseListed(c, e.Time)
+	o.eraseSteps.Continue(c, o.eraseListed(c, e.Time))
 	o.idleTimer.Clear(c, "")
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
 	beginAbsence(c, o.absences, e.Time)

@@ -130,8 +130,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(31*state.Day), operators.Erase("remains"))
 	o.absences = operators.Keeps[identity.Absence](d, "absences", operators.MaxRows(1), operators.Erase("remains"))
 	o.idleTimer = operators.OnTimer(d, "idle", operators.LogClock, o.closeIdleSessions)
-	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
-	o.absenceTimer = operators.OnTimer(d, "absence", operators.LogClock, o.continueForgetting)
+	o.eraseSteps = operators.OnSteps(d, "erase", operators.Steps{Bound: erasedPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueErasure)
+	o.absenceSteps = operators.OnSteps(d, "absence", operators.Steps{Bound: erasedPerStep, IsErasing: func(id string) bool { return true }}, o.continueForgetting)
 	operators.ReadsWatermark(d)
 	o.declareMore(d)
 }
@@ -160,7 +160,7 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(visitRetention), operators.Erase("remains"))
 	o.absences = operators.Keeps[identity.Absence](d, "absences", operators.MaxRows(1), operators.Erase("remains"))
 	o.silenceTimer = operators.OnTimer(d, "silence", operators.LogClock, o.closeIdleVisits)
-	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
+	o.eraseSteps = operators.OnSteps(d, "erase", operators.Steps{Bound: erasedPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueErasure)
 	operators.ReadsWatermark(d)
 }
 

@@ -39,7 +39,8 @@ type Visits struct {
 	erasures     operators.Table[Erasure]          `name:"erasures" rows:"1" lifetime:"visitRetention" erase:"remains"`
 	absences     operators.Table[identity.Absence] `name:"absences" rows:"1" erase:"remains"`
 	silenceTimer operators.Timer                   `name:"silence" call:"closeIdleVisits"`
-	eraseTimer   operators.Timer                   `name:"erase" call:"continueErasure"`
+
+	eraseSteps operators.Steps `name:"erase" call:"continueErasure" bound:"erasedPerStep" stepped_since:"feature.SteppedScans" erasing:"true"`
 
 	_ operators.Watermark
 }
@@ -130,7 +131,7 @@ func (o *Visits) eraseIdentifier(c operators.Context, e *event.IdentifierErased)
 	if before, erased := o.erasures.Get(c, rowErased); erased && e.Time <= before.Time {
 		return nil
 	}
-	o.deleteVisits(c)
+	o.eraseSteps.Continue(c, o.deleteVisits(c))
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
 	beginAbsence(c, o.absences, e.Time)
 	return nil

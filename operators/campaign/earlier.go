@@ -58,47 +58,39 @@ func (o *Paths) changeEarlierSales(c operators.Context, e *event.EarlierSalesCha
 	r.Next.include(Pass{From: firstRowAt(max(from, c.LogTime()-lateness)), Brand: e.Brand})
 	if r.Running.From == "" {
 		r.Running, r.Next = r.Next, Pass{}
-		o.renewTimer.Set(c, "", operators.NextStep(c))
+		o.renewSteps.Start(c, "")
 	}
 	o.renewals.Set(c, "", r)
 	return nil
 }
 
-func (o *Paths) continueRenewal(c operators.Context, _ string) error {
+func (o *Paths) continueRenewal(c operators.Context, _ string) (operators.Progress, error) {
 	r, _ := o.renewals.Get(c, "")
 	if r.Running.From == "" { // it has been erased
-		return nil
+		return operators.Done(), nil
 	}
 	due := &event.EarlierSalesDue{Brand: r.Running.Brand}
-	due.Sales, r.Running.From = o.sales.Page(c, "", r.Running.From, renewalStep)
+	due.Sales, r.Running.From = o.sales.Page(c, "", r.Running.From, o.renewSteps.Limit(c))
 	if len(due.Sales) > 0 {
 		o.Request.Emit(c, c.Key(), &event.CustomerRequest{Time: due.Sales[len(due.Sales)-1].Time, Due: due})
 	}
 	if r.Running.From == "" {
 		r.Running, r.Next = r.Next, Pass{}
 	}
-	if r.Running.From != "" {
-		o.renewTimer.Set(c, "", operators.NextStep(c))
-	}
 	o.renewals.Set(c, "", r)
-	return nil
+	return operators.MoreIf(r.Running.From != "", ""), nil
 }
 
 func (o *Paths) eraseIdentifier(c operators.Context, _ *event.IdentifierErased) error {
 	o.Erased.EraseRows(c)
 	if o.sales.HasRows(c) {
-		return o.continueErasure(c, "")
+		return o.eraseSteps.Fire(c, "")
 	}
 	return nil
 }
 
 // continueErasure deletes earlier sales in steps, since their number has no bound.
-func (o *Paths) continueErasure(c operators.Context, _ string) error {
-	o.sales.DeleteKeys(c, o.sales.FirstKeys(c, "", erasureStep))
-	isUnfinished := o.sales.HasRows(c)
-	if isUnfinished {
-		o.eraseTimer.Set(c, "", operators.NextStep(c))
-	}
-	operators.EngineOf(c).SetErasing(isUnfinished)
-	return nil
+func (o *Paths) continueErasure(c operators.Context, _ string) (operators.Progress, error) {
+	o.eraseSteps.Drain(c, operators.Drained{Table: o.sales.Spec})
+	return operators.MoreIf(o.sales.HasRows(c), ""), nil
 }

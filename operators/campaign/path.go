@@ -26,13 +26,13 @@ type Paths struct {
 
 	paths operators.Table[Path] `name:"paths" lifetime:"pathLifetime" opts:"piecemeal" erase:"identifier"` // row: see [pathRow]
 
-	paused      operators.Table[Walk] `name:"paused_walks" lifetime:"state.Day" erase:"identifier"` // for a moment; see [hopsInARow]
-	resumeTimer operators.Timer       `name:"resume" call:"resumeWalk"`                             // id: the row
+	paused    operators.Table[Walk] `name:"paused_walks" lifetime:"state.Day" erase:"identifier"` // for a moment; see [hopsInARow]
+	walkSteps operators.Steps       `name:"resume" call:"resumeWalk"`                             // id: the row
 
 	sales      operators.Table[event.EarlierSale] `name:"earlier_sales" lifetime:"lateness" opts:"piecemeal" erase:"by_handler"` // row: see [saleRow]
 	renewals   operators.Table[Renewal]           `name:"renewals" lifetime:"lateness" erase:"identifier"`                       // one row
-	renewTimer operators.Timer                    `name:"renew" call:"continueRenewal"`
-	eraseTimer operators.Timer                    `name:"erase" call:"continueErasure"`
+	renewSteps operators.Steps                    `name:"renew" call:"continueRenewal" bound:"renewalStep"`
+	eraseSteps operators.Steps                    `name:"erase" call:"continueErasure" bound:"erasureStep" erasing:"true"`
 }
 
 const (

@@ -28,11 +28,11 @@ func (o *Paths) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.paths = operators.Keeps[Path](d, "paths", operators.Piecemeal(), operators.Lifetime(pathLifetime), operators.Erase("identifier"))
 	o.paused = operators.Keeps[Walk](d, "paused_walks", operators.Lifetime(state.Day), operators.Erase("identifier"))
-	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeWalk)
+	o.walkSteps = operators.OnSteps(d, "resume", operators.Steps{}, o.resumeWalk)
 	o.sales = operators.Keeps[event.EarlierSale](d, "earlier_sales", operators.Piecemeal(), operators.Lifetime(lateness), operators.Erase("by_handler"))
 	o.renewals = operators.Keeps[Renewal](d, "renewals", operators.Lifetime(lateness), operators.Erase("identifier"))
-	o.renewTimer = operators.OnTimer(d, "renew", operators.LogClock, o.continueRenewal)
-	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
+	o.renewSteps = operators.OnSteps(d, "renew", operators.Steps{Bound: renewalStep}, o.continueRenewal)
+	o.eraseSteps = operators.OnSteps(d, "erase", operators.Steps{Bound: erasureStep, IsErasing: func(id string) bool { return true }}, o.continueErasure)
 }
 
 // Declare implements [operators.Operator].

@@ -42,7 +42,7 @@ func (o *Paths) continueWalk(c operators.Context, e *Walk) error {
 	case len(w.Next)%hopsInARow == 0:
 		row := operators.RowNumber(event.HashContent([]int64{w.Number}, w.Sale, w.Brand))
 		o.paused.Set(c, row, w)
-		o.resumeTimer.Set(c, row, operators.NextStep(c))
+		o.walkSteps.Start(c, row)
 	default:
 		o.passWalkOn(c, w)
 	}
@@ -52,12 +52,12 @@ func (o *Paths) continueWalk(c operators.Context, e *Walk) error {
 // hopsInARow is after how many identifiers a timer takes a walk over, since the core ends a long chain of messages.
 const hopsInARow = 6
 
-func (o *Paths) resumeWalk(c operators.Context, row string) error {
+func (o *Paths) resumeWalk(c operators.Context, row string) (operators.Progress, error) {
 	if w, isPaused := o.paused.Get(c, row); isPaused {
 		o.paused.Delete(c, row)
 		o.passWalkOn(c, w)
 	}
-	return nil
+	return operators.Done(), nil
 }
 
 func (o *Paths) passWalkOn(c operators.Context, w Walk) {

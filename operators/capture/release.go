@@ -65,10 +65,11 @@ const (
 	cutGrace      = state.Second
 )
 
-func (s *Sequencer) continueRelease(c operators.Context, _ string) error {
+// continueRelease leaves the scheduling to releaseStep, which ends every call.
+func (s *Sequencer) continueRelease(c operators.Context, _ string) (operators.Progress, error) {
 	db := s.openDatabase(c)
 	db.head.IsStepping = false
-	return db.finishCall()
+	return operators.Done(), db.finishCall()
 }
 
 // releaseStep releases the next events of the batch that has its turn, if that is sealed.
@@ -101,12 +102,12 @@ func (db *database) releaseStep() {
 	if db.head.Released == db.head.Queued {
 		return
 	}
-	due := db.c.LogTime()
-	if len(rows) >= stepEvents {
-		due = operators.NextStep(db.c)
-	}
 	db.head.IsStepping = true
-	db.stepTimer.Set(db.c, "", due)
+	if len(rows) < stepEvents { // a short step needs no pause
+		db.releaseSteps.Set(db.c, "", db.c.LogTime())
+		return
+	}
+	db.releaseSteps.Start(db.c, "")
 }
 
 // listStep returns the rows of a batch's next step, and the row after them, if there is one.

@@ -31,8 +31,8 @@ type Sequencer struct {
 	events  operators.Table[operators.Held] `name:"events" lifetime:"rowLifetime" opts:"piecemeal"`  // see [eventRow]
 	ends    operators.Table[SeenEnd]        `name:"ends" lifetime:"endLifetime" opts:"piecemeal"`    // see [endSlots]
 
-	checkTimer operators.Timer `name:"check" call:"checkBatch"` // id: the batch's number
-	stepTimer  operators.Timer `name:"step" call:"continueRelease"`
+	checkTimer   operators.Timer `name:"check" call:"checkBatch"` // id: the batch's number
+	releaseSteps operators.Steps `name:"step" call:"continueRelease"`
 }
 
 // No limit: a row is released within minutes of its batch's last record. This only outlasts the longest pause of a cluster.

@@ -54,7 +54,7 @@ func (o *Sequencer) Declare(d *operators.Declaration) {
 	o.events = operators.Keeps[operators.Held](d, "events", operators.Piecemeal(), operators.Lifetime(rowLifetime))
 	o.ends = operators.Keeps[SeenEnd](d, "ends", operators.Piecemeal(), operators.Lifetime(endLifetime))
 	o.checkTimer = operators.OnTimer(d, "check", operators.LogClock, o.checkBatch)
-	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueRelease)
+	o.releaseSteps = operators.OnSteps(d, "step", operators.Steps{}, o.continueRelease)
 }
 
 func (x *Order) Visit(v state.Visitor) {

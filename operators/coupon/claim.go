@@ -118,7 +118,7 @@ func (tx *txn) awaitBudget(row string, first Queued) {
 		tx.askBudget(row, first)
 		due = tx.c.LogTime() + patience
 	}
-	tx.o.resumeTimer.Set(tx.c, "", due)
+	tx.o.workSteps.Set(tx.c, "", due)
 }
 
 func (o *Wallet) handleAnswer(c operators.Context, e *BudgetAnswered) error {

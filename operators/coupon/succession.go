@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -85,18 +84,19 @@ func (tx *txn) oldestTransfer() *Transfer {
 // worst that follows is a grant above a person's limit.
 func (tx *txn) runTransfer(t *Transfer) (ended bool) {
 	switch {
-	case t.Gives && tx.c.Level() >= feature.SteppedScans:
+	case t.Gives:
 		rest := *t
 		rest.Next = tx.giveNextCoupons(t)
+		for rest.Next != "" && !tx.o.workSteps.IsStepped(tx.c) {
+			rest.Next = tx.giveNextCoupons(&rest)
+		}
 		if rest.Next != "" {
 			tx.o.transfers.Set(tx.c, transferRow(t.Version, t.Other), rest)
-			tx.o.resumeTimer.Set(tx.c, "", operators.NextStep(tx.c))
+			tx.o.workSteps.Start(tx.c, "")
 			return false
 		}
-	case t.Gives:
-		tx.giveCoupons(t)
 	case tx.c.LogTime() < t.Since+patience:
-		tx.o.resumeTimer.Set(tx.c, "", t.Since+patience)
+		tx.o.workSteps.Set(tx.c, "", t.Since+patience)
 		return false
 	}
 	tx.o.transfers.Delete(tx.c, transferRow(t.Version, t.Other))
@@ -115,22 +115,6 @@ func (tx *txn) giveNextCoupons(t *Transfer) (next string) {
 	}
 	tx.o.HandOver.Emit(tx.c, t.Other, e)
 	return next
-}
-
-// giveCoupons sends all messages of a transfer at once.
-func (tx *txn) giveCoupons(t *Transfer) {
-	next := &Handover{From: tx.c.Key()}
-	tx.o.holdings.Each(tx.c, "", func(_ string, h *Holding) {
-		if len(next.Holdings) == maxHanded {
-			tx.o.HandOver.Emit(tx.c, t.Other, next)
-			next = &Handover{From: tx.c.Key()}
-		}
-		if !planted.Is("coupon: a merge forgets the alias's coupons") {
-			next.Holdings = append(next.Holdings, *h)
-		}
-	})
-	next.BundleDay, next.Completes = tx.head.BundleDay, t.Version
-	tx.o.HandOver.Emit(tx.c, t.Other, next)
 }
 
 func (o *Wallet) receiveHandover(c operators.Context, e *Handover) error {
@@ -221,8 +205,8 @@ func (o *Wallet) eraseCustomer(c operators.Context, _ *event.CustomerErased) err
 			o.HandOver.Emit(c, t.Other, &Handover{From: c.Key(), Completes: t.Version})
 		}
 	})
-	o.eraseRows(c)
-	o.resumeTimer.Clear(c, "")
+	o.eraseSteps.Continue(c, o.eraseRows(c))
+	o.workSteps.Clear(c, "")
 	o.heads.Set(c, "", Head{Erased: true})
 	return nil
 }
@@ -233,24 +217,18 @@ func (o *Wallet) eraseCustomer(c operators.Context, _ *event.CustomerErased) err
 // Beyond (steps): The others follow.
 const erasedPerStep = 100
 
-// eraseRows reports whether the wallet is empty now. Otherwise only coupons are left, for a timer's next step.
-func (o *Wallet) eraseRows(c operators.Context) (done bool) {
-	if c.Level() < feature.SteppedScans || o.holdings.Count(c) <= erasedPerStep {
+// eraseRows takes a step of an erasure. It leaves only coupons for the next step.
+func (o *Wallet) eraseRows(c operators.Context) operators.Progress {
+	if o.holdings.Count(c) <= o.eraseSteps.Limit(c) {
 		o.Erased.EraseRows(c)
-		return true
+		return operators.Done()
 	}
 	o.queue.DeletePrefix(c, "")
 	o.transfers.DeletePrefix(c, "")
-	o.holdings.DeleteKeys(c, o.holdings.FirstKeys(c, "", erasedPerStep))
-	o.eraseTimer.Set(c, "", operators.NextStep(c))
-	identity.MarkErasing(c, true)
-	return false
+	o.eraseSteps.Drain(c, operators.Drained{Table: o.holdings.Spec})
+	return operators.More("")
 }
 
-func (o *Wallet) continueErasure(c operators.Context, _ string) error {
-	done := o.eraseRows(c)
-	if done {
-		identity.MarkErasing(c, false)
-	}
-	return nil
+func (o *Wallet) continueErasure(c operators.Context, _ string) (operators.Progress, error) {
+	return o.eraseRows(c), nil
 }

@@ -106,8 +106,8 @@ func (o *Wallet) Declare(d *operators.Declaration) {
 	o.queue = operators.Keeps[Queued](d, "queue", operators.MaxRows(maxQueued), operators.Erase("customer"))
 	o.transfers = operators.Keeps[Transfer](d, "transfers", operators.Lifetime(headsKept), operators.Erase("customer"))
 	o.early = operators.Keeps[Transfer](d, "early_handovers", operators.Lifetime(state.Day), operators.Erase("customer"))
-	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeWork)
-	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
+	o.workSteps = operators.OnSteps(d, "resume", operators.Steps{Since: feature.SteppedScans}, o.resumeWork)
+	o.eraseSteps = operators.OnSteps(d, "erase", operators.Steps{Bound: erasedPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueErasure)
 }
 
 func (x *BudgetRequested) Visit(v state.Visitor) {

@@ -44,8 +44,8 @@ type Wallet struct {
 	transfers operators.Table[Transfer] `name:"transfers" lifetime:"headsKept" erase:"customer"`       // row: see [transferRow]
 	early     operators.Table[Transfer] `name:"early_handovers" lifetime:"state.Day" erase:"customer"` // that came before their merge or split
 
-	resumeTimer operators.Timer `name:"resume" call:"resumeWork"`
-	eraseTimer  operators.Timer `name:"erase" call:"continueErasure"`
+	workSteps  operators.Steps `name:"resume" call:"resumeWork" stepped_since:"feature.SteppedScans"`
+	eraseSteps operators.Steps `name:"erase" call:"continueErasure" bound:"erasedPerStep" stepped_since:"feature.SteppedScans" erasing:"true"`
 }
 
 // Head is what a wallet knows about its customer. After an erasure only Erased is set.
@@ -123,7 +123,7 @@ func (o *Wallet) beginTxn(c operators.Context) *txn {
 func (tx *txn) finishCall() error {
 	for steps := 0; tx.takeStep(); steps++ {
 		if steps == maxSteps {
-			tx.o.resumeTimer.Set(tx.c, "", tx.c.LogTime())
+			tx.o.workSteps.Set(tx.c, "", tx.c.LogTime())
 			break
 		}
 	}
@@ -168,7 +168,10 @@ func (tx *txn) firstQueued() (row string, first Queued) {
 	return row, first
 }
 
-func (o *Wallet) resumeWork(c operators.Context, _ string) error { return o.beginTxn(c).finishCall() }
+// resumeWork leaves the scheduling to finishCall, since any call may take a step or begin to wait.
+func (o *Wallet) resumeWork(c operators.Context, _ string) (operators.Progress, error) {
+	return operators.Done(), o.beginTxn(c).finishCall()
+}
 
 func (o *Wallet) handleRequest(c operators.Context, r *event.CustomerRequest) error {
 	tx := o.beginTxn(c)

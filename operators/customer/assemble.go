@@ -25,7 +25,7 @@ func (v *view) assemble(o *Operator) {
 	}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
 	v.forwarder = forwarder{
-		call: c, forward: o.Forward, seek: o.Seek, relayTimer: o.relayTimer, forwardings: o.forwardings, relayQueue: o.relayQueue,
+		call: c, forward: o.Forward, seek: o.Seek, relaySteps: &o.relaySteps, forwardings: o.forwardings, relayQueue: o.relayQueue,
 	}
 }
 

@@ -3,7 +3,6 @@ package customer
 import (
 	"strconv"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -34,7 +33,7 @@ type forwarder struct {
 
 	forward     operators.Out[event.MemberUpdated]
 	seek        operators.Out[event.MemberUpdated]
-	relayTimer  operators.Timer
+	relaySteps  *operators.Steps
 	forwardings operators.Table[Forwarding]
 	relayQueue  operators.Table[event.MemberUpdated]
 }
@@ -57,7 +56,7 @@ func (fw *forwarder) forwardInOrder(e *event.MemberUpdated) {
 		last = nextSequence(waiting[len(waiting)-1][len(row):])
 	}
 	fw.relayQueue.Set(fw.c, row+last, *e)
-	fw.relayTimer.Set(fw.c, "", fw.c.LogTime())
+	fw.relaySteps.Start(fw.c, "")
 }
 
 // nextSequence increments the number in a row key.
@@ -66,28 +65,21 @@ func nextSequence(number string) string {
 	return identity.FormatSequence(n + 1)
 }
 
-func (o *Operator) relayQueued(c operators.Context, _ string) error {
-	o.beginTxn(c).forwarder.forwardQueued()
-	return nil
+func (o *Operator) relayQueued(c operators.Context, _ string) (operators.Progress, error) {
+	return o.beginTxn(c).forwarder.forwardQueued(), nil
 }
 
 // forwardQueued sends a batch of the queued messages, each as the start of a new chain of causes.
-func (fw *forwarder) forwardQueued() {
-	batch := relayBatch
-	if fw.c.Level() < feature.SteppedScans {
-		batch = earlyRelayBatch
-	}
+func (fw *forwarder) forwardQueued() operators.Progress {
+	batch := min(fw.relaySteps.Limit(fw.c), earlyRelayBatch)
 	rows := fw.relayQueue.FirstKeys(fw.c, "", batch+1)
-	if len(rows) > batch {
-		rows = rows[:batch]
-		fw.relayTimer.Set(fw.c, "", fw.c.LogTime())
-	}
-	for _, row := range rows {
+	for _, row := range rows[:min(len(rows), batch)] {
 		e, _ := fw.relayQueue.Get(fw.c, row)
 		fw.relayQueue.Delete(fw.c, row)
 		e.Hops = 0
 		fw.forwardNow(&e)
 	}
+	return operators.MoreIf(len(rows) > batch, "")
 }
 
 func (fw *forwarder) forwardNow(e *event.MemberUpdated) {

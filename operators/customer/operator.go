@@ -55,12 +55,14 @@ type Operator struct {
 
 	inviteAllTimer  operators.Timer `name:"gather" call:"inviteAbsent"`   // invites all linked identifiers that live elsewhere
 	inviteTimer     operators.Timer `name:"invite" call:"sendInvitation"` // id: host, a zero byte, guest
-	relayTimer      operators.Timer `name:"relay" call:"relayQueued"`     // drains relayQueue
 	inactivityTimer operators.Timer `name:"look" call:"checkInactivity"`  // id: customer
 	workTimer       operators.Timer `name:"work" call:"continueWork"`     // takes the next step of a large home
 	ratesTimer      operators.Timer `name:"rates" call:"checkRates"`      // id: identifier
 	segmentTimer    operators.Timer `name:"review" call:"reviewSegments"` // id: customer
 	brandTimer      operators.Timer `name:"brand" call:"reviewBrand"`     // id: brand
+
+	// relaySteps drains relayQueue.
+	relaySteps operators.Steps `name:"relay" call:"relayQueued" bound:"relayBatch" stepped_since:"feature.SteppedScans" pace:"operators.Context.LogTime"`
 
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -42,31 +41,30 @@ func (o *Operator) addToDelivery(c operators.Context, m *Movement, document stri
 func (o *Operator) scheduleReport(c operators.Context, delivery string, delay state.Time) {
 	if d := o.deliveries.Stored(c, delivery); d != nil {
 		o.dropComparison(c, delivery)
-		o.reportTimer.Set(c, delivery, max(d.Complete, c.LogTime()+delay))
+		o.reportSteps.Set(c, delivery, max(d.Complete, c.LogTime()+delay))
 	}
 }
 
 // reportDelivery confirms a delivery or names its differences, unless that has been said. A new
 // result withdraws the alert of the one before.
-func (o *Operator) reportDelivery(c operators.Context, id string) error {
+func (o *Operator) reportDelivery(c operators.Context, id string) (operators.Progress, error) {
 	d, known := o.deliveries.Get(c, id)
 	if !known {
-		return nil
+		return operators.Done(), nil
 	}
 	a := &event.StockAlert{Kind: event.AlertDeliveryMismatch, Document: d.Document, Gate: &event.GateReport{Movement: d.Kind}}
 	unlisted := 0
-	if c.Level() < feature.SteppedScans {
+	if !o.reportSteps.IsStepped(c) {
 		o.compareAtOnce(c, id, &d, a)
 	} else {
 		k := o.advanceComparison(c, id, &d, a)
 		if k.From != "" {
-			o.reportTimer.Set(c, id, operators.NextStep(c))
-			return nil
+			return operators.More(id), nil
 		}
 		unlisted = int(k.Differing) - len(a.Gate.Differences)
 	}
 	if a.Found == 0 && c.LogTime() < d.Overdue {
-		o.reportTimer.Set(c, id, d.Overdue)
+		o.reportSteps.Set(c, id, d.Overdue)
 	}
 	// A door that is known only from its reads may have been taken down since.
 	if a.Found == 0 && (c.LogTime() < d.Overdue || !o.Index.IsDescribed(c, c.Key(), event.RoleDock)) {
@@ -74,7 +72,7 @@ func (o *Operator) reportDelivery(c operators.Context, id string) error {
 	}
 	hash := hashReport(a)
 	if hash == d.Reported {
-		return nil
+		return operators.Done(), nil
 	}
 	if d.Alert != "" {
 		o.reviseAlert(c, o.Withdrawn, &event.AlertRevised{Alert: d.Alert, Kind: a.Kind, Location: c.Key(), Document: d.Document})
@@ -89,7 +87,7 @@ func (o *Operator) reportDelivery(c operators.Context, id string) error {
 			Document: d.Document, Units: a.Found})
 	}
 	o.deliveries.Set(c, id, d)
-	return nil
+	return operators.Done(), nil
 }
 
 // compareAtOnce gives an alert its delivery's totals and differences, below feature.SteppedScans.

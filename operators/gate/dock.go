@@ -137,7 +137,7 @@ func (o *Operator) scheduleMatch(c operators.Context, sku string, from, due stat
 		from, due = min(from, u.From), min(due, u.Due)
 	}
 	o.unmatched.Set(c, sku, Unmatched{From: from, Due: due})
-	o.matchTimer.Set(c, sku, due)
+	o.matchSteps.Set(c, sku, due)
 }
 
 // timedLot is a lot with the start of its load.
@@ -147,17 +147,17 @@ type timedLot struct {
 }
 
 // matchLots matches an SKU's recent lots afresh, so that the result does not depend on whether
-// goods or documents came first.
-func (o *Operator) matchLots(c operators.Context, sku string) error {
+// goods or documents came first. It schedules its next step itself, before its other timers: their order is stored.
+func (o *Operator) matchLots(c operators.Context, sku string) (operators.Progress, error) {
 	u, _ := o.unmatched.Get(c, sku)
 	o.unmatched.Delete(c, sku)
 	reach, until := o.readPolicy(c).DockWindow, state.Time(math.MaxInt64)
-	if c.Level() >= feature.SteppedScans {
+	if o.matchSteps.IsStepped(c) {
 		until = u.From + matchedWindows*reach
 	}
 	lots, next := o.listClosedLots(c, sku, u.From, until)
 	if next != 0 { // the steps overlap, so that lots on both sides of a movement meet in one
-		o.scheduleMatch(c, sku, next-2*reach, operators.NextStep(c))
+		o.scheduleMatch(c, sku, next-2*reach, o.matchSteps.NextDue(c))
 	}
 	prefix, first, end := operators.RowKey(sku), timeKey(u.From), timeKey(until)
 	before := o.listMovements(c, sku, u.From, until, event.BookedReceipt, event.BookedTransferIn, event.BookedTransferOut, event.BookedShipment)
@@ -186,7 +186,7 @@ func (o *Operator) matchLots(c operators.Context, sku string) error {
 			o.scheduleReport(c, l.Delivery, 2*stepDelay)
 		}
 	}
-	return nil
+	return operators.Done(), nil
 }
 
 // listClosedLots returns an SKU's lots in the closed loads of a span, as if nothing were matched. next is the time of

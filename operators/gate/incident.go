@@ -70,7 +70,7 @@ func (o *Operator) setSuspect(c operators.Context, incident string, tag event.Ta
 	if known && !in.Pending {
 		in.Pending = true
 		o.incidents.Set(c, incident, in)
-		o.incidentTimer.Set(c, incident, c.LogTime()+in.reportDelay(c.LogTime()))
+		o.incidentSteps.Set(c, incident, c.LogTime()+in.reportDelay(c.LogTime()))
 	}
 }
 
@@ -84,7 +84,7 @@ func (in *Incident) reportDelay(now state.Time) state.Time {
 }
 
 // reportIncident sends an incident's alert, or what has changed since.
-func (o *Operator) reportIncident(c operators.Context, row string) error {
+func (o *Operator) reportIncident(c operators.Context, row string) (operators.Progress, error) {
 	in, _ := o.incidents.Get(c, row)
 	var added, cleared []event.Tag
 	var unsold int64
@@ -119,11 +119,8 @@ func (o *Operator) reportIncident(c operators.Context, row string) error {
 		in.Alert = ""
 	}
 	in.Pending = hasMore
-	if hasMore {
-		o.incidentTimer.Set(c, row, operators.NextStep(c))
-	}
 	o.incidents.Set(c, row, in)
-	return nil
+	return operators.MoreIf(hasMore, row), nil
 }
 
 // collectChanges returns an incident's changes, which then count as reported.

@@ -38,13 +38,14 @@ func (o *Operator) offerCover(c operators.Context, m *Movement) {
 	if m.freeUnits() <= 0 {
 		return
 	}
-	waiting, next := o.listVerdicts(c, o.findWindow(c, m), findStepRows(c), func(v *Verdict) bool { return o.waitsFor(c, v, m) })
+	rows := findStepRows(c, &o.offerSteps)
+	waiting, next := o.listVerdicts(c, o.findWindow(c, m), rows, func(v *Verdict) bool { return o.waitsFor(c, v, m) })
 	if next == "" {
 		o.coverWaiting(c, m, waiting)
 		return
 	}
 	if !o.offers.HasRows(c) { // resetting a running timer could postpone it for ever
-		o.offerTimer.Set(c, "", operators.NextStep(c))
+		o.offerSteps.Start(c, "")
 	}
 	o.offers.Set(c, m.rowKey(), Offer{Kind: m.Kind})
 }
@@ -62,7 +63,7 @@ func (o *Operator) waitsFor(c operators.Context, v *Verdict, m *Movement) bool {
 }
 
 // continueOffer makes a step of the location's first offer.
-func (o *Operator) continueOffer(c operators.Context, _ string) error {
+func (o *Operator) continueOffer(c operators.Context, _ string) (operators.Progress, error) {
 	for _, row := range o.offers.FirstKeys(c, "", 1) {
 		offer, _ := o.offers.Get(c, row)
 		m, _ := o.tableOf(offer.Kind).Get(c, row)
@@ -75,10 +76,7 @@ func (o *Operator) continueOffer(c operators.Context, _ string) error {
 			o.offers.Delete(c, row)
 		}
 	}
-	if o.offers.HasRows(c) {
-		o.offerTimer.Set(c, "", operators.NextStep(c))
-	}
-	return nil
+	return operators.MoreIf(o.offers.HasRows(c), ""), nil
 }
 
 func (o *Operator) advanceOffer(c operators.Context, m *Movement, offer *Offer) {
@@ -92,7 +90,8 @@ func (o *Operator) advanceOffer(c operators.Context, m *Movement, offer *Offer) 
 		w.until = m.Time - 1
 	}
 	w.row = offer.From
-	waiting, next := o.listVerdicts(c, w, findStepRows(c), func(v *Verdict) bool { return v.Passage.Role == role && o.waitsFor(c, v, m) })
+	rows := findStepRows(c, &o.offerSteps)
+	waiting, next := o.listVerdicts(c, w, rows, func(v *Verdict) bool { return v.Passage.Role == role && o.waitsFor(c, v, m) })
 	waiting = append(o.takeBest(c, m, offer), waiting...)
 	isRanked := next == "" // no later step can find a likelier passage
 	if offer.Pass == passAfter {

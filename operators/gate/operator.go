@@ -49,14 +49,15 @@ type Operator struct {
 	comparisons operators.Table[Comparison]               `name:"comparisons" lifetime:"freightKept"` // that go on in steps, by delivery
 	differences operators.Table[event.DeliveryDifference] `name:"differences" lifetime:"freightKept"` // that they have found, by delivery and SKU
 
-	incidentTimer operators.Timer `name:"incident" call:"reportIncident"` // id: incident
-	buyerTimer    operators.Timer `name:"buyer" call:"closeSale"`         // id: sale
-	quietTimer    operators.Timer `name:"quiet" call:"closeLoad"`         // id: load
-	matchTimer    operators.Timer `name:"match" call:"matchLots"`         // id: SKU
-	surplusTimer  operators.Timer `name:"surplus" call:"assignSurplus"`   // id: load
-	reportTimer   operators.Timer `name:"report" call:"reportDelivery"`   // id: delivery
-	searchTimer   operators.Timer `name:"search" call:"continueSearch"`
-	offerTimer    operators.Timer `name:"offer" call:"continueOffer"`
+	buyerTimer   operators.Timer `name:"buyer" call:"closeSale"`       // id: sale
+	quietTimer   operators.Timer `name:"quiet" call:"closeLoad"`       // id: load
+	surplusTimer operators.Timer `name:"surplus" call:"assignSurplus"` // id: load
+
+	incidentSteps operators.Steps `name:"incident" call:"reportIncident"`                                    // id: incident
+	matchSteps    operators.Steps `name:"match" call:"matchLots" stepped_since:"feature.SteppedScans"`       // id: SKU
+	reportSteps   operators.Steps `name:"report" call:"reportDelivery" stepped_since:"feature.SteppedScans"` // id: delivery
+	searchSteps   operators.Steps `name:"search" call:"continueSearch" bound:"stepRows" stepped_since:"feature.SteppedScans"`
+	offerSteps    operators.Steps `name:"offer" call:"continueOffer" bound:"stepRows" stepped_since:"feature.SteppedScans"`
 }
 
 // Ref points to a row of another table.

@@ -51,7 +51,7 @@ const searchRows = 8
 
 // seekCover begins the search of a passage. It does not overtake those of its SKU that are under way.
 func (o *Operator) seekCover(c operators.Context, v *Verdict) {
-	s := seeker{o: o, c: c, rows: findStepRows(c)}
+	s := seeker{o: o, c: c, rows: findStepRows(c, &o.searchSteps)}
 	if len(o.searches.FirstKeys(c, operators.RowKey(v.Passage.Tag.SKU), 1)) > 0 {
 		s.rows = 0
 	}
@@ -59,8 +59,8 @@ func (o *Operator) seekCover(c operators.Context, v *Verdict) {
 }
 
 // continueSearch makes a step of the location's first searches. If it ended only one, tags could join the queue faster than they leave it.
-func (o *Operator) continueSearch(c operators.Context, _ string) error {
-	s := seeker{o: o, c: c, rows: findStepRows(c)}
+func (o *Operator) continueSearch(c operators.Context, _ string) (operators.Progress, error) {
+	s := seeker{o: o, c: c, rows: findStepRows(c, &o.searchSteps)}
 	for s.rows > 0 && !s.isPaused && !s.isSpent {
 		first := o.searches.FirstKeys(c, "", 1)
 		if len(first) == 0 {
@@ -74,10 +74,7 @@ func (o *Operator) continueSearch(c operators.Context, _ string) error {
 		}
 		s.rows = max(0, s.rows-searchRows)
 	}
-	if o.searches.HasRows(c) {
-		o.searchTimer.Set(c, "", operators.NextStep(c))
-	}
-	return nil
+	return operators.MoreIf(o.searches.HasRows(c), ""), nil
 }
 
 func (s *seeker) followChain(v *Verdict) {
@@ -115,7 +112,7 @@ func (s *seeker) coverPassage(v *Verdict) (holder *Verdict) {
 func (s *seeker) storeSearch(v *Verdict) {
 	o, c := s.o, s.c
 	if !o.searches.HasRows(c) { // resetting a running timer could postpone it for ever
-		o.searchTimer.Set(c, "", operators.NextStep(c))
+		o.searchSteps.Start(c, "")
 	}
 	o.searches.Set(c, v.Passage.rowKey(), s.Search)
 	o.passages.Set(c, v.Passage.rowKey(), *v)

@@ -61,14 +61,14 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.lines = operators.Keeps[Ref](d, "lines", operators.Lifetime(freightKept))
 	o.comparisons = operators.Keeps[Comparison](d, "comparisons", operators.Lifetime(freightKept))
 	o.differences = operators.Keeps[event.DeliveryDifference](d, "differences", operators.Lifetime(freightKept))
-	o.incidentTimer = operators.OnTimer(d, "incident", operators.LogClock, o.reportIncident)
 	o.buyerTimer = operators.OnTimer(d, "buyer", operators.LogClock, o.closeSale)
 	o.quietTimer = operators.OnTimer(d, "quiet", operators.LogClock, o.closeLoad)
-	o.matchTimer = operators.OnTimer(d, "match", operators.LogClock, o.matchLots)
 	o.surplusTimer = operators.OnTimer(d, "surplus", operators.LogClock, o.assignSurplus)
-	o.reportTimer = operators.OnTimer(d, "report", operators.LogClock, o.reportDelivery)
-	o.searchTimer = operators.OnTimer(d, "search", operators.LogClock, o.continueSearch)
-	o.offerTimer = operators.OnTimer(d, "offer", operators.LogClock, o.continueOffer)
+	o.incidentSteps = operators.OnSteps(d, "incident", operators.Steps{}, o.reportIncident)
+	o.matchSteps = operators.OnSteps(d, "match", operators.Steps{Since: feature.SteppedScans}, o.matchLots)
+	o.reportSteps = operators.OnSteps(d, "report", operators.Steps{Since: feature.SteppedScans}, o.reportDelivery)
+	o.searchSteps = operators.OnSteps(d, "search", operators.Steps{Bound: stepRows, Since: feature.SteppedScans}, o.continueSearch)
+	o.offerSteps = operators.OnSteps(d, "offer", operators.Steps{Bound: stepRows, Since: feature.SteppedScans}, o.continueOffer)
 }
 
 func (x *Passage) Visit(v state.Visitor) {

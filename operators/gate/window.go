@@ -25,11 +25,11 @@ const (
 )
 
 // findStepRows returns how many rows one step may read. Nobody waits for a replay, and there a step waits for further input.
-func findStepRows(c operators.Context) int {
-	if operators.IsReplay(c) {
-		return boundRows(c, maxRevised)
+func findStepRows(c operators.Context, steps *operators.Steps) int {
+	if steps.IsStepped(c) && operators.IsReplay(c) {
+		return maxRevised
 	}
-	return boundRows(c, stepRows)
+	return steps.Limit(c)
 }
 
 // boundRows returns a bound of a scan, if the level has such bounds.

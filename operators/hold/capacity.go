@@ -38,10 +38,12 @@ type Capacity struct {
 	Parcels operators.Query[CapacityQuestion, CapacityAnswer]                        `name:"parcels" call:"answerParcels"`
 	Quoted  operators.Query[event.AvailabilityRequested, event.AvailabilityAnswered] `name:"availability" call:"quoteAvailability"`
 
-	book        Book                              `opts:"part"`
-	days        operators.Table[CapacityDay]      `name:"days" lifetime:"CapacityDayKept"`
-	documents   operators.Table[CapacityDocument] `name:"documents" lifetime:"CapacityDocumentsKept"`
-	resumeTimer operators.Timer                   `name:"again" call:"resumeClaims"` // resumes queued claims that one call could not answer
+	book      Book                              `opts:"part"`
+	days      operators.Table[CapacityDay]      `name:"days" lifetime:"CapacityDayKept"`
+	documents operators.Table[CapacityDocument] `name:"documents" lifetime:"CapacityDocumentsKept"`
+
+	// resumeSteps resumes queued claims that one call could not answer.
+	resumeSteps operators.Steps `name:"again" call:"resumeClaims" bound:"MaxAnswers" pace:"operators.Context.LogTime"`
 }
 
 // CapacityDay is the row of a location's day.
@@ -76,9 +78,9 @@ func locationOf(key string) (string, error) {
 	return "", operators.Rejectf(operators.CodeKeyInvalid, "no location and date: %q", key)
 }
 
-// resumeClaims answers the claims that an earlier call has left waiting.
-func (o *Capacity) resumeClaims(c operators.Context, _ string) error {
-	return o.runTxn(c, func(*txn) error { return nil })
+// resumeClaims answers the claims that an earlier call has left waiting. runTxn schedules any further step.
+func (o *Capacity) resumeClaims(c operators.Context, _ string) (operators.Progress, error) {
+	return operators.Done(), o.runTxn(c, func(*txn) error { return nil })
 }
 
 // txn is the working copy of one call; it implements [Resource].
@@ -103,8 +105,8 @@ func (o *Capacity) runTxn(c operators.Context, fn func(tx *txn) error) error {
 	if err := fn(tx); err != nil {
 		return err
 	}
-	if tx.row.Marks.Queued > 0 && o.book.ServeQueue(c, tx, tx.place(), MaxAnswers) == 0 {
-		o.resumeTimer.Set(c, "", c.LogTime())
+	if tx.row.Marks.Queued > 0 && o.book.ServeQueue(c, tx, tx.place(), o.resumeSteps.Limit(c)) == 0 {
+		o.resumeSteps.Start(c, "")
 	}
 	if m := tx.row.Marks; tx.row.Sent < 0 || m.Undecided < 0 || m.Reserved < m.Undecided || m.Queued < 0 {
 		panic("capacity: marks out of order")

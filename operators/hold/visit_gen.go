@@ -42,7 +42,7 @@ func (o *Capacity) Declare(d *operators.Declaration) {
 	o.book.Declare(d)
 	o.days = operators.Keeps[CapacityDay](d, "days", operators.Lifetime(CapacityDayKept))
 	o.documents = operators.Keeps[CapacityDocument](d, "documents", operators.Lifetime(CapacityDocumentsKept))
-	o.resumeTimer = operators.OnTimer(d, "again", operators.LogClock, o.resumeClaims)
+	o.resumeSteps = operators.OnSteps(d, "again", operators.Steps{Bound: MaxAnswers, Pace: operators.Context.LogTime}, o.resumeClaims)
 }
 
 // Declare implements [operators.Operator].

@@ -3,7 +3,6 @@ package identity
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -13,8 +12,7 @@ import (
 // employee's or erased. It leaves its partners, its match blocks and its home.
 func (tx *txn) excludeIdentifier(reason string) {
 	tx.status.Excluded = reason
-	tx.leaveOrders(reason)
-	tx.leavePartners(reason)
+	tx.o.leaveSteps.Continue(tx.c, tx.leaveOrdersAndPartners(reason))
 	if before, known := tx.o.descriptions.Get(tx.c, rowDescription); known {
 		tx.leaveBlocks(&before, nil, reason == Erased)
 		tx.o.descriptions.Delete(tx.c, rowDescription)
@@ -37,11 +35,9 @@ const partnersPerStep = 100
 
 // listPartners returns the partners of one step, from a key on, and whether more follow.
 func (tx *txn) listPartners(from string) (keys []string, more bool) {
-	if tx.c.Level() < feature.SteppedScans {
-		return tx.o.partners.Keys(tx.c, ""), false
-	}
+	limit := tx.o.unlinkSteps.Limit(tx.c)
 	tx.o.partners.ScanFrom(tx.c, "", from, func(other string, _ *Partner) bool {
-		more = len(keys) == partnersPerStep
+		more = len(keys) == limit
 		if !more {
 			keys = append(keys, other)
 		}
@@ -51,7 +47,7 @@ func (tx *txn) listPartners(from string) (keys []string, more bool) {
 }
 
 // leavePartners drops the links of a shared identifier or an employee's. Those of an erased one wait for eraseLinks.
-func (tx *txn) leavePartners(reason string) {
+func (tx *txn) leavePartners(reason string) (hasMore bool) {
 	switch reason {
 	case Shared:
 		tx.o.partners.DeletePrefix(tx.c, "")
@@ -60,10 +56,9 @@ func (tx *txn) leavePartners(reason string) {
 		for _, other := range tx.o.partners.DeleteKeys(tx.c, partners) {
 			tx.notifyUnlinked(other)
 		}
-		if more {
-			tx.o.leaveTimer.Set(tx.c, reason, operators.NextStep(tx.c))
-		}
+		return more
 	}
+	return false
 }
 
 // notifyUnlinked makes a partner drop its row for this identifier. A stale row would hide a
@@ -140,7 +135,7 @@ func (o *Operator) eraseIdentifier(c operators.Context, e *event.IdentifierErase
 		return nil
 	}
 	tx.status.Erased, tx.status.Returned = max(tx.status.Erased, e.Time), 0
-	o.eraseMarks(c)
+	o.marksSteps.Continue(c, o.eraseMarks(c))
 	switch tx.status.Excluded {
 	case "":
 		tx.status.Erasures++
@@ -165,12 +160,12 @@ func (tx *txn) eraseLinks() {
 		p.dropUpTo(tx.status.Erased)
 		tx.liftErasure(p.Met, p.isAuthenticated())
 	})
-	tx.unlinkPartners("")
+	tx.o.unlinkSteps.Continue(tx.c, tx.unlinkPartners(""))
 }
 
-// unlinkPartners takes a step of eraseLinks, and reports whether it was the last. Between steps the identifier counts
-// as still leaving its home: its messages wait, and a further erasure waits behind them and then begins anew.
-func (tx *txn) unlinkPartners(from string) (done bool) {
+// unlinkPartners takes a step of eraseLinks. Between steps the identifier counts as still leaving its home:
+// its messages wait, and a further erasure waits behind them and then begins anew.
+func (tx *txn) unlinkPartners(from string) operators.Progress {
 	partners, more := tx.listPartners(from)
 	if more {
 		tx.status.Home, tx.status.Following = tx.c.Key(), true
@@ -191,24 +186,19 @@ func (tx *txn) unlinkPartners(from string) (done bool) {
 			tx.o.partners.Delete(tx.c, other)
 		}
 	}
-	if more {
-		tx.o.unlinkTimer.Set(tx.c, from, operators.NextStep(tx.c))
-		MarkErasing(tx.c, true)
-	}
-	return !more
+	return operators.MoreIf(more, from)
 }
 
-func (o *Operator) continueUnlinking(c operators.Context, from string) error {
+func (o *Operator) continueUnlinking(c operators.Context, from string) (operators.Progress, error) {
 	tx := o.beginTxn(c)
-	done := tx.unlinkPartners(from)
-	if done {
+	progress := tx.unlinkPartners(from)
+	if !progress.HasMore {
 		if tx.status.Following { // or else the step has ended the wait itself, and may have founded a home
 			tx.status.Home, tx.status.Following = "", false
 		}
 		tx.sendWaiting()
-		MarkErasing(c, false)
 	}
-	return tx.finishCall()
+	return progress, tx.finishCall()
 }
 
 // notifyErased tells a partner up to when their links are void, and whether this identifier is readmitted.

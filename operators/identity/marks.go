@@ -35,26 +35,14 @@ func (o *Operator) leaveMark(c operators.Context, mark *event.MarkKept, isErased
 	out.Emit(c, mark.Key, &event.MarkLeft{Row: mark.Row, Erased: isErased})
 }
 
-// eraseMarks makes the listed marks forget their buyer. It reports whether that is done. Otherwise a timer
-// takes the next step.
-func (o *Operator) eraseMarks(c operators.Context) (done bool) {
-	rows := o.marks.FirstKeys(c, "", ordersPerStep)
-	for _, row := range rows {
+// eraseMarks makes one step of the listed marks forget their buyer.
+func (o *Operator) eraseMarks(c operators.Context) operators.Progress {
+	hasMore := o.marksSteps.Drain(c, operators.Drained{Table: o.marks.Spec, Visit: func(row string) {
 		o.leaveMark(c, o.marks.Stored(c, row), true)
-		o.marks.Delete(c, row)
-	}
-	if len(rows) < ordersPerStep {
-		return true
-	}
-	o.marksTimer.Set(c, "", operators.NextStep(c))
-	MarkErasing(c, true)
-	return false
+	}})
+	return operators.MoreIf(hasMore, "")
 }
 
-func (o *Operator) continueErasingMarks(c operators.Context, _ string) error {
-	done := o.eraseMarks(c)
-	if done {
-		MarkErasing(c, false)
-	}
-	return nil
+func (o *Operator) continueErasingMarks(c operators.Context, _ string) (operators.Progress, error) {
+	return o.eraseMarks(c), nil
 }

@@ -45,7 +45,7 @@ type Operator struct {
 	LeaveOrderMark   operators.Out[event.MarkLeft]   `name:"order_mark.left" since:"feature.ImportDetails"`
 	LeaveReceiptMark operators.Out[event.MarkLeft]   `name:"receipt_mark.left" since:"feature.ImportDetails"`
 	marks            operators.Table[event.MarkKept] `name:"marks" rows:"maxMarks" erase:"by_handler"`
-	marksTimer       operators.Timer                 `name:"marks" call:"continueErasingMarks"`
+	marksSteps       operators.Steps                 `name:"marks" call:"continueErasingMarks" bound:"ordersPerStep" erasing:"true"`
 
 	Requested operators.In[event.CustomerRequest] `name:"customer.requested" call:"routeRequest" since:"feature.Coupons"`
 	Requests  Requests                            `opts:"part"`
@@ -56,10 +56,13 @@ type Operator struct {
 	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"` // devices and cards of employees
 
 	followTimer operators.Timer `name:"follow" call:"followMove"`
-	reviewTimer operators.Timer `name:"review" call:"sendReviews"`       // id: when it is due
-	leaveTimer  operators.Timer `name:"leave" call:"continueLeaving"`    // id: why it is excluded
-	unlinkTimer operators.Timer `name:"unlink" call:"continueUnlinking"` // id: the partner with which eraseLinks goes on
-	drainTimer  operators.Timer `name:"drain" call:"continueDraining"`
+	reviewTimer operators.Timer `name:"review" call:"sendReviews"` // id: when it is due
+
+	// id: why it is excluded
+	leaveSteps operators.Steps `name:"leave" call:"continueLeaving" bound:"ordersPerStep" stepped_since:"feature.SteppedScans" erasing:"id == Erased"`
+	// id: the partner with which eraseLinks goes on
+	unlinkSteps operators.Steps `name:"unlink" call:"continueUnlinking" bound:"partnersPerStep" stepped_since:"feature.SteppedScans" erasing:"true"`
+	drainSteps  operators.Steps `name:"drain" call:"continueDraining" bound:"waitingPerStep" stepped_since:"feature.SteppedScans"`
 
 	status   operators.Table[Status]              `name:"place" rows:"1" opts:"inline" erase:"remains"`
 	partners operators.Table[Partner]             `name:"partners" rows:"MaxPartners" opts:"inline" erase:"by_handler"` // row: the other identifier's key

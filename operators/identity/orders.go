@@ -1,8 +1,6 @@
 package identity
 
 import (
-	"math"
-
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -57,41 +55,25 @@ func (tx *txn) makeRoomForOrder(order string) bool {
 	return true
 }
 
-// leaveOrders makes the listed orders forget their buyer. It reports whether that is done. Otherwise a timer
-// takes the next step.
-func (tx *txn) leaveOrders(reason string) (done bool) {
-	o, c, most := tx.o, tx.c, ordersPerStep
-	if c.Level() < feature.SteppedScans {
-		most = math.MaxInt
-	}
-	orders := o.orders.DeleteKeys(c, o.orders.FirstKeys(c, "", most))
-	for _, order := range orders {
-		o.ForgetBuyer.Emit(c, order, &event.BuyerForgotten{Erased: reason == Erased})
-	}
-	if len(orders) < most {
-		return true
-	}
-	o.leaveTimer.Set(c, reason, operators.NextStep(c))
-	if reason == Erased {
-		MarkErasing(c, true)
-	}
-	return false
+// leaveOrders makes one step of the listed orders forget their buyer.
+func (tx *txn) leaveOrders(reason string) (hasMore bool) {
+	return tx.o.leaveSteps.Drain(tx.c, operators.Drained{Table: tx.o.orders.Spec, Visit: func(order string) {
+		tx.o.ForgetBuyer.Emit(tx.c, order, &event.BuyerForgotten{Erased: reason == Erased})
+	}})
 }
 
-func (o *Operator) continueLeaving(c operators.Context, reason string) error {
+// leaveOrdersAndPartners takes a step of an exclusion.
+func (tx *txn) leaveOrdersAndPartners(reason string) operators.Progress {
+	hasOrders := tx.leaveOrders(reason)
+	if tx.status.Excluded == "" { // it may have new links by now
+		return operators.MoreIf(hasOrders, reason)
+	}
+	hasPartners := tx.leavePartners(reason)
+	return operators.MoreIf(hasOrders || hasPartners, reason)
+}
+
+func (o *Operator) continueLeaving(c operators.Context, reason string) (operators.Progress, error) {
 	tx := o.beginTxn(c)
-	done := tx.leaveOrders(reason)
-	if tx.status.Excluded != "" { // otherwise it may have new links by now
-		tx.leavePartners(reason)
-	}
-	if done && reason == Erased {
-		MarkErasing(c, false)
-	}
-	return tx.finishCall()
-}
-
-// MarkErasing says whether the erasure of a call's key has steps left. No files are swept until it has none.
-// Of two jobs at one key, the one that goes on says so again with its next step.
-func MarkErasing(c operators.Context, unfinished bool) {
-	operators.EngineOf(c).SetErasing(unfinished)
+	progress := tx.leaveOrdersAndPartners(reason)
+	return progress, tx.finishCall()
 }

@@ -2,10 +2,8 @@ package identity
 
 import (
 	"fmt"
-	"math"
 	"strconv"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -122,13 +120,9 @@ const waitingPerStep = 32
 
 // sendWaiting sends the queued messages, or their first step.
 func (tx *txn) sendWaiting() {
-	if tx.c.Level() < feature.SteppedScans {
-		tx.sendOldest(math.MaxInt)
-		return
-	}
-	tx.sendOldest(waitingPerStep)
+	tx.sendOldest(tx.o.drainSteps.Limit(tx.c))
 	if tx.status.Draining {
-		tx.o.drainTimer.Set(tx.c, "", operators.NextStep(tx.c))
+		tx.o.drainSteps.Start(tx.c, "")
 	}
 }
 
@@ -157,10 +151,10 @@ func (tx *txn) sendOldest(most int) {
 	tx.status.Draining = !tx.status.Following && left > 0
 }
 
-func (o *Operator) continueDraining(c operators.Context, _ string) error {
+func (o *Operator) continueDraining(c operators.Context, _ string) (operators.Progress, error) {
 	tx := o.beginTxn(c)
-	tx.sendWaiting()
-	return tx.finishCall()
+	tx.sendOldest(o.drainSteps.Limit(c))
+	return operators.MoreIf(tx.status.Draining, ""), tx.finishCall()
 }
 
 // routeMessage passes on a message whose sender does not know the home.

@@ -64,7 +64,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.MarkKept = operators.On(d, "mark.kept", o.listMark)
 	o.MarkKept.Since = feature.ImportDetails
 	o.marks = operators.Keeps[event.MarkKept](d, "marks", operators.MaxRows(maxMarks), operators.Erase("by_handler"))
-	o.marksTimer = operators.OnTimer(d, "marks", operators.LogClock, o.continueErasingMarks)
+	o.marksSteps = operators.OnSteps(d, "marks", operators.Steps{Bound: ordersPerStep, IsErasing: func(id string) bool { return true }}, o.continueErasingMarks)
 	o.Requested = operators.On(d, "customer.requested", o.routeRequest)
 	o.Requested.Since = feature.Coupons
 	o.Requests.Declare(d)
@@ -72,9 +72,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.StaffIndex = operators.Reads[reference.StaffRef](d, "owners")
 	o.followTimer = operators.OnTimer(d, "follow", operators.LogClock, o.followMove)
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.sendReviews)
-	o.leaveTimer = operators.OnTimer(d, "leave", operators.LogClock, o.continueLeaving)
-	o.unlinkTimer = operators.OnTimer(d, "unlink", operators.LogClock, o.continueUnlinking)
-	o.drainTimer = operators.OnTimer(d, "drain", operators.LogClock, o.continueDraining)
+	o.leaveSteps = operators.OnSteps(d, "leave", operators.Steps{Bound: ordersPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return id == Erased }}, o.continueLeaving)
+	o.unlinkSteps = operators.OnSteps(d, "unlink", operators.Steps{Bound: partnersPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueUnlinking)
+	o.drainSteps = operators.OnSteps(d, "drain", operators.Steps{Bound: waitingPerStep, Since: feature.SteppedScans}, o.continueDraining)
 	o.status = operators.Keeps[Status](d, "place", operators.Inline(), operators.MaxRows(1), operators.Erase("remains"))
 	o.partners = operators.Keeps[Partner](d, "partners", operators.Inline(), operators.MaxRows(MaxPartners), operators.Erase("by_handler"))
 	o.waiting = operators.Keeps[event.MemberUpdated](d, "waiting", operators.Inline(), operators.MaxRows(maxWaiting), operators.Erase("by_handler"))

@@ -27,7 +27,7 @@ type Campaigns struct {
 	Off     policy.OffReporter `opts:"part"`
 
 	versions  operators.Table[CampaignVersion] `name:"versions" rows:"1"`
-	walkTimer operators.Timer                  `name:"walk" call:"requestReviews"`
+	walkSteps operators.Steps                  `name:"walk" call:"requestReviews" bound:"walkProducts" pace:"paceWalk"`
 	endTimer  operators.Timer                  `name:"end" call:"withdrawCampaign"`
 }
 
@@ -77,7 +77,7 @@ func (o *Campaigns) updateCampaign(c operators.Context, e *event.Campaign) error
 	k.From = cmp.Or(k.From, min(c.EventTime(), c.LogTime()))
 	o.Campaigns.Publish(c, c.Key(), k)
 	o.endTimer.Set(c, "", k.Until)
-	return o.requestReviews(c, "")
+	return o.walkSteps.Fire(c, "")
 }
 
 // publishOwner says whose a campaign is, unless it can only be the retailer's. That lasts beyond its end, since clicks and costs come late.
@@ -93,17 +93,19 @@ func (o *Campaigns) publishOwner(c operators.Context, e *event.Campaign) {
 
 func (o *Campaigns) withdrawCampaign(c operators.Context, _ string) error {
 	o.Campaigns.Withdraw(c, c.Key())
-	o.walkTimer.Clear(c, "")
+	o.walkSteps.Clear(c, "")
 	o.endTimer.Clear(c, "")
 	return nil
 }
 
-func (o *Campaigns) requestReviews(c operators.Context, _ string) error {
+func paceWalk(c operators.Context) state.Time { return c.LogTime() + walkPause }
+
+func (o *Campaigns) requestReviews(c operators.Context, _ string) (operators.Progress, error) {
 	v, _ := o.versions.Get(c, "")
 	from, seen := v.Next, 0
 	v.Next = ""
 	c.ScanBroadcast(o.Products.Table, "", from, func(sku string, row state.Visitable) bool {
-		if seen++; seen > walkProducts {
+		if seen++; seen > o.walkSteps.Limit(c) {
 			v.Next = sku
 			return false
 		}
@@ -114,9 +116,8 @@ func (o *Campaigns) requestReviews(c operators.Context, _ string) error {
 	})
 	if v.Next != "" {
 		o.versions.Set(c, "", v)
-		o.walkTimer.Set(c, "", c.LogTime()+walkPause)
 	}
-	return nil
+	return operators.MoreIf(v.Next != "", ""), nil
 }
 
 func coversProduct(brands []string, p *event.Product) bool {

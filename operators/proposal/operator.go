@@ -53,7 +53,7 @@ type Operator struct {
 	// For an SKU with many places.
 	reviews   operators.Table[Review]    `name:"reviews" rows:"1"`
 	earmarked operators.Table[Earmarked] `name:"earmarked" rows:"maxPlaces"` // as places
-	stepTimer operators.Timer            `name:"review_step" call:"continueReview"`
+	steps     operators.Steps            `name:"review_step" call:"continueReview"`
 }
 
 // maxPlaces is as many as the stock of an SKU can have.

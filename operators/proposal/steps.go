@@ -113,14 +113,14 @@ func (s *step) resolveCampaign(hash uint64) (_ *event.Campaign, isRunning bool) 
 	return nil, hash == hashCampaign(nil)
 }
 
-// finish stores what the step has changed, and has the next one follow.
-func (s *step) finish() {
+// finish stores what the step has changed.
+func (s *step) finish() operators.Progress {
 	o, c, r := s.o, s.c, &s.review
 	s.storePlaces()
 	if s.isEnded {
 		o.reviews.Delete(c, "")
 		s.scheduleNext(r.Stocked)
-		return
+		return operators.Done()
 	}
 	r.Next, r.UsualDemands, r.Pooled, r.Sums = s.next, s.usualDemands, nil, nil
 	for _, p := range s.pooled {
@@ -132,7 +132,7 @@ func (s *step) finish() {
 	}
 	o.reviews.Put(c, "", r)
 	o.heads.Set(c, "", s.head)
-	o.stepTimer.Set(c, "", operators.NextStep(c))
+	return operators.More("")
 }
 
 // moveOn sets where the next step begins. If that is "", it begins another pass.
@@ -144,13 +144,13 @@ func (s *step) moveOn(from string, nextPass int64) {
 }
 
 // continueReview makes the next step.
-func (o *Operator) continueReview(c operators.Context, _ string) error {
+func (o *Operator) continueReview(c operators.Context, _ string) (operators.Progress, error) {
 	review, isRunning := o.reviews.Get(c, "")
 	if !isRunning {
-		return nil
+		return operators.Done(), nil
 	}
 	if review.Pass == passCount {
-		return o.askPositions(c, review.From)
+		return operators.Done(), o.askPositions(c, review.From) // countPositions continues with the response
 	}
 	s := o.beginStep(c, review)
 	switch review.Pass {
@@ -168,8 +168,7 @@ func (o *Operator) continueReview(c operators.Context, _ string) error {
 		s.review.From = o.Worklists.EndUnseen(c, review.Now, review.From, stepPlaces)
 		s.isEnded = s.review.From == ""
 	}
-	s.finish()
-	return nil
+	return s.finish(), nil
 }
 
 // countPositions makes a step of passCount, or begins a review with it.
@@ -196,7 +195,7 @@ func (o *Operator) countPositions(c operators.Context, e *event.PositionsReporte
 	if e.Next == "" {
 		s.endCount()
 	}
-	s.finish()
+	o.steps.Continue(c, s.finish())
 }
 
 // splitFewPlaces gives a row of its own to each place that has shared one.

@@ -25,7 +25,7 @@ func (o *Campaigns) Declare(d *operators.Declaration) {
 	o.Coupons.Declare(d)
 	o.Off.Declare(d)
 	o.versions = operators.Keeps[CampaignVersion](d, "versions", operators.MaxRows(1))
-	o.walkTimer = operators.OnTimer(d, "walk", operators.LogClock, o.requestReviews)
+	o.walkSteps = operators.OnSteps(d, "walk", operators.Steps{Bound: walkProducts, Pace: paceWalk}, o.requestReviews)
 	o.endTimer = operators.OnTimer(d, "end", operators.LogClock, o.withdrawCampaign)
 }
 
@@ -105,7 +105,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.startReview)
 	o.reviews = operators.Keeps[Review](d, "reviews", operators.MaxRows(1))
 	o.earmarked = operators.Keeps[Earmarked](d, "earmarked", operators.MaxRows(maxPlaces))
-	o.stepTimer = operators.OnTimer(d, "review_step", operators.LogClock, o.continueReview)
+	o.steps = operators.OnSteps(d, "review_step", operators.Steps{}, o.continueReview)
 }
 
 // Declare implements [operators.Operator].

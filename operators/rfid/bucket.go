@@ -23,14 +23,15 @@ type Bucket struct {
 
 	Readers operators.Broadcast[event.Reader] `name:"readers"`
 
-	present    operators.Table[page]         `name:"present" rows:"maxTracks"`              // row: see splitKey
-	total      operators.Table[tagCount]     `name:"total" rows:"1"`                        // of the tracks in present
-	vanished   operators.Table[track]        `name:"vanished" lifetime:"vanishedRetention"` // row: EPC
-	homes      operators.Table[event.Reader] `name:"homes" rows:"maxHomes"`                 // row: antennaID
-	counts     operators.Table[tagCount]     `name:"counts" rows:"maxTracks"`               // row: zone, pool, GTIN, SKU
-	rounds     operators.Table[readerRounds] `name:"rounds" rows:"maxHomes"`                // row: reader
-	sweep      operators.Table[sweepState]   `name:"sweep" rows:"1"`
-	sweepTimer operators.Timer               `name:"sweep" call:"sweepTags"`
+	present  operators.Table[page]         `name:"present" rows:"maxTracks"`              // row: see splitKey
+	total    operators.Table[tagCount]     `name:"total" rows:"1"`                        // of the tracks in present
+	vanished operators.Table[track]        `name:"vanished" lifetime:"vanishedRetention"` // row: EPC
+	homes    operators.Table[event.Reader] `name:"homes" rows:"maxHomes"`                 // row: antennaID
+	counts   operators.Table[tagCount]     `name:"counts" rows:"maxTracks"`               // row: zone, pool, GTIN, SKU
+	rounds   operators.Table[readerRounds] `name:"rounds" rows:"maxHomes"`                // row: reader
+	sweep    operators.Table[sweepState]   `name:"sweep" rows:"1"`
+
+	sweepSteps operators.Steps `name:"sweep" call:"sweepTags" bound:"stepVanished" pace:"findNextStep" stepped_since:"feature.SteppedScans" opts:"whole_in_replay"`
 }
 
 // track is a tag at one location.

@@ -95,18 +95,18 @@ func (o *Bucket) scheduleSweep(c operators.Context, e *RoundsReported, advanced 
 		s.Credit += readsPerRound
 		if s.Scheduled == 0 && freeSweepTags+s.Credit/readsPerSweptTag >= o.countPresent(c) {
 			s.Scheduled = now
-			o.sweepTimer.Set(c, "", now+sweepDelay)
+			o.sweepSteps.Set(c, "", now+sweepDelay)
 		}
 	}
 	o.sweep.Set(c, "", s)
 }
 
 // sweepTags removes the tags whose antenna has missed them for their whole window.
-func (o *Bucket) sweepTags(c operators.Context, _ string) error {
+func (o *Bucket) sweepTags(c operators.Context, _ string) (operators.Progress, error) {
 	s, _ := o.sweep.Get(c, "")
 	if due := min(s.Lagged+maxLag, s.Scheduled+maxSweepWait); due > c.LogTime() && s.Lagged <= c.LogTime() {
-		o.sweepTimer.Set(c, "", due)
-		return nil
+		o.sweepSteps.Set(c, "", due)
+		return operators.Done(), nil
 	}
 	t := o.beginTxn(c)
 	overdue, next := t.findOverdue(s.Next)
@@ -119,18 +119,17 @@ func (o *Bucket) sweepTags(c operators.Context, _ string) error {
 	t.commitChanges()
 	if s.Next = next; next == "" {
 		s.Credit, s.Scheduled = 0, 0
-	} else {
-		o.sweepTimer.Set(c, "", findNextStep(c))
 	}
 	o.sweep.Set(c, "", s)
-	return nil
+	return operators.MoreIf(next != "", ""), nil
 }
 
 // findOverdue checks one step's tags, from a row on. next is the row after them, or "".
 func (t *bucketTxn) findOverdue(from string) (overdue []string, next string) {
 	rounds, tags := map[uint64]latestRound{}, 0
+	limit := t.sweepSteps.Limit(t.c)
 	t.present.ScanFrom(t.c, "", from, func(row string, p *page) bool {
-		if tags >= sweepStep || len(overdue) >= stepVanished && takesSmallSteps(t.c) {
+		if tags >= sweepStep || len(overdue) >= limit {
 			next = row
 			return false
 		}

@@ -29,7 +29,8 @@ type Fitting struct {
 	assistances operators.Table[Assistance] `name:"helped" lifetime:"2*state.Hour" erase:"by_handler"`
 	waiting     operators.Table[Waiting]    `name:"waiting" rows:"maxWaiting"` // row: see waitingKey
 	tallies     operators.Table[Tally]      `name:"tallies" lifetime:"tryOnRetention"`
-	decideTimer operators.Timer             `name:"decide" call:"attributeTryOns"`
+
+	decideSteps operators.Steps `name:"decide" call:"attributeTryOns" bound:"stepTryOns" pace:"findNextStep" stepped_since:"feature.SteppedScans" opts:"whole_in_replay"`
 
 	_ operators.Watermark
 }
@@ -165,7 +166,7 @@ func waitingKey(f *event.Fact) string { return "\xff" + operators.RowNumber(uint
 
 func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) error {
 	if o.waiting.Count(c) == 0 { // resetting a running timer could postpone it for ever
-		o.decideTimer.Set(c, "", c.LogTime()+activity.SpanGrace)
+		o.decideSteps.Set(c, "", c.LogTime()+activity.SpanGrace)
 	}
 	row := e.Fact.ID
 	if c.Level() >= feature.FewTagRows && o.waiting.Stored(c, row) == nil {
@@ -176,8 +177,8 @@ func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) err
 }
 
 // attributeTryOns decides the try-ons whose wait is over.
-func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
-	rows, due := o.listReady(c)
+func (o *Fitting) attributeTryOns(c operators.Context, _ string) (operators.Progress, error) {
+	rows, hasMore, wait := o.listReady(c)
 	for _, row := range rows {
 		f := &o.waiting.Stored(c, row).Fact
 		o.waiting.Delete(c, row)
@@ -190,23 +191,22 @@ func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
 		}
 		o.tallies.Set(c, f.SKU, t)
 	}
-	if due != 0 {
-		o.decideTimer.Set(c, "", due)
+	if !hasMore && wait != 0 {
+		o.decideSteps.Set(c, "", c.LogTime()+wait)
 	}
-	return nil
+	return operators.MoreIf(hasMore, ""), nil
 }
 
-// listReady returns the rows of the try-ons whose wait is over, and when to look at the others, or 0 if there are none.
-func (o *Fitting) listReady(c operators.Context) (rows []string, due state.Time) {
-	var next state.Time // the shortest wait
+// listReady returns one step of the try-ons whose wait is over. next is the shortest wait of the others, or 0.
+func (o *Fitting) listReady(c operators.Context) (rows []string, hasMore bool, next state.Time) {
 	batch := decideBatch
-	if takesSmallSteps(c) {
+	if o.decideSteps.IsStepped(c) {
 		rowsEach := 1 + o.persons.Count(c) + 2*o.assistances.Count(c)
-		batch = min(stepTryOns, max(1, stepVisitorRows/rowsEach))
+		batch = min(o.decideSteps.Limit(c), max(1, stepVisitorRows/rowsEach))
 	}
 	o.waiting.Scan(c, "", func(row string, w *Waiting) bool {
 		if len(rows) == batch {
-			due = findNextStep(c)
+			hasMore = true
 			return false
 		}
 		// A replayed visit needs its own grace period after the try-on's.
@@ -219,10 +219,7 @@ func (o *Fitting) listReady(c operators.Context) (rows []string, due state.Time)
 		earliest := w.Fact.Time + 3*activity.SpanGrace
 		return next == 0 || row == w.Fact.ID || earliest < c.LogTime()+next
 	})
-	if due == 0 && next != 0 {
-		due = c.LogTime() + next
-	}
-	return rows, due
+	return rows, hasMore, next
 }
 
 // findCustomer returns who tried an item on, or nil. It prefers, in order: who was helped with

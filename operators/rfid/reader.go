@@ -29,14 +29,16 @@ type Reader struct {
 
 	locationsQuery operators.Query[operators.NoQuestion, ReaderLocations] `name:"locations" call:"queryLocations"`
 
-	clock        operators.Table[readerClock]          `name:"clock" lifetime:"readerRetention"`
-	antennas     operators.Table[antennaClock]         `name:"antennas" rows:"maxAntennas"`
-	sessions     operators.Table[event.ReaderAssigned] `name:"sessions" lifetime:"sessionRetention"`
-	parked       operators.Table[event.TagsRead]       `name:"parked" rows:"maxParkedRows" lifetime:"parkedRetention"`
-	parking      operators.Table[parking]              `name:"parking" lifetime:"readerRetention"`
-	missTimer    operators.Timer                       `name:"miss" call:"reportMiss"`
-	lookupTimer  operators.Timer                       `name:"lookup" call:"lookUpAntennas"`
-	releaseTimer operators.Timer                       `name:"release" call:"releaseStep"` // id: see releaseStep
+	clock       operators.Table[readerClock]          `name:"clock" lifetime:"readerRetention"`
+	antennas    operators.Table[antennaClock]         `name:"antennas" rows:"maxAntennas"`
+	sessions    operators.Table[event.ReaderAssigned] `name:"sessions" lifetime:"sessionRetention"`
+	parked      operators.Table[event.TagsRead]       `name:"parked" rows:"maxParkedRows" lifetime:"parkedRetention"`
+	parking     operators.Table[parking]              `name:"parking" lifetime:"readerRetention"`
+	missTimer   operators.Timer                       `name:"miss" call:"reportMiss"`
+	lookupTimer operators.Timer                       `name:"lookup" call:"lookUpAntennas"`
+
+	// id: see releaseStep
+	releaseSteps operators.Steps `name:"release" call:"releaseStep" bound:"stepParkedRows" stepped_since:"feature.SteppedScans" opts:"whole_in_replay"`
 }
 
 // parking is the state of a reader with reads that neither reference data nor a session explain.
@@ -203,22 +205,21 @@ func rejectAntenna(reader string, antenna int64) error {
 // releaseParked routes the parked reads again. Those that are still unexplained return.
 func (o *Reader) releaseParked(c operators.Context) {
 	p, _ := o.parking.Get(c, "")
-	o.releaseBefore(c, operators.RowNumber(p.Next))
+	o.releaseSteps.Continue(c, o.releaseBefore(c, operators.RowNumber(p.Next)))
 }
 
 // releaseStep goes on with a release. Its id is the first row that was parked since, so that reads which return are not
 // released for ever.
-func (o *Reader) releaseStep(c operators.Context, end string) error {
-	o.releaseBefore(c, end)
-	return nil
+func (o *Reader) releaseStep(c operators.Context, end string) (operators.Progress, error) {
+	return o.releaseBefore(c, end), nil
 }
 
-func (o *Reader) releaseBefore(c operators.Context, end string) {
+func (o *Reader) releaseBefore(c operators.Context, end string) operators.Progress {
 	p, _ := o.parking.Get(c, "")
-	isStepped, hasMore := takesSmallSteps(c), false
+	isStepped, hasMore := o.releaseSteps.IsStepped(c), false
 	var rows []string
 	o.parked.Scan(c, "", func(row string, parked *event.TagsRead) bool {
-		if isStepped && (row >= end || len(rows) == stepParkedRows) {
+		if isStepped && (row >= end || len(rows) == o.releaseSteps.Limit(c)) {
 			hasMore = row < end
 			return false
 		}
@@ -234,12 +235,8 @@ func (o *Reader) releaseBefore(c operators.Context, end string) {
 		o.Relay.Emit(c, c.Key(), &ReadsRelayed{Batch: batch})
 		return true
 	})
-	for _, row := range rows {
-		o.parked.Delete(c, row)
-	}
-	if hasMore {
-		o.releaseTimer.Set(c, end, operators.NextStep(c))
-	}
+	o.parked.DeleteKeys(c, rows)
+	return operators.MoreIf(hasMore, end)
 }
 
 // ReaderLocations says where a reader's reads count: at its antennas, and in its open count sessions.

@@ -27,7 +27,7 @@ func (o *Bucket) Declare(d *operators.Declaration) {
 	o.counts = operators.Keeps[tagCount](d, "counts", operators.MaxRows(maxTracks))
 	o.rounds = operators.Keeps[readerRounds](d, "rounds", operators.MaxRows(maxHomes))
 	o.sweep = operators.Keeps[sweepState](d, "sweep", operators.MaxRows(1))
-	o.sweepTimer = operators.OnTimer(d, "sweep", operators.LogClock, o.sweepTags)
+	o.sweepSteps = operators.OnSteps(d, "sweep", operators.Steps{Bound: stepVanished, Since: feature.SteppedScans, Pace: findNextStep, WholeInReplay: true}, o.sweepTags)
 }
 
 // Declare implements [operators.Operator].
@@ -51,7 +51,7 @@ func (o *Fitting) Declare(d *operators.Declaration) {
 	o.assistances = operators.Keeps[Assistance](d, "helped", operators.Lifetime(2*state.Hour), operators.Erase("by_handler"))
 	o.waiting = operators.Keeps[Waiting](d, "waiting", operators.MaxRows(maxWaiting))
 	o.tallies = operators.Keeps[Tally](d, "tallies", operators.Lifetime(tryOnRetention))
-	o.decideTimer = operators.OnTimer(d, "decide", operators.LogClock, o.attributeTryOns)
+	o.decideSteps = operators.OnSteps(d, "decide", operators.Steps{Bound: stepTryOns, Since: feature.SteppedScans, Pace: findNextStep, WholeInReplay: true}, o.attributeTryOns)
 	operators.ReadsWatermark(d)
 }
 
@@ -77,7 +77,7 @@ func (o *Reader) Declare(d *operators.Declaration) {
 	o.parking = operators.Keeps[parking](d, "parking", operators.Lifetime(readerRetention))
 	o.missTimer = operators.OnTimer(d, "miss", operators.LogClock, o.reportMiss)
 	o.lookupTimer = operators.OnTimer(d, "lookup", operators.LogClock, o.lookUpAntennas)
-	o.releaseTimer = operators.OnTimer(d, "release", operators.LogClock, o.releaseStep)
+	o.releaseSteps = operators.OnSteps(d, "release", operators.Steps{Bound: stepParkedRows, Since: feature.SteppedScans, WholeInReplay: true}, o.releaseStep)
 }
 
 // Declare implements [operators.Operator].

@@ -36,7 +36,7 @@ type Contacts struct {
 	contacts operators.Table[Contact] `name:"contacts" rows:"maxSources" lifetime:"caseMemory" opts:"inline" erase:"by_handler"` // row: see [contactRow]
 	dueTimer operators.Timer          `name:"due" call:"handleDeadline"`                                                         // id: the row
 
-	erasedTimer operators.Timer `name:"erased" call:"endErasedContact"` // id: the row
+	eraseSteps operators.Steps `name:"erased" call:"endErasedContact" stepped_since:"feature.SteppedScans"` // id: the row
 
 	caseQuery    operators.Query[operators.NoQuestion, CaseParties] `name:"case" call:"queryCase"`
 	contactQuery operators.Query[operators.NoQuestion, Namesakes]   `name:"contact" call:"queryContact"`
@@ -148,10 +148,10 @@ func (o *Contacts) recordAnswer(c operators.Context, e *event.CustomerRequest) e
 		return nil
 	}
 	if e.NoCustomer == event.NoCustomerErased && !l.Changed { // it had a customer, and this answer has overtaken their erasure
-		if c.Level() < feature.SteppedScans {
+		if !o.eraseSteps.IsStepped(c) {
 			tx.eraseContact()
 		} else { // its agent may get the same person's next contact, and so on through the whole queue
-			o.erasedTimer.Set(c, tx.row, operators.NextStep(c))
+			o.eraseSteps.Start(c, tx.row)
 		}
 		return nil
 	}
@@ -242,9 +242,9 @@ func (o *Contacts) handleDeadline(c operators.Context, row string) error {
 	return nil
 }
 
-func (o *Contacts) endErasedContact(c operators.Context, row string) error {
+func (o *Contacts) endErasedContact(c operators.Context, row string) (operators.Progress, error) {
 	o.beginTxn(c, row).eraseContact()
-	return nil
+	return operators.Done(), nil
 }
 
 func (o *Contacts) eraseContacts(c operators.Context, e *event.ContactErased) error {

@@ -188,9 +188,7 @@ func (tx *contactTxn) endContact(reason, because string) {
 		tx.LastHeard = max(tx.LastHeard, l.Heard)
 	}
 	tx.Live = nil
-	if tx.c.Level() >= feature.SteppedScans {
-		tx.o.erasedTimer.Clear(tx.c, tx.row)
-	}
+	tx.o.eraseSteps.Clear(tx.c, tx.row)
 }
 
 // eraseContact ends an erased customer's contact, and stores its case as one without a past.

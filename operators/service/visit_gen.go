@@ -39,7 +39,7 @@ func (o *Contacts) Declare(d *operators.Declaration) {
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.contacts = operators.Keeps[Contact](d, "contacts", operators.Inline(), operators.MaxRows(maxSources), operators.Lifetime(caseMemory), operators.Erase("by_handler"))
 	o.dueTimer = operators.OnTimer(d, "due", operators.LogClock, o.handleDeadline)
-	o.erasedTimer = operators.OnTimer(d, "erased", operators.LogClock, o.endErasedContact)
+	o.eraseSteps = operators.OnSteps(d, "erased", operators.Steps{Since: feature.SteppedScans}, o.endErasedContact)
 	o.caseQuery = operators.Answers(d, "case", o.queryCase)
 	o.contactQuery = operators.Answers(d, "contact", o.queryContact)
 }

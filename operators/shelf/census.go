@@ -13,8 +13,9 @@ type Census struct {
 	Request   operators.Out[event.IndexRequested] `name:"index.requested"` // key SKU
 	Products  operators.Broadcast[event.Product]  `name:"products"`
 
-	first     operators.Table[event.IndexRequested] `name:"first" rows:"1"`
-	stepTimer operators.Timer                       `name:"step" call:"askProducts"` // id: the next SKU
+	first operators.Table[event.IndexRequested] `name:"first" rows:"1"`
+
+	steps operators.Steps `name:"step" call:"askProducts" bound:"stepRows" pace:"paceSteps"` // id: the next SKU
 }
 
 // censusKey is the only key of [Census].
@@ -25,18 +26,18 @@ func (o *Census) beginCensus(c operators.Context, e *event.IndexRequested) error
 		return nil
 	}
 	o.first.Set(c, "", *e)
-	return o.askProducts(c, "")
+	return o.steps.Fire(c, "")
 }
 
-func (o *Census) askProducts(c operators.Context, from string) error {
-	asked := 0
+func (o *Census) askProducts(c operators.Context, from string) (operators.Progress, error) {
+	asked, next := 0, ""
 	c.ScanBroadcast(o.Products.Table, "", from, func(sku string, _ state.Visitable) bool {
-		if asked++; asked > stepRows {
-			o.stepTimer.Set(c, sku, c.LogTime()+stepPause)
+		if asked++; asked > o.steps.Limit(c) {
+			next = sku
 			return false
 		}
 		o.Request.Emit(c, sku, o.first.Stored(c, ""))
 		return true
 	})
-	return nil
+	return operators.MoreFrom(next), nil
 }

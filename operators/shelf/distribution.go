@@ -29,16 +29,16 @@ func (o *Operator) beginDistribution(c operators.Context, e *event.CountScope) e
 		return nil
 	}
 	o.distributions.Set(c, e.Session, Distribution{Scope: *e})
-	return o.distributeCount(c, e.Session)
+	return o.countSteps.Fire(c, e.Session)
 }
 
 // distributeCount tells one step of the location's items what the session saw of them.
-func (o *Operator) distributeCount(c operators.Context, session string) error {
+func (o *Operator) distributeCount(c operators.Context, session string) (operators.Progress, error) {
 	d, known := o.distributions.Get(c, session)
 	if !known {
-		return nil
+		return operators.Done(), nil
 	}
-	items, next := o.items.Page(c, "", d.Next, stepRows)
+	items, next := o.items.Page(c, "", d.Next, o.countSteps.Limit(c))
 	for _, item := range items {
 		count := o.sumTallies(c, &d.Scope, &item)
 		switch {
@@ -55,11 +55,10 @@ func (o *Operator) distributeCount(c operators.Context, session string) error {
 	d.Next = next
 	o.distributions.Set(c, session, d)
 	if next != "" {
-		o.stepTimer.Set(c, session, c.LogTime()+stepPause)
-		return nil
+		return operators.More(session), nil
 	}
 	o.Distributed.Emit(c, session, &event.CountDistributed{Items: d.Items})
-	return nil
+	return operators.Done(), nil
 }
 
 // isExpected reports whether a session might have had to see an item.

@@ -87,7 +87,7 @@ func (o *Operator) listUnknown(c operators.Context, gtin string, count *event.It
 		return
 	}
 	if o.unknown.Count(c) == 0 {
-		o.joinTimer.Set(c, "", c.LogTime()+joinPause)
+		o.joinSteps.Set(c, "", c.LogTime()+joinPause)
 	}
 	o.unknown.Set(c, gtin, Unknown{GTIN: gtin, Counts: u.Counts})
 	o.putItem(c, describeUnknown(gtin, zones))
@@ -103,16 +103,17 @@ func describeUnknown(gtin string, zones []event.ZoneTags) *event.ShelfItem {
 }
 
 // joinProducts looks up one step of unknown GTINs, and hurries on while products turn up.
-func (o *Operator) joinProducts(c operators.Context, from string) error {
-	rows, next := o.unknown.Page(c, "", from, stepRows)
-	pause := joinPause
+func (o *Operator) joinProducts(c operators.Context, from string) (operators.Progress, error) {
+	rows, next := o.unknown.Page(c, "", from, o.joinSteps.Limit(c))
+	hasJoined := false
 	for _, u := range rows {
 		if o.joinItem(c, "", u.GTIN) != "" {
-			pause = stepPause
+			hasJoined = true
 		}
 	}
-	if o.unknown.Count(c) > 0 {
-		o.joinTimer.Set(c, next, c.LogTime()+pause)
+	hasUnknown := o.unknown.Count(c) > 0
+	if hasUnknown && !hasJoined {
+		o.joinSteps.Set(c, next, c.LogTime()+joinPause)
 	}
-	return nil
+	return operators.MoreIf(hasUnknown && hasJoined, next), nil
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -41,8 +40,11 @@ type Session struct {
 	coverage operators.Table[Coverage]               `name:"coverage" lifetime:"tagsKept"` // one row
 
 	closeTimer operators.Timer `name:"close" call:"closeSession"` // ends the grace, or abandons the session
-	stepTimer  operators.Timer `name:"step" call:"sendTallies"`   // id: the next tally to send
-	zoneTimer  operators.Timer `name:"zones" call:"findZones"`    // id: the next reader
+
+	// id: the next tally to send
+	tallySteps operators.Steps `name:"step" call:"sendTallies" bound:"stepRows" pace:"paceSteps"`
+	// id: the next reader
+	zoneSteps operators.Steps `name:"zones" call:"findZones" bound:"stepReaders" stepped_since:"feature.SteppedScans"`
 }
 
 // Codes of rejected events.
@@ -254,7 +256,7 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 	}
 	s.Status = StatusComparing
 	o.count.Set(c, "", s)
-	return o.findZones(c, "")
+	return o.zoneSteps.Fire(c, "")
 }
 
 // Limit (stores): Antennas that one step reads to find the zones of a count's location.
@@ -262,10 +264,10 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 const stepReaders = 1024
 
 // findZones notes the zones of the session's location that name a pool, from a reader's row on. Then it begins to send the tallies.
-func (o *Session) findZones(c operators.Context, from string) error {
+func (o *Session) findZones(c operators.Context, from string) (operators.Progress, error) {
 	s, seen, next := o.loadCount(c), 0, ""
 	c.ScanBroadcast(o.Readers.Table, "", from, func(row string, value state.Visitable) bool {
-		if seen == stepReaders && c.Level() >= feature.SteppedScans {
+		if seen == o.zoneSteps.Limit(c) {
 			next = row
 			return false
 		}
@@ -276,17 +278,16 @@ func (o *Session) findZones(c operators.Context, from string) error {
 		return true
 	})
 	if next != "" {
-		o.zoneTimer.Set(c, next, operators.NextStep(c))
-		return nil
+		return operators.More(next), nil
 	}
-	return o.sendTallies(c, "")
+	return operators.Done(), o.tallySteps.Fire(c, "")
 }
 
 // sendTallies sends one step of tallies to the location, and the scope after the last.
-func (o *Session) sendTallies(c operators.Context, from string) error {
+func (o *Session) sendTallies(c operators.Context, from string) (operators.Progress, error) {
 	s := o.loadCount(c)
 	scope := &event.CountScope{Session: s.Session, Location: s.Location, Zones: s.Zones, Started: s.Started, Ended: s.Ended}
-	tallies, next := o.tallies.Page(c, "", from, stepRows)
+	tallies, next := o.tallies.Page(c, "", from, o.tallySteps.Limit(c))
 	for _, t := range tallies {
 		if t.Seen.Zone != "" && !scope.CoversZone(t.Seen.Zone) {
 			s.Outside += t.Seen.Tags
@@ -297,12 +298,11 @@ func (o *Session) sendTallies(c operators.Context, from string) error {
 	}
 	o.count.Set(c, "", s)
 	if next != "" {
-		o.stepTimer.Set(c, next, c.LogTime()+stepPause)
-		return nil
+		return operators.More(next), nil
 	}
 	scope.Pools = o.listCoveredPools(c, scope)
 	o.Closed.Emit(c, s.Location, scope)
-	return nil
+	return operators.Done(), nil
 }
 
 // findPool returns the pool that a zone names; for a tag without a zone, the one that all the

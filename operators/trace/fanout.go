@@ -15,7 +15,7 @@ type Fanout struct {
 	Moved operators.Out[Moved] `name:"object.moved"` // key: object
 
 	batches operators.Table[batch] `name:"batches" rows:"maxBatches"` // by consecutive numbers
-	timer   operators.Timer        `name:"batch" call:"sendBatches"`
+	steps   operators.Steps        `name:"batch" call:"sendBatches" bound:"stepObjects" pace:"paceBatches" stepped_since:"feature.SteppedScans" opts:"whole_in_replay"`
 }
 
 type batch struct {
@@ -41,12 +41,14 @@ const (
 	startSlots = 256
 )
 
-// findReach returns how many objects one message may move, and when the others follow. Nobody waits for a replay.
-func findReach(c operators.Context) (reach int, next state.Time) {
-	if c.Level() < feature.SteppedScans || operators.IsReplay(c) {
-		return maxReach, c.LogTime()
+// findReach returns how many objects one message may move.
+func (f *Fanout) findReach(c operators.Context) int { return min(f.steps.Limit(c), maxReach) }
+
+func paceBatches(c operators.Context) state.Time {
+	if c.Level() < feature.SteppedScans {
+		return c.LogTime()
 	}
-	return stepObjects, operators.NextStep(c)
+	return operators.NextStep(c)
 }
 
 func (f *Fanout) findFirst(c operators.Context) (first batch) {
@@ -64,16 +66,17 @@ func (f *Fanout) sendMove(c operators.Context, m Moved, objects []event.Object, 
 	}
 	waiting := f.batches.Count(c)
 	if waiting == 0 {
-		most, due := findReach(c)
-		if reach := min(int(m.Reach), most) / shares; len(objects) <= min(reach, maxEmits/shares) && len(m.Path) <= maxNesting {
+		reach := min(int(m.Reach), f.findReach(c)) / shares
+		if len(objects) <= min(reach, maxEmits/shares) && len(m.Path) <= maxNesting {
 			f.emitMoves(c, m, objects, reach)
 			return
 		}
+		due := f.steps.NextDue(c)
 		// A small reach was shared among many, such as a pallet's cases. Their steps would all be due in one entry.
 		if due > c.LogTime() && m.Reach < stepObjects/2 {
 			due += state.Time(state.ShardOf(c.Key(), startSlots)) * state.Millisecond
 		}
-		f.timer.Set(c, "", due)
+		f.steps.Set(c, "", due)
 	}
 	next := f.findFirst(c).Number + int64(waiting)
 	for some := range slices.Chunk(objects, batchObjects) {
@@ -90,10 +93,10 @@ func (f *Fanout) emitMoves(c operators.Context, m Moved, objects []event.Object,
 }
 
 // sendBatches sends the first batches that have one cause.
-func (f *Fanout) sendBatches(c operators.Context, _ string) error {
+func (f *Fanout) sendBatches(c operators.Context, _ string) (operators.Progress, error) {
 	cause := f.findFirst(c).Cause
 	operators.EngineOf(c).RestoreCause(cause)
-	reach, due := findReach(c)
+	reach := f.findReach(c)
 	count := min(f.batches.Count(c), min(reach, maxEmits)/batchObjects)
 	for range count {
 		b := f.findFirst(c)
@@ -103,8 +106,5 @@ func (f *Fanout) sendBatches(c operators.Context, _ string) error {
 		f.emitMoves(c, b.Moved, b.Objects, reach/count)
 		f.batches.Delete(c, operators.RowNumber(uint64(b.Number)))
 	}
-	if f.batches.Count(c) > 0 {
-		f.timer.Set(c, "", due)
-	}
-	return nil
+	return operators.MoreIf(f.batches.Count(c) > 0, ""), nil
 }

@@ -61,7 +61,7 @@ func (o *Event) Declare(d *operators.Declaration) {
 func (o *Fanout) Declare(d *operators.Declaration) {
 	o.Moved = operators.Emits[Moved](d, "object.moved")
 	o.batches = operators.Keeps[batch](d, "batches", operators.MaxRows(maxBatches))
-	o.timer = operators.OnTimer(d, "batch", operators.LogClock, o.sendBatches)
+	o.steps = operators.OnSteps(d, "batch", operators.Steps{Bound: stepObjects, Since: feature.SteppedScans, Pace: paceBatches, WholeInReplay: true}, o.sendBatches)
 }
 
 // Declare implements [operators.Operator].

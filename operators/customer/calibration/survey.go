@@ -2,7 +2,6 @@ package calibration
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -28,7 +27,7 @@ type Surveyor struct {
 	status     operators.Table[Status]   `name:"status" rows:"1"`
 	progress   operators.Table[Progress] `name:"progress" rows:"1" erase:"by_handler"` // names a home only until the next step
 	beginTimer operators.Timer           `name:"begin" call:"beginSurvey"`
-	stepTimer  operators.Timer           `name:"step" call:"continueShard"`
+	steps      operators.Steps           `name:"step" call:"continueShard" bound:"homesPerStep" pace:"paceSurvey"`
 
 	HomeStage string // the name of the stage of homes in the plan
 }
@@ -65,30 +64,24 @@ const (
 	enoughHomes = 200_000
 )
 
+func paceSurvey(c operators.Context) state.Time { return operators.NextStepAfter(c, stepPause) }
+
 func (o *Surveyor) beginShard(c operators.Context, e *Survey) error {
 	o.askHomes(c, Progress{Survey: *e})
+	o.steps.Start(c, "")
 	return nil
 }
 
 // askHomes makes one step. The homes are in the same shard, so their answers come before the next.
 func (o *Surveyor) askHomes(c operators.Context, p Progress) {
-	homes := operators.EngineOf(c).ListKeys(o.HomeStage, p.Next, homesPerStep+1)
-	p.Next = ""
-	if len(homes) > homesPerStep {
-		homes, p.Next = homes[:homesPerStep], homes[homesPerStep]
-	}
+	homes, next := o.steps.WalkKeys(c, o.HomeStage, p.Next)
+	p.Next = next
 	question := &Question{Surveyor: c.Key(), Until: p.Survey.Begun, Model: p.Survey.Model}
 	for _, home := range homes {
 		o.Ask.Emit(c, home, question)
 	}
 	p.Survey.Homes += int64(len(homes))
 	o.progress.Set(c, "", p)
-
-	due := operators.NextStep(c)
-	if due > c.LogTime() { // otherwise log time may leap, and a pause could last for hours
-		due = c.LogTime() + stepPause
-	}
-	o.stepTimer.Set(c, "", due)
 }
 
 func (o *Surveyor) addAnswer(c operators.Context, e *Tally) error {
@@ -101,19 +94,20 @@ func (o *Surveyor) addAnswer(c operators.Context, e *Tally) error {
 	return nil
 }
 
-func (o *Surveyor) continueShard(c operators.Context, _ string) error {
+func (o *Surveyor) continueShard(c operators.Context, _ string) (operators.Progress, error) {
 	p, _ := o.progress.Get(c, "")
 	if p.Next != "" {
 		o.askHomes(c, p)
-		return nil
+		return operators.More(""), nil
 	}
 	o.progress.Delete(c, "")
-	s, shards := &p.Survey, operators.EngineOf(c).CountShards()
+	s := &p.Survey
 	s.ShardsDone++
-	if s.ShardsDone == int64(shards) || s.Homes >= enoughHomes || sumBands(s.Tally.Bands).Cases >= enoughCases {
+	next := operators.FindNextShard(c, s.ShardsDone)
+	if next == "" || s.Homes >= enoughHomes || sumBands(s.Tally.Bands).Cases >= enoughCases {
 		o.End.Emit(c, Key, s)
-		return nil
+		return operators.Done(), nil
 	}
-	o.PassOn.Emit(c, livesegment.FindKeyInNextShard(c.Key(), shards), s)
-	return nil
+	o.PassOn.Emit(c, next, s)
+	return operators.Done(), nil
 }

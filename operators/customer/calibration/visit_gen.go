@@ -29,7 +29,7 @@ func (o *Surveyor) Declare(d *operators.Declaration) {
 	o.status = operators.Keeps[Status](d, "status", operators.MaxRows(1))
 	o.progress = operators.Keeps[Progress](d, "progress", operators.MaxRows(1), operators.Erase("by_handler"))
 	o.beginTimer = operators.OnTimer(d, "begin", operators.LogClock, o.beginSurvey)
-	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueShard)
+	o.steps = operators.OnSteps(d, "step", operators.Steps{Bound: homesPerStep, Pace: paceSurvey}, o.continueShard)
 }
 
 func (x *Model) Visit(v state.Visitor) {

@@ -1,8 +1,7 @@
 package livesegment
 
 import (
-	"strconv"
-
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -20,8 +19,8 @@ type Walker struct {
 
 	Policies operators.Broadcast[event.Policy] `name:"policies"`
 
-	progress  operators.Table[WalkProgress] `name:"progress" rows:"1" erase:"by_handler"` // names a home only until the next step
-	stepTimer operators.Timer               `name:"step" call:"visitHomes"`
+	progress operators.Table[WalkProgress] `name:"progress" rows:"1" erase:"by_handler"` // names a home only until the next step
+	steps    operators.Steps               `name:"step" call:"visitHomes" bound:"homesPerStep" pace:"paceWalk"`
 
 	HomeStage string // the name of the stage of homes in the plan
 }
@@ -35,45 +34,41 @@ type WalkProgress struct {
 // The pace of a walk leaves most of a group's time to decisions.
 const (
 	homesPerStep = 32
-	pausePerHome = state.Millisecond
+	stepPause    = homesPerStep * state.Millisecond
 )
+
+func paceWalk(c operators.Context) state.Time {
+	if c.Level() < feature.UnpausedWalks {
+		return paceLegacyWalk(c)
+	}
+	return operators.NextStepAfter(c, stepPause)
+}
 
 // beginShard replaces the walk for an earlier policy, if it has caught up with that.
 func (o *Walker) beginShard(c operators.Context, e *event.SegmentWalk) error {
 	o.progress.Set(c, "", WalkProgress{Walk: *e})
-	o.stepTimer.Set(c, "", c.LogTime()+homesPerStep*pausePerHome)
+	o.steps.Start(c, "")
 	return nil
 }
 
-func (o *Walker) visitHomes(c operators.Context, _ string) error {
+func (o *Walker) visitHomes(c operators.Context, _ string) (operators.Progress, error) {
 	p, _ := o.progress.Get(c, "")
 	if policy.Segments(c, o.Policies).Version < p.Walk.Policy { // it has not reached this group yet
-		o.stepTimer.Set(c, "", c.LogTime()+state.Second)
-		return nil
+		o.steps.Set(c, "", c.LogTime()+state.Second)
+		return operators.Done(), nil
 	}
-	lister := operators.EngineOf(c)
-	homes := lister.ListKeys(o.HomeStage, p.Next, homesPerStep+1)
-	for _, home := range homes[:min(len(homes), homesPerStep)] {
+	homes, next := o.steps.WalkKeys(c, o.HomeStage, p.Next)
+	for _, home := range homes {
 		o.Review.Emit(c, home, &p.Walk)
 	}
-	if len(homes) > homesPerStep {
-		o.progress.Set(c, "", WalkProgress{Walk: p.Walk, Next: homes[homesPerStep]})
-		o.stepTimer.Set(c, "", c.LogTime()+homesPerStep*pausePerHome)
-		return nil
+	if next != "" {
+		o.progress.Set(c, "", WalkProgress{Walk: p.Walk, Next: next})
+		return operators.More(""), nil
 	}
 	o.progress.Delete(c, "")
-	if done, shards := p.Walk.ShardsDone+1, lister.CountShards(); done < int64(shards) {
-		o.PassOn.Emit(c, FindKeyInNextShard(c.Key(), shards), &event.SegmentWalk{Policy: p.Walk.Policy, ShardsDone: done})
+	done := p.Walk.ShardsDone + 1
+	if key := operators.FindNextShard(c, done); key != "" {
+		o.PassOn.Emit(c, key, &event.SegmentWalk{Policy: p.Walk.Policy, ShardsDone: done})
 	}
-	return nil
-}
-
-// FindKeyInNextShard returns a key in the shard after that of another key. The first shard follows the last.
-func FindKeyInNextShard(key string, shards int) string {
-	next := (int(state.ShardOf(key, shards)) + 1) % shards
-	for n := 0; ; n++ {
-		if key = strconv.Itoa(n); int(state.ShardOf(key, shards)) == next {
-			return key
-		}
-	}
+	return operators.Done(), nil
 }
