@@ -3,6 +3,7 @@ package secretfile
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"strings"
 )
@@ -11,7 +12,7 @@ import (
 type AWSKeys struct{ AccessKeyID, SecretAccessKey, SessionToken string }
 
 // ReadAWSProfile reads the profile that AWS_PROFILE names, or "default", from a file in the format of
-// ~/.aws/credentials. If that profile has no access key, the keys before the first section apply, so a file needs no
+// ~/.aws/credentials. If that profile lacks a key, the keys before the first section complete it, so a file needs no
 // sections. Errors never quote the file's content.
 func ReadAWSProfile(path string) (AWSKeys, error) {
 	text, err := os.ReadFile(path)
@@ -20,8 +21,9 @@ func ReadAWSProfile(path string) (AWSKeys, error) {
 	}
 	sections, profile := parseSections(string(text)), cmp.Or(os.Getenv("AWS_PROFILE"), "default")
 	values := sections[profile]
-	if values["aws_access_key_id"] == "" {
-		values = sections[""]
+	if leading := sections[""]; leading != nil && (values["aws_access_key_id"] == "" || values["aws_secret_access_key"] == "") {
+		maps.Copy(leading, values)
+		values = leading
 	}
 	keys := AWSKeys{values["aws_access_key_id"], values["aws_secret_access_key"], values["aws_session_token"]}
 	if keys.AccessKeyID == "" || keys.SecretAccessKey == "" {

@@ -19,6 +19,9 @@ func TestCredentialsFiles(t *testing.T) {
 		"[ default ] # the shop\n" + keys + "secret":   "secret",
 		"\ufeff" + keys + "secret\r\n":                 "secret",
 		"\ufeff[other]\n" + keys + "secret":            "",
+
+		"aws_access_key_id = KEY\n[default]\naws_secret_access_key = secret": "secret",
+		"aws_secret_access_key = secret\n[default]\naws_access_key_id = KEY": "secret",
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
