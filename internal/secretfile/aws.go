@@ -27,7 +27,7 @@ func ReadAWSProfile(path string) (AWSKeys, error) {
 	}
 	keys := AWSKeys{values["aws_access_key_id"], values["aws_secret_access_key"], values["aws_session_token"]}
 	if keys.AccessKeyID == "" || keys.SecretAccessKey == "" {
-		return AWSKeys{}, fmt.Errorf("profile %s of %s lacks aws_access_key_id or aws_secret_access_key", profile, path)
+		return AWSKeys{}, fmt.Errorf("profile %s of %s: want aws_access_key_id and aws_secret_access_key", profile, path)
 	}
 	return keys, nil
 }
