@@ -43,10 +43,15 @@ const maxBundleDepth = 4
 // It rejects lines whose decimals differ from their product's: sender and catalogue disagree by a factor of 1000.
 // A line of an unknown product is trusted.
 func ResolveLines(c operators.Context, products operators.Broadcast[Product], lines []Line) ([]ResolvedLine, error) {
+	return ResolveLinesWith(func(sku string) *Product { return products.Get(c, sku) }, lines)
+}
+
+// ResolveLinesWith is [ResolveLines] outside an operator. findProduct returns nil for an unknown SKU.
+func ResolveLinesWith(findProduct func(sku string) *Product, lines []Line) ([]ResolvedLine, error) {
 	plain, last := true, int64(0)
 	for i := range lines {
 		l := &lines[i]
-		p := products.Get(c, l.SKU)
+		p := findProduct(l.SKU)
 		if p != nil && p.Decimals != l.Decimals && l.UnitPrice >= 0 {
 			return nil, rejectDecimals(l, p)
 		}
@@ -57,12 +62,12 @@ func ResolveLines(c operators.Context, products operators.Broadcast[Product], li
 	}
 	var resolved []ResolvedLine
 	for _, l := range lines {
-		p := products.Get(c, l.SKU)
+		p := findProduct(l.SKU)
 		if p == nil || len(p.Parts) == 0 || l.UnitPrice < 0 {
 			resolved = append(resolved, ResolvedLine{Line: l, WithoutStock: l.UnitPrice < 0 || p != nil && p.WithoutStock})
 			continue
 		}
-		parts, err := listParts(c, products, nil, &l, p, 1, 1)
+		parts, err := listParts(findProduct, nil, &l, p, 1, 1)
 		if err != nil {
 			return nil, err
 		}
@@ -96,9 +101,9 @@ type bundled struct {
 }
 
 // listParts appends the parts of so many of a bundle. A part that is a bundle is replaced by its own.
-func listParts(c operators.Context, products operators.Broadcast[Product], parts []bundled, l *Line, bundle *Product, each, depth int64) (_ []bundled, err error) {
+func listParts(findProduct func(string) *Product, parts []bundled, l *Line, bundle *Product, each, depth int64) (_ []bundled, err error) {
 	for _, part := range bundle.Parts {
-		switch p, units := products.Get(c, part.SKU), each*part.Quantity; {
+		switch p, units := findProduct(part.SKU), each*part.Quantity; {
 		case units > MaxQuantity || len(parts) >= MaxLines:
 			return nil, operators.Rejectf(CodeBundleInvalid, "line %d: bundle %s has too many parts", l.Line, l.SKU)
 		case p != nil && p.Decimals != 0:
@@ -108,7 +113,7 @@ func listParts(c operators.Context, products operators.Broadcast[Product], parts
 		case depth == maxBundleDepth:
 			return nil, operators.Rejectf(CodeBundleInvalid, "line %d: bundle %s contains itself, or bundles more than %d deep", l.Line, l.SKU, maxBundleDepth)
 		default:
-			if parts, err = listParts(c, products, parts, l, p, units, depth+1); err != nil {
+			if parts, err = listParts(findProduct, parts, l, p, units, depth+1); err != nil {
 				return nil, err
 			}
 		}

@@ -19,8 +19,6 @@ import (
 
 // importCatalog is the reference data as a dry run expects it: the cluster's, unless the files replace it.
 type importCatalog struct {
-	operators.Context // nil: [event.ResolveLines] calls only BroadcastRow
-
 	ctx       context.Context
 	run       *importRun
 	products  map[string]*catalogRecord[event.Product]
@@ -68,8 +66,7 @@ func findRecord[T any](c *importCatalog, list, name string, cache map[string]*ca
 	return record.value
 }
 
-// BroadcastRow returns a product, or nil.
-func (c *importCatalog) BroadcastRow(_ *state.Table, sku string) state.Visitable {
+func (c *importCatalog) findProduct(sku string) *event.Product {
 	p := findRecord(c, "products", sku, c.products, func(p *event.Product) string { return p.SKU })
 	if p != nil && !p.Deleted {
 		return p
@@ -87,7 +84,7 @@ func (c *importCatalog) findFirstPool(location string) string {
 
 // listHolds returns what an open order wants of each shelf, by line. A bundle is replaced by its parts.
 func (c *importCatalog) listHolds(e *event.OrderPlaced, open []importbody.ImportLine) ([]importbody.ImportShortage, error) {
-	resolved, err := event.ResolveLines(c, operators.Broadcast[event.Product]{ReadPort: new(operators.ReadPort)}, e.Lines)
+	resolved, err := event.ResolveLinesWith(c.findProduct, e.Lines)
 	if err != nil {
 		return nil, err
 	}
