@@ -116,8 +116,8 @@ func repeatItem(open, item, end string) filler {
 	}
 }
 
-// escaped is a text that grows sixfold when a response escapes it.
-func escaped(size int) string { return strings.Repeat("<", size) }
+// makeEscapedText returns a text that grows sixfold when a response escapes it.
+func makeEscapedText(size int) string { return strings.Repeat("<", size) }
 
 // fillers go into every hole. In most holes they also have the wrong type. All stay within the decoder's limit on
 // values. The long items also stay within those on batches and lists, which would hide the validation behind them.
@@ -126,9 +126,9 @@ var fillers = map[string]filler{
 	"dotted names":    repeatItem("{", `"k#.a[":1,`, "}"),
 	"numbers":         repeatItem("[", "-1.5,", "]"),
 	"empty objects":   repeatItem("[", "{}  ,", "]"),
-	"long items":      repeatItem("[", `{"k#":"`+escaped(1100)+`"},`, "]"),
-	"one huge name":   repeatItem(`{"`, escaped(64), `":1}`),
-	"one huge string": repeatItem(`"`, escaped(64), `"`),
+	"long items":      repeatItem("[", `{"k#":"`+makeEscapedText(1100)+`"},`, "]"),
+	"one huge name":   repeatItem(`{"`, makeEscapedText(64), `":1}`),
+	"one huge string": repeatItem(`"`, makeEscapedText(64), `"`),
 	"one huge number": repeatItem("", strings.Repeat("9", 64), ""),
 }
 
@@ -162,7 +162,7 @@ func multiply(template string, first, second filler) filler {
 
 var (
 	capsOnUnknownActions = multiply(`{"name":"actions","actions":{"rules":§,"caps":§}}`,
-		repeatItem("[", `{"rule":"r#","action":"#`+escaped(900)+`"},`, "]"),
+		repeatItem("[", `{"rule":"r#","action":"#`+makeEscapedText(900)+`"},`, "]"),
 		repeatItem("[", `{"cap":"c#","actions":`+repeatItem("[", `"x#",`, "]")(4000)+"},", "]"))
 	inheritedID = multiply(`{"input":"sales","mapping":{"id":§,"rules":§}}`,
 		repeatItem(`"`, "{$.a}", `"`), repeatItem("[", `{"continue":true},`, "]"))

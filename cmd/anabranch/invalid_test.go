@@ -151,12 +151,12 @@ func (e *probedEndpoint) checkBodies(templates []string) {
 			e.checkCost(kind, template, fillers[kind], limit)
 		}
 	}
-	e.checkCost("malformed JSON", hole, repeatItem("{", escaped(64), ""), limit)
+	e.checkCost("malformed JSON", hole, repeatItem("{", makeEscapedText(64), ""), limit)
 	for _, body := range multipliedBodies[name] {
 		e.checkCost("multiplied parts", hole, body, limit)
 	}
 	if name == "POST /v1/events" { // a reader's webhook may be larger
-		reads := repeatItem("[", `{"epc":"`+escaped(9000)+`"},`, "]")
+		reads := repeatItem("[", `{"epc":"`+makeEscapedText(9000)+`"},`, "]")
 		e.checkCost("invalid reads", `{"type":"tags.read","id":"a","reader":"r","reads":§}`, reads, wire.ReportFactor*limit)
 	}
 }

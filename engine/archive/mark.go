@@ -11,7 +11,7 @@ import (
 
 // A mark is a log's [head] in an object of its own, which is never overwritten. Its name is
 //
-//	archived/TIMELINE/GROUP/XXXXXXXXXX/XXX/XXX-STATE
+//	archived/TIMELINE/GROUP/nnnnnnnnnn/nnn/nnn-STATE
 //
 // The digits are the head's last index with all bits inverted. Stores list in ascending order only, so the furthest
 // mark comes first, and a late write can't hide it. Every round of a shipper lists marks, so the slashes keep the
