@@ -64,7 +64,9 @@ func MakeSeed(ctx context.Context, s SeedConfig) (out SeedInfo, err error) {
 			err = fmt.Errorf("group %d: make state of the new incarnation: %w", s.Core.Group, err)
 		}
 	}()
-	err = useCopy(context.Background(), s.OpenStore, s.From, func(store Store) error { return s.writeState(ctx, store, &out) })
+	err = UseSaved(s.Core, s.OpenStore, s.From, func(c *core.Core, store Store) error {
+		return s.writeState(ctx, c, store, &out)
+	})
 	if err != nil {
 		return out, err
 	}
@@ -77,19 +79,7 @@ func MakeSeed(ctx context.Context, s SeedConfig) (out SeedInfo, err error) {
 }
 
 // writeState brings the state to the start of the new incarnation and checkpoints it.
-func (s *SeedConfig) writeState(ctx context.Context, store Store, out *SeedInfo) (err error) {
-	defer func() {
-		if r := recover(); r != nil { // the store panics on a fault
-			err = panicToError(store.Applied(), r)
-		}
-	}()
-	c, err := core.New(s.Core, store)
-	if err != nil {
-		return err
-	}
-	if err := refuseUnknownRows(store, &s.Core, nil); err != nil {
-		return err
-	}
+func (s *SeedConfig) writeState(ctx context.Context, c *core.Core, store Store, out *SeedInfo) (err error) {
 	index, term := s.Index, s.Term
 	if s.Replay != nil {
 		if index, term, err = s.Replay(c, store.Applied()); err != nil {
