@@ -64,15 +64,13 @@ func lockDirectory(fs vfs.FS, dir string) (*pebble.Lock, error) {
 // removeUnfinished removes what a crash left: tables that were not ingested, and
 // a scrub's copy.
 func removeUnfinished(fs vfs.FS, dir string) error {
-	names, err := fs.List(dir)
+	names, err := listFiles(fs, dir, isUnfinishedTable)
 	if err != nil {
 		return err
 	}
 	errs := []error{fs.RemoveAll(fs.PathJoin(dir, scrubName))}
 	for _, name := range names {
-		if isUnfinishedTable(name) {
-			errs = append(errs, fs.Remove(fs.PathJoin(dir, name)))
-		}
+		errs = append(errs, fs.Remove(fs.PathJoin(dir, name)))
 	}
 	return errors.Join(errs...)
 }
