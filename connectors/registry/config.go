@@ -2,7 +2,6 @@ package registry
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +11,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"anabranch.dev/internal/reload"
 )
 
 // Config says how to reach a registry. Only URLs is required. The files are read for each
@@ -97,14 +98,11 @@ func (c Config) addLogin(r *http.Request) error {
 func (c Config) loadTLS() (*tls.Config, error) {
 	conf := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CAFile != "" {
-		pem, err := os.ReadFile(c.CAFile)
+		pool, err := reload.ReadAuthorities(c.CAFile)
 		if err != nil {
 			return nil, fmt.Errorf("schema_registry.tls.ca_file: %w", err)
 		}
-		conf.RootCAs = x509.NewCertPool()
-		if !conf.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("schema_registry.tls.ca_file %s: no certificate in it", c.CAFile)
-		}
+		conf.RootCAs = pool
 	}
 	if c.CertFile != "" {
 		cert, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"time"
 )
 
@@ -37,14 +38,30 @@ func OpenAuthorities(setting, file string, log *slog.Logger) (*Value[*x509.CertP
 		if isOpen && isCutOff(texts[0]) { // at the start, a part is better than nothing
 			return nil, fmt.Errorf("%s: %w", file, errCutOff)
 		}
-		pool := x509.NewCertPool()
-		hasCertificate := pool.AppendCertsFromPEM(texts[0])
-		if !hasCertificate {
-			return nil, fmt.Errorf("%s: no certificate in it", file)
+		pool, err := parseAuthorities(file, texts[0])
+		if err == nil {
+			isOpen = true
 		}
-		isOpen = true
-		return pool, nil
+		return pool, err
 	}, log)
+}
+
+// ReadAuthorities reads a bundle of certificates to trust once, and does not follow the file.
+func ReadAuthorities(file string) (*x509.CertPool, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return parseAuthorities(file, text)
+}
+
+func parseAuthorities(file string, text []byte) (*x509.CertPool, error) {
+	pool := x509.NewCertPool()
+	hasCertificate := pool.AppendCertsFromPEM(text)
+	if !hasCertificate {
+		return nil, fmt.Errorf("%s: no certificate in it", file)
+	}
+	return pool, nil
 }
 
 var errCutOff = errors.New("the last PEM block is cut off")

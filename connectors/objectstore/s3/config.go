@@ -2,7 +2,6 @@ package s3
 
 import (
 	"cmp"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -17,6 +16,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/encrypt"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
+	"anabranch.dev/internal/reload"
 	"anabranch.dev/internal/secretfile"
 )
 
@@ -137,22 +137,9 @@ func (c Config) openTransport() (*http.Transport, error) {
 	}
 	transport.MaxIdleConnsPerHost = 64 // a restore reads ahead in every group
 	if c.CAFile != "" {
-		transport.TLSClientConfig.RootCAs, err = readAuthorities(c.CAFile)
+		transport.TLSClientConfig.RootCAs, err = reload.ReadAuthorities(c.CAFile)
 	}
 	return transport, err
-}
-
-func readAuthorities(file string) (*x509.CertPool, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	hasCertificate := pool.AppendCertsFromPEM(text)
-	if !hasCertificate {
-		return nil, fmt.Errorf("%s: no certificate in it", file)
-	}
-	return pool, nil
 }
 
 func (c Config) openCredentials() (*credentials.Credentials, error) {

@@ -11,7 +11,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -27,6 +26,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/reload"
 )
 
 // Client sends requests to the first reachable of several nodes. It is not safe for
@@ -154,13 +154,9 @@ func (c *Client) initTransport() error {
 		return c.dial(ctx, network, address)
 	}
 	if c.caFile != "" {
-		pem, err := os.ReadFile(c.caFile)
+		pool, err := reload.ReadAuthorities(c.caFile)
 		if err != nil {
 			return fmt.Errorf("--ca-file: %w", err)
-		}
-		pool := x509.NewCertPool()
-		if !pool.AppendCertsFromPEM(pem) {
-			return fmt.Errorf("--ca-file %s: no certificate in it", c.caFile)
 		}
 		transport.TLSClientConfig = &tls.Config{RootCAs: pool}
 	}
