@@ -67,18 +67,14 @@ func (o *Interactions) forgetAbsentCases(c operators.Context, from string) opera
 	next := "" // both lists go on at the lower of their next rows
 	for _, list := range [...]operators.Table[CaseRef]{o.cases, o.orders} {
 		var covered []string
-		seen := 0
-		list.ScanFrom(c, "", from, func(row string, ref *CaseRef) bool {
-			if seen == o.absenceSteps.Limit(c)/2 {
-				next = min(cmp.Or(next, row), row)
-				return false
-			}
-			seen++
+		rest := operators.ScanPage(c, list, from, o.absenceSteps.Limit(c)/2, func(row string, ref *CaseRef) {
 			if absence.Covers(ref.Time) {
 				covered = append(covered, row)
 			}
-			return true
 		})
+		if rest != "" {
+			next = min(cmp.Or(next, rest), rest)
+		}
 		for _, row := range list.DeleteKeys(c, covered) {
 			o.Forget.Emit(c, row, erased)
 		}

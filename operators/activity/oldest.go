@@ -42,10 +42,7 @@ func findSpareCase(c operators.Context, list operators.Table[CaseRef], name stri
 	if receipts := list.FirstKeys(c, receiptPrefix, 1); len(receipts) > 0 {
 		return receipts[0]
 	}
-	list.ScanFrom(c, "", name, func(row string, _ *CaseRef) bool {
-		spare = row
-		return false
-	})
+	spare, _ = operators.Seek(c, list, "", name)
 	if spare == "" {
 		return list.FirstKeys(c, "", 1)[0]
 	}

@@ -160,10 +160,9 @@ func (tx *txn) takeStep() bool {
 
 func (tx *txn) firstQueued() (row string, first Queued) {
 	if tx.o.queue.Count(tx.c) > 0 {
-		tx.o.queue.Scan(tx.c, "", func(key string, q *Queued) bool {
-			row, first = key, *q
-			return false
-		})
+		if key, q := operators.Seek(tx.c, tx.o.queue, "", ""); q != nil {
+			return key, *q
+		}
 	}
 	return row, first
 }

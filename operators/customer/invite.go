@@ -50,10 +50,9 @@ func (iv *inviter) inviteGuest(host, guest string) {
 // inviteSelf makes this home partition itself again, in a call of its own.
 func (iv *inviter) inviteSelf() {
 	var m *event.MemberUpdated
-	iv.roster.members.Scan(iv.c, "", func(key string, _ *Member) bool {
+	if key, first := operators.Seek(iv.c, iv.roster.members, "", ""); first != nil {
 		m = iv.newInvitation(key, key, iv.c.Key())
-		return false
-	})
+	}
 	iv.forward.Emit(iv.c, iv.c.Key(), m)
 }
 

@@ -27,11 +27,10 @@ func (b *Book) dequeueClaim(c operators.Context, r Resource, claim *Claim, sums 
 
 // firstClaim returns the key of a place's first claim in an index, or "".
 func firstClaim(c operators.Context, index operators.Table[Pointer], at Place) (key string) {
-	index.Scan(c, at.Key(), func(_ string, p *Pointer) bool {
-		key = p.Claim
-		return false
-	})
-	return key
+	if _, p := operators.Seek(c, index, at.Key(), ""); p != nil {
+		return p.Claim
+	}
+	return ""
 }
 
 // ServeQueue answers the claims at the head of a place's queue: it grants those that fit and refuses

@@ -36,14 +36,10 @@ const partnersPerStep = 100
 // listPartners returns the partners of one step, from a key on, and whether more follow.
 func (tx *txn) listPartners(from string) (keys []string, more bool) {
 	limit := tx.o.unlinkSteps.Limit(tx.c)
-	tx.o.partners.ScanFrom(tx.c, "", from, func(other string, _ *Partner) bool {
-		more = len(keys) == limit
-		if !more {
-			keys = append(keys, other)
-		}
-		return !more
+	next := operators.ScanPage(tx.c, tx.o.partners, from, limit, func(other string, _ *Partner) {
+		keys = append(keys, other)
 	})
-	return keys, more
+	return keys, next != ""
 }
 
 // leavePartners drops the links of a shared identifier or an employee's. Those of an erased one wait for eraseLinks.

@@ -46,10 +46,9 @@ func (tx *txn) makeRoomForOrder(order string) bool {
 		return false
 	}
 	spare := o.orders.FirstKeys(c, "", 1)[0]
-	o.orders.ScanFrom(c, "", order, func(row string, _ *OrderRef) bool {
+	if row, following := operators.Seek(c, o.orders, "", order); following != nil {
 		spare = row
-		return false
-	})
+	}
 	o.orders.Delete(c, spare)
 	o.ForgetBuyer.Emit(c, spare, &event.BuyerForgotten{})
 	return true

@@ -102,17 +102,11 @@ func paceWalk(c operators.Context) state.Time { return c.LogTime() + walkPause }
 
 func (o *Campaigns) requestReviews(c operators.Context, _ string) (operators.Progress, error) {
 	v, _ := o.versions.Get(c, "")
-	from, seen := v.Next, 0
-	v.Next = ""
-	c.ScanBroadcast(o.Products.Table, "", from, func(sku string, row state.Visitable) bool {
-		if seen++; seen > o.walkSteps.Limit(c) {
-			v.Next = sku
-			return false
-		}
-		if coversProduct(v.Brands, row.(*event.Product)) {
+	brands := v.Brands
+	v.Next = operators.ScanBroadcastPage(c, o.Products, v.Next, o.walkSteps.Limit(c), func(sku string, p *event.Product) {
+		if coversProduct(brands, p) {
 			o.Review.Emit(c, sku, &event.ReviewRequested{Urgent: true})
 		}
-		return true
 	})
 	if v.Next != "" {
 		o.versions.Set(c, "", v)

@@ -151,9 +151,5 @@ func (x *GateIndex) HasGate(r operators.Reader, location, role string) bool {
 
 // IsDescribed is HasGate by reference data alone.
 func (x *GateIndex) IsDescribed(r operators.Reader, location, role string) (found bool) {
-	x.Described.Scan(r, operators.RowKey(location, role), func(string, *Gate) bool {
-		found = true
-		return false
-	})
-	return found
+	return x.Described.Seek(r, operators.RowKey(location, role), "") != nil
 }

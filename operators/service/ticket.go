@@ -11,11 +11,10 @@ import (
 
 // findFirst returns where the first row of an index under a skill leads, or "". It begins at the row key from.
 func findFirst(r operators.Reader, index operators.Table[Link], skill, from string) (row string) {
-	index.ScanFrom(r, operators.RowKey(skill), from, func(_ string, l *Link) bool {
-		row = l.Row
-		return false
-	})
-	return row
+	if _, l := operators.Seek(r, index, operators.RowKey(skill), from); l != nil {
+		return l.Row
+	}
+	return ""
 }
 
 func turnRow(name string, turn int64) string {

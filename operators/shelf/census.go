@@ -3,7 +3,6 @@ package shelf
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/state"
 )
 
 // Census asks every product's SKU to enter itself in its locations' indexes, once in a cluster's
@@ -30,14 +29,8 @@ func (o *Census) beginCensus(c operators.Context, e *event.IndexRequested) error
 }
 
 func (o *Census) askProducts(c operators.Context, from string) (operators.Progress, error) {
-	asked, next := 0, ""
-	c.ScanBroadcast(o.Products.Table, "", from, func(sku string, _ state.Visitable) bool {
-		if asked++; asked > o.steps.Limit(c) {
-			next = sku
-			return false
-		}
+	next := operators.ScanBroadcastPage(c, o.Products, from, o.steps.Limit(c), func(sku string, _ *event.Product) {
 		o.Request.Emit(c, sku, o.first.Stored(c, ""))
-		return true
 	})
 	return operators.MoreFrom(next), nil
 }

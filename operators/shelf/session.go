@@ -265,17 +265,11 @@ const stepReaders = 1024
 
 // findZones notes the zones of the session's location that name a pool, from a reader's row on. Then it begins to send the tallies.
 func (o *Session) findZones(c operators.Context, from string) (operators.Progress, error) {
-	s, seen, next := o.loadCount(c), 0, ""
-	c.ScanBroadcast(o.Readers.Table, "", from, func(row string, value state.Visitable) bool {
-		if seen == o.zoneSteps.Limit(c) {
-			next = row
-			return false
-		}
-		seen++
-		if r := value.(*event.Reader); r.Location == s.Location && r.Role == event.RoleShelf && r.Zone != "" && r.Pool != "" {
+	s := o.loadCount(c)
+	next := operators.ScanBroadcastPage(c, o.Readers, from, o.zoneSteps.Limit(c), func(_ string, r *event.Reader) {
+		if r.Location == s.Location && r.Role == event.RoleShelf && r.Zone != "" && r.Pool != "" {
 			o.zones.Set(c, r.Zone, event.ZoneTags{Zone: r.Zone, Pool: r.Pool})
 		}
-		return true
 	})
 	if next != "" {
 		return operators.More(next), nil

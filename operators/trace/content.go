@@ -98,11 +98,10 @@ func (o *Object) findFirstLink(c operators.Context, at state.Time) (row string) 
 	if c.Level() < feature.SteppedScans || at <= 0 {
 		return ""
 	}
-	o.emptied.ScanFrom(c, "", operators.RowNumber(^uint64(at)), func(_ string, m *mark) bool {
-		row = operators.RowNumber(uint64(m.Since + 1))
-		return false
-	})
-	return row
+	if _, m := operators.Seek(c, o.emptied, "", operators.RowNumber(^uint64(at))); m != nil {
+		return operators.RowNumber(uint64(m.Since + 1))
+	}
+	return ""
 }
 
 // listContent returns what the container directly held at a time, sorted by key. A quantity is
@@ -148,11 +147,8 @@ func (o *Object) applyLinks(c operators.Context, from string, until state.Time) 
 
 // wasPacked reports whether anything is known of the content at a time, if only that it is gone.
 func (o *Object) wasPacked(c operators.Context, at state.Time) (packed bool) {
-	o.links.Scan(c, "", func(_ string, l *link) bool {
-		packed = l.Time <= at
-		return false
-	})
-	return packed
+	_, first := operators.Seek(c, o.links, "", "")
+	return first != nil && first.Time <= at
 }
 
 func (l *link) applyTo(inside map[string]event.Object, level uint8) {

@@ -52,11 +52,10 @@ func paceBatches(c operators.Context) state.Time {
 }
 
 func (f *Fanout) findFirst(c operators.Context) (first batch) {
-	f.batches.Scan(c, "", func(_ string, b *batch) bool {
-		first = *b
-		return false
-	})
-	return first
+	if _, b := operators.Seek(c, f.batches, "", ""); b != nil {
+		return *b
+	}
+	return batch{}
 }
 
 // sendMove uses one of several equal shares of the call's bounds.

@@ -24,12 +24,9 @@ func (w waitingRows[E]) holdEvent(c operators.Context, due operators.Timer, e *E
 
 // takeEvent also reports whether no further row has the event's time.
 func (w waitingRows[E]) takeEvent(c operators.Context, row string) (e *E, at state.Time, last bool) {
-	held, last := w.table.Stored(c, row), true
+	held := w.table.Stored(c, row)
 	w.table.Delete(c, row)
 	w.arrivals.releaseEvent(c)
-	w.table.ScanFrom(c, formatKey(held.time), row, func(string, *timed[E]) bool {
-		last = false
-		return false
-	})
-	return &held.event, held.time, last
+	_, following := operators.Seek(c, w.table, formatKey(held.time), row)
+	return &held.event, held.time, following == nil
 }

@@ -28,11 +28,7 @@ const (
 // and returns the position after so many of them, or "" at the end.
 func (k *Keeper) ReviewAll(from string, brands int) (next string) {
 	for range brands {
-		var first *Record
-		k.records.ScanFrom(k.Home.Context(), "", from, func(_ string, x *Record) bool {
-			first = x
-			return false
-		})
+		_, first := operators.Seek(k.Home.Context(), k.records, "", from)
 		if first == nil {
 			return ""
 		}
