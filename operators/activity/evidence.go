@@ -29,7 +29,7 @@ func EvidenceKey(ids []event.Identifier) string {
 
 // recordEvidence starts or extends a visit from activity in a store.
 func (o *Visits) recordEvidence(c operators.Context, e *event.ActivityRecorded) error {
-	tx, place := &txn{o: o, c: c, id: identifierOf(c.Key())}, e.Fact.Location
+	tx, place := &txn{o: o, c: c, id: event.IdentifierOf(c.Key())}, e.Fact.Location
 	if place == "" || tx.isErased() && !tx.optsIn(e) || tx.isStaff() {
 		return nil
 	}

@@ -225,7 +225,7 @@ func (o *Interactions) emitSessions(c operators.Context, channel string, row *Se
 		if s.Until > row.Last.Until {
 			row.Last = s
 		}
-		o.Activity.Emit(c, c.Key(), &event.ActivityRecorded{Identifiers: []event.Identifier{identifierOf(c.Key())}, Fact: event.Fact{
+		o.Activity.Emit(c, c.Key(), &event.ActivityRecorded{Identifiers: []event.Identifier{event.IdentifierOf(c.Key())}, Fact: event.Fact{
 			Kind: event.FactSessionEnded, Time: s.From, Until: s.Until, Quantity: s.Count, Channel: channel,
 			Source: "trail", ID: channel + "@" + s.From.String()}})
 	}

@@ -32,7 +32,7 @@ func (o *Interactions) makeRoomForCase(c operators.Context, list operators.Table
 	}
 	spare := findSpareCase(c, list, name)
 	list.Delete(c, spare)
-	o.CaseOpen.Emit(c, spare, &event.ActivityRecorded{Identifiers: []event.Identifier{identifierOf(c.Key())}, Fact: event.Fact{Kind: kindCaseDropped}})
+	o.CaseOpen.Emit(c, spare, &event.ActivityRecorded{Identifiers: []event.Identifier{event.IdentifierOf(c.Key())}, Fact: event.Fact{Kind: kindCaseDropped}})
 	return true
 }
 

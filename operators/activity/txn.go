@@ -3,7 +3,6 @@ package activity
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -17,11 +16,6 @@ type txn struct {
 	o  *Visits
 	c  operators.Context
 	id event.Identifier
-}
-
-func identifierOf(key string) event.Identifier {
-	kind, value, _ := strings.Cut(key, ":")
-	return event.Identifier{Type: kind, Value: value}
 }
 
 func (tx *txn) isStaff() bool { return reference.IsStaff(tx.c, tx.o.StaffIndex, tx.c.Key()) }

@@ -104,7 +104,7 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 
 // closeIdleVisits ends the tracks and the evidence that nothing can extend any more.
 func (o *Visits) closeIdleVisits(c operators.Context, _ string) error {
-	tx := &txn{o: o, c: c, id: identifierOf(c.Key())}
+	tx := &txn{o: o, c: c, id: event.IdentifierOf(c.Key())}
 	next := state.Time(0)
 	for _, row := range o.tracks.Keys(c, "") {
 		t, _ := o.tracks.Get(c, row)

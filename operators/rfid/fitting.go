@@ -261,9 +261,7 @@ func (o *Fitting) findVisitors(c operators.Context, f *event.Fact) (inside, mayb
 		}
 		return true
 	})
-	for _, row := range left {
-		o.persons.Delete(c, row)
-	}
+	o.persons.DeleteKeys(c, left)
 	return inside, maybe
 }
 
