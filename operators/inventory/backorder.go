@@ -108,5 +108,6 @@ func (o *Operator) retryOffer(c operators.Context, id string) error {
 }
 
 func (o *Operator) continueLineReview(c operators.Context, id string) (operators.Progress, error) {
-	return o.resumeWaking(c).ContinueLineReview(c, id), nil
+	o.resumeWaking(c).ContinueLineReview(c, id) // which schedules its next step
+	return operators.Done(), nil
 }

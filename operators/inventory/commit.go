@@ -280,7 +280,7 @@ func (tx *txn) requestReview() {
 // catchUp continues work that one call could not finish.
 func (o *Operator) catchUp(c operators.Context, id string) (operators.Progress, error) {
 	if id == "" {
-		return operators.Done(), o.beginRefresh(c)
+		return operators.Done(), o.refreshLevels(c, "")
 	}
 	var row *Shelf
 	o.shelves.Scan(c, id, func(key string, s *Shelf) bool {
@@ -313,7 +313,7 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 		}
 	}
 	o.resumeSteps.Set(c, "", c.LogTime()+state.Minute)
-	return o.beginRefresh(c)
+	return o.refreshLevels(c, "")
 }
 
 // maxRefreshed bounds the levels that one call refreshes.
@@ -322,15 +322,13 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 // Beyond (steps): A timer publishes the others.
 const maxRefreshed = 256
 
-func (o *Operator) beginRefresh(c operators.Context) error {
-	first, err := o.refreshLevels(c, "")
-	o.refreshSteps.Continue(c, first)
-	return err
+func (o *Operator) continueRefresh(c operators.Context, from string) (operators.Progress, error) {
+	return operators.Done(), o.refreshLevels(c, from) // which schedules its next step
 }
 
 // refreshLevels commits the shelves whose ATP or safety stock a new policy or product has changed. It
 // goes through many shelves in steps, from a row key on.
-func (o *Operator) refreshLevels(c operators.Context, from string) (operators.Progress, error) {
+func (o *Operator) refreshLevels(c operators.Context, from string) error {
 	tx := o.beginTxn(c)
 	if tx.indexer.readIndexState() != indexNeedless {
 		return tx.refreshSomeLevels(from)
@@ -347,10 +345,10 @@ func (o *Operator) refreshLevels(c operators.Context, from string) (operators.Pr
 	if len(stale) > maxRefreshed {
 		o.resumeSteps.Start(c, "")
 	}
-	return operators.Done(), tx.commit()
+	return tx.commit()
 }
 
-func (tx *txn) refreshSomeLevels(from string) (operators.Progress, error) {
+func (tx *txn) refreshSomeLevels(from string) error {
 	var stale []hold.Place
 	shelves, next := tx.listStep(from)
 	for _, row := range shelves {
@@ -358,8 +356,10 @@ func (tx *txn) refreshSomeLevels(from string) (operators.Progress, error) {
 			stale = append(stale, row.place())
 		}
 	}
+	// The order in which timers are set is stored, so this must precede the commit.
+	tx.o.refreshSteps.Continue(tx.c, operators.MoreFrom(next))
 	for _, at := range stale {
 		tx.loadShelf(at)
 	}
-	return operators.MoreFrom(next), tx.commit()
+	return tx.commit()
 }

@@ -119,7 +119,7 @@ type Operator struct {
 	AskNumbers   operators.Out[placeset.NumbersRequested] `name:"numbers.asked" since:"feature.PlaceSearch"`
 	index        stockIndex                               `opts:"part"`
 	indexSteps   operators.Steps                          `name:"stock_index" call:"maintainIndex"`
-	refreshSteps operators.Steps                          `name:"refresh" call:"refreshLevels"` // id: the next shelf
+	refreshSteps operators.Steps                          `name:"refresh" call:"continueRefresh"` // id: the next shelf
 
 	BidPricesPage operators.Query[BidPricesQuestion, BidPricesAnswer] `name:"bids_page" call:"answerBidPricesPage"`
 

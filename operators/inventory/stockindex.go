@@ -154,12 +154,12 @@ func (o *Operator) maintainIndex(c operators.Context, id string) (operators.Prog
 	case status == indexMissing:
 		tx.indexer.beginIndex()
 	case status == indexBuilding:
-		return tx.indexer.buildIndexStep(), nil
+		tx.indexer.buildIndexStep() // which schedules its next step
 	}
 	return operators.Done(), nil
 }
 
-func (ix *indexer) buildIndexStep() operators.Progress {
+func (ix *indexer) buildIndexStep() {
 	head, _ := ix.o.index.head.Get(ix.c, "")
 	var shelves []*Shelf
 	if !head.HasShelves {
@@ -172,12 +172,13 @@ func (ix *indexer) buildIndexStep() operators.Progress {
 		head.HasArrivals = head.HasArrivals || head.IsBuilt
 	}
 	ix.o.index.head.Set(ix.c, "", head)
+	// The order in which timers are set is stored, so this must precede the writes.
+	ix.o.indexSteps.Continue(ix.c, operators.MoreIf(!head.IsBuilt, timerBuild))
 	w := ix.beginIndexWrite()
 	for pools := range splitByLocation(shelves) {
 		w.setEntry(pools[0].Location, ix.o.index.Numbers.Get(ix.c, pools[0].Location), ix.sumEntry(pools))
 	}
 	w.finish()
-	return operators.MoreIf(!head.IsBuilt, timerBuild)
 }
 
 // listStep returns the shelves of whole locations from a row key on, and where the next step begins. That is "" after the last.

@@ -120,7 +120,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.History = operators.Answers(d, "history", o.answerHistory)
 	o.index.Declare(d)
 	o.indexSteps = operators.OnSteps(d, "stock_index", operators.Steps{}, o.maintainIndex)
-	o.refreshSteps = operators.OnSteps(d, "refresh", operators.Steps{}, o.refreshLevels)
+	o.refreshSteps = operators.OnSteps(d, "refresh", operators.Steps{}, o.continueRefresh)
 	o.BidPricesPage = operators.Answers(d, "bids_page", o.answerBidPricesPage)
 	o.transferQuery = operators.Answers(d, "transfer", o.answerTransfer)
 	o.stocktakings = operators.Keeps[Stocktaking](d, "stocktaking", operators.MaxRows(1))

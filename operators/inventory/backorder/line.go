@@ -89,7 +89,7 @@ func (w *Waker) queueWithTerms(key string, e *event.BackorderRequested) {
 	w.findTurns(b.queueName()).Set(w.c, b.turnKey(), Turn{Backorder: key})
 	w.scheduleReview(w.c.LogTime() + state.Day)
 	if !isEmptyHanded || seenSupplies != w.q.Supplies {
-		w.LineSteps.Continue(w.c, w.reviewLine(key, b))
+		w.reviewLine(key, b)
 	}
 }
 

@@ -68,7 +68,7 @@ func (w *Waker) continueReview() {
 }
 
 // reviewLine has the shelves offered to a line that it could take from. It goes through many in steps.
-func (w *Waker) reviewLine(key string, b Line) operators.Progress {
+func (w *Waker) reviewLine(key string, b Line) {
 	var shelves []event.Available
 	next, t := "", cmp.Or(b.Terms, &event.BackorderTerms{})
 	if t.NamedStore() != "" || w.Stock.SumGroup(t.LocationGroup) > 0 {
@@ -87,19 +87,19 @@ func (w *Waker) reviewLine(key string, b Line) operators.Progress {
 			w.scheduleOffer(f)
 		}
 	}
+	// The order in which timers are set is stored, so this must precede [Waker.finish].
+	w.LineSteps.Continue(w.c, operators.MoreIf(next != "", key))
 	if next != b.NextShelf {
 		b.NextShelf = next
 		w.lines.Set(w.c, key, b)
 	}
-	return operators.MoreIf(next != "", key)
 }
 
 // ContinueLineReview takes the next step of a line that reviews the shelves. key is its row.
-func (w *Waker) ContinueLineReview(c operators.Context, key string) (progress operators.Progress) {
+func (w *Waker) ContinueLineReview(c operators.Context, key string) {
 	if b, waits := w.lines.Get(c, key); waits {
 		w.begin(c)
-		progress = w.reviewLine(key, b)
+		w.reviewLine(key, b)
 		w.finish()
 	}
-	return progress
 }

@@ -205,7 +205,7 @@ func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, reso
 		} else {
 			sold, sells = append(sold, parts...), sells || l.IsSold()
 		}
-		trade.EmitMovements(c, o.Moved, o.Products, m, parts, trade.LineEPCs(c, e.EPCs, i))
+		trade.EmitMovements(c, o.Moved, o.Products, m, parts, e.EPCs.At(i))
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeReturned, returned)
