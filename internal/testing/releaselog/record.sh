@@ -11,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 git -C "$here/../../.." archive "$commit" | tar -x -C "$work"
 cd "$work"
 mkdir -p "$out" internal/testing/releaselog/testdata
-cp "$here"/{record,replay,texts_test}.go internal/testing/releaselog
+cp "$here"/{record,replay,texts_test,explanations_test}.go internal/testing/releaselog
 touch internal/testing/releaselog/testdata/empty
 
 hook() { # file, line, what goes before it
@@ -118,3 +118,4 @@ record shop-orders internal/testing/simload '^TestTenThousandOrdersWithFailovers
 simulate shop --first 4 --seeds 6 --groups 1,2 # seed 3 also runs the shop with shelves, which has a plan of its own
 simulate shop-replay --seeds 1 --groups 1 --clock replay
 ANABRANCH_RECORDING=$out/texts.txt go test -vet=off -count=1 ./internal/testing/releaselog -run TestReleasedTexts
+ANABRANCH_RECORDING=$out/explanations.txt go test -vet=off -count=1 ./internal/testing/releaselog -run TestReleasedExplanations

@@ -111,7 +111,8 @@ func Replay(t *testing.T, name string, plan *topology.Plan) {
 	}
 }
 
-func replayFile(path string, plan *topology.Plan) (entries int, err error) {
+// replayFile calls the observers after each entry.
+func replayFile(path string, plan *topology.Plan, observers ...func(*core.Core, *core.Output)) (entries int, err error) {
 	f, err := recordings.Open(path)
 	if err != nil {
 		return 0, err
@@ -140,6 +141,9 @@ func replayFile(path string, plan *topology.Plan) (entries int, err error) {
 		if digest != s.Digest {
 			return entries, fmt.Errorf("log %d, entry %d: rows differ from the release's at feature level %d: put the change behind the next level\n%s",
 				s.Log, s.Index, out.Level, describeStep(&s, out))
+		}
+		for _, observe := range observers {
+			observe(replicas[s.Log].core, out)
 		}
 	}
 }
