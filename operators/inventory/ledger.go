@@ -48,8 +48,8 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	if tx.c.Level() < feature.Deficits {
 		tx.storeWithFinds(sh, at, m, units)
 	} else {
-		tx.storeMovement(sh, at, m)
 		tx.updateDeficit(sh, units)
+		tx.storeMovement(sh, at, m)
 	}
 	tx.recorder.noteBooking(sh, before, units, at, why)
 }

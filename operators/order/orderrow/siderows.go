@@ -47,7 +47,7 @@ type Version struct {
 	Edits   int64      `v:"edits"`   // accepted so far
 	Applied int64      `v:"applied"` // the last edit that took effect: later ones are parked
 
-	Removed []RemovedPart `v:"removed" since:"feature.LargeShipments" rare:"true"` // at most [maxRemovedParts]
+	Removed []RemovedPart `v:"removed" since:"feature.LargeShipments" rare:"true"` // at most [MaxRemovedParts]
 }
 
 const VersionKey = "version"
