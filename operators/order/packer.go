@@ -49,7 +49,7 @@ func (k *packer) packLines(lines []orderrow.Line, given []event.Line) (exceeded 
 		case len(k.shipment.Lines) == 0:
 			units = countMeant(l)
 		case k.shipment.Cumulative:
-			units = min(units-l.Shipped-sumMatching(l, isConsigned), countMeant(l))
+			units = min(units-l.Shipped-l.CountConsigned(), countMeant(l))
 		}
 		if l.WithoutStock || units <= 0 {
 			continue
@@ -70,7 +70,7 @@ func (k *packer) packLines(lines []orderrow.Line, given []event.Line) (exceeded 
 // guessUnits says what a shipment without lines means: what is reserved at its location, or else what was, or
 // else all that is to be sent, provided that nothing has been yet.
 func (k *packer) guessUnits(lines []orderrow.Line) func(*orderrow.Line) int64 {
-	reserved := func(l *orderrow.Line) int64 { return sumMatching(l, k.isAtSource) }
+	reserved := func(l *orderrow.Line) int64 { return l.SumMatching(k.isAtSource) }
 	former := func(l *orderrow.Line) int64 { return min(l.FormerAt(k.shipment.Location), l.Quantity) }
 	isAny := func(units func(*orderrow.Line) int64) bool {
 		return slices.ContainsFunc(lines, func(l orderrow.Line) bool { return units(&l) > 0 })
@@ -81,10 +81,8 @@ func (k *packer) guessUnits(lines []orderrow.Line) func(*orderrow.Line) int64 {
 	case isAny(former) || k.head.ReadExtras().Consigned > 0:
 		return former
 	}
-	return func(l *orderrow.Line) int64 { return sumMatching(l, k.isUnsent) }
+	return func(l *orderrow.Line) int64 { return l.SumMatching(k.isUnsent) }
 }
-
-func isConsigned(p *orderrow.ReservedPart) bool { return p.Attempt > event.ConsignmentClaims }
 
 func (k *packer) isUnsent(p *orderrow.ReservedPart) bool {
 	return k.head.FindLeg(p) == orderrow.ToBeSent
@@ -92,15 +90,6 @@ func (k *packer) isUnsent(p *orderrow.ReservedPart) bool {
 
 func (k *packer) isAtSource(p *orderrow.ReservedPart) bool {
 	return k.isUnsent(p) && (k.shipment.Location == "" || k.shipment.Location == p.Location)
-}
-
-func sumMatching(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (units int64) {
-	for i := range l.Parts {
-		if matches(&l.Parts[i]) {
-			units += l.Parts[i].Quantity
-		}
-	}
-	return units
 }
 
 // takeEach takes up to some units of the parts that match, and returns what it took of each.

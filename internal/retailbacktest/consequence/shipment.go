@@ -144,7 +144,7 @@ func (tx *txn) packShipment(k *packing, p *intake.Parked, past *step) {
 // packConsignment packs for the store of a pickup. Units that the store has itself need no parcel.
 func (tx *txn) packConsignment(k *packing, past *step) {
 	for _, l := range tx.listChanges(past) {
-		units := sumParts(l.after, isConsigned) - sumParts(l.before, isConsigned)
+		units := l.after.CountConsigned() - l.before.CountConsigned()
 		left := k.packReserved(l, units, tx.own.isUnsent)
 		if left > 0 && l.own.Failed+l.own.Backordered > 0 {
 			k.isShort = true
@@ -155,7 +155,7 @@ func (tx *txn) packConsignment(k *packing, past *step) {
 }
 
 func (tx *txn) hasUnsent() bool {
-	return slices.ContainsFunc(tx.own.lines, func(l *orderrow.Line) bool { return sumParts(l, tx.own.isUnsent) > 0 })
+	return slices.ContainsFunc(tx.own.lines, func(l *orderrow.Line) bool { return l.SumMatching(tx.own.isUnsent) > 0 })
 }
 
 // sendToStore sends what the store of a pickup still lacks, since the customer is about to get it there.

@@ -80,24 +80,12 @@ func isSameLine(a, b *orderrow.Line) bool {
 
 func hasSameParts(a, b *orderrow.Line) bool {
 	return slices.EqualFunc(a.Parts, b.Parts, func(x, y orderrow.ReservedPart) bool {
-		return x.Place() == y.Place() && isConsigned(&x) == isConsigned(&y)
+		return x.Place() == y.Place() && x.IsConsigned() == y.IsConsigned()
 	})
 }
 
-// isConsigned reports whether a part was sent to the store of a pickup.
-func isConsigned(p *orderrow.ReservedPart) bool { return p.Attempt > event.ConsignmentClaims }
-
-func sumParts(l *orderrow.Line, matches func(*orderrow.ReservedPart) bool) (units int64) {
-	for i := range l.Parts {
-		if matches(&l.Parts[i]) {
-			units += l.Parts[i].Quantity
-		}
-	}
-	return units
-}
-
 func sumAt(l *orderrow.Line, location string) int64 {
-	return sumParts(l, func(p *orderrow.ReservedPart) bool { return p.Location == location })
+	return l.SumMatching(func(p *orderrow.ReservedPart) bool { return p.Location == location })
 }
 
 func (v view) hasUnitsAt(location string) bool {

@@ -44,3 +44,9 @@ func (w *Rows) HasLeg(legs ...Leg) bool {
 		return slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return slices.Contains(legs, w.Head.FindLeg(&p)) })
 	})
 }
+
+// IsConsigned reports whether a part was sent to the store of a pickup.
+func (p *ReservedPart) IsConsigned() bool { return p.Attempt > event.ConsignmentClaims }
+
+// CountConsigned returns the reserved units that were sent to the store of a pickup.
+func (l *Line) CountConsigned() int64 { return l.SumMatching((*ReservedPart).IsConsigned) }

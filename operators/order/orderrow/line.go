@@ -98,6 +98,16 @@ func (p *ReservedPart) IsAt(at event.Part) bool {
 // Reserved is how many units of the line are reserved.
 func (l *Line) Reserved() int64 { return SumReserved(l.Parts) }
 
+// SumMatching returns the units of the reserved parts that match.
+func (l *Line) SumMatching(matches func(*ReservedPart) bool) (units int64) {
+	for i := range l.Parts {
+		if matches(&l.Parts[i]) {
+			units += l.Parts[i].Quantity
+		}
+	}
+	return units
+}
+
 func SumReserved(parts []ReservedPart) (n int64) {
 	for i := range parts {
 		n += parts[i].Quantity

@@ -31,7 +31,7 @@ const MaxLeft = 32
 
 // Takes reports whether a part is one of those that are to be moved.
 func (m *Move) Takes(p *ReservedPart) bool {
-	if p.Attempt > event.ConsignmentClaims { // it has been sent to the store of its pickup
+	if p.IsConsigned() {
 		return false
 	}
 	if len(m.From) > 0 {
@@ -45,12 +45,7 @@ func (m *Move) CountMovable(l *Line) (units int64) {
 	if m.TakesUnreserved {
 		units = l.CountUnreserved()
 	}
-	for i := range l.Parts {
-		if m.Takes(&l.Parts[i]) {
-			units += l.Parts[i].Quantity
-		}
-	}
-	return units
+	return units + l.SumMatching(m.Takes)
 }
 
 // CountUnreserved returns the goods that are still owed, and that no place holds.
