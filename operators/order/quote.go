@@ -56,13 +56,13 @@ type Quote struct {
 }
 
 func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAnswer, error) {
-	run := &quoteRun{operators.NewEmptyOverlay(r, q.Now)}
+	run := operators.NewEmptyOverlay(r, q.Now) // the order sees only the rows that it writes itself
 	a := new(QuoteAnswer)
 	var err error
 	if q.State == nil {
-		err = run.beginQuote(o, q.Order)
+		err = o.beginQuote(run, q.Order)
 	} else {
-		run.resumeQuote(o, q)
+		o.resumeQuote(run, q)
 		q = &QuoteQuestion{} // its answers are used up
 	}
 	for i := 0; err == nil && i < len(run.Emitted); i++ {
@@ -85,7 +85,7 @@ func (o *Allocation) openQuote(c operators.Context) *Order {
 	return order
 }
 
-func (run *quoteRun) beginQuote(o *Allocation, placed event.OrderPlaced) error {
+func (o *Allocation) beginQuote(run *operators.Overlay, placed event.OrderPlaced) error {
 	order := o.openQuote(run)
 	resolved, err := order.placer.checkOrder(new(terms.Of(&placed)))
 	if lines := max(len(placed.Lines), len(resolved)); lines > MaxQuoteLines { // before the run, which holds up its group
@@ -97,40 +97,28 @@ func (run *quoteRun) beginQuote(o *Allocation, placed event.OrderPlaced) error {
 	return order.placeFirst(&placed)
 }
 
-func (run *quoteRun) resumeQuote(o *Allocation, q *QuoteQuestion) {
+func (o *Allocation) resumeQuote(run *operators.Overlay, q *QuoteQuestion) {
 	o.openQuote(run).rows.ResumeQuote(q.State)
 	for _, reply := range q.Stock {
-		run.takeReply(o, orderrow.KindStock, reply)
+		o.openQuote(run).takeAnswer(answer{orderrow.KindStock + reply.Resource, withoutUndecided(reply)})
 	}
 	for _, reply := range q.Capacities {
-		run.takeReply(o, orderrow.KindCapacity, reply)
+		o.openQuote(run).takeAnswer(answer{orderrow.KindCapacity + reply.Resource, withoutUndecided(reply)})
 	}
-}
-
-// takeReply hands the order the answer of a resource of some kind.
-func (run *quoteRun) takeReply(o *Allocation, kind string, reply event.AvailabilityAnswered) {
-	reply.Places = slices.Clone(reply.Places)
-	for i := range reply.Places {
-		reply.Places[i].Undecided = 0 // a quote can't wait for what other orders will release
-	}
-	o.openQuote(run).takeAnswer(answer{kind + reply.Resource, &reply})
 }
 
 // replyInQuote answers what the order has sent, as its receiver would. Every claim is granted.
-func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) {
+func (o *Allocation) replyInQuote(run *operators.Overlay, sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) {
 	kind, known, missing := orderrow.KindStock, q.Stock, &a.Stock
 	if sent.Port == o.AskCapacity.OutPort || sent.Port == o.HoldCapacity.OutPort {
 		kind, known, missing = orderrow.KindCapacity, q.Capacities, &a.Capacities
 	}
 	switch e := sent.Event.(type) {
 	case *event.AvailabilityRequested:
-		at := slices.IndexFunc(known, func(x event.AvailabilityAnswered) bool { return x.Resource == e.Resource && x.Round == e.Round })
-		if at < 0 {
-			e.Now = run.Now
-			*missing = append(*missing, *e)
-			return
+		reply := ReplyOrAsk(e, run.Now, known, missing)
+		if reply != nil {
+			o.openQuote(run).takeAnswer(answer{kind + e.Resource, reply})
 		}
-		run.takeReply(o, kind, known[at])
 	case *event.HoldRequested:
 		o.openQuote(run).takeAnswer(answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
 	case *event.HandoverRequested:
@@ -148,5 +136,25 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 	}
 }
 
-// quoteRun is a dry run of an order that has only the rows which it has written itself.
-type quoteRun struct{ *operators.Overlay }
+// ReplyOrAsk returns the known answer to a question that an order has sent in a dry run. If there is none, it adds the
+// question to the missing ones and returns nil.
+func ReplyOrAsk(e *event.AvailabilityRequested, now state.Time, known []event.AvailabilityAnswered,
+	missing *[]event.AvailabilityRequested) *event.AvailabilityAnswered {
+	for _, a := range known {
+		if a.Resource == e.Resource && a.Attempt == e.Attempt && a.Round == e.Round {
+			return withoutUndecided(a)
+		}
+	}
+	e.Now = now
+	*missing = append(*missing, *e)
+	return nil
+}
+
+// withoutUndecided copies an answer for a dry run, which can't wait for what other orders will release.
+func withoutUndecided(reply event.AvailabilityAnswered) *event.AvailabilityAnswered {
+	reply.Places = slices.Clone(reply.Places)
+	for i := range reply.Places {
+		reply.Places[i].Undecided = 0
+	}
+	return &reply
+}

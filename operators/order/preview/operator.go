@@ -110,10 +110,14 @@ func (t *turn) reply(sent operators.Emitted) error {
 	o := t.orders
 	switch e := sent.Event.(type) {
 	case *event.AvailabilityRequested:
+		to, known, missing := o.StockAnswered, t.question.Stock, &t.answer.Stock
 		if sent.Port == o.AskCapacity.OutPort {
-			return t.replyAvailability(e, o.CapacityAnswered, t.question.Capacities, &t.answer.Capacities)
+			to, known, missing = o.CapacityAnswered, t.question.Capacities, &t.answer.Capacities
 		}
-		return t.replyAvailability(e, o.StockAnswered, t.question.Stock, &t.answer.Stock)
+		reply := order.ReplyOrAsk(e, t.run.Now, known, missing)
+		if reply != nil {
+			return to.Handle(t.run, reply)
+		}
 	case *event.HoldRequested:
 		grant := &event.HoldAnswered{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Resource: e.Resource, Granted: true}
 		if sent.Port == o.HoldCapacity.OutPort {
@@ -126,23 +130,4 @@ func (t *turn) reply(sent operators.Emitted) error {
 		}
 	}
 	return nil
-}
-
-// replyAvailability passes a known answer to the order, or adds the question to the missing ones.
-func (t *turn) replyAvailability(e *event.AvailabilityRequested, to operators.In[event.AvailabilityAnswered],
-	known []event.AvailabilityAnswered, missing *[]event.AvailabilityRequested) error {
-	at := slices.IndexFunc(known, func(a event.AvailabilityAnswered) bool {
-		return a.Resource == e.Resource && a.Attempt == e.Attempt && a.Round == e.Round
-	})
-	if at < 0 {
-		e.Now = t.run.Now
-		*missing = append(*missing, *e)
-		return nil
-	}
-	reply := known[at]
-	reply.Places = slices.Clone(reply.Places)
-	for i := range reply.Places {
-		reply.Places[i].Undecided = 0 // a preview can't wait for what other orders will release
-	}
-	return to.Handle(t.run, &reply)
 }
