@@ -134,7 +134,7 @@ type Allocation struct {
 	shortages   operators.Table[Shortage]                          `name:"import_shortages" lifetime:"Lifetime"`
 	importQuery operators.Query[operators.NoQuestion, ImportState] `name:"import" call:"answerImport"`
 
-	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearser.rehearseImport"`
+	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 
 	// What all orders share.
 	Locations operators.Broadcast[event.Location]        `name:"locations"`
@@ -196,7 +196,6 @@ type Allocation struct {
 	returnBooker returnBooker
 	lister       lister
 	reader       reader
-	rehearser    rehearser
 
 	Interceptor Interceptor // or nil; it must be set before the stage's first call
 }

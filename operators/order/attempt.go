@@ -19,7 +19,6 @@ import (
 type attempt struct {
 	rows       *orderrow.Rows
 	shared     *sharedCache
-	Products   operators.Broadcast[event.Product]
 	parcels    operators.Table[orderrow.Parcel]
 	rejections operators.Table[orderrow.Rejection]
 

@@ -25,7 +25,6 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	reports := journal.Ports{Sender: "orders", Journal: o.Journal, Fulfilment: o.Fulfilment, Sums: o.Statistics, Locations: o.Locations, Products: o.Products}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
 		TotalsAdded: o.TotalsAdded, Reports: reports, Locations: o.Locations, Products: o.Products, Policies: o.Policies}
-	o.rehearser = rehearser{Imported: o.Imported, ImportHeld: o.ImportHeld}
 	tables := orderrow.Tables{Heads: o.heads, Lines: o.lineRows, Demands: o.demandRows, Resources: o.resourceRows,
 		Plans: o.plans, Searches: o.searches, Versions: o.versions, Progress: o.progress, History: o.history}
 	inspector := deadline.Inspector{Misses: o.misses, Progress: o.progress, ListDeadlines: o.reader.listDeadlines}
@@ -68,13 +67,13 @@ func (o *Order) bindParts(a *Allocation) {
 		DecideCapacity: a.DecideCapacity, ReleaseCapacity: a.ReleaseCapacity, parcels: a.parcels}
 	o.planner = planner{call: c, shared: &o.shared, Compared: a.Compared, Policies: a.Policies}
 	for i := range o.planner.attempts {
-		o.planner.attempts[i] = attempt{rows: &o.rows, shared: &o.shared, Products: a.Products, parcels: a.parcels, rejections: a.rejections}
+		o.planner.attempts[i] = attempt{rows: &o.rows, shared: &o.shared, parcels: a.parcels, rejections: a.rejections}
 	}
 	o.decision = decision{totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser,
 		requester: &o.requester, parking: &a.parking, Reserved: a.Reserved, DecideStock: a.DecideStock,
 		AskBackorder: a.AskBackorder, DecideCapacity: a.DecideCapacity, Resume: a.Resume, Decided: a.Decided,
-		DecisionFailed: a.DecisionFailed, decisions: a.decisions, explanations: a.explanations, deliveries: a.deliveries,
-		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.steps.Timer, expiryTimer: a.expiryTimer,
+		DecisionFailed: a.DecisionFailed, decisionLog: a.decisionLog,
+		orderTimer: a.orderTimer, stepTimer: a.steps.Timer, expiryTimer: a.expiryTimer,
 		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs, changes: &o.changes, watcher: &o.watcher}
 	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,

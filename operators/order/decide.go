@@ -20,6 +20,7 @@ import (
 type decision struct {
 	*attempt // that is being decided
 	outcome
+	decisionLog
 
 	totals    *totalSender
 	notifier  *notifier
@@ -30,22 +31,18 @@ type decision struct {
 	changes   *changeLog
 	watcher   *watcher
 
-	Reserved        operators.Out[event.ReservationDecided]
-	DecideStock     operators.Out[event.HoldDecided]
-	AskBackorder    operators.Out[event.BackorderRequested]
-	DecideCapacity  operators.Out[event.HoldDecided]
-	Resume          operators.Out[Resumed]
-	Decided         operators.Out[event.AllocationDecided]
-	DecisionFailed  operators.Out[event.AllocationDecided]
-	decisions       operators.Table[Explanation]
-	explanations    operators.Table[Explanation]
-	deliveries      operators.Table[orderrow.Deliveries]
-	furtherIDs      operators.Table[FurtherID]
-	legacyDecisions operators.Table[explanation.Decision]
-	orderTimer      operators.Timer
-	stepTimer       operators.Timer
-	expiryTimer     operators.Timer
-	promiseTimer    operators.Timer
+	Reserved       operators.Out[event.ReservationDecided]
+	DecideStock    operators.Out[event.HoldDecided]
+	AskBackorder   operators.Out[event.BackorderRequested]
+	DecideCapacity operators.Out[event.HoldDecided]
+	Resume         operators.Out[Resumed]
+	Decided        operators.Out[event.AllocationDecided]
+	DecisionFailed operators.Out[event.AllocationDecided]
+	furtherIDs     operators.Table[FurtherID]
+	orderTimer     operators.Timer
+	stepTimer      operators.Timer
+	expiryTimer    operators.Timer
+	promiseTimer   operators.Timer
 
 	// Memory that calls reuse.
 	decisionRows  operators.Slab[Explanation]

@@ -26,7 +26,7 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 		return order.importRow(e, known)
 	}
 	sales := &order.pastSales
-	sales.adoptOrder(order.head.Kind() == orderrow.OpenOrder, order.importer.readPastShipped)
+	sales.adoptOrder()
 	if e.Shipped != nil {
 		sales.recountShipment(newPastShipment(c, e.Shipped))
 	}
@@ -202,7 +202,7 @@ func (im *importer) applyPastDocument(p *intake.Parked) error {
 		sum.addLine(units, price, l.Decimals)
 		changed = l.AppendNotice(changed, units, price)
 		if p.Kind == intake.KindShipped && units > 0 {
-			named := im.readPastShipped(&l)
+			named := im.sales.readPastShipped(&l)
 			moved = append(moved, unitRange{line: l.Line, from: named - units, until: named})
 		}
 		if p.Kind == intake.KindShipped && units > 0 && !l.WithoutStock {
@@ -229,7 +229,7 @@ func (im *importer) applyPastDocument(p *intake.Parked) error {
 func (im *importer) matchPastLines(p *intake.Parked) ([]event.Line, error) {
 	if len(p.Lines) == 0 {
 		lines, given, err := im.matcher.matchLines(p)
-		hasShipped := func(l orderrow.Line) bool { return im.readPastShipped(&l) > 0 }
+		hasShipped := func(l orderrow.Line) bool { return im.sales.readPastShipped(&l) > 0 }
 		if p.Kind == intake.KindCancelled && im.level >= feature.SpreadDiscounts && slices.ContainsFunc(lines, hasShipped) {
 			// What has shipped keeps its share of the discounts.
 			given = slices.DeleteFunc(given, func(g event.Line) bool { return g.UnitPrice < 0 })
@@ -257,7 +257,7 @@ func (im *importer) cancelPastUnits(l *orderrow.Line, units int64, _ *intake.Par
 			units = left + l.Reserved()
 		}
 	case units == 0:
-		left = max(0, l.Shipped-max(l.Returned, im.readPastShipped(l)))
+		left = max(0, l.Shipped-max(l.Returned, im.sales.readPastShipped(l)))
 		units = left
 	}
 	if units > left {
@@ -268,20 +268,9 @@ func (im *importer) cancelPastUnits(l *orderrow.Line, units int64, _ *intake.Par
 	return units, nil
 }
 
-// readPastShipped returns how many units of a line imported shipments have named.
-func (im *importer) readPastShipped(l *orderrow.Line) int64 {
-	if partly := im.marks.Rows.Stored(im.c, orderrow.LineRow(l.Line)); partly != nil {
-		return int64(partly.Content)
-	}
-	if l.ShippedAt > im.head.Placed {
-		return l.Shipped
-	}
-	return 0
-}
-
 // shipPastUnits dates units that count as shipped already, and moves their demand to where they left.
 func (im *importer) shipPastUnits(l *orderrow.Line, units int64, p *intake.Parked) (int64, error) {
-	before := im.readPastShipped(l)
+	before := im.sales.readPastShipped(l)
 	if im.head.Kind() == orderrow.OpenOrder && (units > l.Shipped || !im.rows.HasShipped()) {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
 	}

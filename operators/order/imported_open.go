@@ -151,19 +151,13 @@ func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (
 	return a, nil
 }
 
-// rehearser says what an import would do. It answers for the SKUs of an open order, as if they had enough.
-type rehearser struct {
-	Imported   operators.In[event.OrderImported]
-	ImportHeld operators.In[event.HoldImported]
+func (o *Allocation) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
+	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{o.Imported.InPort}, Reply: o.grantHold}), nil
 }
 
-func (rh *rehearser) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
-	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{rh.Imported.InPort}, Reply: rh.grantHold}), nil
-}
-
-func (rh *rehearser) grantHold(c operators.Context, sent operators.Emitted) error {
+func (o *Allocation) grantHold(c operators.Context, sent operators.Emitted) error {
 	if e, ok := sent.Event.(*event.HoldImported); ok {
-		return rh.ImportHeld.Handle(c, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: e.Wanted})
+		return o.ImportHeld.Handle(c, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: e.Wanted})
 	}
 	return nil
 }

@@ -129,3 +129,14 @@ func priceBetween(spread *money.Spread, l *orderrow.Line, from, until int64) eve
 func subtractItem(a, b event.StatisticItem) event.StatisticItem {
 	return event.StatisticItem{SKU: a.SKU, Count: a.Count - b.Count, Amount: a.Amount - b.Amount, Discount: a.Discount - b.Discount}
 }
+
+// readPastShipped returns how many units of a line imported shipments have named.
+func (k *pastSales) readPastShipped(l *orderrow.Line) int64 {
+	if partly := k.marks.Rows.Stored(k.c, orderrow.LineRow(l.Line)); partly != nil {
+		return int64(partly.Content)
+	}
+	if l.ShippedAt > k.head.Placed {
+		return l.Shipped
+	}
+	return 0
+}

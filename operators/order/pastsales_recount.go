@@ -18,7 +18,7 @@ func nameDueRow(line int64) string { return "recount/" + operators.RowNumber(uin
 
 // adoptOrder counts the units without a shipment of an order that was imported below the level. It does nothing for any
 // other order, or a second time. countNamed returns how many units of a line imported shipments have named.
-func (k *pastSales) adoptOrder(isOpen bool, countNamed func(*orderrow.Line) int64) {
+func (k *pastSales) adoptOrder() {
 	isDue := k.marks.ClaimOrderRecount(k.c)
 	if !isDue {
 		return
@@ -26,11 +26,11 @@ func (k *pastSales) adoptOrder(isOpen bool, countNamed func(*orderrow.Line) int6
 	spread := k.loadSpread()
 	var items []event.StatisticItem
 	for _, l := range k.rows.ListLines(nil) {
-		named := countNamed(l)
+		named := k.readPastShipped(l)
 		if named > 0 {
 			k.marks.Rows.Set(k.c, nameDueRow(l.Line), importmark.Mark{Content: uint64(named)})
 		}
-		mayHaveShippedLive := isOpen && l.ShippedAt > k.rows.Head.Placed
+		mayHaveShippedLive := k.head.Kind() == orderrow.OpenOrder && l.ShippedAt > k.rows.Head.Placed
 		if named < l.Shipped && !mayHaveShippedLive {
 			items = append(items, priceBetween(spread, l, named, l.Shipped))
 		}

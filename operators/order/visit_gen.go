@@ -161,7 +161,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Marks.Declare(d)
 	o.shortages = operators.Keeps[Shortage](d, "import_shortages", operators.Lifetime(Lifetime))
 	o.importQuery = operators.Answers(d, "import", o.answerImport)
-	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearser.rehearseImport)
+	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
