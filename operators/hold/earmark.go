@@ -21,7 +21,7 @@ func NewEarmark(e *event.ConsignmentMoved) *Earmark {
 	m := &Earmark{Order: e.Order, Claim: e.Claim}
 	for _, p := range e.Parts {
 		if !p.IsSpare {
-			m.Lines = addUnits(m.Lines, event.HoldPart{Line: p.From.Line}, p.From.Quantity)
+			m.Lines = AddUnits(m.Lines, event.HoldPart{Line: p.From.Line}, p.From.Quantity)
 		}
 	}
 	return m
@@ -54,7 +54,7 @@ func (b *Book) ClaimArrived(c operators.Context, r Resource, m *Earmark, at Plac
 	for _, l := range m.Lines {
 		taken := min(units, l.Quantity)
 		units -= taken
-		arrived = addUnits(arrived, event.HoldPart{Line: l.Line, Location: at.Location, Pool: at.Pool}, taken)
+		arrived = AddUnits(arrived, event.HoldPart{Line: l.Line, Location: at.Location, Pool: at.Pool}, taken)
 	}
 	if len(arrived) == 0 {
 		return m
@@ -62,7 +62,7 @@ func (b *Book) ClaimArrived(c operators.Context, r Resource, m *Earmark, at Plac
 	rest, _ := m.Without(arrived, false)
 	if earlier, isOpen := b.claims.read(c, claimKey(m.Order, m.Claim)); isOpen {
 		for _, p := range earlier.Parts {
-			arrived = addUnits(arrived, event.HoldPart{Line: p.Line, Location: p.Location, Pool: p.Pool}, p.Quantity)
+			arrived = AddUnits(arrived, event.HoldPart{Line: p.Line, Location: p.Location, Pool: p.Pool}, p.Quantity)
 		}
 		b.closeClaim(c, r, &earlier)
 	}

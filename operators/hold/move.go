@@ -23,7 +23,7 @@ func (b *Book) MoveHold(c operators.Context, r Resource, e *event.HoldMoved) (cl
 				p.Part.Quantity = units // so the order is not told
 			}
 			part := event.HoldPart{Line: p.Line, Location: p.Part.Location, Pool: p.Part.Pool}
-			claim.Parts, missing = addUnits(claim.Parts, part, units), addUnits(missing, part, p.Part.Quantity-units)
+			claim.Parts, missing = AddUnits(claim.Parts, part, units), AddUnits(missing, part, p.Part.Quantity-units)
 		}
 		rest = rest[n:]
 	}
@@ -62,8 +62,8 @@ func (b *Book) AddDecided(c operators.Context, r Resource, claim *Claim) {
 	b.claims.write(c, key, claim)
 }
 
-// addUnits adds units to the part of the same line and place.
-func addUnits(parts []event.HoldPart, p event.HoldPart, units int64) []event.HoldPart {
+// AddUnits adds units to the part of the same line and place.
+func AddUnits(parts []event.HoldPart, p event.HoldPart, units int64) []event.HoldPart {
 	if units == 0 {
 		return parts
 	}

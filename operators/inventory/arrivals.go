@@ -142,20 +142,13 @@ func (ar *arrivalReader) listInboundAt(locations []string, from string, each, sh
 
 // searchInbound is listInboundAt without the index.
 func (ar *arrivalReader) searchInbound(locations []string, from string) (list []event.Inbound, isCut bool) {
-	var rows []*Inbound
-	ar.o.inbound.ScanFrom(ar.c, "", from, func(_ string, row *Inbound) bool {
-		isCut = len(rows) == maxUnlistedArrivals
-		if !isCut {
-			rows = append(rows, row)
-		}
-		return !isCut
-	})
-	for _, row := range rows {
-		if in := ar.describeInbound(row); slices.Contains(locations, in.Location) {
+	rows, next := ar.o.inbound.Page(ar.c, "", from, maxUnlistedArrivals)
+	for i := range rows {
+		if in := ar.describeInbound(&rows[i]); slices.Contains(locations, in.Location) {
 			list = append(list, in)
 		}
 	}
-	return list, isCut
+	return list, next != ""
 }
 
 // findLaterInbound returns the key of the first dated supply that an answer has no room for, or "".

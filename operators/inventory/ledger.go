@@ -148,8 +148,8 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if change != nil {
 		at = dateTableCount(c, sh, change)
 	}
-	last := &sh.row
-	if last.Counted != 0 && (at < last.Counted || at == last.Counted && e.Document < last.CountDocument) {
+	k := PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document}
+	if k.isOlderThan(sh.row.Counted, sh.row.CountDocument) {
 		if change != nil { // so that the core does not let the row's next old change follow it
 			return operators.ErrDuplicate
 		}
@@ -158,7 +158,6 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}
-	k := PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document}
 	if change != nil {
 		tx.counter.beginTableCount(sh, k, change.SettlesAt(c.LogTime()))
 	} else {

@@ -56,22 +56,14 @@ func (b *consignmentBook) sendGoods(c operators.Context, k *packer, document str
 
 // hasSentAfter reports whether any goods that are on their way left after a time.
 func (b *consignmentBook) hasSentAfter(c operators.Context, at state.Time) bool {
-	return b.hasGoods(c, func(g *consignedGoods) bool { return g.Sent > at })
+	return b.goods.HasRow(c, func(g *consignedGoods) bool { return g.Sent > at })
 }
 
 // hasSentFrom reports whether any goods are on their way from a location.
 func (b *consignmentBook) hasSentFrom(c operators.Context, location string) bool {
-	return b.hasGoods(c, func(g *consignedGoods) bool {
+	return b.goods.HasRow(c, func(g *consignedGoods) bool {
 		return slices.ContainsFunc(g.From, func(p event.Part) bool { return p.Location == location })
 	})
-}
-
-func (b *consignmentBook) hasGoods(c operators.Context, matches func(*consignedGoods) bool) (found bool) {
-	b.goods.Scan(c, "", func(_ string, g *consignedGoods) bool {
-		found = matches(g)
-		return !found
-	})
-	return found
 }
 
 // receiveGoods books the arrival of all that is on its way to a store, and reports whether there was any.

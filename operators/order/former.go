@@ -2,6 +2,7 @@ package order
 
 import (
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/order/orderrow"
 )
 
@@ -13,13 +14,7 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *orderrow.Line, uni
 	}
 	gone := claimParts{claimKey: claimKey{sku: l.SKU}} // of no attempt
 	note := func(pool string, units int64) {
-		for i := range gone.parts {
-			if p := &gone.parts[i]; p.Pool == pool {
-				p.Quantity += units
-				return
-			}
-		}
-		gone.parts = append(gone.parts, event.HoldPart{Line: l.Line, Location: location, Pool: pool, Quantity: units})
+		gone.parts = hold.AddUnits(gone.parts, event.HoldPart{Line: l.Line, Location: location, Pool: pool}, units)
 	}
 	expired := min(units, l.Expired)
 	unknown := expired - l.TakeFormer(location, expired, true, note)

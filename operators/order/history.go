@@ -32,7 +32,7 @@ func (cl *changeLog) recordChange(e event.OrderChanged) {
 		cl.parcelEntries.DeletePrefix(cl.c, operators.RowKey(e.Document))
 	}
 	for lines := e.Lines; ; {
-		n := cl.countFitting(lines)
+		n, _ := countFitting(lines[:min(len(lines), changeLines)], cl.limits().changeRoom, weighChanged)
 		e.Lines, lines = lines[:n], lines[n:]
 		x.Changes++
 		cl.history.Set(cl.c, orderrow.LineRow(x.Changes), e)
@@ -84,13 +84,6 @@ func (cl *changeLog) listEntries(document string) (entries []*event.OrderChanged
 		}
 	})
 	return entries
-}
-
-// countFitting returns how many of some lines the next entry takes.
-func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
-	lines = lines[:min(len(lines), changeLines)]
-	n, _ := countFitting(lines, cl.limits().changeRoom, weighChanged)
-	return n
 }
 
 // publishChange also tells the outside. Only what a new field, event type or policy has asked for is published,

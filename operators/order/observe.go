@@ -153,11 +153,7 @@ func (rp *reporter) observeRefund(returned []event.Line) {
 func (o *Allocation) observeComplaint(c operators.Context, e *event.OrderComplained) error {
 	locations := o.shippers.Keys(c, "")
 	if order, known := o.openOrder(c); known && len(locations) == 0 {
-		for _, l := range order.rows.ListLines(nil) {
-			for _, p := range l.Parts {
-				locations = append(locations, p.Location)
-			}
-		}
+		locations = listHolding(order.rows.CopyLines())
 	}
 	if len(locations) == 0 && e.Location != "" {
 		locations = []string{e.Location}

@@ -226,9 +226,7 @@ func (pk *Parking) scanEvents(r operators.Reader, fn func(row string, p *Parked)
 
 // DeleteParked deletes the rows of a parked event, and ends its wait.
 func (pk *Parking) DeleteParked(c operators.Context, event string, rows []string) {
-	for _, row := range rows {
-		pk.Rows.Delete(c, row)
-	}
+	pk.Rows.DeleteKeys(c, rows)
 	pk.OrphanTimer.Clear(c, event)
 }
 
