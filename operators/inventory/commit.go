@@ -333,12 +333,7 @@ func (o *Operator) refreshLevels(c operators.Context, from string) error {
 	if tx.indexer.readIndexState() != indexNeedless {
 		return tx.refreshSomeLevels(from)
 	}
-	var stale []hold.Place
-	for _, row := range tx.listShelves() {
-		if row.Safety != tx.rules.safety || row.Promised != tx.finder.publishedATP(row) {
-			stale = append(stale, row.place())
-		}
-	}
+	stale := tx.listStale(tx.listShelves())
 	for _, at := range stale[:min(len(stale), maxRefreshed)] {
 		tx.loadShelf(at)
 	}
@@ -349,17 +344,21 @@ func (o *Operator) refreshLevels(c operators.Context, from string) error {
 }
 
 func (tx *txn) refreshSomeLevels(from string) error {
-	var stale []hold.Place
 	shelves, next := tx.listStep(from)
+	// The order in which timers are set is stored, so this must precede the commit.
+	tx.o.refreshSteps.Continue(tx.c, operators.MoreFrom(next))
+	for _, at := range tx.listStale(shelves) {
+		tx.loadShelf(at)
+	}
+	return tx.commit()
+}
+
+// listStale returns the shelves whose published ATP or safety stock is out of date.
+func (tx *txn) listStale(shelves []*Shelf) (stale []hold.Place) {
 	for _, row := range shelves {
 		if row.Safety != tx.rules.safety || row.Promised != tx.finder.publishedATP(row) {
 			stale = append(stale, row.place())
 		}
 	}
-	// The order in which timers are set is stored, so this must precede the commit.
-	tx.o.refreshSteps.Continue(tx.c, operators.MoreFrom(next))
-	for _, at := range stale {
-		tx.loadShelf(at)
-	}
-	return tx.commit()
+	return stale
 }
