@@ -151,6 +151,7 @@ func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (
 	return a, nil
 }
 
+// rehearseImport says what an import would do. It answers for the SKUs of an open order, as if they had enough.
 func (o *Allocation) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
 	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{o.Imported.InPort}, Reply: o.grantHold}), nil
 }

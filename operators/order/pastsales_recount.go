@@ -17,7 +17,7 @@ import (
 func nameDueRow(line int64) string { return "recount/" + operators.RowNumber(uint64(line)) }
 
 // adoptOrder counts the units without a shipment of an order that was imported below the level. It does nothing for any
-// other order, or a second time. countNamed returns how many units of a line imported shipments have named.
+// other order, or a second time.
 func (k *pastSales) adoptOrder() {
 	isDue := k.marks.ClaimOrderRecount(k.c)
 	if !isDue {
