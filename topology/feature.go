@@ -11,7 +11,7 @@ import (
 // Feature is a part of a topology: some stages, and their connections with each other and with the
 // features that it builds on. A program or test links only the operators of the features that it includes.
 //
-// Give a feature's type fields for the ports that other features connect to, but none for whole operators.
+// A feature's type should hold only the ports that other features connect to, which the tag shared selects.
 // Go compiles the methods of an operator's tables again in every package that can reach the operator's type.
 type Feature interface {
 	// Attach includes the features that this one builds on, adds its stages and connects them.

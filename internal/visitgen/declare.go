@@ -90,7 +90,28 @@ func (g *generator) writeDeclare(name string) error {
 	}
 	fmt.Fprintf(&g.out, "// Declare implements [operators.Operator].\nfunc (o *%s) Declare(d *operators.Declaration) {\n%s\n}\n\n",
 		name, strings.Join(append(outs, others...), "\n"))
+	g.writeShare(name)
 	return errors.Join(faults...)
+}
+
+// writeShare writes a type with only the fields that are tagged shared, and a method that returns them.
+func (g *generator) writeShare(name string) {
+	var fields, values []string
+	for _, f := range g.types[name].(*ast.StructType).Fields.List {
+		if fieldTag(f, "shared") != "true" {
+			continue
+		}
+		field, value := nameField(f)+" "+types.ExprString(f.Type), "o."+nameField(f)
+		if isPart(f) {
+			field, value = field+"Shared", value+".Share()"
+		}
+		fields, values = append(fields, field), append(values, value)
+	}
+	if len(fields) > 0 {
+		fmt.Fprintf(&g.out, "// %sShared has the ports that other features connect to.\ntype %[1]sShared struct {\n%s\n}\n\n"+
+			"// Share returns those ports, after Declare.\nfunc (o *%[1]s) Share() %[1]sShared {\nreturn %[1]sShared{\n%[3]s,\n}\n}\n\n",
+			name, strings.Join(fields, "\n"), strings.Join(values, ",\n"))
+	}
 }
 
 // nameField returns a field's name, which for an embedded one is that of its type.
@@ -143,7 +164,7 @@ func (p *port) parseTags(f *ast.Field) error {
 	}
 	for _, match := range tagPattern.FindAllStringSubmatch(rawTag(f), -1) {
 		key := match[1]
-		if key != "opts" && !slices.Contains(known, key) {
+		if key != "opts" && match[0] != `shared:"true"` && !slices.Contains(known, key) {
 			return fmt.Errorf("unknown tag %s; %s has %s", key, p.kind, strings.Join(append(known, "opts"), ", "))
 		}
 		p.tags[key] = fieldTag(f, key)

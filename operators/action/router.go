@@ -12,13 +12,13 @@ import (
 // is that id, under which every stage registers the alerts it emits. An answer that comes
 // first waits for [EarlyAnswerKept] and is then dead-lettered.
 type AlertRouter struct {
-	Registered   operators.In[event.AlertRegistered]   `name:"alert.told" call:"registerAlert"`
+	Registered   operators.In[event.AlertRegistered]   `name:"alert.told" call:"registerAlert" shared:"true"`
 	Acknowledged operators.In[event.AlertAcknowledged] `call:"routeAcknowledgement" topic:"interactions" key:"e.Alert"`
 	Outcome      operators.In[event.AlertOutcome]      `call:"routeOutcome" topic:"interactions" key:"e.Alert"`
 	Answered     operators.Out[event.AlertAnswered]    `name:"alert.answered"` // key customer
 	Explain      operators.Query[AlertQuestion, Alert] `name:"stock" call:"queryStockAlert"`
 
-	AnswerProposal operators.Out[event.ProposalAnswered] `name:"replenishment.answered" since:"feature.Worklists"` // key location
+	AnswerProposal operators.Out[event.ProposalAnswered] `name:"replenishment.answered" since:"feature.Worklists" shared:"true"` // key location
 
 	Products  operators.Broadcast[event.Product]  `name:"products"`
 	Locations operators.Broadcast[event.Location] `name:"locations"`

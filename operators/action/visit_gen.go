@@ -88,6 +88,20 @@ func (o *AlertRouter) Declare(d *operators.Declaration) {
 	o.expiryTimer = operators.OnTimer(d, "nobody", operators.LogClock, o.rejectEarlyAnswer)
 }
 
+// AlertRouterShared has the ports that other features connect to.
+type AlertRouterShared struct {
+	Registered     operators.In[event.AlertRegistered]
+	AnswerProposal operators.Out[event.ProposalAnswered]
+}
+
+// Share returns those ports, after Declare.
+func (o *AlertRouter) Share() AlertRouterShared {
+	return AlertRouterShared{
+		o.Registered,
+		o.AnswerProposal,
+	}
+}
+
 func (x *Alert) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(12).String(x.ID).Int(int64(x.Time)).String(x.State).String(x.Outcome).String(x.Staff).Struct(e, &x.Offer).Struct(e, &x.Trigger).

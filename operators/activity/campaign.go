@@ -10,8 +10,8 @@ import (
 
 // CampaignReporter is the part of [Interactions] that tells package campaign of impressions, clicks and their cost.
 type CampaignReporter struct {
-	Count operators.Out[event.CampaignCounted] `name:"campaign.counted" since:"feature.CampaignReports"` // to the campaign
-	Touch operators.Out[event.CampaignTouch]   `name:"campaign.touched" since:"feature.CampaignReports"` // to the identifier's paths
+	Count operators.Out[event.CampaignCounted] `name:"campaign.counted" since:"feature.CampaignReports" shared:"true"` // to the campaign
+	Touch operators.Out[event.CampaignTouch]   `name:"campaign.touched" since:"feature.CampaignReports" shared:"true"` // to the identifier's paths
 
 	Owners    operators.Broadcast[event.CampaignOwner] `name:"campaign_owners"`
 	Locations operators.Broadcast[event.Location]      `name:"locations"`

@@ -21,7 +21,7 @@ type Cases struct {
 
 	Activity operators.Out[event.ActivityRecorded] `name:"person.told"` // to the person's identifier
 
-	ResolveContact operators.Out[event.ServiceResolved] `name:"contact.resolved" since:"feature.ServiceRouting"` // to the contact
+	ResolveContact operators.Out[event.ServiceResolved] `name:"contact.resolved" since:"feature.ServiceRouting" shared:"true"` // to the contact
 	Policies       operators.Broadcast[event.Policy]    `name:"policies"`
 
 	cases  operators.Table[Case] `name:"cases" rows:"1" lifetime:"caseRetention" erase:"case"`

@@ -35,17 +35,17 @@ type Interactions struct {
 
 	Activity      operators.Out[event.ActivityRecorded] `name:"person.told"`                     // to the person's identifier
 	VisitEvidence operators.Out[event.ActivityRecorded] `name:"visit.evidence"`                  // to [Visits]
-	Assistance    operators.Out[event.ActivityRecorded] `name:"person.named"`                    // to the location, for attributing try-ons
+	Assistance    operators.Out[event.ActivityRecorded] `name:"person.named" shared:"true"`      // to the location, for attributing try-ons
 	CaseOpen      operators.Out[event.ActivityRecorded] `name:"case.opened"`                     // to the case
 	AskStock      operators.Out[event.StockAsked]       `name:"stock.asked"`                     // to the SKU
-	Demand        operators.Out[event.DemandObserved]   `name:"demand.searched"`                 // to the catchment of an empty search
+	Demand        operators.Out[event.DemandObserved]   `name:"demand.searched" shared:"true"`   // to the catchment of an empty search
 	Forget        operators.Out[event.IdentifierErased] `name:"case.forgotten" erases:"case"`    // to the person's cases and orders
 	ForgetBuyer   operators.Out[event.BuyerForgotten]   `name:"buyer.forgotten" erases:"buyer"`  // to an order of an erased person
 	ForgetVisitor operators.Out[event.VisitorErased]    `name:"visitor.erased" erases:"visitor"` // to the locations that Assistance went to
 
 	Dedicated    operators.In[event.AgentDedicated] `call:"recordDedication" topic:"interactions" key:"PersonKey(e.Customer, e.Staff)" since:"feature.ServiceRouting"`
-	OpenContact  operators.Out[event.ContactOpened] `name:"contact.opened" since:"feature.ServiceRouting"` // to the contact
-	EraseContact operators.Out[event.ContactErased] `name:"contact.erased" since:"feature.ServiceRouting"` // to the contact
+	OpenContact  operators.Out[event.ContactOpened] `name:"contact.opened" since:"feature.ServiceRouting" shared:"true"` // to the contact
+	EraseContact operators.Out[event.ContactErased] `name:"contact.erased" since:"feature.ServiceRouting" shared:"true"` // to the contact
 
 	Request  operators.Out[event.CustomerRequest] `name:"customer.requested" since:"feature.Coupons"` // to the person's identifier
 	Requests identity.Requests                    `opts:"part"`
@@ -55,8 +55,8 @@ type Interactions struct {
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
 
-	Campaigns CampaignReporter                   `opts:"part"`
-	Rated     operators.Out[event.FeedbackGiven] `name:"contact.rated" since:"feature.ServiceReports"` // to the contact
+	Campaigns CampaignReporter                   `opts:"part" shared:"true"`
+	Rated     operators.Out[event.FeedbackGiven] `name:"contact.rated" since:"feature.ServiceReports" shared:"true"` // to the contact
 
 	CountReview operators.Out[event.ReviewCounted] `name:"review.counted" since:"feature.ProductReviews"` // to the [statistics.ReviewKey]
 
@@ -65,7 +65,7 @@ type Interactions struct {
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
 
-	Redeem           operators.Out[event.RedemptionRequested]   `name:"redemption.forwarded" since:"feature.Coupons"` // to the coupon
+	Redeem           operators.Out[event.RedemptionRequested]   `name:"redemption.forwarded" since:"feature.Coupons" shared:"true"` // to the coupon
 	CouponCampaigns  operators.Broadcast[event.Campaign]        `name:"coupon_campaigns"`
 	DeletedCampaigns operators.Broadcast[event.DeletedCampaign] `name:"deleted_campaigns"`
 

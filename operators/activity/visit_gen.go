@@ -22,6 +22,20 @@ func (o *CampaignReporter) Declare(d *operators.Declaration) {
 	o.Locations = operators.Reads[event.Location](d, "locations")
 }
 
+// CampaignReporterShared has the ports that other features connect to.
+type CampaignReporterShared struct {
+	Count operators.Out[event.CampaignCounted]
+	Touch operators.Out[event.CampaignTouch]
+}
+
+// Share returns those ports, after Declare.
+func (o *CampaignReporter) Share() CampaignReporterShared {
+	return CampaignReporterShared{
+		o.Count,
+		o.Touch,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Cases) Declare(d *operators.Declaration) {
 	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
@@ -39,6 +53,18 @@ func (o *Cases) Declare(d *operators.Declaration) {
 	o.cases = operators.Keeps[Case](d, "cases", operators.MaxRows(1), operators.Lifetime(caseRetention), operators.Erase("case"))
 	o.orders = operators.Keeps[Case](d, "orders", operators.Main(), operators.Lifetime(orderRetention), operators.Erase("case"))
 	o.expiry = operators.OnTimer(d, "expiry", operators.LogClock, o.expireCase)
+}
+
+// CasesShared has the ports that other features connect to.
+type CasesShared struct {
+	ResolveContact operators.Out[event.ServiceResolved]
+}
+
+// Share returns those ports, after Declare.
+func (o *Cases) Share() CasesShared {
+	return CasesShared{
+		o.ResolveContact,
+	}
 }
 
 // Declare implements [operators.Operator].
@@ -136,6 +162,30 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.declareMore(d)
 }
 
+// InteractionsShared has the ports that other features connect to.
+type InteractionsShared struct {
+	Assistance   operators.Out[event.ActivityRecorded]
+	Demand       operators.Out[event.DemandObserved]
+	OpenContact  operators.Out[event.ContactOpened]
+	EraseContact operators.Out[event.ContactErased]
+	Campaigns    CampaignReporterShared
+	Rated        operators.Out[event.FeedbackGiven]
+	Redeem       operators.Out[event.RedemptionRequested]
+}
+
+// Share returns those ports, after Declare.
+func (o *Interactions) Share() InteractionsShared {
+	return InteractionsShared{
+		o.Assistance,
+		o.Demand,
+		o.OpenContact,
+		o.EraseContact,
+		o.Campaigns.Share(),
+		o.Rated,
+		o.Redeem,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Visits) Declare(d *operators.Declaration) {
 	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
@@ -162,6 +212,18 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	o.silenceTimer = operators.OnTimer(d, "silence", operators.LogClock, o.closeIdleVisits)
 	o.eraseSteps = operators.OnSteps(d, "erase", operators.Steps{Bound: erasedPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueErasure)
 	operators.ReadsWatermark(d)
+}
+
+// VisitsShared has the ports that other features connect to.
+type VisitsShared struct {
+	Present operators.Out[event.ActivityRecorded]
+}
+
+// Share returns those ports, after Declare.
+func (o *Visits) Share() VisitsShared {
+	return VisitsShared{
+		o.Present,
+	}
 }
 
 func (x *Asker) Visit(v state.Visitor) {

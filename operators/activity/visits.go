@@ -25,7 +25,7 @@ type Visits struct {
 
 	Activity      operators.Out[event.ActivityRecorded] `name:"person.told"`                     // to the identifier
 	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted"`                  // to the location: a completed visit
-	Present       operators.Out[event.ActivityRecorded] `name:"person.present"`                  // to the location: final stays, with zones
+	Present       operators.Out[event.ActivityRecorded] `name:"person.present" shared:"true"`    // to the location: final stays, with zones
 	ForgetVisitor operators.Out[event.VisitorErased]    `name:"visitor.erased" erases:"visitor"` // to the locations that Present went to
 
 	Beacons    operators.Broadcast[event.Beacon]       `name:"beacons"`

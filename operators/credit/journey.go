@@ -66,10 +66,10 @@ const (
 
 // Ports is the part of the stage of homes by which a [Customer] sends its results.
 type Ports struct {
-	Attribute operators.Out[event.CustomerRequest] `name:"sale.attributed" since:"feature.Credits"` // to the ledger
-	Refer     operators.Out[event.CustomerRequest] `name:"referral.passed" since:"feature.Credits"` // to an identifier
-	Award     operators.Out[event.PointsBooked]    `name:"points.awarded" since:"feature.Credits"`  // this and the next: to the account
-	Open      operators.Out[event.ReferrerNamed]   `name:"referrer.opened" since:"feature.Credits"`
+	Attribute operators.Out[event.CustomerRequest] `name:"sale.attributed" since:"feature.Credits" shared:"true"` // to the ledger
+	Refer     operators.Out[event.CustomerRequest] `name:"referral.passed" since:"feature.Credits"`               // to an identifier
+	Award     operators.Out[event.PointsBooked]    `name:"points.awarded" since:"feature.Credits" shared:"true"`  // this and the next: to the account
+	Open      operators.Out[event.ReferrerNamed]   `name:"referrer.opened" since:"feature.Credits" shared:"true"`
 
 	Earlier operators.Out[event.CustomerRequest] `name:"earlier_sales.reported" since:"feature.CampaignReports"` // through an identifier to its paths
 }

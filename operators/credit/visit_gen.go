@@ -60,6 +60,22 @@ func (o *Ports) Declare(d *operators.Declaration) {
 	o.Earlier.Since = feature.CampaignReports
 }
 
+// PortsShared has the ports that other features connect to.
+type PortsShared struct {
+	Attribute operators.Out[event.CustomerRequest]
+	Award     operators.Out[event.PointsBooked]
+	Open      operators.Out[event.ReferrerNamed]
+}
+
+// Share returns those ports, after Declare.
+func (o *Ports) Share() PortsShared {
+	return PortsShared{
+		o.Attribute,
+		o.Award,
+		o.Open,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Ledger) Declare(d *operators.Declaration) {
 	o.Request = operators.Emits[event.CustomerRequest](d, "customer.requested")

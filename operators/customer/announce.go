@@ -88,7 +88,7 @@ func (an *announcer) emitSuccession(t *Task) {
 
 // Successions has a port for each stage that is keyed by customer id and is switched on by a policy.
 type Successions struct {
-	Wallet operators.Out[event.CustomerSucceeded] `name:"wallet.succeeded" since:"feature.Coupons"`
+	Wallet operators.Out[event.CustomerSucceeded] `name:"wallet.succeeded" since:"feature.Coupons" shared:"true"`
 }
 
 // publishedPolicies says which of those policies have ever been published. A stage whose policy was

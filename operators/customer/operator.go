@@ -39,12 +39,12 @@ type Operator struct {
 
 	RateMissing operators.Out[event.ExchangeRateMissing] `name:"exchange_rate.missing" since:"feature.HomeCurrency"` // to the pair of currencies
 
-	SaleLed   operators.Out[event.SaleLed]         `name:"sale.led" since:"feature.ServiceRouting"`     // to the service desk
-	Segmented operators.Out[livesegment.Segmented] `name:"customer.segmented" since:"feature.Segments"` // to the memberships
+	SaleLed   operators.Out[event.SaleLed]         `name:"sale.led" since:"feature.ServiceRouting" shared:"true"` // to the service desk
+	Segmented operators.Out[livesegment.Segmented] `name:"customer.segmented" since:"feature.Segments"`           // to the memberships
 
 	Requests    identity.Requests `opts:"part"`
-	Successions Successions       `opts:"part"`
-	Credit      credit.Ports      `opts:"part"`
+	Successions Successions       `opts:"part" shared:"true"`
+	Credit      credit.Ports      `opts:"part" shared:"true"`
 	Brands      brandrecord.Store `opts:"part"`
 	Purchases   purchaselog.Store `opts:"part"`
 

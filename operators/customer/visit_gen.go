@@ -21,6 +21,18 @@ func (o *Successions) Declare(d *operators.Declaration) {
 	o.Wallet.Since = feature.Coupons
 }
 
+// SuccessionsShared has the ports that other features connect to.
+type SuccessionsShared struct {
+	Wallet operators.Out[event.CustomerSucceeded]
+}
+
+// Share returns those ports, after Declare.
+func (o *Successions) Share() SuccessionsShared {
+	return SuccessionsShared{
+		o.Wallet,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Directory) Declare(d *operators.Declaration) {
 	o.MergedOut = operators.Emits[event.CustomerMerged](d, "customer.merged")
@@ -123,6 +135,22 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.membersQuery = operators.Answers(d, "members", o.queryMembers)
 	operators.ReadsWatermarkOfInput(d)
 	o.declareMore(d)
+}
+
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	SaleLed     operators.Out[event.SaleLed]
+	Successions SuccessionsShared
+	Credit      credit.PortsShared
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.SaleLed,
+		o.Successions.Share(),
+		o.Credit.Share(),
+	}
 }
 
 func (x *Arrival) Visit(v state.Visitor) {

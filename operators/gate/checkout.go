@@ -12,7 +12,7 @@ import (
 // Checkout knows whether one tag is sold, wherever that happened. Its key is the tag's EPC.
 type Checkout struct {
 	Passed  operators.In[event.TagPassed] `name:"tag.passed" call:"recordRead"`
-	Marked  operators.In[event.TagMarked] `name:"tag.marked" call:"markTag"`
+	Marked  operators.In[event.TagMarked] `name:"tag.marked" call:"markTag" shared:"true"`
 	Covered operators.In[TagCovered]      `name:"tag.covered" call:"coverTag"`
 
 	Judged  operators.Out[Passage]         `name:"passage.judged"` // key location

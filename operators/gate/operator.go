@@ -12,7 +12,7 @@ import (
 // Operator watches the tills, exits and dock doors of one location, its key.
 type Operator struct {
 	Judged operators.In[Passage]           `name:"passage.judged" call:"recordPassage"`
-	Booked operators.In[event.GoodsBooked] `name:"goods.booked" call:"recordMovement"`
+	Booked operators.In[event.GoodsBooked] `name:"goods.booked" call:"recordMovement" shared:"true"`
 
 	Alert           operators.Out[event.StockAlert]        `name:"stock.alert" topic:"alerts"`        // key location
 	Extended        operators.Out[event.AlertRevised]      `name:"alert.extended" topic:"alerts"`     // key location
@@ -23,7 +23,7 @@ type Operator struct {
 	Covered         operators.Out[TagCovered]              `name:"tag.covered"`                       // key EPC
 	Scanned         operators.Out[event.TransferScanned]   `name:"transfer.scanned"`                  // key SKU
 
-	Heard    operators.Publication[reference.Gate] `name:"heard"`
+	Heard    operators.Publication[reference.Gate] `name:"heard" shared:"true"`
 	Index    reference.GateIndex                   `opts:"part"`
 	Products operators.Broadcast[event.Product]    `name:"products"`
 	Policies operators.Broadcast[event.Policy]     `name:"policies"`

@@ -23,6 +23,18 @@ func (o *Checkout) Declare(d *operators.Declaration) {
 	o.stays = operators.Keeps[Stays](d, "stays", operators.MaxRows(1), operators.Lifetime(passagesKept))
 }
 
+// CheckoutShared has the ports that other features connect to.
+type CheckoutShared struct {
+	Marked operators.In[event.TagMarked]
+}
+
+// Share returns those ports, after Declare.
+func (o *Checkout) Share() CheckoutShared {
+	return CheckoutShared{
+		o.Marked,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.Alert = operators.Emits[event.StockAlert](d, "stock.alert")
@@ -69,6 +81,20 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.reportSteps = operators.OnSteps(d, "report", operators.Steps{Since: feature.SteppedScans}, o.reportDelivery)
 	o.searchSteps = operators.OnSteps(d, "search", operators.Steps{Bound: stepRows, Since: feature.SteppedScans}, o.continueSearch)
 	o.offerSteps = operators.OnSteps(d, "offer", operators.Steps{Bound: stepRows, Since: feature.SteppedScans}, o.continueOffer)
+}
+
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	Booked operators.In[event.GoodsBooked]
+	Heard  operators.Publication[reference.Gate]
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.Booked,
+		o.Heard,
+	}
 }
 
 func (x *Passage) Visit(v state.Visitor) {

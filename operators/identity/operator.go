@@ -13,7 +13,7 @@ import (
 
 // Operator is the stage of identifiers. Its key is an [event.IdentifierKey].
 type Operator struct {
-	Activity operators.In[event.ActivityRecorded] `name:"person.told" call:"recordActivity"`                                 // to the first identifier
+	Activity operators.In[event.ActivityRecorded] `name:"person.told" call:"recordActivity" shared:"true"`                   // to the first identifier
 	Linked   operators.In[event.IdentityLinked]   `call:"linkIdentifiers" topic:"identities" key:"AnchorKey(e.Identifiers)"` // this and the next three: to the [Anchor]
 	Split    operators.In[event.IdentitySplit]    `call:"splitIdentifiers" topic:"identities" key:"AnchorKey(e.Identifiers)"`
 	Consent  operators.In[event.ConsentChanged]   `call:"recordConsent" topic:"identities" key:"AnchorKey(e.Identifiers)"`
@@ -47,10 +47,10 @@ type Operator struct {
 	marks            operators.Table[event.MarkKept] `name:"marks" rows:"maxMarks" erase:"by_handler"`
 	marksSteps       operators.Steps                 `name:"marks" call:"continueErasingMarks" bound:"ordersPerStep" erasing:"true"`
 
-	Requested operators.In[event.CustomerRequest] `name:"customer.requested" call:"routeRequest" since:"feature.Coupons"`
+	Requested operators.In[event.CustomerRequest] `name:"customer.requested" call:"routeRequest" since:"feature.Coupons" shared:"true"`
 	Requests  Requests                            `opts:"part"`
 
-	PassEarlier operators.Out[event.EarlierSalesChanged] `name:"earlier_sales.changed" since:"feature.CampaignReports"` // to its own paths
+	PassEarlier operators.Out[event.EarlierSalesChanged] `name:"earlier_sales.changed" since:"feature.CampaignReports" shared:"true"` // to its own paths
 
 	Policies   operators.Broadcast[event.Policy]       `name:"policies"`
 	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"` // devices and cards of employees

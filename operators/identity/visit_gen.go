@@ -84,6 +84,22 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.placeQuery = operators.Answers(d, "place", o.queryStatus)
 }
 
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	Activity    operators.In[event.ActivityRecorded]
+	Requested   operators.In[event.CustomerRequest]
+	PassEarlier operators.Out[event.EarlierSalesChanged]
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.Activity,
+		o.Requested,
+		o.PassEarlier,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Requests) Declare(d *operators.Declaration) {
 	o.Claim = operators.Emits[event.CustomerRequest](d, "claim.requested")

@@ -24,10 +24,10 @@ type Operator struct {
 	Adjusted       operators.In[event.StockAdjusted]    `call:"adjustStock" topic:"stock" key:"e.SKU"`
 	Withheld       operators.In[event.StockWithheld]    `call:"withholdStock" topic:"stock" key:"e.SKU"`
 	Released       operators.In[event.StockReleased]    `call:"releaseWithheld" topic:"stock" key:"e.SKU"`
-	Moved          operators.In[event.GoodsMoved]       `name:"goods.moved" call:"moveGoods"`
-	Enquired       operators.In[event.StockAsked]       `name:"stock.asked" call:"recordEnquiry"`
-	StockRequested operators.In[event.StockRequested]   `name:"stock.sought" call:"answerStockRequest" answer:"Found" refuse:"refuseStockRequest"`
-	Awaited        operators.In[event.StockAwaited]     `name:"stock.awaited" call:"updateWatcher"`
+	Moved          operators.In[event.GoodsMoved]       `name:"goods.moved" call:"moveGoods" shared:"true"`
+	Enquired       operators.In[event.StockAsked]       `name:"stock.asked" call:"recordEnquiry" shared:"true"`
+	StockRequested operators.In[event.StockRequested]   `name:"stock.sought" call:"answerStockRequest" answer:"Found" refuse:"refuseStockRequest" shared:"true"`
+	Awaited        operators.In[event.StockAwaited]     `name:"stock.awaited" call:"updateWatcher" shared:"true"`
 	Described      operators.In[event.ProductDescribed] `name:"product.described" call:"refreshProduct"`
 
 	Asked          operators.In[event.AvailabilityRequested] `name:"availability.asked" call:"answerAvailability" answer:"Answered" refuse:"hold.RefuseAvailability"`
@@ -45,15 +45,15 @@ type Operator struct {
 	BackorderReady  operators.Out[event.BackorderReady]       `name:"backorder.ready"`                                   // key order
 	Level           operators.Out[event.StockLevel]           `name:"stock.level" topic:"stock-levels" opts:"conflated"` // key sku/location/pool
 	Alert           operators.Out[event.StockAlert]           `name:"stock.alert" topic:"alerts"`                        // key sku/location/pool
-	AlertRegistered operators.Out[event.AlertRegistered]      `name:"alert.told"`                                        // key decision id
-	Found           operators.Out[event.StockFound]           `name:"stock.found"`                                       // key customer
-	Replenished     operators.Out[event.StockReplenished]     `name:"stock.returned"`                                    // key customer
+	AlertRegistered operators.Out[event.AlertRegistered]      `name:"alert.told" shared:"true"`                          // key decision id
+	Found           operators.Out[event.StockFound]           `name:"stock.found" shared:"true"`                         // key customer
+	Replenished     operators.Out[event.StockReplenished]     `name:"stock.returned" shared:"true"`                      // key customer
 
-	Seen           operators.In[event.ItemSeen]       `name:"item.seen" call:"recordPresence"`
-	ItemCounted    operators.In[event.ItemCounted]    `name:"item.counted" call:"compareCount" answer:"Compared" refuse:"refuseCount"`
-	IndexRequested operators.In[event.IndexRequested] `name:"index.requested" call:"listOnRequest"`
-	Listed         operators.Out[event.ShelfItem]     `name:"item.listed"`   // key location
-	Compared       operators.Out[event.ItemCompared]  `name:"item.compared"` // key session
+	Seen           operators.In[event.ItemSeen]       `name:"item.seen" call:"recordPresence" shared:"true"`
+	ItemCounted    operators.In[event.ItemCounted]    `name:"item.counted" call:"compareCount" answer:"Compared" refuse:"refuseCount" shared:"true"`
+	IndexRequested operators.In[event.IndexRequested] `name:"index.requested" call:"listOnRequest" shared:"true"`
+	Listed         operators.Out[event.ShelfItem]     `name:"item.listed" shared:"true"`   // key location
+	Compared       operators.Out[event.ItemCompared]  `name:"item.compared" shared:"true"` // key session
 
 	Locations operators.Broadcast[event.Location]     `name:"locations"`
 	Deletions operators.Broadcast[reference.Deletion] `name:"deleted_locations"`
@@ -67,16 +67,16 @@ type Operator struct {
 	PlaceObserved operators.Out[event.PlaceObserved]  `name:"place.observed" since:"feature.PlaceScores"` // key location
 
 	// With exits and dock doors.
-	Scanned operators.In[event.TransferScanned] `name:"transfer.scanned" call:"receiveScanned"`
-	Booked  operators.Out[event.GoodsBooked]    `name:"goods.booked" since:"feature.Gates"` // key location
-	Gates   reference.GateIndex                 `opts:"part"`
+	Scanned operators.In[event.TransferScanned] `name:"transfer.scanned" call:"receiveScanned" shared:"true"`
+	Booked  operators.Out[event.GoodsBooked]    `name:"goods.booked" since:"feature.Gates" shared:"true"` // key location
+	Gates   reference.GateIndex                 `opts:"part" shared:"true"`
 
 	Stock  operators.Query[StockQuestion, StockAnswer]                              `name:"stock" call:"answerStock"`
 	Ledger operators.Query[LedgerQuestion, LedgerAnswer]                            `name:"ledger" call:"answerLedger"`
 	Near   operators.Query[event.StockRequested, event.StockFound]                  `name:"near" call:"answerNear"`
 	Quoted operators.Query[event.AvailabilityRequested, event.AvailabilityAnswered] `name:"availability" call:"quoteAvailability"`
 
-	DeletionChanged operators.In[reference.DeletionChanged] `name:"deletion.changed" call:"followDeletion" since:"feature.UnfitPlaces"`
+	DeletionChanged operators.In[reference.DeletionChanged] `name:"deletion.changed" call:"followDeletion" since:"feature.UnfitPlaces" shared:"true"`
 
 	// For bid prices.
 	Valued        operators.In[event.StockValued]         `call:"takeBidPrices" topic:"stock" key:"e.SKU" since:"feature.BidPrices"`
@@ -98,12 +98,12 @@ type Operator struct {
 	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 
 	// With the periodic review.
-	PositionsAsked operators.In[event.PositionsRequested] `name:"positions.requested" call:"reportPositions" answer:"Positions" refuse:"refusePositions"`
-	AlertRaised    operators.In[event.StockAlert]         `name:"review.alerted" call:"relayAlert"`
-	Positions      operators.Out[event.PositionsReported] `name:"positions.reported"`                         // key SKU
-	RequestReview  operators.Out[event.ReviewRequested]   `name:"review.requested" since:"feature.Proposals"` // key SKU
-	Demand         operators.Out[event.DemandObserved]    `name:"demand.unmet" since:"feature.Proposals"`     // key origin
-	legacySupplies operators.Table[Supply]                `name:"supplies" rows:"MaxShelves"`                 // as shelves; written below feature.ShelfSupply
+	PositionsAsked operators.In[event.PositionsRequested] `name:"positions.requested" call:"reportPositions" answer:"Positions" refuse:"refusePositions" shared:"true"`
+	AlertRaised    operators.In[event.StockAlert]         `name:"review.alerted" call:"relayAlert" shared:"true"`
+	Positions      operators.Out[event.PositionsReported] `name:"positions.reported" shared:"true"`                         // key SKU
+	RequestReview  operators.Out[event.ReviewRequested]   `name:"review.requested" since:"feature.Proposals" shared:"true"` // key SKU
+	Demand         operators.Out[event.DemandObserved]    `name:"demand.unmet" since:"feature.Proposals" shared:"true"`     // key origin
+	legacySupplies operators.Table[Supply]                `name:"supplies" rows:"MaxShelves"`                               // as shelves; written below feature.ShelfSupply
 
 	// For a storefront.
 	Storefront          operators.Query[AvailabilityQuestion, Availability] `name:"stocked" call:"answerStorefront"`

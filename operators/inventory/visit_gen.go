@@ -160,6 +160,58 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.restockTimer = operators.OnTimer(d, "restocked", operators.LogClock, o.notifyWatchers)
 }
 
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	Moved           operators.In[event.GoodsMoved]
+	Enquired        operators.In[event.StockAsked]
+	StockRequested  operators.In[event.StockRequested]
+	Awaited         operators.In[event.StockAwaited]
+	AlertRegistered operators.Out[event.AlertRegistered]
+	Found           operators.Out[event.StockFound]
+	Replenished     operators.Out[event.StockReplenished]
+	Seen            operators.In[event.ItemSeen]
+	ItemCounted     operators.In[event.ItemCounted]
+	IndexRequested  operators.In[event.IndexRequested]
+	Listed          operators.Out[event.ShelfItem]
+	Compared        operators.Out[event.ItemCompared]
+	Scanned         operators.In[event.TransferScanned]
+	Booked          operators.Out[event.GoodsBooked]
+	Gates           reference.GateIndexShared
+	DeletionChanged operators.In[reference.DeletionChanged]
+	PositionsAsked  operators.In[event.PositionsRequested]
+	AlertRaised     operators.In[event.StockAlert]
+	Positions       operators.Out[event.PositionsReported]
+	RequestReview   operators.Out[event.ReviewRequested]
+	Demand          operators.Out[event.DemandObserved]
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.Moved,
+		o.Enquired,
+		o.StockRequested,
+		o.Awaited,
+		o.AlertRegistered,
+		o.Found,
+		o.Replenished,
+		o.Seen,
+		o.ItemCounted,
+		o.IndexRequested,
+		o.Listed,
+		o.Compared,
+		o.Scanned,
+		o.Booked,
+		o.Gates.Share(),
+		o.DeletionChanged,
+		o.PositionsAsked,
+		o.AlertRaised,
+		o.Positions,
+		o.RequestReview,
+		o.Demand,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *shelfStore) Declare(d *operators.Declaration) {
 	o.few = operators.Keeps[Shelves](d, "few_shelves", operators.MaxRows(1))

@@ -25,8 +25,8 @@ import (
 // capacity are claimed by message.
 type Allocation struct {
 	// From outside. An order's number recognises a repeat of its placement.
-	Placed    operators.In[event.OrderPlaced]    `call:"placeOrder" topic:"sales" key:"e.Order" opts:"idempotent,after_backlog"`
-	Cancelled operators.In[event.OrderCancelled] `call:"cancelOrder" topic:"sales" key:"e.Order"`
+	Placed    operators.In[event.OrderPlaced]    `call:"placeOrder" topic:"sales" key:"e.Order" opts:"idempotent,after_backlog" shared:"true"`
+	Cancelled operators.In[event.OrderCancelled] `call:"cancelOrder" topic:"sales" key:"e.Order" shared:"true"`
 	Shipped   operators.In[event.OrderShipped]   `call:"shipOrder" topic:"sales" key:"e.Order"`
 	Rejected  operators.In[event.OrderRejected]  `call:"rejectAllocation" topic:"sales" key:"e.Order" opts:"after_backlog"`
 	Returned  operators.In[event.ReturnReceived] `call:"receiveReturn" topic:"sales" key:"ReturnKey(e)"`
@@ -92,16 +92,16 @@ type Allocation struct {
 	Compared       operators.Out[event.ShadowCompared]     `name:"shadow.compared"` // to the policy stage; key the policy's name
 
 	// To the places: how they have served.
-	PlaceServed   operators.Out[event.PlaceServed]      `name:"place.served"`   // key location
-	BuyerNotified operators.Out[event.OrderDecided]     `name:"order.told"`     // to the buyer, if known
-	Demand        operators.Out[event.DemandObserved]   `name:"demand.ordered"` // to the catchment of the destination
-	Activity      operators.Out[event.ActivityRecorded] `name:"person.told"`    // to the buyer's identifier
-	OrderChanged  operators.Out[event.ActivityRecorded] `name:"order.happened"` // to the case, which holds the buyer below feature.OrderKeepsBuyer
-	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted"` // to where the order was taken
+	PlaceServed   operators.Out[event.PlaceServed]      `name:"place.served"`                 // key location
+	BuyerNotified operators.Out[event.OrderDecided]     `name:"order.told" shared:"true"`     // to the buyer, if known
+	Demand        operators.Out[event.DemandObserved]   `name:"demand.ordered" shared:"true"` // to the catchment of the destination
+	Activity      operators.Out[event.ActivityRecorded] `name:"person.told" shared:"true"`    // to the buyer's identifier
+	OrderChanged  operators.Out[event.ActivityRecorded] `name:"order.happened" shared:"true"` // to the case, which holds the buyer below feature.OrderKeepsBuyer
+	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted" shared:"true"` // to where the order was taken
 
 	// For the scores of places, and for credit.
-	Stated        operators.Out[event.SaleStated]     `name:"sale.stated" since:"feature.Credits"` // to the ledger
-	Complained    operators.In[event.OrderComplained] `name:"order.complained" call:"observeComplaint" since:"feature.PlaceScores"`
+	Stated        operators.Out[event.SaleStated]     `name:"sale.stated" since:"feature.Credits" shared:"true"` // to the ledger
+	Complained    operators.In[event.OrderComplained] `name:"order.complained" call:"observeComplaint" since:"feature.PlaceScores" shared:"true"`
 	PlaceObserved operators.Out[event.PlaceObserved]  `name:"place.observed" since:"feature.PlaceScores"` // key location
 	LowScores     operators.Broadcast[event.LowScore] `name:"low_scores"`
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
@@ -114,11 +114,11 @@ type Allocation struct {
 	// For deadlines, and for people who step in.
 	Intervened      operators.In[event.OrderIntervened]  `call:"intervene" topic:"sales" key:"e.Order" opts:"after_backlog" since:"feature.Interventions"`
 	Alert           operators.Out[event.StockAlert]      `name:"stock.alert" topic:"alerts" since:"feature.Deadlines"`
-	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.Deadlines"` // key decision id
+	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.Deadlines" shared:"true"` // key decision id
 	misses          operators.Table[deadline.Miss]       `name:"misses" lifetime:"Lifetime"`
 	// For coupons.
-	CouponUsed operators.In[event.CouponUse]               `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns"`
-	Coupons    couponBook                                  `opts:"part"`
+	CouponUsed operators.In[event.CouponUse]               `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns" shared:"true"`
+	Coupons    couponBook                                  `opts:"part" shared:"true"`
 	fateQuery  operators.Query[operators.NoQuestion, Fate] `name:"fate" call:"reader.answerFate"`
 
 	// For bid prices.
@@ -129,8 +129,8 @@ type Allocation struct {
 	Imported    operators.In[event.OrderImported]                  `name:"order.imported" call:"importEvent" key:"e.Order" since:"feature.Imports"`
 	ImportHeld  operators.In[event.HoldImported]                   `name:"hold.imported" call:"takeImportedHold" since:"feature.Imports"`
 	ImportHold  operators.Out[event.HoldImported]                  `name:"hold.imported" since:"feature.Imports"`
-	PastDemand  operators.Out[event.DemandImported]                `name:"demand.imported" since:"feature.Imports"`
-	Marks       importmark.Book                                    `opts:"part"`
+	PastDemand  operators.Out[event.DemandImported]                `name:"demand.imported" since:"feature.Imports" shared:"true"`
+	Marks       importmark.Book                                    `opts:"part" shared:"true"`
 	shortages   operators.Table[Shortage]                          `name:"import_shortages" lifetime:"Lifetime"`
 	importQuery operators.Query[operators.NoQuestion, ImportState] `name:"import" call:"answerImport"`
 

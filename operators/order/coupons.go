@@ -18,7 +18,7 @@ import (
 
 // couponBook is a part of the stage of orders. It keeps what each of an order's coupons was last told.
 type couponBook struct {
-	Changed operators.Out[event.CouponUse] `name:"use.changed" since:"feature.CouponReturns"` // to the coupon
+	Changed operators.Out[event.CouponUse] `name:"use.changed" since:"feature.CouponReturns" shared:"true"` // to the coupon
 
 	uses operators.Table[event.CouponUse] `name:"coupon_uses" rows:"maxCouponUses" lifetime:"event.CouponsKept"` // row: coupon, use
 }

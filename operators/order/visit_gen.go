@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/till"
@@ -212,11 +213,61 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.declareMore(d)
 }
 
+// AllocationShared has the ports that other features connect to.
+type AllocationShared struct {
+	Placed          operators.In[event.OrderPlaced]
+	Cancelled       operators.In[event.OrderCancelled]
+	BuyerNotified   operators.Out[event.OrderDecided]
+	Demand          operators.Out[event.DemandObserved]
+	Activity        operators.Out[event.ActivityRecorded]
+	OrderChanged    operators.Out[event.ActivityRecorded]
+	Counted         operators.Out[event.OrdersCounted]
+	Stated          operators.Out[event.SaleStated]
+	Complained      operators.In[event.OrderComplained]
+	AlertRegistered operators.Out[event.AlertRegistered]
+	CouponUsed      operators.In[event.CouponUse]
+	Coupons         couponBookShared
+	PastDemand      operators.Out[event.DemandImported]
+	Marks           importmark.BookShared
+}
+
+// Share returns those ports, after Declare.
+func (o *Allocation) Share() AllocationShared {
+	return AllocationShared{
+		o.Placed,
+		o.Cancelled,
+		o.BuyerNotified,
+		o.Demand,
+		o.Activity,
+		o.OrderChanged,
+		o.Counted,
+		o.Stated,
+		o.Complained,
+		o.AlertRegistered,
+		o.CouponUsed,
+		o.Coupons.Share(),
+		o.PastDemand,
+		o.Marks.Share(),
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *couponBook) Declare(d *operators.Declaration) {
 	o.Changed = operators.Emits[event.CouponUse](d, "use.changed")
 	o.Changed.Since = feature.CouponReturns
 	o.uses = operators.Keeps[event.CouponUse](d, "coupon_uses", operators.MaxRows(maxCouponUses), operators.Lifetime(event.CouponsKept))
+}
+
+// couponBookShared has the ports that other features connect to.
+type couponBookShared struct {
+	Changed operators.Out[event.CouponUse]
+}
+
+// Share returns those ports, after Declare.
+func (o *couponBook) Share() couponBookShared {
+	return couponBookShared{
+		o.Changed,
+	}
 }
 
 // Declare implements [operators.Operator].

@@ -15,14 +15,14 @@ import (
 // Operator checks, numbers and broadcasts policies. Its key is a policy's name.
 type Operator struct {
 	Published operators.In[event.PolicyPublished] `call:"publishPolicy" key:"e.Name"`
-	Compared  operators.In[event.ShadowCompared]  `name:"shadow.compared" call:"recordComparison"`
+	Compared  operators.In[event.ShadowCompared]  `name:"shadow.compared" call:"recordComparison" shared:"true"`
 	Policies  operators.Publication[event.Policy] `name:"policies"` // rows: name, name/shadow, name/version
 
 	InForce operators.Broadcast[event.Policy] `name:"policies"`
 
-	BeginWalk operators.Out[event.SegmentWalk] `name:"segments.walk" since:"feature.Segments"`
+	BeginWalk operators.Out[event.SegmentWalk] `name:"segments.walk" since:"feature.Segments" shared:"true"`
 
-	Unserved operators.In[Unserved]    `name:"event.unserved" call:"answerUnserved" since:"feature.OffAnswers"`
+	Unserved operators.In[Unserved]    `name:"event.unserved" call:"answerUnserved" since:"feature.OffAnswers" shared:"true"`
 	Off      operators.Out[FeatureOff] `name:"feature.off" topic:"alerts" since:"feature.OffAnswers"`
 
 	history     operators.Table[event.Policy] `name:"history" rows:"KeptVersions+1"` // row: version, 12 digits

@@ -34,6 +34,22 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.offQuery = operators.Answers(d, "off", o.queryOff)
 }
 
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	Compared  operators.In[event.ShadowCompared]
+	BeginWalk operators.Out[event.SegmentWalk]
+	Unserved  operators.In[Unserved]
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.Compared,
+		o.BeginWalk,
+		o.Unserved,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *OffReporter) Declare(d *operators.Declaration) {
 	o.Unserved = operators.Emits[Unserved](d, "event.unserved")

@@ -25,10 +25,10 @@ type Acceptance struct {
 	acceptanceQuery operators.Query[operators.NoQuestion, AcceptanceAnswer] `name:"acceptance" call:"answerAcceptance"`
 
 	// The scores of the place; see standing.go.
-	Observed        operators.In[event.PlaceObserved]     `name:"place.observed" call:"scoreObservation" since:"feature.PlaceScores"`
+	Observed        operators.In[event.PlaceObserved]     `name:"place.observed" call:"scoreObservation" since:"feature.PlaceScores" shared:"true"`
 	LowScores       operators.Publication[event.LowScore] `name:"low_scores" since:"feature.PlaceScores"` // row: location
 	Alert           operators.Out[event.ExecutionAlert]   `name:"execution.alert" topic:"alerts" since:"feature.PlaceScores"`
-	AlertRegistered operators.Out[event.AlertRegistered]  `name:"alert.told" since:"feature.PlaceScores"` // key decision id
+	AlertRegistered operators.Out[event.AlertRegistered]  `name:"alert.told" since:"feature.PlaceScores" shared:"true"` // key decision id
 	Policies        operators.Broadcast[event.Policy]     `name:"policies"`
 	Locations       operators.Broadcast[event.Location]   `name:"locations"`
 

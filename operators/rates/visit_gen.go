@@ -35,6 +35,20 @@ func (o *Acceptance) Declare(d *operators.Declaration) {
 	o.scoresQuery.Lookup = &operators.Lookup{Route: "/v1/scores/{location}", Help: "The service and execution scores of a place, with their terms"}
 }
 
+// AcceptanceShared has the ports that other features connect to.
+type AcceptanceShared struct {
+	Observed        operators.In[event.PlaceObserved]
+	AlertRegistered operators.Out[event.AlertRegistered]
+}
+
+// Share returns those ports, after Declare.
+func (o *Acceptance) Share() AcceptanceShared {
+	return AcceptanceShared{
+		o.Observed,
+		o.AlertRegistered,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Bestsellers) Declare(d *operators.Declaration) {
 	o.Sold = operators.On(d, "item.sold", o.countSale)

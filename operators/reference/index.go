@@ -135,7 +135,7 @@ type GateIndex struct {
 	Described operators.Broadcast[Gate] `name:"described_gates"`
 	// Heard has the gates that are known only from their reads, such as those described before
 	// feature.Gates. Its row is the key of location and role.
-	Heard operators.Broadcast[Gate] `name:"heard_gates"`
+	Heard operators.Broadcast[Gate] `name:"heard_gates" shared:"true"`
 }
 
 // HadAnyGate reports whether a location has ever had an exit or a dock door. Every sale asks, so

@@ -32,18 +32,18 @@ type Operator struct {
 	NeighbourLists operators.Publication[event.Neighbours] `name:"neighbours" since:"feature.Recommendations"`    // row: SKU
 	PopularItems   operators.Publication[Item]             `name:"popular_items" since:"feature.Recommendations"` // the most popular first
 
-	Locations  operators.Publication[event.Location] `name:"locations"` // row: location
-	Products   operators.Publication[event.Product]  `name:"products"`  // row: SKU
-	Prices     operators.Publication[event.Price]    `name:"prices"`    // row: [PriceRow]
-	StaffList  operators.Publication[event.Staff]    `name:"staff"`     // row: staff
-	Readers    operators.Publication[event.Reader]   `name:"readers"`   // row: [ReaderRow]
-	Beacons    operators.Publication[event.Beacon]   `name:"beacons"`   // row: [BeaconRow]
-	Districts  operators.Publication[event.District] `name:"districts"` // row: district
-	Surveys    operators.Publication[Survey]         `name:"surveys"`   // row: location
-	Items      operators.Publication[Item]           `name:"items"`     // rows: [ItemRows] and the SKU
-	Sites      operators.Publication[Site]           `name:"sites"`     // see [FindSite]
-	StaffIndex operators.Publication[StaffRef]       `name:"owners"`    // rows: [IdentifierPrefix] and the employee
-	Gates      operators.Publication[Gate]           `name:"gates"`     // see [GateIndex]
+	Locations  operators.Publication[event.Location] `name:"locations"`           // row: location
+	Products   operators.Publication[event.Product]  `name:"products"`            // row: SKU
+	Prices     operators.Publication[event.Price]    `name:"prices"`              // row: [PriceRow]
+	StaffList  operators.Publication[event.Staff]    `name:"staff"`               // row: staff
+	Readers    operators.Publication[event.Reader]   `name:"readers"`             // row: [ReaderRow]
+	Beacons    operators.Publication[event.Beacon]   `name:"beacons"`             // row: [BeaconRow]
+	Districts  operators.Publication[event.District] `name:"districts"`           // row: district
+	Surveys    operators.Publication[Survey]         `name:"surveys"`             // row: location
+	Items      operators.Publication[Item]           `name:"items"`               // rows: [ItemRows] and the SKU
+	Sites      operators.Publication[Site]           `name:"sites"`               // see [FindSite]
+	StaffIndex operators.Publication[StaffRef]       `name:"owners"`              // rows: [IdentifierPrefix] and the employee
+	Gates      operators.Publication[Gate]           `name:"gates" shared:"true"` // see [GateIndex]
 
 	Deletions operators.Publication[Deletion] `name:"deleted_locations" since:"feature.UnfitPlaces"` // row: location
 	Members   operators.Publication[Member]   `name:"location_groups" since:"feature.LocationGroups"`
@@ -51,14 +51,14 @@ type Operator struct {
 	Styles operators.Publication[Item] `name:"styles" since:"feature.ProductNames"` // see [Catalogue.WalkStyle]
 
 	ExchangeRate  operators.In[event.ExchangeRate]          `call:"updateExchangeRate" topic:"reference" key:"ExchangeRateKey(e)" since:"feature.HomeCurrency"`
-	ExchangeRates operators.Publication[event.ExchangeRate] `name:"exchange_rates" since:"feature.HomeCurrency"`                                // see [Convert]
-	RateMissing   operators.In[event.ExchangeRateMissing]   `name:"exchange_rate.missing" call:"alertMissingRate" since:"feature.HomeCurrency"` // from homes, to the [MissingRateKey]
+	ExchangeRates operators.Publication[event.ExchangeRate] `name:"exchange_rates" since:"feature.HomeCurrency"`                                              // see [Convert]
+	RateMissing   operators.In[event.ExchangeRateMissing]   `name:"exchange_rate.missing" call:"alertMissingRate" since:"feature.HomeCurrency" shared:"true"` // from homes, to the [MissingRateKey]
 	RateAlert     operators.Out[event.ExchangeRateMissing]  `name:"exchange_rate.missing" topic:"alerts" since:"feature.HomeCurrency"`
 	rateAlerts    operators.Table[RateAlert]                `name:"rate_alerts" rows:"1"`
 
 	// Described notifies the SKU, whose stage can't observe changes of a broadcast.
-	Described       operators.Out[event.ProductDescribed] `name:"product.described"`
-	DeletionChanged operators.Out[DeletionChanged]        `name:"deletion.changed" since:"feature.UnfitPlaces"` // key location
+	Described       operators.Out[event.ProductDescribed] `name:"product.described" shared:"true"`
+	DeletionChanged operators.Out[DeletionChanged]        `name:"deletion.changed" since:"feature.UnfitPlaces" shared:"true"` // key location
 
 	productQuery operators.Query[operators.NoQuestion, event.Product] `name:"product" call:"answerProduct"` // for the rights of brands
 

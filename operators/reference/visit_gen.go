@@ -16,6 +16,18 @@ func (o *GateIndex) Declare(d *operators.Declaration) {
 	o.Heard = operators.Reads[Gate](d, "heard_gates")
 }
 
+// GateIndexShared has the ports that other features connect to.
+type GateIndexShared struct {
+	Heard operators.Broadcast[Gate]
+}
+
+// Share returns those ports, after Declare.
+func (o *GateIndex) Share() GateIndexShared {
+	return GateIndexShared{
+		o.Heard,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateAlert = operators.Emits[event.ExchangeRateMissing](d, "exchange_rate.missing")
@@ -85,6 +97,24 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.styled = operators.Keeps[Styled](d, "styled", operators.MaxRows(1))
 	o.latest = operators.Keeps[Latest](d, "latest", operators.MaxRows(1))
 	o.indexed = operators.Keeps[Indexed](d, "indexed", operators.MaxRows(maxOwn), operators.Erase("remains"))
+}
+
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	Gates           operators.Publication[Gate]
+	RateMissing     operators.In[event.ExchangeRateMissing]
+	Described       operators.Out[event.ProductDescribed]
+	DeletionChanged operators.Out[DeletionChanged]
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.Gates,
+		o.RateMissing,
+		o.Described,
+		o.DeletionChanged,
+	}
 }
 
 func (x *Deletion) Visit(v state.Visitor) {

@@ -18,7 +18,7 @@ import (
 type Tag struct {
 	Read      operators.In[event.TagRead]      `call:"recordRead" topic:"rfid" key:"TagKey(e)" opts:"idempotent"`
 	Moved     operators.In[TagMoved]           `name:"tag.moved" call:"recordMove"`
-	Sighted   operators.In[event.TagSighted]   `name:"tag.sighted" call:"recordSighting"`
+	Sighted   operators.In[event.TagSighted]   `name:"tag.sighted" call:"recordSighting" shared:"true"`
 	Marked    operators.In[event.TagMarked]    `name:"tag.marked" call:"recordMark"`
 	Described operators.In[event.TagDescribed] `name:"tag.described" call:"recordFact"`
 

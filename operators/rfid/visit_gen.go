@@ -109,6 +109,18 @@ func (o *Tag) Declare(d *operators.Declaration) {
 	operators.ReadsWatermark(d)
 }
 
+// TagShared has the ports that other features connect to.
+type TagShared struct {
+	Sighted operators.In[event.TagSighted]
+}
+
+// Share returns those ports, after Declare.
+func (o *Tag) Share() TagShared {
+	return TagShared{
+		o.Sighted,
+	}
+}
+
 func (x *track) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Filter).Uint(x.Home).Bool(x.Item).String(x.SKU).Int(x.SoldUntil).Int(x.Placed))

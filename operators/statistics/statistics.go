@@ -22,7 +22,7 @@ import (
 
 // Operator adds up one subject at one location on one day by UTC; see [event.Statistic.EmitItems].
 type Operator struct {
-	Added   operators.In[event.StatisticAdded] `name:"statistic.added" call:"addItems" since:"feature.Statistics"`
+	Added   operators.In[event.StatisticAdded] `name:"statistic.added" call:"addItems" since:"feature.Statistics" shared:"true"`
 	Journal operators.Out[journal.Batch]       `name:"trade.counted" since:"feature.TradeJournal"`
 
 	Locations operators.Broadcast[event.Location] `name:"locations"`

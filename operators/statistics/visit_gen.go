@@ -34,6 +34,18 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.brands = operators.Keeps[BrandSums](d, "brands", operators.Lifetime(DaysKept*state.Day))
 }
 
+// OperatorShared has the ports that other features connect to.
+type OperatorShared struct {
+	Added operators.In[event.StatisticAdded]
+}
+
+// Share returns those ports, after Declare.
+func (o *Operator) Share() OperatorShared {
+	return OperatorShared{
+		o.Added,
+	}
+}
+
 // Declare implements [operators.Operator].
 func (o *Totals) Declare(d *operators.Declaration) {
 	o.Added = operators.On(d, "totals.added", o.addTotals)

@@ -21,8 +21,8 @@ type Mark struct {
 // [operators.ErrDuplicate] if it is known, and a rejection if it contradicts a mark.
 type Book struct {
 	Rows operators.Table[Mark]         `name:"imported" rows:"maxMarks" erase:"by_handler"`
-	Kept operators.Out[event.MarkKept] `name:"mark.kept" since:"feature.ImportDetails"` // to each identifier of a buyer
-	Left operators.In[event.MarkLeft]  `name:"mark.left" call:"forgetBuyer" since:"feature.ImportDetails"`
+	Kept operators.Out[event.MarkKept] `name:"mark.kept" since:"feature.ImportDetails" shared:"true"` // to each identifier of a buyer
+	Left operators.In[event.MarkLeft]  `name:"mark.left" call:"forgetBuyer" since:"feature.ImportDetails" shared:"true"`
 }
 
 // Limit (orders): Imported documents of one order or receipt number.

@@ -19,6 +19,20 @@ func (o *Book) Declare(d *operators.Declaration) {
 	o.Left.Since = feature.ImportDetails
 }
 
+// BookShared has the ports that other features connect to.
+type BookShared struct {
+	Kept operators.Out[event.MarkKept]
+	Left operators.In[event.MarkLeft]
+}
+
+// Share returns those ports, after Declare.
+func (o *Book) Share() BookShared {
+	return BookShared{
+		o.Kept,
+		o.Left,
+	}
+}
+
 func (x *Mark) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Int(int64(x.Time)))

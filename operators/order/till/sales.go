@@ -28,24 +28,24 @@ type Sales struct {
 	Sold     operators.In[event.SaleCompleted] `call:"bookSale" topic:"sales" key:"ReceiptKey(e)" opts:"idempotent"`
 	Returned operators.In[ReturnClaimed]       `name:"return.received" call:"matchReturn" answer:"Matched" refuse:"refuseReturn" since:"feature.TillReceipts"`
 
-	Moved         operators.Out[event.GoodsMoved]       `name:"goods.moved"`                                   // to each line's SKU
-	Totals        operators.Out[event.TotalsAdded]      `name:"totals.added"`                                  // to the currency
-	BuyerNotified operators.Out[event.SaleCompleted]    `name:"sale.told"`                                     // to the buyer, if known
-	Kept          operators.Out[event.ActivityRecorded] `name:"receipt.kept"`                                  // to the buyer: a case that lasts for the return period
-	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted"`                                // to the location
-	Matched       operators.Out[ReturnMatched]          `name:"return.matched" since:"feature.TillReceipts"`   // to the return's document
-	Refunded      operators.Out[event.ActivityRecorded] `name:"receipt.refunded" since:"feature.TillReceipts"` // to the receipt's case
-	PlaceObserved operators.Out[event.PlaceObserved]    `name:"place.observed" since:"feature.PlaceScores"`    // to the location
-	Stated        operators.Out[event.SaleStated]       `name:"sale.stated" since:"feature.Credits"`           // this and the next: to the ledger
-	Reversed      operators.Out[event.SaleRefunded]     `name:"sale.refunded" since:"feature.Credits"`
+	Moved         operators.Out[event.GoodsMoved]       `name:"goods.moved"`                                                 // to each line's SKU
+	Totals        operators.Out[event.TotalsAdded]      `name:"totals.added"`                                                // to the currency
+	BuyerNotified operators.Out[event.SaleCompleted]    `name:"sale.told" shared:"true"`                                     // to the buyer, if known
+	Kept          operators.Out[event.ActivityRecorded] `name:"receipt.kept" shared:"true"`                                  // to the buyer: a case that lasts for the return period
+	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted" shared:"true"`                                // to the location
+	Matched       operators.Out[ReturnMatched]          `name:"return.matched" since:"feature.TillReceipts"`                 // to the return's document
+	Refunded      operators.Out[event.ActivityRecorded] `name:"receipt.refunded" since:"feature.TillReceipts" shared:"true"` // to the receipt's case
+	PlaceObserved operators.Out[event.PlaceObserved]    `name:"place.observed" since:"feature.PlaceScores"`                  // to the location
+	Stated        operators.Out[event.SaleStated]       `name:"sale.stated" since:"feature.Credits" shared:"true"`           // this and the next: to the ledger
+	Reversed      operators.Out[event.SaleRefunded]     `name:"sale.refunded" since:"feature.Credits" shared:"true"`
 	Statistics    operators.Out[event.StatisticAdded]   `name:"statistic.added" since:"feature.Statistics"`
 	Journal       operators.Out[journal.Batch]          `name:"trade.counted" since:"feature.TradeJournal"`
 
 	// For imports.
 	Imported   operators.In[event.SaleImported]    `name:"sale.imported" call:"importSale" key:"findImportedKey(e)" since:"feature.Imports"`
-	PastDemand operators.Out[event.DemandImported] `name:"demand.imported" since:"feature.Imports"`
+	PastDemand operators.Out[event.DemandImported] `name:"demand.imported" since:"feature.Imports" shared:"true"`
 	Locations  operators.Broadcast[event.Location] `name:"locations"`
-	Marks      importmark.Book                     `opts:"part"`
+	Marks      importmark.Book                     `opts:"part" shared:"true"`
 
 	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
@@ -52,6 +53,32 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.returns = operators.Keeps[intake.Document](d, "returns", operators.Lifetime(intake.DocumentLifetime))
 	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.deleteContents)
 	o.receiptTimer = operators.OnTimer(d, "receipt", operators.LogClock, o.expireReceipt)
+}
+
+// SalesShared has the ports that other features connect to.
+type SalesShared struct {
+	BuyerNotified operators.Out[event.SaleCompleted]
+	Kept          operators.Out[event.ActivityRecorded]
+	Counted       operators.Out[event.OrdersCounted]
+	Refunded      operators.Out[event.ActivityRecorded]
+	Stated        operators.Out[event.SaleStated]
+	Reversed      operators.Out[event.SaleRefunded]
+	PastDemand    operators.Out[event.DemandImported]
+	Marks         importmark.BookShared
+}
+
+// Share returns those ports, after Declare.
+func (o *Sales) Share() SalesShared {
+	return SalesShared{
+		o.BuyerNotified,
+		o.Kept,
+		o.Counted,
+		o.Refunded,
+		o.Stated,
+		o.Reversed,
+		o.PastDemand,
+		o.Marks.Share(),
+	}
 }
 
 func (x *SaleItem) Visit(v state.Visitor) {

@@ -40,7 +40,7 @@ func (*Feature) Attach(b *topology.Builder) {
 	for _, from := range people.Requests {
 		topology.Connect(b, from.Claim, wallet.Claimed, aside)
 	}
-	topology.Connect(b, people.Customer.SuccessionsWallet, wallet.Succeeded, aside)
+	topology.Connect(b, people.Customer.Successions.Wallet, wallet.Succeeded, aside)
 	topology.Connect(b, people.Interactions.Redeem, code.Redeemed, aside)
 
 	// Connect wallets with each other, with budgets and with coupons.
@@ -55,5 +55,5 @@ func (*Feature) Attach(b *topology.Builder) {
 	topology.Connect(b, code.Count, budget.Counted, aside)
 
 	topology.Connect(b, code.Used, orders.Allocation.CouponUsed, aside)
-	topology.Connect(b, orders.Allocation.CouponsChanged, code.Changed, aside)
+	topology.Connect(b, orders.Allocation.Coupons.Changed, code.Changed, aside)
 }

@@ -31,10 +31,10 @@ func (s *stages) connectIdentities(b *topology.Builder, master *masterdata.Featu
 	topology.Connect(b, s.cases.Activity, s.identifier.Activity)
 	topology.Connect(b, orders.Allocation.Activity, s.identifier.Activity)
 
-	topology.Connect(b, orders.Allocation.MarksKept, s.identifier.MarkKept, aside)
-	topology.Connect(b, orders.Receipt.MarksKept, s.identifier.MarkKept, aside)
-	topology.Connect(b, s.identifier.LeaveOrderMark, orders.Allocation.MarksLeft, aside)
-	topology.Connect(b, s.identifier.LeaveReceiptMark, orders.Receipt.MarksLeft, aside)
+	topology.Connect(b, orders.Allocation.Marks.Kept, s.identifier.MarkKept, aside)
+	topology.Connect(b, orders.Receipt.Marks.Kept, s.identifier.MarkKept, aside)
+	topology.Connect(b, s.identifier.LeaveOrderMark, orders.Allocation.Marks.Left, aside)
+	topology.Connect(b, s.identifier.LeaveReceiptMark, orders.Receipt.Marks.Left, aside)
 
 	topology.Connect(b, s.identifier.Member, s.customer.Message)
 	topology.Connect(b, s.identifier.Seek, s.identifier.Routed)

@@ -43,6 +43,21 @@ const (
 	StageReviews        = "reviews"
 )
 
+// Feature is activity, identities, customers and actions.
+// Other features connect to these ports; see [topology.Feature].
+type Feature struct {
+	Visit        activity.VisitsShared
+	Interactions activity.InteractionsShared
+	Identifier   identity.OperatorShared
+	Alert        action.AlertRouterShared
+	Customer     customer.OperatorShared
+	Cases        activity.CasesShared
+
+	// Requests are the ports that pass on what a person asks for. The feature that answers a kind of
+	// request must connect that kind's port in each of them.
+	Requests []identity.Requests
+}
+
 type stages struct {
 	visit          *activity.Visits
 	interactions   *activity.Interactions
@@ -96,5 +111,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectActions(b, orders)
 	s.connectScores(b, orders)
 	masterdata.ConnectOff(b, s.interactions.Off)
-	*f = s.exportPorts()
+	*f = Feature{Visit: s.visit.Share(), Interactions: s.interactions.Share(), Identifier: s.identifier.Share(),
+		Alert: s.alert.Share(), Customer: s.customer.Share(), Cases: s.cases.Share(),
+		Requests: []identity.Requests{s.interactions.Requests, s.identifier.Requests, s.customer.Requests}}
 }

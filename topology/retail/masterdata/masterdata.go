@@ -4,8 +4,6 @@
 package masterdata
 
 import (
-	"anabranch.dev/operators"
-	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/topology"
@@ -20,30 +18,14 @@ const (
 // Feature is the stages that publish reference data and policies.
 // Other features connect to these ports; see [topology.Feature].
 type Feature struct {
-	Reference referencePorts
-	Policy    policyPorts
-}
-
-type referencePorts struct {
-	DeletionChanged operators.Out[reference.DeletionChanged]
-	Described       operators.Out[event.ProductDescribed]
-	Gates           operators.Publication[reference.Gate]
-	RateMissing     operators.In[event.ExchangeRateMissing]
-}
-
-type policyPorts struct {
-	BeginWalk operators.Out[event.SegmentWalk]
-	Compared  operators.In[event.ShadowCompared]
-	Unserved  operators.In[policy.Unserved]
+	Reference reference.OperatorShared
+	Policy    policy.OperatorShared
 }
 
 // Attach implements [topology.Feature].
 func (f *Feature) Attach(b *topology.Builder) {
-	data := topology.Attach(b, StageReference, &reference.Operator{})
-	policies := topology.Attach(b, StagePolicy, &policy.Operator{})
-	f.Reference = referencePorts{DeletionChanged: data.DeletionChanged, Described: data.Described, Gates: data.Gates,
-		RateMissing: data.RateMissing}
-	f.Policy = policyPorts{BeginWalk: policies.BeginWalk, Compared: policies.Compared, Unserved: policies.Unserved}
+	f.Reference = topology.Attach(b, StageReference, &reference.Operator{}).Share()
+	f.Policy = topology.Attach(b, StagePolicy, &policy.Operator{}).Share()
 }
 
 // ConnectOff lets a stage have the events answered that it gets for a feature which is off.

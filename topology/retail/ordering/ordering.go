@@ -36,6 +36,16 @@ const (
 	StageFulfilment   = "fulfilment"
 )
 
+// Feature is stock, orders and sales.
+// Other features connect to these ports; see [topology.Feature].
+type Feature struct {
+	Receipt    till.SalesShared
+	Allocation order.AllocationShared
+	Inventory  inventory.OperatorShared
+	Statistics statistics.OperatorShared
+	Acceptance rates.AcceptanceShared
+}
+
 type stages struct {
 	inventory    *inventory.Operator
 	allocation   *order.Allocation
@@ -83,7 +93,8 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectScores(b)
 	s.connectGates(b, master)
 	masterdata.ConnectOff(b, s.inventory.Off)
-	*f = s.exportPorts()
+	*f = Feature{Receipt: s.receipt.Share(), Allocation: s.allocation.Share(), Inventory: s.inventory.Share(),
+		Statistics: s.statistics.Share(), Acceptance: s.acceptance.Share()}
 }
 
 // connectOrders leads sales, returns and decisions to stock, and to what is learned from them.

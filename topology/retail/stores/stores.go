@@ -28,6 +28,14 @@ const (
 	StageCensus   = "census"
 )
 
+// Feature is all that is learned from tags.
+// Other features connect to these ports; see [topology.Feature].
+type Feature struct {
+	Tag      rfid.TagShared
+	Checkout gate.CheckoutShared
+	Gate     gate.OperatorShared
+}
+
 type stages struct {
 	tag      *rfid.Tag
 	checkout *gate.Checkout
@@ -66,7 +74,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectFittingRooms(b, people)
 	s.connectShelves(b, master, orders)
 	s.connectGates(b, master, orders, people)
-	*f = s.exportPorts()
+	*f = Feature{Tag: s.tag.Share(), Checkout: s.checkout.Share(), Gate: s.gate.Share()}
 }
 
 // connectTags connects readers, buckets and tags.
@@ -119,7 +127,7 @@ func (s *stages) connectShelves(b *topology.Builder, master *masterdata.Feature,
 func (s *stages) connectGates(b *topology.Builder, master *masterdata.Feature, orders *ordering.Feature, people *customers.Feature) {
 	topology.Broadcast(b, master.Reference.Gates, s.gate.Index.Described)
 	topology.Broadcast(b, s.gate.Heard, s.gate.Index.Heard)
-	topology.Broadcast(b, s.gate.Heard, orders.Inventory.GatesHeard)
+	topology.Broadcast(b, s.gate.Heard, orders.Inventory.Gates.Heard)
 
 	topology.Connect(b, s.tag.Passed, s.checkout.Passed, aside)
 	topology.Connect(b, s.checkout.Changed, s.tag.Marked, aside)
