@@ -16,21 +16,21 @@ type Arrival struct {
 	Inbound string `v:"inbound"` // the key of the dated supply
 }
 
-// hasIndex reports whether the SKU's index was ever begun. From then on all changes of dated supply are listed.
-func (o *Operator) hasIndex(c operators.Context) bool {
-	return o.index.head.Stored(c, "") != nil
+// isBegun reports whether the SKU's index was ever begun. From then on all changes of dated supply are listed.
+func (x *stockIndex) isBegun(c operators.Context) bool {
+	return x.head.Stored(c, "") != nil
 }
 
 func (o *Operator) storeInbound(c operators.Context, location, key string, in Inbound) {
 	o.inbound.Set(c, key, in)
-	if o.hasIndex(c) {
+	if o.index.isBegun(c) {
 		o.index.arrivals.Set(c, arrivalRow(location, key), Arrival{Inbound: key})
 	}
 }
 
 func (o *Operator) deleteInbound(c operators.Context, location, key string) {
 	o.inbound.Delete(c, key)
-	if o.hasIndex(c) {
+	if o.index.isBegun(c) {
 		o.index.arrivals.Delete(c, arrivalRow(location, key))
 	}
 }

@@ -61,7 +61,7 @@ func (o *Allocation) applyOrPark(c operators.Context, p *intake.Parked) error {
 		return order.Apply(p) // which parks or refuses it
 	}
 	// A timer has just decided the order, and its parked events follow in the next entry. No event may pass them.
-	if o.parking.HasQueue(c) || o.mustFollowLegacyParked(c, p) {
+	if o.parking.HasQueue(c) || mustFollowLegacyParked(c, &o.parking, p) {
 		return o.parking.JoinQueue(c, p)
 	}
 	return order.applyEvent(p)

@@ -100,9 +100,9 @@ func (r *repeat) trimToLevel(level uint8, e *event.OrderPlaced) {
 
 // mustFollowLegacyParked is the predecessor of [intake.Parking.HasQueue]. An event waits behind the parked events only
 // if it may undo or repeat one.
-func (o *Allocation) mustFollowLegacyParked(c operators.Context, p *intake.Parked) bool {
+func mustFollowLegacyParked(c operators.Context, parking *intake.Parking, p *intake.Parked) bool {
 	undoes := p.Renewed || p.Kind == intake.KindVoided || p.Kind == intake.KindReturned
-	return undoes && c.Level() >= feature.ShipmentsAsSent && c.Level() < feature.SteppedScans && o.parking.CountParked(c) > 0
+	return undoes && c.Level() >= feature.ShipmentsAsSent && c.Level() < feature.SteppedScans && parking.CountParked(c) > 0
 }
 
 // needsLegacyNumbers reports whether an event must have the order's line numbers, even for an imported order.
@@ -111,11 +111,11 @@ func needsLegacyNumbers(level uint8, kind string) bool {
 }
 
 // checkLegacyReturnLocation rejects a return at a location that takes none. Later levels raise an alert.
-func (o *Allocation) checkLegacyReturnLocation(c operators.Context, location string) error {
+func checkLegacyReturnLocation(c operators.Context, locations operators.Broadcast[event.Location], location string) error {
 	if c.Level() >= feature.LateReturns {
 		return nil
 	}
-	if l := o.Locations.Get(c, location); l != nil && !l.TakesReturns {
+	if l := locations.Get(c, location); l != nil && !l.TakesReturns {
 		return operators.Rejectf(CodeNoReturns, "location %s", location)
 	}
 	return nil

@@ -39,7 +39,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 		event.CheckName("document", e.Document),
 		event.CheckName("location", e.Location),
 		event.CheckLines(e.Lines, event.MinNamedPrice(c.Level())),
-		o.checkLegacyReturnLocation(c, e.Location),
+		checkLegacyReturnLocation(c, o.Locations, e.Location),
 	); err != nil {
 		return err
 	}
