@@ -15,6 +15,7 @@ import (
 // is undone and not repeated.
 //
 // The timer's name and ids, and all fields, decide stored state. Changing one needs a feature level.
+// So does the order in which a call sets its timers. The timer of the next step is set after the handler returns.
 type Steps struct {
 	Timer // for a job that also waits for a deadline, or can be cancelled
 

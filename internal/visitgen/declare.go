@@ -94,7 +94,7 @@ func (g *generator) writeDeclare(name string) error {
 	return errors.Join(faults...)
 }
 
-// writeShare writes a type with only the fields that are tagged shared, and a method that returns them.
+// writeShare writes a type with only the fields that are tagged shared, and a function that returns them.
 func (g *generator) writeShare(name string) {
 	var fields, values []string
 	for _, f := range g.types[name].(*ast.StructType).Fields.List {
@@ -103,13 +103,14 @@ func (g *generator) writeShare(name string) {
 		}
 		field, value := nameField(f)+" "+types.ExprString(f.Type), "o."+nameField(f)
 		if isPart(f) {
-			field, value = field+"Shared", value+".Share()"
+			field, value = field+"Shared", types.ExprString(f.Type)+"SharedOf(&"+value+")"
 		}
 		fields, values = append(fields, field), append(values, value)
 	}
 	if len(fields) > 0 {
 		fmt.Fprintf(&g.out, "// %sShared has the ports that other features connect to.\ntype %[1]sShared struct {\n%s\n}\n\n"+
-			"// Share returns those ports, after Declare.\nfunc (o *%[1]s) Share() %[1]sShared {\nreturn %[1]sShared{\n%[3]s,\n}\n}\n\n",
+			"// %[1]sSharedOf returns those ports, after Declare.\n"+
+			"func %[1]sSharedOf(o *%[1]s) %[1]sShared {\nreturn %[1]sShared{\n%[3]s,\n}\n}\n\n",
 			name, strings.Join(fields, "\n"), strings.Join(values, ",\n"))
 	}
 }

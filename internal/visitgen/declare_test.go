@@ -41,7 +41,7 @@ func TestDeclare(t *testing.T) {
 
 func TestOnlyTaggedPortsAreShared(t *testing.T) {
 	got, err := generateOperator(t, `A operators.Out[Row] 'name:"a" shared:"true"'; B store 'opts:"part" shared:"true"'`)
-	for _, want := range []string{"type OpShared struct {\n\tA operators.Out[Row]\n\tB storeShared\n}", "o.B.Share(),"} {
+	for _, want := range []string{"type OpShared struct {\n\tA operators.Out[Row]\n\tB storeShared\n}", "storeSharedOf(&o.B),"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %s, %v; want %q in it", got, err, want)
 		}

@@ -94,8 +94,8 @@ type AlertRouterShared struct {
 	AnswerProposal operators.Out[event.ProposalAnswered]
 }
 
-// Share returns those ports, after Declare.
-func (o *AlertRouter) Share() AlertRouterShared {
+// AlertRouterSharedOf returns those ports, after Declare.
+func AlertRouterSharedOf(o *AlertRouter) AlertRouterShared {
 	return AlertRouterShared{
 		o.Registered,
 		o.AnswerProposal,

@@ -28,8 +28,8 @@ type CampaignReporterShared struct {
 	Touch operators.Out[event.CampaignTouch]
 }
 
-// Share returns those ports, after Declare.
-func (o *CampaignReporter) Share() CampaignReporterShared {
+// CampaignReporterSharedOf returns those ports, after Declare.
+func CampaignReporterSharedOf(o *CampaignReporter) CampaignReporterShared {
 	return CampaignReporterShared{
 		o.Count,
 		o.Touch,
@@ -60,8 +60,8 @@ type CasesShared struct {
 	ResolveContact operators.Out[event.ServiceResolved]
 }
 
-// Share returns those ports, after Declare.
-func (o *Cases) Share() CasesShared {
+// CasesSharedOf returns those ports, after Declare.
+func CasesSharedOf(o *Cases) CasesShared {
 	return CasesShared{
 		o.ResolveContact,
 	}
@@ -173,14 +173,14 @@ type InteractionsShared struct {
 	Redeem       operators.Out[event.RedemptionRequested]
 }
 
-// Share returns those ports, after Declare.
-func (o *Interactions) Share() InteractionsShared {
+// InteractionsSharedOf returns those ports, after Declare.
+func InteractionsSharedOf(o *Interactions) InteractionsShared {
 	return InteractionsShared{
 		o.Assistance,
 		o.Demand,
 		o.OpenContact,
 		o.EraseContact,
-		o.Campaigns.Share(),
+		CampaignReporterSharedOf(&o.Campaigns),
 		o.Rated,
 		o.Redeem,
 	}
@@ -219,8 +219,8 @@ type VisitsShared struct {
 	Present operators.Out[event.ActivityRecorded]
 }
 
-// Share returns those ports, after Declare.
-func (o *Visits) Share() VisitsShared {
+// VisitsSharedOf returns those ports, after Declare.
+func VisitsSharedOf(o *Visits) VisitsShared {
 	return VisitsShared{
 		o.Present,
 	}

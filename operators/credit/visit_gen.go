@@ -67,8 +67,8 @@ type PortsShared struct {
 	Open      operators.Out[event.ReferrerNamed]
 }
 
-// Share returns those ports, after Declare.
-func (o *Ports) Share() PortsShared {
+// PortsSharedOf returns those ports, after Declare.
+func PortsSharedOf(o *Ports) PortsShared {
 	return PortsShared{
 		o.Attribute,
 		o.Award,

@@ -26,8 +26,8 @@ type SuccessionsShared struct {
 	Wallet operators.Out[event.CustomerSucceeded]
 }
 
-// Share returns those ports, after Declare.
-func (o *Successions) Share() SuccessionsShared {
+// SuccessionsSharedOf returns those ports, after Declare.
+func SuccessionsSharedOf(o *Successions) SuccessionsShared {
 	return SuccessionsShared{
 		o.Wallet,
 	}
@@ -144,12 +144,12 @@ type OperatorShared struct {
 	Credit      credit.PortsShared
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.SaleLed,
-		o.Successions.Share(),
-		o.Credit.Share(),
+		SuccessionsSharedOf(&o.Successions),
+		credit.PortsSharedOf(&o.Credit),
 	}
 }
 

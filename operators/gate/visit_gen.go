@@ -28,8 +28,8 @@ type CheckoutShared struct {
 	Marked operators.In[event.TagMarked]
 }
 
-// Share returns those ports, after Declare.
-func (o *Checkout) Share() CheckoutShared {
+// CheckoutSharedOf returns those ports, after Declare.
+func CheckoutSharedOf(o *Checkout) CheckoutShared {
 	return CheckoutShared{
 		o.Marked,
 	}
@@ -89,8 +89,8 @@ type OperatorShared struct {
 	Heard  operators.Publication[reference.Gate]
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Booked,
 		o.Heard,

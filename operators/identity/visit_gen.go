@@ -91,8 +91,8 @@ type OperatorShared struct {
 	PassEarlier operators.Out[event.EarlierSalesChanged]
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Activity,
 		o.Requested,

@@ -185,8 +185,8 @@ type OperatorShared struct {
 	Demand          operators.Out[event.DemandObserved]
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Moved,
 		o.Enquired,
@@ -202,7 +202,7 @@ func (o *Operator) Share() OperatorShared {
 		o.Compared,
 		o.Scanned,
 		o.Booked,
-		o.Gates.Share(),
+		reference.GateIndexSharedOf(&o.Gates),
 		o.DeletionChanged,
 		o.PositionsAsked,
 		o.AlertRaised,

@@ -100,22 +100,15 @@ type NoticeRound struct {
 // continueNotices takes one step of a [NoticeRound].
 func (o *Operator) continueNotices(c operators.Context, _ string) (operators.Progress, error) {
 	round, _ := o.noticeRound.Get(c, "")
-	from, oldest, seen := round.Next, slices.Clone(round.Oldest), 0
+	oldest := slices.Clone(round.Oldest)
 	var due []string
-	round.Next = ""
-	o.watchers.ScanFrom(c, "", from, func(customer string, w *Watcher) bool {
-		if seen == o.noticeSteps.Bound {
-			round.Next = customer
-			return false
-		}
-		seen++
+	round.Next = operators.ScanPage(c, o.watchers, round.Next, o.noticeSteps.Bound, func(customer string, w *Watcher) {
 		at, isListed := slices.BinarySearchFunc(oldest, w.Since, func(x Watcher, t state.Time) int { return cmp.Compare(x.Since, t) })
 		if !round.IsSending {
 			oldest = slices.Insert(oldest, at, *w)[:min(len(oldest)+1, NoticeBatch)]
 		} else if isListed {
 			oldest, due = slices.Delete(oldest, at, at+1), append(due, customer)
 		}
-		return true
 	})
 	for _, customer := range o.watchers.DeleteKeys(c, due) {
 		o.Replenished.Emit(c, customer, &event.StockReplenished{SKU: c.Key()})

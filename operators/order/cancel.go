@@ -118,12 +118,8 @@ func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) 
 func (cn *canceller) findEditSince(sku string, at state.Time) int64 {
 	version := cn.rows.ReadVersion()
 	return int64(sort.Search(int(version.Edits)+1, func(edit int) bool {
-		isSince := true
-		cn.removals.ScanFrom(cn.c, orderrow.DemandPrefix(sku), orderrow.DemandRow(sku, int64(edit)), func(_ string, r *Removal) bool {
-			isSince = r.Time >= at
-			return false
-		})
-		return isSince
+		_, r := operators.Seek(cn.c, cn.removals, orderrow.DemandPrefix(sku), orderrow.DemandRow(sku, int64(edit)))
+		return r == nil || r.Time >= at
 	}))
 }
 

@@ -153,14 +153,13 @@ func (o *Allocation) answerImport(r operators.Reader, _ *operators.NoQuestion) (
 
 // rehearseImport says what an import would do. It answers for the SKUs of an open order, as if they had enough.
 func (o *Allocation) rehearseImport(r operators.Reader, q *rehearsal.Question) (*rehearsal.Answer, error) {
-	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{o.Imported.InPort}, Reply: o.grantHold}), nil
-}
-
-func (o *Allocation) grantHold(c operators.Context, sent operators.Emitted) error {
-	if e, ok := sent.Event.(*event.HoldImported); ok {
-		return o.ImportHeld.Handle(c, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: e.Wanted})
+	grantHold := func(c operators.Context, sent operators.Emitted) error {
+		if e, ok := sent.Event.(*event.HoldImported); ok {
+			return o.ImportHeld.Handle(c, &event.HoldImported{Order: e.Order, Wanted: e.Wanted, Held: e.Wanted})
+		}
+		return nil
 	}
-	return nil
+	return rehearsal.Run(r, q, rehearsal.Stage{Inputs: []*operators.InPort{o.Imported.InPort}, Reply: grantHold}), nil
 }
 
 // findOpenLocation returns the first location that a line of an imported open order names, or "".

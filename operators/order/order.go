@@ -68,7 +68,7 @@ type call struct {
 	head  orderrow.Head
 
 	first         *firstCall // nil unless this call places the order
-	isQuote       bool       // the order is a dry run; see [Allocation.openQuote]
+	isQuote       bool       // the order is a dry run; see [quoter.openQuote]
 	sharedChecked bool       // see [sharedCache.load]
 }
 

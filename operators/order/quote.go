@@ -56,37 +56,43 @@ type Quote struct {
 }
 
 func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAnswer, error) {
-	run := operators.NewEmptyOverlay(r, q.Now) // the order sees only the rows that it writes itself
+	run := quoter{operators.NewEmptyOverlay(r, q.Now), o}
 	a := new(QuoteAnswer)
 	var err error
 	if q.State == nil {
-		err = o.beginQuote(run, q.Order)
+		err = run.beginQuote(q.Order)
 	} else {
-		o.resumeQuote(run, q)
+		run.resumeQuote(q)
 		q = &QuoteQuestion{} // its answers are used up
 	}
 	for i := 0; err == nil && i < len(run.Emitted); i++ {
-		o.replyInQuote(run, run.Emitted[i], q, a)
+		run.replyInQuote(run.Emitted[i], q, a)
 	}
 	if refusal, refused := errors.AsType[*operators.Rejection](err); refused {
 		return &QuoteAnswer{Code: refusal.Code, Detail: refusal.Detail}, nil
 	}
 	if a.Quote == nil {
-		a.State = o.openQuote(run).rows.SuspendQuote()
+		a.State = run.openQuote().rows.SuspendQuote()
 	}
 	return a, err
 }
 
+// quoter places an order that sees only the rows which it writes itself.
+type quoter struct {
+	*operators.Overlay
+	orders *Allocation
+}
+
 // openQuote is [Allocation.openOrder] for a quote. A quote is not counted in reports, has no search for the shadow
 // policy, never pauses, and gets its whole decision in one record.
-func (o *Allocation) openQuote(c operators.Context) *Order {
-	order, _ := o.openOrder(c)
+func (run quoter) openQuote() *Order {
+	order, _ := run.orders.openOrder(run.Overlay)
 	order.isQuote = true
 	return order
 }
 
-func (o *Allocation) beginQuote(run *operators.Overlay, placed event.OrderPlaced) error {
-	order := o.openQuote(run)
+func (run quoter) beginQuote(placed event.OrderPlaced) error {
+	order := run.openQuote()
 	resolved, err := order.placer.checkOrder(new(terms.Of(&placed)))
 	if lines := max(len(placed.Lines), len(resolved)); lines > MaxQuoteLines { // before the run, which holds up its group
 		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in a quote", lines, MaxQuoteLines)
@@ -97,30 +103,30 @@ func (o *Allocation) beginQuote(run *operators.Overlay, placed event.OrderPlaced
 	return order.placeFirst(&placed)
 }
 
-func (o *Allocation) resumeQuote(run *operators.Overlay, q *QuoteQuestion) {
-	o.openQuote(run).rows.ResumeQuote(q.State)
+func (run quoter) resumeQuote(q *QuoteQuestion) {
+	run.openQuote().rows.ResumeQuote(q.State)
 	for _, reply := range q.Stock {
-		o.openQuote(run).takeAnswer(answer{orderrow.KindStock + reply.Resource, withoutUndecided(reply)})
+		run.openQuote().takeAnswer(answer{orderrow.KindStock + reply.Resource, withoutUndecided(reply)})
 	}
 	for _, reply := range q.Capacities {
-		o.openQuote(run).takeAnswer(answer{orderrow.KindCapacity + reply.Resource, withoutUndecided(reply)})
+		run.openQuote().takeAnswer(answer{orderrow.KindCapacity + reply.Resource, withoutUndecided(reply)})
 	}
 }
 
 // replyInQuote answers what the order has sent, as its receiver would. Every claim is granted.
-func (o *Allocation) replyInQuote(run *operators.Overlay, sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) {
+func (run quoter) replyInQuote(sent operators.Emitted, q *QuoteQuestion, a *QuoteAnswer) {
 	kind, known, missing := orderrow.KindStock, q.Stock, &a.Stock
-	if sent.Port == o.AskCapacity.OutPort || sent.Port == o.HoldCapacity.OutPort {
+	if sent.Port == run.orders.AskCapacity.OutPort || sent.Port == run.orders.HoldCapacity.OutPort {
 		kind, known, missing = orderrow.KindCapacity, q.Capacities, &a.Capacities
 	}
 	switch e := sent.Event.(type) {
 	case *event.AvailabilityRequested:
 		reply := ReplyOrAsk(e, run.Now, known, missing)
 		if reply != nil {
-			o.openQuote(run).takeAnswer(answer{kind + e.Resource, reply})
+			run.openQuote().takeAnswer(answer{kind + e.Resource, reply})
 		}
 	case *event.HoldRequested:
-		o.openQuote(run).takeAnswer(answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
+		run.openQuote().takeAnswer(answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
 	case *event.HandoverRequested:
 		reply, wanted := &event.HandedOver{Reservation: sent.Key}, trade.SumBySKU(e.Lines)
 		for _, l := range q.Reserved {
@@ -130,7 +136,7 @@ func (o *Allocation) replyInQuote(run *operators.Overlay, sent operators.Emitted
 				reply.Parts = append(reply.Parts, event.HandedPart{SKU: l.SKU, Part: part})
 			}
 		}
-		o.openQuote(run).takeHandover(reply)
+		run.openQuote().takeHandover(reply)
 	case *event.AllocationDecided:
 		a.Quote = &Quote{Outcome: e.Outcome(), At: run.Now, Lines: e.Lines, Deliveries: e.Deliveries, Cost: e.Cost, Because: e.Because, Policy: e.Policy}
 	}

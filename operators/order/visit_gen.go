@@ -231,8 +231,8 @@ type AllocationShared struct {
 	Marks           importmark.BookShared
 }
 
-// Share returns those ports, after Declare.
-func (o *Allocation) Share() AllocationShared {
+// AllocationSharedOf returns those ports, after Declare.
+func AllocationSharedOf(o *Allocation) AllocationShared {
 	return AllocationShared{
 		o.Placed,
 		o.Cancelled,
@@ -245,9 +245,9 @@ func (o *Allocation) Share() AllocationShared {
 		o.Complained,
 		o.AlertRegistered,
 		o.CouponUsed,
-		o.Coupons.Share(),
+		couponBookSharedOf(&o.Coupons),
 		o.PastDemand,
-		o.Marks.Share(),
+		importmark.BookSharedOf(&o.Marks),
 	}
 }
 
@@ -263,8 +263,8 @@ type couponBookShared struct {
 	Changed operators.Out[event.CouponUse]
 }
 
-// Share returns those ports, after Declare.
-func (o *couponBook) Share() couponBookShared {
+// couponBookSharedOf returns those ports, after Declare.
+func couponBookSharedOf(o *couponBook) couponBookShared {
 	return couponBookShared{
 		o.Changed,
 	}

@@ -41,8 +41,8 @@ type OperatorShared struct {
 	Unserved  operators.In[Unserved]
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Compared,
 		o.BeginWalk,

@@ -41,8 +41,8 @@ type AcceptanceShared struct {
 	AlertRegistered operators.Out[event.AlertRegistered]
 }
 
-// Share returns those ports, after Declare.
-func (o *Acceptance) Share() AcceptanceShared {
+// AcceptanceSharedOf returns those ports, after Declare.
+func AcceptanceSharedOf(o *Acceptance) AcceptanceShared {
 	return AcceptanceShared{
 		o.Observed,
 		o.AlertRegistered,

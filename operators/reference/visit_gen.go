@@ -21,8 +21,8 @@ type GateIndexShared struct {
 	Heard operators.Broadcast[Gate]
 }
 
-// Share returns those ports, after Declare.
-func (o *GateIndex) Share() GateIndexShared {
+// GateIndexSharedOf returns those ports, after Declare.
+func GateIndexSharedOf(o *GateIndex) GateIndexShared {
 	return GateIndexShared{
 		o.Heard,
 	}
@@ -107,8 +107,8 @@ type OperatorShared struct {
 	DeletionChanged operators.Out[DeletionChanged]
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Gates,
 		o.RateMissing,

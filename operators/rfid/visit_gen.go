@@ -114,8 +114,8 @@ type TagShared struct {
 	Sighted operators.In[event.TagSighted]
 }
 
-// Share returns those ports, after Declare.
-func (o *Tag) Share() TagShared {
+// TagSharedOf returns those ports, after Declare.
+func TagSharedOf(o *Tag) TagShared {
 	return TagShared{
 		o.Sighted,
 	}

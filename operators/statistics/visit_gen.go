@@ -39,8 +39,8 @@ type OperatorShared struct {
 	Added operators.In[event.StatisticAdded]
 }
 
-// Share returns those ports, after Declare.
-func (o *Operator) Share() OperatorShared {
+// OperatorSharedOf returns those ports, after Declare.
+func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Added,
 	}

@@ -170,13 +170,9 @@ func sortQueues(queues []queue) []queue {
 
 // findLine returns a queue's first line from a turn on, or nil.
 func (w *Waker) findLine(queue string, turn uint64) *Line {
-	key := ""
-	w.findTurns(queue).ScanFrom(w.c, queue, queue+operators.RowNumber(turn), func(_ string, t *Turn) bool {
-		key = t.Backorder
-		return false
-	})
-	if key == "" {
+	_, t := operators.Seek(w.c, w.findTurns(queue), queue, queue+operators.RowNumber(turn))
+	if t == nil {
 		return nil
 	}
-	return w.lines.Stored(w.c, key)
+	return w.lines.Stored(w.c, t.Backorder)
 }

@@ -91,10 +91,7 @@ func (w *Waker) storeOffer(f Offer, due state.Time) {
 
 // findDueOffer returns the offer whose step comes first, or nil.
 func (w *Waker) findDueOffer() (first *DueOffer) {
-	w.dueOffers.Scan(w.c, "", func(_ string, d *DueOffer) bool {
-		first = d
-		return false
-	})
+	_, first = operators.Seek(w.c, w.dueOffers, "", "")
 	return first
 }
 

@@ -25,8 +25,8 @@ type BookShared struct {
 	Left operators.In[event.MarkLeft]
 }
 
-// Share returns those ports, after Declare.
-func (o *Book) Share() BookShared {
+// BookSharedOf returns those ports, after Declare.
+func BookSharedOf(o *Book) BookShared {
 	return BookShared{
 		o.Kept,
 		o.Left,

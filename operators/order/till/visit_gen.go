@@ -67,8 +67,8 @@ type SalesShared struct {
 	Marks         importmark.BookShared
 }
 
-// Share returns those ports, after Declare.
-func (o *Sales) Share() SalesShared {
+// SalesSharedOf returns those ports, after Declare.
+func SalesSharedOf(o *Sales) SalesShared {
 	return SalesShared{
 		o.BuyerNotified,
 		o.Kept,
@@ -77,7 +77,7 @@ func (o *Sales) Share() SalesShared {
 		o.Stated,
 		o.Reversed,
 		o.PastDemand,
-		o.Marks.Share(),
+		importmark.BookSharedOf(&o.Marks),
 	}
 }
 

@@ -111,7 +111,12 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectActions(b, orders)
 	s.connectScores(b, orders)
 	masterdata.ConnectOff(b, s.interactions.Off)
-	*f = Feature{Visit: s.visit.Share(), Interactions: s.interactions.Share(), Identifier: s.identifier.Share(),
-		Alert: s.alert.Share(), Customer: s.customer.Share(), Cases: s.cases.Share(),
-		Requests: []identity.Requests{s.interactions.Requests, s.identifier.Requests, s.customer.Requests}}
+
+	f.Visit = activity.VisitsSharedOf(s.visit)
+	f.Interactions = activity.InteractionsSharedOf(s.interactions)
+	f.Identifier = identity.OperatorSharedOf(s.identifier)
+	f.Alert = action.AlertRouterSharedOf(s.alert)
+	f.Customer = customer.OperatorSharedOf(s.customer)
+	f.Cases = activity.CasesSharedOf(s.cases)
+	f.Requests = []identity.Requests{s.interactions.Requests, s.identifier.Requests, s.customer.Requests}
 }

@@ -24,8 +24,8 @@ type Feature struct {
 
 // Attach implements [topology.Feature].
 func (f *Feature) Attach(b *topology.Builder) {
-	f.Reference = topology.Attach(b, StageReference, &reference.Operator{}).Share()
-	f.Policy = topology.Attach(b, StagePolicy, &policy.Operator{}).Share()
+	f.Reference = reference.OperatorSharedOf(topology.Attach(b, StageReference, &reference.Operator{}))
+	f.Policy = policy.OperatorSharedOf(topology.Attach(b, StagePolicy, &policy.Operator{}))
 }
 
 // ConnectOff lets a stage have the events answered that it gets for a feature which is off.

@@ -93,8 +93,12 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectScores(b)
 	s.connectGates(b, master)
 	masterdata.ConnectOff(b, s.inventory.Off)
-	*f = Feature{Receipt: s.receipt.Share(), Allocation: s.allocation.Share(), Inventory: s.inventory.Share(),
-		Statistics: s.statistics.Share(), Acceptance: s.acceptance.Share()}
+
+	f.Receipt = till.SalesSharedOf(s.receipt)
+	f.Allocation = order.AllocationSharedOf(s.allocation)
+	f.Inventory = inventory.OperatorSharedOf(s.inventory)
+	f.Statistics = statistics.OperatorSharedOf(s.statistics)
+	f.Acceptance = rates.AcceptanceSharedOf(s.acceptance)
 }
 
 // connectOrders leads sales, returns and decisions to stock, and to what is learned from them.

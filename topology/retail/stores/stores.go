@@ -74,7 +74,10 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectFittingRooms(b, people)
 	s.connectShelves(b, master, orders)
 	s.connectGates(b, master, orders, people)
-	*f = Feature{Tag: s.tag.Share(), Checkout: s.checkout.Share(), Gate: s.gate.Share()}
+
+	f.Tag = rfid.TagSharedOf(s.tag)
+	f.Checkout = gate.CheckoutSharedOf(s.checkout)
+	f.Gate = gate.OperatorSharedOf(s.gate)
 }
 
 // connectTags connects readers, buckets and tags.
