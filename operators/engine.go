@@ -85,24 +85,21 @@ func (detached) TableChanges(*state.Table) uint64 { return 0 }
 func (detached) QueryScratch() *any               { return new(any) }
 
 // NoCall implements the part of [Engine] that concerns a handler's call, for queries and dry runs.
-// It has no outside event and drops effects. A method that has no correct result panics.
+// It has no outside event and no timer queue, sees no other key, and drops effects.
 type NoCall struct{}
 
-const needsCall = " works only in a handler that the engine has called"
-
-func (NoCall) Change() *Change                { return nil }
-func (NoCall) IsDelayed() bool                { return false }
-func (NoCall) IsRepeatedErasure() bool        { return false }
-func (NoCall) CountForgotten(string, int)     {}
-func (NoCall) ForgetNumbers()                 {}
-func (NoCall) RestoreCause(Cause)             {}
-func (NoCall) SetErasing(bool)                {}
-func (NoCall) HasTiedTimer() bool             { return false }
-func (NoCall) ReadTimerEvent(state.Visitable) { panic("ReadTimerEvent" + needsCall) }
-func (NoCall) Release(*Held)                  { panic("Release" + needsCall) }
-func (NoCall) CountShards() int               { panic("CountShards" + needsCall) }
-
-func (NoCall) ListKeys(string, string, int) []string { panic("ListKeys" + needsCall) }
+func (NoCall) Change() *Change                       { return nil }
+func (NoCall) IsDelayed() bool                       { return false }
+func (NoCall) IsRepeatedErasure() bool               { return false }
+func (NoCall) CountForgotten(string, int)            {}
+func (NoCall) ForgetNumbers()                        {}
+func (NoCall) RestoreCause(Cause)                    {}
+func (NoCall) SetErasing(bool)                       {}
+func (NoCall) HasTiedTimer() bool                    { return false }
+func (NoCall) ReadTimerEvent(state.Visitable)        {}
+func (NoCall) Release(*Held)                         {}
+func (NoCall) CountShards() int                      { return 1 }
+func (NoCall) ListKeys(string, string, int) []string { return nil }
 
 func (NoCall) EnqueueTimer(*TimerPort, string, state.Time, state.Visitable) bool { return false }
 

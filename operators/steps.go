@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
 
@@ -23,7 +24,9 @@ type Steps struct {
 	Since uint8 // below this feature level, one step does all the work
 	// WholeInReplay lets one step do all the work under the replay clock, where nobody waits for a response.
 	WholeInReplay bool
-	// Pace returns when the next step is due. The default is [NextStep]; see also [NextStepAfter].
+	// Pause replaces the millisecond between two steps; see [NextStepAfter].
+	Pause state.Time
+	// Pace returns when the next step is due, for a job that follows another rule.
 	Pace func(c Context) state.Time
 	// IsErasing reports whether the job with an id erases a person's data. Files are then swept only after its last
 	// step. The mark is one per key: if one of two jobs ends, the other sets the mark again with its next step.
@@ -86,10 +89,15 @@ func (s *Steps) markErasing(c Context, id string, unfinished bool) {
 
 // NextDue returns when a step that is scheduled now would run.
 func (s *Steps) NextDue(c Context) state.Time {
-	if s.Pace != nil {
+	switch {
+	case s.Pace != nil:
 		return s.Pace(c)
+	case s.Pause == 0:
+		return NextStep(c)
+	case c.Level() < feature.UnpausedWalks:
+		return c.LogTime() + s.Pause
 	}
-	return NextStep(c)
+	return NextStepAfter(c, s.Pause)
 }
 
 // IsStepped reports whether the job is split into steps in this call.

@@ -151,6 +151,16 @@ func TestStepsAreUnboundedBelowTheirLevel(t *testing.T) {
 	r.checkAfter(state.Millisecond, 4, 3, 1)
 }
 
+func TestStepsSkipTheirPauseInAReplay(t *testing.T) {
+	r := newStepsRig(t, 1, core.ClockReplay, operators.Steps{Pause: state.Second})
+	r.tell(told{Key: "k", N: 4})
+	r.checkAfter(state.Millisecond, 3)
+	r.checkAfter(state.Second, 3, 1)
+	r.raiseTo(feature.UnpausedWalks)
+	r.tell(told{Key: "k", N: 4})
+	r.checkAfter(0, 3, 1, 3, 1)
+}
+
 func TestStepsMarkErasureUntilLastStep(t *testing.T) {
 	for _, id := range []string{"erase", "tidy"} {
 		r := newStepsRig(t, 1, core.ClockWall, operators.Steps{})

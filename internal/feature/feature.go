@@ -288,5 +288,5 @@ const (
 	ArchiveMarks    = 8 // the archive records each upload only in a new object
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
 	SharedPositions = 8 // changes that share a position in a database's log are told apart from redelivered ones
-	UnpausedWalks   = 8 // a new segments policy reaches all customers without pauses in a replay or a backlog
+	UnpausedWalks   = 8 // walks over customers, products and counted items do not pause in a replay or a backlog
 )

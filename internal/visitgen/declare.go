@@ -28,7 +28,7 @@ var portKinds = map[string]portKind{
 		options: map[string]string{"inline": "operators.Inline()", "main": "operators.Main()", "piecemeal": "operators.Piecemeal()"}},
 	"Timer": {needs: []string{"name", "call"}, write: (*port).writeTimer,
 		options: map[string]string{"event_clock": "operators.EventClock"}},
-	"Steps": {needs: []string{"name", "call"}, takes: []string{"bound", "stepped_since", "pace", "erasing"},
+	"Steps": {needs: []string{"name", "call"}, takes: []string{"bound", "stepped_since", "pause", "pace", "erasing"},
 		write: (*port).writeSteps, options: map[string]string{"whole_in_replay": "WholeInReplay: true"}},
 	"Query":       {needs: []string{"name", "call"}, takes: []string{"route", "help", "prefix", "key"}, write: (*port).writeQuery},
 	"Publication": {needs: []string{"name"}, takes: []string{"since"}, write: writeCall("Publishes")},
@@ -273,6 +273,7 @@ func (p *port) writeSteps() []string {
 	for _, setting := range []struct{ tag, format string }{
 		{"bound", "Bound: %s"},
 		{"stepped_since", "Since: %s"},
+		{"pause", "Pause: %s"},
 		{"pace", "Pace: %s"},
 		{"erasing", "IsErasing: func(id string) bool { return %s }"},
 	} {

@@ -54,6 +54,7 @@ func TestStepsTags(t *testing.T) {
 		{`bound:"2 * n" pace:"slowly"`, `operators.Steps{Bound: 2 * n, Pace: slowly}`},
 		{`stepped_since:"7" opts:"whole_in_replay"`, `operators.Steps{Since: 7, WholeInReplay: true}`},
 		{`stepped_since:"feature.Gates"`, `"anabranch.dev/internal/feature"`},
+		{`pause:"state.Second"`, `operators.Steps{Pause: state.Second}`},
 		{`erasing:"true"`, `IsErasing: func(id string) bool { return true }`},
 		{`erasing:"id == erased"`, `IsErasing: func(id string) bool { return id == erased }`},
 	} {

@@ -27,7 +27,7 @@ type Campaigns struct {
 	Off     policy.OffReporter `opts:"part"`
 
 	versions  operators.Table[CampaignVersion] `name:"versions" rows:"1"`
-	walkSteps operators.Steps                  `name:"walk" call:"requestReviews" bound:"walkProducts" pace:"paceWalk"`
+	walkSteps operators.Steps                  `name:"walk" call:"requestReviews" bound:"walkProducts" pause:"walkPause"`
 	endTimer  operators.Timer                  `name:"end" call:"withdrawCampaign"`
 }
 
@@ -97,8 +97,6 @@ func (o *Campaigns) withdrawCampaign(c operators.Context, _ string) error {
 	o.endTimer.Clear(c, "")
 	return nil
 }
-
-func paceWalk(c operators.Context) state.Time { return c.LogTime() + walkPause }
 
 func (o *Campaigns) requestReviews(c operators.Context, _ string) (operators.Progress, error) {
 	v, _ := o.versions.Get(c, "")

@@ -25,7 +25,7 @@ func (o *Campaigns) Declare(d *operators.Declaration) {
 	o.Coupons.Declare(d)
 	o.Off.Declare(d)
 	o.versions = operators.Keeps[CampaignVersion](d, "versions", operators.MaxRows(1))
-	o.walkSteps = operators.OnSteps(d, "walk", operators.Steps{Bound: walkProducts, Pace: paceWalk}, o.requestReviews)
+	o.walkSteps = operators.OnSteps(d, "walk", operators.Steps{Bound: walkProducts, Pause: walkPause}, o.requestReviews)
 	o.endTimer = operators.OnTimer(d, "end", operators.LogClock, o.withdrawCampaign)
 }
 

@@ -14,7 +14,7 @@ type Census struct {
 
 	first operators.Table[event.IndexRequested] `name:"first" rows:"1"`
 
-	steps operators.Steps `name:"step" call:"askProducts" bound:"stepRows" pace:"paceSteps"` // id: the next SKU
+	steps operators.Steps `name:"step" call:"askProducts" bound:"stepRows" pause:"stepPause"` // id: the next SKU
 }
 
 // censusKey is the only key of [Census].

@@ -38,10 +38,10 @@ type Operator struct {
 	tallies       operators.Table[event.Tally]  `name:"tallies" lifetime:"tagsKept"`       // by session, item as its tags name it, and zone
 	distributions operators.Table[Distribution] `name:"distributions" lifetime:"tagsKept"` // by session
 
-	joinSteps  operators.Steps `name:"join" call:"joinProducts" bound:"stepRows" pace:"paceSteps"`    // id: the next unknown GTIN to look up
-	countSteps operators.Steps `name:"step" call:"distributeCount" bound:"stepRows" pace:"paceSteps"` // id: session
+	joinSteps  operators.Steps `name:"join" call:"joinProducts" bound:"stepRows" pause:"stepPause"`    // id: the next unknown GTIN to look up
+	countSteps operators.Steps `name:"step" call:"distributeCount" bound:"stepRows" pause:"stepPause"` // id: session
 
-	deletionSteps operators.Steps `name:"deletion" call:"notifySKUs" bound:"stepRows" pace:"paceSteps"` // id: the next item
+	deletionSteps operators.Steps `name:"deletion" call:"notifySKUs" bound:"stepRows" pause:"stepPause"` // id: the next item
 }
 
 // Mark is a row that only needs to exist.
@@ -63,8 +63,6 @@ const (
 	// stepPause lets orders pass between the steps of long work.
 	stepPause = state.Second / 100
 )
-
-func paceSteps(c operators.Context) state.Time { return c.LogTime() + stepPause }
 
 func (o *Operator) declareMore(d *operators.Declaration) {
 	o.declareTables(d, operators.MaxRows(maxRows))

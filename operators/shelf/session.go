@@ -42,7 +42,7 @@ type Session struct {
 	closeTimer operators.Timer `name:"close" call:"closeSession"` // ends the grace, or abandons the session
 
 	// id: the next tally to send
-	tallySteps operators.Steps `name:"step" call:"sendTallies" bound:"stepRows" pace:"paceSteps"`
+	tallySteps operators.Steps `name:"step" call:"sendTallies" bound:"stepRows" pause:"stepPause"`
 	// id: the next reader
 	zoneSteps operators.Steps `name:"zones" call:"findZones" bound:"stepReaders" stepped_since:"feature.SteppedScans"`
 }

@@ -17,7 +17,7 @@ func (o *Census) Declare(d *operators.Declaration) {
 	o.Requested = operators.On(d, "index.requested", o.beginCensus)
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.first = operators.Keeps[event.IndexRequested](d, "first", operators.MaxRows(1))
-	o.steps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pace: paceSteps}, o.askProducts)
+	o.steps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pause: stepPause}, o.askProducts)
 }
 
 // Declare implements [operators.Operator].
@@ -45,9 +45,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.categories = operators.Keeps[Mark](d, "categories", operators.MaxRows(maxRows))
 	o.tallies = operators.Keeps[event.Tally](d, "tallies", operators.Lifetime(tagsKept))
 	o.distributions = operators.Keeps[Distribution](d, "distributions", operators.Lifetime(tagsKept))
-	o.joinSteps = operators.OnSteps(d, "join", operators.Steps{Bound: stepRows, Pace: paceSteps}, o.joinProducts)
-	o.countSteps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pace: paceSteps}, o.distributeCount)
-	o.deletionSteps = operators.OnSteps(d, "deletion", operators.Steps{Bound: stepRows, Pace: paceSteps}, o.notifySKUs)
+	o.joinSteps = operators.OnSteps(d, "join", operators.Steps{Bound: stepRows, Pause: stepPause}, o.joinProducts)
+	o.countSteps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pause: stepPause}, o.distributeCount)
+	o.deletionSteps = operators.OnSteps(d, "deletion", operators.Steps{Bound: stepRows, Pause: stepPause}, o.notifySKUs)
 	o.declareMore(d)
 }
 
@@ -86,7 +86,7 @@ func (o *Session) Declare(d *operators.Declaration) {
 	o.expected = operators.Keeps[event.CountDistributed](d, "expected", operators.Lifetime(tagsKept))
 	o.coverage = operators.Keeps[Coverage](d, "coverage", operators.Lifetime(tagsKept))
 	o.closeTimer = operators.OnTimer(d, "close", operators.LogClock, o.closeSession)
-	o.tallySteps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pace: paceSteps}, o.sendTallies)
+	o.tallySteps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pause: stepPause}, o.sendTallies)
 	o.zoneSteps = operators.OnSteps(d, "zones", operators.Steps{Bound: stepReaders, Since: feature.SteppedScans}, o.findZones)
 	o.declareMore(d)
 }

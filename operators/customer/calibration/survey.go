@@ -64,6 +64,7 @@ const (
 	enoughHomes = 200_000
 )
 
+// paceSurvey differs from the tag pause only below feature.UnpausedWalks, where surveys already skipped it.
 func paceSurvey(c operators.Context) state.Time { return operators.NextStepAfter(c, stepPause) }
 
 func (o *Surveyor) beginShard(c operators.Context, e *Survey) error {

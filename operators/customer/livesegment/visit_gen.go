@@ -33,7 +33,7 @@ func (o *Walker) Declare(d *operators.Declaration) {
 	o.Begun.Since = feature.Segments
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.progress = operators.Keeps[WalkProgress](d, "progress", operators.MaxRows(1), operators.Erase("by_handler"))
-	o.steps = operators.OnSteps(d, "step", operators.Steps{Bound: homesPerStep, Pace: paceWalk}, o.visitHomes)
+	o.steps = operators.OnSteps(d, "step", operators.Steps{Bound: homesPerStep, Pause: stepPause}, o.visitHomes)
 }
 
 func (x *Segmented) Visit(v state.Visitor) {

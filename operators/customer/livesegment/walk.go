@@ -1,7 +1,6 @@
 package livesegment
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -20,7 +19,7 @@ type Walker struct {
 	Policies operators.Broadcast[event.Policy] `name:"policies"`
 
 	progress operators.Table[WalkProgress] `name:"progress" rows:"1" erase:"by_handler"` // names a home only until the next step
-	steps    operators.Steps               `name:"step" call:"visitHomes" bound:"homesPerStep" pace:"paceWalk"`
+	steps    operators.Steps               `name:"step" call:"visitHomes" bound:"homesPerStep" pause:"stepPause"`
 
 	HomeStage string // the name of the stage of homes in the plan
 }
@@ -36,13 +35,6 @@ const (
 	homesPerStep = 32
 	stepPause    = homesPerStep * state.Millisecond
 )
-
-func paceWalk(c operators.Context) state.Time {
-	if c.Level() < feature.UnpausedWalks {
-		return paceLegacyWalk(c)
-	}
-	return operators.NextStepAfter(c, stepPause)
-}
 
 // beginShard replaces the walk for an earlier policy, if it has caught up with that.
 func (o *Walker) beginShard(c operators.Context, e *event.SegmentWalk) error {
