@@ -56,7 +56,7 @@ func canonicaliseURI(uri string) string {
 		}
 	} else if m := linkPattern.FindStringSubmatch(shortNames.Replace(uri)); m != nil {
 		if gtin, ok := strings.CutPrefix(m[1], "01/"); ok {
-			m[1] = "01/" + strings.Repeat("0", 14-len(gtin)) + gtin
+			m[1] = "01/" + event.PadGTIN(gtin)
 		}
 		return resolver + linkEscapes.Replace(m[1]+pickQualifier(m[2]))
 	}

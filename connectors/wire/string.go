@@ -159,15 +159,8 @@ func isGTIN(b []byte) bool {
 	if len(b) != 8 && (len(b) < 12 || len(b) > 14) {
 		return false
 	}
-	sum, weight := 0, 1
-	for i := len(b) - 1; i >= 0; i-- {
-		if b[i] < '0' || b[i] > '9' {
-			return false
-		}
-		sum += weight * int(b[i]-'0')
-		weight = 4 - weight // 1, 3, 1, 3 … from the check digit on
-	}
-	return sum%10 == 0
+	last := len(b) - 1
+	return notation.IsDigits(b) && b[last] == '0'+event.CheckDigit(b[:last])
 }
 
 func (r *reader) setString(p *string, b []byte) {

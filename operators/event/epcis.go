@@ -143,10 +143,13 @@ func PlaceKey(text string) string {
 func IsURI(text string) bool { return len(text) <= state.MaxKeyBytes && uriPattern.MatchString(text) }
 
 // AppendCheckDigit appends GS1's modulo-10 check digit.
-func AppendCheckDigit(digits string) string {
+func AppendCheckDigit(digits string) string { return digits + string(rune('0'+CheckDigit(digits))) }
+
+// CheckDigit returns GS1's modulo-10 check digit as a number from 0 to 9 (General Specifications §7.9).
+func CheckDigit[T string | []byte](digits T) byte {
 	sum := 0
-	for i := range len(digits) {
-		sum += int(digits[i]-'0') * (1 + (len(digits)-i)%2*2)
+	for i, weight := len(digits)-1, 3; i >= 0; i, weight = i-1, 4-weight { // 3, 1, 3, 1 … from the last digit
+		sum += int(digits[i]-'0') * weight
 	}
-	return digits + string(rune('0'+(10-sum%10)%10))
+	return byte((10 - sum%10) % 10)
 }

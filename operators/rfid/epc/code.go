@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"anabranch.dev/operators/event"
 )
 
 // Code is a decoded Electronic Product Code.
@@ -263,26 +265,26 @@ func (c *Code) ElementString() string {
 	case "itip":
 		return "(8006)" + c.GTIN() + p[2] + p[3] + "(21)" + p[4]
 	case "sscc":
-		return "(00)" + withCheckDigit(p[1][:1]+p[0]+p[1][1:])
+		return "(00)" + event.AppendCheckDigit(p[1][:1]+p[0]+p[1][1:])
 	case "sgln":
 		if p[2] == "0" { // the place as a whole
-			return "(414)" + withCheckDigit(p[0]+p[1])
+			return "(414)" + event.AppendCheckDigit(p[0]+p[1])
 		}
-		return "(414)" + withCheckDigit(p[0]+p[1]) + "(254)" + p[2]
+		return "(414)" + event.AppendCheckDigit(p[0]+p[1]) + "(254)" + p[2]
 	case "grai":
-		return "(8003)0" + withCheckDigit(p[0]+p[1]) + p[2]
+		return "(8003)0" + event.AppendCheckDigit(p[0]+p[1]) + p[2]
 	case "giai":
 		return "(8004)" + p[0] + p[1]
 	case "gsrn":
-		return "(8018)" + withCheckDigit(p[0]+p[1])
+		return "(8018)" + event.AppendCheckDigit(p[0]+p[1])
 	case "gsrnp":
-		return "(8017)" + withCheckDigit(p[0]+p[1])
+		return "(8017)" + event.AppendCheckDigit(p[0]+p[1])
 	case "gdti":
-		return "(253)" + withCheckDigit(p[0]+p[1]) + p[2]
+		return "(253)" + event.AppendCheckDigit(p[0]+p[1]) + p[2]
 	case "cpi":
 		return "(8010)" + p[0] + p[1] + "(8011)" + p[2]
 	case "sgcn":
-		return "(255)" + withCheckDigit(p[0]+p[1]) + p[2]
+		return "(255)" + event.AppendCheckDigit(p[0]+p[1]) + p[2]
 	}
 	return ""
 }
@@ -295,7 +297,7 @@ func (c *Code) GTIN() string {
 	case c.Parts == nil:
 		return cutGTIN(c.elements)
 	}
-	return withCheckDigit(c.Parts[1][:1] + c.Parts[0] + c.Parts[1][1:]) // the indicator comes first
+	return event.AppendCheckDigit(c.Parts[1][:1] + c.Parts[0] + c.Parts[1][1:]) // the indicator comes first
 }
 
 // cutGTIN returns the GTIN in the key of an SGTIN.
@@ -307,15 +309,4 @@ func (c *Code) Key() string {
 		return e
 	}
 	return c.PureURI()
-}
-
-// withCheckDigit appends GS1's modulo-10 check digit.
-func withCheckDigit(digits string) string { return digits + string(rune('0'+checkDigit(digits))) }
-
-func checkDigit[T string | []byte](digits T) byte {
-	sum := 0
-	for i, weight := len(digits)-1, 3; i >= 0; i, weight = i-1, 4-weight {
-		sum += int(digits[i]-'0') * weight
-	}
-	return byte((10 - sum%10) % 10)
 }

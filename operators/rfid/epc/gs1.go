@@ -3,6 +3,8 @@ package epc
 import (
 	"slices"
 	"strings"
+
+	"anabranch.dev/operators/event"
 )
 
 // gs1Key says how an identifier is written with GS1's application identifiers (AIs), as in
@@ -39,7 +41,7 @@ func findKey(ai string) *gs1Key {
 }
 
 func (k *gs1Key) makeCode(digits, serial string) (Code, error) {
-	if n := k.digits; len(digits) != n || n > 0 && (!isDigits(digits) || digits[n-1] != '0'+checkDigit(digits[:n-1])) {
+	if n := k.digits; len(digits) != n || n > 0 && (!isDigits(digits) || digits[n-1] != '0'+event.CheckDigit(digits[:n-1])) {
 		return Code{}, invalidf("%s: want %d digits that end in their check digit", k.kind, n)
 	}
 	if len(serial) < k.minSerial || len(serial) > k.maxSerial || slices.ContainsFunc([]byte(serial), func(c byte) bool { return !isText7(c) }) {
@@ -62,7 +64,7 @@ func (k *gs1Key) parseValues(value, serial string) (Code, error) {
 	case k.serialAI == "" && n >= k.digits:
 		value, serial = value[:k.digits], value[k.digits:]
 	case k == keySGTIN && (n == 8 || n == 12 || n == 13):
-		value = strings.Repeat("0", gtinDigits-n) + value
+		value = event.PadGTIN(value)
 	}
 	return k.makeCode(value, serial)
 }

@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"strconv"
 	"strings"
+
+	"anabranch.dev/operators/event"
 )
 
 // Identity is what counting needs to know of a code.
@@ -73,7 +75,7 @@ func identifyPureSGTIN(s string) (Identity, bool) {
 		return Identity{}, false
 	}
 	key := append(append(append(append(make([]byte, 0, 48), "(01)"...), item[0]), prefix...), item[1:]...)
-	key = append(key, '0'+checkDigit(key[len("(01)"):]))
+	key = append(key, '0'+event.CheckDigit(key[len("(01)"):]))
 	text := string(append(append(key, "(21)"...), serial...))
 	return Identity{Key: text, GTIN: cutGTIN(text)}, true
 }
@@ -102,7 +104,7 @@ func identifySGTIN96(s string) (Identity, bool) {
 	if putDigits(gtin[1:itemAt], prefix) > 0 || putDigits(gtin[:1], indicator) > 0 {
 		return Identity{}, false
 	}
-	gtin[13] += checkDigit(gtin[:13])
+	gtin[13] += event.CheckDigit(gtin[:13])
 	text := string(strconv.AppendUint(key, serial, 10))
 	return Identity{Key: text, GTIN: cutGTIN(text)}, true
 }

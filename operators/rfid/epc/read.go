@@ -5,6 +5,8 @@ import (
 	"math/big"
 	"regexp"
 	"strings"
+
+	"anabranch.dev/operators/event"
 )
 
 // Reading is what a sender's text names.
@@ -116,7 +118,7 @@ func readURN(uri string) (Reading, error) {
 	if m == nil || len(m[2])+len(m[3]) != gtinDigits-1 {
 		return c.describeUnless(err, uri)
 	}
-	gtin := withCheckDigit(m[3][:1] + m[2] + m[3][1:])
+	gtin := event.AppendCheckDigit(m[3][:1] + m[2] + m[3][1:])
 	switch last, ok := unescapePart(m[4]); {
 	case !ok:
 		return Reading{}, invalidf("the URI has an invalid escape")
