@@ -3,6 +3,7 @@ package epc
 import (
 	"errors"
 	"fmt"
+	"net/url"
 	"strconv"
 	"strings"
 
@@ -226,30 +227,13 @@ func splitEscaped(s string, n int) (parts []string, ok bool) {
 		return parts, true
 	}
 	for i, part := range parts {
-		if parts[i], ok = unescapePart(part); !ok {
+		plain, err := url.PathUnescape(part)
+		if err != nil {
 			return nil, false
 		}
+		parts[i] = plain
 	}
 	return parts, joinEscaped(parts) == s
-}
-
-func unescapePart(part string) (string, bool) {
-	plain := make([]byte, 0, len(part))
-	for j := 0; j < len(part); j++ {
-		c := part[j]
-		if c == '%' {
-			if j+2 >= len(part) {
-				return "", false
-			}
-			v, err := strconv.ParseUint(part[j+1:j+3], 16, 8)
-			if err != nil {
-				return "", false
-			}
-			c, j = byte(v), j+2
-		}
-		plain = append(plain, c)
-	}
-	return string(plain), true
 }
 
 // ElementString returns the GS1 element string, the one form that all versions share. It is

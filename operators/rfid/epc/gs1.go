@@ -1,6 +1,7 @@
 package epc
 
 import (
+	"net/url"
 	"slices"
 	"strings"
 
@@ -110,9 +111,9 @@ func parseLink(path string) (Code, error) {
 		if named, ok := linkNames[strings.ToLower(ai)]; ok {
 			ai = named
 		}
-		value, ok := unescapePart(segments[i+1])
+		value, err := url.PathUnescape(segments[i+1])
 		switch k := findKey(ai); {
-		case !ok:
+		case err != nil:
 			return Code{}, invalidf("the link has an invalid escape")
 		case k != nil && (serialAI == "" || serialAI == k.serialAI):
 			return k.parseValues(value, serial)

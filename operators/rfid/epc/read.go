@@ -3,6 +3,7 @@ package epc
 import (
 	"cmp"
 	"math/big"
+	"net/url"
 	"regexp"
 	"strings"
 
@@ -119,8 +120,8 @@ func readURN(uri string) (Reading, error) {
 		return c.describeUnless(err, uri)
 	}
 	gtin := event.AppendCheckDigit(m[3][:1] + m[2] + m[3][1:])
-	switch last, ok := unescapePart(m[4]); {
-	case !ok:
+	switch last, escapeErr := url.PathUnescape(m[4]); {
+	case escapeErr != nil:
 		return Reading{}, invalidf("the URI has an invalid escape")
 	case m[1] == "class:lgtin:":
 		return readClass(gtin, last)
@@ -164,7 +165,7 @@ func readLink(path string) (Reading, error) {
 	c, err := parseLink(path)
 	if err != nil {
 		if m := classLink.FindStringSubmatch(path); m != nil {
-			if lot, ok := unescapePart(m[2]); ok {
+			if lot, err := url.PathUnescape(m[2]); err == nil {
 				return readClass(m[1], lot)
 			}
 		}
