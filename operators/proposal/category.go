@@ -51,14 +51,6 @@ func categoryKey(category string) string {
 	return operators.RowNumber(event.HashContent(nil, category))
 }
 
-// readCategory returns the SKU's category, or "".
-func (tx *txn) readCategory() string {
-	if p := tx.o.Products.Get(tx.c, tx.c.Key()); p != nil {
-		return p.Category
-	}
-	return ""
-}
-
 // readCategoryPrior returns what the SKU's category adds to the peers of its places.
 func (tx *txn) readCategoryPrior(category string) Pace {
 	if category == "" {

@@ -83,7 +83,7 @@ func (o *Operator) Lists() []operators.List { return describeProposals(o.addProp
 func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listing) {
 	to := proposalListing{listing, r, &o.Worklists}
 	head, _ := o.heads.Get(r, "")
-	base := ProposalItem{SKU: r.Key(), Decimals: cmp.Or(o.Products.Get(r, r.Key()), new(event.Product)).Decimals}
+	base := ProposalItem{SKU: r.Key(), Decimals: o.readProduct(r).Decimals}
 	for _, change := range head.Repriced {
 		p := base
 		if p.Kind, p.Because = "price_"+change.Kind, "the stock sells too slowly"; change.Kind == event.PriceUp {

@@ -218,10 +218,12 @@ func (o *Operator) reviewPositions(c operators.Context, e *event.PositionsReport
 	return nil
 }
 
-// readScale is the quantity of one whole unit of the SKU.
-func (o *Operator) readScale(r operators.Reader) int64 {
-	if p := o.Products.Get(r, r.Key()); p != nil {
-		return event.Scale(p.Decimals)
-	}
-	return 1
+var unknownProduct = &event.Product{}
+
+// readProduct returns the SKU's product, or an empty product if the reference data has none.
+func (o *Operator) readProduct(r operators.Reader) *event.Product {
+	return cmp.Or(o.Products.Get(r, r.Key()), unknownProduct)
 }
+
+// readScale is the quantity of one whole unit of the SKU.
+func (o *Operator) readScale(r operators.Reader) int64 { return event.Scale(o.readProduct(r).Decimals) }

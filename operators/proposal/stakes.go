@@ -1,7 +1,6 @@
 package proposal
 
 import (
-	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/feature"
@@ -68,7 +67,7 @@ func (a *appraisal) addDemands() {
 // addProposal returns the proposal's line, which is priced but has no stake yet.
 func (a *appraisal) addProposal(item ProposalItem, detail string) *worklist.Line {
 	if a.product == nil {
-		a.product, a.prices = cmp.Or(a.o.Products.Get(a.c, a.c.Key()), unknownProduct), a.listPrices()
+		a.product, a.prices = a.o.readProduct(a.c), a.listPrices()
 		if len(a.prices) > 1 {
 			a.prices = a.sortByWorth(a.prices)
 		}
@@ -83,8 +82,6 @@ func (a *appraisal) addProposal(item ProposalItem, detail string) *worklist.Line
 func (a *appraisal) priceQuantity(line *worklist.Line, quantity int64, share state.Decimal) state.Decimal {
 	return worklist.NewEstimator(a.c.Level()).PriceQuantity(line, quantity, share)
 }
-
-var unknownProduct = &event.Product{}
 
 // choosePrice returns the price of the location's channel, or else the lowest. For a change of price it agrees with suggestPrice.
 func (a *appraisal) choosePrice(item *ProposalItem) event.ChannelPrice {

@@ -245,7 +245,7 @@ func (s *step) endCount() {
 		s.review.Pass = passPast
 		return
 	}
-	if category := s.readCategory(); category != "" && s.usesPosterior && s.isPaceDue() {
+	if category := s.o.readProduct(s.c).Category; category != "" && s.usesPosterior && s.isPaceDue() {
 		s.reportPace(category, s.review.Category)
 	}
 	s.isEnded = s.head.QuietUntil != 0
@@ -301,7 +301,7 @@ func (s *step) reloadPlaces(stock []event.StockPosition) {
 		s.places[i].onOrder = s.places[i].row.OnOrder
 	}
 	if s.usesPosterior {
-		s.prior = s.readCategoryPrior(s.readCategory())
+		s.prior = s.readCategoryPrior(s.o.readProduct(s.c).Category)
 		s.estimatePlaces()
 	}
 }

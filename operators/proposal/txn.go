@@ -86,7 +86,7 @@ func (tx *txn) loadAllPlaces(stock []event.StockPosition) {
 	if !tx.usesPosterior {
 		return
 	}
-	category := tx.readCategory()
+	category := tx.o.readProduct(tx.c).Category
 	tx.prior = tx.readCategoryPrior(category)
 	if category != "" && tx.isPaceDue() {
 		tx.reportPace(category, tx.sumUsualPaces())
