@@ -276,14 +276,8 @@ func (s *step) addOtherPastSales() {
 
 // listStepKeys returns one step's row keys of a table, and where the next step begins. That is "" after the last.
 func listStepKeys[R any](r operators.Reader, table operators.Table[R], from string) (keys []string, next string) {
-	table.ScanFrom(r, "", from, func(key string, _ *R) bool {
-		keys = append(keys, key)
-		return len(keys) <= stepPlaces
-	})
-	if len(keys) > stepPlaces {
-		return keys[:stepPlaces], keys[stepPlaces]
-	}
-	return keys, ""
+	next = operators.ScanPage(r, table, from, stepPlaces, func(key string, _ *R) { keys = append(keys, key) })
+	return keys, next
 }
 
 // readStock returns the stock of some places as passCount has found it.

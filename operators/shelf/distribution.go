@@ -2,6 +2,7 @@ package shelf
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -63,12 +64,8 @@ func (o *Operator) distributeCount(c operators.Context, session string) (operato
 
 // isExpected reports whether a session might have had to see an item.
 func isExpected(s *event.CountScope, item *event.ShelfItem) bool {
-	for _, z := range item.Zones {
-		if s.CoversZone(z.Zone) {
-			return true
-		}
-	}
-	return len(s.Zones) == 0 || len(s.Pools) > 0
+	isCovered := func(z event.ZoneTags) bool { return s.CoversZone(z.Zone) }
+	return len(s.Zones) == 0 || len(s.Pools) > 0 || slices.ContainsFunc(item.Zones, isCovered)
 }
 
 func (o *Operator) sumTallies(r operators.Reader, s *event.CountScope, item *event.ShelfItem) *event.ItemCounted {
