@@ -59,15 +59,13 @@ func (p *Program) newListCommand(l operators.List) *cobra.Command {
 	var parameters []*pflag.Flag
 	flags.VisitAll(func(f *pflag.Flag) { parameters = append(parameters, f) })
 	all := flags.Bool("all", false, "read all pages; as JSON, print one item on each line")
-	client, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(client *api.Client, out *ui.Output, _ []string) error {
 		query := api.EncodeFlags(parameters)
 		if *all {
 			query.Set("limit", cmp.Or(query.Get("limit"), "1000"))
 		}
 		return printPages(cmd, client, out, query, *all)
-	}
-	return cmd
+	})
 }
 
 func printPages(cmd *cobra.Command, client *api.Client, out *ui.Output, query url.Values, all bool) error {

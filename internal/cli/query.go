@@ -23,9 +23,8 @@ are named. Over HTTP this is GET /v1/queries/STAGE/QUERY/KEY?question=QUESTION.`
 		Example: "  " + p.Name + " query STAGE QUERY KEY\n  " + p.Name + " query STAGE QUERY KEY '{\"limit\":10}' -o json",
 		Args:    cobra.MaximumNArgs(4),
 	}
-	client, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	consistency := api.AddConsistencyFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(client *api.Client, out *ui.Output, args []string) error {
 		if err := p.checkQueryArgs(args); err != nil {
 			return err
 		}
@@ -38,8 +37,7 @@ are named. Over HTTP this is GET /v1/queries/STAGE/QUERY/KEY?question=QUESTION.`
 			return err
 		}
 		return out.PrintDocument(doc, func(w *ui.Page) { w.PrintYAML(doc) })
-	}
-	return cmd
+	})
 }
 
 func (p *Program) checkQueryArgs(args []string) error {

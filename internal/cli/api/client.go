@@ -4,7 +4,7 @@
 // nothing is done twice. It sends the token only to addresses that the user named. Each command
 // declares the fields that it reads of a response; JSON and YAML output pass on all.
 //
-// Start at [Client] and [Call].
+// Start at [NewCommand], [Client] and [Call].
 package api
 
 import (

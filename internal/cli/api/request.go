@@ -95,6 +95,13 @@ func CallAndPrint[T any](ctx context.Context, c *Client, out *ui.Output, r Reque
 	return out.PrintDocument(doc, func(w *ui.Page) { render(&v, w) })
 }
 
+// NewCommand completes a command that calls a node and prints a result. It adds the client's flags and -o.
+func NewCommand(cmd *cobra.Command, run func(c *Client, out *ui.Output, args []string) error) *cobra.Command {
+	client, out := AddClientFlags(cmd), ui.AddOutputFlag(cmd)
+	cmd.RunE = func(_ *cobra.Command, args []string) error { return run(client, out, args) }
+	return cmd
+}
+
 // Lookup is one run of a get command, which reads what a node has under a key.
 type Lookup struct {
 	Client *Client
@@ -114,12 +121,10 @@ func NewLookupCommand(cmd *cobra.Command, route string, view View) *cobra.Comman
 	AddConsistencyFlag(cmd)
 	var parameters []*pflag.Flag
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { parameters = append(parameters, f) })
-	client, out := AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.Args = cobra.ExactArgs(min(1, strings.Count(route, "{"))) // TYPE:VALUE is one argument for two parameters
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return NewCommand(cmd, func(client *Client, out *ui.Output, args []string) error {
 		return view(cmd.Context(), &Lookup{Client: client, Out: out, Key: strings.Join(args, ""), Query: EncodeFlags(parameters), route: route})
-	}
-	return cmd
+	})
 }
 
 // AddConsistencyFlag gives a command the flag --consistency.

@@ -35,8 +35,7 @@ Running it again completes an interrupted attempt and changes nothing else.`,
 		Args:    cobra.NoArgs,
 	}
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait for the nodes to be ready")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		ctx, cancel := context.WithTimeout(cmd.Context(), *wait)
 		defer cancel()
 		if _, err := c.Send(ctx, api.Post(nil, "cluster", "init")); err != nil {
@@ -47,8 +46,7 @@ Running it again completes an interrupted attempt and changes nothing else.`,
 			return fmt.Errorf("the cluster is formed, but not ready in time: %w", err)
 		}
 		return printNodes(out, doc, s, fmt.Sprintf("cluster %s is formed of %s", s.Cluster, ui.Plural(len(s.Nodes), "node")))
-	}
-	return cmd
+	})
 }
 
 func newClusterTransfer() *cobra.Command {
@@ -65,8 +63,7 @@ wait meanwhile; none is lost. Without --to, any node that has caught up takes ov
 		To    string `json:"to,omitempty"`
 	}
 	cmd.Flags().StringVar(&body.To, "to", "", "node that takes over")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		var err error
 		if body.Group, err = strconv.Atoi(args[0]); err != nil || body.Group < 0 {
 			return ui.Usagef("GROUP is %q, not the number of a group", args[0])
@@ -82,8 +79,7 @@ wait meanwhile; none is lost. Without --to, any node that has caught up takes ov
 			}
 			w.Printf("group %d: %s leads, before it was %s; handed over in %.1f ms\n", body.Group, done.Leader, done.From, float64(done.TookUS)/1000)
 		})
-	}
-	return cmd
+	})
 }
 
 func newClusterMove() *cobra.Command {
@@ -100,8 +96,7 @@ was. GET /v1/shards lists the shards and their groups.`,
 		Shard int `json:"shard"`
 		Group int `json:"group"`
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		var err error
 		if body.Shard, err = strconv.Atoi(args[0]); err != nil || body.Shard < 0 {
 			return ui.Usagef("SHARD is %q, not the number of a shard", args[0])
@@ -115,8 +110,7 @@ was. GET /v1/shards lists the shards and their groups.`,
 		return api.CallAndPrint(cmd.Context(), c, out, api.Post(body, "cluster", "move"), func(done *response, w *ui.Page) {
 			w.Printf("shard %d belongs to group %d; moved in %.1f ms\n", body.Shard, body.Group, float64(done.TookUS)/1000)
 		})
-	}
-	return cmd
+	})
 }
 
 func newClusterUpgrade() *cobra.Command {
@@ -132,8 +126,7 @@ completes an interrupted attempt and changes nothing else.`,
 		Example: "  anabranch cluster upgrade --addr 10.0.0.1:8470",
 		Args:    cobra.NoArgs,
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		type response struct{ Before, Level int }
 		return api.CallAndPrint(cmd.Context(), c, out, api.Post(nil, "cluster", "upgrade"), func(done *response, w *ui.Page) {
 			summary := fmt.Sprintf("feature level %d is in force, before it was %d", done.Level, done.Before)
@@ -142,6 +135,5 @@ completes an interrupted attempt and changes nothing else.`,
 			}
 			w.Println(summary)
 		})
-	}
-	return cmd
+	})
 }

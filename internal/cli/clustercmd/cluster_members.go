@@ -56,8 +56,7 @@ the replicas, one at a time. 'cluster status' shows how far they are.`,
 		Args:    cobra.ExactArgs(2),
 	}
 	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until it is a full member")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "add", map[string]any{"node": args[0], "peer": args[1]}, func(s *clusterStatus) string {
 			n := s.findNode(args[0])
 			switch {
@@ -79,8 +78,7 @@ the replicas, one at a time. 'cluster status' shows how far they are.`,
 			summary += "; " + moves
 		}
 		return printNodes(out, m, s, summary)
-	}
-	return cmd
+	})
 }
 
 func newClusterDrain() *cobra.Command {
@@ -97,8 +95,7 @@ replicas are not made anew elsewhere.`,
 	}
 	undo := cmd.Flags().Bool("undo", false, "let it lead again")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it leads nothing")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		id, summary := args[0], ""
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "drain", map[string]any{"node": id, "undo": *undo}, func(s *clusterStatus) string {
 			if *undo {
@@ -123,8 +120,7 @@ replicas are not made anew elsewhere.`,
 			return err
 		}
 		return printNodes(out, m, s, summary)
-	}
-	return cmd
+	})
 }
 
 func newClusterRemove() *cobra.Command {
@@ -145,8 +141,7 @@ that stays. Run the command again to keep waiting.`,
 	}
 	force := cmd.Flags().Bool("force", false, "remove a node that does not answer, even if it was not drained")
 	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until it is removed")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		if s, _, err := fetchStatus(cmd.Context(), c); err != nil {
 			return err
 		} else if s.Node == args[0] {
@@ -166,8 +161,7 @@ that stays. Run the command again to keep waiting.`,
 			summary += ". Two stop when either is lost: add a third soon"
 		}
 		return printNodes(out, m, s, summary)
-	}
-	return cmd
+	})
 }
 
 func printNodes(out *ui.Output, answer []byte, s clusterStatus, summary string) error {

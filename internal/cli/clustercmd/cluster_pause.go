@@ -31,8 +31,7 @@ The pause outlasts restarts, until --undo. A restored cluster is not paused.`,
 	}
 	undo := cmd.Flags().Bool("undo", false, "go on deciding, from where the pause began")
 	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait for the cluster to come to rest")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		answer, err := pauseCluster(cmd.Context(), c, *undo, time.Now().Add(*wait))
 		if err != nil {
 			return err
@@ -44,8 +43,7 @@ The pause outlasts restarts, until --undo. A restored cluster is not paused.`,
 				w.Println("the cluster is paused and drained: it decides nothing more, and Kafka has all its records")
 			}
 		})
-	}
-	return cmd
+	})
 }
 
 type pauseAnswer struct {

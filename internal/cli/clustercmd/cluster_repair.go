@@ -30,8 +30,7 @@ with the reason "skipped" and can be redriven.`,
 	cmd.Flags().IntVar(&body.Group, "group", 0, "group that is halted")
 	cmd.Flags().Uint64Var(&body.Index, "entry", 0, "index of the entry (required)")
 	cmd.Flags().Uint64Var(&body.Message, "message", 0, "message in the entry, from 0")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		if body.Index == 0 {
 			return ui.Usagef("--entry is missing; 'anabranch cluster status' names the entry")
 		}
@@ -42,8 +41,7 @@ with the reason "skipped" and can be redriven.`,
 		return out.PrintDocument(answer, func(w *ui.Page) {
 			w.Printf("group %d: message %d of entry %d skipped\n", body.Group, body.Message, body.Index)
 		})
-	}
-	return cmd
+	})
 }
 
 func newClusterRepairProgress() *cobra.Command {
@@ -85,9 +83,7 @@ redriven.`,
 // newRepairCommand completes a command that posts an empty body to /v1/cluster/NAME.
 func newRepairCommand[A any](cmd *cobra.Command, render func(*A, *ui.Page)) *cobra.Command {
 	cmd.Args, cmd.Example = cobra.NoArgs, "  anabranch cluster "+cmd.Name()+" --addr 10.0.0.1:8470"
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		return api.CallAndPrint(cmd.Context(), c, out, api.Post(nil, "cluster", cmd.Name()), render)
-	}
-	return cmd
+	})
 }

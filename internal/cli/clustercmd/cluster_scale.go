@@ -41,8 +41,7 @@ It waits as long as replicas are being copied. Run it again to continue.`,
 	remove := cmd.Flags().Bool("remove", false, "remove the surplus nodes")
 	ifRunning := cmd.Flags().String("if-running", "", "with --remove, ask the cluster only if DNS knows a surplus node as ID.`DOMAIN`")
 	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to keep trying while a node does not answer or a change is refused")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) (err error) {
 		if sc.count, err = strconv.Atoi(args[1]); err != nil || sc.count < 1 {
 			return ui.Usagef("COUNT is %q, not a number from 1 on", args[1])
 		}
@@ -67,8 +66,7 @@ It waits as long as replicas are being copied. Run it again to continue.`,
 			summary += "; " + moves
 		}
 		return printNodes(out, doc, s, summary)
-	}
-	return cmd
+	})
 }
 
 // scaling derives each step from the cluster's status, so an interrupted run can be repeated.

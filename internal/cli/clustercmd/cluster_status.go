@@ -36,8 +36,7 @@ is only catching up. It is 3 too while the replicas of a lost node are not made 
 		Example: "  anabranch cluster status --addr localhost:8470",
 		Args:    cobra.NoArgs,
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		s, answer, err := fetchStatus(cmd.Context(), c)
 		if err != nil {
 			return err
@@ -50,8 +49,7 @@ is only catching up. It is 3 too while the replicas of a lost node are not made 
 			return err
 		}
 		return s.sumUpFindings()
-	}
-	return cmd
+	})
 }
 
 // sumUpFindings returns why the command exits with 3, or nil.

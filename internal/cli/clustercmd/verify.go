@@ -47,8 +47,7 @@ run.`,
   anabranch verify 10.0.0.1:8470 -o json`,
 		Args: cobra.MaximumNArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		if len(args) == 1 && isDirectory(args[0]) {
 			return directoryVerifier{buildPlan, checkInvariants}.verifyDirectory(cmd, args[0], out)
 		}
@@ -56,8 +55,7 @@ run.`,
 			c.Addr = args[0]
 		}
 		return verifyCluster(cmd, c, out)
-	}
-	return cmd
+	})
 }
 
 // isDirectory tells a directory from an address: it exists, or looks like a path.

@@ -54,8 +54,7 @@ func newDeadLettersList() *cobra.Command {
 	cmd.Flags().StringVar(&eventType, "type", "", "only this event type")
 	cmd.Flags().StringVar(&after, "after", "", "continue from this cursor, printed by the previous list")
 	cmd.Flags().IntVar(&limit, "limit", 100, "maximum number to list, up to 1000")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		if limit < 1 || limit > 1000 {
 			return ui.Usagef("--limit %d is not between 1 and 1000", limit)
 		}
@@ -80,8 +79,7 @@ func newDeadLettersList() *cobra.Command {
 			}
 			w.Printf("there may be more: --after %s\n", list.Next)
 		})
-	}
-	return cmd
+	})
 }
 
 func newDeadLettersShow() *cobra.Command {
@@ -91,8 +89,7 @@ func newDeadLettersShow() *cobra.Command {
 		Example: "  anabranch dead-letters show ID -o yaml",
 		Args:    cobra.ExactArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		return api.CallAndPrint(cmd.Context(), c, out, api.Get(nil, "dead-letters", args[0]), func(d *deadLetter, w *ui.Page) {
 			var fields []string
 			for _, f := range d.Fields {
@@ -112,8 +109,7 @@ func newDeadLettersShow() *cobra.Command {
 			t.AddRow("fields", strings.Join(fields, " "))
 			w.PrintTable(t)
 		})
-	}
-	return cmd
+	})
 }
 
 func newDeadLettersRedrive() *cobra.Command {
@@ -126,8 +122,7 @@ and the exit code is 1.`,
 		Example: "  anabranch dead-letters redrive ID",
 		Args:    cobra.MinimumNArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		type result struct {
 			ID      string `json:"id"`
 			Outcome string `json:"outcome"`
@@ -162,6 +157,5 @@ and the exit code is 1.`,
 			err = fmt.Errorf("%d of %s could not be applied", failed, ui.Plural(len(args), "dead letter"))
 		}
 		return err
-	}
-	return cmd
+	})
 }

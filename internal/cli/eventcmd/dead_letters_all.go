@@ -23,8 +23,7 @@ is 1 if any could not be applied. Ctrl-C stops it.`,
 		Example: "  anabranch dead-letters redrive-all pickup_invalid",
 		Args:    cobra.ExactArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		account := redriveAccount{Outcomes: []outcomeCount{}}
 		progress := ui.NewProgress(cmd.ErrOrStderr(), "dead letters", 0)
 		requestErr := account.redrivePages(cmd.Context(), c, args[0], progress)
@@ -43,8 +42,7 @@ is 1 if any could not be applied. Ctrl-C stops it.`,
 			return errors.Join(err, requestErr)
 		}
 		return account.findFailure()
-	}
-	return cmd
+	})
 }
 
 // redriveAccount is what has come of a page, or of all pages so far.

@@ -47,8 +47,7 @@ the event's type does not have are ignored and named.`,
 	var now bool
 	cmd.Flags().StringVarP(&file, "file", "f", "", "events as JSON, - for standard input (required)")
 	cmd.Flags().BoolVar(&now, "now", false, "shift all times alike, so that the latest event happens now")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		text, err := ui.ReadFile(cmd.InOrStdin(), file)
 		if err != nil {
 			return err
@@ -79,8 +78,7 @@ the event's type does not have are ignored and named.`,
 			err = fmt.Errorf("%d of %s could not be applied", failed, ui.Plural(len(outcomes), "event"))
 		}
 		return errors.Join(out.PrintValue(outcomes, func(w *ui.Page) { renderOutcomes(w, outcomes) }), err)
-	}
-	return cmd
+	})
 }
 
 // eventOutcome is what became of one event.

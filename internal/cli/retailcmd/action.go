@@ -32,8 +32,7 @@ Without flags it ranks for the customer's current location or open case.`,
 	} {
 		flags[name] = cmd.Flags().String(name, "", usage)
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		typ, value, err := parseIdentifier(args[0])
 		if err != nil {
 			return err
@@ -49,8 +48,7 @@ Without flags it ranks for the customer's current location or open case.`,
 			question["context"] = given
 		}
 		return printAnswer(cmd.Context(), c, out, api.Post(question, "actions"), renderActions)
-	}
-	return cmd
+	})
 }
 
 func renderActions(a *retailapi.Actions, w *ui.Page) {

@@ -21,11 +21,9 @@ func newCouponCheck() *cobra.Command {
 		Example: couponCheckExample,
 		Args:    cobra.ExactArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		return printAnswer(cmd.Context(), c, out, api.Post(map[string]string{"code": args[0]}, "coupon-checks"), renderCouponCheck)
-	}
-	return cmd
+	})
 }
 
 func renderCouponCheck(a *coupon.Check, w *ui.Page) {

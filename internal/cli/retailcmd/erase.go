@@ -38,8 +38,7 @@ for an identifier that was unknown. See docs/operate/privacy.md.`,
 	cmd.Flags().StringVar(&document, "document", "", "reference number of the erasure request")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the erasure")
 	noWait := cmd.Flags().Bool("no-wait", false, "do not wait for the files, which are swept within a day")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		typ, value, err := parseIdentifier(args[0])
 		if err != nil {
 			return err
@@ -72,8 +71,7 @@ for an identifier that was unknown. See docs/operate/privacy.md.`,
 			return fmt.Errorf("%s: no longer waited for: the person is erased, and the replicas go on sweeping their files by themselves; GET /v1/erasures says how far they are", c.LastAddr)
 		}
 		return err
-	}
-	return cmd
+	})
 }
 
 // lookupProblemCode returns the code that says why an identifier belongs to no customer,

@@ -38,8 +38,7 @@ event's id, or a hash of the file if it has none.`,
 	var file, key string
 	cmd.Flags().StringVarP(&file, "file", "f", "", "order as JSON, - for standard input (required)")
 	cmd.Flags().StringVar(&key, "key", "", "idempotency key")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		body, err := readJSONFile(cmd.InOrStdin(), file)
 		if err != nil {
 			return err
@@ -50,8 +49,7 @@ event's id, or a hash of the file if it has none.`,
 		request := api.Post(body, "orders")
 		request.Header = http.Header{"Idempotency-Key": {key}}
 		return printAnswer(cmd.Context(), c, out, request, renderDecision)
-	}
-	return cmd
+	})
 }
 
 // readJSONFile reads the file named by -f, and reports the line of a syntax error.

@@ -68,8 +68,7 @@ func newIntervention(action, short, long, exampleFlags string) *cobra.Command {
 		flags.StringVar(&body.From, "from", "", "only the units that are reserved at this location")
 		flags.StringSliceVar(&lines, "line", nil, "only this line, or as LINE:QUANTITY only some of its units; may be repeated")
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		for _, name := range []string{"to", "author", "reason"} {
 			if f := flags.Lookup(name); f != nil && f.Value.String() == "" {
 				return ui.Usagef("--%s is required", name)
@@ -84,8 +83,7 @@ func newIntervention(action, short, long, exampleFlags string) *cobra.Command {
 		}
 		body.ID = rand.Text()
 		return printAnswer(cmd.Context(), c, out, api.Post(body, "orders", args[0], "interventions"), renderOrder)
-	}
-	return cmd
+	})
 }
 
 func parseMovedLine(text string) (l movedLine, isValid bool) {

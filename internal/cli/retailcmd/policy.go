@@ -101,8 +101,7 @@ the real decisions until the next policy is published.`,
 	var shadow bool
 	addPolicyFileFlag(cmd, &file)
 	cmd.Flags().BoolVar(&shadow, "shadow", false, "compare it with the policy in force instead of putting it in force")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		body, faults, err := checkPolicyFile(cmd.InOrStdin(), file, shadow)
 		if err != nil {
 			return err
@@ -111,8 +110,7 @@ the real decisions until the next policy is published.`,
 			return fmt.Errorf("%s: not published, %s:\n  %s", file, ui.Plural(len(faults), "fault"), strings.Join(faults, "\n  "))
 		}
 		return printAnswer(cmd.Context(), c, out, api.Post(body, "policies"), (*policyAnswer).renderTables)
-	}
-	return cmd
+	})
 }
 
 func addPolicyFileFlag(cmd *cobra.Command, file *string) {

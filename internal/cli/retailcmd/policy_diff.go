@@ -29,8 +29,7 @@ changed since version 3; "diff NAME -f policy.yaml" shows what the file would ch
 	}
 	var file string
 	cmd.Flags().StringVarP(&file, "file", "f", "", "compare with a policy as YAML or JSON, - for standard input")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		versions, err := parseVersions(args[1:], file)
 		if err != nil {
 			return err
@@ -51,8 +50,7 @@ changed since version 3; "diff NAME -f policy.yaml" shows what the file would ch
 			}
 		}
 		return printDifferences(out, diffFields(sides[0], sides[1]))
-	}
-	return cmd
+	})
 }
 
 // versionInForce stands for the version in force, whichever that is.

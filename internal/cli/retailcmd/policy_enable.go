@@ -36,8 +36,7 @@ declared under that name stays as it is.`,
 	}
 	declared := cmd.Flags().StringArray("declare", nil, "a trait, segment or location group to add; may be repeated")
 	author := cmd.Flags().String("author", "", "who switches it on, for the policy's history")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		s := policy.FindSwitch(args[0])
 		if s == nil {
 			return ui.Usagef("there is no feature %q; there are %s", args[0], strings.Join(cmd.ValidArgs, ", "))
@@ -61,8 +60,7 @@ declared under that name stays as it is.`,
 			return fmt.Errorf("%s needs a newer feature level; run 'anabranch cluster upgrade' first: %w", s.Name, err)
 		}
 		return err
-	}
-	return cmd
+	})
 }
 
 // hasExpectedVersions reports whether the cluster can refuse a policy that would overwrite another's. If its level

@@ -44,8 +44,7 @@ separately.`,
 		Example: "  anabranch snapshot save /backup/monday --addr 10.0.0.1:8470,10.0.0.2:8470",
 		Args:    cobra.ExactArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		began := time.Now()
 		p := ui.NewProgress(cmd.ErrOrStderr(), "bytes saved", 0)
 		m, err := backup.Saver{Dir: args[0], From: &snapshotClient{c}, Progress: func(done, total int64) {
@@ -64,8 +63,7 @@ separately.`,
 			w.Printf("\n%s: cluster %s, incarnation %d, %s in %s, saved in %.1f s\n", args[0], m.Cluster, m.Incarnation,
 				ui.FormatBytes(m.Bytes()), ui.Plural(countFiles(m), "file"), time.Since(began).Seconds())
 		})
-	}
-	return cmd
+	})
 }
 
 func countFiles(m *backup.Manifest) (n int) {

@@ -31,8 +31,7 @@ the file does not name stay as they are. See docs/guides/existing-topics.md.`,
 		Args:    cobra.NoArgs,
 	}
 	file := cmd.Flags().StringP("file", "f", "", "the topics, in YAML or JSON; - for standard input (required)")
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		topics, err := readTopicFile(cmd.InOrStdin(), *file)
 		if err != nil {
 			return err
@@ -47,8 +46,7 @@ the file does not name stay as they are. See docs/guides/existing-topics.md.`,
 			applied.Topics = append(applied.Topics, stored)
 		}
 		return out.PrintValue(applied, func(w *ui.Page) { printTopics(&applied, w) })
-	}
-	return cmd
+	})
 }
 
 func printTopics(list *clusterapi.TopicsBody, w *ui.Page) {
@@ -69,17 +67,14 @@ func printTopics(list *clusterapi.TopicsBody, w *ui.Page) {
 
 func newTopicList() *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List the topics that were applied", Example: "  anabranch topic list", Args: cobra.NoArgs}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		return api.CallAndPrint(cmd.Context(), c, out, api.Get(nil, "topics"), printTopics)
-	}
-	return cmd
+	})
 }
 
 func newTopicGet() *cobra.Command {
 	cmd := &cobra.Command{Use: "get TOPIC", Short: "Show a topic with its mapping, as a file to apply", Example: "  anabranch topic get erp.changes", Args: cobra.ExactArgs(1)}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		list, _, err := api.Call[clusterapi.TopicsBody](cmd.Context(), c, api.Get(nil, "topics"))
 		if err != nil {
 			return err
@@ -93,8 +88,7 @@ func newTopicGet() *cobra.Command {
 			return err
 		}
 		return out.PrintDocument(doc, func(w *ui.Page) { w.PrintYAML(doc) })
-	}
-	return cmd
+	})
 }
 
 func newTopicRemove() *cobra.Command {
@@ -107,11 +101,9 @@ only loses its mapping. Nothing is deleted in Kafka.`,
 		Example: "  anabranch topic remove erp.changes",
 		Args:    cobra.ExactArgs(1),
 	}
-	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		return api.CallAndPrint(cmd.Context(), c, out, api.Delete("topics", args[0]), func(done *struct{ Removed string }, w *ui.Page) {
 			w.Printf("topic %s is removed\n", done.Removed)
 		})
-	}
-	return cmd
+	})
 }
