@@ -40,7 +40,8 @@ type transferInput struct {
 	}
 }
 
-type transferAnswerBody struct {
+// TransferAnswerBody is the response of POST /v1/cluster/transfer.
+type TransferAnswerBody struct {
 	Group  int    `json:"group"`
 	From   string `json:"from" doc:"node that led before"`
 	Leader string `json:"leader" doc:"node that leads now"`
@@ -54,7 +55,8 @@ type moveInput struct {
 	}
 }
 
-type moveAnswerBody struct {
+// MoveAnswerBody is the response of POST /v1/cluster/move.
+type MoveAnswerBody struct {
 	Shard  int   `json:"shard"`
 	Group  int   `json:"group" doc:"group that it belongs to now"`
 	TookUS int64 `json:"took_us" doc:"until it was there, in microseconds"`
@@ -67,8 +69,8 @@ func (a *placementAPI) initCluster(ctx context.Context, _ *struct{}) (*route.Res
 	return backend.RespondWithIndex(ctx, a.cluster, "the cluster is formed; status", initAnswerBody{Formed: true})
 }
 
-func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput) (*route.Response[transferAnswerBody], error) {
-	out := &route.Response[transferAnswerBody]{}
+func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput) (*route.Response[TransferAnswerBody], error) {
+	out := &route.Response[TransferAnswerBody]{}
 	out.Body.Group = in.Body.Group
 	var err error
 	if out.Body.From, _, err = a.leaderOf(ctx, in.Body.Group); err != nil {
@@ -93,13 +95,13 @@ func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput
 	}
 }
 
-func (a *placementAPI) moveShard(ctx context.Context, in *moveInput) (*route.Response[moveAnswerBody], error) {
+func (a *placementAPI) moveShard(ctx context.Context, in *moveInput) (*route.Response[MoveAnswerBody], error) {
 	start := time.Now()
 	if err := a.cluster.Move(ctx, in.Body.Shard, in.Body.Group); err != nil {
 		return nil, problemOfAdmin("move", err)
 	}
 	return backend.RespondWithIndex(ctx, a.cluster, "the shard has moved; status",
-		moveAnswerBody{Shard: in.Body.Shard, Group: in.Body.Group, TookUS: time.Since(start).Microseconds()})
+		MoveAnswerBody{Shard: in.Body.Shard, Group: in.Body.Group, TookUS: time.Since(start).Microseconds()})
 }
 
 // leaderOf returns a group's leader and this node's applied index.

@@ -16,7 +16,8 @@ type pauseInput struct {
 	}
 }
 
-type pauseAnswerBody struct {
+// PauseAnswerBody is the response of POST /v1/cluster/pause.
+type PauseAnswerBody struct {
 	Groups []pauseProgressBody `json:"groups" doc:"the cluster is at rest once two answers in a row are equal and count nothing"`
 }
 
@@ -27,7 +28,7 @@ type pauseProgressBody struct {
 	LaneMessages  int    `json:"lane_messages" doc:"not known to be applied by other groups"`
 }
 
-func (a *repairAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Response[pauseAnswerBody], error) {
+func (a *repairAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Response[PauseAnswerBody], error) {
 	p, ok := a.cluster.(connectors.Pauser)
 	if !ok {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "a pause is not offered by this cluster")
@@ -36,7 +37,7 @@ func (a *repairAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Re
 	if err != nil {
 		return nil, problemOfAdmin("pause", err)
 	}
-	var body pauseAnswerBody
+	var body PauseAnswerBody
 	for _, g := range groups {
 		body.Groups = append(body.Groups, pauseProgressBody(g))
 	}

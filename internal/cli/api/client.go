@@ -1,8 +1,8 @@
 // Package api is the commands' client for the HTTP API of a node.
 //
 // It tries the next address if a node is away or hangs, but sends a write to one node only, so
-// nothing is done twice. It sends the token only to addresses that the user named. Each command
-// declares the fields that it reads of a response; JSON and YAML output pass on all.
+// nothing is done twice. It sends the token only to addresses that the user named. A command
+// decodes a response into the server's type or a part of it; JSON and YAML output pass on all fields.
 //
 // Start at [NewCommand], [Client] and [Call].
 package api

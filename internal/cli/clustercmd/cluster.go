@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/nodeconfig"
 	"anabranch.dev/internal/cli/ui"
@@ -68,11 +69,8 @@ wait meanwhile; none is lost. Without --to, any node that has caught up takes ov
 		if body.Group, err = strconv.Atoi(args[0]); err != nil || body.Group < 0 {
 			return ui.Usagef("GROUP is %q, not the number of a group", args[0])
 		}
-		type response struct {
-			From, Leader string
-			TookUS       int64 `json:"took_us"`
-		}
-		return api.CallAndPrint(cmd.Context(), c, out, api.Post(body, "cluster", "transfer"), func(done *response, w *ui.Page) {
+		request := api.Post(body, "cluster", "transfer")
+		return api.CallAndPrint(cmd.Context(), c, out, request, func(done *clusterapi.TransferAnswerBody, w *ui.Page) {
 			if done.Leader == done.From {
 				w.Printf("group %d: %s leads already\n", body.Group, done.Leader)
 				return
@@ -104,10 +102,8 @@ was. GET /v1/shards lists the shards and their groups.`,
 		if body.Group, err = strconv.Atoi(args[1]); err != nil || body.Group < 0 {
 			return ui.Usagef("GROUP is %q, not the number of a group", args[1])
 		}
-		type response struct {
-			TookUS int64 `json:"took_us"`
-		}
-		return api.CallAndPrint(cmd.Context(), c, out, api.Post(body, "cluster", "move"), func(done *response, w *ui.Page) {
+		request := api.Post(body, "cluster", "move")
+		return api.CallAndPrint(cmd.Context(), c, out, request, func(done *clusterapi.MoveAnswerBody, w *ui.Page) {
 			w.Printf("shard %d belongs to group %d; moved in %.1f ms\n", body.Shard, body.Group, float64(done.TookUS)/1000)
 		})
 	})

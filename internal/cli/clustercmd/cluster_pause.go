@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/settled"
@@ -46,20 +47,11 @@ The pause outlasts restarts, until --undo. A restored cluster is not paused.`,
 	})
 }
 
-type pauseAnswer struct {
-	Groups []struct {
-		Group         int    `json:"group"`
-		Applied       uint64 `json:"applied"`
-		OutboxRecords int    `json:"outbox_records"`
-		LaneMessages  int    `json:"lane_messages"`
-	} `json:"groups"`
-}
-
 // pauseCluster repeats its request until the cluster is at rest, also through elections and moves.
-func pauseCluster(ctx context.Context, c *api.Client, undo bool, deadline time.Time) (*pauseAnswer, error) {
+func pauseCluster(ctx context.Context, c *api.Client, undo bool, deadline time.Time) (*clusterapi.PauseAnswerBody, error) {
 	var watch settled.Watch
 	for {
-		answer, _, err := api.Call[pauseAnswer](ctx, c, api.Post(map[string]any{"undo": undo}, "cluster", "pause"))
+		answer, _, err := api.Call[clusterapi.PauseAnswerBody](ctx, c, api.Post(map[string]any{"undo": undo}, "cluster", "pause"))
 		if err == nil {
 			var groups []settled.Group
 			var records, messages int
