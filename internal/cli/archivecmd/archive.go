@@ -97,10 +97,14 @@ func (s *Source) readIdentities() (string, error) {
 }
 
 // UseWorkspace opens the archive, and gives it a temporary folder while use runs.
-func (s *Source) UseWorkspace(cmd *cobra.Command, use func(*restore.Workspace) error) (err error) {
+func (s *Source) UseWorkspace(cmd *cobra.Command, use func(*restore.Workspace) error) error {
 	if err := s.openArchive(cmd); err != nil {
 		return addAdvice(err)
 	}
+	return s.useTemporaryWorkspace(cmd, func(w *restore.Workspace) error { return addAdvice(use(w)) })
+}
+
+func (s *Source) useTemporaryWorkspace(cmd *cobra.Command, use func(*restore.Workspace) error) (err error) {
 	dir, err := os.MkdirTemp("", "anabranch-"+cmd.Name()+"-")
 	if err != nil {
 		return err
@@ -110,7 +114,7 @@ func (s *Source) UseWorkspace(cmd *cobra.Command, use func(*restore.Workspace) e
 	if err != nil {
 		return err
 	}
-	return addAdvice(use(w))
+	return use(w)
 }
 
 // newWorkspace prepares a replay in an empty folder. Progress and the engine's warnings go to errs.
@@ -126,13 +130,7 @@ func (s *Source) newWorkspace(dir string, errs io.Writer) (*restore.Workspace, e
 	if err != nil {
 		return nil, err
 	}
-	lastPrinted := time.Now()
-	progress := func(format string, args ...any) {
-		if time.Since(lastPrinted) >= ui.ProgressInterval {
-			lastPrinted = time.Now()
-			ui.Printf(errs, format+"\n", args...)
-		}
-	}
+	progress := ui.NewProgressPrinter(errs)
 	return &restore.Workspace{Reader: s.reader, Catalog: s.catalog, Node: cfg, Dir: dir, Progress: progress}, nil
 }
 

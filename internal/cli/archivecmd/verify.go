@@ -3,7 +3,6 @@ package archivecmd
 import (
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -62,7 +61,7 @@ not run or had nothing to compare.`,
 	return cmd
 }
 
-func (s *Source) verifyArchive(cmd *cobra.Command, from, to state.Time) (_ *restore.Verdict, err error) {
+func (s *Source) verifyArchive(cmd *cobra.Command, from, to state.Time) (verdict *restore.Verdict, err error) {
 	err = s.openArchive(cmd)
 	if errors.Is(err, archive.ErrDamaged) || errors.Is(err, archive.ErrMissing) {
 		return &restore.Verdict{Findings: []string{err.Error()}}, nil
@@ -70,16 +69,11 @@ func (s *Source) verifyArchive(cmd *cobra.Command, from, to state.Time) (_ *rest
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp("", "anabranch-verify-")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	w, err := s.newWorkspace(dir, cmd.ErrOrStderr())
-	if err != nil {
-		return nil, err
-	}
-	return w.Verify(cmd.Context(), from, to)
+	err = s.useTemporaryWorkspace(cmd, func(w *restore.Workspace) (err error) {
+		verdict, err = w.Verify(cmd.Context(), from, to)
+		return err
+	})
+	return verdict, err
 }
 
 // verifyReport is the output of verify.

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -103,13 +102,9 @@ func (v directoryVerifier) inspectDirectory(ctx context.Context, path string, he
 	if err != nil {
 		return nil, err
 	}
-	lastPrinted := time.Now()
-	cfg := verify.Config{Plan: plan, Codec: codec.New(), Fingerprint: held.Fingerprint, Progress: func(what string) {
-		if time.Since(lastPrinted) >= ui.ProgressInterval {
-			lastPrinted = time.Now()
-			ui.Printf(progress, "reading %s\n", what)
-		}
-	}}
+	printProgress := ui.NewProgressPrinter(progress)
+	cfg := verify.Config{Plan: plan, Codec: codec.New(), Fingerprint: held.Fingerprint}
+	cfg.Progress = func(what string) { printProgress("reading %s", what) }
 	cfg.Invariants = func(r state.Reader, shards []state.Shard, report func(key, text string)) error {
 		if v.checkInvariants == nil {
 			return nil

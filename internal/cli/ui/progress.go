@@ -64,3 +64,14 @@ func (p *Progress) Finish() {
 }
 
 func (p *Progress) printLine() { Printf(p.w, "%s: %d of %d\n", p.label, p.done, p.total) }
+
+// NewProgressPrinter is for work of unknown size. Its result prints at most one line in each [ProgressInterval].
+func NewProgressPrinter(w io.Writer) func(format string, args ...any) {
+	lastPrinted := time.Now()
+	return func(format string, args ...any) {
+		if time.Since(lastPrinted) >= ProgressInterval {
+			lastPrinted = time.Now()
+			Printf(w, format+"\n", args...)
+		}
+	}
+}
