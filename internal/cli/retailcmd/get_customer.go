@@ -24,15 +24,19 @@ id from an alert. The node stores only pseudonyms and shows their first six digi
 		Example: "  anabranch get customer phone:+8613800138000\n  anabranch get customer loyalty:17850 -o yaml",
 	}
 	cmd.Flags().String("brand", "", "show only what they did with this brand, under its id for them")
-	return api.NewLookupCommand(cmd, "/v1/customers/{type}/{value}", printCustomer)
+	return api.NewLookupCommand(cmd, "/v1/customers/{type}/{value}", viewOfCustomer(renderCustomer))
 }
 
-func printCustomer(ctx context.Context, l *api.Lookup) error {
-	typ, value, err := parseIdentifier(l.Key)
-	if err != nil {
-		return err
+// viewOfCustomer is [viewOf] for a key of the form TYPE:VALUE. The segments follow it in the path.
+func viewOfCustomer[T any](render func(*T, *ui.Page), segments ...string) api.View {
+	return func(ctx context.Context, l *api.Lookup) error {
+		typ, value, err := parseIdentifier(l.Key)
+		if err != nil {
+			return err
+		}
+		path := append([]string{"customers", typ, value}, segments...)
+		return printAnswer(ctx, l.Client, l.Out, api.Get(l.Query, path...), render)
 	}
-	return printAnswer(ctx, l.Client, l.Out, api.Get(l.Query, "customers", typ, value), renderCustomer)
 }
 
 // parseIdentifier splits TYPE:VALUE. A customer id, the retailer's or a brand's, needs no type.

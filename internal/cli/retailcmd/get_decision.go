@@ -87,10 +87,7 @@ func renderDecision(d *decisionAnswer, w *ui.Page) {
 }
 
 func describeOutcome(l *explanation.LineExplanation) string {
-	got := int64(0)
-	for _, p := range l.Parts {
-		got += p.Quantity
-	}
+	got := orderrow.SumParts(l.Parts)
 	if l.Outcome == event.Allocated && got == 0 {
 		return "allocated, without stock"
 	}

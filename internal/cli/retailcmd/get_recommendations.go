@@ -2,7 +2,6 @@ package retailcmd
 
 import (
 	"cmp"
-	"context"
 
 	"github.com/spf13/cobra"
 
@@ -22,13 +21,8 @@ func newGetRecommendations() *cobra.Command {
 	cmd.Flags().Int64("limit", 10, "the most items, up to 50")
 	cmd.Flags().Bool("only-new", false, "leave out what the customer has bought, looked at or been offered")
 	cmd.Flags().Bool("ignore-rest", false, "also list what was recently bought or offered")
-	return api.NewLookupCommand(cmd, "/v1/customers/{type}/{value}/recommendations", func(ctx context.Context, l *api.Lookup) error {
-		typ, value, err := parseIdentifier(l.Key)
-		if err != nil {
-			return err
-		}
-		return printAnswer(ctx, l.Client, l.Out, api.Get(l.Query, "customers", typ, value, "recommendations"), renderRecommendations)
-	})
+	return api.NewLookupCommand(cmd, "/v1/customers/{type}/{value}/recommendations",
+		viewOfCustomer(renderRecommendations, "recommendations"))
 }
 
 func renderRecommendations(a *retailapi.Recommendations, w *ui.Page) {

@@ -12,6 +12,7 @@ import (
 
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 )
 
 // screen prints one line for each output record of dev. It is used by one goroutine.
@@ -156,10 +157,7 @@ func formatLines(lines []event.DecidedLine) []string {
 		if i == 3 {
 			return append(texts, fmt.Sprintf("and %d more lines", len(lines)-i))
 		}
-		t, got := fmt.Sprintf("%d × %s", l.Quantity, l.SKU), int64(0)
-		for _, p := range l.Parts {
-			got += p.Quantity
-		}
+		t, got := fmt.Sprintf("%d × %s", l.Quantity, l.SKU), orderrow.SumParts(l.Parts)
 		if l.Bundle != nil {
 			t += " of " + l.Bundle.SKU
 		}

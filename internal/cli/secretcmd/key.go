@@ -31,11 +31,8 @@ like a password. Without it, the people in the state can no longer be recognised
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			key, err := wire.CreateKey(args[0])
-			if errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("%s is there already; name a new file", args[0])
-			}
 			if err != nil {
-				return err
+				return explainCreateError(args[0], err)
 			}
 			cmd.Printf("%s: a new key with the fingerprint %s\n", args[0], key.Fingerprint())
 			return nil
@@ -66,15 +63,19 @@ docs/operate/privacy.md.`,
 		}
 		from := time.Now().Add(*after)
 		key, err := wire.RotateKey(args[0], args[1], from)
-		if errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("%s is there already; name a new file", args[1])
-		}
 		if err != nil {
-			return err
+			return explainCreateError(args[1], err)
 		}
 		cmd.Printf("%s: a key with the fingerprint %s; restart every node with it before %s\n", args[1], key.Fingerprint(), from.UTC().Format(time.RFC3339))
 		cmd.Println("persons begin anew then: send links, consents, objections, erasures and staff again")
 		return nil
 	}
 	return cmd
+}
+
+func explainCreateError(path string, err error) error {
+	if errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s is there already; name a new file", path)
+	}
+	return err
 }

@@ -1,9 +1,7 @@
 package secretcmd
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 
 	"github.com/spf13/cobra"
 
@@ -22,11 +20,8 @@ for good: without it, the archive can be neither verified nor restored.`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			recipient, err := createIdentity(args[0])
-			if errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("%s is there already; name a new file", args[0])
-			}
 			if err != nil {
-				return err
+				return explainCreateError(args[0], err)
 			}
 			cmd.PrintErrf("%s: a new identity; put this public key into archive.recipients:\n", args[0])
 			cmd.Println(recipient)
