@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -88,9 +89,12 @@ func (c *importCatalog) listHolds(e *event.OrderPlaced, open []importbody.Import
 	if err != nil {
 		return nil, err
 	}
-	reserved := map[int64][]importbody.ImportPart{}
+	reserved := map[int64][]event.Part{} // by line, with one part for each place, as in the import
 	for i, l := range e.Lines {
-		reserved[l.Line] = open[i].Reserved
+		for _, p := range open[i].Reserved {
+			part := event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity}
+			reserved[l.Line] = orderrow.AddPart(reserved[l.Line], part)
+		}
 	}
 	var holds []importbody.ImportShortage
 	for _, l := range trade.ListResolved(resolved, e.Lines) {

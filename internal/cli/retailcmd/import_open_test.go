@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators/event"
 )
 
 // liveEvents precede the import. Each is followed by a command that shows its effect.
@@ -71,10 +72,10 @@ func TestDryRunAndImportReportTheSameShortages(t *testing.T) {
 	}
 	await("", "cluster", "status")
 	send := func(id, fields string) {
-		event := fmt.Sprintf(`{"id":%q,%s}`, id, fields)
-		code, out, errs := run(t, "event", "send", "-f", clitest.WriteFile(t, dir, "event.json", event), "--addr", addr)
+		body := fmt.Sprintf(`{"id":%q,%s}`, id, fields)
+		code, out, errs := run(t, "event", "send", "-f", clitest.WriteFile(t, dir, "event.json", body), "--addr", addr)
 		if code != 0 {
-			t.Fatalf("event send %s = %d, %s%s", event, code, out, errs)
+			t.Fatalf("event send %s = %d, %s%s", body, code, out, errs)
 		}
 	}
 	for i, e := range liveEvents {
@@ -120,5 +121,24 @@ func TestDryRunAndImportReportTheSameShortages(t *testing.T) {
 		if hasNote := strings.Contains(out, "units of pot were not found"); hasNote != (mode == "--dry-run") {
 			t.Errorf("import %s notes the pots that were not found: %t; want that only of the dry run", mode, hasNote)
 		}
+	}
+}
+
+func TestDryRunMergesReservationsAtOnePlace(t *testing.T) {
+	catalog := newImportCatalog(t.Context(), nil)
+	catalog.products["mug"] = &catalogRecord[event.Product]{isChecked: true}
+	order := &event.OrderPlaced{Lines: []event.Line{{Line: 1, SKU: "mug", Quantity: 6}}}
+	reserved := []importbody.ImportPart{
+		{Location: "quay", Quantity: 2},
+		{Location: "quay", Pool: "back", Quantity: 1},
+		{Location: "quay", Quantity: 3},
+	}
+	want := []importbody.ImportShortage{
+		{Line: 1, SKU: "mug", Location: "quay", Wanted: 5},
+		{Line: 1, SKU: "mug", Location: "quay", Pool: "back", Wanted: 1},
+	}
+	got, err := catalog.listHolds(order, []importbody.ImportLine{{Reserved: reserved}})
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("listHolds(%+v) = %+v, %v; want %+v", reserved, got, err, want)
 	}
 }
