@@ -128,6 +128,8 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	policy := domain.NewPolicy(plan, stages)
 	answers := backend.NewAnswers(stages, policy, cfg.Audit)
 	intake := backend.NewIntake(plan, cfg.Decoder, policy, cfg.MaxBodyBytes)
+	parts := backend.Parts{Plan: plan, Cluster: cluster, Decoder: cfg.Decoder, Stages: stages, Answers: answers,
+		Intake: intake, Audit: cfg.Audit, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout}
 
 	clusterapi.AddRoutes(r, cluster, cfg.Audit, cfg.Brokers)
 	addTokenRoute(r, cluster, cfg.Audit != nil)
@@ -135,8 +137,8 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	if callers.Provider != nil {
 		addSignInRoutes(r, callers.Provider)
 	}
-	(&eventAPI{cluster: cluster, intake: intake, switches: &r.Switches}).addRoute(r, plan, policy)
-	(&deadLetterAPI{cluster: cluster, audit: cfg.Audit}).addRoutes(r)
+	(&eventAPI{Parts: parts, switches: &r.Switches}).addRoute(r, plan, policy)
+	(&deadLetterAPI{parts}).addRoutes(r)
 	feeds := &feedHub{cluster: cluster, encoder: cfg.Encoder, policy: policy}
 	(&liveAPI{feeds: feeds, recordRules: listRecordRules(plan, policy), audit: cfg.Audit}).addRoute(r, plan, liveExample)
 	for _, q := range ListQueries(plan, cfg.Features...) {
@@ -144,13 +146,12 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	}
 	for _, f := range cfg.Features {
 		if f.AddRoutes != nil {
-			f.AddRoutes(r, backend.Parts{Plan: plan, Cluster: cluster, Decoder: cfg.Decoder, Stages: stages, Answers: answers, Intake: intake,
-				Audit: cfg.Audit, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout})
+			f.AddRoutes(r, parts)
 		}
 	}
 	// Lists and lookups come last: they take their rules from the features, and must not collide with any other route.
-	listErr := (&listAPI{stages: stages, policy: policy, audit: cfg.Audit}).addRoutes(r, plan, domain)
-	lookupErr := (&lookupAPI{stages: stages, answers: answers}).addRoutes(r, plan, domain)
+	listErr := (&listAPI{Parts: parts, policy: policy}).addRoutes(r, plan, domain)
+	lookupErr := (&lookupAPI{parts}).addRoutes(r, plan, domain)
 	return r, errors.Join(listErr, lookupErr, r.Err())
 }
 

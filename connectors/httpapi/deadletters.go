@@ -21,10 +21,7 @@ import (
 )
 
 // deadLetterAPI lists, shows and redrives dead letters.
-type deadLetterAPI struct {
-	cluster connectors.Cluster
-	audit   access.AuditFunc
-}
+type deadLetterAPI struct{ backend.Parts }
 
 func (a *deadLetterAPI) addRoutes(r *route.Router) {
 	letter := r.Schemas.RegisterSchema("DeadLetter", contract.DeadLetter())
@@ -46,7 +43,7 @@ func (a *deadLetterAPI) addRoutes(r *route.Router) {
 }
 
 func (a *deadLetterAPI) redriveDeadLetter(ctx context.Context, in *deadLetterInput) (*route.Response[outcomeBody], error) {
-	reply, err := a.cluster.Redrive(ctx, in.ID)
+	reply, err := a.Cluster.Redrive(ctx, in.ID)
 	if err != nil {
 		return nil, problem.OfCommand("redrive "+in.ID, err)
 	}
@@ -65,11 +62,11 @@ type deadLetterInput struct {
 }
 
 func (a *deadLetterAPI) listDeadLetters(ctx context.Context, in *deadLettersInput) (*route.RawResponse, error) {
-	index, err := backend.ReadAppliedIndex(ctx, a.cluster)
+	index, err := backend.ReadAppliedIndex(ctx, a.Cluster)
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
 	}
-	list, err := a.cluster.DeadLetters(ctx, connectors.DeadLetterFilter{
+	list, err := a.Cluster.DeadLetters(ctx, connectors.DeadLetterFilter{
 		Code: in.Code, Type: in.Type, After: in.After, Limit: in.Limit})
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
@@ -90,7 +87,7 @@ func (a *deadLetterAPI) listDeadLetters(ctx context.Context, in *deadLettersInpu
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
 	}
-	if err := a.audit.RecordTexts(ctx, b); err != nil {
+	if err := a.Audit.RecordTexts(ctx, b); err != nil {
 		return nil, err
 	}
 	return route.RawJSON(index, b), nil
@@ -113,7 +110,7 @@ type deadLetterCount struct {
 const maxCountedLetters = 10_000
 
 func (a *deadLetterAPI) countDeadLetters(ctx context.Context, _ *struct{}) (*route.Response[deadLetterCountsBody], error) {
-	list, err := a.cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Limit: maxCountedLetters + 1})
+	list, err := a.Cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Limit: maxCountedLetters + 1})
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
 	}
@@ -123,21 +120,21 @@ func (a *deadLetterAPI) countDeadLetters(ctx context.Context, _ *struct{}) (*rou
 	}
 	counts := route.MapBodies(slices.Sorted(maps.Keys(byCode)), func(code string) deadLetterCount { return deadLetterCount{code, byCode[code]} })
 	slices.SortStableFunc(counts, func(a, b deadLetterCount) int { return b.Count - a.Count })
-	return backend.RespondWithIndex(ctx, a.cluster, "dead letters", deadLetterCountsBody{Counts: counts, Complete: len(list) <= maxCountedLetters})
+	return backend.RespondWithIndex(ctx, a.Cluster, "dead letters", deadLetterCountsBody{Counts: counts, Complete: len(list) <= maxCountedLetters})
 }
 
 func (a *deadLetterAPI) getDeadLetter(ctx context.Context, in *deadLetterInput) (*route.RawResponse, error) {
-	index, err := backend.ReadAppliedIndex(ctx, a.cluster)
+	index, err := backend.ReadAppliedIndex(ctx, a.Cluster)
 	if err != nil {
 		return nil, problem.Of("dead letter "+in.ID, err)
 	}
-	letter, err := a.cluster.DeadLetter(ctx, in.ID)
+	letter, err := a.Cluster.DeadLetter(ctx, in.ID)
 	if err != nil {
 		return nil, problem.Of("dead letter "+in.ID, err)
 	}
 	b, err := encodeDeadLetter(access.CallerOf(ctx), letter)
 	if err == nil {
-		err = a.audit.RecordTexts(ctx, b)
+		err = a.Audit.RecordTexts(ctx, b)
 	}
 	if err != nil {
 		return nil, problem.Of("dead letter "+in.ID, err)

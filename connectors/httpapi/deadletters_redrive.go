@@ -100,7 +100,7 @@ func (a *deadLetterAPI) openRun(ctx context.Context, code, cursor string) (*redr
 	run := &redriveRun{NewestIDs: map[state.Shard]string{}}
 	filter := connectors.DeadLetterFilter{Code: code, Limit: maxCountedLetters}
 	for pause := findPause(ctx); ; {
-		list, err := a.cluster.DeadLetters(ctx, filter)
+		list, err := a.Cluster.DeadLetters(ctx, filter)
 		if err != nil {
 			return nil, err
 		}
@@ -121,11 +121,11 @@ func (a *deadLetterAPI) redrivePage(ctx context.Context, in *redriveInput) (*rou
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
 	}
-	list, err := a.cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Code: in.Body.Code, After: run.After, Limit: in.Body.Limit})
+	list, err := a.Cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Code: in.Body.Code, After: run.After, Limit: in.Body.Limit})
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
 	}
-	out, err := backend.RespondWithIndex(ctx, a.cluster, "dead letters", redrivePageBody{Outcomes: []redriveCount{}, Total: run.Total, Complete: run.Complete})
+	out, err := backend.RespondWithIndex(ctx, a.Cluster, "dead letters", redrivePageBody{Outcomes: []redriveCount{}, Total: run.Total, Complete: run.Complete})
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +154,7 @@ func (a *deadLetterAPI) redrivePage(ctx context.Context, in *redriveInput) (*rou
 
 // tryLetter turns an error into an outcome. Otherwise one letter whose record can't be read would block all later ones.
 func (a *deadLetterAPI) tryLetter(ctx context.Context, id string) (outcome, code string) {
-	reply, err := a.cluster.Redrive(ctx, id)
+	reply, err := a.Cluster.Redrive(ctx, id)
 	if err == nil {
 		return reply.Outcome, reply.Code
 	}

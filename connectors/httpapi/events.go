@@ -20,8 +20,7 @@ import (
 
 // eventAPI takes events of any type in. It answers once they are replicated.
 type eventAPI struct {
-	cluster  connectors.Cluster
-	intake   *backend.Intake
+	backend.Parts
 	switches *route.Switches
 }
 
@@ -53,11 +52,11 @@ func documentTypeRules(op *huma.Operation, plan *topology.Plan, rules map[string
 }
 
 func (a *eventAPI) submitEvent(ctx context.Context, in *backend.EventBody) (*route.Response[outcomeBody], error) {
-	members, err := a.intake.DecodeEvents(in.RawBody, in.Headers, backend.EnvelopeDefaults{})
+	members, err := a.Intake.DecodeEvents(in.RawBody, in.Headers, backend.EnvelopeDefaults{})
 	if err != nil {
 		return nil, err
 	}
-	if err := a.intake.CheckRights(ctx, in.Headers, members...); err != nil {
+	if err := a.Intake.CheckRights(ctx, in.Headers, members...); err != nil {
 		return nil, err
 	}
 	if len(members) == 1 {
@@ -77,7 +76,7 @@ func (a *eventAPI) submitEvent(ctx context.Context, in *backend.EventBody) (*rou
 // submitWithVariants submits an event and the variants that follow it.
 func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Event) (*route.Response[outcomeBody], error) {
 	what := "event " + events[0].ID
-	reply, err := a.cluster.Submit(ctx, events[0], false)
+	reply, err := a.Cluster.Submit(ctx, events[0], false)
 	if err != nil {
 		return nil, problem.OfCommand(what, err)
 	}
@@ -92,7 +91,7 @@ func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Ev
 	}
 	// Also after a duplicate: the earlier request may have stopped between the events.
 	for _, e := range events[1:] {
-		next, err := a.cluster.Submit(ctx, e, false)
+		next, err := a.Cluster.Submit(ctx, e, false)
 		if err != nil {
 			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, what+" has not reached all pseudonyms of the person; send it again: "+err.Error())
 		}

@@ -67,9 +67,8 @@ func checkList(l *operators.List) (fault string) {
 
 // listAPI answers the pages of the lists that a plan's operators declare.
 type listAPI struct {
-	stages *backend.Stages
+	backend.Parts
 	policy access.Policy
-	audit  access.AuditFunc
 }
 
 // addRoutes adds a route for each list. It must follow the built-in routes and those of features.
@@ -132,7 +131,7 @@ func (a *listAPI) answerPage(ctx context.Context, l *operators.List, s access.Sc
 	if err != nil {
 		return nil, err
 	}
-	page, err := a.stages.ReadPage(ctx, q)
+	page, err := a.Stages.ReadPage(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -143,13 +142,13 @@ func (a *listAPI) answerPage(ctx context.Context, l *operators.List, s access.Sc
 	}
 	body, err := encodePage(&page)
 	audited := body
-	if err == nil && a.audit != nil && access.CallerOf(ctx).IsTenant() { // its page has its own ids, and the audit needs the retailer's
+	if err == nil && a.Audit != nil && access.CallerOf(ctx).IsTenant() { // its page has its own ids, and the audit needs the retailer's
 		audited, err = encodePage(&whole)
 	}
 	if err != nil {
 		return nil, problem.Of("list "+l.Name, err)
 	}
-	if err := a.audit.RecordTexts(ctx, []byte(strings.Join(customers, " ")), audited); err != nil {
+	if err := a.Audit.RecordTexts(ctx, []byte(strings.Join(customers, " ")), audited); err != nil {
 		return nil, err
 	}
 	return route.RawJSON(page.Positions[0].Index, body), nil

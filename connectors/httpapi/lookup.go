@@ -126,10 +126,7 @@ func routesOverlap(a, b string) bool {
 }
 
 // lookupAPI answers the lookups that a plan's operators declare.
-type lookupAPI struct {
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type lookupAPI struct{ backend.Parts }
 
 // addRoutes adds a route for each lookup. It must follow the built-in routes and those of features.
 func (a *lookupAPI) addRoutes(r *route.Router, plan *topology.Plan, domain *Domain) error {
@@ -184,7 +181,7 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Loo
 	if err := readParameters(in.request, l.Parameters, fields, question); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
-	if field := a.stages.FindLostField(question); field != "" { // it would be dropped on the way to another node
+	if field := a.Stages.FindLostField(question); field != "" { // it would be dropped on the way to another node
 		return nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, field+" needs a newer feature level: run cluster upgrade first")
 	}
 	if stated.Complete != nil {
@@ -201,9 +198,9 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Loo
 	ask := stated.Ask
 	if ask == nil {
 		ask = func(ctx context.Context, key string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
-			return a.stages.Ask(ctx, l.Stage, l.Name, key, question, consistency)
+			return a.Stages.Ask(ctx, l.Stage, l.Name, key, question, consistency)
 		}
 	}
 	answer, index, err := ask(ctx, cmp.Or(l.Lookup.Key, l.Lookup.Prefix+name), in.Consistency)
-	return a.answers.Reveal(ctx, strings.TrimSpace(l.Name+" "+name), answer, index, err)
+	return a.Answers.Reveal(ctx, strings.TrimSpace(l.Name+" "+name), answer, index, err)
 }

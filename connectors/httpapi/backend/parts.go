@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/topology"
 )
 
-// Parts is what a server offers to a feature. A handler keeps the fields that it uses, never the whole.
+// Parts is what a server offers to a feature. The feature's handler type embeds it.
 //
 // While only the OpenAPI document is built, Cluster and Decoder are nil and no handler is called.
 type Parts struct {

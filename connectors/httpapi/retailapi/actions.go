@@ -99,7 +99,7 @@ func (a *customerAPI) postActions(ctx context.Context, in *backend.EventBody) (*
 	if err != nil {
 		return nil, err
 	}
-	if err := a.audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
 		return nil, err
 	}
 	trigger := defaultTrigger(&p.Profile)
@@ -182,7 +182,7 @@ func (a *customerAPI) rankActions(ctx context.Context, p *event.CustomerProfile,
 	var answer *action.NextAnswer
 	for range maxQuestions {
 		var err error
-		if answer, _, err = backend.Query[action.NextAnswer](ctx, a.stages, "action", "next", customer, q, consistency); err != nil {
+		if answer, _, err = backend.Query[action.NextAnswer](ctx, a.Stages, "action", "next", customer, q, consistency); err != nil {
 			return nil, problem.Of("actions of "+customer, err)
 		}
 		if answer.SurvivorID != "" {
@@ -194,7 +194,7 @@ func (a *customerAPI) rankActions(ctx context.Context, p *event.CustomerProfile,
 		}
 		for i := range answer.Wants {
 			want := &answer.Wants[i]
-			found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, consistency)
+			found, _, err := backend.Query[event.StockFound](ctx, a.Stages, "inventory", "near", want.SKU, want, consistency)
 			if err != nil {
 				return nil, problem.Of("stock of "+want.SKU, err)
 			}

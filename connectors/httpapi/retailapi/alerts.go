@@ -19,10 +19,7 @@ import (
 )
 
 // alertAPI explains an alert by its id.
-type alertAPI struct {
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type alertAPI struct{ backend.Parts }
 
 func addAlertRoutes(r *route.Router, parts backend.Parts) {
 	rule := access.Allow(access.ScopeOwn, access.RoleAct) // an alert about a customer needs that role too
@@ -33,7 +30,7 @@ func addAlertRoutes(r *route.Router, parts backend.Parts) {
 	if !hasActions(parts.Plan) {
 		return
 	}
-	a := &alertAPI{stages: parts.Stages, answers: parts.Answers}
+	a := &alertAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/alerts/{id}", Rule: rule,
 		ID: "get-alert", Summary: "An alert with its full explanation",
 		Response: r.Schemas.DescribeAnswer(parts.Plan.Query("action", "alert"), "Alert")}, a.getAlert)
@@ -93,11 +90,11 @@ type alertInput struct {
 }
 
 func (a *alertAPI) getAlert(ctx context.Context, in *alertInput) (*route.RawResponse, error) {
-	answer, index, err := findAlert(ctx, a.stages, in.ID, in.Consistency)
+	answer, index, err := findAlert(ctx, a.Stages, in.ID, in.Consistency)
 	if alert, ok := answer.(*action.Alert); err == nil && ok && isAboutCustomer(alert) {
 		err = access.CallerOf(ctx).RequireRole("an alert about a customer", access.RoleCustomers, access.RoleGuide)
 	}
-	return a.answers.Reveal(ctx, "alert "+in.ID, answer, index, err)
+	return a.Answers.Reveal(ctx, "alert "+in.ID, answer, index, err)
 }
 
 func isAboutCustomer(a *action.Alert) bool { return a.Stock == nil && a.Execution == nil }

@@ -22,7 +22,7 @@ func addAvailabilityRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "inventory", "stocked") == nil {
 		return
 	}
-	a := &stockAPI{stages: parts.Stages}
+	a := &stockAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
 		ID: "get-availability", Summary: "What up to 100 SKUs can promise in a location group, or at up to 100 locations",
 		Response: r.Schemas.RegisterSchema("Availability", contract.OutputSchema(new(inventory.AvailabilityList)))}, a.getAvailability)
@@ -56,10 +56,10 @@ func (a *stockAPI) getAvailability(ctx context.Context, in *availabilityInput) (
 	if err := in.check(); err != nil {
 		return nil, err
 	}
-	if err := requireLevel(a.stages, feature.LocationGroups, "availability needs"); err != nil {
+	if err := requireLevel(a.Stages, feature.LocationGroups, "availability needs"); err != nil {
 		return nil, err
 	}
-	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, tenancy.PointTo(in.SKUs)...); err != nil {
+	if err := tenancy.Of(ctx, a.Stages).ResolveSKUs(ctx, tenancy.PointTo(in.SKUs)...); err != nil {
 		return nil, problem.Of("availability", err)
 	}
 	question := &inventory.AvailabilityQuestion{LocationGroup: in.LocationGroup, Locations: in.Locations}
@@ -68,7 +68,7 @@ func (a *stockAPI) getAvailability(ctx context.Context, in *availabilityInput) (
 		index  uint64
 	}
 	answers, err := backend.ReadEach(ctx, in.SKUs, func(ctx context.Context, sku string) (indexed, error) {
-		answer, index, err := backend.Query[inventory.Availability](ctx, a.stages, "inventory", "stocked", sku, question, in.Consistency)
+		answer, index, err := backend.Query[inventory.Availability](ctx, a.Stages, "inventory", "stocked", sku, question, in.Consistency)
 		return indexed{answer, index}, err
 	})
 	if err != nil {

@@ -29,9 +29,8 @@ type Backtester func(connectors.Cluster, *comparison.Request) (node string, job 
 
 // backtestAPI starts, shows and cancels backtests. Their results name no customer, so there is nothing to audit.
 type backtestAPI struct {
+	backend.Parts
 	prepare Backtester // nil in a program without backtests
-	cluster connectors.Cluster
-	stages  *backend.Stages
 }
 
 // BacktestRequest asks for a backtest.
@@ -55,7 +54,7 @@ func (prepare Backtester) addRoutes(r *route.Router, parts backend.Parts) {
 	if !hasStockAndOrders(parts.Plan) {
 		return
 	}
-	a := &backtestAPI{prepare: prepare, cluster: parts.Cluster, stages: parts.Stages}
+	a := &backtestAPI{Parts: parts, prepare: prepare}
 	// The conditions of a policy can ask anything about orders, stock and customers. But a backtest acts on nobody.
 	rule := access.OperatorsOnly
 	rule.Also = []access.Role{access.RoleStock, access.RoleOrders, access.RoleCustomers}
@@ -115,7 +114,7 @@ func (a *backtestAPI) startBacktest(ctx context.Context, in *backtestStart) (*ro
 	if a.prepare == nil {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this program has a topology of its own, for which there are no backtests")
 	}
-	node, job, err := a.prepare(a.cluster, request)
+	node, job, err := a.prepare(a.Cluster, request)
 	if errors.Is(err, comparison.ErrRequest) {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
@@ -123,7 +122,7 @@ func (a *backtestAPI) startBacktest(ctx context.Context, in *backtestStart) (*ro
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, err.Error())
 	}
 	// The index is read first, so that no backtest runs whose id nobody was told.
-	out, err := backend.RespondWithIndex(ctx, a.cluster, "backtest", BacktestBody{})
+	out, err := backend.RespondWithIndex(ctx, a.Cluster, "backtest", BacktestBody{})
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +138,7 @@ func (a *backtestAPI) startBacktest(ctx context.Context, in *backtestStart) (*ro
 
 func (a *backtestAPI) listBacktests(ctx context.Context, _ *struct{}) (*route.Response[BacktestsBody], error) {
 	list := route.MapBodies(findRunner(ctx).List(), func(s comparison.Status) BacktestBody { return BacktestBody{s} })
-	return backend.RespondWithIndex(ctx, a.cluster, "backtests", BacktestsBody{list})
+	return backend.RespondWithIndex(ctx, a.Cluster, "backtests", BacktestsBody{list})
 }
 
 type backtestLookup struct {
@@ -186,7 +185,7 @@ func (a *backtestAPI) awaitBacktest(ctx context.Context, id string, wait time.Du
 	if err != nil {
 		return nil, problem.Of("backtest", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "backtest", BacktestBody{status})
+	return backend.RespondWithIndex(ctx, a.Cluster, "backtest", BacktestBody{status})
 }
 
 // dropErased leaves out the differences of those who were erased after the backtest has read the archive.
@@ -211,11 +210,11 @@ func (a *backtestAPI) dropErased(ctx context.Context, result comparison.Result) 
 func (a *backtestAPI) isErased(ctx context.Context, d *comparison.Difference) (bool, error) {
 	switch {
 	case d.BuyerKey != "":
-		status, _, err := backend.Query[identity.Status](ctx, a.stages, "identifier", "place", d.BuyerKey, &identity.Question{}, connectors.Linearizable)
+		status, _, err := backend.Query[identity.Status](ctx, a.Stages, "identifier", "place", d.BuyerKey, &identity.Question{}, connectors.Linearizable)
 		return err == nil && status.Erased != 0, err
 	case d.Customer != "":
 		question := &customer.DirectoryQuestion{Customer: d.Customer}
-		entry, _, err := backend.Query[customer.DirectoryEntry](ctx, a.stages, "directory", "entry", d.Customer, question, connectors.Linearizable)
+		entry, _, err := backend.Query[customer.DirectoryEntry](ctx, a.Stages, "directory", "entry", d.Customer, question, connectors.Linearizable)
 		return err == nil && entry.Identifier == "", err
 	}
 	return false, nil

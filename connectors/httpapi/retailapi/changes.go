@@ -27,15 +27,10 @@ import (
 )
 
 // changeAPI edits orders, and places and changes reservations.
-type changeAPI struct {
-	cluster connectors.Cluster
-	intake  *backend.Intake
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type changeAPI struct{ backend.Parts }
 
 func addChangeRoutes(r *route.Router, parts backend.Parts) {
-	a := &changeAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	a := &changeAPI{parts}
 	rule := allowOwn(access.RoleOrders)
 	r.AllowLookup(route.Lookup{Path: "/v1/reservations/{reservation}", Rule: rule,
 		ResolveKey: func(ctx context.Context, number string) (string, error) {
@@ -48,7 +43,7 @@ func addChangeRoutes(r *route.Router, parts backend.Parts) {
 		route.Add(r, route.Route{Pattern: "POST /v1/orders/{order}/interventions", Rule: rule,
 			ID: "intervene-in-order", Summary: "Move, hold or release an order, or source it again, and get it as it is then",
 			Request: describeBody(r.Schemas, parts.Plan, "order.intervened", "InterventionBody", "order", "author"), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.intervene)
-		addPreviewRoute(r, parts, a, r.Schemas.DescribeAnswer(q, "Order"))
+		a.addPreviewRoute(r, r.Schemas.DescribeAnswer(q, "Order"))
 	}
 	if q := findShipped(parts.Plan, "allocation", "reservation"); q != nil {
 		route.Add(r, route.Route{Pattern: "POST /v1/reservations", Rule: rule,
@@ -111,7 +106,7 @@ type editInput struct {
 
 // editOrder makes the body the order's newest version, and responds with the order once that has taken effect.
 func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawResponse, error) {
-	e, placed, err := decodeCommand[event.OrderPlaced](a.intake, addMember(in.RawBody, "order", in.Order), in.Headers, "order.placed")
+	e, placed, err := decodeCommand[event.OrderPlaced](a.Intake, addMember(in.RawBody, "order", in.Order), in.Headers, "order.placed")
 	if err != nil {
 		return nil, err
 	}
@@ -119,31 +114,31 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+placed.Order+", the path of order "+in.Order)
 	}
 	placed.Edit = true
-	in.Order = tenancy.Of(ctx, a.stages).Qualify(in.Order) // a brand edits only the orders that it has placed
+	in.Order = tenancy.Of(ctx, a.Stages).Qualify(in.Order) // a brand edits only the orders that it has placed
 	readOrder := func() (*route.RawResponse, error) {
 		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, isAtRest)
 	}
 	if _, err := readOrder(); err != nil { // a parked edit could be refused after its answer
 		return nil, err
 	}
-	if e, err = checkCommand(ctx, a.intake, in.Headers, e); err != nil {
+	if e, err = checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
 		return nil, err
 	}
-	return submitAndRead(ctx, a.cluster, "edit of order "+in.Order, e, readOrder)
+	return submitAndRead(ctx, a.Cluster, "edit of order "+in.Order, e, readOrder)
 }
 
 func isAtRest(s *orderrow.State) bool { return s.State == orderrow.Decided && s.Parked == 0 }
 
 // placeReservation responds with the reservation once it is decided. Its number makes asking again safe.
 func (a *changeAPI) placeReservation(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
-	e, placed, err := decodeCommand[event.ReservationPlaced](a.intake, in.RawBody, in.Headers, "reservation.placed")
+	e, placed, err := decodeCommand[event.ReservationPlaced](a.Intake, in.RawBody, in.Headers, "reservation.placed")
 	if err != nil {
 		return nil, err
 	}
-	if e, err = checkCommand(ctx, a.intake, in.Headers, e); err != nil {
+	if e, err = checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
 		return nil, err
 	}
-	return submitAndRead(ctx, a.cluster, "reservation "+placed.Reservation, e, func() (*route.RawResponse, error) {
+	return submitAndRead(ctx, a.Cluster, "reservation "+placed.Reservation, e, func() (*route.RawResponse, error) {
 		return awaitAnswer(ctx, a, "reservation", order.ReservationPrefix+placed.Reservation, &order.ReservationQuestion{},
 			func(s *order.ReservationState) bool { return s.State != order.Deciding })
 	})
@@ -159,9 +154,9 @@ func awaitAnswer[A any, P interface {
 	}
 	what := query + " " + strings.TrimPrefix(key, query+"/")
 	for {
-		answer, index, err := backend.Query[A](ctx, a.stages, "allocation", query, key, question, connectors.Linearizable)
+		answer, index, err := backend.Query[A](ctx, a.Stages, "allocation", query, key, question, connectors.Linearizable)
 		if err != nil || isFinal(answer) {
-			return a.answers.Reveal(ctx, what, P(answer), index, err)
+			return a.Answers.Reveal(ctx, what, P(answer), index, err)
 		}
 		if !wait.Sleep(ctx, 2*time.Millisecond) {
 			return nil, problem.Of(what+" is still being decided", connectors.ErrUnavailable)

@@ -18,12 +18,7 @@ import (
 )
 
 // couponAPI checks and redeems coupons for a till.
-type couponAPI struct {
-	cluster connectors.Cluster
-	intake  *backend.Intake
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type couponAPI struct{ backend.Parts }
 
 func addCouponRoutes(r *route.Router, parts backend.Parts) {
 	r.AllowLookup(route.Lookup{Path: "/v1/coupons/{coupon}", Rule: access.Allow(access.ScopeOwn, access.RoleOrders)})
@@ -31,7 +26,7 @@ func addCouponRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &couponAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	a := &couponAPI{parts}
 	route.Add(r, route.Route{Pattern: "POST /v1/redemptions", Rule: access.Allow(access.ScopeOwn, access.RoleOrders).OrJob(access.RoleGuide),
 		ID: "redeem-coupon", Summary: "Redeem a coupon's code and learn whether it is accepted",
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.DescribeAnswer(q, "Redemption")}, a.redeemCoupon)
@@ -78,17 +73,17 @@ var couponEntries = []accessEntry{
 // checkCoupon only reads. It is a POST so that the code stays out of URLs, which proxies log.
 func (a *couponAPI) checkCoupon(ctx context.Context, in *quoteInput) (*route.RawResponse, error) {
 	const what = "check"
-	e, redeemed, err := decodeCommand[event.CouponRedeemed](a.intake, in.RawBody, in.Headers, "coupon.redeemed")
+	e, redeemed, err := decodeCommand[event.CouponRedeemed](a.Intake, in.RawBody, in.Headers, "coupon.redeemed")
 	if err != nil {
 		return nil, err
 	}
 	id := redeemed.Coupon()
 	if id == "" {
-		index, err := backend.ReadAppliedIndex(ctx, a.cluster)
+		index, err := backend.ReadAppliedIndex(ctx, a.Cluster)
 		return route.EncodeAnswer(what, &coupon.Check{Reason: coupon.ReasonUnknown}, index, err)
 	}
 	q := &coupon.CheckQuestion{Time: e.Time, Order: redeemed.Order, VoidOrder: a.findVoidOrder(ctx, id)}
-	answer, index, err := backend.Query[coupon.CheckAnswer](ctx, a.stages, "coupon", "check", id, q, in.Consistency)
+	answer, index, err := backend.Query[coupon.CheckAnswer](ctx, a.Stages, "coupon", "check", id, q, in.Consistency)
 	if err != nil {
 		return nil, problem.Of(what, err)
 	}
@@ -98,11 +93,11 @@ func (a *couponAPI) checkCoupon(ctx context.Context, in *quoteInput) (*route.Raw
 // findVoidOrder returns the [event.RedemptionRequested.VoidOrder] for a coupon. A failed query must not stop a
 // till, and nodes of an older release fail both. The coupon then asks the order itself, for the next attempt.
 func (a *couponAPI) findVoidOrder(ctx context.Context, id string) string {
-	answer, _, err := backend.Query[coupon.CheckAnswer](ctx, a.stages, "coupon", "check", id, &coupon.CheckQuestion{}, connectors.Stale)
+	answer, _, err := backend.Query[coupon.CheckAnswer](ctx, a.Stages, "coupon", "check", id, &coupon.CheckQuestion{}, connectors.Stale)
 	if err != nil || answer.Unfollowed == "" {
 		return ""
 	}
-	fate, _, err := backend.Query[order.Fate](ctx, a.stages, "allocation", "fate", answer.Unfollowed, &operators.NoQuestion{}, connectors.Linearizable)
+	fate, _, err := backend.Query[order.Fate](ctx, a.Stages, "allocation", "fate", answer.Unfollowed, &operators.NoQuestion{}, connectors.Linearizable)
 	if err != nil || !fate.Void {
 		return ""
 	}
@@ -113,7 +108,7 @@ func (a *couponAPI) findVoidOrder(ctx context.Context, id string) string {
 // repeated request gets the same one.
 func (a *couponAPI) redeemCoupon(ctx context.Context, in *orderBody) (*route.RawResponse, error) {
 	const eventType, what = "coupon.redeemed", "redemption"
-	e, variants, err := a.intake.DecodeEvent(in.RawBody, in.headers, backend.EnvelopeDefaults{ID: in.Key, Type: eventType})
+	e, variants, err := a.Intake.DecodeEvent(in.RawBody, in.headers, backend.EnvelopeDefaults{ID: in.Key, Type: eventType})
 	if err != nil {
 		return nil, err
 	}
@@ -121,23 +116,23 @@ func (a *couponAPI) redeemCoupon(ctx context.Context, in *orderBody) (*route.Raw
 	if !ok {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "the body's type is "+e.Type+", want "+eventType)
 	}
-	if err := a.intake.CheckRights(ctx, in.headers, append([]operators.Event{e}, variants...)); err != nil {
+	if err := a.Intake.CheckRights(ctx, in.headers, append([]operators.Event{e}, variants...)); err != nil {
 		return nil, err
 	}
 	request := redeemed.RequestRedemption(e.Source, e.ID)
 	if request.Coupon == "" {
-		index, err := backend.ReadAppliedIndex(ctx, a.cluster)
+		index, err := backend.ReadAppliedIndex(ctx, a.Cluster)
 		return route.EncodeAnswer(what, coupon.DeclineUnknown(request, e.Time), index, err)
 	}
 	request.VoidOrder = a.findVoidOrder(ctx, request.Coupon)
 	// The request goes straight to the coupon, so that its answer is there once it is applied.
 	direct := e
 	direct.Type, direct.Payload = "redemption.requested", state.Nested{Value: request}
-	return submitAndRead(ctx, a.cluster, what, direct, func() (*route.RawResponse, error) {
-		answer, index, err := backend.Query[event.Redemption](ctx, a.stages, "coupon", "redemption", request.Coupon,
+	return submitAndRead(ctx, a.Cluster, what, direct, func() (*route.RawResponse, error) {
+		answer, index, err := backend.Query[event.Redemption](ctx, a.Stages, "coupon", "redemption", request.Coupon,
 			&event.EventRef{Source: e.Source, ID: e.ID}, connectors.Linearizable)
 		if err == nil { // a repeated source and id may be another shop's
-			err = a.answers.CheckOwner(ctx, what, answer)
+			err = a.Answers.CheckOwner(ctx, what, answer)
 		}
 		if err != nil || !answer.Accepted || len(redeemed.Customer) == 0 {
 			return route.EncodeAnswer(what, answer, index, err)
@@ -145,7 +140,7 @@ func (a *couponAPI) redeemCoupon(ctx context.Context, in *orderBody) (*route.Raw
 		// The event itself adds the fact to the customer's profile. To the coupon it is a repeat. If it
 		// becomes a dead letter, the coupon is used all the same.
 		for _, fact := range append(variants, e) {
-			if _, err := a.cluster.Submit(ctx, fact, false); err != nil {
+			if _, err := a.Cluster.Submit(ctx, fact, false); err != nil {
 				return nil, problem.OfCommand(what, err)
 			}
 		}

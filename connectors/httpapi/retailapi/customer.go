@@ -18,13 +18,12 @@ import (
 
 // customerAPI shows a person's profile, next best actions and recommendations.
 type customerAPI struct {
+	backend.Parts
 	people *personFinder
-	stages *backend.Stages
-	audit  access.AuditFunc
 }
 
 func newCustomerAPI(parts backend.Parts) *customerAPI {
-	return &customerAPI{people: newPersonFinder(parts.Stages, parts.Intake), stages: parts.Stages, audit: parts.Audit}
+	return &customerAPI{Parts: parts, people: newPersonFinder(parts.Stages, parts.Intake)}
 }
 
 // addCustomerRoutes adds the routes for customers and their erasure.
@@ -104,7 +103,7 @@ func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*rout
 	for _, l := range p.Links {
 		revealed = append(revealed, l.Other)
 	}
-	if err := a.audit.RecordCustomers(ctx, revealed...); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, revealed...); err != nil {
 		return nil, err
 	}
 	next, err := a.rankActions(ctx, &p.Profile, p.Timeline, defaultTrigger(&p.Profile), in.Consistency)

@@ -52,7 +52,7 @@ func (a *customerAPI) getBrandCustomer(ctx context.Context, in *customerInput) (
 	if err != nil {
 		return nil, hideIdentifier(err)
 	}
-	if err := a.audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
 		return nil, err
 	}
 	k := &p.Profile

@@ -16,10 +16,7 @@ import (
 )
 
 // decisionAPI explains a decision by its id.
-type decisionAPI struct {
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type decisionAPI struct{ backend.Parts }
 
 // addDecisionRoutes adds the route of decisions. It is no lookup, because it must first find its key.
 func addDecisionRoutes(r *route.Router, parts backend.Parts) {
@@ -28,7 +25,7 @@ func addDecisionRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &decisionAPI{stages: parts.Stages, answers: parts.Answers}
+	a := &decisionAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/decisions/{id}", Rule: allowOwn(access.RoleOrders),
 		ID: "get-decision", Summary: "A decision with its full explanation", Response: r.Schemas.DescribeAnswer(q, "Decision")},
 		func(ctx context.Context, in *decisionInput) (*route.RawResponse, error) {
@@ -69,15 +66,15 @@ type decisionInput struct {
 
 // queryDecision finds the key that made a decision, and queries the decision there.
 func (a *decisionAPI) queryDecision(ctx context.Context, id string, consistency connectors.Consistency) (*route.RawResponse, error) {
-	stage, key, err := a.stages.FindDecision(ctx, id)
+	stage, key, err := a.Stages.FindDecision(ctx, id)
 	if err != nil {
 		return nil, problem.Of("decision "+id, err)
 	}
-	if a.stages.HasQuery(stage, "alert") {
+	if a.Stages.HasQuery(stage, "alert") {
 		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, id+" is an alert: see /v1/alerts/"+id)
 	}
-	answer, index, err := a.stages.AskByID(ctx, stage, "decision", key, id, consistency)
-	return a.answers.Reveal(ctx, "decision "+id, answer, index, err)
+	answer, index, err := a.Stages.AskByID(ctx, stage, "decision", key, id, consistency)
+	return a.Answers.Reveal(ctx, "decision "+id, answer, index, err)
 }
 
 // queryForTenant gives the same answer for another's decision or alert as for an id that nothing has.
@@ -86,16 +83,16 @@ func (a *decisionAPI) queryForTenant(ctx context.Context, in *decisionInput) (*r
 		return nil, access.CallerOf(ctx).RequireAllBrands("why_not")
 	}
 	notFound := problem.Of("decision "+in.ID, connectors.ErrNotFound)
-	stage, key, err := a.stages.FindDecision(ctx, in.ID)
+	stage, key, err := a.Stages.FindDecision(ctx, in.ID)
 	if err == nil && stage != "allocation" {
 		return nil, notFound
 	}
 	var answer state.Visitable
 	var index uint64
 	if err == nil {
-		answer, index, err = a.stages.AskByID(ctx, stage, "decision", key, in.ID, in.Consistency)
+		answer, index, err = a.Stages.AskByID(ctx, stage, "decision", key, in.ID, in.Consistency)
 	}
-	shown, err := a.answers.Reveal(ctx, "decision "+in.ID, answer, index, err)
+	shown, err := a.Answers.Reveal(ctx, "decision "+in.ID, answer, index, err)
 	if p, isProblem := errors.AsType[*problem.Problem](err); isProblem && p.Status == http.StatusNotFound {
 		return nil, notFound
 	}
@@ -108,16 +105,16 @@ func (a *decisionAPI) explainLoss(ctx context.Context, in *decisionInput) (*rout
 	if err := backend.CheckKey("why_not", in.WhyNot); err != nil {
 		return nil, err
 	}
-	if err := requireLevel(a.stages, feature.PlaceSearch, "why_not needs"); err != nil {
+	if err := requireLevel(a.Stages, feature.PlaceSearch, "why_not needs"); err != nil {
 		return nil, err
 	}
-	stage, key, err := a.stages.FindDecision(ctx, in.ID)
+	stage, key, err := a.Stages.FindDecision(ctx, in.ID)
 	if err != nil {
 		return nil, problem.Of(what, err)
 	}
 	if stage != "allocation" {
 		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter, "why_not is for decisions about orders and reservations, and "+in.ID+" is none")
 	}
-	answer, index, err := backend.Query[order.DecisionState](ctx, a.stages, stage, "decision", key, &order.DecisionQuestion{ID: in.ID, WhyNot: in.WhyNot}, in.Consistency)
-	return a.answers.Reveal(ctx, what, answer, index, err)
+	answer, index, err := backend.Query[order.DecisionState](ctx, a.Stages, stage, "decision", key, &order.DecisionQuestion{ID: in.ID, WhyNot: in.WhyNot}, in.Consistency)
+	return a.Answers.Reveal(ctx, what, answer, index, err)
 }

@@ -25,12 +25,11 @@ const (
 
 // addEPCISRoutes adds the capture and event resources of EPCIS 2.0's REST binding (§12).
 func addEPCISRoutes(r *route.Router, parts backend.Parts) {
-	maxBodyBytes := parts.MaxBodyBytes
-	r.AddWrapper(func(next http.Handler) http.Handler { return followEPCISBinding(maxBodyBytes, next) })
+	r.AddWrapper(func(next http.Handler) http.Handler { return followEPCISBinding(parts.MaxBodyBytes, next) })
 	if parts.Plan.Input(event.TypeEPCIS) == nil {
 		return
 	}
-	captures := &captureAPI{plan: parts.Plan, cluster: parts.Cluster, decoder: parts.Decoder, stages: parts.Stages}
+	captures := &captureAPI{parts}
 	senders := access.Allow(access.ScopeNone, access.RoleAct)
 	addEPCISRoute(r, route.Route{Pattern: "POST /v1/epcis/capture", Rule: senders,
 		ID: "capture-epcis-document", Summary: "Capture an EPCIS document", Request: route.AnyObject(), Status: http.StatusAccepted}, captures.captureDocument)
@@ -43,7 +42,7 @@ func addEPCISRoutes(r *route.Router, parts backend.Parts) {
 	for _, name := range epcis.Parameters() {
 		conditions = append(conditions, &huma.Param{Name: name, In: "query", Schema: &huma.Schema{Type: huma.TypeString}})
 	}
-	queries := &epcisQueryAPI{stages: parts.Stages, timeout: parts.Timeout}
+	queries := &epcisQueryAPI{parts}
 	readers := access.Allow(access.ScopeNone, access.RoleStock)
 	addEPCISRoute(r, route.Route{Pattern: "GET /v1/epcis/events", Rule: readers,
 		ID: "query-epcis-events", Summary: "EPCIS events that meet all conditions; alternatives are joined by |. A Link header names the next page",

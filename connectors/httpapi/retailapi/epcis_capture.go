@@ -27,16 +27,10 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/trace"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // captureAPI takes EPCIS documents and events in.
-type captureAPI struct {
-	plan    *topology.Plan
-	cluster connectors.Cluster
-	decoder connectors.Decoder
-	stages  *backend.Stages
-}
+type captureAPI struct{ backend.Parts }
 
 type captureInput struct {
 	Behaviour string `header:"GS1-Capture-Error-Behaviour" enum:"rollback,proceed" default:"rollback" doc:"whether a faulty event keeps the others out"`
@@ -85,7 +79,7 @@ func (a *captureAPI) captureDocument(ctx context.Context, in *captureInput) (*ep
 	if err != nil {
 		return nil, err
 	}
-	reply, err := a.cluster.Submit(ctx, operators.Event{Type: event.TypeCaptureJob, Source: backend.APISource, ID: job.ID,
+	reply, err := a.Cluster.Submit(ctx, operators.Event{Type: event.TypeCaptureJob, Source: backend.APISource, ID: job.ID,
 		Time: state.TimeOf(job.Finished), Payload: state.Nested{Value: &event.CaptureJob{ID: job.ID, Body: body}}}, false)
 	if err != nil {
 		return nil, problemOfCapture(err)
@@ -105,16 +99,16 @@ func (a *captureAPI) decodeCapture(ctx context.Context, body []byte, sent backen
 	if err := sent.CheckEncoding(); err != nil {
 		return nil, nil, err
 	}
-	status, err := a.cluster.Status(ctx)
+	status, err := a.Cluster.Status(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	input, now := a.plan.Input(event.TypeEPCIS), state.TimeOf(time.Now())
+	input, now := a.Plan.Input(event.TypeEPCIS), state.TimeOf(time.Now())
 	if status.LevelInForce > 0 && uint64(status.LevelInForce) < input.Since {
 		return nil, nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, "run cluster upgrade first")
 	}
 	var events []operators.Event
-	a.decoder.Decode(input.Topic, &connectors.RawRecord{Value: body, Time: now, Headers: sent.List()}, func(e operators.Event) {
+	a.Decoder.Decode(input.Topic, &connectors.RawRecord{Value: body, Time: now, Headers: sent.List()}, func(e operators.Event) {
 		if e.Type != wire.TypeEmptyEPCIS {
 			events = append(events, e)
 		}
@@ -150,7 +144,7 @@ func (a *captureAPI) checkDoubts(ctx context.Context, events []operators.Event, 
 			continue
 		}
 		if stock == nil {
-			if stock, _, err = backend.Query[policy.Answer](ctx, a.stages, "policy", "policy", policy.NameStock, &policy.Question{}, connectors.Linearizable); err != nil {
+			if stock, _, err = backend.Query[policy.Answer](ctx, a.Stages, "policy", "policy", policy.NameStock, &policy.Question{}, connectors.Linearizable); err != nil {
 				return err
 			}
 		}
@@ -170,7 +164,7 @@ func (a *captureAPI) checkEventIDs(ctx context.Context, events []operators.Event
 	for i := range events {
 		if e, ok := events[i].Payload.Value.(*event.EPCISEvent); ok && faults[i] == nil && e.Declared == 0 && e.EventID != e.Hash {
 			g.Go(func() error {
-				owners, _, err := backend.Query[trace.Owners](ctx, a.stages, stageIndex, "owners", trace.IDKey(e.EventID), &operators.NoQuestion{}, connectors.Linearizable)
+				owners, _, err := backend.Query[trace.Owners](ctx, a.Stages, stageIndex, "owners", trace.IDKey(e.EventID), &operators.NoQuestion{}, connectors.Linearizable)
 				if stored[i] = []string{}; err == nil {
 					stored[i] = append(stored[i], owners.Hashes...)
 				} else if !errors.Is(err, connectors.ErrNotFound) {
@@ -220,7 +214,7 @@ func (a *captureAPI) getCaptureJob(ctx context.Context, in *epcisIDInput) (*epci
 	if err := backend.CheckKey("capture", in.ID); err != nil {
 		return nil, err
 	}
-	job, index, err := backend.Query[event.CaptureJob](ctx, a.stages, stageIndex, "job", in.ID, &event.CaptureJob{}, connectors.Linearizable)
+	job, index, err := backend.Query[event.CaptureJob](ctx, a.Stages, stageIndex, "job", in.ID, &event.CaptureJob{}, connectors.Linearizable)
 	if err != nil {
 		return nil, problem.Of("capture "+in.ID, err)
 	}
@@ -238,7 +232,7 @@ func (a *captureAPI) captureEvent(ctx context.Context, in *backend.EventBody) (*
 	case faults[0] != nil:
 		return nil, faults[0]
 	}
-	reply, err := a.cluster.Submit(ctx, events[0], false)
+	reply, err := a.Cluster.Submit(ctx, events[0], false)
 	if err != nil {
 		return nil, problem.OfCommand("capture", err)
 	} else if !backend.IsAccepted(reply) {

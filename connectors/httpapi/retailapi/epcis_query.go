@@ -21,10 +21,7 @@ import (
 )
 
 // epcisQueryAPI searches the archive of EPCIS events.
-type epcisQueryAPI struct {
-	stages  *backend.Stages
-	timeout time.Duration
-}
+type epcisQueryAPI struct{ backend.Parts }
 
 type eventsInput struct {
 	PerPage   int    `query:"perPage" minimum:"1" default:"30" doc:"a page has at most 1,000"`
@@ -89,7 +86,7 @@ type eventSearch struct {
 var errPageFull = errors.New("the page is full")
 
 func (a *epcisQueryAPI) newSearch(q *epcis.Query, format string, limit int) *eventSearch {
-	return &eventSearch{stages: a.stages, query: q, format: format, limit: min(limit, maxPageEvents), deadline: time.Now().Add(a.timeout / 4), found: []epcisEvent{}}
+	return &eventSearch{stages: a.Stages, query: q, format: format, limit: min(limit, maxPageEvents), deadline: time.Now().Add(a.Timeout / 4), found: []epcisEvent{}}
 }
 
 func (a *epcisQueryAPI) queryEvents(ctx context.Context, in *eventsInput) (*epcisResponse[queryDocument], error) {
@@ -158,7 +155,7 @@ func (a *epcisQueryAPI) getEvent(ctx context.Context, in *eventInput) (*epcisRes
 		return nil, err
 	}
 	s := a.newSearch(&epcis.Query{}, in.Format, maxPageEvents)
-	s.deadline = time.Now().Add(a.timeout)
+	s.deadline = time.Now().Add(a.Timeout)
 	err := s.scanRange(ctx, stageIndex, trace.IDKey(in.ID), trace.Range{}, func(e *trace.Entry) error {
 		return s.scanRange(ctx, stageArchive, trace.PeriodOf(e.Position), trace.Range{From: e.Position, Until: e.Position + " "}, s.considerEntry)
 	})

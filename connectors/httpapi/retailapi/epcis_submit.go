@@ -48,7 +48,7 @@ func (a *captureAPI) submitCapture(ctx context.Context, events []operators.Event
 			}
 			sent[e.Source+e.ID] = true
 			g.Go(func() error {
-				reply, err := a.cluster.Submit(ctx, e, false)
+				reply, err := a.Cluster.Submit(ctx, e, false)
 				if err == nil && !backend.IsAccepted(reply) {
 					faults[i] = problem.OfReply(reply)
 				}

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"reflect"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -22,11 +21,9 @@ import (
 // which is linearizable and fails closed, and is audited before it is answered. The answers are built field by
 // field, so that a new field of a profile or an alert is not shown by accident.
 type guideAPI struct {
-	people  *personFinder
-	cluster connectors.Cluster
-	stages  *backend.Stages
-	audit   access.AuditFunc
-	credit  *operators.QueryPort // of any employee; nil if the topology has no credit
+	backend.Parts
+	people *personFinder
+	credit *operators.QueryPort // of any employee; nil if the topology has no credit
 }
 
 func addGuideRoutes(r *route.Router, parts backend.Parts) {
@@ -34,7 +31,7 @@ func addGuideRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	people := newPersonFinder(parts.Stages, parts.Intake)
-	a := &guideAPI{people: people, cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit}
+	a := &guideAPI{Parts: parts, people: people}
 	route.Add(r, route.Route{Pattern: "GET /v1/guide/orders", Rule: guidesOnly,
 		ID: "list-guide-orders", Summary: "The orders that a store has to pick, ship or hand over, the most urgent first"}, a.listOrders)
 	if q := findShipped(parts.Plan, "account", "staff"); q != nil {

@@ -72,7 +72,7 @@ func (a *guideAPI) listAlerts(ctx context.Context, in *WorkInput) (*route.Respon
 	if err != nil {
 		return nil, problem.Of("alerts", err)
 	}
-	if err := a.audit.RecordCustomers(ctx, route.MapBodies(alerts, func(x GuideAlert) string { return x.Customer })...); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, route.MapBodies(alerts, func(x GuideAlert) string { return x.Customer })...); err != nil {
 		return nil, err
 	}
 	return &route.Response[GuideAlerts]{Index: index, Body: GuideAlerts{Items: alerts, Total: len(waiting)}}, nil
@@ -86,7 +86,7 @@ func (a *guideAPI) listWaiting(ctx context.Context, store string, consistency co
 			From: state.TimeOf(time.Now()) - outcomeWithin},
 	} {
 		q.List, q.Limit, q.Consistency, q.Filters[operators.FilterLocation] = "alerts", rankedAlerts, consistency, []string{store}
-		page, err := a.stages.ReadPage(ctx, q)
+		page, err := a.Stages.ReadPage(ctx, q)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -127,7 +127,7 @@ func (a *guideAPI) describeAlert(ctx context.Context, item *action.AlertItem, co
 		}
 		shown.Customer = served.Profile.Customer
 	}
-	answer, _, err := findAlert(ctx, a.stages, item.ID, consistency)
+	answer, _, err := findAlert(ctx, a.Stages, item.ID, consistency)
 	if errors.Is(err, connectors.ErrNotFound) { // it has just been forgotten
 		return nil, nil
 	}

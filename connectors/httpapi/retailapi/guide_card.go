@@ -88,7 +88,7 @@ func (a *guideAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.
 	if err != nil {
 		return nil, err
 	}
-	if err := a.audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
 		return nil, err
 	}
 	card := describeCard(served)
@@ -181,7 +181,7 @@ func listPlaces(pools []event.StockNear) []GuidePlace {
 }
 
 func (a *guideAPI) listSuggestions(ctx context.Context, served *servedCustomer, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
-	list, err := findShortlist(ctx, a.stages, &action.ShortlistQuestion{Profile: served.Profile, Location: store}, connectors.Stale)
+	list, err := findShortlist(ctx, a.Stages, &action.ShortlistQuestion{Profile: served.Profile, Location: store}, connectors.Stale)
 	if err != nil {
 		return nil, err
 	}
@@ -197,6 +197,6 @@ func (a *guideAPI) listSuggestions(ctx context.Context, served *servedCustomer, 
 
 // findStock reads stale, since a card promises nothing and may ask for dozens of items.
 func (a *guideAPI) findStock(ctx context.Context, want *event.StockRequested) (*event.StockFound, error) {
-	found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, connectors.Stale)
+	found, _, err := backend.Query[event.StockFound](ctx, a.Stages, "inventory", "near", want.SKU, want, connectors.Stale)
 	return found, err
 }

@@ -46,14 +46,14 @@ func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.
 	if err != nil {
 		return nil, err
 	}
-	if err := a.audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
 		return nil, err
 	}
 	change := &event.ConsentChanged{Identifiers: []event.Identifier{anchor},
 		Purpose: in.Body.Purpose, Medium: in.Body.Medium, Granted: in.Body.Granted, Reason: "told_guide"}
 	// The body is a part of the id, so that a key which is used again can't swallow a withdrawal.
 	id := fmt.Sprintf("consent-%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %t", in.Key, in.Body.Customer, change.Purpose, change.Medium, change.Granted)))
-	reply, err := a.cluster.Submit(ctx, operators.Event{Type: "consent.changed", Source: backend.APISource, ID: id,
+	reply, err := a.Cluster.Submit(ctx, operators.Event{Type: "consent.changed", Source: backend.APISource, ID: id,
 		Time: state.TimeOf(time.Now()), Payload: state.Nested{Value: change}}, false)
 	if err != nil {
 		return nil, problem.OfCommand("record the consent", err)
@@ -66,7 +66,7 @@ func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.
 
 // findStrongestIdentifier returns the identifier that keeps a consent with the person if the customer is ever split.
 func (a *guideAPI) findStrongestIdentifier(ctx context.Context, served *servedCustomer) (event.Identifier, error) {
-	members, _, err := backend.Query[customer.Members](ctx, a.stages, "customer", "members", served.home, &customer.Question{Identifier: served.key}, connectors.Linearizable)
+	members, _, err := backend.Query[customer.Members](ctx, a.Stages, "customer", "members", served.home, &customer.Question{Identifier: served.key}, connectors.Linearizable)
 	if err != nil || len(members.Keys) == 0 { // the cause would name a pseudonym
 		return event.Identifier{}, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the consent is not recorded, because the customer can't be read now; ask again")
 	}

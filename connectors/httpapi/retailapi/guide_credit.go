@@ -26,6 +26,6 @@ func (a *guideAPI) getCredit(ctx context.Context, in *creditInput) (*route.RawRe
 	if err := backend.CheckKey("staff", account); err != nil {
 		return nil, err
 	}
-	answer, index, err := a.stages.Ask(ctx, a.credit.Stage, a.credit.Name, account, &credit.AccountQuestion{From: in.From}, in.Consistency)
+	answer, index, err := a.Stages.Ask(ctx, a.credit.Stage, a.credit.Name, account, &credit.AccountQuestion{From: in.From}, in.Consistency)
 	return route.EncodeAnswer("credit of "+c.Staff, answer, index, err)
 }

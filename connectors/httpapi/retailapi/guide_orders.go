@@ -69,7 +69,7 @@ func (a *guideAPI) listOrders(ctx context.Context, in *guideOrdersInput) (*route
 		return nil, err
 	}
 	orders, err := backend.ReadFound(ctx, numbers, func(ctx context.Context, number string) (*GuideOrder, error) {
-		s, _, err := backend.Query[orderrow.State](ctx, a.stages, "allocation", "order", number, &order.Question{}, in.Consistency)
+		s, _, err := backend.Query[orderrow.State](ctx, a.Stages, "allocation", "order", number, &order.Question{}, in.Consistency)
 		if errors.Is(err, connectors.ErrNotFound) { // it has just expired
 			return nil, nil
 		}
@@ -91,14 +91,14 @@ func (a *guideAPI) listOrders(ctx context.Context, in *guideOrdersInput) (*route
 func (a *guideAPI) findCandidates(ctx context.Context, store string, in *guideOrdersInput) (numbers []string, page connectors.Page, err error) {
 	q := connectors.PageQuestion{List: "orders", Prefix: in.Prefix, Limit: rankedOrders, Consistency: in.Consistency,
 		Filters: map[string][]string{operators.FilterLocation: {store}, "state": {"reserved"}}}
-	page, err = a.stages.ReadPage(ctx, q)
+	page, err = a.Stages.ReadPage(ctx, q)
 	if err != nil {
 		return nil, page, err
 	}
 	items := page.Items
 	if page.Next != "" {
 		q.Filters["at_risk"] = []string{operators.FilterOn}
-		atRisk, err := a.stages.ReadPage(ctx, q)
+		atRisk, err := a.Stages.ReadPage(ctx, q)
 		if err != nil {
 			return nil, page, err
 		}

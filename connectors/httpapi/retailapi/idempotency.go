@@ -17,20 +17,13 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
-
-// keyClaims keeps Idempotency-Keys in the cluster.
-type keyClaims struct {
-	plan    *topology.Plan
-	cluster connectors.Cluster
-}
 
 // claimKey records an Idempotency-Key in the cluster, and refuses one that was used with other
 // content on any node. A topology without this input detects repeats only by the key as event
 // id.
-func (a *keyClaims) claimKey(ctx context.Context, c *event.RequestMade) error {
-	if a.plan.Input(typeRequest) == nil {
+func (a *orderAPI) claimKey(ctx context.Context, c *event.RequestMade) error {
+	if a.Plan.Input(typeRequest) == nil {
 		return nil
 	}
 	reply, err := a.submitRequest(ctx, c, true)
@@ -93,8 +86,8 @@ func sha256Hex(b []byte) string {
 }
 
 // releaseKey frees an Idempotency-Key for reuse.
-func (a *keyClaims) releaseKey(ctx context.Context, c *event.RequestMade) error {
-	if a.plan.Input(typeRequest) == nil {
+func (a *orderAPI) releaseKey(ctx context.Context, c *event.RequestMade) error {
+	if a.Plan.Input(typeRequest) == nil {
 		return nil
 	}
 	withdrawn := *c
@@ -105,7 +98,7 @@ func (a *keyClaims) releaseKey(ctx context.Context, c *event.RequestMade) error 
 	return nil
 }
 
-func (a *keyClaims) submitRequest(ctx context.Context, c *event.RequestMade, answer bool) (connectors.Reply, error) {
-	return a.cluster.Submit(ctx, operators.Event{Type: typeRequest, Source: backend.APISource, ID: rand.Text(),
+func (a *orderAPI) submitRequest(ctx context.Context, c *event.RequestMade, answer bool) (connectors.Reply, error) {
+	return a.Cluster.Submit(ctx, operators.Event{Type: typeRequest, Source: backend.APISource, ID: rand.Text(),
 		Time: state.TimeOf(time.Now()), Payload: state.Nested{Value: c}}, answer)
 }

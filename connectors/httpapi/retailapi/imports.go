@@ -23,23 +23,16 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // importAPI takes in events of the past.
-type importAPI struct {
-	plan    *topology.Plan
-	cluster connectors.Cluster
-	decoder connectors.Decoder
-	stages  *backend.Stages
-	timeout time.Duration
-}
+type importAPI struct{ backend.Parts }
 
 func addImportRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "allocation", "import") == nil {
 		return
 	}
-	a := &importAPI{plan: parts.Plan, cluster: parts.Cluster, decoder: parts.Decoder, stages: parts.Stages, timeout: parts.Timeout}
+	a := &importAPI{parts}
 	// The rule joins those of all event types that can be imported.
 	rule := access.Rule{Roles: []access.Role{access.RoleOperate}, Also: []access.Role{access.RoleOrders, access.RoleAct}, Scope: access.ScopeNone}
 	batch := r.Schemas.DescribeType(reflect.TypeFor[importbody.ImportBatch]())
@@ -100,7 +93,7 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 		answer.Body.Rows[i], answer.Index = row.ImportOutcome, max(answer.Index, row.index)
 	}
 	if answer.Index == 0 {
-		return backend.RespondWithIndex(ctx, a.cluster, "status", answer.Body)
+		return backend.RespondWithIndex(ctx, a.Cluster, "status", answer.Body)
 	}
 	return answer, nil
 }
@@ -130,12 +123,12 @@ func (a *importAPI) decodeRows(sent []importbody.ImportRow) ([]*pastRow, error) 
 
 // moveReplayClock sends the time to every group, since the consequences of a row may reach any.
 func (a *importAPI) moveReplayClock(ctx context.Context, to state.Time) error {
-	cluster, ok := a.cluster.(interface{ ListGroupKeys() []string })
+	cluster, ok := a.Cluster.(interface{ ListGroupKeys() []string })
 	if !ok {
 		return problem.New(http.StatusConflict, problem.CodeRefused, "this cluster's clock can't be moved")
 	}
 	for _, key := range cluster.ListGroupKeys() {
-		reply, err := a.cluster.Submit(ctx, operators.Event{Type: operators.TypeImportClock, Source: operators.ImportSource,
+		reply, err := a.Cluster.Submit(ctx, operators.Event{Type: operators.TypeImportClock, Source: operators.ImportSource,
 			ID: rand.Text(), Time: to, Payload: state.Nested{Value: &event.ClockMoved{Key: key}}}, false)
 		if err != nil {
 			return err
@@ -166,7 +159,7 @@ func (a *importAPI) submitRows(ctx context.Context, rows []*pastRow) {
 	}
 	close(queue)
 	var workers sync.WaitGroup
-	lastStart := time.Now().Add(a.timeout / 2)
+	lastStart := time.Now().Add(a.Timeout / 2)
 	for range min(len(queue), importWorkers) {
 		workers.Go(func() {
 			for row := range queue {
@@ -194,7 +187,7 @@ func (r *pastRow) awaitTurn() bool {
 
 func (a *importAPI) submitRow(ctx context.Context, row *pastRow) error {
 	for i, e := range row.events {
-		reply, err := a.cluster.Submit(ctx, e, false)
+		reply, err := a.Cluster.Submit(ctx, e, false)
 		if err != nil {
 			return err
 		}
@@ -216,7 +209,7 @@ func (a *importAPI) submitRow(ctx context.Context, row *pastRow) error {
 // awaitHolds waits until the SKUs of an open order have answered, and notes what they lack.
 func (a *importAPI) awaitHolds(ctx context.Context, key string, row *pastRow) error {
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
-		s, _, err := backend.Query[order.ImportState](ctx, a.stages, "allocation", "import", key, &operators.NoQuestion{}, connectors.Linearizable)
+		s, _, err := backend.Query[order.ImportState](ctx, a.Stages, "allocation", "import", key, &operators.NoQuestion{}, connectors.Linearizable)
 		if err != nil {
 			return err
 		}

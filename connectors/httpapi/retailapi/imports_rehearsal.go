@@ -35,14 +35,14 @@ type batchFacts map[rehearsal.Name]rehearsal.Fact
 
 // requireRehearsals refuses a request while some node may not know its questions.
 func (a *importAPI) requireRehearsals() error {
-	if !a.stages.HasLevel(feature.ImportRehearsal) {
+	if !a.Stages.HasLevel(feature.ImportRehearsal) {
 		return problem.New(http.StatusConflict, operators.CodeLevelNeeded, "run cluster upgrade first")
 	}
 	return nil
 }
 
 func (a *importAPI) rehearseRows(ctx context.Context, rows []*pastRow, now state.Time) {
-	lastStart := time.Now().Add(a.timeout / 2)
+	lastStart := time.Now().Add(a.Timeout / 2)
 	references, others := a.groupByKey(rows, now)
 	a.rehearseKeys(ctx, references, nil, lastStart)
 	facts := batchFacts{}
@@ -65,9 +65,9 @@ func (a *importAPI) groupByKey(rows []*pastRow, now state.Time) (references, oth
 			continue
 		}
 		e := &row.events[0]
-		input := a.plan.Input(e.Type)
+		input := a.Plan.Input(e.Type)
 		payload, ok := rehearsal.NewPayload(e.Payload.Value)
-		if !ok || !a.stages.HasQuery(input.Port.Stage, rehearsal.Query) {
+		if !ok || !a.Stages.HasQuery(input.Port.Stage, rehearsal.Query) {
 			continue
 		}
 		stage, key := input.Port.Stage, input.Key(e.Payload.Value)
@@ -115,7 +115,7 @@ func (a *importAPI) rehearseKey(ctx context.Context, k *rehearsedKey, facts batc
 		k.addFacts(facts, listLikelyFacts(k.question.Rows))
 	}
 	for k.answer == nil {
-		answer, index, err := backend.Query[rehearsal.Answer](ctx, a.stages, k.stage, rehearsal.Query, k.key, &k.question, connectors.Linearizable)
+		answer, index, err := backend.Query[rehearsal.Answer](ctx, a.Stages, k.stage, rehearsal.Query, k.key, &k.question, connectors.Linearizable)
 		if err != nil {
 			for _, row := range k.rows {
 				row.Detail = err.Error()

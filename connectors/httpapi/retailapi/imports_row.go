@@ -62,7 +62,7 @@ func (a *importAPI) decodeRow(in *importbody.ImportRow) *pastRow {
 	record := connectors.RawRecord{Value: in.Event, Headers: importHeaders}
 	record.OnUnknown = func(field string) { row.Unknown = wire.AddUnknownName(row.Unknown, field) }
 	if len(in.Event) > 0 {
-		a.decoder.Decode("", &record, func(e operators.Event) { row.events = append(row.events, e) })
+		a.Decoder.Decode("", &record, func(e operators.Event) { row.events = append(row.events, e) })
 	}
 	if len(row.events) == 0 {
 		return row.refuse(codeNotImportable, "the row holds no event")
@@ -135,7 +135,7 @@ func (a *importAPI) convertToImport(e *operators.Event, row *pastRow) bool {
 	default:
 		return false
 	}
-	input := a.plan.Input(e.Type)
+	input := a.Plan.Input(e.Type)
 	if input == nil {
 		return false
 	}
@@ -184,7 +184,7 @@ func (a *importAPI) mayNeedRecount(eventType string) bool {
 	if eventType != "order.imported" && eventType != "sale.imported" {
 		return false
 	}
-	levels, ok := a.cluster.(connectors.LevelReader)
+	levels, ok := a.Cluster.(connectors.LevelReader)
 	return ok && levels.ReadLevel() >= feature.HistoryCounts
 }
 
@@ -192,7 +192,7 @@ func (a *importAPI) mayNeedRecount(eventType string) bool {
 // for a row's id, the import that brings them after the upgrade would be taken for a repeat.
 func (a *importAPI) trimProduct(payload state.Visitable) state.Visitable {
 	product, isProduct := payload.(*event.Product)
-	if levels, ok := a.cluster.(connectors.LevelReader); ok && isProduct {
+	if levels, ok := a.Cluster.(connectors.LevelReader); ok && isProduct {
 		return product.TrimToLevel(uint64(levels.ReadLevel()))
 	}
 	return payload

@@ -21,7 +21,7 @@ func (a *importAPI) listWeighed(ctx context.Context, in *weighedInput) (*route.R
 	if err := a.requireRehearsals(); err != nil {
 		return nil, err
 	}
-	page, index, err := backend.Query[reference.WeighedAnswer](ctx, a.stages, referenceStage, "weighed", "products", &reference.WeighedQuestion{After: in.After}, connectors.Linearizable)
+	page, index, err := backend.Query[reference.WeighedAnswer](ctx, a.Stages, referenceStage, "weighed", "products", &reference.WeighedQuestion{After: in.After}, connectors.Linearizable)
 	if err != nil {
 		return nil, problem.Of("list the weighed products", err)
 	}

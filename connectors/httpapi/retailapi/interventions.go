@@ -24,7 +24,7 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	if err != nil {
 		return nil, err
 	}
-	in.Order = tenancy.Of(ctx, a.stages).Qualify(in.Order) // a brand changes only the orders that it has placed
+	in.Order = tenancy.Of(ctx, a.Stages).Qualify(in.Order) // a brand changes only the orders that it has placed
 	var history []event.OrderChanged
 	readOrder := func() (*route.RawResponse, error) {
 		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *orderrow.State) bool {
@@ -35,10 +35,10 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	if _, err := readOrder(); err != nil { // so that it is hardly ever parked, and a refusal comes with its reason
 		return nil, err
 	}
-	if e, err = checkCommand(ctx, a.intake, in.Headers, e); err != nil {
+	if e, err = checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
 		return nil, err
 	}
-	answer, err := submitAndRead(ctx, a.cluster, wish.Action+" of order "+in.Order, e, readOrder)
+	answer, err := submitAndRead(ctx, a.Cluster, wish.Action+" of order "+in.Order, e, readOrder)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 
 // decodeIntervention refuses a body that could apply to no order, or is about another than the path.
 func (a *changeAPI) decodeIntervention(in *editInput, body []byte) (operators.Event, *event.OrderIntervened, error) {
-	e, wish, err := decodeCommand[event.OrderIntervened](a.intake, body, in.Headers, "order.intervened")
+	e, wish, err := decodeCommand[event.OrderIntervened](a.Intake, body, in.Headers, "order.intervened")
 	if err != nil {
 		return e, nil, err
 	}

@@ -18,14 +18,14 @@ import (
 	"anabranch.dev/state"
 )
 
-func addPreviewRoute(r *route.Router, parts backend.Parts, a *changeAPI, orderSchema *huma.Schema) {
-	if findShipped(parts.Plan, "allocation", preview.Query) == nil {
+func (a *changeAPI) addPreviewRoute(r *route.Router, orderSchema *huma.Schema) {
+	if findShipped(a.Plan, "allocation", preview.Query) == nil {
 		return
 	}
 	// A brand's token is refused: it sees no costs.
 	route.Add(r, route.Route{Pattern: "POST /v1/orders/{order}/previews", Rule: access.Allow(access.ScopeOwn, access.RoleOrders), ReadsOnly: true,
 		ID: "preview-intervention", Summary: "Get an order as it would be after an intervention, without changing anything",
-		Request: describeBody(r.Schemas, parts.Plan, "order.intervened", "PreviewBody", "order", "author", "reason"), Response: orderSchema}, a.previewIntervention)
+		Request: describeBody(r.Schemas, a.Plan, "order.intervened", "PreviewBody", "order", "author", "reason"), Response: orderSchema}, a.previewIntervention)
 }
 
 // previewIntervention responds as [changeAPI.intervene] would now. It only reads.
@@ -36,15 +36,15 @@ func (a *changeAPI) previewIntervention(ctx context.Context, in *editInput) (*ro
 	if err != nil {
 		return nil, err
 	}
-	if err := requireLevel(a.stages, feature.Interventions, "a preview needs"); err != nil {
+	if err := requireLevel(a.Stages, feature.Interventions, "a preview needs"); err != nil {
 		return nil, err
 	}
-	if _, err := checkCommand(ctx, a.intake, in.Headers, e); err != nil {
+	if _, err := checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
 		return nil, err
 	}
 	what, q := "order "+in.Order, &preview.Question{Intervention: *wish, Now: state.TimeOf(time.Now())}
 	for { // each turn answers all that is missing, and takes the order one step further
-		answer, index, err := backend.Query[preview.Answer](ctx, a.stages, "allocation", preview.Query, in.Order, q, connectors.Linearizable)
+		answer, index, err := backend.Query[preview.Answer](ctx, a.Stages, "allocation", preview.Query, in.Order, q, connectors.Linearizable)
 		switch {
 		case err != nil:
 			return nil, problem.Of(what, err)
@@ -53,12 +53,12 @@ func (a *changeAPI) previewIntervention(ctx context.Context, in *editInput) (*ro
 		case answer.Code != "":
 			return nil, problem.New(http.StatusUnprocessableEntity, answer.Code, answer.Detail)
 		case answer.Order != nil:
-			return a.answers.Reveal(ctx, what, answer.Order, index, nil)
+			return a.Answers.Reveal(ctx, what, answer.Order, index, nil)
 		case len(answer.Stock)+len(answer.Capacities) == 0:
 			return nil, problem.Of(what+" is still being decided", connectors.ErrUnavailable)
 		}
-		if q.Stock, err = askAvailability(ctx, a.stages, "inventory", q.Stock, answer.Stock, connectors.Linearizable); err == nil {
-			q.Capacities, err = askAvailability(ctx, a.stages, "capacity", q.Capacities, answer.Capacities, connectors.Linearizable)
+		if q.Stock, err = askAvailability(ctx, a.Stages, "inventory", q.Stock, answer.Stock, connectors.Linearizable); err == nil {
+			q.Capacities, err = askAvailability(ctx, a.Stages, "capacity", q.Capacities, answer.Capacities, connectors.Linearizable)
 		}
 		if err != nil {
 			return nil, problem.Of(what, err)

@@ -17,7 +17,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/topology"
 )
 
 // samplesAtOnce is how many samples a node reads at a time. Further requests wait for their turn, until they time out.
@@ -25,14 +24,13 @@ const samplesAtOnce = 2
 
 // conditionAPI helps to write conditions. No response identifies a customer.
 type conditionAPI struct {
-	plan    *topology.Plan
-	cluster connectors.Cluster
-	turns   chan struct{} // has an element for each sample that is being read
+	backend.Parts
+	turns chan struct{} // has an element for each sample that is being read
 }
 
 // addConditionRoutes adds the routes of conditions, for a plan with the shipped customers and actions.
 func addConditionRoutes(r *route.Router, parts backend.Parts) {
-	a := &conditionAPI{plan: parts.Plan, cluster: parts.Cluster, turns: make(chan struct{}, samplesAtOnce)}
+	a := &conditionAPI{Parts: parts, turns: make(chan struct{}, samplesAtOnce)}
 	rule := access.Allow(access.ScopeNone, access.RoleMarketer)
 	route.Add(r, route.Route{Pattern: "GET /v1/condition-terms", Rule: rule,
 		ID: "list-condition-terms", Summary: "The variables, triggers and consents that segments and action rules can name"}, a.listTerms)
@@ -62,7 +60,7 @@ func (a *conditionAPI) listTerms(ctx context.Context, _ *struct{}) (*route.Respo
 		}
 	}
 	terms := ConditionTerms{Variables: variables, Triggers: event.Triggers, Purposes: event.ConsentPurposes, Media: event.ContactMedia}
-	return backend.RespondWithIndex(ctx, a.cluster, "condition terms", terms)
+	return backend.RespondWithIndex(ctx, a.Cluster, "condition terms", terms)
 }
 
 // ConditionDraft is a condition that somebody is writing.
@@ -95,7 +93,7 @@ func (a *conditionAPI) checkCondition(ctx context.Context, in *conditionInput) (
 	if err != nil {
 		return nil, problem.Of("check condition", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "check condition", check)
+	return backend.RespondWithIndex(ctx, a.Cluster, "check condition", check)
 }
 
 // findConsentFault names a consent that would be ignored, or that nobody can have given.
@@ -130,14 +128,14 @@ func (a *conditionAPI) judgeDraft(ctx context.Context, d ConditionDraft, consist
 }
 
 func (a *conditionAPI) estimateInTurn(ctx context.Context, q audience.Question) (*audience.Audience, error) {
-	viewer, hasViews := a.cluster.(connectors.Viewer)
+	viewer, hasViews := a.Cluster.(connectors.Viewer)
 	if !hasViews {
 		return nil, connectors.ErrUnavailable
 	}
 	select {
 	case a.turns <- struct{}{}:
 		defer func() { <-a.turns }()
-		return audience.Estimate(ctx, report.Source{Plan: a.plan, Viewer: viewer}, q)
+		return audience.Estimate(ctx, report.Source{Plan: a.Plan, Viewer: viewer}, q)
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

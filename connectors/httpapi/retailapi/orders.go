@@ -24,12 +24,8 @@ import (
 
 // orderAPI places orders, and answers a repeated one as it did the first.
 type orderAPI struct {
-	cluster   connectors.Cluster
-	intake    *backend.Intake
-	stages    *backend.Stages
-	answers   *backend.Answers
+	backend.Parts
 	decisions *decisionAPI
-	keys      *keyClaims
 }
 
 func addOrderRoutes(r *route.Router, parts backend.Parts) {
@@ -44,9 +40,7 @@ func addOrderRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &orderAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers,
-		decisions: &decisionAPI{stages: parts.Stages, answers: parts.Answers},
-		keys:      &keyClaims{plan: parts.Plan, cluster: parts.Cluster}}
+	a := &orderAPI{Parts: parts, decisions: &decisionAPI{parts}}
 	route.Add(r, route.Route{Pattern: "POST /v1/orders", Rule: allowOwn(access.RoleOrders),
 		ID: "place-order", Summary: "Place an order and get its decision",
 		Request: r.Schemas.DescribeEvent("order.placed"), Response: r.Schemas.DescribeAnswer(q, "Decision")}, a.placeOrder)
@@ -59,7 +53,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 		return nil, problem.New(http.StatusBadRequest, codeKeyMissing,
 			"the header Idempotency-Key must have 1 to "+strconv.Itoa(maxKeyBytes)+" bytes of UTF-8 text, so that asking again is safe")
 	}
-	e, variants, err := a.intake.DecodeEvent(in.RawBody, in.headers, backend.EnvelopeDefaults{ID: in.Key, Type: "order.placed"})
+	e, variants, err := a.Intake.DecodeEvent(in.RawBody, in.headers, backend.EnvelopeDefaults{ID: in.Key, Type: "order.placed"})
 	if err != nil {
 		return nil, err
 	}
@@ -74,20 +68,20 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 		return nil, problem.Of("order", err)
 	}
 	events := append([]operators.Event{e}, variants...)
-	if err := a.intake.CheckRights(ctx, in.headers, events); err != nil {
+	if err := a.Intake.CheckRights(ctx, in.headers, events); err != nil {
 		return nil, err
 	}
 	e, variants = events[0], events[1:]
-	if err := a.keys.claimKey(ctx, c); err != nil {
+	if err := a.claimKey(ctx, c); err != nil {
 		return nil, err
 	}
 	for _, link := range variants { // one that fails is a dead letter, and no reason to refuse the order
-		if _, err := a.cluster.Submit(ctx, link, false); err != nil {
+		if _, err := a.Cluster.Submit(ctx, link, false); err != nil {
 			return nil, problem.OfCommand("place order", err)
 		}
 	}
 	e.ID = in.Key
-	reply, err := a.cluster.Submit(ctx, e, true)
+	reply, err := a.Cluster.Submit(ctx, e, true)
 	if err != nil {
 		return nil, problem.OfCommand("place order", err)
 	}
@@ -96,7 +90,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 		answer, err := a.answerDuplicateOrder(ctx, in, placed, reply.Decision)
 		var p *problem.Problem
 		if errors.As(err, &p) && p.Code == codeOrderExists { // a corrected body may reuse the key
-			if err := a.keys.releaseKey(ctx, c); err != nil {
+			if err := a.releaseKey(ctx, c); err != nil {
 				return nil, err
 			}
 		}
@@ -105,7 +99,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 		answer, err := a.decisions.queryDecision(ctx, reply.Decision, connectors.Linearizable)
 		return answerAfterApply("order", answer, err)
 	}
-	if err := a.keys.releaseKey(ctx, c); err != nil { // nothing was applied: a corrected body may reuse the key
+	if err := a.releaseKey(ctx, c); err != nil { // nothing was applied: a corrected body may reuse the key
 		return nil, err
 	}
 	return nil, problemOfOrder(reply)

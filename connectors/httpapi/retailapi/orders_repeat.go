@@ -23,11 +23,11 @@ import (
 func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, placed *event.OrderPlaced, decision string) (*route.RawResponse, error) {
 	key := placed.Order
 	for {
-		before, err := readOrder(ctx, a.stages, key)
+		before, err := readOrder(ctx, a.Stages, key)
 		if err != nil {
 			return nil, problem.Of("order "+key, err)
 		}
-		if err := a.answers.CheckOwner(ctx, "order "+key, before); err != nil {
+		if err := a.Answers.CheckOwner(ctx, "order "+key, before); err != nil {
 			return nil, err
 		}
 		if before.Imported != "" && len(before.Decisions) == 0 {
@@ -61,7 +61,7 @@ func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.Ord
 	if !order.HasTerms(known, placed, state.TimeOf(time.Now())) {
 		return false, nil
 	}
-	levels, ok := a.cluster.(connectors.LevelReader)
+	levels, ok := a.Cluster.(connectors.LevelReader)
 	if !ok || levels.ReadLevel() < feature.BuyerConflicts {
 		return true, nil // some node may not know the question about the buyer
 	}
@@ -69,7 +69,7 @@ func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.Ord
 		return same, err
 	}
 	// An event's time chooses the version of the pseudonym key, and the key may have been rotated since the order.
-	_, placedThen, err := decodeCommand[event.OrderPlaced](a.intake, in.RawBody, in.headers.WithTime(known.Placed), "order.placed")
+	_, placedThen, err := decodeCommand[event.OrderPlaced](a.Intake, in.RawBody, in.headers.WithTime(known.Placed), "order.placed")
 	if err != nil {
 		return false, err
 	}
@@ -81,7 +81,7 @@ func (a *orderAPI) hasSameBuyer(ctx context.Context, placed *event.OrderPlaced, 
 	if question == nil {
 		return true, nil
 	}
-	answer, _, err := backend.Query[order.BuyerAnswer](ctx, a.stages, "allocation", "buyer", placed.Order, question, connectors.Linearizable)
+	answer, _, err := backend.Query[order.BuyerAnswer](ctx, a.Stages, "allocation", "buyer", placed.Order, question, connectors.Linearizable)
 	if err != nil {
 		return false, err
 	}

@@ -24,12 +24,7 @@ import (
 )
 
 // policyAPI checks, publishes and lists policies.
-type policyAPI struct {
-	cluster connectors.Cluster
-	intake  *backend.Intake
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type policyAPI struct{ backend.Parts }
 
 func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 	rule := access.OperatorsOnly.OrJob(access.RoleMarketer) // marketer_policyrights.go says how far that role goes
@@ -41,7 +36,7 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &policyAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	a := &policyAPI{parts}
 	route.Add(r, route.Route{Pattern: "POST /v1/policies", Rule: rule,
 		ID: "publish-policy", Summary: "Publish the next version of a policy",
 		Request: r.Schemas.DescribeEvent("policy.published"), Response: r.Schemas.DescribeAnswer(q, "Policy")}, a.publishPolicy)
@@ -64,25 +59,25 @@ var policyEntries = []accessEntry{
 // publishPolicy responds with the version then in force. A body without an id is always a new
 // proposal, even if it repeats an earlier one.
 func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
-	e, p, err := decodeCommand[event.PolicyPublished](a.intake, in.RawBody, in.Headers, "policy.published")
+	e, p, err := decodeCommand[event.PolicyPublished](a.Intake, in.RawBody, in.Headers, "policy.published")
 	if err != nil {
 		return nil, err
 	}
-	if err := admitPolicy(ctx, a.stages, p); err != nil {
+	if err := admitPolicy(ctx, a.Stages, p); err != nil {
 		return nil, err
 	}
 	p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
 	if faults := policy.FindUnreachable(p); len(faults) > 0 {
 		return nil, problem.New(http.StatusUnprocessableEntity, policy.CodeInvalid, strings.Join(faults, "; "))
 	}
-	reply, err := a.cluster.Submit(ctx, e, false)
+	reply, err := a.Cluster.Submit(ctx, e, false)
 	if err != nil {
 		return nil, problem.OfCommand("publish policy", err)
 	}
 	if !backend.IsAccepted(reply) {
 		return nil, problemOfPolicy(p, reply)
 	}
-	answer, err := a.answers.RevealQuery(ctx, "policy", "policy", p.Name, &policy.Question{}, connectors.Linearizable)
+	answer, err := a.Answers.RevealQuery(ctx, "policy", "policy", p.Name, &policy.Question{}, connectors.Linearizable)
 	return answerAfterApply("policy", answer, err)
 }
 
@@ -108,17 +103,17 @@ type policyCheckBody struct {
 
 // checkPolicy answers 200 whatever is wrong with a document, since finding that is its job.
 func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*route.Response[policyCheckBody], error) {
-	body := policyCheckBody{Faults: []string{}, TakesExpectedVersion: a.stages.HasLevel(feature.ExpectedVersions)}
-	e, p, err := decodeCommand[event.PolicyPublished](a.intake, in.RawBody, in.Headers, "policy.published")
+	body := policyCheckBody{Faults: []string{}, TakesExpectedVersion: a.Stages.HasLevel(feature.ExpectedVersions)}
+	e, p, err := decodeCommand[event.PolicyPublished](a.Intake, in.RawBody, in.Headers, "policy.published")
 	if refusal, ok := errors.AsType[*problem.Problem](err); ok && refusal.Status == http.StatusUnprocessableEntity {
 		body.Faults = append(body.Faults, problem.TruncateDetail(refusal.Detail))
-		return backend.RespondWithIndex(ctx, a.cluster, "check policy", body)
+		return backend.RespondWithIndex(ctx, a.Cluster, "check policy", body)
 	}
 	if err != nil {
 		return nil, err
 	}
 	// It gets a copy, so that the answer has no expected_version that the document lacks.
-	if err := admitPolicy(ctx, a.stages, new(*p)); err != nil {
+	if err := admitPolicy(ctx, a.Stages, new(*p)); err != nil {
 		return nil, err
 	}
 	// A publication ignores unknown fields, so a mistyped setting would silently be zero.
@@ -138,7 +133,7 @@ func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*ro
 		return nil, problem.Of("check policy", err)
 	}
 	body.Faults = truncateFaults(body.Faults)
-	return backend.RespondWithIndex(ctx, a.cluster, "check policy", body)
+	return backend.RespondWithIndex(ctx, a.Cluster, "check policy", body)
 }
 
 // maxFaultListBytes keeps the faults of a check within the size of an error response.
@@ -161,7 +156,7 @@ func truncateFaults(faults []string) []string {
 // findLevel returns the feature level in force.
 func (a *policyAPI) findLevel() uint8 {
 	level := uint8(feature.Newest)
-	for level > feature.First && !a.stages.HasLevel(int(level)) {
+	for level > feature.First && !a.Stages.HasLevel(int(level)) {
 		level--
 	}
 	return level
@@ -188,7 +183,7 @@ func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*rou
 		if policy.Default(name) == nil || checkPolicyName(ctx, name) != nil {
 			continue
 		}
-		answer, index, err := backend.Query[policy.Answer](ctx, a.stages, "policy", "policy", name, &policy.Question{}, in.Consistency)
+		answer, index, err := backend.Query[policy.Answer](ctx, a.Stages, "policy", "policy", name, &policy.Question{}, in.Consistency)
 		if errors.Is(err, connectors.ErrNotFound) { // the leader runs a build from before this policy
 			continue
 		}

@@ -27,10 +27,9 @@ func addProductNames(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, referenceStage, "names") == nil {
 		return
 	}
-	stages := parts.Stages
 	r.ProductNames = route.ProductNames{ExceptPaths: []string{"/v1/products"},
 		Read: func(ctx context.Context, skus []string) (map[string]route.ProductName, error) {
-			return readProductNames(ctx, stages, skus)
+			return readProductNames(ctx, parts.Stages, skus)
 		}}
 }
 

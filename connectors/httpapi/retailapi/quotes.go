@@ -19,17 +19,13 @@ import (
 )
 
 // quoteAPI says what decision an order would get.
-type quoteAPI struct {
-	intake  *backend.Intake
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type quoteAPI struct{ backend.Parts }
 
 func addQuoteRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "allocation", "quote") == nil {
 		return
 	}
-	a := &quoteAPI{intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	a := &quoteAPI{parts}
 	route.Add(r, route.Route{Pattern: "POST /v1/quotes", Rule: access.Allow(access.ScopeAny, access.RoleOrders).ForBrands(access.ScopeOwn), ReadsOnly: true,
 		ID: "quote-order", Summary: "Get the decision that an order would get now, without holding anything",
 		Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.RegisterSchema("Quote", contract.OutputSchema(new(order.Quote)))}, a.quoteOrder)
@@ -42,28 +38,28 @@ type quoteInput struct {
 
 // quoteOrder responds with the decision that the body would get as an order. It only reads.
 func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawResponse, error) {
-	_, placed, err := decodeCommand[event.OrderPlaced](a.intake, addMember(in.RawBody, "order", "quote"), in.Headers, "order.placed")
+	_, placed, err := decodeCommand[event.OrderPlaced](a.Intake, addMember(in.RawBody, "order", "quote"), in.Headers, "order.placed")
 	if err != nil {
 		return nil, err
 	}
 	caller := access.CallerOf(ctx)
 	if caller.IsTenant() {
-		if err := tenancy.NewSender(caller, a.stages).AdoptOrder(ctx, placed); err != nil {
+		if err := tenancy.NewSender(caller, a.Stages).AdoptOrder(ctx, placed); err != nil {
 			return nil, problem.Of("quote", err)
 		}
 	}
 	q := &order.QuoteQuestion{Order: *placed, Now: state.TimeOf(time.Now())}
 	if placed.Reservation != "" {
-		held, _, err := backend.Query[order.ReservationState](ctx, a.stages, "allocation", "reservation", order.ReservationPrefix+placed.Reservation, &order.ReservationQuestion{}, in.Consistency)
+		held, _, err := backend.Query[order.ReservationState](ctx, a.Stages, "allocation", "reservation", order.ReservationPrefix+placed.Reservation, &order.ReservationQuestion{}, in.Consistency)
 		if err == nil {
-			q.Reserved, err = held.Lines, a.answers.CheckOwner(ctx, "reservation "+placed.Reservation, held)
+			q.Reserved, err = held.Lines, a.Answers.CheckOwner(ctx, "reservation "+placed.Reservation, held)
 		}
 		if err != nil && !errors.Is(err, connectors.ErrNotFound) {
 			return nil, problem.Of("quote", err)
 		}
 	}
 	for { // each turn answers all that is missing, and takes the order one step further
-		answer, index, err := backend.Query[order.QuoteAnswer](ctx, a.stages, "allocation", "quote", placed.Lines[0].SKU, q, in.Consistency)
+		answer, index, err := backend.Query[order.QuoteAnswer](ctx, a.Stages, "allocation", "quote", placed.Lines[0].SKU, q, in.Consistency)
 		switch {
 		case err != nil:
 			return nil, problem.Of("quote", err)
@@ -79,8 +75,8 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 		if answer.State != nil {
 			q.State, q.Stock, q.Capacities = answer.State, nil, nil
 		}
-		if q.Stock, err = askAvailability(ctx, a.stages, "inventory", q.Stock, answer.Stock, in.Consistency); err == nil {
-			q.Capacities, err = askAvailability(ctx, a.stages, "capacity", q.Capacities, answer.Capacities, in.Consistency)
+		if q.Stock, err = askAvailability(ctx, a.Stages, "inventory", q.Stock, answer.Stock, in.Consistency); err == nil {
+			q.Capacities, err = askAvailability(ctx, a.Stages, "capacity", q.Capacities, answer.Capacities, in.Consistency)
 		}
 		if err != nil {
 			return nil, problem.Of("quote", err)

@@ -56,21 +56,21 @@ func (a *customerAPI) getRecommendations(ctx context.Context, in *recommendation
 	if err != nil {
 		return nil, err
 	}
-	if err := a.audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
+	if err := a.Audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
 		return nil, err
 	}
 	q := &action.ShortlistQuestion{Profile: p.Profile, Location: in.Location, OnlyNew: in.OnlyNew, IgnoreRest: in.IgnoreRest}
 	if q.Location == "" && p.Profile.Presence != nil {
 		q.Location = p.Profile.Presence.Location
 	}
-	list, err := findShortlist(ctx, a.stages, q, in.Consistency)
+	list, err := findShortlist(ctx, a.Stages, q, in.Consistency)
 	if err != nil {
 		return nil, err
 	}
 	answer := &Recommendations{Customer: p.Profile.Customer, Location: q.Location, OptedOut: list.OptedOut, Policy: list.Policy,
 		CategoriesLeftOut: list.CategoriesLeftOut}
 	answer.Items, answer.Asked, err = list.PickInStock(in.Limit, func(want *event.StockRequested) (*event.StockFound, error) {
-		found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, in.Consistency)
+		found, _, err := backend.Query[event.StockFound](ctx, a.Stages, "inventory", "near", want.SKU, want, in.Consistency)
 		return found, err
 	})
 	if err == nil && in.Location != "" && !list.LocationKnown && len(answer.Items) == 0 { // a place can have stock without being described

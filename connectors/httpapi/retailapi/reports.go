@@ -19,22 +19,17 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/report"
-	"anabranch.dev/topology"
 )
 
 // reportAPI computes reports from a view of the state.
-type reportAPI struct {
-	plan    *topology.Plan
-	cluster connectors.Cluster
-	stages  *backend.Stages
-}
+type reportAPI struct{ backend.Parts }
 
 // addReportRoutes adds the routes of reports. The role that a report needs depends on its measure.
 func addReportRoutes(r *route.Router, parts backend.Parts) {
 	if !hasStockAndOrders(parts.Plan) {
 		return
 	}
-	a := &reportAPI{plan: parts.Plan, cluster: parts.Cluster, stages: parts.Stages}
+	a := &reportAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/reports", Rule: access.AnyToken.ForBrands(access.ScopeAny),
 		ID: "list-reports", Summary: "The measures that can be reported, with their dimensions and columns"}, a.listReports)
 	var filters []*huma.Param
@@ -80,19 +75,19 @@ type reportsInput struct {
 
 func (a *reportAPI) listReports(ctx context.Context, in *reportsInput) (*route.Response[ReportsBody], error) {
 	if in.Measure == "" {
-		return backend.RespondWithIndex(ctx, a.cluster, "reports", ReportsBody{report.ListMeasures(a.plan), report.Dimensions[:]})
+		return backend.RespondWithIndex(ctx, a.Cluster, "reports", ReportsBody{report.ListMeasures(a.Plan), report.Dimensions[:]})
 	}
 	m, err := a.findMeasure(in.Measure)
 	if err != nil {
 		return nil, err
 	}
 	dimensions := slices.DeleteFunc(slices.Clone(report.Dimensions[:]), func(d report.Column) bool { return !slices.Contains(m.Dimensions, d.Name) })
-	return backend.RespondWithIndex(ctx, a.cluster, "reports", ReportsBody{[]report.Measure{m}, dimensions})
+	return backend.RespondWithIndex(ctx, a.Cluster, "reports", ReportsBody{[]report.Measure{m}, dimensions})
 }
 
 func (a *reportAPI) findMeasure(name string) (report.Measure, error) {
 	var names []string
-	for _, m := range report.ListMeasures(a.plan) {
+	for _, m := range report.ListMeasures(a.Plan) {
 		if m.Name == name {
 			return m, nil
 		}
@@ -210,7 +205,7 @@ func (a *reportAPI) admitReport(c *access.Caller, in *reportInput) error {
 
 // resolveFilters gives the names in a tenant's filters their stored form.
 func (a *reportAPI) resolveFilters(ctx context.Context, filters map[string]string) (err error) {
-	t := tenancy.Of(ctx, a.stages)
+	t := tenancy.Of(ctx, a.Stages)
 	if sku := filters["sku"]; sku != "" {
 		err = t.ResolveSKUs(ctx, &sku)
 		filters["sku"] = sku
@@ -223,11 +218,11 @@ func (a *reportAPI) resolveFilters(ctx context.Context, filters map[string]strin
 
 // awaitReport starts a report, or continues the run with an id. The answer is nil if it has not ended in time.
 func (a *reportAPI) awaitReport(ctx context.Context, id string, q report.Question) (_ ReportProgress, answer *report.Answer, err error) {
-	viewer, ok := a.cluster.(connectors.Viewer)
+	viewer, ok := a.Cluster.(connectors.Viewer)
 	if !ok {
 		return ReportProgress{}, nil, connectors.ErrUnavailable
 	}
-	from := report.Source{Plan: a.plan, Viewer: viewer}
+	from := report.Source{Plan: a.Plan, Viewer: viewer}
 	runs, served := route.Share(ctx, report.NewRuns)
 	if !served { // without [httpapi.Serve], nobody would own a run that outlives its request
 		answer, err = report.Compute(ctx, from, q, nil)

@@ -1,7 +1,6 @@
 package retailapi
 
 import (
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/route"
@@ -18,9 +17,7 @@ import (
 // through a contact that has passed the linearizable check in service_contactaccess.go. The answers are built field by
 // field, so that a new field of a profile is not shown by accident, and are audited before they are given.
 type serviceAPI struct {
-	cluster   connectors.Cluster
-	stages    *backend.Stages
-	audit     access.AuditFunc
+	backend.Parts
 	homes     *homeFinder
 	hasAlerts bool // false if the topology has no actions
 }
@@ -35,8 +32,7 @@ func addServiceRoutes(r *route.Router, parts backend.Parts) {
 	}
 	const onlyOwn = "Without the role supervisor, the contact must be that of the token's employee."
 	rule = access.Allow(access.ScopeNone, access.RoleAgent, access.RoleSupervisor)
-	a := &serviceAPI{cluster: parts.Cluster, stages: parts.Stages, audit: parts.Audit,
-		homes: &homeFinder{stages: parts.Stages}, hasAlerts: hasActions(parts.Plan)}
+	a := &serviceAPI{Parts: parts, homes: &homeFinder{stages: parts.Stages}, hasAlerts: hasActions(parts.Plan)}
 	route.Add(r, route.Route{Pattern: "GET /v1/service/work", Rule: rule,
 		ID: "get-own-contacts", Summary: "The status and the contacts of the agent who holds the token"}, a.getWork)
 	route.Add(r, route.Route{Pattern: "GET /v1/service/targets", Rule: rule,
@@ -72,5 +68,5 @@ var serviceEntries = []accessEntry{
 
 // requireLevel keeps questions from nodes that may not know them yet.
 func (a *serviceAPI) requireLevel() error {
-	return requireLevel(a.stages, feature.ContactTransfers, "working on contacts needs")
+	return requireLevel(a.Stages, feature.ContactTransfers, "working on contacts needs")
 }

@@ -36,7 +36,7 @@ func (a *serviceAPI) readAgent(ctx context.Context, staff string, consistency co
 	if err := a.requireLevel(); err != nil {
 		return nil, 0, err
 	}
-	agent, index, err := backend.Query[service.AgentView](ctx, a.stages, "desk", "agent", event.DeskKey, &service.AgentQuestion{ID: staff}, consistency)
+	agent, index, err := backend.Query[service.AgentView](ctx, a.Stages, "desk", "agent", event.DeskKey, &service.AgentQuestion{ID: staff}, consistency)
 	if errors.Is(err, connectors.ErrNotFound) {
 		return &service.AgentView{Agent: staff, Status: "away"}, index, nil
 	}

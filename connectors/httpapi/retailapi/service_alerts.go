@@ -40,7 +40,7 @@ func (a *serviceAPI) listAlerts(ctx context.Context, served *servedContact, pers
 	if served.Agent == "" || !a.hasAlerts {
 		return alerts, nil
 	}
-	page, err := a.stages.ReadPage(ctx, connectors.PageQuestion{List: "alerts", Limit: searchedAlerts, Consistency: connectors.Linearizable,
+	page, err := a.Stages.ReadPage(ctx, connectors.PageQuestion{List: "alerts", Limit: searchedAlerts, Consistency: connectors.Linearizable,
 		Filters: map[string][]string{
 			operators.FilterCustomer: append([]string{person.Profile.Customer}, person.Aliases...),
 			"staff":                  {served.Agent},
@@ -70,7 +70,7 @@ func (a *serviceAPI) findAlertOf(ctx context.Context, served *servedContact, id 
 	if served.Agent == "" || !a.hasAlerts {
 		return nil, nil
 	}
-	answer, _, err := findAlert(ctx, a.stages, id, connectors.Linearizable)
+	answer, _, err := findAlert(ctx, a.Stages, id, connectors.Linearizable)
 	if errors.Is(err, connectors.ErrNotFound) {
 		return nil, nil
 	}

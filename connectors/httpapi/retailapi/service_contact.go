@@ -91,7 +91,7 @@ func (a *serviceAPI) getContact(ctx context.Context, in *ContactInput) (*route.R
 		return nil, err
 	}
 	if person != nil {
-		if err := a.audit.RecordCustomers(ctx, person.Profile.Customer); err != nil {
+		if err := a.Audit.RecordCustomers(ctx, person.Profile.Customer); err != nil {
 			return nil, err
 		}
 		card.Customer = describeContactCustomer(person)

@@ -41,7 +41,7 @@ func (a *serviceAPI) readNamesakes(ctx context.Context, name string, consistency
 	if err := backend.CheckKey("contact", name); err != nil {
 		return nil, 0, err
 	}
-	found, index, err := backend.Query[service.Namesakes](ctx, a.stages, "contact", "contact", name, &operators.NoQuestion{}, consistency)
+	found, index, err := backend.Query[service.Namesakes](ctx, a.Stages, "contact", "contact", name, &operators.NoQuestion{}, consistency)
 	if errors.Is(err, connectors.ErrNotFound) {
 		return nil, index, nil
 	}

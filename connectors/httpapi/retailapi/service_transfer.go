@@ -56,7 +56,7 @@ func (a *serviceAPI) transferContact(ctx context.Context, in *transferInput) (*o
 // awaitDecision waits until a contact is where the desk has put it. A repeated request could not wait
 // for a change instead, since the first may have made it long ago.
 func (a *serviceAPI) awaitDecision(ctx context.Context, name, source string) error {
-	ticket, _, err := backend.Query[service.Ticket](ctx, a.stages, "desk", "ticket", event.DeskKey, service.NewRef(name, source), connectors.Linearizable)
+	ticket, _, err := backend.Query[service.Ticket](ctx, a.Stages, "desk", "ticket", event.DeskKey, service.NewRef(name, source), connectors.Linearizable)
 	if errors.Is(err, connectors.ErrNotFound) { // it has ended, or is with the robot
 		return nil
 	}
@@ -117,7 +117,7 @@ func (a *serviceAPI) listTargets(ctx context.Context, in *targetsInput) (*route.
 		return nil, err
 	}
 	question := &service.OverviewQuestion{From: in.Prefix, Limit: int64(in.Limit) + 1, Free: true} // one more tells whether there are more
-	desk, index, err := backend.Query[service.Overview](ctx, a.stages, "desk", "service", event.DeskKey, question, in.Consistency)
+	desk, index, err := backend.Query[service.Overview](ctx, a.Stages, "desk", "service", event.DeskKey, question, in.Consistency)
 	if errors.Is(err, connectors.ErrNotFound) {
 		desk = &service.Overview{}
 	} else if err != nil {

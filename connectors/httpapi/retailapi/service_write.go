@@ -52,7 +52,7 @@ func (a *serviceAPI) submitWrite(ctx context.Context, w serviceWrite) (*outcomeR
 	if err != nil {
 		return nil, problem.Of(w.eventType, err)
 	}
-	reply, err := a.cluster.Submit(ctx, operators.Event{
+	reply, err := a.Cluster.Submit(ctx, operators.Event{
 		Type:    w.eventType,
 		Source:  cmp.Or(w.source, backend.APISource),
 		ID:      fmt.Sprintf("%s-%x", w.eventType, sha256.Sum256(request)),

@@ -22,13 +22,11 @@ import (
 )
 
 // stockAPI shows the stock of an SKU.
-type stockAPI struct {
-	stages *backend.Stages
-}
+type stockAPI struct{ backend.Parts }
 
 // addStockRoutes adds the route of stock. It is no lookup, because it reads a position.
 func addStockRoutes(r *route.Router, parts backend.Parts) {
-	a := &stockAPI{stages: parts.Stages}
+	a := &stockAPI{parts}
 	bids := route.Lookup{Path: "/v1/bids/{sku}", Rule: access.Allow(access.ScopeNone, access.RoleStock)}
 	if findShipped(parts.Plan, "inventory", "bids_page") != nil {
 		bids.Ask = a.askBidPrices
@@ -75,7 +73,7 @@ func (a *stockAPI) readStock(ctx context.Context, in *stockInput) (*inventory.St
 	if err := backend.CheckKey("stock", in.SKU); err != nil {
 		return nil, 0, err
 	}
-	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, &in.SKU); err != nil {
+	if err := tenancy.Of(ctx, a.Stages).ResolveSKUs(ctx, &in.SKU); err != nil {
 		return nil, 0, problem.Of("stock "+in.SKU, err)
 	}
 	question, err := readStockQuestion(in)
@@ -83,11 +81,11 @@ func (a *stockAPI) readStock(ctx context.Context, in *stockInput) (*inventory.St
 		return nil, 0, err
 	}
 	if in.LocationGroup != "" || in.Limit > 0 {
-		if err := requireLevel(a.stages, feature.LocationGroups, "location_group and limit need"); err != nil {
+		if err := requireLevel(a.Stages, feature.LocationGroups, "location_group and limit need"); err != nil {
 			return nil, 0, err
 		}
 	}
-	question.InPages = a.stages.HasLevel(feature.LocationGroups)
+	question.InPages = a.Stages.HasLevel(feature.LocationGroups)
 	answer, index, err := a.askInPages(ctx, in, question)
 	switch {
 	case err != nil:
@@ -102,7 +100,7 @@ func (a *stockAPI) readStock(ctx context.Context, in *stockInput) (*inventory.St
 
 // askInPages puts an answer together from pages, between which orders pass. Its index is that of the first.
 func (a *stockAPI) askInPages(ctx context.Context, in *stockInput, question *inventory.StockQuestion) (*inventory.StockAnswer, uint64, error) {
-	answer, index, err := backend.Query[inventory.StockAnswer](ctx, a.stages, "inventory", "stock", in.SKU, question, in.Consistency)
+	answer, index, err := backend.Query[inventory.StockAnswer](ctx, a.Stages, "inventory", "stock", in.SKU, question, in.Consistency)
 	if err != nil || answer.Next == "" {
 		return answer, index, err
 	}
@@ -110,7 +108,7 @@ func (a *stockAPI) askInPages(ctx context.Context, in *stockInput, question *inv
 	hasEnough := func() bool { return question.Near == nil && question.Limit > 0 && places >= int(question.Limit) }
 	for next := *question; answer.Next != "" && !hasEnough(); {
 		next.From = answer.Next
-		page, _, err := backend.Query[inventory.StockAnswer](ctx, a.stages, "inventory", "stock", in.SKU, &next, in.Consistency)
+		page, _, err := backend.Query[inventory.StockAnswer](ctx, a.Stages, "inventory", "stock", in.SKU, &next, in.Consistency)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -123,11 +121,11 @@ func (a *stockAPI) askInPages(ctx context.Context, in *stockInput, question *inv
 
 // askBidPrices is askInPages for bid prices.
 func (a *stockAPI) askBidPrices(ctx context.Context, sku string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
-	if !a.stages.HasLevel(feature.PlaceSearch) {
-		return a.stages.Ask(ctx, "inventory", "bids", sku, &operators.NoQuestion{}, consistency)
+	if !a.Stages.HasLevel(feature.PlaceSearch) {
+		return a.Stages.Ask(ctx, "inventory", "bids", sku, &operators.NoQuestion{}, consistency)
 	}
 	askPage := func(from string) (*inventory.BidPricesAnswer, uint64, error) {
-		return backend.Query[inventory.BidPricesAnswer](ctx, a.stages, "inventory", "bids_page", sku, &inventory.BidPricesQuestion{From: from}, consistency)
+		return backend.Query[inventory.BidPricesAnswer](ctx, a.Stages, "inventory", "bids_page", sku, &inventory.BidPricesQuestion{From: from}, consistency)
 	}
 	answer, index, err := askPage("")
 	if err != nil {

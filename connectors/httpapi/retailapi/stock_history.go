@@ -26,7 +26,7 @@ func addStockHistoryRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "inventory", "history") == nil {
 		return
 	}
-	a := &stockAPI{stages: parts.Stages}
+	a := &stockAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/history", Rule: allowOwn(access.RoleStock),
 		ID: "get-stock-history", Summary: "The recent movements of an SKU's shelves, each with its cause, document and source",
 		Response: r.Schemas.RegisterSchema("StockHistory", contract.OutputSchema(new(journal.Statements)))}, a.getHistory)
@@ -74,14 +74,14 @@ func (a *stockAPI) getHistory(ctx context.Context, in *stockHistoryInput) (*rout
 	if err := in.check(); err != nil {
 		return nil, err
 	}
-	if err := tenancy.Of(ctx, a.stages).ResolveSKUs(ctx, &in.SKU); err != nil {
+	if err := tenancy.Of(ctx, a.Stages).ResolveSKUs(ctx, &in.SKU); err != nil {
 		return nil, problem.Of("stock "+in.SKU, err)
 	}
 	prefixes, err := in.listPrefixes(access.CallerOf(ctx))
 	if err != nil {
 		return nil, err
 	}
-	if err := requireLevel(a.stages, feature.ShelfHistory, "the history of stock needs"); err != nil {
+	if err := requireLevel(a.Stages, feature.ShelfHistory, "the history of stock needs"); err != nil {
 		return nil, err
 	}
 	all, index, err := a.askStatements(ctx, in, prefixes)
@@ -99,7 +99,7 @@ func (a *stockAPI) askStatements(ctx context.Context, in *stockHistoryInput, pre
 	all = &journal.Statements{SKU: in.SKU}
 	for from := ""; len(prefixes) > 0 && !all.HasMore; {
 		question := &journal.Question{Prefix: prefixes[0], From: from, Cursor: in.After, Limit: in.Limit}
-		answer, index, err := backend.Query[journal.Answer](ctx, a.stages, "inventory", "history", in.SKU, question, in.Consistency)
+		answer, index, err := backend.Query[journal.Answer](ctx, a.Stages, "inventory", "history", in.SKU, question, in.Consistency)
 		switch {
 		case err != nil:
 			return nil, 0, problem.Of("stock "+in.SKU, err)

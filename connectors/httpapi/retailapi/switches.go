@@ -27,9 +27,8 @@ func addSwitches(r *route.Router, parts backend.Parts) {
 		off := route.FeatureOff{Feature: s.Name, Effect: s.WhileOff, Command: s.Command(), Detail: s.Explain()}
 		r.Switches.All = append(r.Switches.All, route.Switch{Off: off, Paths: s.Paths, Serves: s.Serves})
 	}
-	stages := parts.Stages
-	r.Switches.ReadOff = func(ctx context.Context) []string { return readOff(ctx, stages) }
-	r.Switches.FindRefusal = func(ctx context.Context, e state.Visitable) string { return findRefusal(ctx, stages, e) }
+	r.Switches.ReadOff = func(ctx context.Context) []string { return readOff(ctx, parts.Stages) }
+	r.Switches.FindRefusal = func(ctx context.Context, e state.Visitable) string { return findRefusal(ctx, parts.Stages, e) }
 }
 
 // readOff reads stale, so that it needs no leader.

@@ -14,10 +14,7 @@ import (
 )
 
 // tagAPI shows where an RFID tag is.
-type tagAPI struct {
-	stages  *backend.Stages
-	answers *backend.Answers
-}
+type tagAPI struct{ backend.Parts }
 
 // addTagRoutes adds the route of tags. It is no lookup, because a tag's key has many notations.
 func addTagRoutes(r *route.Router, parts backend.Parts) {
@@ -26,7 +23,7 @@ func addTagRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &tagAPI{stages: parts.Stages, answers: parts.Answers}
+	a := &tagAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/tags/{epc}", Rule: access.Allow(access.ScopeOwn, access.RoleStock),
 		ID: "get-tag", Summary: "What a tag is attached to, and where it is or was last seen",
 		Response: r.Schemas.DescribeAnswer(q, "TagStatus")}, a.getTag)
@@ -63,10 +60,10 @@ func (a *tagAPI) getTag(ctx context.Context, in *tagInput) (*route.RawResponse, 
 	if err := backend.CheckKey("tag", key); err != nil {
 		return nil, err
 	}
-	status, index, err := backend.Query[rfid.TagStatus](ctx, a.stages, "tag", "status", key, &rfid.TagQuestion{}, in.Consistency)
+	status, index, err := backend.Query[rfid.TagStatus](ctx, a.Stages, "tag", "status", key, &rfid.TagQuestion{}, in.Consistency)
 	// Earlier releases took some notations for a shop's own codes, and stored those tags under the text.
 	if former := rfid.IdentifyTag(in.EPC).EPC; former != key && errors.Is(err, connectors.ErrNotFound) && backend.CheckKey("tag", former) == nil {
-		status, index, err = backend.Query[rfid.TagStatus](ctx, a.stages, "tag", "status", former, &rfid.TagQuestion{}, in.Consistency)
+		status, index, err = backend.Query[rfid.TagStatus](ctx, a.Stages, "tag", "status", former, &rfid.TagQuestion{}, in.Consistency)
 	}
-	return a.answers.Reveal(ctx, "tag "+key, status, index, err)
+	return a.Answers.Reveal(ctx, "tag "+key, status, index, err)
 }
