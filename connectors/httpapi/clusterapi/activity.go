@@ -47,7 +47,7 @@ type activityPoint struct {
 	ApplyP99US  int64     `json:"apply_p99_us,omitempty" doc:"99th percentile of the same"`
 }
 
-func (a *statusAPI) getActivity(ctx context.Context, in *activityInput) (*route.Response[activityBody], error) {
+func (a *adminAPI) getActivity(ctx context.Context, in *activityInput) (*route.Response[activityBody], error) {
 	var after state.Time
 	if err := route.ReadTimeBound("after", in.After, &after); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
@@ -70,7 +70,7 @@ func (a *statusAPI) getActivity(ctx context.Context, in *activityInput) (*route.
 	return &route.Response[activityBody]{Index: backend.AppliedOf(s), Body: body}, nil
 }
 
-func (a *statusAPI) listResources(after state.Time) (points []resourcePoint) {
+func (a *adminAPI) listResources(after state.Time) (points []resourcePoint) {
 	reader, ok := a.cluster.(connectors.ResourceReader)
 	if !ok {
 		return nil

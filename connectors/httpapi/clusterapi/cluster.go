@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -12,13 +11,8 @@ import (
 	"anabranch.dev/internal/wait"
 )
 
-// placementAPI forms and upgrades a cluster, and moves shards and leaders.
-type placementAPI struct {
-	cluster connectors.Cluster
-	status  *statusAPI
-}
-
-func (a *placementAPI) addRoutes(r *route.Router) {
+// addPlacementRoutes adds the routes that form and upgrade a cluster, and move shards and leaders.
+func (a *adminAPI) addPlacementRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/move", Rule: access.OperatorsOnly,
 		ID: "move-shard", Summary: "Move a shard to another group"}, a.moveShard)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/init", Rule: access.OperatorsOnly,
@@ -62,14 +56,14 @@ type MoveAnswerBody struct {
 	TookUS int64 `json:"took_us" doc:"until it was there, in microseconds"`
 }
 
-func (a *placementAPI) initCluster(ctx context.Context, _ *struct{}) (*route.Response[initAnswerBody], error) {
+func (a *adminAPI) initCluster(ctx context.Context, _ *struct{}) (*route.Response[initAnswerBody], error) {
 	if err := a.cluster.Init(ctx); err != nil {
 		return nil, problemOfAdmin("form cluster", err)
 	}
 	return backend.RespondWithIndex(ctx, a.cluster, "the cluster is formed; status", initAnswerBody{Formed: true})
 }
 
-func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput) (*route.Response[TransferAnswerBody], error) {
+func (a *adminAPI) transferLeadership(ctx context.Context, in *transferInput) (*route.Response[TransferAnswerBody], error) {
 	out := &route.Response[TransferAnswerBody]{}
 	out.Body.Group = in.Body.Group
 	var err error
@@ -95,7 +89,7 @@ func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput
 	}
 }
 
-func (a *placementAPI) moveShard(ctx context.Context, in *moveInput) (*route.Response[MoveAnswerBody], error) {
+func (a *adminAPI) moveShard(ctx context.Context, in *moveInput) (*route.Response[MoveAnswerBody], error) {
 	start := time.Now()
 	if err := a.cluster.Move(ctx, in.Body.Shard, in.Body.Group); err != nil {
 		return nil, problemOfAdmin("move", err)
@@ -105,8 +99,8 @@ func (a *placementAPI) moveShard(ctx context.Context, in *moveInput) (*route.Res
 }
 
 // leaderOf returns a group's leader and this node's applied index.
-func (a *placementAPI) leaderOf(ctx context.Context, group int) (leader string, applied uint64, err error) {
-	g, err := a.status.getGroup(ctx, &groupInput{Group: group})
+func (a *adminAPI) leaderOf(ctx context.Context, group int) (leader string, applied uint64, err error) {
+	g, err := a.getGroup(ctx, &groupInput{Group: group})
 	if err != nil {
 		return "", 0, err
 	}
@@ -118,7 +112,7 @@ type upgradeAnswerBody struct {
 	Level  int `json:"level" doc:"feature level that is in force now"`
 }
 
-func (a *placementAPI) upgradeCluster(ctx context.Context, _ *struct{}) (*route.Response[upgradeAnswerBody], error) {
+func (a *adminAPI) upgradeCluster(ctx context.Context, _ *struct{}) (*route.Response[upgradeAnswerBody], error) {
 	u, err := a.cluster.Upgrade(ctx)
 	if err != nil {
 		return nil, problemOfAdmin("upgrade", err)

@@ -10,14 +10,10 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 )
 
-// erasureAPI reports and hastens the removal of erased data from files.
-type erasureAPI struct {
-	cluster connectors.Cluster
-}
-
 // AddErasureRoutes adds the routes of erasures, for a feature whose operators erase persons.
+// They report and hasten the removal of erased data from files.
 func AddErasureRoutes(r *route.Router, cluster connectors.Cluster) {
-	a := &erasureAPI{cluster: cluster}
+	a := &adminAPI{cluster: cluster}
 	route.Add(r, route.Route{Pattern: "GET /v1/erasures", Rule: access.OperatorsOnly,
 		ID: "list-erasures", Summary: "How far every replica is with the last erasure: rows go at once, this is about the files they stood in"},
 		func(ctx context.Context, _ *struct{}) (*route.Response[ErasuresBody], error) {
@@ -47,7 +43,7 @@ type erasureBody struct {
 	Why     string `json:"why,omitempty" doc:"why nothing is known of the replica, or what its sweep waits for"`
 }
 
-func (a *erasureAPI) listErasures(ctx context.Context, now bool) (*route.Response[ErasuresBody], error) {
+func (a *adminAPI) listErasures(ctx context.Context, now bool) (*route.Response[ErasuresBody], error) {
 	list, err := a.cluster.Erasures(ctx, now)
 	if err != nil {
 		return nil, problem.Of("erasures", err)

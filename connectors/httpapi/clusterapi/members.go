@@ -9,12 +9,8 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 )
 
-// memberAPI adds, drains and removes nodes.
-type memberAPI struct {
-	cluster connectors.Cluster
-}
-
-func (a *memberAPI) addRoutes(r *route.Router) {
+// addMemberRoutes adds the routes that add, drain and remove nodes.
+func (a *adminAPI) addMemberRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/add", Rule: access.OperatorsOnly,
 		ID: "add-node", Summary: "Let a node that waits with an empty directory into the running cluster"},
 		func(ctx context.Context, in *addInput) (*route.Response[membershipAnswerBody], error) {
@@ -64,7 +60,7 @@ type membershipAnswerBody struct {
 }
 
 // answerMembership turns the result of a membership change into its response.
-func (a *memberAPI) answerMembership(ctx context.Context, what string, m connectors.Membership, err error) (*route.Response[membershipAnswerBody], error) {
+func (a *adminAPI) answerMembership(ctx context.Context, what string, m connectors.Membership, err error) (*route.Response[membershipAnswerBody], error) {
 	if err != nil {
 		return nil, problemOfAdmin(what, err)
 	}

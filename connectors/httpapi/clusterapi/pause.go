@@ -28,7 +28,7 @@ type pauseProgressBody struct {
 	LaneMessages  int    `json:"lane_messages" doc:"not known to be applied by other groups"`
 }
 
-func (a *repairAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Response[PauseAnswerBody], error) {
+func (a *adminAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Response[PauseAnswerBody], error) {
 	p, ok := a.cluster.(connectors.Pauser)
 	if !ok {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "a pause is not offered by this cluster")

@@ -11,12 +11,8 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 )
 
-// repairAPI resolves a halt, lost progress or a wrong clock, and pauses the cluster.
-type repairAPI struct {
-	cluster connectors.Cluster
-}
-
-func (a *repairAPI) addRoutes(r *route.Router) {
+// addRepairRoutes adds the routes that resolve a halt, lost progress or a wrong clock, and pause the cluster.
+func (a *adminAPI) addRepairRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/repair-progress", Rule: access.OperatorsOnly,
 		ID: "repair-progress", Summary: "Begin the progress in Kafka anew where it is lost"}, a.repairProgress)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/accept-clock", Rule: access.OperatorsOnly,
@@ -41,14 +37,14 @@ type clockChangeBody struct {
 	To    string `json:"to" format:"date-time" doc:"the leader's wall clock"`
 }
 
-func (a *repairAPI) repairProgress(ctx context.Context, _ *struct{}) (*route.Response[repairAnswerBody], error) {
+func (a *adminAPI) repairProgress(ctx context.Context, _ *struct{}) (*route.Response[repairAnswerBody], error) {
 	return runRepair(ctx, a, "repair of progress", func(r connectors.Repairer) (repairAnswerBody, error) {
 		repaired, err := r.RepairProgress(ctx)
 		return repairAnswerBody{Repaired: append([]int{}, repaired...)}, err
 	})
 }
 
-func (a *repairAPI) acceptClock(ctx context.Context, _ *struct{}) (*route.Response[clockAnswerBody], error) {
+func (a *adminAPI) acceptClock(ctx context.Context, _ *struct{}) (*route.Response[clockAnswerBody], error) {
 	return runRepair(ctx, a, "accepting the clock", func(r connectors.Repairer) (body clockAnswerBody, err error) {
 		changes, err := r.AcceptClock(ctx)
 		for _, c := range changes {
@@ -59,7 +55,7 @@ func (a *repairAPI) acceptClock(ctx context.Context, _ *struct{}) (*route.Respon
 }
 
 // runRepair calls repair, if the cluster is a [connectors.Repairer].
-func runRepair[B any](ctx context.Context, a *repairAPI, what string, repair func(connectors.Repairer) (B, error)) (*route.Response[B], error) {
+func runRepair[B any](ctx context.Context, a *adminAPI, what string, repair func(connectors.Repairer) (B, error)) (*route.Response[B], error) {
 	r, ok := a.cluster.(connectors.Repairer)
 	if !ok {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, what+" is not offered by this cluster")
@@ -83,7 +79,7 @@ type skipAnswerBody struct {
 	Skipped bool `json:"skipped"`
 }
 
-func (a *repairAPI) skipMessage(ctx context.Context, in *skipInput) (*route.Response[skipAnswerBody], error) {
+func (a *adminAPI) skipMessage(ctx context.Context, in *skipInput) (*route.Response[skipAnswerBody], error) {
 	if err := a.cluster.Skip(ctx, in.Body.Group, in.Body.Index, in.Body.Message); err != nil {
 		return nil, problem.OfCommand("skip", err)
 	}

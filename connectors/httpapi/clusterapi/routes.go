@@ -9,16 +9,24 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 )
 
+// adminAPI has the handlers of all routes in this package.
+type adminAPI struct {
+	cluster  connectors.Cluster
+	audit    access.AuditFunc
+	brokers  []string
+	switches *route.Switches
+}
+
 // AddRoutes adds all routes but those of [AddErasureRoutes]. brokers are the node's Kafka addresses,
 // which the status shows to producers.
 func AddRoutes(r *route.Router, cluster connectors.Cluster, audit access.AuditFunc, brokers []string) {
-	status := &statusAPI{cluster: cluster, brokers: brokers, switches: &r.Switches}
-	status.addRoutes(r)
-	(&placementAPI{cluster: cluster, status: status}).addRoutes(r)
-	(&memberAPI{cluster: cluster}).addRoutes(r)
-	(&repairAPI{cluster: cluster}).addRoutes(r)
-	(&topicAPI{cluster: cluster}).addRoutes(r)
-	(&snapshotAPI{cluster: cluster, audit: audit}).addRoutes(r)
+	a := &adminAPI{cluster: cluster, audit: audit, brokers: brokers, switches: &r.Switches}
+	a.addStatusRoutes(r)
+	a.addPlacementRoutes(r)
+	a.addMemberRoutes(r)
+	a.addRepairRoutes(r)
+	a.addTopicRoutes(r)
+	a.addSnapshotRoutes(r)
 }
 
 // problemOfAdmin is [problem.OfCommand] for a change to the cluster itself, where an unclassified

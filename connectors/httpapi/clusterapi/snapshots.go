@@ -11,13 +11,8 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 )
 
-// snapshotAPI lets a backup take, download and drop a snapshot.
-type snapshotAPI struct {
-	cluster connectors.Cluster
-	audit   access.AuditFunc
-}
-
-func (a *snapshotAPI) addRoutes(r *route.Router) {
+// addSnapshotRoutes adds the routes that let a backup take, download and drop a snapshot.
+func (a *adminAPI) addSnapshotRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/snapshots", Rule: access.AllRightsOnly,
 		ID: "take-snapshot", Summary: "Take one consistent cut of all groups, beside their work; its files are fetched afterwards"}, a.takeSnapshot)
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster/snapshots/{id}", Rule: access.AllRightsOnly,
@@ -74,17 +69,17 @@ type droppedAnswerBody struct {
 	Dropped bool `json:"dropped"`
 }
 
-func (a *snapshotAPI) takeSnapshot(ctx context.Context, _ *struct{}) (*route.Response[SnapshotBody], error) {
+func (a *adminAPI) takeSnapshot(ctx context.Context, _ *struct{}) (*route.Response[SnapshotBody], error) {
 	s, err := a.cluster.TakeSnapshot(ctx)
 	return a.answerSnapshot(ctx, &s, err)
 }
 
-func (a *snapshotAPI) getSnapshot(ctx context.Context, in *snapshotInput) (*route.Response[SnapshotBody], error) {
+func (a *adminAPI) getSnapshot(ctx context.Context, in *snapshotInput) (*route.Response[SnapshotBody], error) {
 	s, err := a.cluster.DescribeSnapshot(ctx, in.ID)
 	return a.answerSnapshot(ctx, &s, err)
 }
 
-func (a *snapshotAPI) answerSnapshot(ctx context.Context, s *connectors.Snapshot, err error) (*route.Response[SnapshotBody], error) {
+func (a *adminAPI) answerSnapshot(ctx context.Context, s *connectors.Snapshot, err error) (*route.Response[SnapshotBody], error) {
 	if err != nil {
 		return nil, problem.Of("snapshot", err)
 	}
@@ -97,7 +92,7 @@ func (a *snapshotAPI) answerSnapshot(ctx context.Context, s *connectors.Snapshot
 		Fingerprint: s.Fingerprint, Origin: s.Origin, ManifestKey: s.ManifestKey, Groups: parts})
 }
 
-func (a *snapshotAPI) readSnapshot(ctx context.Context, in *snapshotFileInput) (*route.RawResponse, error) {
+func (a *adminAPI) readSnapshot(ctx context.Context, in *snapshotFileInput) (*route.RawResponse, error) {
 	b, err := a.cluster.ReadSnapshot(ctx, in.ID, in.Group, in.Name, in.Offset)
 	if err != nil {
 		return nil, problem.Of("snapshot", err)
@@ -112,7 +107,7 @@ func (a *snapshotAPI) readSnapshot(ctx context.Context, in *snapshotFileInput) (
 	return &route.RawResponse{Index: index, ContentType: "application/octet-stream", Body: b}, nil
 }
 
-func (a *snapshotAPI) dropSnapshot(ctx context.Context, in *snapshotInput) (*route.Response[droppedAnswerBody], error) {
+func (a *adminAPI) dropSnapshot(ctx context.Context, in *snapshotInput) (*route.Response[droppedAnswerBody], error) {
 	if err := a.cluster.DropSnapshot(ctx, in.ID); err != nil {
 		return nil, problem.OfCommand("drop snapshot", err)
 	}

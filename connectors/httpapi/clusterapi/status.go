@@ -14,14 +14,8 @@ import (
 	"anabranch.dev/internal/feature"
 )
 
-// statusAPI shows the cluster, and changes nothing.
-type statusAPI struct {
-	cluster  connectors.Cluster
-	brokers  []string
-	switches *route.Switches
-}
-
-func (a *statusAPI) addRoutes(r *route.Router) {
+// addStatusRoutes adds the routes that show the cluster, and change nothing.
+func (a *adminAPI) addStatusRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster", Rule: access.OperatorsOnly,
 		ID: "get-cluster", Summary: "The cluster as this node sees it, and what every node says of itself"}, a.getCluster)
 	route.Add(r, route.Route{Pattern: "GET /v1/activity", Rule: access.AnyToken,
@@ -65,7 +59,7 @@ type healthBody struct {
 	Reason string `json:"reason,omitempty"`
 }
 
-func (a *statusAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Response[ClusterBody], error) {
+func (a *adminAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Response[ClusterBody], error) {
 	s, err := a.cluster.Status(ctx)
 	if err != nil {
 		return nil, problem.Of("status", err)
@@ -80,7 +74,7 @@ func (a *statusAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Respons
 	return &route.Response[ClusterBody]{Index: backend.AppliedOf(s), Body: body}, nil
 }
 
-func (a *statusAPI) getGroup(ctx context.Context, in *groupInput) (*route.Response[GroupBody], error) {
+func (a *adminAPI) getGroup(ctx context.Context, in *groupInput) (*route.Response[GroupBody], error) {
 	s, err := a.cluster.Status(ctx)
 	if err != nil {
 		return nil, problem.Of("status", err)
@@ -97,7 +91,7 @@ func (a *statusAPI) getGroup(ctx context.Context, in *groupInput) (*route.Respon
 }
 
 // getRemoteGroup describes a group that lives on other nodes, by the replica that has got furthest.
-func (a *statusAPI) getRemoteGroup(ctx context.Context, id int) (*route.Response[GroupBody], error) {
+func (a *adminAPI) getRemoteGroup(ctx context.Context, id int) (*route.Response[GroupBody], error) {
 	nodes, err := a.cluster.Nodes(ctx)
 	if err != nil {
 		return nil, problem.Of("status", err)
@@ -116,7 +110,7 @@ func (a *statusAPI) getRemoteGroup(ctx context.Context, id int) (*route.Response
 	return best, nil
 }
 
-func (a *statusAPI) listShards(ctx context.Context, _ *struct{}) (*route.Response[shardsAnswerBody], error) {
+func (a *adminAPI) listShards(ctx context.Context, _ *struct{}) (*route.Response[shardsAnswerBody], error) {
 	list, err := a.cluster.Shards(ctx)
 	if err != nil {
 		return nil, problem.Of("shards", err)
@@ -132,7 +126,7 @@ func (a *statusAPI) listShards(ctx context.Context, _ *struct{}) (*route.Respons
 	return out, nil
 }
 
-func (a *statusAPI) getReadiness(ctx context.Context, in *readyInput) (*healthAnswer, error) {
+func (a *adminAPI) getReadiness(ctx context.Context, in *readyInput) (*healthAnswer, error) {
 	s, err := a.cluster.Status(ctx)
 	if err != nil {
 		return nil, problem.Of("status", err)

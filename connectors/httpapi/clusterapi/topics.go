@@ -14,12 +14,8 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 )
 
-// topicAPI changes which Kafka topics are read, and how.
-type topicAPI struct {
-	cluster connectors.Cluster
-}
-
-func (a *topicAPI) addRoutes(r *route.Router) {
+// addTopicRoutes adds the routes that change which Kafka topics are read, and how.
+func (a *adminAPI) addTopicRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/topics", Rule: access.OperatorsOnly,
 		ID: "list-topics", Summary: "The topics that were added or given a mapping"}, a.listTopics)
 	route.Add(r, route.Route{Pattern: "PUT /v1/topics/{topic}", Rule: access.AllRightsOnly,
@@ -64,14 +60,14 @@ func newTopicBody(t connectors.Topic) TopicBody {
 	return TopicBody{t.Name, TopicSettings{t.Input, t.Start, json.RawMessage(t.Mapping)}, t.Version}
 }
 
-func (a *topicAPI) listTopics(ctx context.Context, _ *struct{}) (*route.Response[TopicsBody], error) {
+func (a *adminAPI) listTopics(ctx context.Context, _ *struct{}) (*route.Response[TopicsBody], error) {
 	return callTopicKeeper(ctx, a, "topics", func(k connectors.TopicKeeper) (TopicsBody, error) {
 		list, err := k.ListTopics(ctx)
 		return TopicsBody{Topics: route.MapBodies(list, newTopicBody)}, err
 	})
 }
 
-func (a *topicAPI) putTopic(ctx context.Context, in *putTopicInput) (*route.Response[TopicBody], error) {
+func (a *adminAPI) putTopic(ctx context.Context, in *putTopicInput) (*route.Response[TopicBody], error) {
 	return callTopicKeeper(ctx, a, "topic "+in.Topic, func(k connectors.TopicKeeper) (TopicBody, error) {
 		var mapping bytes.Buffer
 		if raw := in.Body.Mapping; len(raw) > 0 && string(raw) != "null" {
@@ -84,13 +80,13 @@ func (a *topicAPI) putTopic(ctx context.Context, in *putTopicInput) (*route.Resp
 	})
 }
 
-func (a *topicAPI) removeTopic(ctx context.Context, in *removeTopicInput) (*route.Response[topicRemovedBody], error) {
+func (a *adminAPI) removeTopic(ctx context.Context, in *removeTopicInput) (*route.Response[topicRemovedBody], error) {
 	return callTopicKeeper(ctx, a, "topic "+in.Topic, func(k connectors.TopicKeeper) (topicRemovedBody, error) {
 		return topicRemovedBody{in.Topic}, k.RemoveTopic(ctx, in.Topic)
 	})
 }
 
-func callTopicKeeper[B any](ctx context.Context, a *topicAPI, what string, call func(connectors.TopicKeeper) (B, error)) (*route.Response[B], error) {
+func callTopicKeeper[B any](ctx context.Context, a *adminAPI, what string, call func(connectors.TopicKeeper) (B, error)) (*route.Response[B], error) {
 	keeper, ok := a.cluster.(connectors.TopicKeeper)
 	if !ok {
 		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this cluster reads only the topics of its configuration")
