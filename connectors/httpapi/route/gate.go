@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -21,13 +20,7 @@ import (
 )
 
 // gate is what every request of an operation passes before its handler.
-type gate struct {
-	callers      access.Authenticator
-	audited      bool
-	maxBodyBytes int64
-	timeout      time.Duration
-	countUnknown func(operation, parameter string) // may be nil
-}
+type gate struct{ Config }
 
 // prepareRequest checks every request, and bounds all but streams.
 func (g *gate) prepareRequest(route *Route, ctx huma.Context, next func(huma.Context)) {
@@ -37,7 +30,7 @@ func (g *gate) prepareRequest(route *Route, ctx huma.Context, next func(huma.Con
 		problem.Write(w, problem.Of(route.ID, err))
 		return
 	}
-	if g.audited {
+	if g.Audited {
 		admitted = access.WithRoute(admitted, route.Pattern)
 	}
 	r := &requestContext{verbatim: route.Verbatim}
@@ -50,7 +43,7 @@ func (g *gate) prepareRequest(route *Route, ctx huma.Context, next func(huma.Con
 		next(huma.WithContext(ctx, admitted))
 		return
 	}
-	bounded, cancel := context.WithTimeout(admitted, g.timeout)
+	bounded, cancel := context.WithTimeout(admitted, g.Timeout)
 	defer cancel()
 	r.humaContext = huma.WithContext(ctx, bounded)
 	next(r)
@@ -61,7 +54,7 @@ func (g *gate) admitCaller(route *Route, request *http.Request) (context.Context
 	if route.Rule.Open {
 		return request.Context(), nil
 	}
-	c, err := g.callers.FindCaller(request)
+	c, err := g.Callers.FindCaller(request)
 	if err != nil {
 		return nil, err
 	}
@@ -81,9 +74,9 @@ func (g *gate) checkRequest(route *Route, ctx huma.Context, unknown *UnknownName
 			unknown.Parameters = wire.AddUnknownName(unknown.Parameters, wire.ShownName(name))
 		}
 	}
-	if g.countUnknown != nil {
+	if g.CountUnknownParameter != nil {
 		for _, name := range unknown.Parameters {
-			g.countUnknown(op.OperationID, name)
+			g.CountUnknownParameter(op.OperationID, name)
 		}
 	}
 	if !writes {
@@ -148,7 +141,7 @@ func findDryRunHeader(headers http.Header) string {
 
 // checkUnreadBody is checkRequest for the body of a command that takes none: a JSON object or a form.
 func (g *gate) checkUnreadBody(body io.Reader, unknown *UnknownNames) *problem.Problem {
-	text, err := io.ReadAll(io.LimitReader(body, g.maxBodyBytes))
+	text, err := io.ReadAll(io.LimitReader(body, g.MaxBodyBytes))
 	if err != nil {
 		return problem.New(http.StatusBadRequest, problem.CodeBadRequest, "read the body: "+err.Error())
 	}

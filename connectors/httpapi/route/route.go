@@ -82,8 +82,8 @@ func (r *Router) newOperation(route Route) huma.Operation {
 		Extensions: map[string]any{RuleExtension: route.Rule}}
 	if route.Request != nil {
 		// huma refuses a body that reaches its limit, so that is one more than what is allowed.
-		op.MaxBodyBytes = r.gate.maxBodyBytes*cmp.Or(route.BodyFactor, 1) + 1
-		op.BodyReadTimeout, op.SkipValidateBody = r.gate.timeout, true
+		op.MaxBodyBytes = r.gate.MaxBodyBytes*cmp.Or(route.BodyFactor, 1) + 1
+		op.BodyReadTimeout, op.SkipValidateBody = r.gate.Timeout, true
 	}
 	if route.Streams {
 		op.Responses = map[string]*huma.Response{"200": {Description: "OK", Content: map[string]*huma.MediaType{

@@ -57,8 +57,7 @@ func NewRouter(mux *http.ServeMux, cfg Config) *Router {
 		Schemas: &Schemas{registry: api.OpenAPI().Components.Schemas, plan: cfg.Plan, featureCodes: cfg.Codes, answers: map[string]reflect.Type{}},
 		plan:    cfg.Plan,
 		huma:    api,
-		gate: &gate{callers: cfg.Callers, audited: cfg.Audited, maxBodyBytes: cfg.MaxBodyBytes, timeout: cfg.Timeout,
-			countUnknown: cfg.CountUnknownParameter},
+		gate:    &gate{cfg},
 		lookups: map[string]Lookup{},
 		lists:   map[string]access.Rule{},
 	}
