@@ -165,9 +165,6 @@ func (in *lookupInput) Resolve(ctx huma.Context) []error {
 func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Lookup, in *lookupInput) (*route.RawResponse, error) {
 	question := l.NewQuestion()
 	name, fields := in.request.Param(l.Key), map[string]any{}
-	if stated.RespellKey != nil {
-		name = stated.RespellKey(name)
-	}
 	if stated.ResolveKey != nil {
 		resolved, err := stated.ResolveKey(ctx, name)
 		if err != nil {

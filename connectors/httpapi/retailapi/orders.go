@@ -33,7 +33,8 @@ func addOrderRoutes(r *route.Router, parts backend.Parts) {
 		ResolveKey: func(ctx context.Context, number string) (string, error) {
 			return tenancy.Of(ctx, parts.Stages).ResolveOrder(ctx, number)
 		}})
-	r.AllowLookup(route.Lookup{Path: "/v1/totals/{currency}", RespellKey: strings.ToUpper, Rule: access.Allow(access.ScopeNone, access.RoleOrders)})
+	r.AllowLookup(route.Lookup{Path: "/v1/totals/{currency}", Rule: access.Allow(access.ScopeNone, access.RoleOrders),
+		ResolveKey: func(_ context.Context, currency string) (string, error) { return strings.ToUpper(currency), nil }})
 	r.AllowList("orders", allowOwn(access.RoleOrders).OrJob(access.RoleGuide))
 	r.AllowList("sales", allowOwn(access.RoleOrders))
 	q := findShipped(parts.Plan, "allocation", "decision")

@@ -15,8 +15,6 @@ type Lookup struct {
 	Rule access.Rule
 	// Schema names the answer in the OpenAPI document; empty: the query's name.
 	Schema string
-	// RespellKey, if set, gives the key in the path the spelling under which it is stored.
-	RespellKey func(key string) string
 	// ResolveKey, if set, returns the key that a name stands for to the request's caller.
 	ResolveKey func(ctx context.Context, name string) (string, error)
 	// Complete, if set, adjusts the question after the parameters were read into it.
