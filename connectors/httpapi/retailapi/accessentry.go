@@ -6,6 +6,7 @@ import (
 	"reflect"
 
 	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/state"
 )
@@ -63,6 +64,11 @@ type recordAccess struct {
 // recordAt describes a record that belongs to one location, and to no brand.
 func recordAt(location string) recordAccess { return recordAccess{owners: []string{location}} }
 
+// customerRecordAt is [recordAt] for a record that can name a customer.
+func customerRecordAt(location string) recordAccess {
+	return recordAccess{namesCustomer: true, owners: []string{location}}
+}
+
 // answerAccess says who sees an answer or a list item, once the route's rule has admitted the caller.
 // An answer without owners is rejected for a limited token. Items need none, because the list's filters select them.
 type answerAccess struct {
@@ -81,7 +87,8 @@ func answerAt(location string) answerAccess { return answerAccess{owners: []stri
 
 // reading holds the arguments of an answer's steps.
 type reading struct {
-	orderView
+	view
+	stages  *backend.Stages
 	ctx     context.Context
 	filters map[string][]string // of the list, for an item
 }

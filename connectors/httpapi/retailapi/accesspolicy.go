@@ -61,7 +61,7 @@ func (p *accessPolicy) DivideRecord(ctx context.Context, payload state.Visitable
 }
 
 func (p *accessPolicy) newReading(ctx context.Context, filters map[string][]string) reading {
-	return reading{orderView{viewOf(ctx), p.stages}, ctx, filters}
+	return reading{viewOf(ctx), p.stages, ctx, filters}
 }
 
 // CheckOwner implements [access.Policy]. It checks the brand first: another brand's order must get 404,

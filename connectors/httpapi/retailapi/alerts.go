@@ -39,9 +39,7 @@ func addAlertRoutes(r *route.Router, parts backend.Parts) {
 var alertEntries = []accessEntry{
 	entryFor(func(e *event.AlertAcknowledged) eventAccess { return describeAlertEvent(&e.Alert, &e.Staff) }),
 	entryFor(func(e *event.AlertOutcome) eventAccess { return describeAlertEvent(&e.Alert, &e.Staff) }),
-	entryFor(func(r *event.ActionOffered) recordAccess {
-		return recordAccess{namesCustomer: true, owners: []string{r.To.Location}}
-	}),
+	entryFor(func(r *event.ActionOffered) recordAccess { return customerRecordAt(r.To.Location) }),
 	fixedEntry(recordAccess{namesCustomer: true}, &event.ActionSuppressed{}, &event.ActionWithdrawn{}),
 	entryFor(func(r *event.StockAlert) recordAccess { return recordAt(r.Location) }),
 	entryFor(func(r *event.ExecutionAlert) recordAccess { return recordAt(r.Location) }),

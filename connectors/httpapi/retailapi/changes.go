@@ -68,10 +68,10 @@ var reservationEntries = []accessEntry{
 	}),
 	entryFor(func(r *event.ReservationDecided) recordAccess {
 		return recordAccess{
-			owners: listDecidedOwners(r.Lines),
+			owners: listPartOwners(r.Lines, partsOfDecided),
 			forLocations: func(v view) state.Visitable {
 				part := *r
-				part.Lines = v.narrowDecided(r.Lines)
+				part.Lines = selectServedLines(v, r.Lines, partsOfDecided)
 				return &part
 			},
 			forBrands: tenancy.DescribeReservationRecord(r, r.Reservation),
@@ -79,10 +79,10 @@ var reservationEntries = []accessEntry{
 	}),
 	entryFor(func(r *event.ReservationReleased) recordAccess {
 		return recordAccess{
-			owners: listReleasedOwners(r.Lines),
+			owners: listPartOwners(r.Lines, partsOfReleased),
 			forLocations: func(v view) state.Visitable {
 				part := *r
-				part.Lines = v.narrowReleased(r.Lines)
+				part.Lines = selectServedLines(v, r.Lines, partsOfReleased)
 				return &part
 			},
 			forBrands: tenancy.DescribeReservationRecord(r, r.Reservation),
@@ -93,7 +93,7 @@ var reservationEntries = []accessEntry{
 		return answerAccess{
 			order:        key,
 			brandOwner:   func(r reading) error { return r.tenant().CheckOrder(r.ctx, key, nil) },
-			forLocations: func(r reading) (state.Visitable, error) { return r.narrowReservation(r.ctx, *a) },
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowReservation(*a) },
 			forBrands:    func(r reading) (state.Visitable, error) { return tenancy.NarrowReservation(*a), nil },
 		}
 	}),

@@ -52,12 +52,8 @@ var couponEntries = []accessEntry{
 			links: customerLinks(&e.Customer),
 		}
 	}),
-	entryFor(func(r *event.CouponGranted) recordAccess {
-		return recordAccess{namesCustomer: true, owners: []string{r.Location}}
-	}),
-	entryFor(func(r *event.CouponRefused) recordAccess {
-		return recordAccess{namesCustomer: true, owners: []string{r.Location}}
-	}),
+	entryFor(func(r *event.CouponGranted) recordAccess { return customerRecordAt(r.Location) }),
+	entryFor(func(r *event.CouponRefused) recordAccess { return customerRecordAt(r.Location) }),
 	fixedEntry(recordAccess{namesCustomer: true}, &event.CouponFlagged{}, &event.CouponsBundled{}),
 	fixedEntry(recordAccess{}, &event.CouponMoved{}),
 	entryFor(func(r *event.Redemption) recordAccess { return recordAt(r.Location) }),

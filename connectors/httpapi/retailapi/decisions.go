@@ -45,7 +45,7 @@ var decisionEntries = []accessEntry{
 			owners:       []string{a.Decision.Origin.Location},
 			order:        a.Order,
 			brandOwner:   func(r reading) error { return r.tenant().CheckDecision(r.ctx, a) },
-			forLocations: func(r reading) (state.Visitable, error) { return r.narrowDecision(r.ctx, *a) },
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowDecision(*a) },
 			forBrands:    func(r reading) (state.Visitable, error) { return r.tenant().NarrowDecision(r.ctx, *a) },
 		}
 	}),

@@ -110,10 +110,10 @@ var orderEntries = []accessEntry{
 	}),
 	entryFor(func(r *event.AllocationReleased) recordAccess {
 		return recordAccess{
-			owners: listReleasedOwners(r.Lines),
+			owners: listPartOwners(r.Lines, partsOfReleased),
 			forLocations: func(v view) state.Visitable {
 				part := *r
-				part.Lines = v.narrowReleased(r.Lines)
+				part.Lines = selectServedLines(v, r.Lines, partsOfReleased)
 				return &part
 			},
 			forBrands: tenancy.DescribeRelease(r),
@@ -136,13 +136,13 @@ var orderEntries = []accessEntry{
 			owners:       listOrderOwners(a),
 			order:        a.Order,
 			brandOwner:   func(r reading) error { return r.tenant().CheckOrder(r.ctx, a.Order, a.Lines) },
-			forLocations: func(r reading) (state.Visitable, error) { return r.narrowOrder(r.ctx, *a) },
+			forLocations: func(r reading) (state.Visitable, error) { return r.narrowOrder(*a) },
 			forBrands:    func(r reading) (state.Visitable, error) { return r.tenant().NarrowOrder(r.ctx, *a) },
 		}
 	}),
 	entryFor(func(a *order.OrderItem) answerAccess {
 		return answerAccess{forLocations: func(r reading) (state.Visitable, error) {
-			return r.narrowItem(r.ctx, *a, r.filters["sku"])
+			return r.narrowItem(*a, r.filters["sku"])
 		}}
 	}),
 	fixedEntry(answerAccess{}, &till.SaleItem{}, &statistics.TotalsAnswer{}),

@@ -143,11 +143,7 @@ func listSenders(s *orderrow.State, document string) (locations []string) {
 		if change.Document != document || change.Change != event.ChangeShipped && change.Change != event.ChangeSentToStore {
 			continue
 		}
-		for _, l := range change.Lines {
-			for _, p := range l.Parts {
-				locations = append(locations, p.Location)
-			}
-		}
+		locations = append(locations, listPartOwners(change.Lines, partsOfChanged)...)
 	}
 	return locations
 }

@@ -55,7 +55,7 @@ func listServers(s *orderrow.State) (owners []string) {
 }
 
 func listAllocationOwners(r *event.AllocationDecided) []string {
-	owners := append(listDecidedOwners(r.Lines), r.Origin.Location)
+	owners := append(listPartOwners(r.Lines, partsOfDecided), r.Origin.Location)
 	for _, d := range r.Deliveries { // the lines of their places may be in an earlier record
 		if !d.Backordered {
 			owners = append(owners, d.Location)
@@ -64,21 +64,17 @@ func listAllocationOwners(r *event.AllocationDecided) []string {
 	return owners
 }
 
-func listDecidedOwners(lines []event.DecidedLine) []string {
-	return listPartOwners(lines, func(l *event.DecidedLine) []event.Part { return l.Parts })
-}
-
-func listReleasedOwners(lines []event.ReleasedLine) []string {
-	return listPartOwners(lines, func(l *event.ReleasedLine) []event.Part { return l.Parts })
-}
-
 func listChangeOwners(r *event.OrderChanged) []string {
-	return append(listPartOwners(r.Lines, func(l *event.ChangedLine) []event.Part { return l.Parts }), r.Location)
+	return append(listPartOwners(r.Lines, partsOfChanged), r.Location)
 }
 
-func listPartOwners[L any](lines []L, partsOf func(*L) []event.Part) (owners []string) {
+func partsOfDecided(l *event.DecidedLine) *[]event.Part   { return &l.Parts }
+func partsOfReleased(l *event.ReleasedLine) *[]event.Part { return &l.Parts }
+func partsOfChanged(l *event.ChangedLine) *[]event.Part   { return &l.Parts }
+
+func listPartOwners[L any](lines []L, partsOf func(*L) *[]event.Part) (owners []string) {
 	for i := range lines {
-		for _, p := range partsOf(&lines[i]) {
+		for _, p := range *partsOf(&lines[i]) {
 			owners = append(owners, p.Location)
 		}
 	}

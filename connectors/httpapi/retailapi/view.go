@@ -36,7 +36,7 @@ func (v view) narrowAllocation(whole *event.AllocationDecided) *event.Allocation
 		return whole
 	}
 	part := *whole
-	part.Lines, part.Deliveries = v.narrowDecided(part.Lines), v.narrowDeliveries(part.Deliveries)
+	part.Lines, part.Deliveries = selectServedLines(v, part.Lines, partsOfDecided), v.narrowDeliveries(part.Deliveries)
 	return &part
 }
 
@@ -106,17 +106,12 @@ func (v view) narrowDeliveries(deliveries []event.Delivery) []event.Delivery {
 	return selectItems(deliveries, func(d *event.Delivery) bool { return v.HasLocation(d.Location) })
 }
 
-func (v view) narrowDecided(lines []event.DecidedLine) []event.DecidedLine {
-	return selectItems(lines, func(l *event.DecidedLine) bool {
-		l.Parts = v.narrowParts(l.Parts)
-		return len(l.Parts) > 0
-	})
-}
-
-func (v view) narrowReleased(lines []event.ReleasedLine) []event.ReleasedLine {
-	return selectItems(lines, func(l *event.ReleasedLine) bool {
-		l.Parts = v.narrowParts(l.Parts)
-		return len(l.Parts) > 0
+// selectServedLines returns copies of the lines that the caller's locations serve, with only their parts.
+func selectServedLines[L any](v view, lines []L, partsOf func(*L) *[]event.Part) []L {
+	return selectItems(lines, func(l *L) bool {
+		parts := partsOf(l)
+		*parts = v.narrowParts(*parts)
+		return len(*parts) > 0
 	})
 }
 
@@ -125,8 +120,5 @@ func (v view) narrowChanged(change *event.OrderChanged) []event.ChangedLine {
 	if v.HasLocation(change.Location) {
 		return change.Lines
 	}
-	return selectItems(change.Lines, func(l *event.ChangedLine) bool {
-		l.Parts = v.narrowParts(l.Parts)
-		return len(l.Parts) > 0
-	})
+	return selectServedLines(v, change.Lines, partsOfChanged)
 }

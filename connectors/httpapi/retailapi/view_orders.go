@@ -1,13 +1,10 @@
 package retailapi
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi/backend"
-	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
@@ -16,50 +13,46 @@ import (
 	"anabranch.dev/state"
 )
 
-// orderView shows a place that only serves an order its own lines of it.
-type orderView struct {
-	view
-	stages *backend.Stages
-}
+// This file shows a place that only serves an order its own lines of it.
 
 // readPart returns an order with the caller's share, which is nil if the whole order is the caller's.
-func (v orderView) readPart(ctx context.Context, key string) (*orderrow.State, orderShare, error) {
-	s, err := readServedOrder(ctx, v.stages, v.Caller, key)
-	if err != nil || hasWholeOrder(v.Caller, s) {
+func (r reading) readPart(key string) (*orderrow.State, orderShare, error) {
+	s, err := readServedOrder(r.ctx, r.stages, r.Caller, key)
+	if err != nil || hasWholeOrder(r.Caller, s) {
 		return s, nil, err
 	}
-	share, err := readShare(ctx, v.stages, v.Caller, s)
+	share, err := readShare(r.ctx, r.stages, r.Caller, s)
 	return s, share, err
 }
 
-func (v orderView) narrowOrder(ctx context.Context, s orderrow.State) (state.Visitable, error) {
-	if hasWholeOrder(v.Caller, &s) {
+func (r reading) narrowOrder(s orderrow.State) (state.Visitable, error) {
+	if hasWholeOrder(r.Caller, &s) {
 		return &s, nil
 	}
-	_, share, err := v.readPart(ctx, s.Order)
+	_, share, err := r.readPart(s.Order)
 	if err != nil || share == nil {
 		return &s, err
 	}
-	s.Lines, s.Reserved = v.narrowLines(s.Lines, share), 0
+	s.Lines, s.Reserved = r.narrowLines(s.Lines, share), 0
 	for _, l := range s.Lines {
 		s.Reserved += l.Reserved()
 	}
-	s.Decisions = route.MapBodies(s.Decisions, v.narrowExplanation)
-	s.Deadlines = selectItems(s.Deadlines, func(d *orderrow.Deadline) bool { return v.HasLocation(d.Location) })
+	s.Decisions = route.MapBodies(s.Decisions, r.narrowExplanation)
+	s.Deadlines = selectItems(s.Deadlines, func(d *orderrow.Deadline) bool { return r.HasLocation(d.Location) })
 	s.History = selectItems(s.History, func(change *event.OrderChanged) bool {
 		isOfWholeOrder := change.Location == "" && len(change.Lines) == 0
 		change.Lines = selectItems(change.Lines, func(l *event.ChangedLine) bool {
 			hasPlaces := len(l.Parts) > 0
-			l.Parts = v.narrowParts(l.Parts)
-			return len(l.Parts) > 0 || share[l.Line] > 0 && (!hasPlaces || v.HasLocation(change.Location))
+			l.Parts = r.narrowParts(l.Parts)
+			return len(l.Parts) > 0 || share[l.Line] > 0 && (!hasPlaces || r.HasLocation(change.Location))
 		})
-		return isOfWholeOrder || len(change.Lines) > 0 || v.HasLocation(change.Location)
+		return isOfWholeOrder || len(change.Lines) > 0 || r.HasLocation(change.Location)
 	})
 	return &s, nil
 }
 
 // narrowLines shows fees and discounts only with all the goods, since a discount may name any of these.
-func (v orderView) narrowLines(lines []orderrow.Line, share orderShare) []orderrow.Line {
+func (v view) narrowLines(lines []orderrow.Line, share orderShare) []orderrow.Line {
 	hasAllGoods := !slices.ContainsFunc(lines, func(l orderrow.Line) bool { return !l.WithoutStock && share[l.Line] == 0 })
 	return selectItems(lines, func(l *orderrow.Line) bool {
 		l.Parts = v.narrowReserved(l.Parts)
@@ -67,7 +60,7 @@ func (v orderView) narrowLines(lines []orderrow.Line, share orderShare) []orderr
 	})
 }
 
-func (v orderView) narrowExplanation(d explanation.DecisionRow) explanation.DecisionRow {
+func (v view) narrowExplanation(d explanation.DecisionRow) explanation.DecisionRow {
 	d.Places = selectItems(d.Places, func(p *explanation.PlaceTerms) bool { return v.HasLocation(p.Location) })
 	if len(d.Plans) > 0 && !v.hasEveryLocation(d.Plans[0].Locations) {
 		d.Plans = nil // another plan would pass for the best
@@ -77,47 +70,47 @@ func (v orderView) narrowExplanation(d explanation.DecisionRow) explanation.Deci
 	return d
 }
 
-func (v orderView) hasEveryLocation(locations []string) bool {
+func (v view) hasEveryLocation(locations []string) bool {
 	return !slices.ContainsFunc(locations, func(l string) bool { return !v.HasLocation(l) })
 }
 
-func (v orderView) narrowDecision(ctx context.Context, d order.DecisionState) (state.Visitable, error) {
-	if v.HasLocation(d.Decision.Origin.Location) {
+func (r reading) narrowDecision(d order.DecisionState) (state.Visitable, error) {
+	if r.HasLocation(d.Decision.Origin.Location) {
 		return &d, nil
 	}
-	s, err := readOrder(ctx, v.stages, d.Order)
-	if err != nil || hasWholeOrder(v.Caller, s) {
+	s, err := readOrder(r.ctx, r.stages, d.Order)
+	if err != nil || hasWholeOrder(r.Caller, s) {
 		return &d, err
 	}
 	if d.WhyNot != nil {
-		if err := v.RequireLocation("why_not", d.WhyNot.Location); err != nil {
+		if err := r.RequireLocation("why_not", d.WhyNot.Location); err != nil {
 			return nil, err
 		}
 	}
-	d.Decision = v.narrowExplanation(d.Decision)
+	d.Decision = r.narrowExplanation(d.Decision)
 	d.Lines = selectItems(d.Lines, func(l *explanation.LineExplanation) bool {
-		l.Parts = v.narrowParts(l.Parts)
-		l.Candidates = selectItems(l.Candidates, func(c *explanation.LineOffered) bool { return v.HasLocation(c.Location) })
+		l.Parts = r.narrowParts(l.Parts)
+		l.Candidates = selectItems(l.Candidates, func(c *explanation.LineOffered) bool { return r.HasLocation(c.Location) })
 		return len(l.Parts) > 0
 	})
 	return &d, nil
 }
 
-func (v orderView) narrowReservation(ctx context.Context, r order.ReservationState) (state.Visitable, error) {
-	_, share, err := v.readPart(ctx, order.ReservationPrefix+r.Reservation)
+func (r reading) narrowReservation(s order.ReservationState) (state.Visitable, error) {
+	_, share, err := r.readPart(order.ReservationPrefix + s.Reservation)
 	if err != nil || share == nil {
-		return &r, err
+		return &s, err
 	}
-	r.Decisions = route.MapBodies(r.Decisions, v.narrowExplanation)
-	r.Lines = selectItems(r.Lines, func(l *order.ReservedLine) bool {
-		l.Parts = v.narrowParts(l.Parts)
+	s.Decisions = route.MapBodies(s.Decisions, r.narrowExplanation)
+	s.Lines = selectItems(s.Lines, func(l *order.ReservedLine) bool {
+		l.Parts = r.narrowParts(l.Parts)
 		return share[l.Line] > 0
 	})
-	return &r, nil
+	return &s, nil
 }
 
 // mayHaveForeignLines spares most items a lookup of their order.
-func (v orderView) mayHaveForeignLines(item *order.OrderItem) bool {
+func (v view) mayHaveForeignLines(item *order.OrderItem) bool {
 	if v.HasLocation(item.Location) || item.Lines == 1 {
 		return false
 	}
@@ -125,18 +118,18 @@ func (v orderView) mayHaveForeignLines(item *order.OrderItem) bool {
 }
 
 // narrowItem sums the caller's lines. It returns nil if the filter skus has matched only others, which it would reveal.
-func (v orderView) narrowItem(ctx context.Context, item order.OrderItem, skus []string) (state.Visitable, error) {
-	if !v.mayHaveForeignLines(&item) {
+func (r reading) narrowItem(item order.OrderItem, skus []string) (state.Visitable, error) {
+	if !r.mayHaveForeignLines(&item) {
 		return &item, nil
 	}
-	s, share, err := v.readPart(ctx, item.Order)
+	s, share, err := r.readPart(item.Order)
 	if errors.Is(err, connectors.ErrNotFound) { // it has just expired
 		return nil, nil
 	}
 	if err != nil || share == nil {
 		return &item, err
 	}
-	lines, err := tenancy.Of(ctx, v.stages).SelectLines(ctx, v.narrowLines(s.Lines, share))
+	lines, err := r.tenant().SelectLines(r.ctx, r.narrowLines(s.Lines, share))
 	if err != nil {
 		return nil, err
 	}
