@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/internal/wait"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"
@@ -114,17 +115,25 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+placed.Order+", the path of order "+in.Order)
 	}
 	placed.Edit = true
-	in.Order = tenancy.Of(ctx, a.Stages).Qualify(in.Order) // a brand edits only the orders that it has placed
+	return a.changeOrder(ctx, in, "edit", e, isAtRest)
+}
+
+// changeOrder submits a command between two reads of its order, each of which waits until isFinal holds.
+// The first read keeps the command from being parked in most cases, so a rejection comes with the response.
+func (a *changeAPI) changeOrder(ctx context.Context, in *editInput, action string, e operators.Event,
+	isFinal func(*orderrow.State) bool) (*route.RawResponse, error) {
+	key := tenancy.Of(ctx, a.Stages).Qualify(in.Order) // a brand changes only the orders that it has placed
 	readOrder := func() (*route.RawResponse, error) {
-		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, isAtRest)
+		return awaitAnswer(ctx, a, "order", key, &order.Question{Explained: true}, isFinal)
 	}
-	if _, err := readOrder(); err != nil { // a parked edit could be refused after its answer
+	if _, err := readOrder(); err != nil {
 		return nil, err
 	}
-	if e, err = checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
+	e, err := checkCommand(ctx, a.Intake, in.Headers, e)
+	if err != nil {
 		return nil, err
 	}
-	return submitAndRead(ctx, a.Cluster, "edit of order "+in.Order, e, readOrder)
+	return submitAndRead(ctx, a.Cluster, action+" of order "+key, e, readOrder)
 }
 
 func isAtRest(s *orderrow.State) bool { return s.State == orderrow.Decided && s.Parked == 0 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -24,21 +23,11 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 	if err != nil {
 		return nil, err
 	}
-	in.Order = tenancy.Of(ctx, a.Stages).Qualify(in.Order) // a brand changes only the orders that it has placed
 	var history []event.OrderChanged
-	readOrder := func() (*route.RawResponse, error) {
-		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *orderrow.State) bool {
-			history = s.History
-			return isAtRest(s)
-		})
-	}
-	if _, err := readOrder(); err != nil { // so that it is hardly ever parked, and a refusal comes with its reason
-		return nil, err
-	}
-	if e, err = checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
-		return nil, err
-	}
-	answer, err := submitAndRead(ctx, a.Cluster, wish.Action+" of order "+in.Order, e, readOrder)
+	answer, err := a.changeOrder(ctx, in, wish.Action, e, func(s *orderrow.State) bool {
+		history = s.History
+		return isAtRest(s)
+	})
 	if err != nil {
 		return nil, err
 	}
