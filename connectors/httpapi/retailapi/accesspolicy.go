@@ -25,9 +25,6 @@ func newAccessPolicy(_ *topology.Plan, stages *backend.Stages) access.Policy {
 	return &accessPolicy{stages: stages, homes: &homeFinder{stages: stages}, entries: newAccessTable(accessEntries)}
 }
 
-// IsDerived implements [access.Policy].
-func (p *accessPolicy) IsDerived(variant, of *operators.Event) bool { return isRespelling(variant, of) }
-
 // NewEventCheck implements [access.Policy].
 func (p *accessPolicy) NewEventCheck(c *access.Caller) access.EventCheck {
 	check := &eventCheck{stages: p.stages, entries: p.entries, caller: c, owned: map[subject]bool{},

@@ -82,20 +82,16 @@ func findRunner(ctx context.Context) *comparison.Runner {
 	return runner
 }
 
-type backtestStart struct {
-	RawBody []byte `contentType:"application/json"`
-}
-
-// decodeRequest refuses unknown fields. With a mistyped one, a node would spend an hour on another question.
-func (in *backtestStart) decodeRequest() (*comparison.Request, error) {
+// decodeBacktest refuses unknown fields. With a mistyped one, a node would spend an hour on another question.
+func decodeBacktest(body []byte) (*comparison.Request, error) {
 	var fields map[string]json.RawMessage
-	err := json.Unmarshal(in.RawBody, &fields)
+	err := json.Unmarshal(body, &fields)
 	for name, value := range fields {
 		if wire.IsDryRun(name, string(value)) {
 			return nil, problem.New(http.StatusBadRequest, wire.CodeDryRun, "field "+name+": "+wire.DescribeCode(wire.CodeDryRun))
 		}
 	}
-	request, strict := new(comparison.Request), json.NewDecoder(bytes.NewReader(in.RawBody))
+	request, strict := new(comparison.Request), json.NewDecoder(bytes.NewReader(body))
 	strict.DisallowUnknownFields()
 	if err == nil {
 		err = strict.Decode(request)
@@ -106,8 +102,8 @@ func (in *backtestStart) decodeRequest() (*comparison.Request, error) {
 	return request, nil
 }
 
-func (a *backtestAPI) startBacktest(ctx context.Context, in *backtestStart) (*route.Response[BacktestBody], error) {
-	request, err := in.decodeRequest()
+func (a *backtestAPI) startBacktest(ctx context.Context, in *backend.EventBody) (*route.Response[BacktestBody], error) {
+	request, err := decodeBacktest(in.RawBody)
 	if err != nil {
 		return nil, err
 	}
@@ -164,11 +160,7 @@ func (a *backtestAPI) getBacktest(ctx context.Context, in *backtestLookup) (*rou
 	return out, nil
 }
 
-type backtestCancellation struct {
-	ID string `path:"id"`
-}
-
-func (a *backtestAPI) cancelBacktest(ctx context.Context, in *backtestCancellation) (*route.Response[BacktestBody], error) {
+func (a *backtestAPI) cancelBacktest(ctx context.Context, in *idInput) (*route.Response[BacktestBody], error) {
 	if err := findRunner(ctx).Cancel(in.ID); err != nil {
 		return nil, problem.Of("backtest", err)
 	}

@@ -88,7 +88,7 @@ func addEPCISRoute[I, B any](r *route.Router, op route.Route, fn func(context.Co
 	}
 }
 
-type epcisIDInput struct {
+type idInput struct {
 	ID string `path:"id"`
 }
 

@@ -210,7 +210,7 @@ func problemOfEPCIS(r *operators.Reject) *problem.Problem {
 	return p
 }
 
-func (a *captureAPI) getCaptureJob(ctx context.Context, in *epcisIDInput) (*epcisResponse[captureJob], error) {
+func (a *captureAPI) getCaptureJob(ctx context.Context, in *idInput) (*epcisResponse[captureJob], error) {
 	if err := backend.CheckKey("capture", in.ID); err != nil {
 		return nil, err
 	}

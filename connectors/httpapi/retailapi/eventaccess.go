@@ -17,8 +17,9 @@ import (
 	"anabranch.dev/operators/shelf"
 )
 
-// isRespelling reports whether e is the decoder's link between two spellings of an identifier in another event.
-func isRespelling(e, of *operators.Event) bool {
+// IsDerived implements [access.Policy]. It reports whether e is the decoder's link between two spellings
+// of an identifier in another event.
+func (p *accessPolicy) IsDerived(e, of *operators.Event) bool {
 	link, ok := e.Payload.Value.(*event.IdentityLinked)
 	return ok && link.Rule == identity.RuleRespelled && !link.Authenticated && len(link.Identifiers) == 2 &&
 		link.Identifiers[0].Type == link.Identifiers[1].Type && !link.Identifiers[0].Authenticated && !link.Identifiers[1].Authenticated &&

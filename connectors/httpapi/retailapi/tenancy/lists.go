@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/tenant"
 )
@@ -54,11 +55,8 @@ func (t *Tenant) narrowToBrands(q *connectors.PageQuestion, filter string) error
 	return nil
 }
 
-func (t *Tenant) listPrefixes() (prefixes []string) {
-	for _, brand := range t.caller.Brands {
-		prefixes = append(prefixes, tenant.Qualify(brand, ""))
-	}
-	return prefixes
+func (t *Tenant) listPrefixes() []string {
+	return route.MapBodies(t.caller.Brands, func(brand string) string { return tenant.Qualify(brand, "") })
 }
 
 // listGivenSKUs returns the tenant's SKUs that lack its prefix. They are read for each page: a tag with the brand

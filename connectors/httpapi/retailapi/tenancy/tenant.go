@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
@@ -116,7 +117,8 @@ func (t *Tenant) ResolveSKUs(ctx context.Context, names ...*string) error {
 	if !t.caller.IsTenant() {
 		return nil
 	}
-	if err := t.loadMeanings(ctx, readAll(names)); err != nil {
+	sent := route.MapBodies(names, func(name *string) string { return *name })
+	if err := t.loadMeanings(ctx, sent); err != nil {
 		return err
 	}
 	for _, name := range names {
@@ -130,13 +132,6 @@ func (t *Tenant) ResolveSKUs(ctx context.Context, names ...*string) error {
 		*name = sku
 	}
 	return nil
-}
-
-func readAll(names []*string) (values []string) {
-	for _, name := range names {
-		values = append(values, *name)
-	}
-	return values
 }
 
 // PointTo returns a pointer to each name, for [Tenant.ResolveSKUs].
