@@ -41,9 +41,7 @@ func (s *Whereabouts) noteAgent(c operators.Context, f *event.Fact) {
 // agentTracker tells customer service what it needs to route a contact, and remembers who took it.
 type agentTracker struct {
 	*call
-	policies  *homePolicies
 	stays     *stayIndex
-	roster    *roster
 	profiles  *profileReader
 	journeys  *journeyStore
 	publisher *publisher

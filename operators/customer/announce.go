@@ -12,8 +12,6 @@ import (
 // other stages of merges, splits and customers who need a review.
 type announcer struct {
 	*call
-	policies *homePolicies
-	roster   *roster
 	backlog  *backlog
 	reporter *reporter
 	segments *segmentFollower

@@ -10,17 +10,17 @@ func (v *view) assemble(o *Operator) {
 	v.policies = homePolicies{table: o.Policies}
 	v.stays = stayIndex{call: c, stays: o.stays}
 	v.roster = roster{call: c, stays: &v.stays, members: o.members, links: o.links, summaries: o.summaries}
-	v.legacy = legacyRows{call: c, policies: &v.policies, partials: o.partials, goods: o.goods, timeline: o.timeline}
+	v.legacy = legacyRows{call: c, partials: o.partials, goods: o.goods, timeline: o.timeline}
 	v.blocks = blockStore{blocks: o.blocks, log: &o.Purchases}
 	v.histories = historyStore{
-		call: c, policies: &v.policies, legacy: &v.legacy, blocks: &v.blocks, histories: o.histories, packedGoods: o.packedGoods,
+		call: c, legacy: &v.legacy, blocks: &v.blocks, histories: o.histories, packedGoods: o.packedGoods,
 	}
-	v.totals = runningTotals{call: c, policies: &v.policies, totals: o.totals, evicted: o.evicted}
+	v.totals = runningTotals{call: c, totals: o.totals, evicted: o.evicted}
 	v.consents = consentStore{call: c, consents: o.consents, latestConsents: o.latestConsents}
-	v.traits = traitStore{call: c, policies: &v.policies, roster: &v.roster, traits: o.traits, latestTraits: o.latestTraits}
+	v.traits = traitStore{call: c, traits: o.traits, latestTraits: o.latestTraits}
 	v.ledgers = ledgerStore{call: c, ledgers: o.ledgers}
 	v.profiles = profileReader{
-		call: c, policies: &v.policies, roster: &v.roster, histories: &v.histories, totals: &v.totals, consents: &v.consents,
+		call: c, histories: &v.histories, totals: &v.totals, consents: &v.consents,
 		traits: &v.traits, locations: o.Locations, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
 	}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
@@ -35,109 +35,106 @@ func (tx *txn) assemble(o *Operator) {
 	tx.operator = o
 	c := &tx.call
 	tx.converter = currencyConverter{
-		call: c, policies: &tx.policies, histories: &tx.histories, totals: &tx.totals, rateMissing: o.RateMissing,
+		call: c, histories: &tx.histories, totals: &tx.totals, rateMissing: o.RateMissing,
 		ratesTimer: o.ratesTimer, exchangeRates: o.ExchangeRates, conversions: o.conversions,
 	}
-	tx.journeys = journeyStore{
-		call: c, policies: &tx.policies, roster: &tx.roster, credit: &o.Credit,
-		locations: o.Locations, staff: o.Staff, journeys: o.journeys,
-	}
-	tx.brands = brandKeeper{call: c, policies: &tx.policies, roster: &tx.roster, Keeper: brandrecord.Keeper{
+	tx.journeys = journeyStore{call: c, credit: &o.Credit, locations: o.Locations, staff: o.Staff, journeys: o.journeys}
+	tx.brands = brandKeeper{call: c, Keeper: brandrecord.Keeper{
 		Store: &o.Brands, Home: &tx.brands, ReviewTimer: o.brandTimer,
 		Policies: o.Policies, Products: o.Products, ExchangeRates: o.ExchangeRates,
 	}}
 	tx.data = memberData{
-		call: c, roster: &tx.roster, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories,
-		consents: &tx.consents, traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys, ledgers: &tx.ledgers, brands: &tx.brands,
+		call: c, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories, consents: &tx.consents,
+		traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys, ledgers: &tx.ledgers, brands: &tx.brands,
 	}
 
 	tx.reporter = reporter{
-		call: c, policies: &tx.policies, roster: &tx.roster, histories: &tx.histories,
+		call: c, histories: &tx.histories,
 		valued: o.Valued, stageMoved: o.StageMoved, counted: o.Counted,
 	}
 	tx.segments = segmentFollower{
-		call: c, policies: &tx.policies, roster: &tx.roster, consents: &tx.consents, profiles: &tx.profiles,
+		call: c, consents: &tx.consents, profiles: &tx.profiles,
 		reporter: &tx.reporter, segmented: o.Segmented, segmentTimer: o.segmentTimer,
 	}
 	tx.valuer = valuer{
-		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles,
+		call: c, profiles: &tx.profiles,
 		inactivityTimer: o.inactivityTimer, inactivityChecks: o.inactivityChecks,
 	}
-	tx.surveys = surveyRequester{call: c, policies: &tx.policies, request: o.RequestSurvey, status: o.Calibration}
+	tx.surveys = surveyRequester{call: c, request: o.RequestSurvey, status: o.Calibration}
 	tx.publisher = publisher{
-		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles, journeys: &tx.journeys, surveys: &tx.surveys,
-		reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer, requestAction: o.RequestAction, requests: &o.Requests,
+		call: c, profiles: &tx.profiles, journeys: &tx.journeys, surveys: &tx.surveys, reporter: &tx.reporter,
+		segments: &tx.segments, valuer: &tx.valuer, requestAction: o.RequestAction, requests: &o.Requests,
 	}
 
-	tx.linkIndex = linkIndex{call: c, roster: &tx.roster, awaited: o.awaited, withdrawn: o.withdrawn}
+	tx.linkIndex = linkIndex{call: c, awaited: o.awaited, withdrawn: o.withdrawn}
 	tx.inviter = inviter{
-		call: c, roster: &tx.roster, forwarder: &tx.forwarder, linkIndex: &tx.linkIndex,
+		call: c, forwarder: &tx.forwarder, linkIndex: &tx.linkIndex,
 		forward: o.Forward, seek: o.Seek, inviteTimer: o.inviteTimer,
 	}
 	tx.mover = mover{
-		call: c, roster: &tx.roster, forwarder: &tx.forwarder, data: &tx.data, brands: &tx.brands,
+		call: c, forwarder: &tx.forwarder, data: &tx.data, brands: &tx.brands,
 		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handovers: o.HandOver,
 	}
 	tx.announcer = announcer{
-		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments,
-		seek: o.Seek, merged: o.Merged, split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions, ledgers: &tx.ledgers,
+		call: c, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments, seek: o.Seek, merged: o.Merged,
+		split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions, ledgers: &tx.ledgers,
 	}
-	tx.regrouper = regrouper{call: c, policies: &tx.policies, roster: &tx.roster, announcer: &tx.announcer, limits: &o.limits}
+	tx.regrouper = regrouper{call: c, announcer: &tx.announcer, limits: &o.limits}
 	tx.partitioner = partitioner{
-		call: c, policies: &tx.policies, roster: &tx.roster, publisher: &tx.publisher,
+		call: c, publisher: &tx.publisher,
 		inviter: &tx.inviter, mover: &tx.mover, regrouper: &tx.regrouper, brands: &tx.brands,
 	}
 	tx.eraser = eraser{
-		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, journeys: &tx.journeys,
+		call: c, backlog: &tx.backlog, journeys: &tx.journeys,
 		data: &tx.data, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
 		linkIndex: &tx.linkIndex, partitioner: &tx.partitioner, placed: o.Placed, erase: o.Erase, erased: o.Erased,
 	}
 
 	tx.indexer = indexer{
-		call: c, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories,
+		call: c, stays: &tx.stays, histories: &tx.histories,
 		totals: &tx.totals, consents: &tx.consents, traits: &tx.traits, publisher: &tx.publisher,
 		tables: []indexTable{o.summaries, o.totals, o.evicted, o.latestConsents, o.latestTraits, o.stays, o.awaited, o.withdrawn},
 	}
 	tx.passes = passPlanner{
-		call: c, policies: &tx.policies, roster: &tx.roster,
-		backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, brands: &tx.brands,
+		call: c, backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, brands: &tx.brands,
 	}
-	tx.afterFact = factPublisher{call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
+	tx.afterFact = factPublisher{call: c, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
 	tx.runner = taskRunner{
-		call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter, brands: &tx.brands,
+		call: c, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter, brands: &tx.brands,
 		mover: &tx.mover, announcer: &tx.announcer, eraser: &tx.eraser, indexer: &tx.indexer, afterFact: &tx.afterFact,
 	}
 	tx.updater = indexUpdater{
-		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog,
+		call: c, backlog: &tx.backlog,
 		linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, runner: &tx.runner, brands: &tx.brands,
 	}
 	tx.inbox = inbox{
-		call: c, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
+		call: c, backlog: &tx.backlog, inviter: &tx.inviter,
 		forward: o.Forward, workTimer: o.workTimer, queue: o.inbox,
 	}
 	tx.scheduler = scheduler{
-		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
+		call: c, backlog: &tx.backlog, inviter: &tx.inviter,
 		indexer: &tx.indexer, passes: &tx.passes, runner: &tx.runner, updater: &tx.updater,
 		inbox: &tx.inbox, workTimer: o.workTimer, largeRow: o.large, limits: &o.limits, brands: &tx.brands,
 	}
 
 	tx.agents = agentTracker{
-		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster,
+		call: c, stays: &tx.stays,
 		profiles: &tx.profiles, journeys: &tx.journeys, publisher: &tx.publisher, saleLed: o.SaleLed,
 	}
-	tx.requests = requestRouter{call: c, roster: &tx.roster, journeys: &tx.journeys, agents: &tx.agents, requests: &o.Requests}
+	tx.requests = requestRouter{call: c, journeys: &tx.journeys, agents: &tx.agents, requests: &o.Requests}
 	tx.linker = linker{
-		call: c, roster: &tx.roster, linkIndex: &tx.linkIndex, inviter: &tx.inviter, mover: &tx.mover, partitioner: &tx.partitioner,
+		call: c, linkIndex: &tx.linkIndex, inviter: &tx.inviter, mover: &tx.mover, partitioner: &tx.partitioner,
 		passes: &tx.passes, updater: &tx.updater, forward: o.Forward, placed: o.Placed, alert: o.Alert,
 	}
-	tx.sightings = sightingRecorder{call: c, roster: &tx.roster, partitioner: &tx.partitioner, updater: &tx.updater}
+	tx.sightings = sightingRecorder{call: c, partitioner: &tx.partitioner, updater: &tx.updater}
 	tx.facts = factRecorder{
-		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
-		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer, surveys: &tx.surveys,
-		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
-		staff: o.Staff, ledgers: &tx.ledgers, brands: &tx.brands,
+		call: c, stays: &tx.stays, histories: &tx.histories, totals: &tx.totals, converter: &tx.converter,
+		journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer, surveys: &tx.surveys,
+		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings,
+		locations: o.Locations, staff: o.Staff, ledgers: &tx.ledgers, brands: &tx.brands,
 	}
 	tx.preferences = preferenceRecorder{
-		call: c, policies: &tx.policies, brands: &tx.brands, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact, sightings: &tx.sightings,
+		call: c, brands: &tx.brands, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact,
+		sightings: &tx.sightings,
 	}
 }

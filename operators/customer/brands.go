@@ -18,8 +18,6 @@ const (
 type brandKeeper struct {
 	brandrecord.Keeper
 	*call
-	policies *homePolicies
-	roster   *roster
 }
 
 // Context implements [brandrecord.Home], as do the next two.

@@ -5,12 +5,16 @@ import (
 	"anabranch.dev/state"
 )
 
-// call is what all parts of a [txn] or a [view] share: the access to one home, for one call or query.
+// call is what all parts of a [txn] or a [view] share: the access to one home, for one call or query,
+// and the policies and the roster, which most parts need.
 type call struct {
 	r     operators.Reader
 	c     operators.Context // the same as r; nil in a view, which must not write
 	large *Large            // nil in a small home
 	meter *meter            // large homes only; r and c then go through it
+
+	policies homePolicies
+	roster   roster
 }
 
 // meter counts the work of a call. The count decides where a step ends, so one more read or

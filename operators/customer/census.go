@@ -25,7 +25,7 @@ type Census struct {
 func (o *Operator) NewCensus(r operators.Reader) *Census {
 	c := &Census{large: o.large}
 	c.view.assemble(o)
-	c.past.converter = currencyConverter{call: &c.view.call, policies: &c.view.policies, exchangeRates: o.ExchangeRates, conversions: o.conversions}
+	c.past.converter = currencyConverter{call: &c.view.call, exchangeRates: o.ExchangeRates, conversions: o.conversions}
 	c.view.policies.loadForProfiles(r)
 	return c
 }

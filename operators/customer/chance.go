@@ -12,7 +12,6 @@ import (
 // customers and by imports, so a live event pays nothing, and a cluster without buyers is never surveyed.
 type surveyRequester struct {
 	*call
-	policies *homePolicies
 
 	request operators.Out[calibration.Request]
 	status  operators.Broadcast[calibration.Status]

@@ -15,8 +15,6 @@ import (
 // shared or an employee's.
 type eraser struct {
 	*call
-	policies    *homePolicies
-	roster      *roster
 	backlog     *backlog
 	journeys    *journeyStore
 	data        *memberData

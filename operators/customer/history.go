@@ -17,9 +17,8 @@ import (
 // gets a history with its next fact.
 type historyStore struct {
 	*call
-	policies *homePolicies
-	legacy   *legacyRows
-	blocks   *blockStore
+	legacy *legacyRows
+	blocks *blockStore
 
 	histories   operators.Table[profile.History]
 	packedGoods operators.Table[profile.PackedGoods]

@@ -38,8 +38,6 @@ const checkDelay = state.Hour
 // valuer values customers, and keeps the check that revalues each while they are inactive.
 type valuer struct {
 	*call
-	policies *homePolicies
-	roster   *roster
 	profiles *profileReader
 
 	inactivityTimer  operators.Timer

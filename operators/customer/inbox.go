@@ -33,7 +33,6 @@ func inboxRow(e *event.MemberUpdated, number int64) string {
 // inbox holds the messages of a large home while it is busy, and releases them in order.
 type inbox struct {
 	*call
-	roster  *roster
 	backlog *backlog
 	inviter *inviter
 

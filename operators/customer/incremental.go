@@ -21,8 +21,6 @@ import (
 // indexUpdater makes those updates, for sightings, links and members that arrive.
 type indexUpdater struct {
 	*call
-	policies  *homePolicies
-	roster    *roster
 	backlog   *backlog
 	linkIndex *linkIndex
 	regrouper *regrouper

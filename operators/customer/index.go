@@ -42,7 +42,6 @@ type MemberRef struct {
 type indexer struct {
 	*call
 	stays     *stayIndex
-	roster    *roster
 	histories *historyStore
 	totals    *runningTotals
 	consents  *consentStore
@@ -128,7 +127,6 @@ func (ix *indexer) dropIndex() {
 // identifier, and why others were withdrawn.
 type linkIndex struct {
 	*call
-	roster *roster
 
 	awaited   operators.Table[MemberRef]
 	withdrawn operators.Table[event.LinkEvidence]

@@ -12,7 +12,6 @@ import (
 // decides what to do with one that is received.
 type inviter struct {
 	*call
-	roster    *roster
 	forwarder *forwarder
 	linkIndex *linkIndex
 

@@ -10,8 +10,6 @@ import (
 // journeyStore keeps each member's journey, which package credit reads together with the customer's others.
 type journeyStore struct {
 	*call
-	policies *homePolicies
-	roster   *roster
 
 	credit    *credit.Ports
 	locations operators.Broadcast[event.Location]

@@ -75,16 +75,14 @@ const (
 // scheduler decides when a home is large, how much of its backlog a call works off, and when the next one does.
 type scheduler struct {
 	*call
-	policies *homePolicies
-	roster   *roster
-	backlog  *backlog
-	inviter  *inviter
-	indexer  *indexer
-	passes   *passPlanner
-	runner   *taskRunner
-	updater  *indexUpdater
-	inbox    *inbox
-	brands   *brandKeeper
+	backlog *backlog
+	inviter *inviter
+	indexer *indexer
+	passes  *passPlanner
+	runner  *taskRunner
+	updater *indexUpdater
+	inbox   *inbox
+	brands  *brandKeeper
 
 	workTimer operators.Timer
 	largeRow  operators.Table[Large]

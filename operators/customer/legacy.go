@@ -11,7 +11,6 @@ import (
 // has no history, but a row for its partial, one for the base of its goods, and one for each fact of its timeline.
 type legacyRows struct {
 	*call
-	policies *homePolicies
 
 	partials operators.Table[profile.PartialProfile]
 	goods    operators.Table[profile.Goods]

@@ -12,7 +12,6 @@ import (
 // linker stores and withdraws links, and brings their two ends into one home.
 type linker struct {
 	*call
-	roster      *roster
 	linkIndex   *linkIndex
 	inviter     *inviter
 	mover       *mover

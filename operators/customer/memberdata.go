@@ -13,7 +13,6 @@ import (
 // Only the records of brands travel apart, since they may be many: see [mover.handRecords].
 type memberData struct {
 	*call
-	roster    *roster
 	legacy    *legacyRows
 	blocks    *blockStore
 	histories *historyStore

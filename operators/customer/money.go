@@ -15,7 +15,6 @@ import (
 // rate is missing counts at once, but without its amounts. They follow when a timer finds the rate.
 type currencyConverter struct {
 	*call
-	policies  *homePolicies
 	histories *historyStore
 	totals    *runningTotals
 

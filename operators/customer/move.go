@@ -32,7 +32,6 @@ const (
 // mover hands members over to another home, and stores those that are handed to this one.
 type mover struct {
 	*call
-	roster    *roster
 	forwarder *forwarder
 	data      *memberData
 	brands    *brandKeeper
@@ -90,7 +89,7 @@ func (mv *mover) handMembers(keys []string, to string, last bool) {
 		if m.OwnID == m.Customer || mv.c.Level() >= feature.LargeHomes { // an alias's leftover check would outlive an erasure
 			mv.valuer.cancelCheck(m.OwnID)
 		}
-		mayAwaitReview := m.Following != nil || mv.c.Level() >= feature.ErasedBuyers && mv.segments.policies.segments.anyLive
+		mayAwaitReview := m.Following != nil || mv.c.Level() >= feature.ErasedBuyers && mv.policies.segments.anyLive
 		if mayAwaitReview { // the new home sets its own
 			mv.segments.cancelReview(m.OwnID)
 		}

@@ -10,8 +10,6 @@ import (
 // partitioner divides a small home into customers, all within one call. A large home has a [passPlanner] for that.
 type partitioner struct {
 	*call
-	policies  *homePolicies
-	roster    *roster
 	publisher *publisher
 	inviter   *inviter
 	mover     *mover

@@ -5,7 +5,6 @@ import "anabranch.dev/operators/event"
 // preferenceRecorder adds what a person has said of themselves, consents and traits, to the member that brought it.
 type preferenceRecorder struct {
 	*call
-	policies  *homePolicies
 	brands    *brandKeeper
 	consents  *consentStore
 	traits    *traitStore

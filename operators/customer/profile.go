@@ -12,8 +12,6 @@ import (
 // one from the index. It writes nothing.
 type profileReader struct {
 	*call
-	policies  *homePolicies
-	roster    *roster
 	histories *historyStore
 	totals    *runningTotals
 	consents  *consentStore

@@ -15,8 +15,6 @@ import (
 // judged for segments, and asks the action stage what to do for them.
 type publisher struct {
 	*call
-	policies *homePolicies
-	roster   *roster
 	profiles *profileReader
 	journeys *journeyStore
 	reporter *reporter

@@ -13,9 +13,7 @@ import (
 // factRecorder adds what a person has done to the member that brought it.
 type factRecorder struct {
 	*call
-	policies  *homePolicies
 	stays     *stayIndex
-	roster    *roster
 	histories *historyStore
 	totals    *runningTotals
 	converter *currencyConverter
@@ -124,7 +122,6 @@ func (fr *factRecorder) recordRates(key string, m *Member) {
 // sightingRecorder keeps when each member was first seen, on which the founder and so the id of a customer depends.
 type sightingRecorder struct {
 	*call
-	roster      *roster
 	partitioner *partitioner
 	updater     *indexUpdater
 }
@@ -148,7 +145,6 @@ func (sr *sightingRecorder) markSeen(key string, m Member, t state.Time) {
 // factPublisher has a customer published after a fact of theirs. In a large home that may be a later step.
 type factPublisher struct {
 	*call
-	roster    *roster
 	backlog   *backlog
 	publisher *publisher
 	passes    *passPlanner

@@ -39,8 +39,6 @@ type regrouping struct {
 // regrouper begins the regroupings of small and large homes.
 type regrouper struct {
 	*call
-	policies  *homePolicies
-	roster    *roster
 	announcer *announcer
 
 	limits *limits

@@ -12,8 +12,6 @@ import (
 // passPlanner plans the passes of a large home, which divide it into customers and rebuild its index.
 type passPlanner struct {
 	*call
-	policies  *homePolicies
-	roster    *roster
 	backlog   *backlog
 	linkIndex *linkIndex
 	regrouper *regrouper

@@ -9,8 +9,6 @@ import (
 // reporter tells the [Directory] a customer's value, and package customerstats what it counts (counts.go).
 type reporter struct {
 	*call
-	policies  *homePolicies
-	roster    *roster
 	histories *historyStore
 
 	valued     operators.Out[event.CustomerValued]

@@ -9,7 +9,6 @@ import (
 // requestRouter handles the requests that reach a home through an identifier because they need its customer.
 type requestRouter struct {
 	*call
-	roster   *roster
 	journeys *journeyStore
 	agents   *agentTracker
 

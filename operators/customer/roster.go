@@ -11,7 +11,7 @@ import (
 )
 
 // roster is who lives in a home: the members, their links, and the customer that each belongs to.
-// Its tables are shared: a part that holds the roster may also write members and links.
+// Its tables are shared: every part of a [txn] may write members and links.
 type roster struct {
 	*call
 	stays *stayIndex

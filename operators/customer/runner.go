@@ -5,7 +5,6 @@ import "anabranch.dev/state"
 // taskRunner takes the tasks of a large home from its backlog, and gives each to the part that does it.
 type taskRunner struct {
 	*call
-	roster    *roster
 	backlog   *backlog
 	publisher *publisher
 	inviter   *inviter

@@ -22,8 +22,6 @@ type Following struct {
 // segmentFollower judges which live segments a customer is in, and tells [livesegment.Memberships] of changes.
 type segmentFollower struct {
 	*call
-	policies *homePolicies
-	roster   *roster
 	consents *consentStore
 	profiles *profileReader
 	reporter *reporter

@@ -9,7 +9,6 @@ import (
 // runningTotals keeps the fold of each customer's partials in a large home; see [profile.PartialProfile.Accumulate].
 type runningTotals struct {
 	*call
-	policies *homePolicies
 
 	totals  operators.Table[profile.PartialProfile]
 	evicted operators.Table[profile.Evicted]

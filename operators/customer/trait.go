@@ -18,8 +18,6 @@ type TraitSet struct {
 // traitStore keeps traits with their identifier. For a large home it also keeps the latest of each customer.
 type traitStore struct {
 	*call
-	policies *homePolicies
-	roster   *roster
 
 	traits       operators.Table[TraitSet]
 	latestTraits operators.Table[TraitSet]

@@ -10,7 +10,7 @@ import (
 // messages. The stage reuses one txn for all its calls.
 //
 // A txn finds or creates the member that a message is for, and passes the message to a part. Every part has one
-// job, and holds the tables, ports and other parts that it uses, never the txn.
+// job, and holds the [call] and the tables, ports and other parts that it uses, never the txn.
 // A part uses only those that are listed before it, here or in [view].
 type txn struct {
 	view

@@ -8,10 +8,8 @@ import (
 // so that a write would panic. A [txn] has one too, and adds the parts that only calls need.
 type view struct {
 	call
-	policies homePolicies
 
 	stays     stayIndex
-	roster    roster
 	legacy    legacyRows
 	blocks    blockStore
 	histories historyStore
