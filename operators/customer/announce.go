@@ -5,7 +5,6 @@ import (
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/policy"
 )
 
 // announcer carries out what a [regrouping] has found: it assigns members to their new customers, and tells
@@ -23,8 +22,6 @@ type announcer struct {
 	succeeded   operators.Out[event.CustomerSucceeded]
 	alert       operators.Out[event.IdentityAlert]
 	successions *Successions
-
-	published publishedPolicies
 }
 
 // submitTask runs one of the announcer's tasks, or plans it if the home is large.
@@ -69,8 +66,8 @@ func (an *announcer) assignMember(key, label string, a *Assignment) {
 	an.roster.members.Set(an.c, key, r.Member)
 }
 
-// emitSuccession sends a merge or a split to the directory, and to the action stage at both
-// ids.
+// emitSuccession sends a merge or a split to the directory, and at both ids to the action stage and
+// the stages of [Successions].
 func (an *announcer) emitSuccession(t *Task) {
 	e := &event.CustomerSucceeded{Customer: t.Customer, Former: t.Other, Split: t.Kind == taskSplit, Version: t.Number}
 	if e.Split {
@@ -81,35 +78,15 @@ func (an *announcer) emitSuccession(t *Task) {
 	an.roster.storeVersion(t.Key, e.Version)
 	an.succeeded.Emit(an.c, e.Customer, e)
 	an.succeeded.Emit(an.c, e.Former, e)
-	an.notifySwitchedStages(e)
+	if an.policies.mayHaveWallets {
+		an.successions.Wallet.Emit(an.c, e.Customer, e)
+		an.successions.Wallet.Emit(an.c, e.Former, e)
+	}
 }
 
 // Successions has a port for each stage that is keyed by customer id and is switched on by a policy.
 type Successions struct {
 	Wallet operators.Out[event.CustomerSucceeded] `name:"wallet.succeeded" since:"feature.Coupons" shared:"true"`
-}
-
-// publishedPolicies says which of those policies have ever been published. A stage whose policy was
-// switched off again still has rows, which must go on following their customers.
-type publishedPolicies struct {
-	version operators.BroadcastVersion
-	coupons bool
-}
-
-// notifySwitchedStages sends a merge or a split to both ids at each of those stages.
-func (an *announcer) notifySwitchedStages(e *event.CustomerSucceeded) {
-	p := &an.published
-	if p.version.Update(an.c) {
-		p.coupons = an.policies.table.Get(an.c, policy.NameCoupons) != nil
-	}
-	if p.coupons {
-		an.emitToBoth(an.successions.Wallet, e)
-	}
-}
-
-func (an *announcer) emitToBoth(out operators.Out[event.CustomerSucceeded], e *event.CustomerSucceeded) {
-	out.Emit(an.c, e.Customer, e)
-	out.Emit(an.c, e.Former, e)
 }
 
 // Alike is the kind of alert that asks for a review of two customers who are probably one

@@ -24,6 +24,9 @@ type homePolicies struct {
 	countsSales                bool
 	keepsBrands, mayHaveBrands bool // see [policy.KeepsBrandCustomers]
 
+	// The coupons policy has been published. Wallets must follow their customers even after it is switched off.
+	mayHaveWallets bool
+
 	// These are loaded by the calls that need them.
 	guards          *identity.Guards
 	identityVersion int64 // of the guards
@@ -40,6 +43,7 @@ func (p *homePolicies) reload(c operators.Context) {
 	p.holdOuts = policy.Actions(c, p.table).HoldOutPeriods
 	p.countsSales = policy.CountsSales(c, p.table)
 	p.keepsBrands, p.mayHaveBrands = policy.KeepsBrandCustomers(c, p.table)
+	p.mayHaveWallets = p.table.Get(c, policy.NameCoupons) != nil
 	p.segments.setPolicy(policy.Segments(c, p.table))
 }
 
