@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
@@ -71,7 +71,7 @@ func (s *scan) explainLostPurchases(r operators.Reader) string {
 		return "Purchases that leave a timeline are not being kept. " + feature.Explain()
 	}
 	return fmt.Sprintf("An identifier keeps %d KiB of the purchases that leave its timeline while sales are counted or imported. A report reads %d facts of a customer.",
-		purchaselog.MaxBytes>>10, maxPastFacts)
+		customer.MaxPurchaseLogBytes>>10, maxPastFacts)
 }
 
 func (t *segmentTally) countCustomer(c *census) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer/purchaselog"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
@@ -105,7 +105,7 @@ func TestLostRefundIsWarnedOfLongAfterItsPurchase(t *testing.T) {
 }
 
 func (m *mall) countLogPages() (pages int) {
-	table := findTable[purchaselog.Page](m.plan, stageOfHomes, "purchase_log")
+	table := findTable[customer.PurchasePage](m.plan, stageOfHomes, "purchase_log")
 	for _, key := range m.listKeys(stageOfHomes) {
 		m.Rig.ReadKey(stageOfHomes, key, func(r operators.Reader) { pages += table.Count(r) })
 	}
@@ -120,7 +120,7 @@ func TestSegmentSalesWarnOfLostPurchases(t *testing.T) {
 		advice     string
 	}{
 		"while counting is off": {false, 200, "policy enable sales-reports"},
-		"beyond a full log":     {true, purchaselog.MaxBytes/len(long.sku) + 150, "keeps 128 KiB"},
+		"beyond a full log":     {true, customer.MaxPurchaseLogBytes/len(long.sku) + 150, "keeps 128 KiB"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := openMall(t, 1)
@@ -132,7 +132,7 @@ func TestSegmentSalesWarnOfLostPurchases(t *testing.T) {
 			m.sell(0, "CNY", oneAlder)
 			m.expectWarning(salesByBrand, "may be missing: 1.")
 			m.expectWarning(salesByBrand, c.advice)
-			if pages := m.countLogPages(); pages > 2*purchaselog.MaxBytes/2048 || pages > 0 != c.isCounting {
+			if pages := m.countLogPages(); pages > 2*customer.MaxPurchaseLogBytes/2048 || pages > 0 != c.isCounting {
 				t.Errorf("the log has %d pages", pages)
 			}
 

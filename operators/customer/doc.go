@@ -20,8 +20,7 @@
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. Package customerstats counts across customers, and package livesegment
 // publishes the live segments that homes find. Package holdout counts purchases for the report of lift, and
-// package calibration corrects the chance of a purchase. Package brandrecord keeps each brand's own record of a person,
-// and package purchaselog the purchases that have left a timeline.
+// package calibration corrects the chance of a purchase. Package brandrecord keeps each brand's own record of a person.
 //
 // # The parts of a home
 //
@@ -49,7 +48,8 @@
 //
 //	historyStore        history.go      partial, goods and latest facts
 //	blockStore          timeline*.go    the older facts of a timeline
-//	legacyRows          legacy.go       all of these, as earlier feature levels stored them
+//	PurchaseLog         purchaselog.go  the purchases that have left a timeline
+//	legacyRows          legacy.go       partial, goods and timeline, as earlier feature levels stored them
 //	currencyConverter   money.go        the rates at which amounts were counted
 //	consentStore        consent.go      consents and refusals
 //	traitStore          trait.go        traits

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -197,7 +196,7 @@ type HandedHistory struct {
 	Blocks  []profile.FactBlock `v:"blocks"`
 
 	Conversions *profile.Conversions `v:"conversions" since:"feature.HomeCurrency" rare:"true"`
-	Purchases   []purchaselog.Page   `v:"purchases" since:"feature.PurchaseLog" rare:"true"`
+	Purchases   []PurchasePage       `v:"purchases" since:"feature.PurchaseLog" rare:"true"`
 }
 
 // takeHistory deletes an identifier's history, which the caller has put into handed, and adds its goods, blocks and log.

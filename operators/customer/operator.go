@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/operators/customer/holdout"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 )
@@ -46,7 +45,7 @@ type Operator struct {
 	Successions Successions       `opts:"part" shared:"true"`
 	Credit      credit.Ports      `opts:"part" shared:"true"`
 	Brands      brandrecord.Store `opts:"part"`
-	Purchases   purchaselog.Store `opts:"part"`
+	Purchases   PurchaseLog       `opts:"part"`
 
 	Surveyed      operators.In[calibration.Question]      `name:"survey.asked" call:"answerSurvey" since:"feature.CalibratedChance"`
 	AnswerSurvey  operators.Out[calibration.Tally]        `name:"survey.answered" since:"feature.CalibratedChance"`

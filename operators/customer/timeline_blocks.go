@@ -5,7 +5,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
-	"anabranch.dev/operators/customer/purchaselog"
 	"anabranch.dev/operators/event"
 )
 
@@ -21,7 +20,7 @@ const MaxTimeline = 100
 // Their purchases then go on to its log.
 type blockStore struct {
 	blocks operators.Table[profile.FactBlock]
-	log    *purchaselog.Store
+	log    *PurchaseLog
 }
 
 const (

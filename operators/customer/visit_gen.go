@@ -153,6 +153,11 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 	}
 }
 
+// Declare implements [operators.Operator].
+func (o *PurchaseLog) Declare(d *operators.Declaration) {
+	o.pages = operators.Keeps[PurchasePage](d, "purchase_log", operators.MaxRows(maxPages), operators.Erase("by_handler"))
+}
+
 func (x *Arrival) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Strings(e, x.Keys).Int(int64(x.Until)).Int(x.Waits))
@@ -634,6 +639,21 @@ func (x *Whereabouts) Visit(v state.Visitor) {
 		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Agents != nil) {
 			state.VisitOptional(v, "agents", &x.Agents)
 		}
+	}
+}
+
+func (x *PurchasePage) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Facts).Int(x.Position).Bool(x.IsLast).Int(x.Oldest))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Facts).Int(&x.Position).Bool(&x.IsLast).Int(&x.Oldest)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Facts))
+	} else {
+		v.String("facts", &x.Facts)
+		v.Int("position", &x.Position)
+		v.Bool("last", &x.IsLast)
+		v.Int("oldest", &x.Oldest)
 	}
 }
 

@@ -31,7 +31,7 @@ type FactBlock struct {
 	Oldest state.Time `v:"oldest"`
 	Newest state.Time `v:"newest"`
 
-	IsLogged bool `v:"logged" since:"feature.PurchaseLog" rare:"true"` // its purchases and refunds are in package purchaselog already
+	IsLogged bool `v:"logged" since:"feature.PurchaseLog" rare:"true"` // its purchases and refunds are in the purchase log already
 }
 
 func newFactBlock() *FactBlock { return &FactBlock{Oldest: math.MaxInt64, Newest: math.MinInt64} }

@@ -1,11 +1,4 @@
-// Package purchaselog keeps an identifier's purchases and refunds after they have left its timeline.
-//
-// A timeline has the newest facts, and an evening of browsing fills it. Reports that look back need the older purchases
-// too. They are kept as they came and are added up only when a report asks, so an order pays for no sum, and a merge, a
-// split or another segment needs no correction. An identifier with a short timeline has no row here.
-//
-// Start at [Store.KeepPurchases].
-package purchaselog
+package customer
 
 import (
 	"anabranch.dev/operators"
@@ -13,15 +6,17 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-//go:generate go run anabranch.dev/internal/visitgen .
-
-// Store is the table of a home's logs.
-type Store struct {
-	pages operators.Table[Page] `name:"purchase_log" rows:"maxPages" erase:"by_handler"` // row: identifier's key, position
+// PurchaseLog keeps an identifier's purchases and refunds after they have left its timeline.
+//
+// A timeline has the newest facts, and an evening of browsing fills it. Reports that look back need the older purchases
+// too. They are kept as they came and are added up only when a report asks, so an order pays for no sum, and a merge, a
+// split or another segment needs no correction. An identifier with a short timeline has no row here.
+type PurchaseLog struct {
+	pages operators.Table[PurchasePage] `name:"purchase_log" rows:"maxPages" erase:"by_handler"` // row: identifier's key, position
 }
 
-// Page is a part of an identifier's log. Positions count the bytes that the log has ever been given.
-type Page struct {
+// PurchasePage is a part of an identifier's log. Positions count the bytes that the log has ever been given.
+type PurchasePage struct {
 	Facts    string `v:"facts"` // see [profile.PackPurchases]
 	Position int64  `v:"position"`
 
@@ -31,14 +26,14 @@ type Page struct {
 }
 
 // MostBytes implements operators.Sized.
-func (p *Page) MostBytes() int { return len(p.Facts) + 48 }
+func (p *PurchasePage) MostBytes() int { return len(p.Facts) + 48 }
 
 const (
-	// MaxBytes is the size of a full log.
+	// MaxPurchaseLogBytes is the size of a full log.
 	//
 	// Limit (customers): Bytes of the purchases and refunds that an identifier keeps beyond its timeline. An order of one line takes about 100, and a further line 35.
 	// Beyond (forgets purchase_log_bytes): The oldest are dropped. The reports `segment-sales` and `worth` warn of it.
-	MaxBytes = 128 << 10
+	MaxPurchaseLogBytes = 128 << 10
 
 	// fullPageBytes weighs rewriting the last page against the number of rows.
 	fullPageBytes = 2 << 10
@@ -48,7 +43,7 @@ const (
 )
 
 // findRow sorts the last page after all others.
-func (p *Page) findRow(key string) string {
+func (p *PurchasePage) findRow(key string) string {
 	if p.IsLast {
 		return operators.RowKey(key, "last")
 	}
@@ -56,30 +51,30 @@ func (p *Page) findRow(key string) string {
 }
 
 // KeepPurchases appends the purchases and refunds among the facts of a [profile.FactBlock].
-func (s *Store) KeepPurchases(c operators.Context, key, facts string) {
+func (s *PurchaseLog) KeepPurchases(c operators.Context, key, facts string) {
 	more := profile.PackPurchases(facts)
 	if len(more) == 0 {
 		return
 	}
-	last := Page{IsLast: true}
+	last := PurchasePage{IsLast: true}
 	row := last.findRow(key)
 	if stored := s.pages.Stored(c, row); stored != nil {
 		last = *stored
 	}
 	if last.Facts != "" && len(last.Facts)+len(more) > fullPageBytes {
-		full := Page{Facts: last.Facts, Position: last.Position}
+		full := PurchasePage{Facts: last.Facts, Position: last.Position}
 		s.pages.Put(c, full.findRow(key), &full)
 		last.Facts, last.Position = "", last.Position+int64(len(last.Facts))
 	}
 	last.Facts += string(more)
-	for last.Position+int64(len(last.Facts))-last.Oldest > MaxBytes {
-		last.Oldest += s.dropPage(c, (&Page{Position: last.Oldest}).findRow(key))
+	for last.Position+int64(len(last.Facts))-last.Oldest > MaxPurchaseLogBytes {
+		last.Oldest += s.dropPage(c, (&PurchasePage{Position: last.Oldest}).findRow(key))
 	}
 	s.pages.Put(c, row, &last)
 }
 
 // dropPage returns how many bytes it has dropped.
-func (s *Store) dropPage(c operators.Context, row string) int64 {
+func (s *PurchaseLog) dropPage(c operators.Context, row string) int64 {
 	size := len(s.pages.Stored(c, row).Facts)
 	s.pages.Delete(c, row)
 	operators.CountForgotten(c, "purchase_log_bytes", size)
@@ -87,13 +82,13 @@ func (s *Store) dropPage(c operators.Context, row string) int64 {
 }
 
 // AppendFacts appends those of an identifier's log to a list.
-func (s *Store) AppendFacts(r operators.Reader, facts []event.Fact, key string) []event.Fact {
-	s.pages.Each(r, operators.RowKey(key), func(_ string, p *Page) { facts = profile.AppendFacts(facts, p.Facts) })
+func (s *PurchaseLog) AppendFacts(r operators.Reader, facts []event.Fact, key string) []event.Fact {
+	s.pages.Each(r, operators.RowKey(key), func(_ string, p *PurchasePage) { facts = profile.AppendFacts(facts, p.Facts) })
 	return facts
 }
 
 // TakePages deletes and returns an identifier's log.
-func (s *Store) TakePages(c operators.Context, key string) []Page {
+func (s *PurchaseLog) TakePages(c operators.Context, key string) []PurchasePage {
 	if s.pages.Count(c) == 0 { // unlike a read, this is not work in a large home
 		return nil
 	}
@@ -101,7 +96,7 @@ func (s *Store) TakePages(c operators.Context, key string) []Page {
 }
 
 // StorePages stores what TakePages has returned.
-func (s *Store) StorePages(c operators.Context, key string, pages []Page) {
+func (s *PurchaseLog) StorePages(c operators.Context, key string, pages []PurchasePage) {
 	for _, p := range pages {
 		s.pages.Set(c, p.findRow(key), p)
 	}
