@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/identity"
 )
@@ -23,9 +22,9 @@ func byCustomer(more ...dimension) []dimension {
 var (
 	limitOfFirstTouch      = "A customer's place, channel, day and cohort are those of their first touch, by UTC."
 	limitOfLocalFirstTouch = "A customer's place, channel, day and cohort are those of their first touch, in the time zone of that place."
-	limitOfBrands          = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", customer.CensusLimits.Brands)
+	limitOfBrands          = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", profile.Limits.Brands)
 	// Released answers have this wording. From feature.KeptInterests on, the number holds for each kind of SKU.
-	limitOfSKUs = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", customer.CensusLimits.SKUs)
+	limitOfSKUs = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", profile.Limits.SKUs)
 )
 
 var customers = &measure{
@@ -69,7 +68,7 @@ var revisit = &measure{
 		newCount("repeat_visitors", sumRepeaters, "Those with at least two"),
 		newShare("revisit_rate", sumRepeaters, sumVisitors, "repeat_visitors ÷ visitors"),
 	},
-	limits: []string{limitOfFirstTouch, fmt.Sprintf("A visit that two identifiers show counts once if it is among the last %d.", customer.CensusLimits.Visits)},
+	limits: []string{limitOfFirstTouch, fmt.Sprintf("A visit that two identifiers show counts once if it is among the last %d.", profile.Limits.Visits)},
 	begin: readCustomers(func(c *census, f *fact) {
 		visits := c.customer.Facts.Visits
 		c.add(f, sumCustomers.plus(1), sumVisitors.plusOneIf(visits > 0), sumRepeaters.plusOneIf(visits > 1))
@@ -86,7 +85,7 @@ var repurchase = &measure{
 		newShare("conversion", sumBuyers, sumCustomers, "buyers ÷ customers"),
 		newShare("repurchase_rate", sumRepeaters, sumBuyers, "repeat_buyers ÷ buyers"),
 	},
-	limits: []string{limitOfFirstTouch, limitOfBrands, fmt.Sprintf("A refund undoes a purchase among the last %d combinations of day and brand.", customer.CensusLimits.Purchases)},
+	limits: []string{limitOfFirstTouch, limitOfBrands, fmt.Sprintf("A refund undoes a purchase among the last %d combinations of day and brand.", profile.Limits.Purchases)},
 	begin: readCustomers(func(c *census, f *fact) {
 		if b := c.brand; b != nil {
 			c.add(f, sumCustomers.plus(1), sumBuyers.plusOneIf(b.Bought != 0), sumRepeaters.plusOneIf(b.BoughtBefore != 0))

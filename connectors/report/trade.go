@@ -7,8 +7,8 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
@@ -45,9 +45,9 @@ var anonymousOrders = &measure{
 		newShare("share_at_order", sumAnonymous, sumOrders, "anonymous_at_order ÷ orders"),
 		newShare("share_now", sumStillAnonymous, sumOrders, "anonymous_now ÷ orders"),
 	},
-	daysKept: customer.CensusLimits.OrderDays,
+	daysKept: customerstats.RetentionDays,
 	limits: []string{limitOfOrderDays,
-		fmt.Sprintf("A link reaches the last %d combinations of day, place and channel of a payment token.", customer.CensusLimits.AnonymousDays)},
+		fmt.Sprintf("A link reaches the last %d combinations of day, place and channel of a payment token.", profile.Limits.AnonymousDays)},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnOfUTC(r)
 		return readRows(s, "days", func(r operators.Reader, d *customerstats.OrderDay) {
@@ -67,7 +67,7 @@ var conversion = &measure{
 		newCount("orders", sumOrders, "Orders and till sales of the same place, channel and day"),
 		newShare("conversion", sumOrders, sumVisits, "orders ÷ visits"),
 	},
-	daysKept: customer.CensusLimits.OrderDays,
+	daysKept: customerstats.RetentionDays,
 	limits: []string{limitOfOrderDays,
 		"Only places and days with visits count. Beacons miss buyers without a device, so conversion can exceed 100 %."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
@@ -33,7 +32,7 @@ var worth = &measure{
 		"Earlier days are worked out for today's customers, by today's value policy. Erased customers are left out.",
 		"On earlier days, an event that is no longer kept, such as an old click, counts from the end of its week, and may lack its brand and channel.",
 		limitOfIndexCurrency,
-		fmt.Sprintf("A customer counts for the brands in their profile, which keeps the last %d.", customer.CensusLimits.Brands),
+		fmt.Sprintf("A customer counts for the brands in their profile, which keeps the last %d.", profile.Limits.Brands),
 	},
 	forBrands: true, ownStage: stageOfBrands,
 	begin: beginWorth,

@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/brandrecord"
-	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )
@@ -145,7 +144,3 @@ func (x *Record) ReadProfile() event.CustomerProfile {
 func (c *Census) ListIdentifiers(r operators.Reader) []string {
 	return c.view.roster.members.Keys(r, "")
 }
-
-// CensusLimits are the bounds of what records are made from.
-var CensusLimits = struct{ SKUs, Brands, Purchases, Visits, AnonymousDays, OrderDays int }{
-	profile.Limits.SKUs, profile.Limits.Brands, profile.Limits.Purchases, profile.Limits.Visits, profile.Limits.AnonymousDays, customerstats.RetentionDays}

@@ -52,7 +52,7 @@ func StageMoves(before, now []event.BrandStage) (moves []event.StageMoved) {
 // setIdentified records whether a payment token's holder is known, and corrects the counts of
 // its anonymous orders.
 func (rp *reporter) setIdentified(r *resident, known bool) {
-	if identity.TypeOf(r.key) != paymentToken || r.Identified == known {
+	if identity.TypeOf(r.key) != identity.PaymentToken || r.Identified == known {
 		return
 	}
 	r.Identified = known

@@ -73,7 +73,7 @@ func (ix *indexer) indexMember(key string) {
 		s.Media = append(slices.Clip(s.Media), medium)
 		slices.Sort(s.Media)
 	}
-	s.Identified = s.Identified || identity.TypeOf(key) != paymentToken
+	s.Identified = s.Identified || identity.TypeOf(key) != identity.PaymentToken
 	if s.Label != before.Label || s.Traits.Founder != before.Traits.Founder || len(s.Media) != len(before.Media) || s.Identified != before.Identified {
 		ix.roster.storeSummary(&s)
 	}

@@ -95,12 +95,9 @@ func containsSorted(sorted []string, key string) bool {
 	return found
 }
 
-// paymentToken is the identifier type that does not say who a person is.
-const paymentToken = "payment_token"
-
 // identifiesPerson reports whether any key is more than a payment token.
 func identifiesPerson(keys []string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool { return identity.TypeOf(key) != paymentToken })
+	return slices.ContainsFunc(keys, func(key string) bool { return identity.TypeOf(key) != identity.PaymentToken })
 }
 
 // contactMedia lists the media by which a customer can be reached.

@@ -41,9 +41,6 @@ func StrongestFirst(ids []event.Identifier) []event.Identifier {
 	return ids
 }
 
-// typesByStrength lists identifier types, the most reliable first.
-var typesByStrength = event.IdentifierTypes
-
 // Compare orders identifiers, the strongest first.
 func Compare(a, b *event.Identifier) int {
 	if a.Type == b.Type {
@@ -52,11 +49,12 @@ func Compare(a, b *event.Identifier) int {
 	return cmp.Or(cmp.Compare(typeRank(a.Type), typeRank(b.Type)), cmp.Compare(a.Type, b.Type))
 }
 
+// typeRank is lowest for the most reliable type.
 func typeRank(typ string) int {
-	if i := slices.Index(typesByStrength, typ); i >= 0 {
+	if i := slices.Index(event.IdentifierTypes, typ); i >= 0 {
 		return i
 	}
-	return len(typesByStrength)
+	return len(event.IdentifierTypes)
 }
 
 // OwnsLink reports whether key a stores the evidence of its link with b. The stronger does,
@@ -85,17 +83,18 @@ func CustomerID(key string, erasures int64) string {
 	return string(hex.AppendEncode(append(b[:0], "c-"...), sum[:12]))
 }
 
-const paymentToken = "payment_token"
+// PaymentToken is the identifier type that does not say who a person is.
+const PaymentToken = "payment_token"
 
 // NamesPerson reports whether a key tells who somebody is, and not only that they have been here before.
 func NamesPerson(key string) bool {
-	return !slices.Contains([]string{"cookie", "session", "device", paymentToken}, TypeOf(key))
+	return !slices.Contains([]string{"cookie", "session", "device", PaymentToken}, TypeOf(key))
 }
 
 // BuyerIdentifiers adds the payment token, if any, to a purchase's identifiers.
 func BuyerIdentifiers(customer []event.Identifier, token string) []event.Identifier {
-	if token == "" || slices.ContainsFunc(customer, func(i event.Identifier) bool { return i.Type == paymentToken && i.Value == token }) {
+	if token == "" || slices.ContainsFunc(customer, func(i event.Identifier) bool { return i.Type == PaymentToken && i.Value == token }) {
 		return customer
 	}
-	return append(slices.Clip(customer), event.Identifier{Type: paymentToken, Value: token})
+	return append(slices.Clip(customer), event.Identifier{Type: PaymentToken, Value: token})
 }
