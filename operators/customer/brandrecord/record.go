@@ -74,18 +74,24 @@ func deriveID(key, ownID, brand string) string {
 	return IDPrefix + hex.EncodeToString(sum[:12])
 }
 
-// scanBrand visits a brand's records in a home, until fn returns false.
-func (s *Store) scanBrand(r operators.Reader, brand string, fn func(*Record) bool) {
-	s.records.Scan(r, operators.RowKey(brand), func(_ string, x *Record) bool { return x.Brand == brand && fn(x) })
+// listRecords returns up to limit of a brand's records in a home.
+func (s *Store) listRecords(r operators.Reader, brand string, limit int) (records []*Record) {
+	s.records.Scan(r, operators.RowKey(brand), func(_ string, x *Record) bool {
+		if x.Brand != brand {
+			return false
+		}
+		records = append(records, x)
+		return len(records) < limit
+	})
+	return records
 }
 
 // ListIDs returns the ids of a home's records of some brands.
 func (s *Store) ListIDs(r operators.Reader, brands []string) (ids []string) {
 	for _, brand := range brands {
-		s.scanBrand(r, brand, func(x *Record) bool {
+		for _, x := range s.listRecords(r, brand, maxRecords) {
 			ids = append(ids, x.ID)
-			return true
-		})
+		}
 	}
 	return ids
 }

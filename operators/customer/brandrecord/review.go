@@ -41,11 +41,7 @@ func (k *Keeper) ReviewAll(from string, brands int) (next string) {
 // reviewUnlessCrowded takes the event time of the fact that has led to it, or 0.
 func (k *Keeper) reviewUnlessCrowded(brand string, factTime state.Time) {
 	c := k.Home.Context()
-	var records []*Record
-	k.scanBrand(c, brand, func(x *Record) bool {
-		records = append(records, x)
-		return len(records) <= maxUncrowded
-	})
+	records := k.listRecords(c, brand, maxUncrowded+1)
 	if len(records) > maxUncrowded {
 		k.ReviewTimer.Set(c, brand, roundUp(c.LogTime(), crowdedDelay))
 		return
@@ -58,11 +54,7 @@ func roundUp(t, interval state.Time) state.Time { return t - t%interval + interv
 
 // ReviewDue is the timer of a brand.
 func (k *Keeper) ReviewDue(brand string) {
-	var records []*Record
-	k.scanBrand(k.Home.Context(), brand, func(x *Record) bool {
-		records = append(records, x)
-		return true
-	})
+	records := k.listRecords(k.Home.Context(), brand, maxRecords)
 	for i, x := range records {
 		if x.lacksRates() {
 			records[i] = k.convertWaiting(x)
