@@ -83,9 +83,5 @@ type DirectoryQuestion struct {
 }
 
 func (o *Directory) queryEntry(r operators.Reader, _ *DirectoryQuestion) (*DirectoryEntry, error) {
-	e, known := o.entries.Get(r, rowEntry)
-	if !known {
-		return nil, nil
-	}
-	return &e, nil
+	return o.entries.Stored(r, rowEntry), nil
 }

@@ -190,10 +190,7 @@ func selfContained(list []resident) bool {
 
 // classifyLinks groups the links of newcomers. It returns nil if a pass is needed.
 func (up *indexUpdater) classifyLinks(list []resident) *newcomers {
-	n, left := &newcomers{}, maxAdmitted
-	for i := range list {
-		n.keys = append(n.keys, list[i].key)
-	}
+	n, left := &newcomers{keys: listKeys(list)}, maxAdmitted
 	indexed := func(key string) bool {
 		m := up.roster.members.Stored(up.c, key)
 		return m != nil && !m.Erased && up.roster.findSummary(m.Customer).Label != ""
@@ -230,10 +227,7 @@ func (up *indexUpdater) classifyLinks(list []resident) *newcomers {
 func (up *indexUpdater) planChange(now *Summary, before *identity.Traits, added []string, links []identity.Link) {
 	s := up.regrouper.newRegrouping(up.roster.readResidents(append([]string{before.Founder, now.Traits.Founder}, added...)...), links)
 	s.summary, s.formerID = now, before.ID
-	customers := []identity.Customer{{ID: now.Traits.ID}}
-	for i := range s.residents {
-		customers[0].Members = append(customers[0].Members, s.residents[i].key)
-	}
+	customers := []identity.Customer{{ID: now.Traits.ID, Members: listKeys(s.residents)}}
 	s.setCustomers(customers)
 	link, changed := s.reassignMembers(customers)[now.Traits.ID]
 	up.backlog.planIndex(now, added)

@@ -174,11 +174,7 @@ func (o *Desk) queryAgent(r operators.Reader, q *AgentQuestion) (*AgentView, err
 }
 
 func (o *Desk) queryTicket(r operators.Reader, q *Ref) (*Ticket, error) {
-	t, known := o.tickets.Get(r, q.ticketRow())
-	if !known {
-		return nil, nil
-	}
-	return &t, nil
+	return o.tickets.Stored(r, q.ticketRow()), nil
 }
 
 // CaseParties says where a case's contact is going on, and with whom.
