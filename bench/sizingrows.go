@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // lastingAfter is longer than the lifetime of what recognises duplicates, and of decisions.
@@ -45,7 +45,7 @@ func (n *NodeSize) measureFiles(ctx context.Context, dir string, groups, reserve
 
 func (n *NodeSize) addRows(ctx context.Context, store string, reserved int) error {
 	var last state.CellID
-	customers, soon := state.StageID(state.IDOf(retail.StageCustomer)), state.TimeOf(time.Now())+lastingAfter
+	customers, soon := state.StageID(state.IDOf(customers.StageCustomer)), state.TimeOf(time.Now())+lastingAfter
 	return pebblestate.VisitStoredRows(store, func(key, stored []byte) error {
 		cell, _, _, err := codec.DecodeKey(key)
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/internal/testing/subprocess"
 	"anabranch.dev/internal/wait"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // sizingRun is the state of one cluster of [Sizing].
@@ -164,7 +164,7 @@ func (r *sizingRun) sampleNodes(ctx context.Context) (s clusterSample, err error
 			return s, err
 		}
 		all, _, allErr := sumSamples(text, lanes, "")
-		toOrders, _, ordersErr := sumSamples(text, lanes, `stage="`+retail.StageAllocation+`"`)
+		toOrders, _, ordersErr := sumSamples(text, lanes, `stage="`+ordering.StageAllocation+`"`)
 		cpu, cpuErr := subprocess.CPUTime(n.Cmd.Process.Pid)
 		if err := errors.Join(allErr, ordersErr, cpuErr); err != nil {
 			return s, err

@@ -24,6 +24,7 @@ import (
 	"anabranch.dev/internal/authority"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // never are metrics that a cluster which is well has no cause to show. That they
@@ -137,7 +138,7 @@ func startThree(t *testing.T) *assembly.Cluster {
 		_, err = stranger.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
 		must(t, err)
 		must(t, stranger.Close())
-		_, _, err = n.Ask(soon, retail.StageTotals, "totals", "GBP", &statistics.TotalsQuestion{}, connectors.Linearizable)
+		_, _, err = n.Ask(soon, ordering.StageTotals, "totals", "GBP", &statistics.TotalsQuestion{}, connectors.Linearizable)
 		t.Logf("totals at %s: %v", n.ID, err) // an answer or none: two of three have asked the leader
 		n.Metrics.InstrumentRequests(http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/v1/nothing", nil))
 	}

@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // listChainLoads returns orders and lookups among many stores. Their twins with 8 stores set the measure.
@@ -191,7 +192,7 @@ func askMachine[A any](m *machine, stage, query, key string, question state.Visi
 // askQuote takes all the turns that the HTTP API does.
 func askQuote(m *machine, o *event.OrderPlaced) {
 	for q := (&order.QuoteQuestion{Order: *o}); ; {
-		a := askMachine[order.QuoteAnswer](m, retail.StageAllocation, "quote", o.Lines[0].SKU, q)
+		a := askMachine[order.QuoteAnswer](m, ordering.StageAllocation, "quote", o.Lines[0].SKU, q)
 		if len(a.Stock) == 0 {
 			if a.Quote == nil || a.Quote.Outcome != event.Allocated {
 				m.t.Fatalf("the quote is %+v", a)
@@ -200,21 +201,21 @@ func askQuote(m *machine, o *event.OrderPlaced) {
 		}
 		q.State, q.Stock = a.State, nil
 		for _, e := range a.Stock {
-			q.Stock = append(q.Stock, *askMachine[event.AvailabilityAnswered](m, retail.StageInventory, "availability", e.Resource, &e))
+			q.Stock = append(q.Stock, *askMachine[event.AvailabilityAnswered](m, ordering.StageInventory, "availability", e.Resource, &e))
 		}
 	}
 }
 
 func askForAction(m *machine, o *event.OrderPlaced) {
 	q := &event.StockRequested{Location: o.Location, Lat: o.Destination.Lat, Lon: o.Destination.Lon}
-	if a := askMachine[event.StockFound](m, retail.StageInventory, "near", o.Lines[0].SKU, q); len(a.Places) != inventory.MaxNear {
+	if a := askMachine[event.StockFound](m, ordering.StageInventory, "near", o.Lines[0].SKU, q); len(a.Places) != inventory.MaxNear {
 		m.t.Fatalf("an action is told of %d places; want %d", len(a.Places), inventory.MaxNear)
 	}
 }
 
 func askNearest(m *machine, o *event.OrderPlaced) {
 	q := &inventory.StockQuestion{Near: &inventory.Position{Lat: o.Destination.Lat, Lon: o.Destination.Lon}, Limit: 20}
-	if a := askMachine[inventory.StockAnswer](m, retail.StageInventory, "stock", o.Lines[0].SKU, q); len(a.Places) != int(q.Limit) {
+	if a := askMachine[inventory.StockAnswer](m, ordering.StageInventory, "stock", o.Lines[0].SKU, q); len(a.Places) != int(q.Limit) {
 		m.t.Fatalf("a lookup finds %d places; want %d", len(a.Places), q.Limit)
 	}
 }

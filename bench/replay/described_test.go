@@ -21,6 +21,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // TestPersonsDescribed sends the descriptions of a public data set through the shipped
@@ -144,11 +145,11 @@ func described(t *testing.T, fields, row []string) []byte {
 
 func customerOf(t *testing.T, rig *operatortest.Rig, identifier string) string {
 	t.Helper()
-	place, err := rig.Query(retail.StageIdentifier, "place", identifier, &identity.Question{})
+	place, err := rig.Query(customers.StageIdentifier, "place", identifier, &identity.Question{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	view, err := rig.Query(retail.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: identifier})
+	view, err := rig.Query(customers.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: identifier})
 	if err != nil {
 		t.Fatal(err)
 	}

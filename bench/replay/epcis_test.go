@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/trace"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/tracing"
 )
 
 func TestOpenEPCISThroughTheCore(t *testing.T) {
@@ -22,7 +22,7 @@ func TestOpenEPCISThroughTheCore(t *testing.T) {
 	stored := map[string]bool{}
 	for _, e := range s.Events {
 		m.decoder.Decode(e.Topic, &connectors.RawRecord{Value: e.Value}, func(e operators.Event) {
-			page, err := m.core.Query(retail.StageEPCISIndex, "page", trace.IDKey(e.ID), &trace.Range{})
+			page, err := m.core.Query(tracing.StageEPCISIndex, "page", trace.IDKey(e.ID), &trace.Range{})
 			if err != nil {
 				t.Fatal(err)
 			}

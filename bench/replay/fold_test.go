@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/state/memstate"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/stores"
 )
 
 const foldShards = 4
@@ -84,7 +85,7 @@ func (r *foldRun) applyRecords() {
 func (r *foldRun) listRows() (rows []string) {
 	for shard := range state.Shard(foldShards) {
 		err := r.store.View().Rows(shard, func(id state.CellID, table *state.Table, row string, v state.Visitable) bool {
-			if slices.Contains([]string{retail.StageReader, retail.StageBucket, retail.StageTag}, table.Stage) && table.Name != "sweep" {
+			if slices.Contains([]string{stores.StageReader, stores.StageBucket, stores.StageTag}, table.Stage) && table.Name != "sweep" {
 				rows = append(rows, fmt.Sprintf("%s/%s %s %q %+v", table.Stage, table.Name, id.Key, row, v))
 			}
 			return true

@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/proposals"
 )
 
 // BenchmarkReviews replays all invoices without and with the periodic reviews of SKUs.
@@ -20,7 +20,7 @@ func BenchmarkReviews(b *testing.B) {
 	for _, enabled := range []bool{false, true} {
 		b.Run(fmt.Sprint("reviews=", enabled), func(b *testing.B) {
 			plan, reviews := retailPlan(b), 0
-			stage := plan.Stage(retail.StageProposal).Decl
+			stage := plan.Stage(proposals.StageProposal).Decl
 			fire := stage.Timers[0].Fire
 			stage.Timers[0].Fire = func(c operators.Context, id string) error { reviews++; return fire(c, id) }
 			if !enabled {

@@ -8,20 +8,22 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/proposals"
 )
 
 // A trial saves the work that no compared decision depends on. History can't, since it must match the archived digests.
 var (
 	// countingStages only count or publish, and send nothing to any other.
-	countingStages = []string{retail.StageTotals, retail.StageTrade, retail.StageFulfilment, retail.StageOrders, retail.StageStages, retail.StageDirectory}
+	countingStages = []string{ordering.StageTotals, ordering.StageTrade, ordering.StageFulfilment, customers.StageOrders, customers.StageStages, customers.StageDirectory}
 	// advisingStages ask or tell other stages, but change no order and no action.
 	advisingStages = []string{
-		retail.StageCalibration, retail.StageProposal, retail.StageCategory, retail.StageTrend, retail.StageCatchment, retail.StageWorklist,
-		retail.StageStatistics,
+		customers.StageCalibration, proposals.StageProposal, proposals.StageCategory, proposals.StageTrend, proposals.StageCatchment, proposals.StageWorklist,
+		ordering.StageStatistics,
 	}
 	// actionStages read stock, but change no order.
-	actionStages = []string{retail.StageAction, retail.StageAlert, retail.StagePropensity, retail.StageBestseller}
+	actionStages = []string{customers.StageAction, customers.StageAlert, customers.StagePropensity, customers.StageBestseller}
 )
 
 func listUnreadStages(comparesActions, replaysSeveralGroups bool) []string {
@@ -50,7 +52,7 @@ func idleStages(plan *topology.Plan, names []string) {
 
 // idleStockRecords saves the records about stock that only go to topics.
 func idleStockRecords(plan *topology.Plan) {
-	stock := plan.Stage(retail.StageInventory).Operator.(*inventory.Operator)
+	stock := plan.Stage(ordering.StageInventory).Operator.(*inventory.Operator)
 	stock.Journal.IsIdle = true
 	stock.Level.Since = math.MaxUint8 // No feature level opens the port.
 }

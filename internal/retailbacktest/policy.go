@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 // testedPolicy puts a policy in force in a trial, and keeps it there. It implements [backtest.Override].
@@ -36,7 +36,7 @@ func attachPolicy(plan *topology.Plan, document event.PolicyPublished) (*testedP
 	if faults := policy.Check(&document); len(faults) > 0 {
 		return nil, backtest.Refusef("the policy has faults: %s", strings.Join(faults, "; "))
 	}
-	stage := plan.Stage(retail.StagePolicy)
+	stage := plan.Stage(masterdata.StagePolicy)
 	operator := stage.Operator.(*policy.Operator)
 	p := &testedPolicy{document: document, stage: stage, operator: operator, publish: operator.Published.Handle}
 	operator.Published.Handle = p.screenPublication

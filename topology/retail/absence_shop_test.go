@@ -22,7 +22,7 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 const deadLetterTable = "!dead/letter"
@@ -207,9 +207,9 @@ func (s *erasureShop) countLetters() (n int) {
 func (s *erasureShop) readTimeline() []event.Fact {
 	pseudonym, _ := s.pseudonyms.Pseudonym("loyalty", erasuretest.Gone)
 	key := "loyalty:" + pseudonym
-	status, err := s.rig.Query(retail.StageIdentifier, "place", key, &identity.Question{})
+	status, err := s.rig.Query(customers.StageIdentifier, "place", key, &identity.Question{})
 	s.must(nil, err)
-	view, err := s.rig.Query(retail.StageCustomer, "customer", status.(*identity.Status).Home, &customer.Question{Identifier: key})
+	view, err := s.rig.Query(customers.StageCustomer, "customer", status.(*identity.Status).Home, &customer.Question{Identifier: key})
 	s.must(nil, err)
 	return view.(*customer.View).Timeline
 }

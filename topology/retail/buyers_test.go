@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // The usual order reports to its buyer directly, and the others through their case.
@@ -30,7 +30,7 @@ func TestErasureReachesOrders(t *testing.T) {
 		change(order)
 		s.tell("order.placed", order)
 		s.must(s.rig.Step(state.Hour))
-		if stages := s.listStagesWith(buyer.Value); !slices.Contains(stages, state.StageID(state.IDOf(retail.StageAllocation))) {
+		if stages := s.listStagesWith(buyer.Value); !slices.Contains(stages, state.StageID(state.IDOf(ordering.StageAllocation))) {
 			t.Errorf("%s: the buyer is known to %v; want the order too", name, stages)
 		}
 		s.tell("subject.erased", &event.SubjectErased{Identifiers: []event.Identifier{buyer}})

@@ -16,6 +16,8 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/stores"
 )
 
 // work is what operators have done.
@@ -153,11 +155,11 @@ func (p *person) grow(devices int) *person {
 // size returns the customer's number of identifiers.
 func (p *person) size() int {
 	key := event.IdentifierKey(p.identifier("device", 0))
-	place, err := p.rig.Query(retail.StageIdentifier, "place", key, &identity.Question{})
+	place, err := p.rig.Query(customers.StageIdentifier, "place", key, &identity.Question{})
 	if p.must(nil, err); place.(*identity.Status).Home == "" {
 		return 0
 	}
-	view, err := p.rig.Query(retail.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
+	view, err := p.rig.Query(customers.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
 	if p.must(nil, err); view == nil {
 		p.t.Fatalf("%s is still on his way", key)
 	}
@@ -303,7 +305,7 @@ func TestErasureReachesFittingRooms(t *testing.T) {
 		}
 		s.must(s.rig.Step(wait))
 		countRows := func(name string) (n int) {
-			s.must(nil, s.rig.Rows(retail.StageFitting, "S1", func(_ *state.Table, row string, v state.Visitable) {
+			s.must(nil, s.rig.Rows(stores.StageFitting, "S1", func(_ *state.Table, row string, v state.Visitable) {
 				if strings.Contains(fmt.Sprint(row, v), name) {
 					n++
 				}

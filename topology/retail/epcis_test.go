@@ -17,6 +17,8 @@ import (
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/stores"
 )
 
 // epcisShop has ten glasses, and books the events of the source wms.
@@ -91,7 +93,7 @@ func (s *epcisShop) captureEvent(members string) {
 }
 
 func (s *epcisShop) countOnHand(sku string) (units int64) {
-	answer, err := s.rig.Query(retail.StageInventory, "stock", sku, &inventory.StockQuestion{})
+	answer, err := s.rig.Query(ordering.StageInventory, "stock", sku, &inventory.StockQuestion{})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -105,7 +107,7 @@ func (s *epcisShop) countOnHand(sku string) (units int64) {
 
 // describeTag says where the first pair of glasses is counted, or that it is sold.
 func (s *epcisShop) describeTag() string {
-	answer, err := s.rig.Query(retail.StageTag, "status", "(01)04012345111118(21)1", &rfid.TagQuestion{})
+	answer, err := s.rig.Query(stores.StageTag, "status", "(01)04012345111118(21)1", &rfid.TagQuestion{})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -21,6 +21,7 @@ import (
 	"anabranch.dev/state/codec"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // These tests look for people in tables in two ways. Types show what a table can hold, even if no
@@ -125,7 +126,7 @@ func planWith(t *testing.T, planted *wishes) *topology.Plan {
 	if err == nil && planted != nil {
 		b := topology.Cut(plan, plan.Names()[:len(plan.Stages)]...)
 		topology.Attach(b, "wishes", planted)
-		topology.ConnectPorts(b, retail.StageInteractions+">person.told", "wishes<person.told")
+		topology.ConnectPorts(b, customers.StageInteractions+">person.told", "wishes<person.told")
 		plan, err = b.Build()
 	}
 	if err != nil {

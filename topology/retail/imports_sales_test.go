@@ -11,14 +11,14 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // listDailySums returns what a rig has counted for reports, in the daily sums and in the journal.
 func listDailySums(t testing.TB, rig *operatortest.Rig) (sums []statistics.Sum) {
 	t.Helper()
 	stages := map[state.StageID]string{}
-	for _, name := range []string{retail.StageStatistics, retail.StageTrade} {
+	for _, name := range []string{ordering.StageStatistics, ordering.StageTrade} {
 		stages[state.StageID(state.IDOf(name))] = name
 	}
 	cells := map[state.CellID]bool{}

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/service"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/contacts"
 )
 
 const (
@@ -169,7 +169,7 @@ func TestOverviewSaysThatItLacksGroups(t *testing.T) {
 		if i < 998 {
 			continue
 		}
-		v := s.ask(retail.StageDesk, "service", event.DeskKey, &service.OverviewQuestion{Limit: 1}).(*service.Overview)
+		v := s.ask(contacts.StageDesk, "service", event.DeskKey, &service.OverviewQuestion{Limit: 1}).(*service.Overview)
 		if len(v.Groups) != 1_000 || v.GroupsLeftOut != (i == 999) {
 			t.Errorf("with %d skills there are %d groups, and others left out: %t", i+1, len(v.Groups), v.GroupsLeftOut)
 		}

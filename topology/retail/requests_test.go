@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/coupons"
 )
 
 // Requests race with links, splits, erasures and hirings, in small homes and in large ones.
@@ -20,7 +20,7 @@ func TestEveryRequestArrivesOnce(t *testing.T) {
 	for seed := range uint64(12) {
 		plan := planWith(t, nil)
 		arrived := map[string]int{}
-		port := plan.Stage(retail.StageWallet).Operator.(*coupon.Wallet).Claimed
+		port := plan.Stage(coupons.StageWallet).Operator.(*coupon.Wallet).Claimed
 		port.Handle = func(c operators.Context, e state.Visitable) error {
 			r := e.(*event.CustomerRequest)
 			if (r.Customer == "") == (r.NoCustomer == "") || r.Customer != "" && r.Customer != c.Key() {

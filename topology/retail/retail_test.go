@@ -9,6 +9,10 @@ import (
 	"testing"
 
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/masterdata"
+	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/stores"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -63,12 +67,12 @@ func TestPlanClocks(t *testing.T) {
 		t.Fatal(err)
 	}
 	for stage, want := range map[string]string{
-		retail.StageReference:  "reference",
-		retail.StageAllocation: "sales",
-		retail.StageInventory:  "sales stock", // who only asks it keeps nobody waiting
-		retail.StageReceipt:    "sales",
-		retail.StageTag:        "rfid",
-		retail.StageVisit:      "beacons clicks interactions sales",
+		masterdata.StageReference: "reference",
+		ordering.StageAllocation:  "sales",
+		ordering.StageInventory:   "sales stock", // who only asks it keeps nobody waiting
+		ordering.StageReceipt:     "sales",
+		stores.StageTag:           "rfid",
+		customers.StageVisit:      "beacons clicks interactions sales",
 	} {
 		if got := strings.Join(plan.Stage(stage).Topics, " "); got != want {
 			t.Errorf("stage %s consumes %q; want %q", stage, got, want)
@@ -89,7 +93,7 @@ func TestEventClocksAreShallow(t *testing.T) {
 			got[s.Name] = s.Depth
 		}
 	}
-	want := map[string]int{retail.StageAllocation: 1, retail.StageCustomer: 1, retail.StageTag: 1, retail.StageInteractions: 2, retail.StageVisit: 3, retail.StageFitting: 4}
+	want := map[string]int{ordering.StageAllocation: 1, customers.StageCustomer: 1, stores.StageTag: 1, customers.StageInteractions: 2, customers.StageVisit: 3, stores.StageFitting: 4}
 	if !maps.Equal(got, want) {
 		t.Errorf("depths of event clocks = %v; want %v", got, want)
 	}

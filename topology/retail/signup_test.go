@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // signUpShop welcomes a customer a minute after their consent.
@@ -53,7 +54,7 @@ func (s *signUpShop) countOffers(effects *operatortest.Effects, err error) {
 			continue
 		}
 		s.offers++
-		entry, err := s.rig.Query(retail.StageDirectory, "entry", offer.Customer, &customer.DirectoryQuestion{Customer: offer.Customer})
+		entry, err := s.rig.Query(customers.StageDirectory, "entry", offer.Customer, &customer.DirectoryQuestion{Customer: offer.Customer})
 		if found, _ := entry.(*customer.DirectoryEntry); err != nil || found == nil {
 			s.t.Errorf("the directory's entry of %s = %v, %v; want one for each id that has an offer", offer.Customer, entry, err)
 		}
@@ -76,7 +77,7 @@ func TestImportedConsentPublishesNoID(t *testing.T) {
 	s.countOffers(s.rig.Step(3 * state.Minute))
 	entries := 0
 	err := s.rig.Stored(func(row state.StoredRow) {
-		if row.Cell.Stage == state.StageID(state.IDOf(retail.StageDirectory)) {
+		if row.Cell.Stage == state.StageID(state.IDOf(customers.StageDirectory)) {
 			entries++
 		}
 	})

@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // Stories of the whole topology come out the same in one group and in more, with reserved shards or without.
@@ -128,14 +129,14 @@ func who(t *testing.T, story *operatortest.Story, d *datadriven.TestData) string
 	var identifier string
 	d.ScanArgs(t, "is", &identifier)
 	home := identifier
-	place, err := story.Query(retail.StageIdentifier, "place", identifier, &identity.Question{})
+	place, err := story.Query(customers.StageIdentifier, "place", identifier, &identity.Question{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if p, known := place.(*identity.Status); known && p.Home != "" {
 		home = p.Home
 	}
-	answer, err := story.Query(retail.StageCustomer, "customer", home, &customer.Question{Identifier: identifier})
+	answer, err := story.Query(customers.StageCustomer, "customer", home, &customer.Question{Identifier: identifier})
 	if err != nil {
 		t.Fatal(err)
 	}

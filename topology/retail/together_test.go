@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 func TestOrderTakesOneCommit(t *testing.T) {
@@ -72,7 +73,7 @@ func TestOrdersAskOnlyWhatIsTogether(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, out := range plan.Stage(retail.StageAllocation).Decl.Outs {
+	for _, out := range plan.Stage(ordering.StageAllocation).Decl.Outs {
 		for _, in := range plan.Targets(out) {
 			if in.Refuse != nil && !plan.IsTogether(in.Stage) {
 				t.Errorf("orders ask the stage %s for %s, which may be in another group", in.Stage, in.Name)

@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Stories of the whole topology, from Kafka to Kafka, through three processes
@@ -52,7 +53,7 @@ func (s *telling) wantOneCommit() {
 		}
 	}
 	lanes := strings.Join(regexp.MustCompile(`anabranch_lane_messages_total\{.*`).FindAllString(all.String(), -1), "\n")
-	if strings.Contains(lanes, `stage="`+retail.StageAllocation+`"`) || s.groups > 1 && lanes == "" {
+	if strings.Contains(lanes, `stage="`+ordering.StageAllocation+`"`) || s.groups > 1 && lanes == "" {
 		s.t.Errorf("messages on lanes:\n%s\nwant some between groups, but none to orders", lanes)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 const shoe = "SHOE-42"
@@ -19,7 +21,7 @@ const shoe = "SHOE-42"
 // all the same; then the flagship can't find it.
 func (s *telling) endlessAisle() {
 	s.t.Helper()
-	if a, b := s.groupOf(retail.StageInventory, shoe), s.groupOf(retail.StageAllocation, "O1"); a != b {
+	if a, b := s.groupOf(ordering.StageInventory, shoe), s.groupOf(ordering.StageAllocation, "O1"); a != b {
 		s.t.Fatalf("%s is in group %d and O1 in group %d; want them together", shoe, a, b)
 	}
 	decided := func(order string, n int) func() bool {
@@ -37,7 +39,7 @@ func (s *telling) endlessAisle() {
 	if err := s.again(s.t.Context(), retail.TopicSales, "O1", first); err != nil {
 		s.t.Fatal(err)
 	}
-	s.strike(retail.StageInventory, shoe, "endless aisle, orders", decided("O1", 1))
+	s.strike(ordering.StageInventory, shoe, "endless aisle, orders", decided("O1", 1))
 	s.flush()
 	s.stock(shoe, "no more promised than there is", func(places map[string]stockLevel, _ []unmet) bool { return len(places) == 4 })
 	s.until("O2 and O3 are decided", func() bool { return decided("O2", 1)() && decided("O3", 1)() })
@@ -55,7 +57,7 @@ func (s *telling) endlessAisle() {
 	s.until("S3 has received one", func() bool { return s.levels[shoe+"/S3"].ATP == 1 })
 	s.write(retail.TopicSales, "order.rejected", "J1", `"order":"O1","location":"F","document":"J1"`)
 	// In one group release and next decision are one: the kill is before both.
-	s.strike(retail.StageAllocation, "O1", "endless aisle, rejection", func() bool { return true })
+	s.strike(ordering.StageAllocation, "O1", "endless aisle, rejection", func() bool { return true })
 	s.flush()
 	s.until("O1 is decided again", decided("O1", 3))
 	s.quiet()
@@ -73,7 +75,7 @@ func (s *telling) returnShoe() {
 	s.quiet()
 	s.write(retail.TopicSales, "return.received", "X1", `"order":"O1","document":"X1","location":"returns","lines":[{"line":1,"sku":"SHOE-42","quantity":1}]`)
 	s.flush()
-	s.strike(retail.StageCase, "order:O1", "endless aisle, return", func() bool { return true })
+	s.strike(customers.StageCase, "order:O1", "endless aisle, return", func() bool { return true })
 	s.quiet()
 	wantCredit(s.t, s.nodes[0], map[string]string{"staff/G7": "0.00", "accounts/location:S3": "224.75", "accounts/sales": "899.00"})
 

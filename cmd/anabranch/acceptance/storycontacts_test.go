@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/contacts"
 )
 
 const (
@@ -42,7 +43,7 @@ func (s *telling) rushForService(paced bool) {
 	s.apart()
 	began := time.Now()
 	k.sendContacts(0, rushContacts/10, began)
-	s.strike(retail.StageDesk, event.DeskKey, "service, first contacts", func() bool { return len(k.routed) > 0 })
+	s.strike(contacts.StageDesk, event.DeskKey, "service, first contacts", func() bool { return len(k.routed) > 0 })
 	k.sendContacts(rushContacts/10, rushContacts, began)
 	s.until("138,900 contacts are routed", func() bool { return len(k.routed) == rushContacts })
 	s.t.Logf("138,900 contacts routed in %.1f s, %d to their own agent", time.Since(began).Seconds(), k.returned)

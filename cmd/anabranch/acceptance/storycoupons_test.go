@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/coupons"
 )
 
 // rushForCoupons: the leader of the budget is killed while it grants, and the leader of a coupon while codes are redeemed.
@@ -71,7 +72,7 @@ func (s *couponTelling) claimCoupons() {
 	for person := range 1000 {
 		if person == 200 { // so the leader dies with budget left, however fast it is
 			s.flush()
-			s.strike(retail.StageBudget, "K", "coupons, first claims", func() bool { return len(s.records["coupon.granted"]) > 0 })
+			s.strike(coupons.StageBudget, "K", "coupons, first claims", func() bool { return len(s.records["coupon.granted"]) > 0 })
 		}
 		if person%20 == 0 {
 			s.claim(person, 0, -time.Minute)
@@ -109,7 +110,7 @@ func (s *couponTelling) redeemCodes() {
 			s.flush()
 		}
 		if i == len(granted)/2 {
-			s.strike(retail.StageCoupon, g.Coupon, "coupons, first redemptions", func() bool { return true })
+			s.strike(coupons.StageCoupon, g.Coupon, "coupons, first redemptions", func() bool { return true })
 		}
 		atTill["till-"+g.Coupon] = s.askAtTill(i, &g)
 	}

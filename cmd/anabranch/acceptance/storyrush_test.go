@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // The rush for goods, coupons and service, from Kafka to Kafka, through three processes. A leader is killed in each part.
@@ -53,7 +54,7 @@ func (s *telling) rush() {
 	s.apart()
 	struck := make(chan struct{})
 	offered := s.offer("H-", 1000, struck)
-	s.strike(retail.StageInventory, "H", "rush, first orders", func() bool { return len(s.chosen("H-")) >= 50 })
+	s.strike(ordering.StageInventory, "H", "rush, first orders", func() bool { return len(s.chosen("H-")) >= 50 })
 	close(struck)
 	s.stock("H", "no more promised than there is", func(places map[string]stockLevel, _ []unmet) bool { return len(places) == rushStores+1 })
 	s.until("1,000 orders are decided", func() bool { return len(s.chosen("H-")) >= 1000 })
@@ -77,7 +78,7 @@ func (s *telling) rush() {
 	s.until("some of 60 orders are decided", func() bool { return len(s.chosen("I-")) >= 5 })
 	struck = make(chan struct{})
 	offered = s.offer("I-b", 30, struck)
-	s.strike(retail.StageInventory, shoe, "rush, orders after the release", func() bool { return true })
+	s.strike(ordering.StageInventory, shoe, "rush, orders after the release", func() bool { return true })
 	close(struck)
 	<-offered
 	s.until("60 orders are decided", func() bool { return len(s.chosen("I-")) >= 60 })

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // A story of ten days that comes all at once, long after, to a cluster on the wall clock
@@ -49,11 +50,11 @@ func (r *retelling) ask(typ, value string) (*whois, customerRead) {
 	r.t.Helper()
 	name, _ := r.pseudonyms.Pseudonym(typ, value)
 	key := typ + ":" + name
-	place, err := r.story.Query(retail.StageIdentifier, "place", key, &identity.Question{})
+	place, err := r.story.Query(customers.StageIdentifier, "place", key, &identity.Question{})
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	answer, err := r.story.Query(retail.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
+	answer, err := r.story.Query(customers.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
 	if err != nil {
 		r.t.Fatal(err)
 	}

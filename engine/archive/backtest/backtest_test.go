@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 const (
@@ -140,7 +140,7 @@ func TestRecordedPublications(t *testing.T) {
 		q.WarmUp, q.Variants[0].Policy.Comment = 4*state.Minute, "tested"
 		var seen []string
 		got, err := runBacktest(t.Context(), q, c.openSource(), func(b *retailbacktest.Backtest) {
-			stage := b.Trials[0].Plan.Stage(retail.StagePolicy)
+			stage := b.Trials[0].Plan.Stage(masterdata.StagePolicy)
 			policies := stage.Operator.(*policy.Operator).InForce
 			notePolicies := func(r operators.Reader) {
 				text := "in force: " + policy.Allocation(r, policies).Comment

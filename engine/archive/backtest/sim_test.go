@@ -26,6 +26,8 @@ import (
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
+	"anabranch.dev/topology/retail/masterdata"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 var (
@@ -126,7 +128,7 @@ func checkBacktests(f *sim.Final) (errs []error) {
 
 // findLastPolicies returns the policies that the cluster has ended with, and by name a time from which all groups had them.
 func findLastPolicies(f *sim.Final) (from map[string]state.Time, allocation, actions *event.PolicyPublished, err error) {
-	stage := f.Plan.Stage(retail.StagePolicy)
+	stage := f.Plan.Stage(masterdata.StagePolicy)
 	inForce := stage.Operator.(*policy.Operator).InForce
 	from = map[string]state.Time{}
 	seen := map[string]bool{}
@@ -285,7 +287,7 @@ func checkInvariants(f *sim.Final, got *result, trial int) error {
 	violations, err := check.State(plan, views, true)
 	// The log ends once history is at rest. An order that lacks units only in the trial may still be waiting its few seconds for them.
 	violations = slices.DeleteFunc(violations, func(v check.Violation) bool {
-		return v.Code == check.CodeUndecided && isPostponed(views[0].Reader, plan.Stage(retail.StageAllocation), f.ShardOf(retail.StageAllocation, v.Key), v.Key)
+		return v.Code == check.CodeUndecided && isPostponed(views[0].Reader, plan.Stage(ordering.StageAllocation), f.ShardOf(ordering.StageAllocation, v.Key), v.Key)
 	})
 	if count < got.Groups { // these compare stages of several groups
 		violations = slices.DeleteFunc(violations, func(v check.Violation) bool { return v.Code == check.CodeUnmet })

@@ -25,6 +25,8 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // newSample returns the sample shop with its flags.
@@ -177,7 +179,7 @@ func (c sampleCluster) SendEvent(ctx context.Context, topic, key string, e *oper
 
 func (c sampleCluster) AwaitStock(ctx context.Context, sku string) error {
 	return retryRequest(ctx, func() error {
-		_, _, err := c.Node.Ask(ctx, retail.StageInventory, "stock", sku, &inventory.StockQuestion{}, connectors.Linearizable)
+		_, _, err := c.Node.Ask(ctx, ordering.StageInventory, "stock", sku, &inventory.StockQuestion{}, connectors.Linearizable)
 		return err
 	})
 }
@@ -208,7 +210,7 @@ func (c sampleCluster) ReplaceDefault(ctx context.Context, p *event.PolicyPublis
 func (c sampleCluster) replaceVersion(ctx context.Context, version int64, p *event.PolicyPublished) (bool, error) {
 	var reply connectors.Reply
 	err := retryRequest(ctx, func() error {
-		answer, _, err := c.Node.Ask(ctx, retail.StagePolicy, "policy", p.Name, &policy.Question{}, connectors.Linearizable)
+		answer, _, err := c.Node.Ask(ctx, masterdata.StagePolicy, "policy", p.Name, &policy.Question{}, connectors.Linearizable)
 		if err != nil || answer.(*policy.Answer).Current.Version > version {
 			return err
 		}

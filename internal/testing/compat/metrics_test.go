@@ -25,6 +25,7 @@ import (
 	"anabranch.dev/internal/authority"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 var (
@@ -142,8 +143,8 @@ func triggerMetrics(ctx context.Context, t *testing.T, cluster *assembly.Cluster
 		must(t, err)
 		must(t, refused.Close())
 
-		question := plan.Query(retail.StageTotals, "totals").NewQuestion()
-		if _, _, err := node.Ask(ctx, retail.StageTotals, "totals", "GBP", question, connectors.Linearizable); err != nil {
+		question := plan.Query(ordering.StageTotals, "totals").NewQuestion()
+		if _, _, err := node.Ask(ctx, ordering.StageTotals, "totals", "GBP", question, connectors.Linearizable); err != nil {
 			t.Logf("query at %s: %v", node.ID, err) // a forwarded call is counted whatever its outcome
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Only queries read the stored explanations of earlier levels, so digests of rows do not test their readers.
@@ -53,7 +54,7 @@ func hashExplanations(t *testing.T, path string) string {
 			if r.Type != "allocation.decided" && r.Type != "allocation.failed" {
 				continue
 			}
-			response, err := c.Query(retail.StageAllocation, "decision", r.Key, &order.DecisionQuestion{ID: r.ID})
+			response, err := c.Query(ordering.StageAllocation, "decision", r.Key, &order.DecisionQuestion{ID: r.ID})
 			if err != nil || response == nil {
 				t.Fatalf("%s: decision %s = %v, %v; want its explanation", path, r.ID, response, err)
 			}

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/proposals"
 )
 
 // The stories of operators/order were recorded on the whole plan with stock proposals muted.
@@ -17,7 +18,7 @@ func TestReleasedLogsOfOrders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	storytest.MuteStage(plan, retail.StageProposal)
+	storytest.MuteStage(plan, proposals.StageProposal)
 	for _, name := range []string{"orders", "sales", "numbers", "receipts", "deadlines", "backorders",
 		"order-changes", "order-search"} {
 		t.Run(name, func(t *testing.T) { Replay(t, name, plan) })

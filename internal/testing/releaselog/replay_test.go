@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Recordings of operators that have a plan of their own are replayed beside their stories.
@@ -27,7 +28,7 @@ func TestChangedRowsAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, table := range plan.Stage(retail.StageAllocation).Decl.Tables {
+	for _, table := range plan.Stage(ordering.StageAllocation).Decl.Tables {
 		table.Lifetime += state.Day
 	}
 	for _, path := range []string{"testdata/0.1.0/allocation.gz", "testdata/0.2.0/retail.gz", "testdata/0.3.0/retail.gz",

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/coupons"
 )
 
 // couponRecords is what the output says about coupons.
@@ -88,7 +88,7 @@ func checkBudget(f *sim.Final, k *event.Campaign, out *couponRecords) (errs []er
 	if want.Granted > k.Budget {
 		errs = append(errs, fmt.Errorf("%s: %d coupons are above the budget of %d", k.Campaign, want.Granted, k.Budget))
 	}
-	a, err := queryKey[*coupon.CampaignAnswer](f, retail.StageBudget, "campaign", k.Campaign, &coupon.CampaignQuestion{Limit: 1_000})
+	a, err := queryKey[*coupon.CampaignAnswer](f, coupons.StageBudget, "campaign", k.Campaign, &coupon.CampaignQuestion{Limit: 1_000})
 	if err != nil {
 		return append(errs, err)
 	}
@@ -133,11 +133,11 @@ func checkErasedWallets(f *sim.Final, erased map[string]bool) []error {
 		head, isHead := v.(*coupon.Head)
 		return isHead && *head == coupon.Head{Erased: true}
 	}
-	errs := checkStageRows(f, []string{retail.StageWallet}, func(key string, t *state.Table, _ string, v state.Visitable) error {
+	errs := checkStageRows(f, []string{coupons.StageWallet}, func(key string, t *state.Table, _ string, v state.Visitable) error {
 		if erased[key] && !isTombstone(v) || t.Name == "queue" || t.Name == "transfers" {
 			return fmt.Errorf("wallet %s (erased: %v) still has %+v in %s", key, erased[key], v, t)
 		}
 		return nil
 	})
-	return append(errs, findErasedPersons(f, isTombstone, retail.StageWallet, retail.StageBudget, retail.StageCoupon)...)
+	return append(errs, findErasedPersons(f, isTombstone, coupons.StageWallet, coupons.StageBudget, coupons.StageCoupon)...)
 }

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/coupons"
 )
 
 const couponGoods = "plenty"
@@ -79,7 +80,7 @@ func (w *Coupons) countUses(f *sim.Final, out *couponRecords) map[string]int {
 func (w *Coupons) checkUses(f *sim.Final, out *couponRecords) (errs []error) {
 	want := w.countUses(f, out)
 	for _, g := range out.granted {
-		s, err := queryKey[*coupon.State](f, retail.StageCoupon, "coupon", g.Coupon, &operators.NoQuestion{})
+		s, err := queryKey[*coupon.State](f, coupons.StageCoupon, "coupon", g.Coupon, &operators.NoQuestion{})
 		if err != nil {
 			return append(errs, err)
 		}

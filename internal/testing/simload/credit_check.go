@@ -10,7 +10,8 @@ import (
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/credits"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // books is what the records of credit add up to.
@@ -46,20 +47,20 @@ func (w *Credit) Check(f *sim.Final) (errs []error) {
 		}
 	}
 	for _, account := range slices.Sorted(maps.Keys(b.accounts)) {
-		a, err := queryKey[*credit.AccountAnswer](f, retail.StageAccount, "account", account, &credit.AccountQuestion{})
+		a, err := queryKey[*credit.AccountAnswer](f, credits.StageAccount, "account", account, &credit.AccountQuestion{})
 		if err != nil || len(a.Credit) != 1 || a.Credit[0].Amount != b.accounts[account].Widen() {
 			errs = append(errs, fmt.Errorf("account %s is %+v (%v); its entries sum to %s", account, a, err, b.accounts[account]))
 		}
 	}
-	customers := map[event.Identifier]string{}
-	errs = append(errs, checkStageRows(f, []string{retail.StageCustomer}, func(_ string, _ *state.Table, row string, v state.Visitable) error {
+	customerOf := map[event.Identifier]string{}
+	errs = append(errs, checkStageRows(f, []string{customers.StageCustomer}, func(_ string, _ *state.Table, row string, v state.Visitable) error {
 		if m, is := v.(*customer.Member); is {
-			customers[event.IdentifierOf(row)] = m.Customer
+			customerOf[event.IdentifierOf(row)] = m.Customer
 		}
 		return nil
 	})...)
-	return slices.Concat(errs, w.checkSales(f, &b, customers), w.checkPoints(f, &b, customers),
-		findErasedPersons(f, nil, retail.StageLedger, retail.StageAccount, retail.StageCustomer))
+	return slices.Concat(errs, w.checkSales(f, &b, customerOf), w.checkPoints(f, &b, customerOf),
+		findErasedPersons(f, nil, credits.StageLedger, credits.StageAccount, customers.StageCustomer))
 }
 
 // addBooking wants that a booking's entries sum to 0, and bring its sale to shares that sum to 1.
@@ -88,7 +89,7 @@ func (b *books) addBooking(e *event.CreditBooked) (errs []error) {
 }
 
 // checkSales wants each sale credited with what was kept of it, and its assisters to be those of the buyer's identifiers.
-func (w *Credit) checkSales(f *sim.Final, b *books, customers map[event.Identifier]string) (errs []error) {
+func (w *Credit) checkSales(f *sim.Final, b *books, customerOf map[event.Identifier]string) (errs []error) {
 	for _, name := range slices.Sorted(maps.Keys(w.sales)) {
 		s, sum, got, want := w.sales[name], state.Decimal(0), map[string]bool{}, map[string]bool{}
 		for x, amount := range b.sales[name] {
@@ -98,7 +99,7 @@ func (w *Credit) checkSales(f *sim.Final, b *books, customers map[event.Identifi
 			}
 		}
 		for _, h := range w.helps {
-			if h.time <= s.time && customers[h.who] == customers[s.buyer] {
+			if h.time <= s.time && customerOf[h.who] == customerOf[s.buyer] {
 				want["staff:"+h.staff] = true
 			}
 		}
@@ -107,7 +108,7 @@ func (w *Credit) checkSales(f *sim.Final, b *books, customers map[event.Identifi
 			errs = append(errs, fmt.Errorf("the sum of credits of %s is %s, for %d units", name, sum, s.units))
 		case isErased(s.buyer) && len(got) > 0:
 			f.Counts["helped, bought and erased"]++
-		case sum != 0 && customers[s.buyer] != "" && !maps.Equal(got, want):
+		case sum != 0 && customerOf[s.buyer] != "" && !maps.Equal(got, want):
 			errs = append(errs, fmt.Errorf("%s of %s has the assisters %v; want %v", name, s.buyer.Value, got, want))
 		}
 	}
@@ -115,13 +116,13 @@ func (w *Credit) checkSales(f *sim.Final, b *books, customers map[event.Identifi
 }
 
 // checkPoints wants a point for each guide, customer and day.
-func (w *Credit) checkPoints(f *sim.Final, b *books, customers map[event.Identifier]string) (errs []error) {
+func (w *Credit) checkPoints(f *sim.Final, b *books, customerOf map[event.Identifier]string) (errs []error) {
 	want, seen := map[string]int64{}, map[string]bool{}
 	for _, h := range w.helps {
-		if customers[h.who] == "" { // it has become shared, and what it had earned by then stays
+		if customerOf[h.who] == "" { // it has become shared, and what it had earned by then stays
 			return nil
 		}
-		if once := fmt.Sprint(h.staff, customers[h.who], int64(h.time/state.Day)); !seen[once] {
+		if once := fmt.Sprint(h.staff, customerOf[h.who], int64(h.time/state.Day)); !seen[once] {
 			seen[once] = true
 			want[h.staff]++
 		}

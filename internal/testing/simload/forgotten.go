@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // PathForgotten counts the runs of [RunForgotten] whose restore fell where it should. The archive may lack that time.
@@ -79,7 +80,7 @@ func (p *forgotten) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) 
 }
 
 func (p *forgotten) readStatus(identifier int) identity.Status {
-	if status, ok := p.cluster.Query(retail.StageIdentifier, "place", event.IdentifierKey(p.person[identifier])).(*identity.Status); ok {
+	if status, ok := p.cluster.Query(customers.StageIdentifier, "place", event.IdentifierKey(p.person[identifier])).(*identity.Status); ok {
 		return *status
 	}
 	return identity.Status{}

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // renewHoldOut ends the running hold-out, if any, and begins another.
@@ -25,7 +25,7 @@ func (c *crowd) renewHoldOut(now state.Time, emit func(sim.Input)) {
 func checkHoldOutLedgers(f *sim.Final) []error {
 	var ledgers [][2]string
 	isMember := map[[2]string]bool{}
-	errs := checkStageRows(f, []string{retail.StageCustomer}, func(home string, _ *state.Table, row string, v state.Visitable) error {
+	errs := checkStageRows(f, []string{customers.StageCustomer}, func(home string, _ *state.Table, row string, v state.Visitable) error {
 		switch v := v.(type) {
 		case *customer.Member:
 			isMember[[2]string{home, row}] = true

@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Amid crashes and moves, the delivered movements of each shelf sum to its stock, and its history is their tail.
@@ -91,9 +92,9 @@ func (w *publishingShop) checkMovements(f *sim.Final) []error {
 		}
 	}
 	for shelf := range w.shelves {
-		owner := f.Groups[f.GroupOf(f.ShardOf(retail.StageInventory, shelf.sku))].Core
+		owner := f.Groups[f.GroupOf(f.ShardOf(ordering.StageInventory, shelf.sku))].Core
 		ask := func(q *journal.Question) (*journal.Answer, error) {
-			found, err := owner.Query(retail.StageInventory, "history", shelf.sku, q)
+			found, err := owner.Query(ordering.StageInventory, "history", shelf.sku, q)
 			a, _ := found.(*journal.Answer)
 			return a, err
 		}

@@ -12,6 +12,8 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Orders is a workload in which a shop keeps shelves of its own, which only its own actions change, and takes
@@ -97,9 +99,9 @@ func planWithEveryLevel() (*topology.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := topology.Cut(plan, retail.StageReference, retail.StagePolicy, retail.StageInventory, retail.StageCapacity,
-		retail.StageAllocation, retail.StageReceipt)
-	topology.ShowPorts(b, retail.TopicAllocations, retail.StageInventory+">stock.level")
+	b := topology.Cut(plan, masterdata.StageReference, masterdata.StagePolicy, ordering.StageInventory, ordering.StageCapacity,
+		ordering.StageAllocation, ordering.StageReceipt)
+	topology.ShowPorts(b, retail.TopicAllocations, ordering.StageInventory+">stock.level")
 	return b.Build()
 }
 

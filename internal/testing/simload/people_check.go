@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // resolution is the customer that an identifier resolves to.
@@ -70,11 +70,11 @@ func queryCustomer(f *sim.Final, key string) (k resolution, err error) {
 	ask := func(stage, query, at string, q state.Visitable) (state.Visitable, error) {
 		return f.Groups[f.GroupOf(f.ShardOf(stage, at))].Core.Query(stage, query, at, q)
 	}
-	place, err := ask(retail.StageIdentifier, "place", key, &identity.Question{})
+	place, err := ask(customers.StageIdentifier, "place", key, &identity.Question{})
 	if place == nil || err != nil || place.(*identity.Status).Home == "" {
 		return k, err
 	}
-	view, err := ask(retail.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
+	view, err := ask(customers.StageCustomer, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
 	if view == nil || err != nil {
 		return k, err
 	}

@@ -10,7 +10,8 @@ import (
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // publishPolicy submits a policy through the API, every third as a shadow. One rule
@@ -113,8 +114,8 @@ func checkCostTerms(d *event.AllocationDecided, p *event.Policy) (errs []error) 
 // readPolicyVersions returns all versions of the policy and counts the shadow comparisons.
 func (l *Load) readPolicyVersions(f *sim.Final) (map[int64]*event.Policy, error) {
 	versions := map[int64]*event.Policy{0: policy.Default(policy.NameAllocation)}
-	shard := f.ShardOf(retail.StagePolicy, policy.NameAllocation)
-	stage := l.plan.Stage(retail.StagePolicy)
+	shard := f.ShardOf(masterdata.StagePolicy, policy.NameAllocation)
+	stage := l.plan.Stage(masterdata.StagePolicy)
 	var refused error
 	err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {
 		if id.Stage != stage.ID {
@@ -143,7 +144,7 @@ func (l *Load) readPolicyVersions(f *sim.Final) (map[int64]*event.Policy, error)
 // checkPlans checks that each stored decision was planned under the policy it names: an
 // attempt must use one version throughout.
 func (l *Load) checkPlans(f *sim.Final, versions map[int64]*event.Policy) (errs []error, err error) {
-	stage := l.plan.Stage(retail.StageAllocation)
+	stage := l.plan.Stage(ordering.StageAllocation)
 	for s := range f.Config.Shards {
 		shard := state.Shard(s)
 		err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {

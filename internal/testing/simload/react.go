@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Delivered implements sim.Workload: the shop ships, cancels, rejects or ignores an allocation.
@@ -68,5 +69,5 @@ func (l *Load) QueryFor(command *operators.Event) (stage, query, key string, ok 
 	if !ok {
 		return "", "", "", false
 	}
-	return retail.StageAllocation, "order", o.Order, true
+	return ordering.StageAllocation, "order", o.Order, true
 }

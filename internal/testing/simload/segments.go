@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // Segments is a workload in which people browse, buy, and give and withdraw consent, while their
@@ -97,11 +98,11 @@ func (w *Segments) Check(f *sim.Final) (errs []error) {
 			folded[pair] = enters
 		}
 	}
-	errs = append(errs, checkStageRows(f, []string{retail.StageCustomer}, func(home string, _ *state.Table, row string, v state.Visitable) error {
+	errs = append(errs, checkStageRows(f, []string{customers.StageCustomer}, func(home string, _ *state.Table, row string, v state.Visitable) error {
 		if _, is := v.(*customer.Member); !is {
 			return nil
 		}
-		view, err := queryKey[*customer.View](f, retail.StageCustomer, "customer", home, &customer.Question{Identifier: row})
+		view, err := queryKey[*customer.View](f, customers.StageCustomer, "customer", home, &customer.Question{Identifier: row})
 		if err != nil {
 			return err
 		}
@@ -122,5 +123,5 @@ func (w *Segments) Check(f *sim.Final) (errs []error) {
 		m, is := v.(*livesegment.Membership)
 		return is && len(m.Segments) == 0
 	}
-	return append(errs, findErasedPersons(f, isTombstone, retail.StageMembership, retail.StageCustomer)...)
+	return append(errs, findErasedPersons(f, isTombstone, customers.StageMembership, customers.StageCustomer)...)
 }

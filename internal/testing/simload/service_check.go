@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/service"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/contacts"
 )
 
 // Where a contact can be, other than with an agent.
@@ -39,7 +39,7 @@ func (w *Service) Check(f *sim.Final) []error {
 		}
 		places[got.place] = append(places[got.place], name)
 	}
-	return slices.Concat(errs, checkAgents(f, places), checkTickets(f, places), findErasedPersons(f, nil, retail.StageContact, retail.StageDesk))
+	return slices.Concat(errs, checkAgents(f, places), checkTickets(f, places), findErasedPersons(f, nil, contacts.StageContact, contacts.StageDesk))
 }
 
 func (w *Service) readContacts(f *sim.Final) (routed map[string]routedContact, errs []error) {
@@ -107,7 +107,7 @@ func findContactFault(sent *sentContact, got routedContact) string {
 // checkAgents wants that the records leave no agent more contacts than they take, that the desk has counted
 // the same, and that nobody waits for an agent who is free.
 func checkAgents(f *sim.Final, places map[string][]string) (errs []error) {
-	v, err := queryKey[*service.Overview](f, retail.StageDesk, "service", event.DeskKey, &service.OverviewQuestion{Limit: 100})
+	v, err := queryKey[*service.Overview](f, contacts.StageDesk, "service", event.DeskKey, &service.OverviewQuestion{Limit: 100})
 	if err != nil {
 		return []error{err}
 	}
@@ -133,7 +133,7 @@ func checkAgents(f *sim.Final, places map[string][]string) (errs []error) {
 
 // checkTickets wants each of the desk's contacts to be where the records say.
 func checkTickets(f *sim.Final, places map[string][]string) []error {
-	return checkStageRows(f, []string{retail.StageDesk}, func(_ string, _ *state.Table, _ string, v state.Visitable) error {
+	return checkStageRows(f, []string{contacts.StageDesk}, func(_ string, _ *state.Table, _ string, v state.Visitable) error {
 		var name, place string
 		switch row := v.(type) {
 		case *service.Ticket:

@@ -15,8 +15,10 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
+	"anabranch.dev/topology/retail/credits"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // check judges the day, once the cluster is at rest.
@@ -114,19 +116,19 @@ func (s *shop) checkDeadLetter(e *operators.DeadLetter) {
 
 // sumAnswers adds the totals, the credit of all sales and the customers' values.
 func (s *shop) sumAnswers(f *sim.Final, books ledger) {
-	for _, t := range query[statistics.TotalsAnswer](s, f, retail.StageTotals, "totals", currency, &statistics.TotalsQuestion{}).Outcomes {
+	for _, t := range query[statistics.TotalsAnswer](s, f, ordering.StageTotals, "totals", currency, &statistics.TotalsQuestion{}).Outcomes {
 		// These count the cluster's attempts, of which the shop has no knowledge of its own.
 		if !slices.Contains([]string{"allocated", "backordered", "released"}, t.Outcome) {
 			books.add(accountTotal+t.Outcome, t.Units, narrow(t.Amount))
 		}
 	}
-	for _, c := range query[credit.AccountAnswer](s, f, retail.StageAccount, "account", allSales, &credit.AccountQuestion{}).Credit {
+	for _, c := range query[credit.AccountAnswer](s, f, credits.StageAccount, "account", allSales, &credit.AccountQuestion{}).Credit {
 		books.add(accountCredit+allSales, 0, narrow(c.Amount))
 	}
 	for n := range buyers {
 		key := event.IdentifierKey(identify(nameBuyer(n))[0])
-		home := query[identity.Status](s, f, retail.StageIdentifier, "place", key, &identity.Question{}).Home
-		view := query[customer.View](s, f, retail.StageCustomer, "customer", home, &customer.Question{Identifier: key})
+		home := query[identity.Status](s, f, customers.StageIdentifier, "place", key, &identity.Question{}).Home
+		view := query[customer.View](s, f, customers.StageCustomer, "customer", home, &customer.Question{Identifier: key})
 		books.add(accountSpending+nameBuyer(n), 0, view.Profile.Value.Terms.Behaviour)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/coupons"
 )
 
 const (
@@ -76,13 +77,13 @@ func (s *shop) checkCoupons(f *sim.Final) {
 		} else {
 			want.Returned++
 		}
-		got := query[coupon.State](s, f, retail.StageCoupon, "coupon", use.coupon, &operators.NoQuestion{})
+		got := query[coupon.State](s, f, coupons.StageCoupon, "coupon", use.coupon, &operators.NoQuestion{})
 		isSpent := got.Redemption != nil && got.Redemption.Order == use.order.number
 		if isSpent != use.order.keepsCoupon() {
 			s.failf("the coupon of %s is spent: %t; want %t%s", use.order.number, isSpent, !isSpent, use.order.story)
 		}
 	}
-	got := query[coupon.CampaignAnswer](s, f, retail.StageBudget, "campaign", campaign, &coupon.CampaignQuestion{})
+	got := query[coupon.CampaignAnswer](s, f, coupons.StageBudget, "campaign", campaign, &coupon.CampaignQuestion{})
 	if got.Total != want || got.Left != 0 || got.Held != 0 {
 		s.failf("the campaign has %+v, %d left and %d held; want %+v and none", got.Total, got.Left, got.Held, want)
 	}

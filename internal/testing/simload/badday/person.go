@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // look is what the list of orders at risk has said about an order at one time.
@@ -38,14 +38,14 @@ func (t *listTags) Tag(filter, value string) {
 }
 
 func findOrderList(plan *topology.Plan) operators.List {
-	lists := plan.Stage(retail.StageAllocation).Operator.(operators.Lister).Lists()
+	lists := plan.Stage(ordering.StageAllocation).Operator.(operators.Lister).Lists()
 	return lists[slices.IndexFunc(lists, func(l operators.List) bool { return l.Name == "orders" })]
 }
 
 // lookAtList notes whether an order is listed. If so, a person may get round to it before its promise.
 func (s *shop) lookAtList(o *order) {
 	var tags listTags
-	isAnswered := s.cluster.ReadKey(retail.StageAllocation, o.number, func(r operators.Reader) { s.list.Read(r, &tags) })
+	isAnswered := s.cluster.ReadKey(ordering.StageAllocation, o.number, func(r operators.Reader) { s.list.Read(r, &tags) })
 	if !isAnswered {
 		return
 	}
