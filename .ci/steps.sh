@@ -172,7 +172,7 @@ test_tagged() {
 # What it always leaves out starts no goroutine of its own, or is about what disks do. See also part_races of .ci/full.
 test_races() {
   local packages
-  mapfile -t packages < <(go list ./engine/{group,index,node/...,peer,raftlog} ./state/pebblestate ./internal/reload ./connectors/... |
+  mapfile -t packages < <(go list ./engine/{group,index,node/...,peer,raftlog} ./state/pebblestate ./internal/lib/reload ./connectors/... |
     grep -vE '/(connectors/(contract|debezium|epcis|objectstore/.*|wire(/.*)?)|node/internal/(config|datadir|replica|roster))$')
   go_test "-race ${2:-}" -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" "${packages[@]}"
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // awaitArchived waits until the archive, if there is one, has a snapshot and all that is applied by now. So a

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/archive"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/minioserver"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"anabranch.dev/internal/towns"
+	"anabranch.dev/internal/lib/towns"
 	"anabranch.dev/topology/retail"
 )
 

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/topology/retail"
 )

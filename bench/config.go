@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // Config holds the settings common to all benchmarks. A zero field means its default.

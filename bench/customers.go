@@ -186,7 +186,7 @@ func (r *customersRun) findCustomer(ctx context.Context, names *wire.Pseudonymis
 		return nil, errors.New("identifies nobody")
 	}
 	id, node := event.IdentifierKey(event.Identifier{Type: device.Type, Value: name}), leaderOf(r.cluster)
-	place, _, err := node.Ask(ctx, "identifier", "place", id, &identity.Question{}, connectors.Linearizable)
+	place, _, err := node.Ask(ctx, "identifier", "place", id, &operators.NoQuestion{}, connectors.Linearizable)
 	if err != nil {
 		return nil, ignoreNotFound(err)
 	}

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/topology/retail"
 )
 

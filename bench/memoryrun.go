@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology/retail"
 )

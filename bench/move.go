@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // Report is one measurement. Times are in microseconds unless their name says

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/report"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"

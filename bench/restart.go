@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Restart fills a node's state with orders, then measures how long it takes

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi/clusterapi"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/internal/testing/subprocess"
-	"anabranch.dev/internal/wait"
 	"anabranch.dev/topology/retail/ordering"
 )
 

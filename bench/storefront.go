@@ -16,7 +16,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // storefront sends lookups to a node's HTTP API on a loopback port. It pauses for half of the time, so that one run

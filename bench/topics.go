@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 )

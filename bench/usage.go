@@ -5,7 +5,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // usageMeter measures the resources that this process, and the cluster in it, use from a

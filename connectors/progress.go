@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // Life identifies one incarnation of one cluster in its progress records. Several clusters may

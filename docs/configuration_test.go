@@ -3,7 +3,7 @@ package docs_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/lib/config"
 	"anabranch.dev/topology/retail"
 )
 

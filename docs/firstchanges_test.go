@@ -73,7 +73,7 @@ func TestNewEventTypeIsOneFileAndTwoLines(t *testing.T) {
 		}
 		got = append(got, from)
 	}
-	want := []string{"--- /dev/null", "--- /dev/null", "--- a/internal/feature/feature.go +1 -0",
+	want := []string{"--- /dev/null", "--- /dev/null", "--- a/internal/lib/feature/feature.go +1 -0",
 		"--- a/topology/retail/customers/customers.go +1 -0"}
 	if !slices.Equal(got, want) {
 		t.Errorf("the first four diffs change %q; want %q", got, want)

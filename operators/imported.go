@@ -1,6 +1,6 @@
 package operators
 
-import "anabranch.dev/internal/feature"
+import "anabranch.dev/internal/lib/feature"
 
 // ImportSource is the source of commands that tell of the past. The core takes them at any age, remembers no ids
 // and keeps no dead letters, so their handlers must recognise a repeat themselves. Only the route for imports may use it.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"anabranch.dev/internal/fit/value"
+	"anabranch.dev/internal/app/fit/value"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/internal/fit/neighbours"
+	"anabranch.dev/internal/app/fit/neighbours"
 )
 
 func main() {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/internal/fit/neighbours"
+	"anabranch.dev/internal/app/fit/neighbours"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )

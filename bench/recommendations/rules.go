@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/internal/fit/neighbours"
+	"anabranch.dev/internal/app/fit/neighbours"
 )
 
 const listLength = 10

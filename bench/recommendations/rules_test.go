@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/fit/neighbours"
+	"anabranch.dev/internal/app/fit/neighbours"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/tier"
 )

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"anabranch.dev/internal/fit/neighbours"
-	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/app/fit/neighbours"
+	"anabranch.dev/internal/lib/textfile"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/customer"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/lib/textfile"
 )
 
 // CDNOW reads CDNOW_sample.txt as receipts: the purchases of 2,357 customers of an

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/lib/textfile"
 )
 
 // CompleteJourney reads "The Complete Journey" from the R package completejourney:

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/bench/cost/callgrind"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 var (

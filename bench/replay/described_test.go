@@ -11,8 +11,9 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
-	fit "anabranch.dev/internal/fit/identity"
+	fit "anabranch.dev/internal/app/fit/identity"
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -145,7 +146,7 @@ func described(t *testing.T, fields, row []string) []byte {
 
 func customerOf(t *testing.T, rig *operatortest.Rig, identifier string) string {
 	t.Helper()
-	place, err := rig.Query(customers.StageIdentifier, "place", identifier, &identity.Question{})
+	place, err := rig.Query(customers.StageIdentifier, "place", identifier, &operators.NoQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
-	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/lib/textfile"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

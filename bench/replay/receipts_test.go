@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/lib/textfile"
 	"anabranch.dev/internal/testing/dataset"
-	"anabranch.dev/internal/textfile"
 )
 
 func parseMillionths(text string) (int64, error) {

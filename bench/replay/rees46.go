@@ -9,7 +9,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/lib/textfile"
 	"anabranch.dev/state"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/internal/textfile"
+	"anabranch.dev/internal/lib/textfile"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

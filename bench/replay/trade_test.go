@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/view"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"anabranch.dev/bench"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // session is one invocation of the soak, up to the end of its last complete run.

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
 )
 
 // A node with TLS that is asked without says so, and the file of its tokens is good for asking.

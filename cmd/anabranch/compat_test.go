@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/compat"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 )

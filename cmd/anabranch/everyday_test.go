@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 )

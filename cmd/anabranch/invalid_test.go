@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 )

@@ -1,15 +1,15 @@
 // Command anabranch runs, queries and administers clusters of the retail topology.
 //
-// The commands are in internal/cli and the packages below it. The tests here run the
+// The commands are in internal/app/cli and the packages below it. The tests here run the
 // whole program, most of them as a process.
 package main
 
 import (
 	"cmp"
 
-	"anabranch.dev/internal/cli"
-	"anabranch.dev/internal/cli/retailcmd"
-	"anabranch.dev/internal/cli/toolcmd"
+	"anabranch.dev/internal/app/cli"
+	"anabranch.dev/internal/app/cli/retailcmd"
+	"anabranch.dev/internal/app/cli/toolcmd"
 )
 
 // version is set by releases: -ldflags "-X main.version=v1.2.3".

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/process"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/internal/cli/ui"
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology"

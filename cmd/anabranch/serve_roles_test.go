@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/process"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 )
 

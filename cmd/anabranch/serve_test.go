@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/process"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/verify"
-	"anabranch.dev/internal/cli/ui"
+	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/testing/process"
 )
 

@@ -215,7 +215,7 @@ func (c *checker) checkFiles() error {
 }
 
 // numberedGates are the packages that may number their levels: examples of users' code, which cannot
-// import internal/feature, and a fixture whose fields are no feature of the product.
+// import internal/lib/feature, and a fixture whose fields are no feature of the product.
 var numberedGates = []string{"docs/...", "internal/testing/countertest"}
 
 var (
@@ -224,7 +224,7 @@ var (
 	levelName = regexp.MustCompile(`(^|\.)([lL]evel|[kK]nows|inForce|[fF]eatureLevel|[lL]evelInForce|(highest|lowest|known)Level)(\(\))?\)*$`)
 )
 
-// checkGates checks that gates are named in internal/feature, and nowhere written as numbers.
+// checkGates checks that gates are named in internal/lib/feature, and nowhere written as numbers.
 // A comparison with 0, which stands for no level, is no gate.
 func (c *checker) checkGates(p *packages.Package) {
 	isGate := func(level, number ast.Expr) bool {
@@ -240,11 +240,11 @@ func (c *checker) checkGates(p *packages.Package) {
 			switch n := n.(type) {
 			case *ast.BinaryExpr:
 				if n.Op.Precedence() == token.EQL.Precedence() && (isGate(n.X, n.Y) || isGate(n.Y, n.X)) {
-					c.reportAt(p.Fset, n, "compares a feature level with a number: name the gate in internal/feature")
+					c.reportAt(p.Fset, n, "compares a feature level with a number: name the gate in internal/lib/feature")
 				}
 			case *ast.Field:
 				if n.Tag != nil && numberedTag.MatchString(n.Tag.Value) {
-					c.reportAt(p.Fset, n, "has a number in its tag since or until: name the gate in internal/feature")
+					c.reportAt(p.Fset, n, "has a number in its tag since or until: name the gate in internal/lib/feature")
 				}
 			}
 		}

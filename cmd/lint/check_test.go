@@ -63,7 +63,7 @@ func F(m map[string]int) (n int64) {
 		methods += fmt.Sprintf("func (timers) m%d() {}\n", i)
 	}
 	write("engine/core/timers.go", methods)
-	write("internal/cli/newcmd/new.go", "package newcmd\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\nfunc F() { fmt.Println(os.Stderr) }\n")
+	write("internal/app/cli/newcmd/new.go", "package newcmd\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\nfunc F() { fmt.Println(os.Stderr) }\n")
 	write("connectors/connectors.go", "package connectors\n\nconst X = 1\n")
 	write("connectors/x_test.go", "package connectors\n\n// time."+"Sleep(1)\n// ../shared"+"/data\n")
 	faults, err := Check(dir)
@@ -82,7 +82,7 @@ func F(m map[string]int) (n int64) {
 func TestCheckGates(t *testing.T) {
 	const source = `package stock
 
-import "anabranch.dev/internal/feature"
+import "anabranch.dev/internal/lib/feature"
 
 type row struct {
 	A int64 'v:"a" since:"4"'
@@ -108,10 +108,10 @@ func gates(c context, order struct{ level uint8 }, alert struct{ Level int64 }, 
 	order := &fstest.MapFile{Data: []byte(strings.ReplaceAll(source, "'", "`"))}
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":                      {Data: []byte("module anabranch.dev\n\ngo 1.26\n")},
-		"internal/feature/feature.go": {Data: []byte("package feature\n\nconst Decimals = 4\n")},
-		"operators/stock/stock.go":    order,
-		"docs/example/order.go":       order,
+		"go.mod":                          {Data: []byte("module anabranch.dev\n\ngo 1.26\n")},
+		"internal/lib/feature/feature.go": {Data: []byte("package feature\n\nconst Decimals = 4\n")},
+		"operators/stock/stock.go":        order,
+		"docs/example/order.go":           order,
 	}); err != nil {
 		t.Fatal(err)
 	}

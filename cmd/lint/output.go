@@ -9,7 +9,7 @@ import (
 )
 
 // commandLine are the packages whose output may hold users' text.
-var commandLine = []string{"internal/cli/...", "cmd/anabranch"}
+var commandLine = []string{"internal/app/cli/...", "cmd/anabranch"}
 
 // rawOutput matches what writes to the streams of the process.
 var rawOutput = regexp.MustCompile(`^(os\.Std(out|err)|(fmt|log)\.Print(f|ln)?)$`)
@@ -24,7 +24,7 @@ func (c *checker) checkOutput(p *packages.Package) {
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				return n.Name.Name != "Main" || relativePath(p) != "internal/cli"
+				return n.Name.Name != "Main" || relativePath(p) != "internal/app/cli"
 			case *ast.SelectorExpr:
 				if name := types.ExprString(n); rawOutput.MatchString(name) {
 					c.reportAt(p.Fset, n, "uses "+name+", which passes control characters on: print to cmd.OutOrStdout or cmd.ErrOrStderr")

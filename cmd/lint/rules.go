@@ -21,16 +21,16 @@ var homes = map[string][]string{
 	"github.com/bufbuild/protocompile":        {"connectors/registry"},
 	"github.com/valyala/fastjson":             {"bench/peers"},
 	"github.com/vmihailenco/msgpack/v5":       {"state/codec", "connectors/wire/document", "connectors/wire/internal/wiretest"},
-	"github.com/prometheus/client_golang":     {"internal/metrics"},
+	"github.com/prometheus/client_golang":     {"internal/lib/metrics"},
 	"cel.dev/cel-go":                          {"operators/policy"},
 	"github.com/prometheus/prometheus":        {"docs"},
 	"github.com/danielgtaylor/huma/v2":        {"connectors/contract", "connectors/httpapi/..."},
 	"github.com/coreos/go-oidc/v3":            {"connectors/httpapi/signin"},
 	"github.com/go-jose/go-jose/v4":           {"connectors/httpapi/signin"},
 	"golang.org/x/oauth2":                     {"connectors/httpapi/signin"},
-	"github.com/spf13/cobra":                  {"internal/cli/..."},
-	"github.com/jedib0t/go-pretty/v6":         {"internal/cli/ui", "internal/cli/retailcmd"},
-	"github.com/schollz/progressbar/v3":       {"internal/cli/ui"},
+	"github.com/spf13/cobra":                  {"internal/app/cli/..."},
+	"github.com/jedib0t/go-pretty/v6":         {"internal/app/cli/ui", "internal/app/cli/retailcmd"},
+	"github.com/schollz/progressbar/v3":       {"internal/app/cli/ui"},
 	"github.com/nyaruka/phonenumbers":         {"connectors/wire"},
 	"github.com/HdrHistogram/hdrhistogram-go": {"bench/..."},
 	"github.com/anishathalye/porcupine":       {"internal/testing/linearizability"},
@@ -38,7 +38,7 @@ var homes = map[string][]string{
 
 // deterministic packages never see a clock, goroutine, random source, socket,
 // file, logger or unordered map range.
-var deterministic = []string{"state", "state/packing", "operators/...", "topology", "topology/stream", "engine/core/...", "engine/layout", "internal/timezone"}
+var deterministic = []string{"state", "state/packing", "operators/...", "topology", "topology/stream", "engine/core/...", "engine/layout", "internal/lib/timezone"}
 
 // exempt from the determinism rules: a test harness.
 var exempt = []string{"operators/operatortest"}

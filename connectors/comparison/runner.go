@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/contain"
+	"anabranch.dev/internal/lib/contain"
 )
 
 // Limit (retention): Backtests whose results one node keeps, until it stops.

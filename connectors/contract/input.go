@@ -7,7 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

@@ -15,7 +15,7 @@ import (
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/backend"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/state"
 )
 

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 )
 

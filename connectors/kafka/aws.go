@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/aws"
 
-	"anabranch.dev/internal/secretfile"
+	"anabranch.dev/internal/lib/secretfile"
 )
 
 // AWS says where the credentials of AWS_MSK_IAM come from: a file, or else what AWS's own

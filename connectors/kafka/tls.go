@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/reload"
+	"anabranch.dev/internal/lib/reload"
 )
 
 // dialTimeout bounds a connection together with its TLS handshake.

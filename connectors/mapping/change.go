@@ -12,7 +12,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

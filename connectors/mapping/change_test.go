@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/mapping"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 )
 
 // writer appends JSON values to the event at hand, each followed by a comma. For an absent value it appends nothing.

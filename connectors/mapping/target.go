@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/state"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"anabranch.dev/connectors/debezium"
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/timezone"
+	"anabranch.dev/internal/lib/timezone"
 	"anabranch.dev/state"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 )
 
 // compileValue compiles a constant, a path, a joined text, a list of alternatives or a conversion.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/mapping"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"anabranch.dev/internal/reload"
+	"anabranch.dev/internal/lib/reload"
 )
 
 // Config says how to reach a registry. Only URLs is required. The files are read for each

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/brandrecord"
@@ -23,7 +23,7 @@ import (
 // lookUp returns nil if the brand does not know the identifier.
 func (m *mall) lookUp(key, brand string) *customer.View {
 	m.t.Helper()
-	place, _ := m.Query("identifier", "place", key, &identity.Question{})
+	place, _ := m.Query("identifier", "place", key, &operators.NoQuestion{})
 	status, _ := place.(*identity.Status)
 	if status == nil || status.Home == "" || status.Excluded != "" {
 		return nil

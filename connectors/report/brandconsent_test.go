@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -75,7 +76,7 @@ func TestRefusalHoldsWhateverOtherBrandsSend(t *testing.T) {
 			m.send("identity.linked", `"identifiers":[%s,%s],"rule":"login","authenticated":true`, nameInMall(0, 0), nameInMall(0, 1))
 			m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Alder-0"`, nameInMall(0, 0))
 			play(m)
-			place, err := m.Query("identifier", "place", "loyalty:0", &identity.Question{})
+			place, err := m.Query("identifier", "place", "loyalty:0", &operators.NoQuestion{})
 			check(t, err)
 			whole, err := m.Query(stageOfHomes, "customer", place.(*identity.Status).Home, &customer.Question{Identifier: "loyalty:0"})
 			check(t, err)

@@ -1,7 +1,7 @@
 package report
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/campaign"
 	"anabranch.dev/operators/statistics"

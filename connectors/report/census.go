@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/brandrecord"

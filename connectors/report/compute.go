@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/contain"
+	"anabranch.dev/internal/lib/contain"
 	"anabranch.dev/topology"
 )
 

@@ -3,7 +3,7 @@ package report
 import (
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/statistics/journal"
 )

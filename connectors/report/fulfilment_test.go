@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"

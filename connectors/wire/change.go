@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors/wire/document"
-	"anabranch.dev/internal/eventtag"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/eventtag"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )

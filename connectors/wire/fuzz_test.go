@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/connectors/wire/internal/wiretest"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

@@ -15,7 +15,7 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
 )
 

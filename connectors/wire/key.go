@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"anabranch.dev/internal/secretfile"
+	"anabranch.dev/internal/lib/secretfile"
 	"anabranch.dev/operators/identity/matching/keyed"
 	"anabranch.dev/state"
 )

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 )
 
 // This file holds the rules for what has no tags: types that are not marked with operators.Input,

@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"anabranch.dev/connectors/wire/internal/notation"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )

@@ -4,7 +4,7 @@ import (
 	"bytes"
 
 	"anabranch.dev/connectors/wire/internal/notation"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators/rfid/epc"
 )
 

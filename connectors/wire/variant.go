@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )

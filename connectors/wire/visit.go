@@ -8,7 +8,7 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"anabranch.dev/internal/eventtag"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/eventtag"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/cli"
-	"anabranch.dev/internal/cli/retailcmd"
-	"anabranch.dev/internal/cli/toolcmd"
+	"anabranch.dev/internal/app/cli"
+	"anabranch.dev/internal/app/cli/retailcmd"
+	"anabranch.dev/internal/app/cli/toolcmd"
 )
 
 const commandsIntro = `# Commands

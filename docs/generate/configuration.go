@@ -6,7 +6,7 @@ import (
 	"go/ast"
 	"strings"
 
-	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/lib/config"
 )
 
 const configurationIntro = `# Configuration
@@ -37,7 +37,7 @@ type keyNote struct {
 }
 
 func renderConfiguration(src source) (map[string]string, error) {
-	file, err := readCommentedFile(src.root, "internal/config/key.go")
+	file, err := readCommentedFile(src.root, "internal/lib/config/key.go")
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func formatConfiguration(settings []config.Setting, notes map[string]keyNote) (s
 	for _, s := range settings {
 		note := notes[s.Path]
 		if note.meaning == "" {
-			return "", fmt.Errorf("configuration key %s has no comment above it in internal/config/key.go", s.Path)
+			return "", fmt.Errorf("configuration key %s has no comment above it in internal/lib/config/key.go", s.Path)
 		}
 		section, _, _ := strings.Cut(s.Path, ".")
 		if section != previous {

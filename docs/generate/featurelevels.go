@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -15,7 +15,7 @@ const featureLevelsIntro = `# Feature levels
 This page lists each feature level, the first release that has it, and what it turns on.
 [Upgrading](../operate/upgrading.md#feature-levels) explains levels, and how to put one in force. An upgraded
 cluster goes straight from its level to that of the new build. The names of the features are those of the
-constants in [feature.go](../../internal/feature/feature.go).
+constants in [feature.go](../../internal/lib/feature/feature.go).
 
 `
 
@@ -27,7 +27,7 @@ type featureLevel struct {
 }
 
 func renderFeatureLevels(src source) (map[string]string, error) {
-	file, err := readCommentedFile(src.root, "internal/feature/feature.go")
+	file, err := readCommentedFile(src.root, "internal/lib/feature/feature.go")
 	if err != nil {
 		return nil, err
 	}

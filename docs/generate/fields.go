@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/eventtag"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/eventtag"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/state"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/cli"
-	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/app/cli"
+	"anabranch.dev/internal/lib/config"
 )
 
 func TestOperationsPagesHaveKnownRows(t *testing.T) {

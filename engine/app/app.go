@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/userplan"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/app/userplan"
 	"anabranch.dev/topology"
 )
 

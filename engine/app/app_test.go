@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/docs/example"
 	"anabranch.dev/engine/app"
 	"anabranch.dev/engine/program"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	released "anabranch.dev/internal/testing/compat/testdata/example-0.2.0"
 	"anabranch.dev/topology/retail"
 )

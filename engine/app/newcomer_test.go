@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/app"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

@@ -6,8 +6,8 @@ import (
 
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire/retailwire"
-	"anabranch.dev/internal/cli"
-	"anabranch.dev/internal/userplan"
+	"anabranch.dev/internal/app/cli"
+	"anabranch.dev/internal/app/userplan"
 	"anabranch.dev/topology"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/docs/example"
 	"anabranch.dev/engine/app"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/topology/retail"
 )
 
@@ -44,7 +44,7 @@ func TestProgramLinksNoTools(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tools := regexp.MustCompile(`anabranch.dev/(bench|internal/(fit|testing/sim|cli/(retailcmd|toolcmd|sample))).*`)
+	tools := regexp.MustCompile(`anabranch.dev/(bench|internal/(app/fit|testing/sim|app/cli/(retailcmd|toolcmd|sample))).*`)
 	if linked := tools.FindAll(deps, -1); linked != nil {
 		t.Errorf("package app links %s", linked)
 	}

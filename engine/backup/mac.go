@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 )
 
 var (

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // Manifest is the content of manifest.json: the cluster that was saved, and every file of the

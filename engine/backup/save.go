@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/faultdisk"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // Saver downloads a snapshot of a running cluster into a new folder. Dir and From are

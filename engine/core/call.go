@@ -5,8 +5,8 @@ import (
 
 	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

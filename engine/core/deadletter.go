@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/triage"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

@@ -8,7 +8,7 @@ import (
 
 	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/engine/core/internal/mention"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -1,7 +1,7 @@
 package core
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

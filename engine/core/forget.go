@@ -1,6 +1,6 @@
 package core
 
-import "anabranch.dev/internal/feature"
+import "anabranch.dev/internal/lib/feature"
 
 // This file has the methods of [call] that are about forgetting.
 

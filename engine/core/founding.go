@@ -1,6 +1,6 @@
 package core
 
-import "anabranch.dev/internal/feature"
+import "anabranch.dev/internal/lib/feature"
 
 // tabFounded has a row in each group of a cluster that was founded at feature.FoundingLevel or later. It holds that
 // level. Being state, it goes with backups and recoveries, and neither an upgrade nor a restore creates it.

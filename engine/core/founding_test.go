@@ -3,7 +3,7 @@ package core
 import (
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 func TestFoundingOutlastsRestartAndRegrouping(t *testing.T) {

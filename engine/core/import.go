@@ -7,8 +7,8 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 )
 

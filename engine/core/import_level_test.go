@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 func TestImportRefusesUnreadableRowHeader(t *testing.T) {

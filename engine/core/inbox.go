@@ -1,7 +1,7 @@
 package core
 
 import (
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 )
 

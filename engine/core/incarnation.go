@@ -1,6 +1,6 @@
 package core
 
-import "anabranch.dev/internal/planted"
+import "anabranch.dev/internal/lib/planted"
 
 // BeginIncarnation turns the state into the first state of a new incarnation of the cluster,
 // as if by an entry at index. It ends a pause, and resets the offset in the progress topic and, with

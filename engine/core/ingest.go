@@ -2,8 +2,8 @@ package core
 
 import (
 	"anabranch.dev/engine/core/internal/changelog"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"

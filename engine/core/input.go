@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

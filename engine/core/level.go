@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // featureLevel is the part that keeps the feature level in force. A level fixes the formats

@@ -5,7 +5,7 @@ package core_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // TestPlantedBugs checks the checker: what goes wrong only where builds of two

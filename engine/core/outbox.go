@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/packing"

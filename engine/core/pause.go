@@ -1,6 +1,6 @@
 package core
 
-import "anabranch.dev/internal/feature"
+import "anabranch.dev/internal/lib/feature"
 
 // A paused group finishes what it has begun, and then decides nothing more. So a snapshot of it holds every
 // decision that it will ever make, however long it runs on. Its leaders propose no input and keep log time still;

@@ -3,7 +3,7 @@ package core
 import (
 	"errors"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 )
 

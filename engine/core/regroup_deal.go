@@ -5,7 +5,7 @@ import (
 
 	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/engine/core/internal/keymeta"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

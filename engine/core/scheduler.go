@@ -2,7 +2,7 @@ package core
 
 import (
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/packing"

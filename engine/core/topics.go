@@ -3,7 +3,7 @@ package core
 import (
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // topicList is the part that keeps the topics that were put while the cluster ran. Only nodes read them.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/work"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

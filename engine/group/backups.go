@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 	"anabranch.dev/state"
 )
 

@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/lib/metrics"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // leaderChecks confirms for linearizable reads that this replica still leads. Waiting reads

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // consensus is this replica's instance of hashicorp/raft, with its network. It starts and

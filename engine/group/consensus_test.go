@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 func TestReplicatesAndTransfersOnStop(t *testing.T) {

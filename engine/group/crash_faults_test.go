@@ -19,7 +19,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/internal/testing/tier"
 )

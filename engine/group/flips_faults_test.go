@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // fileKinds are the kinds of files of a replica.

@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
-	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/lib/metrics"
 )
 
 // inputs opens a leadership's input partitions in the log, and then starts their sources. It

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // TestCrashInMemory stops the process alone, or the whole machine, before accesses

@@ -7,7 +7,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // SetPaused pauses the group or ends its pause, and says what it has left to do. It proposes nothing

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // pipeline replicates to one follower, within one term, for as long as their logs match.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/faultdisk"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // TestPlantedBugs checks the checkers: each bug of the disk that can be planted

@@ -11,8 +11,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -22,7 +22,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/lib/metrics"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/reclaim"
+	"anabranch.dev/internal/lib/faultdisk"
+	"anabranch.dev/internal/lib/reclaim"
 	"anabranch.dev/state"
 )
 

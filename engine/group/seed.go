@@ -10,8 +10,8 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/faultdisk"
+	"anabranch.dev/internal/lib/stored"
 	"anabranch.dev/state"
 )
 

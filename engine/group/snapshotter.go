@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // snapshotter decides when Raft takes a snapshot and how much log stays, and supplies the

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // storage is the group's directory, with the Raft log and the snapshots in it. It repairs

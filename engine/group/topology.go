@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/faultdisk"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/stored"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/ordering"
 	"anabranch.dev/topology/retail/outline"

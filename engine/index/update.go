@@ -10,7 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/view"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

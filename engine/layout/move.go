@@ -3,7 +3,7 @@ package layout
 import (
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // Configuration is a group's committed Raft configuration, by node, as its leader has just confirmed it.

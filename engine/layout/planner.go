@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // planner chooses the next move. Every move brings a group nearer to its number of replicas, or

@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

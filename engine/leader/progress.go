@@ -2,7 +2,7 @@ package leader
 
 import (
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

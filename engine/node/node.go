@@ -19,7 +19,7 @@ import (
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/node/internal/supervision"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Run serves until ctx ends, then stops in order: it transfers its leaderships, stops the

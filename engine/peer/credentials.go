@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/reload"
+	"anabranch.dev/internal/lib/reload"
 )
 
 // credentialFiles are this node's TLS credentials, as package reload keeps them.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 )
 

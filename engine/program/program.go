@@ -13,8 +13,8 @@ import (
 	"context"
 	"io"
 
-	"anabranch.dev/internal/cli"
-	"anabranch.dev/internal/userplan"
+	"anabranch.dev/internal/app/cli"
+	"anabranch.dev/internal/app/userplan"
 	"anabranch.dev/topology"
 )
 

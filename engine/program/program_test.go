@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/docs/example"
 	"anabranch.dev/engine/program"
 	"anabranch.dev/engine/program/programtest"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -81,7 +81,7 @@ func TestProgramLinksNoRetailPlanAndNoTools(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	unwanted := regexp.MustCompile(`anabranch.dev/(bench|engine/app|topology/retail|internal/(fit|testing/sim|cli/(retailcmd|toolcmd|sample))).*`)
+	unwanted := regexp.MustCompile(`anabranch.dev/(bench|engine/app|topology/retail|internal/(app/fit|testing/sim|app/cli/(retailcmd|toolcmd|sample))).*`)
 	if linked := unwanted.FindAll(deps, -1); linked != nil {
 		t.Errorf("package program links %s", linked)
 	}

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/program"
-	"anabranch.dev/internal/cli/clitest"
+	"anabranch.dev/internal/app/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // codec turns log entries into records and back.

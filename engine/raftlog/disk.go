@@ -13,8 +13,8 @@ import (
 
 	"github.com/hashicorp/raft-wal/types"
 
-	"anabranch.dev/internal/planted"
-	"anabranch.dev/internal/reclaim"
+	"anabranch.dev/internal/lib/planted"
+	"anabranch.dev/internal/lib/reclaim"
 )
 
 // disk is the file system that raft-wal writes through. It defers syncs in [Memory]

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // CopyState makes a working copy of a checkpoint in an empty or missing directory. Tables

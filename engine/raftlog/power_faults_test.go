@@ -11,7 +11,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // TestMadeDirsStay loses the power just after directories were made.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // Sink is a snapshot being written: either the caller puts a checkpoint at [Sink.Dir], or

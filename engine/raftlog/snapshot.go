@@ -14,10 +14,10 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/planted"
-	"anabranch.dev/internal/reclaim"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/faultdisk"
+	"anabranch.dev/internal/lib/planted"
+	"anabranch.dev/internal/lib/reclaim"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // Snapshots is a group's snapshot store. A snapshot is a directory

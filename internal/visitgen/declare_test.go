@@ -31,7 +31,7 @@ func TestDeclare(t *testing.T) {
 		`A operators.In[Arrived] 'call:"f"'`:                            `o.A = operators.On(d, operators.InputType[Arrived](), o.f)`,
 		`A operators.Timer 'name:"a" call:"f" opts:"event_clock"'`:      `operators.OnTimer(d, "a", operators.EventClock, o.f)`,
 		`A operators.Out[shared.E] 'name:"a"'`:                          `shared "example/events"`,
-		`A operators.Publication[Row] 'name:"a" since:"feature.Gates"'`: `"anabranch.dev/internal/feature"`,
+		`A operators.Publication[Row] 'name:"a" since:"feature.Gates"'`: `"anabranch.dev/internal/lib/feature"`,
 	} {
 		if got, err := generateOperator(t, fields); !strings.Contains(got, want) {
 			t.Errorf("%s gives %s, %v; want %s in it", fields, got, err, want)
@@ -53,7 +53,7 @@ func TestStepsTags(t *testing.T) {
 		{``, `o.A = operators.OnSteps(d, "a", operators.Steps{}, o.f)`},
 		{`bound:"2 * n" pace:"slowly"`, `operators.Steps{Bound: 2 * n, Pace: slowly}`},
 		{`stepped_since:"7" opts:"whole_in_replay"`, `operators.Steps{Since: 7, WholeInReplay: true}`},
-		{`stepped_since:"feature.Gates"`, `"anabranch.dev/internal/feature"`},
+		{`stepped_since:"feature.Gates"`, `"anabranch.dev/internal/lib/feature"`},
 		{`pause:"state.Second"`, `operators.Steps{Pause: state.Second}`},
 		{`erasing:"true"`, `IsErasing: func(id string) bool { return true }`},
 		{`erasing:"id == erased"`, `IsErasing: func(id string) bool { return id == erased }`},

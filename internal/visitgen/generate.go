@@ -33,7 +33,7 @@ type generator struct {
 func Generate(dir string) ([]byte, error) {
 	g := &generator{types: map[string]ast.Expr{}, methods: map[string]bool{}, imports: map[string]string{
 		// A tag may name these without an import. The package may have something of its own that is named codec.
-		"state": "anabranch.dev/state", "statecodec": "anabranch.dev/state/codec", "feature": "anabranch.dev/internal/feature",
+		"state": "anabranch.dev/state", "statecodec": "anabranch.dev/state/codec", "feature": "anabranch.dev/internal/lib/feature",
 	}}
 	if err := g.parsePackage(dir); err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"slices"
 
-	"anabranch.dev/internal/eventtag"
+	"anabranch.dev/internal/lib/eventtag"
 )
 
 // listInputs returns the sorted names of the structs whose first field is an operators.Input.

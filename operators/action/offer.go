@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

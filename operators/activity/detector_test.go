@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"

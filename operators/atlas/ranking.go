@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/shopdb"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"

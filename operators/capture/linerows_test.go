@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/shopdb"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"

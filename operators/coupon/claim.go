@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

@@ -3,7 +3,7 @@
 package credit
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/campaign"
 	"anabranch.dev/operators/event"

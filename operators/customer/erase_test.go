@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -51,7 +52,7 @@ func erasedStandNowhere(t *testing.T, newPlan planMaker, stride int) {
 		}
 		for _, i := range asked {
 			key := event.IdentifierKey(i)
-			place, err := rig.Query("identifier", "place", key, &identity.Question{})
+			place, err := rig.Query("identifier", "place", key, &operators.NoQuestion{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -100,7 +101,7 @@ func TestErasedWithAllHeHas(t *testing.T) {
 	}
 	left := 0
 	for i := range cookies {
-		place, err := rig.Query("identifier", "place", fmt.Sprint("cookie:", i), &identity.Question{})
+		place, err := rig.Query("identifier", "place", fmt.Sprint("cookie:", i), &operators.NoQuestion{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -233,7 +234,7 @@ func (p *returner) settle() {
 
 func (p *returner) place(key string) *identity.Status {
 	p.t.Helper()
-	place, err := p.rig.Query("identifier", "place", key, &identity.Question{})
+	place, err := p.rig.Query("identifier", "place", key, &operators.NoQuestion{})
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 package customer
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"

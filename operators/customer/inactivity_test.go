@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -62,7 +63,7 @@ func live(t *testing.T, groups int, set []happening, heard []state.Time, end sta
 			t.Fatal(err)
 		}
 	}
-	place, err := rig.Query("identifier", "place", "email:e1", &identity.Question{})
+	place, err := rig.Query("identifier", "place", "email:e1", &operators.NoQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -79,7 +79,7 @@ func recordShopping(t *testing.T, disorder int, raises map[int]uint64) (shown []
 		}
 		tell("person.told", &event.ActivityRecorded{Identifiers: ids[i%4/3:][:1], Fact: f})
 		if key := event.IdentifierKey(ids[0]); i%23 == 0 {
-			place, err := rig.Query("identifier", "place", key, &identity.Question{})
+			place, err := rig.Query("identifier", "place", key, &operators.NoQuestion{})
 			must(nil, err)
 			home := place.(*identity.Status).Home
 			view, err := rig.Query("customer", "customer", home, &customer.Question{Identifier: key})

@@ -1,7 +1,7 @@
 package customer
 
 import (
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"

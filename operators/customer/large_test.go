@@ -210,7 +210,7 @@ func (o *observer) tell(h *happening) string {
 }
 
 func (o *observer) view(key string) string {
-	place, err := o.rig.Query("identifier", "place", key, &identity.Question{})
+	place, err := o.rig.Query("identifier", "place", key, &operators.NoQuestion{})
 	if o.must(nil, err); place == nil || place.(*identity.Status).Home == "" {
 		return "nobody"
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -74,7 +75,7 @@ func views(t *testing.T, plan *topology.Plan, groups int, set []happening, r *ra
 	for i := range set {
 		if e, ok := set[i].e.(*event.ActivityRecorded); ok {
 			key := event.IdentifierKey(e.Identifiers[0])
-			place, err := rig.Query("identifier", "place", key, &identity.Question{})
+			place, err := rig.Query("identifier", "place", key, &operators.NoQuestion{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -81,7 +82,7 @@ func shopInCurrency(t *testing.T, plan *topology.Plan, seed uint64, currency str
 	must(rig.Step(2 * state.Hour))
 	for _, id := range ids {
 		key := event.IdentifierKey(id)
-		place, err := rig.Query("identifier", "place", key, &identity.Question{})
+		place, err := rig.Query("identifier", "place", key, &operators.NoQuestion{})
 		must(nil, err)
 		view, err := rig.Query("customer", "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})
 		must(nil, err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -149,7 +150,7 @@ func compare(t *testing.T, rig *operatortest.Rig, want map[string]who, told *lis
 // find asks for the customer whom an identifier stands for, as a reader would.
 func find(t *testing.T, rig *operatortest.Rig, key string) who {
 	t.Helper()
-	place, err := rig.Query("identifier", "place", key, &identity.Question{})
+	place, err := rig.Query("identifier", "place", key, &operators.NoQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,7 @@ package customer
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"

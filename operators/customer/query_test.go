@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/fit/value"
+	"anabranch.dev/internal/app/fit/value"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -77,7 +78,7 @@ func tellRandomTraits(t *testing.T, plan *topology.Plan, seed uint64) {
 }
 
 func (o *observer) lookUp(key string) *customer.View {
-	place, err := o.rig.Query("identifier", "place", key, &identity.Question{})
+	place, err := o.rig.Query("identifier", "place", key, &operators.NoQuestion{})
 	if o.must(nil, err); place == nil || place.(*identity.Status).Home == "" {
 		return nil
 	}

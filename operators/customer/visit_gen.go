@@ -3,7 +3,7 @@
 package customer
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/customer/calibration"

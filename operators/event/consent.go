@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/vocabulary"
 )
 
 // Purposes of a consent.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 )
 

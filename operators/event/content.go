@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"math"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

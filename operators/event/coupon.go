@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

@@ -3,7 +3,7 @@ package event
 import (
 	"math/bits"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

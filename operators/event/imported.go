@@ -1,7 +1,7 @@
 package event
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

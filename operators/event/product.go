@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/state"
 )
 

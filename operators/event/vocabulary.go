@@ -1,8 +1,8 @@
 package event
 
 import (
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"

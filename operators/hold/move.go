@@ -3,7 +3,7 @@ package hold
 import (
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )

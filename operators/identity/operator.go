@@ -3,7 +3,7 @@ package identity
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -72,7 +72,7 @@ type Operator struct {
 	descriptions operators.Table[Description] `name:"descriptions" rows:"1" erase:"by_handler"`
 	orders       operators.Table[OrderRef]    `name:"orders" rows:"maxOrders" lifetime:"event.BuyerRetention" opts:"inline" erase:"by_handler"` // row: the order
 
-	placeQuery operators.Query[Question, Status] `name:"place" call:"queryStatus"`
+	placeQuery operators.Query[operators.NoQuestion, Status] `name:"place" call:"queryStatus"`
 }
 
 // MaxPartners bounds an identifier's links. Beyond it, as with a card that gets a new token
@@ -168,13 +168,7 @@ func (tx *txn) finishCall() error {
 	return tx.err
 }
 
-// Question asks for an identifier's [Status].
-type Question struct{}
-
-// Visit lists no fields.
-func (q *Question) Visit(state.Visitor) {}
-
-func (o *Operator) queryStatus(r operators.Reader, _ *Question) (*Status, error) {
+func (o *Operator) queryStatus(r operators.Reader, _ *operators.NoQuestion) (*Status, error) {
 	p, known := o.status.Get(r, rowStatus)
 	switch staff := reference.IsStaff(r, o.StaffIndex, r.Key()); {
 	case staff && p.Excluded == "":

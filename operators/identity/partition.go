@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/movementtest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"

@@ -94,7 +94,7 @@ func randomShop(t *testing.T, random *rand.Rand, zones fs.FS, name string, day t
 
 func TestNearestOpenPlaceEqualsBruteForce(t *testing.T) {
 	tier.Require(t, tier.Full)
-	zones, err := zip.OpenReader("../../internal/timezone/zoneinfo.zip") // the host's may be of another year
+	zones, err := zip.OpenReader("../../internal/lib/timezone/zoneinfo.zip") // the host's may be of another year
 	if err != nil {
 		t.Fatal(err)
 	}

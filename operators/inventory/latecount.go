@@ -1,7 +1,7 @@
 package inventory
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/journal"

@@ -3,7 +3,7 @@ package inventory
 import (
 	"math"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/hold"
 )
 

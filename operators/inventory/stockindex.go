@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"iter"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"

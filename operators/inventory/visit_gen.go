@@ -3,7 +3,7 @@
 package inventory
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"

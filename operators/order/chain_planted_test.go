@@ -5,7 +5,7 @@ package order_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // TestPlantedBugs checks what TestSearchEqualsBruteForce compares with.

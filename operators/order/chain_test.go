@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"

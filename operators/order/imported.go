@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"

@@ -3,8 +3,8 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"

@@ -3,7 +3,7 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"

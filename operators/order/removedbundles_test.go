@@ -3,7 +3,7 @@ package order_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 )
 

@@ -3,7 +3,7 @@ package order
 import (
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/order/orderrow"

@@ -138,7 +138,7 @@ func (s *randomShop) placeAndShip(number string, buyer event.Identifier, size in
 
 func (s *randomShop) noteCustomer(buyer event.Identifier) {
 	key := event.IdentifierKey(buyer)
-	status, err := s.rig.Query(customers.StageIdentifier, "place", key, &identity.Question{})
+	status, err := s.rig.Query(customers.StageIdentifier, "place", key, &operators.NoQuestion{})
 	s.check(err)
 	view, err := s.rig.Query(customers.StageCustomer, "customer", status.(*identity.Status).Home, &customer.Question{Identifier: key})
 	s.check(err)

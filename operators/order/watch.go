@@ -3,7 +3,7 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/orderrow"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

@@ -11,7 +11,7 @@ import (
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/overloads"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // Expression is a compiled condition. The CEL library parses and type-checks it,

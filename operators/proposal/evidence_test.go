@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"

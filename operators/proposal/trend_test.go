@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

@@ -1,6 +1,6 @@
 package reference
 
-import "anabranch.dev/internal/timezone"
+import "anabranch.dev/internal/lib/timezone"
 
 // TimeZones converts times to local days and hours, and tells when a location is open. Its zero value is
 // ready for use. It caches zones and is not safe for concurrent use.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/internal/timezone"
+	"anabranch.dev/internal/lib/timezone"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

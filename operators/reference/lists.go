@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/tenant"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
 )
 

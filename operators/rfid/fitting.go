@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"

@@ -138,7 +138,7 @@ func (s *shop) checkCounts(want counts) {
 
 func (s *shop) checkStatus(code, zone string, present bool) {
 	s.t.Helper()
-	answer, err := s.Query("tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
+	answer, err := s.Query("tag", "status", rfid.IdentifyTag(code).EPC, &operators.NoQuestion{})
 	if got, ok := answer.(*rfid.TagStatus); !ok || got.Zone != zone || got.Present != present || got.SKU != "SHOE-42" {
 		s.t.Errorf("status = %+v, %v; want a shoe in %q, present %v", answer, err, zone, present)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"
@@ -29,7 +29,7 @@ type Tag struct {
 	Passed   operators.Out[event.TagPassed]        `name:"tag.passed"`    // key: EPC
 	Counted  operators.Out[event.TagCounted]       `name:"tag.counted"`   // key: session
 
-	Status operators.Query[TagQuestion, TagStatus] `name:"status" call:"queryStatus"`
+	Status operators.Query[operators.NoQuestion, TagStatus] `name:"status" call:"queryStatus"`
 
 	Readers  operators.Broadcast[event.Reader]   `name:"readers"`
 	Items    operators.Broadcast[reference.Item] `name:"items"`

@@ -1,7 +1,7 @@
 package rfid
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"
@@ -150,12 +150,6 @@ func (o *Tag) findLastSighting(r operators.Reader) (last place) {
 	return last
 }
 
-// TagQuestion asks a [Tag] for its [TagStatus].
-type TagQuestion struct{}
-
-// Visit lists no fields.
-func (*TagQuestion) Visit(state.Visitor) {}
-
 // TagStatus says what a tag is attached to and where it is, or was last seen.
 type TagStatus struct {
 	EPC      string     `v:"epc"`
@@ -168,7 +162,7 @@ type TagStatus struct {
 	Sold     bool       `v:"sold"`
 }
 
-func (o *Tag) queryStatus(r operators.Reader, _ *TagQuestion) (*TagStatus, error) {
+func (o *Tag) queryStatus(r operators.Reader, _ *operators.NoQuestion) (*TagStatus, error) {
 	p, present := o.place.Get(r, "")
 	if !present {
 		p = o.findLastSighting(r)

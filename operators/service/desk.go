@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

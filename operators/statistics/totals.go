@@ -1,8 +1,8 @@
 package statistics
 
 import (
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

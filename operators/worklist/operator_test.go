@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 )
 

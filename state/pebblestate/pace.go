@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"anabranch.dev/internal/reclaim"
+	"anabranch.dev/internal/lib/reclaim"
 )
 
 // pacer says whether Pebble's background work may rest. It may while the store keeps up with its load at that pace.

@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"anabranch.dev/internal/reclaim"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/reclaim"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

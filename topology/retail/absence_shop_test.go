@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/erasuretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
@@ -207,7 +207,7 @@ func (s *erasureShop) countLetters() (n int) {
 func (s *erasureShop) readTimeline() []event.Fact {
 	pseudonym, _ := s.pseudonyms.Pseudonym("loyalty", erasuretest.Gone)
 	key := "loyalty:" + pseudonym
-	status, err := s.rig.Query(customers.StageIdentifier, "place", key, &identity.Question{})
+	status, err := s.rig.Query(customers.StageIdentifier, "place", key, &operators.NoQuestion{})
 	s.must(nil, err)
 	view, err := s.rig.Query(customers.StageCustomer, "customer", status.(*identity.Status).Home, &customer.Question{Identifier: key})
 	s.must(nil, err)

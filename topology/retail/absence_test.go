@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/erasuretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"

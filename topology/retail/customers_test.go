@@ -155,7 +155,7 @@ func (p *person) grow(devices int) *person {
 // size returns the customer's number of identifiers.
 func (p *person) size() int {
 	key := event.IdentifierKey(p.identifier("device", 0))
-	place, err := p.rig.Query(customers.StageIdentifier, "place", key, &identity.Question{})
+	place, err := p.rig.Query(customers.StageIdentifier, "place", key, &operators.NoQuestion{})
 	if p.must(nil, err); place.(*identity.Status).Home == "" {
 		return 0
 	}

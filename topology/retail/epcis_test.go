@@ -107,7 +107,7 @@ func (s *epcisShop) countOnHand(sku string) (units int64) {
 
 // describeTag says where the first pair of glasses is counted, or that it is sold.
 func (s *epcisShop) describeTag() string {
-	answer, err := s.rig.Query(stores.StageTag, "status", "(01)04012345111118(21)1", &rfid.TagQuestion{})
+	answer, err := s.rig.Query(stores.StageTag, "status", "(01)04012345111118(21)1", &operators.NoQuestion{})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"

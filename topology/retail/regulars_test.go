@@ -8,7 +8,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -98,7 +99,7 @@ func (s *regularsShop) ask(stage, query, key string, q state.Visitable) state.Vi
 }
 
 func (s *regularsShop) readAnn() *event.CustomerProfile {
-	home := s.ask("identifier", "place", "loyalty:ann", &identity.Question{}).(*identity.Status).Home
+	home := s.ask("identifier", "place", "loyalty:ann", &operators.NoQuestion{}).(*identity.Status).Home
 	return &s.ask("customer", "customer", home, &customer.Question{Identifier: "loyalty:ann"}).(*customer.View).Profile
 }
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/leader"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/topology/retail"

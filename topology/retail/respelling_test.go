@@ -86,7 +86,7 @@ func TestFormerPseudonyms(t *testing.T) {
 }
 
 func queryIdentifiers(t *testing.T, rig *operatortest.Rig, key string) []string {
-	status, err := rig.Query("identifier", "place", key, &identity.Question{})
+	status, err := rig.Query("identifier", "place", key, &operators.NoQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"anabranch.dev/internal/testing/storytest"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -129,7 +130,7 @@ func who(t *testing.T, story *operatortest.Story, d *datadriven.TestData) string
 	var identifier string
 	d.ScanArgs(t, "is", &identifier)
 	home := identifier
-	place, err := story.Query(customers.StageIdentifier, "place", identifier, &identity.Question{})
+	place, err := story.Query(customers.StageIdentifier, "place", identifier, &operators.NoQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}

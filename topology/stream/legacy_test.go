@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"

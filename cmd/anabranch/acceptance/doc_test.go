@@ -19,8 +19,8 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )

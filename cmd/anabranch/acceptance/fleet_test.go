@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"

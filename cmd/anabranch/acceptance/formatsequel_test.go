@@ -16,7 +16,7 @@ import (
 	"sync"
 	"testing"
 
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 )
 

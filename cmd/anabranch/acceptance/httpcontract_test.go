@@ -21,7 +21,7 @@ import (
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"

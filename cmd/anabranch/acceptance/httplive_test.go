@@ -21,7 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 )

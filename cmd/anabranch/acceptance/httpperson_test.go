@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 )
 

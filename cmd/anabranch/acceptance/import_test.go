@@ -15,7 +15,7 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"

@@ -18,7 +18,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"

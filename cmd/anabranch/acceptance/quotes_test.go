@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 )

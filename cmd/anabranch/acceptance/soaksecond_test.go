@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )

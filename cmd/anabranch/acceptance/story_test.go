@@ -15,7 +15,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"

@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -50,7 +51,7 @@ func (r *retelling) ask(typ, value string) (*whois, customerRead) {
 	r.t.Helper()
 	name, _ := r.pseudonyms.Pseudonym(typ, value)
 	key := typ + ":" + name
-	place, err := r.story.Query(customers.StageIdentifier, "place", key, &identity.Question{})
+	place, err := r.story.Query(customers.StageIdentifier, "place", key, &operators.NoQuestion{})
 	if err != nil {
 		r.t.Fatal(err)
 	}

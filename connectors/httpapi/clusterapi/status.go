@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // addStatusRoutes adds the routes that show the cluster, and change nothing.

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // namingProvider takes a token's first part for its holder's name.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // A storefront reads a chain whose SKU has an index, and more shelves than one page.

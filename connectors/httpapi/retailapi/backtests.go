@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 )
@@ -202,7 +203,7 @@ func (a *backtestAPI) dropErased(ctx context.Context, result comparison.Result) 
 func (a *backtestAPI) isErased(ctx context.Context, d *comparison.Difference) (bool, error) {
 	switch {
 	case d.BuyerKey != "":
-		status, _, err := backend.Query[identity.Status](ctx, a.Stages, "identifier", "place", d.BuyerKey, &identity.Question{}, connectors.Linearizable)
+		status, _, err := backend.Query[identity.Status](ctx, a.Stages, "identifier", "place", d.BuyerKey, &operators.NoQuestion{}, connectors.Linearizable)
 		return err == nil && status.Erased != 0, err
 	case d.Customer != "":
 		question := &customer.DirectoryQuestion{Customer: d.Customer}

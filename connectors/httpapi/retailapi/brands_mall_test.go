@@ -18,7 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // mall is a real node that brands share. Each brand's token has the brand as its secret. Its JSON has single quotes.

@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // openShopOfBrands has a token for Alder, one for Birch, and one for both. Loyalty number 1 has bought from

@@ -37,7 +37,7 @@ func newTown() *town {
 func (c *town) answer(stage, query, key string, q state.Visitable, _ connectors.Consistency) (state.Visitable, uint64, error) {
 	c.asked = append(c.asked, stage+"?"+query)
 	switch q := q.(type) {
-	case *identity.Question:
+	case *operators.NoQuestion:
 		c.phone = key
 		if c.place == (identity.Status{}) {
 			return nil, 0, connectors.ErrNotFound

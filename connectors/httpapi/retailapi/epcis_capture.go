@@ -21,7 +21,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

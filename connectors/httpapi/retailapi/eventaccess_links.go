@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -108,7 +109,7 @@ func (k *linkCheck) findHolder(ctx context.Context, key string) (*holder, error)
 
 // listMembers returns the keys of all identifiers of a customer, or none if the key is nobody's.
 func (k *linkCheck) listMembers(ctx context.Context, key string) ([]string, error) {
-	place, err := backend.QueryIfKnown[identity.Status](ctx, k.homes.stages, "identifier", "place", key, &identity.Question{})
+	place, err := backend.QueryIfKnown[identity.Status](ctx, k.homes.stages, "identifier", "place", key, &operators.NoQuestion{})
 	if err != nil || place == nil || place.Excluded != "" || place.Home == "" {
 		return nil, err
 	}

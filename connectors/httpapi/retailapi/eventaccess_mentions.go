@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors/httpapi/backend"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"
@@ -102,7 +102,7 @@ func (k *eventCheck) chargesForeignStaff(ctx context.Context, sale *event.SaleCo
 // listForeignTags returns the tags that another location's readers see. Once sold, they would pass its exits without an alert.
 func (k *eventCheck) listForeignTags(ctx context.Context, codes []string) ([]string, error) {
 	return backend.ReadFound(ctx, codes, func(ctx context.Context, code string) (*string, error) {
-		tag, err := backend.QueryIfKnown[rfid.TagStatus](ctx, k.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
+		tag, err := backend.QueryIfKnown[rfid.TagStatus](ctx, k.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &operators.NoQuestion{})
 		if tag != nil && tag.Present && k.isForeign(tag.Location) {
 			return &code, nil
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/orderrow"

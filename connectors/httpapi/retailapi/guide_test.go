@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // The tokens of a guidedShop. The first two are also the ids of their employees.

@@ -11,7 +11,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 )
@@ -31,7 +32,7 @@ const (
 func (h *homeFinder) findByKey(ctx context.Context, key string, d detail, consistency connectors.Consistency) (*person, error) {
 	shown := identity.ShortKey(key)
 	for until := time.Now().Add(moveTimeout); time.Now().Before(until); {
-		place, _, err := backend.Query[identity.Status](ctx, h.stages, "identifier", "place", key, &identity.Question{}, consistency)
+		place, _, err := backend.Query[identity.Status](ctx, h.stages, "identifier", "place", key, &operators.NoQuestion{}, consistency)
 		if err != nil && !errors.Is(err, connectors.ErrNotFound) {
 			return nil, problem.Of(shown, err)
 		}

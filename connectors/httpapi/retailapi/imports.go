@@ -18,7 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"

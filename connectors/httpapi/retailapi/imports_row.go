@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"

@@ -13,8 +13,8 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // describeServing returns what a preview promises of an order: its costs, where its units are, and whether it is held.

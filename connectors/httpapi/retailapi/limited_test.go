@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"

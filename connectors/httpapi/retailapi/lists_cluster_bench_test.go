@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // BenchmarkOtherNode compares the reads of the one node that has the state with those of a node that has none.

@@ -12,7 +12,7 @@ import (
 
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/tier"
 )
 

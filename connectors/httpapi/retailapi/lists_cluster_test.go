@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/topology/retail"
 )
 

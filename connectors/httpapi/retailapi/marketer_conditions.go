@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/connectors/report/audience"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 )

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/connectors/report/audience"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

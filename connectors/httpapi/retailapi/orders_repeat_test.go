@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"

@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

@@ -12,7 +12,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/engine/index/indextest"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 )
 
 // openShirtShop has a white shirt in three sizes and a blue one in M. The store B lacks the white M.

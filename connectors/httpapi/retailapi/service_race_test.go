@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/httpapi/retailapi"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

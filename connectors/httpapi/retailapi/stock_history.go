@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory/journal"

@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/route"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid"
 )
@@ -60,10 +61,10 @@ func (a *tagAPI) getTag(ctx context.Context, in *tagInput) (*route.RawResponse, 
 	if err := backend.CheckKey("tag", key); err != nil {
 		return nil, err
 	}
-	status, index, err := backend.Query[rfid.TagStatus](ctx, a.Stages, "tag", "status", key, &rfid.TagQuestion{}, in.Consistency)
+	status, index, err := backend.Query[rfid.TagStatus](ctx, a.Stages, "tag", "status", key, &operators.NoQuestion{}, in.Consistency)
 	// Earlier releases took some notations for a shop's own codes, and stored those tags under the text.
 	if former := rfid.IdentifyTag(in.EPC).EPC; former != key && errors.Is(err, connectors.ErrNotFound) && backend.CheckKey("tag", former) == nil {
-		status, index, err = backend.Query[rfid.TagStatus](ctx, a.Stages, "tag", "status", former, &rfid.TagQuestion{}, in.Consistency)
+		status, index, err = backend.Query[rfid.TagStatus](ctx, a.Stages, "tag", "status", former, &operators.NoQuestion{}, in.Consistency)
 	}
 	return a.Answers.Reveal(ctx, "tag "+key, status, index, err)
 }

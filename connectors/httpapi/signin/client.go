@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"anabranch.dev/internal/reload"
+	"anabranch.dev/internal/lib/reload"
 )
 
 const maxAnswerBytes = 1 << 20

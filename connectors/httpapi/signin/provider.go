@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/internal/reload"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/reload"
+	"anabranch.dev/internal/lib/wait"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // A directory is a data directory, locked against other processes until unlock.

@@ -16,8 +16,8 @@ import (
 	"github.com/minio/minio-go/v7/pkg/encrypt"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
-	"anabranch.dev/internal/reload"
-	"anabranch.dev/internal/secretfile"
+	"anabranch.dev/internal/lib/reload"
+	"anabranch.dev/internal/lib/secretfile"
 )
 
 // Config says how to reach a bucket. All of it is optional.

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/report"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"

@@ -10,7 +10,7 @@ import (
 
 	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/retailbacktest"
+	"anabranch.dev/internal/app/retailbacktest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

@@ -12,8 +12,8 @@ import (
 
 	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/retailbacktest"
-	"anabranch.dev/internal/retailbacktest/tally"
+	"anabranch.dev/internal/app/retailbacktest"
+	"anabranch.dev/internal/app/retailbacktest/tally"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
 	"anabranch.dev/internal/testing/simload/badday"

@@ -2,7 +2,7 @@ package replay
 
 import (
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 )
 

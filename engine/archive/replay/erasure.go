@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 )
 

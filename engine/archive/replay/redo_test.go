@@ -8,7 +8,7 @@ import (
 
 	"anabranch.dev/engine/archive/replay"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )

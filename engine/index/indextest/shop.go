@@ -23,7 +23,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/topology"
 )
 

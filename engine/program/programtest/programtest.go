@@ -15,9 +15,9 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/program"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/app/userplan"
 	"anabranch.dev/internal/testing/nodetest"
-	"anabranch.dev/internal/userplan"
 )
 
 // System is a running node and its broker.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"anabranch.dev/internal/authority"
+	"anabranch.dev/internal/lib/authority"
 )
 
 // Config configures a cluster. The zero value is one plaintext broker with temporary data.

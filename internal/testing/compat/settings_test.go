@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/lib/config"
 	"anabranch.dev/topology/retail"
 )
 

@@ -26,7 +26,7 @@ import (
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
 	"anabranch.dev/topology/retail"

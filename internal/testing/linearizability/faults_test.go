@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // nemesis injects seeded faults into a cluster.

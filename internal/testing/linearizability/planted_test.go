@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 )
 
 // TestPlantedBugs checks the checks: each bug that can be planted is found by a

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // scenario is a cluster whose clients follow a script.

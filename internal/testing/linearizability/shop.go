@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Shop runs clients that send random requests to random nodes and record them in a [History].

@@ -19,8 +19,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology"
 )

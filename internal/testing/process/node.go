@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/lib/settled"
 	"anabranch.dev/internal/testing/heldport"
 	"anabranch.dev/internal/testing/subprocess"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // The simulator upgrades from feature.Released, and the tests of processes from Releases.

@@ -12,6 +12,7 @@ git -C "$here/../../.." archive "$commit" | tar -x -C "$work"
 cd "$work"
 mkdir -p "$out" internal/testing/releaselog/testdata
 cp "$here"/{record,replay,texts_test,explanations_test}.go internal/testing/releaselog
+[ -d internal/lib ] || sed -i 's#internal/lib/#internal/#' internal/testing/releaselog/*.go # up to 0.4.0
 touch internal/testing/releaselog/testdata/empty
 
 hook() { # file, line, what goes before it

@@ -78,7 +78,7 @@ func sourceTexts(t *testing.T) (texts []string) {
 		}
 		return true
 	}
-	for _, root := range []string{"../../../operators", "../../../engine/core", "../../../internal/timezone"} {
+	for _, root := range []string{"../../../operators", "../../../engine/core", "../../../internal/lib/timezone"} {
 		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 			name := filepath.Base(path)
 			if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.HasSuffix(name, "_gen.go") ||

@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/memstate"

@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/archive/backtest"
 	"anabranch.dev/engine/archive/replay"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	"anabranch.dev/state/memstate"
 )

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state/memstate"
 )

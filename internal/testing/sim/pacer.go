@@ -3,7 +3,7 @@ package sim
 import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

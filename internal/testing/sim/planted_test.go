@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/internal/testing/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/memstate"

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/archive/replay"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	"anabranch.dev/state/memstate"
 )

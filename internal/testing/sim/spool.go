@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"anabranch.dev/engine/archive"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // spool is what a replica keeps for the archive. It implements [archive.ReplicaLog].

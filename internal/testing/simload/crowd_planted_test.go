@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/internal/testing/sim"
 )
 

@@ -70,7 +70,7 @@ func queryCustomer(f *sim.Final, key string) (k resolution, err error) {
 	ask := func(stage, query, at string, q state.Visitable) (state.Visitable, error) {
 		return f.Groups[f.GroupOf(f.ShardOf(stage, at))].Core.Query(stage, query, at, q)
 	}
-	place, err := ask(customers.StageIdentifier, "place", key, &identity.Question{})
+	place, err := ask(customers.StageIdentifier, "place", key, &operators.NoQuestion{})
 	if place == nil || err != nil || place.(*identity.Status).Home == "" {
 		return k, err
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
 	"anabranch.dev/internal/testing/tier"

@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"testing"
 
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // CheckReleased checks a format against a release's file and returns the decoded value.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )

@@ -3,7 +3,7 @@
 package brandrecord
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"

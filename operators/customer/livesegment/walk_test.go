@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/event"

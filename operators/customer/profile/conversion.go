@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"

@@ -3,7 +3,7 @@ package profile_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"

@@ -3,7 +3,7 @@ package profile
 import (
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 )
 

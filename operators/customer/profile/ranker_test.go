@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"

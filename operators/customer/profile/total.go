@@ -3,7 +3,7 @@ package profile
 import (
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // A running total is the fold of a customer's partials, kept up to date fact by fact, for a customer

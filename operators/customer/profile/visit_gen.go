@@ -3,7 +3,7 @@
 package profile
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )

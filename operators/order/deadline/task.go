@@ -3,7 +3,7 @@ package deadline
 import (
 	"cmp"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"

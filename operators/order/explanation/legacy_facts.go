@@ -3,7 +3,7 @@ package explanation
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
 )

@@ -3,7 +3,7 @@ package intake
 import (
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"

@@ -4,7 +4,7 @@ import (
 	"math"
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // spillLegacy must follow every change of a small order. Below feature.CompactOrders an order is large as

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/state"

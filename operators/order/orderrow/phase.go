@@ -3,7 +3,7 @@ package orderrow
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 func TestDecisionClearsTheAttempt(t *testing.T) {

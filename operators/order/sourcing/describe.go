@@ -3,7 +3,7 @@ package sourcing
 import (
 	"fmt"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"

@@ -1,7 +1,7 @@
 package sourcing
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // ignoreLaterTraits ends [assessor.prepare]. At earlier levels, only a low score makes a place unfit.

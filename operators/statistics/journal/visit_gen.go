@@ -3,7 +3,7 @@
 package journal
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"

@@ -99,8 +99,8 @@ test("the node still says the fixed words of every node: entry", () => {
     "connectors/httpapi/retailapi",
     "connectors/httpapi/problem",
     "engine/archive/backtest",
-    "internal/retailbacktest",
-    "internal/cli/backtestcmd",
+    "internal/app/retailbacktest",
+    "internal/app/cli/backtestcmd",
   ];
   const sources =
     folders.map((folder) => readSources(folder, /(?<!_gen)\.go$/)).join("\n") + readText("connectors/cluster.go");

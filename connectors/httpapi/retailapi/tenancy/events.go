@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
-	"anabranch.dev/internal/vocabulary"
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/tenant"

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/rfid"
@@ -181,7 +182,7 @@ func (s *Sender) dropOtherTags(ctx context.Context, byLine event.LineEPCs) error
 // readTaggedSKUs returns the SKU of each tag, or "" if it has none.
 func (s *Sender) readTaggedSKUs(ctx context.Context, codes []string) ([]string, error) {
 	return backend.ReadEach(ctx, codes, func(ctx context.Context, code string) (string, error) {
-		tag, err := backend.QueryIfKnown[rfid.TagStatus](ctx, s.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &rfid.TagQuestion{})
+		tag, err := backend.QueryIfKnown[rfid.TagStatus](ctx, s.stages, "tag", "status", rfid.IdentifyTag(code).EPC, &operators.NoQuestion{})
 		if tag == nil {
 			return "", err
 		}

@@ -3,7 +3,7 @@
 package changelog
 
 import (
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )

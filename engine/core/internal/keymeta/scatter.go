@@ -3,7 +3,7 @@ package keymeta
 import (
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Archiver is a node's share in writing the archive.

@@ -12,8 +12,8 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // groupLog ships the log of whichever replica of one group is on this node.

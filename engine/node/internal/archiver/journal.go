@@ -20,7 +20,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // journal keeps erasures from their entry until their upload, in memory and in a file that exists only meanwhile.

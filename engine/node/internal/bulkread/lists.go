@@ -16,7 +16,7 @@ import (
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/view"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

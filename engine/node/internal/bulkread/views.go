@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/view"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 	"anabranch.dev/state/pebblestate"
 )

@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // Absences tells a member's orderly stop from its failure, for the log alone. A node says goodbye

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 func TestAbsences(t *testing.T) {

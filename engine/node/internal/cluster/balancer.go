@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Balancer moves leaderships away from this node: on command, to spread the groups, before the

@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/engine/layout"
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 const (

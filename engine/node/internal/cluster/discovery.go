@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // discovery is the result of calling one join address.

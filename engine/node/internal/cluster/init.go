@@ -13,8 +13,8 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // InitCluster runs `cluster init`: this node coordinates both phases of [Formation] among the

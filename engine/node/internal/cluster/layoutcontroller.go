@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // LayoutController makes the replicas follow the nodes. On the first group's leader it writes the next version of

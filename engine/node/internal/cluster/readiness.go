@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Readiness works out whether this node can decide and, if not, why. It only reads other parts.

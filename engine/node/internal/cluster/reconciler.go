@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Reconciler carries out the changes that [Membership] has decided: it moves leaderships off a

@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/engine/layout"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // Directory is the node's data directory, locked for this process, and the [Identity] stored

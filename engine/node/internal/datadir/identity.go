@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/engine/layout"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 )
 
 // Identity is the content of node.json: the node and cluster that a data directory belongs to,

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 	"anabranch.dev/internal/testing/storedtest"
 )
 

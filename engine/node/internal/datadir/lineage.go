@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // Lineage says which incarnation of the cluster a node's data belong to, so that data from

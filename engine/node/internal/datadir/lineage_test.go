@@ -3,7 +3,7 @@ package datadir
 import (
 	"testing"
 
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // A cluster keeps its origin through all its lives, and has another than any that is

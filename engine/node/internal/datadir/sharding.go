@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/node/internal/config"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/config"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Gauge measures the file system of the data directory, and the replicas on it (replicasize.go).

@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"anabranch.dev/engine/node/internal/datadir"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // ReplicaBytes returns the last measured size of this node's replica of a group, or 0.

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Inputs decides which Kafka partitions the groups that are led here read; the [Poller] reads

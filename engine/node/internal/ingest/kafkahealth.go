@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/node/internal/config"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // KafkaHealth records whether the inputs reach Kafka. During an outage every partition, look-up

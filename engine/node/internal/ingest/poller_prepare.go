@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // This file is how the [Poller] waits for what a record needs, such as its schema. The partition is taken

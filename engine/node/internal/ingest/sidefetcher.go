@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/operators"
 )
 

@@ -15,8 +15,8 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // TopicEditor checks and makes an administrator's changes to the list of [Topics]. It has no state, and

@@ -15,8 +15,8 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Topics knows which Kafka topics are read, and how: those of the configuration, and those in the first

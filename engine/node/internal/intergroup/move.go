@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

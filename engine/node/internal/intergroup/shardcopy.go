@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // shardCopy sends the pieces of a frozen shard to its new group, in order, for the [Mover].

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // TestPatienceBeginsAnew copies a shard that takes far longer than a move may

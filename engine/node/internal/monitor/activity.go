@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/ingest"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/metrics"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/metrics"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Activity keeps the rates of the cluster and the latencies of this node, of the last hour. It only samples what is counted anyway.

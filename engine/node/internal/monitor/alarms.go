@@ -16,7 +16,7 @@ import (
 	"anabranch.dev/engine/node/internal/ingest"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Alarms works out what is wrong with this node. Status, metrics and the log all use its list,

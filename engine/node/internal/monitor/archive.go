@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/archive"
 	"anabranch.dev/engine/node/internal/archiver"
-	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/lib/metrics"
 )
 
 // Codes of alarms. They are a contract.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/node/internal/config"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Environment follows what others may change while the node runs: its tokens, certificates and memory limit. A status

@@ -7,7 +7,7 @@ import (
 
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/replica"
-	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/lib/metrics"
 	"anabranch.dev/state"
 )
 

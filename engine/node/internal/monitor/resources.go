@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/engine/node/internal/archiver"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/diskspace"
-	"anabranch.dev/internal/metrics"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/metrics"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Resources keeps what this node has used in the last hour. Unlike [Activity] it asks no replica and no other node,

@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/node/internal/config"
-	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/lib/metrics"
 )
 
 // listWarnings returns the alarms about outages that can be foreseen. It waits for no group.

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/datadir"
-	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/lib/stored"
 	"anabranch.dev/state"
 )
 

@@ -16,7 +16,7 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 )
 
 // Recover rewrites a surviving node's data directory, offline, after the cluster has lost its

@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 	"anabranch.dev/state"
 )
 

@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/lib/faultdisk"
 	"anabranch.dev/state"
 )
 

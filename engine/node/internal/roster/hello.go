@@ -6,7 +6,7 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 )
 
 // Hello is a node's description of itself, sent both as a probe and as its answer. It is

@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/replica"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Peers is what this node knows of the other members: who they are (kept in node.json) and what

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/nodetest"
 	"anabranch.dev/engine/node/internal/replica"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

@@ -16,8 +16,8 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/planted"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/planted"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

@@ -14,8 +14,8 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 

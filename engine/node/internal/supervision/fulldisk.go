@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/engine/node/internal/diskspace"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // A replica on a full disk must take no entries. There are two ways to that:

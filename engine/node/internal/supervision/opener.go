@@ -22,7 +22,7 @@ import (
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Opener opens replicas and connects their callbacks to the parts that serve them. The

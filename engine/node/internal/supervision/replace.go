@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // replaceReplica replaces a damaged replica as soon as the other members can do without it. It

@@ -19,7 +19,7 @@ import (
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // Supervisor keeps a voting replica of every group that lives here: it runs the replica, has a new one

@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/engine/node/internal/nodetest"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/internal/wait"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 

@@ -127,7 +127,7 @@ func (s *shop) sumAnswers(f *sim.Final, books ledger) {
 	}
 	for n := range buyers {
 		key := event.IdentifierKey(identify(nameBuyer(n))[0])
-		home := query[identity.Status](s, f, customers.StageIdentifier, "place", key, &identity.Question{}).Home
+		home := query[identity.Status](s, f, customers.StageIdentifier, "place", key, &operators.NoQuestion{}).Home
 		view := query[customer.View](s, f, customers.StageCustomer, "customer", home, &customer.Question{Identifier: key})
 		books.add(accountSpending+nameBuyer(n), 0, view.Profile.Value.Terms.Behaviour)
 	}

@@ -1,0 +1,121 @@
+package eventcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"anabranch.dev/internal/app/cli/api"
+	"anabranch.dev/internal/app/cli/ui"
+)
+
+func newDeadLettersRedriveAll() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "redrive-all CODE",
+		Short: "Retry all dead letters of one code",
+		Long: `Retries each dead letter that has this code now, once and oldest first, and counts the
+outcomes. Those that fail again get new ids, and wait for the next run. The exit code
+is 1 if any could not be applied. Ctrl-C stops it.`,
+		Example: "  anabranch dead-letters redrive-all pickup_invalid",
+		Args:    cobra.ExactArgs(1),
+	}
+	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
+		account := redriveAccount{Outcomes: []outcomeCount{}}
+		progress := ui.NewProgress(cmd.ErrOrStderr(), "dead letters", 0)
+		requestErr := account.redrivePages(cmd.Context(), c, args[0], progress)
+		if requestErr != nil && len(account.Outcomes) == 0 {
+			return requestErr
+		}
+		progress.Finish()
+		err := out.PrintValue(account, func(w *ui.Page) {
+			t := ui.NewTable("OUTCOME", "CODE", ">COUNT")
+			for _, o := range account.Outcomes {
+				t.AddRow(o.Outcome, o.Code, o.Count)
+			}
+			w.PrintTable(t)
+		})
+		if err != nil || requestErr != nil {
+			return errors.Join(err, requestErr)
+		}
+		return account.findFailure()
+	})
+}
+
+// redriveAccount is what has come of a page, or of all pages so far.
+type redriveAccount struct {
+	Outcomes []outcomeCount `json:"outcomes"`
+	Total    int64          `json:"total"`
+	Complete bool           `json:"complete"`
+}
+
+type outcomeCount struct {
+	Outcome string `json:"outcome"`
+	Code    string `json:"code,omitempty"`
+	Count   int64  `json:"count"`
+}
+
+func (a *redriveAccount) redrivePages(ctx context.Context, c *api.Client, code string, progress *ui.Progress) error {
+	type response struct {
+		redriveAccount
+		Next string
+	}
+	for body := map[string]string{"code": code}; ; {
+		page, _, err := api.Call[response](ctx, c, api.Post(body, "dead-letters", "redrive"))
+		if api.HasStatus(err, http.StatusMethodNotAllowed) {
+			return fmt.Errorf("the node runs an earlier release; name the ids to 'anabranch dead-letters redrive': %w", err)
+		}
+		if err != nil {
+			return err
+		}
+		a.addPage(&page.redriveAccount)
+		tried, _ := a.countLetters()
+		progress.SetTotal(a.Total)
+		progress.SetDone(tried)
+		if page.Next == "" {
+			return nil
+		}
+		body["after"] = page.Next
+	}
+}
+
+func (a *redriveAccount) addPage(page *redriveAccount) {
+	a.Total, a.Complete = page.Total, page.Complete
+	for _, o := range page.Outcomes {
+		i := slices.IndexFunc(a.Outcomes, func(known outcomeCount) bool { return known.Outcome == o.Outcome && known.Code == o.Code })
+		if i < 0 {
+			a.Outcomes = append(a.Outcomes, o)
+		} else {
+			a.Outcomes[i].Count += o.Count
+		}
+	}
+}
+
+func (a *redriveAccount) countLetters() (tried, failed int64) {
+	for _, o := range a.Outcomes {
+		tried += o.Count
+		if !isSettled(o.Outcome) {
+			failed += o.Count
+		}
+	}
+	return tried, failed
+}
+
+func (a *redriveAccount) findFailure() error {
+	var faults []error
+	if tried, failed := a.countLetters(); failed > 0 {
+		faults = append(faults, fmt.Errorf("%d of %s could not be applied", failed, ui.Plural(tried, "dead letter")))
+	}
+	if !a.Complete {
+		faults = append(faults, errors.New("there were too many for one run; run the command again"))
+	}
+	return errors.Join(faults...)
+}
+
+// isSettled reports whether the outcome of a redrive leaves nothing to do.
+func isSettled(outcome string) bool {
+	return outcome == "applied" || outcome == "duplicate" || outcome == "ignored"
+}

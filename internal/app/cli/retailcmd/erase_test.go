@@ -1,0 +1,81 @@
+package retailcmd
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/internal/app/cli/ui"
+)
+
+// eraser answers as a node that knows nobody, or the person, and is never done sweeping;
+// swept is called whenever it is asked to go on.
+func eraser(t *testing.T, known bool, swept func()) string {
+	t.Helper()
+	mux := http.NewServeMux()
+	answer := func(status int, body string) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			_, _ = w.Write([]byte(body))
+		}
+	}
+	person := answer(http.StatusNotFound, `{"status":404,"detail":"loyalty:0839ab: nothing is known of who that is","code":"not_found"}`)
+	if known {
+		person = answer(http.StatusOK, `{"customer":"c-1"}`)
+	}
+	mux.HandleFunc("GET /v1/customers/loyalty/7", person)
+	mux.HandleFunc("GET /v1/erasures", answer(http.StatusOK, `{"done":true}`))
+	mux.HandleFunc("POST /v1/events", answer(http.StatusOK, `{"outcome":"applied"}`))
+	mux.HandleFunc("POST /v1/erasures", func(w http.ResponseWriter, r *http.Request) {
+		answer(http.StatusOK, `{"done":false}`)(w, r)
+		swept()
+	})
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// An identifier of which nothing is known may be a slip: it is erased, and that is said.
+func TestEraseUnknown(t *testing.T) {
+	for _, known := range []bool{true, false} {
+		code, out, errs := run(t, "erase", "loyalty:7", "--no-wait", "--addr", eraser(t, known, nil))
+		if code != ui.ExitOK || !strings.Contains(out, "being erased") || strings.Contains(errs, "nothing is known of loyalty:…") == known {
+			t.Errorf("erase of somebody known (%v) = %d: %s%s", known, code, out, errs)
+		}
+	}
+}
+
+// What erases nobody is not said to have erased somebody, and not sent.
+func TestEraseNobody(t *testing.T) {
+	server := clitest.ServeAnswer(t, http.StatusNotFound, `{"status":404,"detail":"phone:0839ab: many persons use it","code":"identifier_shared"}`, func(r *http.Request) {
+		if r.Method != http.MethodGet {
+			t.Errorf("%s %s was sent", r.Method, r.URL.Path)
+		}
+	})
+	for who, want := range map[string]struct {
+		code int
+		says string
+	}{
+		"phone:7":      {ui.ExitFailed, "so many persons use phone:…"},
+		"customer:c-1": {ui.ExitUsage, "no identifier"},
+		"Customer:c-1": {ui.ExitUsage, "no identifier"},
+	} {
+		if code, out, errs := run(t, "erase", who, "--no-wait", "--addr", server); code != want.code || out != "" || !strings.Contains(errs, want.says) {
+			t.Errorf("erase %s = %d: %s%s; want %d and to hear %q", who, code, out, errs, want.code, want.says)
+		}
+	}
+}
+
+// Who stops waiting hears that the work goes on.
+func TestEraseStopped(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	var out, errs bytes.Buffer
+	code := NewProgram("dev").Execute(ctx, []string{"erase", "loyalty:7", "--addr", eraser(t, true, stop)}, &out, &errs)
+	if code != ui.ExitFailed || !strings.Contains(errs.String(), "by themselves; GET /v1/erasures") {
+		t.Errorf("stopped erase = %d: %s%s; want to hear what goes on", code, out.String(), errs.String())
+	}
+}

@@ -1,0 +1,103 @@
+package runcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/internal/app/assembly"
+	"anabranch.dev/internal/lib/wait"
+)
+
+const (
+	topicsTimeout       = 10 * time.Second
+	topicsRetryInterval = time.Second
+	preflightTimeout    = 3 * time.Second
+)
+
+// refuseUnfitKafka keeps a new node from forming a cluster on brokers that can't serve it.
+// Brokers that don't answer now are checked by prepareTopics when they do.
+func (s *server) refuseUnfitKafka(ctx context.Context) error {
+	if _, err := os.Stat(s.dir.NodeDir(0)); err == nil {
+		return nil // a restart must not wait for Kafka
+	}
+	ctx, cancel := context.WithTimeout(ctx, preflightTimeout)
+	defer cancel()
+	err := s.admin.Ping(ctx) // fails without retries
+	if err == nil {
+		err = s.admin.CheckBrokers(ctx, assembly.NamedTopics(s.file.Plan, s.cfg.Topics))
+	}
+	if errors.Is(err, connectors.ErrPermanent) {
+		return fmt.Errorf("kafka: %w", err)
+	}
+	return nil
+}
+
+// prepareTopics checks the brokers, creates missing output topics and checks all topics, as
+// soon as Kafka is reachable.
+func (s *server) prepareTopics(ctx context.Context) error {
+	for {
+		err := s.prepareTopicsOnce(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err == nil:
+			<-ctx.Done()
+			return nil
+		case errors.Is(err, connectors.ErrPermanent):
+			return fmt.Errorf("kafka: %w", err)
+		}
+		s.log.Debug("output topics wait for kafka", "err", err) // the node warns of an outage
+		if !wait.Sleep(ctx, topicsRetryInterval) {
+			return nil
+		}
+	}
+}
+
+func (s *server) prepareTopicsOnce(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, topicsTimeout)
+	defer cancel()
+	topics, outputs := assembly.NamedTopics(s.node.Plan, s.node.Topics), assembly.OutputTopics(s.node.Plan, s.node.Topics)
+	audit := listAuditTopics(s.cfg.HTTP.AuditTopic)
+	topics, outputs = append(topics, audit...), append(outputs, audit...)
+	if err := s.admin.CheckBrokers(ctx, topics); err != nil {
+		return err
+	}
+	made, err := s.admin.CreateMissing(ctx, slices.DeleteFunc(slices.Clone(outputs), func(t kafka.Topic) bool { return t.Optional }))
+	if len(made) > 0 {
+		s.log.Info("output topics made", "topics", made, "partitions", assembly.Partitions)
+	}
+	if err != nil {
+		return err
+	}
+	unchecked, err := s.admin.CheckCleanup(ctx, topics)
+	if len(unchecked) > 0 {
+		s.log.Warn("no right to read cleanup.policy, which must be compact", "topics", unchecked)
+	}
+	if err != nil {
+		return err
+	}
+	return s.logWeaknesses(ctx, topics, outputs)
+}
+
+// logWeaknesses names what weakens a promise, in one line per cause. The node runs regardless.
+func (s *server) logWeaknesses(ctx context.Context, topics, outputs []kafka.Topic) error {
+	if s.cfg.Kafka.Delivery == string(kafka.ExactlyOnce) { // a cluster uses one of the two
+		name := s.cfg.Cluster.Name
+		topics = append(topics, kafka.Topic{Name: kafka.ProgressTopic(name), Compacted: true}, kafka.Topic{Name: kafka.SharedProgressTopic(name), Compacted: true})
+	}
+	found, unchecked, err := s.admin.FindWeaknesses(ctx, topics, outputs)
+	for _, what := range slices.Sorted(maps.Keys(found)) {
+		s.log.Warn("kafka weakens a promise", "what", what, "topics", found[what])
+	}
+	if len(unchecked) > 0 {
+		s.log.Info("settings not checked: no right to DescribeConfigs", "topics", unchecked)
+	}
+	return err
+}

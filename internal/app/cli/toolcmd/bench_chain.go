@@ -1,0 +1,50 @@
+package toolcmd
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"anabranch.dev/bench"
+	"anabranch.dev/internal/app/cli/ui"
+)
+
+func newBenchChain() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "chain",
+		Short: "Measure orders and lookups among thousands of stores, and among eight",
+		Long: `Stores with capacities stand where people live. Each has a shelf for every SKU; a tenth
+of the SKUs is in stock everywhere, and the others in ever fewer stores. Orders have as
+many lines as the invoices of the UCI data set, 25 on average. As many other events come
+with them: sales at tills, and counts. For half of the time a storefront asks the HTTP
+API for the nearest stores, availability, quotes and whole lists of stock.
+
+The load runs twice, first with eight stores. Latency runs from an order's scheduled time
+until its decision is replicated. There is no broker. The exit code is 1 if stock is
+oversold or a decision is lost or duplicated.`,
+		Example: `  anabranch bench chain -o json
+  anabranch bench chain --stores 500 --skus 100 --max-lines 3 --durability memory`,
+	}
+	var cfg bench.ChainConfig
+	f := addBenchFlags(cmd, &cfg.Config, 1)
+	f.addLoadFlags(cmd, 1000, "orders")
+	cmd.Flags().IntVar(&cfg.Stores, "stores", 2000, "stores of the large chain")
+	cmd.Flags().IntVar(&cfg.SKUs, "skus", 1000, "products")
+	cmd.Flags().IntVar(&cfg.MaxLines, "max-lines", 250, "larger orders are cut to this many lines")
+	cmd.Flags().Float64Var(&cfg.Lookups, "lookups", 200, "lookups per second, while they run")
+	addHotMemoryFlag(cmd, &cfg.Config, 2048)
+	return bindBenchmark(cmd, f, &cfg, bench.Chain)
+}
+
+func addChainRows(t *ui.Table, c *bench.ChainTimes) {
+	t.AddRow("orders", fmt.Sprintf("%.1f lines on average, of %d SKUs", c.LinesPerOrder, c.SKUs))
+	for _, r := range []bench.ChainResult{c.Small, c.Large} {
+		t.AddRow(fmt.Sprint(r.Stores, " stores"), fmt.Sprintf("%.0f counts/s at the opening; %.0f MiB of rows in memory; CPU %.1f s", r.CountsPerSecond, r.HotMiB, r.CPUSeconds))
+		t.AddRow("  decided", fmt.Sprintf("%d lines, of them %d unfilled; %.2f parcels an order", r.Lines, r.UnfilledLines, r.ParcelsPerOrder))
+		t.AddRow("  with lookups", formatLatency(r.WithLookups))
+		t.AddRow("  without", formatLatency(r.WithoutLookups))
+		t.AddRow("  a lookup", formatLatency(r.Lookups))
+	}
+	t.AddRow("ratios", fmt.Sprintf("p50 is %.2f times that of %d stores; p99 with lookups is %.2f times that without",
+		c.Large.WithLookups.P50/c.Small.WithLookups.P50, c.Small.Stores, c.Large.WithLookups.P99/c.Large.WithoutLookups.P99))
+}
