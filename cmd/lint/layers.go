@@ -35,7 +35,8 @@ var layers = []layer{
 	{"retail-operators", "retail-shared", "operators/..."},
 	{"retail-topology", "retail-operators", "topology/retail/..."},
 	{"retail-connectors", "connectors retail-topology", "connectors/epcis/... connectors/httpapi/retailapi/... " +
-		"connectors/report/... connectors/wire/retailwire/..."},
+		"connectors/report/... connectors/wire/analytics/... connectors/wire/retailwire/... " +
+		"connectors/wire/tagreport/..."},
 	{"retail-jobs", "engine retail-connectors", "internal/app/fit/... internal/app/importfile/... " +
 		"internal/app/retailbacktest/..."},
 	{"retail-programs", "programs retail-jobs", "engine/app/... internal/app/cli/backtestcmd/... " +

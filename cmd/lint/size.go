@@ -19,7 +19,7 @@ const (
 // reportSizes prints each package's hand-written lines without tests, largest first. No size is a fault, because
 // a limit would draw packages by size instead of by concept.
 func reportSizes(w io.Writer, dir string) error {
-	pkgs, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedSyntax}, "./...")
+	pkgs, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedCompiledGoFiles | packages.NeedSyntax}, "./...")
 	if err != nil {
 		return err
 	}

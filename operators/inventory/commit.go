@@ -210,7 +210,7 @@ func (tx *txn) meterSupply(sh *shelf) {
 	switch units := sh.suppliedUnits(); {
 	case units == 0:
 	case tx.c.Level() < feature.ShelfSupply:
-		tx.meterLegacySupply(sh, units)
+		meterLegacySupply(tx, sh, units)
 	default:
 		sh.row.Supplied += units
 	}

@@ -46,7 +46,7 @@ func (t *Transfer) trimToLevel(level uint8) {
 }
 
 // meterLegacySupply keeps a shelf's supply in a row of its own.
-func (tx *txn) meterLegacySupply(sh *shelf, units int64) {
+func meterLegacySupply(tx *txn, sh *shelf, units int64) {
 	if tx.c.Level() >= feature.Proposals {
 		s, _ := tx.o.legacySupplies.Get(tx.c, sh.at.Key())
 		tx.o.legacySupplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
