@@ -41,7 +41,7 @@ func (vl *versionLog) describeRows(e *event.OrderPlaced) (repeat, error) {
 	}
 	lines, statement := vl.readSentLines(), operators.ChangeOf(vl.c).Statement
 	if kind == operators.LinesUnnumbered {
-		return r, checkNoLineIsLost(&r, lines, statement == operators.StatementInsert)
+		return r, checkNoLineIsLost(&r, lines, statement)
 	}
 	if err := event.CheckLines(e.Lines, event.MinPrice(vl.level)); err != nil {
 		return r, err
@@ -85,15 +85,16 @@ func (vl *versionLog) hasEndedAfter(at state.Time) bool {
 
 // checkNoLineIsLost rejects a new version that lacks one of the order's SKUs. Inserted rows can't change the
 // quantity of an existing line either.
-func checkNoLineIsLost(r *repeat, known map[int64]SentLine, isInsert bool) error {
+func checkNoLineIsLost(r *repeat, known map[int64]SentLine, statement string) error {
 	if c := terms.Classify(r.Repeat); c != terms.Edit && c != terms.Overtaken {
 		return nil
 	}
-	if r.SaysEdit && !r.IsReservation && !isInsert { // the sender asks to replace the order
+	// The sender may ask to replace the order. A database statement cannot, because it omits the unchanged rows.
+	if r.SaysEdit && !r.IsReservation && statement == "" {
 		return nil
 	}
 	identify := func(l event.Line) event.Line {
-		if isInsert {
+		if statement == operators.StatementInsert {
 			return event.Line{SKU: l.SKU, Quantity: l.Quantity}
 		}
 		return event.Line{SKU: l.SKU}
