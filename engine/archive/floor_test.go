@@ -73,3 +73,21 @@ func TestPrunedSnapshotCanBePutBack(t *testing.T) {
 		t.Errorf("%d pieces are pruned; want %d again", again.Pieces, first.Pieces)
 	}
 }
+
+func TestFailedDeletionOfFloorIsReportedUnlessItIsLocked(t *testing.T) {
+	c := newCluster(t).runDays(2)
+	c.pruneArchive(day)
+	failure := objectstore.ErrRejected
+	c.store.Fault = func(op objectstore.Operation, name string) error {
+		if op == objectstore.OpDelete && strings.HasPrefix(name, floorsPrefix) {
+			return failure
+		}
+		return nil
+	}
+	c.runDays(1).pruneArchive(day)
+
+	failure = errOutage
+	c.runDays(1)
+	_, err := c.writer.Prune(t.Context(), c.now, day)
+	wantError(t, "Prune", err, errOutage)
+}

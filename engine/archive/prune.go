@@ -53,7 +53,8 @@ func (w *Writer) Prune(ctx context.Context, now time.Time, retention time.Durati
 	}
 	err = p.deleteExpired(ctx, own, now)
 	pruned := Pruned{Snapshots: p.manifests.count, Pieces: p.pieces.count, Chunks: p.chunks.count + p.youngChunks.count}
-	return pruned, cmp.Or(err, p.manifests.rejected, p.pieces.rejected, p.chunks.rejected, p.marks.rejected, p.floorErr)
+	return pruned, cmp.Or(err, p.manifests.rejected, p.pieces.rejected, p.chunks.rejected, p.marks.rejected, p.floorErr,
+		p.youngChunks.fault, p.others.fault)
 }
 
 // limitToStoreClock keeps a node whose clock has leapt ahead from deleting the past. The newest mark shows the store's

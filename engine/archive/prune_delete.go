@@ -19,6 +19,7 @@ type deleter struct {
 	batch    []string
 	count    int   // objects of the batches that succeeded
 	rejected error // of the first batch that failed
+	fault    error // of the first batch that failed for a reason other than a lock or a permission
 }
 
 func (d *deleter) addObject(ctx context.Context, name string) error {
@@ -45,6 +46,9 @@ func (d *deleter) flushBatch(ctx context.Context) error {
 		return err
 	}
 	d.rejected = cmp.Or(d.rejected, err)
+	if !errors.Is(err, objectstore.ErrRejected) {
+		d.fault = cmp.Or(d.fault, err)
+	}
 	return nil
 }
 
