@@ -54,7 +54,7 @@ func (l *Line) NoteFailed() {
 	l.MostFailed = max(l.MostFailed, l.Failed)
 }
 
-// NewLine returns an ordered line, whose units the caller must put somewhere. [ListOrdered] undoes it.
+// NewLine returns an ordered line, whose units the caller must put somewhere. order.ListOrdered undoes it.
 func NewLine(l *event.Line) Line {
 	return Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 }
@@ -134,7 +134,7 @@ func (l *Line) RoomFor(kind string) int64 {
 }
 
 // ShareOf returns a part's unit price if its bundle has another than it was ordered at, as in a partial refund.
-// whole is the result of [priceRecipe].
+// whole is the result of [PriceRecipe].
 func (l *Line) ShareOf(level uint8, whole, price state.Decimal) state.Decimal {
 	whole = cmp.Or(whole, l.Bundle.UnitPrice)
 	if whole == 0 {

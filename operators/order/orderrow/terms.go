@@ -34,7 +34,7 @@ type Extras struct {
 
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 	IndexedFrom   int64  `v:"indexed_from" since:"feature.SteppedScans" rare:"true"` // the first entry of its history that is indexed; 0 if none is
-	// All shipments after its first [maxInferredAttempts] attempts have entered the history. An order that was beyond it below the level lacks this.
+	// All shipments after its first order.maxInferredAttempts attempts have entered the history. An order that was beyond it below the level lacks this.
 	ListsShipments bool `v:"lists_shipments" since:"feature.SteppedScans" rare:"true"`
 
 	Consigned int64      `v:"consigned" since:"feature.ShipToStore" rare:"true"` // shipments to the store of its pickup
