@@ -37,9 +37,10 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 // bindParts binds the parts of an empty order, once for all calls.
 func (o *Order) bindParts(a *Allocation) {
 	c := &o.call
+	c.Locations, c.Products, c.Policies = a.Locations, a.Products, a.Policies
 	o.rows.Bind(&c.head, a.reader.tables)
 	o.parking, o.expiryTimer, o.interceptor = &a.parking, a.expiryTimer, a.Interceptor
-	o.shared = sharedCache{call: c, DemandMap: a.DemandMap, Policies: a.Policies}
+	o.shared = sharedCache{call: c, DemandMap: a.DemandMap}
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
 		Acceptances: a.Acceptances, LowScores: a.LowScores}
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
@@ -50,22 +51,22 @@ func (o *Order) bindParts(a *Allocation) {
 	o.coupons = &a.Coupons
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
-	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,
-		OrderChanged: a.OrderChanged, Products: a.Products, buyerKeys: a.buyerKeys, buyers: a.buyers}
-	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,
-		PlaceObserved: a.PlaceObserved, shippers: a.shippers, Sampled: a.Sampled, buyerKeys: a.buyerKeys, deliveries: a.deliveries,
-		products: a.Products,
-		counter:  counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Verdicts: a.verdicts, Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
-	o.releaser = releaser{call: c, rows: &o.rows, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
+	o.notifier = notifier{call: c, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,
+		OrderChanged: a.OrderChanged, buyerKeys: a.buyerKeys, buyers: a.buyers}
+	o.reporter = reporter{call: c, Demand: a.Demand, Stated: a.Stated, PlaceObserved: a.PlaceObserved,
+		shippers: a.shippers, Sampled: a.Sampled, buyerKeys: a.buyerKeys, deliveries: a.deliveries,
+		counter: counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Verdicts: a.verdicts,
+			Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
+	o.releaser = releaser{call: c, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
 		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
 		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,
 		expiryTimer: a.expiryTimer}
-	o.watcher = watcher{call: c, rows: &o.rows, shared: &o.shared, misses: a.misses, progress: a.progress, expiryTimer: a.expiryTimer}
+	o.watcher = watcher{call: c, misses: a.misses, progress: a.progress, expiryTimer: a.expiryTimer}
 
-	o.requester = requester{call: c, rows: &o.rows, AskStock: a.AskStock, HoldStock: a.HoldStock, DecideStock: a.DecideStock,
+	o.requester = requester{call: c, AskStock: a.AskStock, HoldStock: a.HoldStock, DecideStock: a.DecideStock,
 		ReleaseStock: a.ReleaseStock, AskCapacity: a.AskCapacity, HoldCapacity: a.HoldCapacity,
 		DecideCapacity: a.DecideCapacity, ReleaseCapacity: a.ReleaseCapacity, parcels: a.parcels}
-	o.planner = planner{call: c, shared: &o.shared, Compared: a.Compared, Policies: a.Policies}
+	o.planner = planner{call: c, Compared: a.Compared}
 	for i := range o.planner.attempts {
 		o.planner.attempts[i] = attempt{rows: &o.rows, shared: &o.shared, parcels: a.parcels, rejections: a.rejections}
 	}
@@ -75,47 +76,44 @@ func (o *Order) bindParts(a *Allocation) {
 		DecisionFailed: a.DecisionFailed, decisionLog: a.decisionLog,
 		orderTimer: a.orderTimer, stepTimer: a.steps.Timer, expiryTimer: a.expiryTimer,
 		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs, changes: &o.changes, watcher: &o.watcher}
-	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
-		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
-		steps: &a.steps}
+	o.saga = saga{call: c, notifier: &o.notifier, requester: &o.requester, planner: &o.planner,
+		decision: &o.decision, Resume: a.Resume, orderTimer: a.orderTimer, steps: &a.steps}
 
-	o.matcher = matcher{call: c, rows: &o.rows, documentLog: &a.documentLog}
-	o.versionLog = versionLog{call: c, sentLines: a.sentLines, rows: &o.rows, parking: &a.parking, documentLog: &a.documentLog,
+	o.matcher = matcher{call: c, documentLog: &a.documentLog}
+	o.versionLog = versionLog{call: c, sentLines: a.sentLines, parking: &a.parking, documentLog: &a.documentLog,
 		documents: a.documents, versions: a.versions}
-	o.canceller = canceller{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, releaser: &o.releaser,
+	o.canceller = canceller{call: c, totals: &o.totals, notifier: &o.notifier, releaser: &o.releaser,
 		matcher: &o.matcher, removals: a.removals}
-	o.handover = handover{call: c, rows: &o.rows, changes: &o.changes, releaser: &o.releaser, saga: &o.saga,
+	o.handover = handover{call: c, changes: &o.changes, releaser: &o.releaser, saga: &o.saga,
 		versionLog: &o.versionLog, canceller: &o.canceller, documentLog: &a.documentLog, AskHandover: a.AskHandover,
 		HandOver: a.HandOver, MoveStock: a.MoveStock, documents: a.documents}
-	o.placer = placer{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, saga: &o.saga, handover: &o.handover,
-		Counted: a.Counted, Locations: a.Locations, Products: a.Products, Services: a.Services}
-	o.editor = editor{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
-		notifier: &o.notifier, releaser: &o.releaser, saga: &o.saga, matcher: &o.matcher, handover: &o.handover,
-		Products: a.Products, rejections: a.rejections, versions: a.versions, removals: a.removals,
-		promiseTimer: a.promiseTimer, watcher: &o.watcher}
-	o.picking = picking{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, reporter: &o.reporter,
-		releaser: &o.releaser, consignments: &o.consignments, watcher: &o.watcher, progress: a.progress}
-	o.shipping = shipping{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
-		notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser, matcher: &o.matcher, documentLog: &a.documentLog,
-		watcher: &o.watcher, consignments: &o.consignments,
-		SettleCapacity: a.SettleCapacity, Locations: a.Locations, Products: a.Products, parcels: a.parcels}
-	o.voider = voider{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
-		notifier: &o.notifier, reporter: &o.reporter, saga: &o.saga, matcher: &o.matcher, documentLog: &a.documentLog,
-		decisionLog: &a.decisionLog, releaser: &o.releaser, consignments: &o.consignments, MoveGoods: a.MoveGoods, documents: a.documents}
-	o.returns = orderReturns{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter,
-		matcher: &o.matcher, returnBooker: &a.returnBooker, Products: a.Products, Policies: a.Policies}
-	o.reallocator = reallocator{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
+	o.placer = placer{call: c, totals: &o.totals, saga: &o.saga, handover: &o.handover, Counted: a.Counted,
+		Services: a.Services}
+	o.editor = editor{call: c, totals: &o.totals, changes: &o.changes, notifier: &o.notifier, releaser: &o.releaser,
+		saga: &o.saga, matcher: &o.matcher, handover: &o.handover, rejections: a.rejections, versions: a.versions,
+		removals: a.removals, promiseTimer: a.promiseTimer, watcher: &o.watcher}
+	o.picking = picking{call: c, changes: &o.changes, reporter: &o.reporter, releaser: &o.releaser,
+		consignments: &o.consignments, watcher: &o.watcher, progress: a.progress}
+	o.shipping = shipping{call: c, totals: &o.totals, changes: &o.changes, notifier: &o.notifier,
+		reporter: &o.reporter, releaser: &o.releaser, matcher: &o.matcher, documentLog: &a.documentLog,
+		watcher: &o.watcher, consignments: &o.consignments, SettleCapacity: a.SettleCapacity, parcels: a.parcels}
+	o.voider = voider{call: c, totals: &o.totals, changes: &o.changes, notifier: &o.notifier, reporter: &o.reporter,
+		saga: &o.saga, matcher: &o.matcher, documentLog: &a.documentLog, decisionLog: &a.decisionLog,
+		releaser: &o.releaser, consignments: &o.consignments, MoveGoods: a.MoveGoods, documents: a.documents}
+	o.returns = orderReturns{call: c, totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter,
+		matcher: &o.matcher, returnBooker: &a.returnBooker}
+	o.reallocator = reallocator{call: c, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
 		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
 		reporter: &o.reporter, rejections: a.rejections, expiryTimer: a.expiryTimer}
-	o.mover = mover{call: c, rows: &o.rows, saga: &o.saga}
-	o.intervener = intervener{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, releaser: &o.releaser, mover: &o.mover,
-		watcher: &o.watcher, picking: &o.picking, Locations: a.Locations}
+	o.mover = mover{call: c, saga: &o.saga}
+	o.intervener = intervener{call: c, changes: &o.changes, releaser: &o.releaser, mover: &o.mover,
+		watcher: &o.watcher, picking: &o.picking}
 	o.enforcer = enforcer{watcher: &o.watcher, changes: &o.changes, mover: &o.mover, parking: &a.parking, Alert: a.Alert,
 		AlertRegistered: a.AlertRegistered, PlaceServed: a.PlaceServed, PlaceObserved: a.PlaceObserved}
-	o.pastSales = pastSales{call: c, rows: &o.rows, marks: &a.Marks, writer: &o.reporter.counter.Writer}
-	o.importer = importer{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, sales: &o.pastSales,
+	o.pastSales = pastSales{call: c, marks: &a.Marks, writer: &o.reporter.counter.Writer}
+	o.importer = importer{call: c, totals: &o.totals, changes: &o.changes, sales: &o.pastSales,
 		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,
-		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, marks: &a.Marks, shortages: a.shortages,
-		Policies: a.Policies, expiryTimer: a.expiryTimer}
+		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, marks: &a.Marks,
+		shortages: a.shortages, expiryTimer: a.expiryTimer}
 }

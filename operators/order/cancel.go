@@ -17,7 +17,6 @@ import (
 // canceller cancels the units of a decided order that have not shipped.
 type canceller struct {
 	*call
-	rows     *orderrow.Rows
 	totals   *totalSender
 	notifier *notifier
 	releaser *releaser
@@ -81,7 +80,7 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 	if err := checkMatchedWorth(cn.limits(), given); err != nil {
 		return err
 	}
-	money.NoteCancellation(cn.level, cn.rows, cancelled, changed)
+	money.NoteCancellation(cn.level, &cn.rows, cancelled, changed)
 	sum.emit()
 	released.emit()
 	return cn.notifier.notifyCustomer(p, "order.cancelled", changed)

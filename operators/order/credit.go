@@ -32,12 +32,12 @@ func (rp *reporter) stateSale() {
 	if hasLostAllGoods(lines) { // nobody owes a fee for nothing
 		countOwed = func(l *orderrow.Line) int64 { return l.Shipped }
 	}
-	spread := money.Load(rp.level, rp.rows)
+	spread := money.Load(rp.level, &rp.rows)
 	if spread != nil {
 		e.Sold = spread.CorrectWorth(countOwed)
 	}
 	if e.Buyer != "" {
-		e.Brands = trade.SumBrands(rp.c, rp.products, money.ListKept(spread, lines, countOwed))
+		e.Brands = trade.SumBrands(rp.c, rp.Products, money.ListKept(spread, lines, countOwed))
 	}
 	for _, l := range lines {
 		e.Sold += event.Amount(l.UnitPrice, countOwed(l), l.Decimals)

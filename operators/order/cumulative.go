@@ -12,7 +12,7 @@ import (
 // at. Without a location it leaves out those whose origin is unknown. It is known for reserved units, and for those that
 // were reserved if the order has only ever had one location: a shipment may come after the cancellation that followed it.
 func (sh *shipping) listUnbooked(lines []*orderrow.Line, p *intake.Parked) (unbooked []event.Line, from string) {
-	reported, location := orderrow.ExpandBundles(sh.level, sh.rows, p.Lines, intake.KindShipped), p.Location
+	reported, location := orderrow.ExpandBundles(sh.level, &sh.rows, p.Lines, intake.KindShipped), p.Location
 	if unordered := listUnordered(lines, reported); location != "" && len(unordered) > 0 {
 		return unordered, location // They get the whole shipment refused, as they would any other.
 	}

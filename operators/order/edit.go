@@ -24,8 +24,6 @@ type Removal struct {
 // editor brings a decided order to a new version.
 type editor struct {
 	*call
-	rows     *orderrow.Rows
-	shared   *sharedCache
 	totals   *totalSender
 	changes  *changeLog
 	notifier *notifier
@@ -35,7 +33,6 @@ type editor struct {
 	handover *handover
 	watcher  *watcher
 
-	Products     operators.Broadcast[event.Product]
 	rejections   operators.Table[orderrow.Rejection]
 	versions     operators.Table[orderrow.Version]
 	removals     operators.Table[Removal]

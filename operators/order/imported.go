@@ -67,7 +67,6 @@ func (o *Order) importRow(e *event.OrderImported, known bool) error {
 // importer takes in an order that another system has placed, and what became of it there.
 type importer struct {
 	*call
-	rows         *orderrow.Rows
 	totals       *totalSender
 	changes      *changeLog
 	notifier     *notifier
@@ -86,7 +85,6 @@ type importer struct {
 	PastDemand  operators.Out[event.DemandImported]
 	marks       *importmark.Book
 	shortages   operators.Table[Shortage]
-	Policies    operators.Broadcast[event.Policy]
 	expiryTimer operators.Timer
 }
 
@@ -138,7 +136,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 func (im *importer) bookDocument(p *intake.Parked, known bool) error {
 	c := im.c
 	p.Time = c.EventTime()
-	listSold := func() []event.Line { return orderrow.ListSold(im.rows) }
+	listSold := func() []event.Line { return orderrow.ListSold(&im.rows) }
 	if err := im.marks.MarkDocument(c, p, listSold); err != nil {
 		return err
 	}
@@ -215,7 +213,7 @@ func (im *importer) applyPastDocument(p *intake.Parked) error {
 	sum.emit()
 	switch {
 	case p.Kind == intake.KindCancelled:
-		money.NoteCancellation(im.level, im.rows, changed, changed)
+		money.NoteCancellation(im.level, &im.rows, changed, changed)
 		im.sales.countChange(worth)
 	case im.level >= feature.HistoryCounts:
 		im.sales.moveShipped(p, moved)
@@ -241,7 +239,7 @@ func (im *importer) matchPastLines(p *intake.Parked) ([]event.Line, error) {
 		room = intake.KindCancelled
 	}
 	given, _ := im.matcher.readSigns(p)
-	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, im.rows, given, room), room)
+	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, &im.rows, given, room), room)
 }
 
 // cancelPastUnits leaves what an open order holds or has shipped as it is.

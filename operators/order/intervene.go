@@ -41,15 +41,11 @@ func refuseIntervention(obstacle string) error {
 // intervener does what a person wants done with a decided order.
 type intervener struct {
 	*call
-	rows     *orderrow.Rows
-	shared   *sharedCache
 	changes  *changeLog
 	releaser *releaser
 	mover    *mover
 	watcher  *watcher
 	picking  *picking
-
-	Locations operators.Broadcast[event.Location]
 }
 
 func (in *intervener) applyIntervention(p *intake.Parked) error {
@@ -105,7 +101,7 @@ func (in *intervener) releaseOrder(change event.OrderChanged) error {
 	in.releaser.setExpiry(operators.Present(in.c) + in.shared.load().policy.Allocation.ReservationTTL)
 	change.Change, change.Lines = event.ChangeHoldReleased, in.rows.ListReserved()
 	in.changes.publishChange(change)
-	if slices.ContainsFunc(deadline.ListTasks(in.rows), func(t deadline.Task) bool { return t.Step == deadline.StepCollect }) {
+	if slices.ContainsFunc(deadline.ListTasks(&in.rows), func(t deadline.Task) bool { return t.Step == deadline.StepCollect }) {
 		in.picking.callCustomer(x.Store, change.At)
 	}
 	return nil

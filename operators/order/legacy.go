@@ -136,7 +136,7 @@ func (rt *orderReturns) bookLegacyRefund(p *intake.Parked, lines []orderrow.Line
 	for i, g := range given {
 		sum.addLine(g.Quantity, cmp.Or(g.UnitPrice, lines[i].UnitPrice), lines[i].Decimals)
 	}
-	goods := trade.ListGoods(money.TakeBackByLine(rt.rows, lines, given, p.Currency))
+	goods := trade.ListGoods(money.TakeBackByLine(&rt.rows, lines, given, p.Currency))
 	sum.emit()
 	if isLive {
 		rt.reporter.observeRefund(listed)

@@ -17,7 +17,6 @@ import (
 // bundles them.
 type matcher struct {
 	*call
-	rows        *orderrow.Rows
 	documentLog *intake.DocumentLog
 }
 
@@ -41,7 +40,7 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 	given, bySKU := m.readSigns(p)
 	bySKU = bySKU || m.rows.Head.ReadExtras().Bundles
 	if bySKU {
-		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, m.rows, given, p.Kind), p)
+		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, &m.rows, given, p.Kind), p)
 	} else if m.rows.IsEdited() {
 		m.resolveLines(given)
 	}
@@ -84,16 +83,16 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 func (m *matcher) readSigns(p *intake.Parked) (given []event.Line, bySKU bool) {
 	given = slices.Clone(p.Lines)
 	if p.Kind == intake.KindCancelled && trade.HasMinusSign(m.level, p.Lines) {
-		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(m.rows), false), true
+		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(&m.rows), false), true
 	}
 	if p.Kind == intake.KindReturned && trade.HasMinusSign(m.level, p.Lines) {
-		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(m.rows))
+		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(&m.rows))
 		bySKU = true
 	}
 	if p.Kind == intake.KindReturned && m.level >= feature.SpreadDiscounts {
-		hasDropped := money.DropChanceNumbers(m.rows, given)
+		hasDropped := money.DropChanceNumbers(&m.rows, given)
 		bySKU = bySKU || hasDropped
-		given = money.NumberBundles(m.rows, given)
+		given = money.NumberBundles(&m.rows, given)
 	}
 	return given, bySKU
 }
@@ -130,7 +129,7 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 	if isLikeReceipt {
 		bySKU = money.IndexReturnable(lines)
 	}
-	blender := money.Blender{Level: m.level, Rows: m.rows}
+	blender := money.Blender{Level: m.level, Rows: &m.rows}
 	move := func(g *event.Line, to int, units int64) {
 		units = orderrow.TakeUnits(&g.Quantity, units)
 		if units > 0 {

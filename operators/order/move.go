@@ -26,14 +26,13 @@ const (
 // mover begins moves.
 type mover struct {
 	*call
-	rows *orderrow.Rows
 	saga *saga
 }
 
 // beginMove starts an attempt for the movable units of some lines, or with none of all. If it can't, it changes
 // nothing and says why.
 func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart) (obstacle string) {
-	demands, obstacle := m.ListDemands(mv.rows, only)
+	demands, obstacle := m.ListDemands(&mv.rows, only)
 	if obstacle != "" {
 		return obstacle
 	}

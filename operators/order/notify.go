@@ -40,13 +40,11 @@ func (o *Allocation) forgetBuyer(c operators.Context, _ *event.BuyerForgotten) e
 // notifier keeps the order's buyer, and tells the customer's history what becomes of the order.
 type notifier struct {
 	*call
-	rows    *orderrow.Rows
 	parking *intake.Parking
 
 	BuyerNotified operators.Out[event.OrderDecided]
 	Activity      operators.Out[event.ActivityRecorded]
 	OrderChanged  operators.Out[event.ActivityRecorded]
-	Products      operators.Broadcast[event.Product]
 	buyerKeys     operators.Table[BuyerKey]
 	buyers        operators.Table[Buyer]
 

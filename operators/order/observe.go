@@ -20,8 +20,6 @@ import (
 // forecasts (statistics.go) and reports (package counting). Nothing that it sends is answered.
 type reporter struct {
 	*call
-	rows   *orderrow.Rows
-	shared *sharedCache
 
 	Demand        operators.Out[event.DemandObserved]
 	Stated        operators.Out[event.SaleStated]
@@ -30,7 +28,6 @@ type reporter struct {
 	Sampled       operators.Out[event.OrderSampled]
 	buyerKeys     operators.Table[BuyerKey]
 	deliveries    operators.Table[orderrow.Deliveries]
-	products      operators.Broadcast[event.Product]
 	counter       counting.Counter
 }
 

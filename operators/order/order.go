@@ -16,9 +16,6 @@ import (
 type Order struct {
 	call
 
-	// What is stored.
-	rows    orderrow.Rows
-	shared  sharedCache
 	parking *intake.Parking
 
 	// What other stages are told.
@@ -70,6 +67,13 @@ type call struct {
 	first         *firstCall // nil unless this call places the order
 	isQuote       bool       // the order is a dry run; see [quoter.openQuote]
 	sharedChecked bool       // see [sharedCache.load]
+
+	// What is stored: the order's rows, and the broadcast tables that most parts read.
+	rows      orderrow.Rows
+	shared    sharedCache
+	Locations operators.Broadcast[event.Location]
+	Products  operators.Broadcast[event.Product]
+	Policies  operators.Broadcast[event.Policy]
 }
 
 // openOrder returns the call's order, which is empty unless it is known. It is valid until the next.

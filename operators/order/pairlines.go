@@ -105,7 +105,7 @@ func (m *matcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Line) []
 	for _, w := range wanted {
 		last = max(last, w.Line.Line)
 	}
-	parts := orderrow.ListParts(m.rows)
+	parts := orderrow.ListParts(&m.rows)
 	for _, g := range sent {
 		recipe := orderrow.FindRecipe(parts, g)
 		if len(recipe) == 0 || recipe[0].Bundle.UnitPrice == 0 && g.UnitPrice != 0 { // free parts say nothing of how to share a price

@@ -25,7 +25,6 @@ import (
 // pastSales counts the sales of an imported order.
 type pastSales struct {
 	*call
-	rows   *orderrow.Rows
 	marks  *importmark.Book
 	writer *journal.Writer
 }
@@ -93,7 +92,7 @@ func (k *pastSales) countParcel(kind string, p *intake.Parked, shipped []unitRan
 	k.emitItems(kind, "", p.Time, fees)
 }
 
-func (k *pastSales) loadSpread() *money.Spread { return money.Load(k.level, k.rows) }
+func (k *pastSales) loadSpread() *money.Spread { return money.Load(k.level, &k.rows) }
 
 func (k *pastSales) emitItems(kind, fulfiller string, at state.Time, items []event.StatisticItem) {
 	h := k.rows.Head

@@ -40,8 +40,6 @@ func (o *Allocation) finishPicking(c operators.Context, e *event.OrderProgress) 
 // picking follows how far locations have got with preparing the order.
 type picking struct {
 	*call
-	rows     *orderrow.Rows
-	shared   *sharedCache
 	changes  *changeLog
 	reporter *reporter
 	releaser *releaser

@@ -28,16 +28,12 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 // placer checks a new order, records it and starts its first attempt.
 type placer struct {
 	*call
-	rows     *orderrow.Rows
-	shared   *sharedCache
 	totals   *totalSender
 	saga     *saga
 	handover *handover
 
-	Counted   operators.Out[event.OrdersCounted]
-	Locations operators.Broadcast[event.Location]
-	Products  operators.Broadcast[event.Product]
-	Services  operators.Broadcast[event.DeliveryService]
+	Counted  operators.Out[event.OrdersCounted]
+	Services operators.Broadcast[event.DeliveryService]
 
 	// Memory that calls reuse.
 	counts operators.Slab[event.OrdersCounted]

@@ -22,10 +22,8 @@ import (
 // planner loads attempts under the right version of the policy, and compares the first choice with that of the shadow policy.
 type planner struct {
 	*call
-	shared *sharedCache
 
 	Compared operators.Out[event.ShadowCompared]
-	Policies operators.Broadcast[event.Policy]
 
 	// Memory that calls reuse.
 	attempts [3]attempt

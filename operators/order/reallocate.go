@@ -15,7 +15,6 @@ import (
 // reallocator follows what happens to reserved and backordered units: it lets them expire, or starts another attempt for them.
 type reallocator struct {
 	*call
-	rows     *orderrow.Rows
 	totals   *totalSender
 	changes  *changeLog
 	releaser *releaser

@@ -23,7 +23,6 @@ const (
 // releaser ends what a decided order holds or waits for: reserved parts, parcels and backorders.
 type releaser struct {
 	*call
-	rows *orderrow.Rows
 
 	Unreserved      operators.Out[event.ReservationReleased]
 	ReleaseStock    operators.Out[event.HoldReleased]

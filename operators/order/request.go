@@ -12,7 +12,6 @@ import (
 // requester sends the running attempt's questions, claims and releases to SKUs and capacities.
 type requester struct {
 	*call
-	rows *orderrow.Rows
 
 	AskStock        operators.Out[event.AvailabilityRequested]
 	HoldStock       operators.Out[event.HoldRequested]

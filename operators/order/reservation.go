@@ -89,7 +89,6 @@ func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 // handover ends a reservation: its owner gives it up, or it hands its units over to an order. It plays both sides of that.
 type handover struct {
 	*call
-	rows        *orderrow.Rows
 	changes     *changeLog
 	releaser    *releaser
 	saga        *saga
@@ -171,7 +170,7 @@ func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverReques
 func (hv *handover) applyHandover(p *intake.Parked) {
 	answer, u, wanted := &event.HandedOver{Reservation: hv.c.Key(), Because: "holds none of its goods"}, hv.releaser.newReleaseBatch(), trade.SumBySKU(p.Lines)
 	if hv.head.Reserved == 0 {
-		answer.Because = "holds nothing: " + describeFate(hv.rows, reasonTakenOver)
+		answer.Because = "holds nothing: " + describeFate(&hv.rows, reasonTakenOver)
 	}
 	for _, l := range hv.rows.CopyLines() {
 		got := u.takeParts(&l, wanted[l.SKU], false, anyPart)

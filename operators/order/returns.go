@@ -186,15 +186,11 @@ func (rb *returnBooker) moveBack(c operators.Context, p *intake.Parked, l *event
 // orderReturns holds a return against the lines of its order.
 type orderReturns struct {
 	*call
-	rows         *orderrow.Rows
 	totals       *totalSender
 	notifier     *notifier
 	reporter     *reporter
 	matcher      *matcher
 	returnBooker *returnBooker
-
-	Products operators.Broadcast[event.Product]
-	Policies operators.Broadcast[event.Policy]
 }
 
 // applyReturn takes goods of an order back: at most what was shipped and has not come back.
@@ -236,7 +232,7 @@ func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, give
 	if rt.level < feature.SpreadDiscounts {
 		return rt.bookLegacyRefund(p, lines, given, listed, isLive)
 	}
-	refund := money.TakeBack(rt.level, rt.rows, lines, given, deductions, p.Currency)
+	refund := money.TakeBack(rt.level, &rt.rows, lines, given, deductions, p.Currency)
 	goods := trade.ListGoods(refund)
 	trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
 	if isLive {
@@ -252,7 +248,7 @@ func (rt *orderReturns) listDeductions(p *intake.Parked) ([]event.Line, error) {
 	if !trade.HasMinusSign(rt.level, p.Lines) {
 		return nil, nil
 	}
-	sold := orderrow.ListSold(rt.rows)
+	sold := orderrow.ListSold(&rt.rows)
 	_, deductions := trade.SplitDeductions(p.Lines, sold)
 	return deductions, trade.CheckDeductions(rt.c, rt.Products, p.Lines, sold)
 }

@@ -20,15 +20,12 @@ const (
 // saga takes an attempt from its questions (ask.go) through its rounds of claims to its decision.
 type saga struct {
 	*call
-	rows      *orderrow.Rows
-	shared    *sharedCache
 	notifier  *notifier
 	requester *requester
 	planner   *planner
 	decision  *decision
 
 	Resume     operators.Out[Resumed]
-	Locations  operators.Broadcast[event.Location]
 	orderTimer operators.Timer
 	steps      *operators.Steps
 

@@ -28,7 +28,6 @@ type sharedCache struct {
 	*call
 
 	DemandMap operators.Broadcast[bidprice.DemandMap]
-	Policies  operators.Broadcast[event.Policy]
 
 	data sharedData
 }

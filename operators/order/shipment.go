@@ -21,8 +21,6 @@ import (
 // shipping books the goods that have left, in a parcel or with their customer.
 type shipping struct {
 	*call
-	rows        *orderrow.Rows
-	shared      *sharedCache
 	totals      *totalSender
 	changes     *changeLog
 	notifier    *notifier
@@ -34,8 +32,6 @@ type shipping struct {
 
 	consignments   *consignmentBook
 	SettleCapacity operators.Out[event.HoldSettled]
-	Locations      operators.Broadcast[event.Location]
-	Products       operators.Broadcast[event.Product]
 	parcels        operators.Table[orderrow.Parcel]
 }
 

@@ -32,7 +32,6 @@ const (
 // versionLog remembers the versions in which an order has come, and compares a further one with them.
 type versionLog struct {
 	*call
-	rows        *orderrow.Rows
 	parking     *intake.Parking
 	documentLog *intake.DocumentLog
 

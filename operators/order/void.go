@@ -43,8 +43,6 @@ func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) 
 // voider takes a shipment back.
 type voider struct {
 	*call
-	rows        *orderrow.Rows
-	shared      *sharedCache
 	totals      *totalSender
 	changes     *changeLog
 	notifier    *notifier

@@ -16,8 +16,6 @@ import (
 // watcher keeps the timer and the misses in step with the order. overdue.go has what happens when a deadline passes.
 type watcher struct {
 	*call
-	rows   *orderrow.Rows
-	shared *sharedCache
 
 	misses      operators.Table[deadline.Miss]
 	progress    operators.Table[orderrow.Progress]
@@ -91,7 +89,7 @@ func (w *watcher) restartDeadlines() {
 
 // listDeadlines returns the order's deadlines, and forgets the misses that are none any more.
 func (w *watcher) listDeadlines() []orderrow.Deadline {
-	list := w.shared.load().deadlines.ListDeadlines(w.c, w.rows)
+	list := w.shared.load().deadlines.ListDeadlines(w.c, &w.rows)
 	w.dropMisses(list)
 	return list
 }
