@@ -1,9 +1,8 @@
 package report
 
 import (
-	"encoding/binary"
-
 	"anabranch.dev/operators/statistics/journal"
+	"anabranch.dev/state/packing"
 )
 
 // goodsRule says how a measure counts the lines that are sold or returned.
@@ -101,7 +100,7 @@ func (k *goodsCounter) spillIntoRow(key []byte, sums goodsSums) {
 
 func appendValues(key []byte, f *fact, by []dimension) []byte {
 	for _, d := range by {
-		key = append(binary.AppendUvarint(key, uint64(len(f[d]))), f[d]...)
+		key = packing.AppendString(key, f[d])
 	}
 	return key
 }
@@ -109,7 +108,7 @@ func appendValues(key []byte, f *fact, by []dimension) []byte {
 // takeValues is the reverse of [appendValues].
 func takeValues(key []byte, f *fact, by []dimension) (rest []byte) {
 	for _, d := range by {
-		length, at := binary.Uvarint(key)
+		length, at := packing.UintAt(key, 0)
 		f[d], key = string(key[at:][:length]), key[at:][length:]
 	}
 	return key

@@ -1,6 +1,10 @@
 package importfile
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"anabranch.dev/state/packing"
+)
 
 // encoder writes a record for a sorter. Only this process reads it again, so it has no names and no checks.
 type encoder []byte
@@ -39,9 +43,8 @@ type decoder struct {
 
 func newDecoder(data []byte) decoder { return decoder{data: data, text: string(data)} }
 
-func (d *decoder) readInt64() int64 {
-	n, size := binary.Varint(d.data[d.at:])
-	d.at += size
+func (d *decoder) readInt64() (n int64) {
+	n, d.at = packing.IntAt(d.data, d.at)
 	return n
 }
 

@@ -16,11 +16,12 @@ import (
 // A trial saves the work that no compared decision depends on. History can't, since it must match the archived digests.
 var (
 	// countingStages only count or publish, and send nothing to any other.
-	countingStages = []string{ordering.StageTotals, ordering.StageTrade, ordering.StageFulfilment, customers.StageOrders, customers.StageStages, customers.StageDirectory}
+	countingStages = []string{ordering.StageTotals, ordering.StageTrade, ordering.StageFulfilment,
+		customers.StageOrders, customers.StageStages, customers.StageDirectory}
 	// advisingStages ask or tell other stages, but change no order and no action.
 	advisingStages = []string{
-		customers.StageCalibration, proposals.StageProposal, proposals.StageCategory, proposals.StageTrend, proposals.StageCatchment, proposals.StageWorklist,
-		ordering.StageStatistics,
+		customers.StageCalibration, proposals.StageProposal, proposals.StageCategory, proposals.StageTrend,
+		proposals.StageCatchment, proposals.StageWorklist, ordering.StageStatistics,
 	}
 	// actionStages read stock, but change no order.
 	actionStages = []string{customers.StageAction, customers.StageAlert, customers.StagePropensity, customers.StageBestseller}

@@ -2,7 +2,6 @@ package tally
 
 import (
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state/packing"
 )
 
 // How much a difference shows.
@@ -94,7 +94,7 @@ func expandAttempt(n *orderNote) comparison.ExplainedAttempt {
 	}
 	decimals := map[int64]int64{}
 	for rest := n.Weighed; len(rest) > 0; {
-		line, size := binary.Varint(rest)
+		line, size := packing.IntAt(rest, 0)
 		decimals[line], rest = event.Weighed, rest[size:]
 	}
 	for _, l := range lines {
