@@ -177,8 +177,12 @@ func (k *checker) checkEscalation(field string, r *event.ActionRule) {
 
 func (k *checker) checkCap(field string, c *event.ContactCap, names []string) []string {
 	names = k.checkRuleName(field, c.Cap, names)
-	k.checkRange(field+".most", c.Most, 0, maxCapMost)
-	k.checkRange(field+".days", c.Days, 1, maxCapDays)
+	if c.Most < 0 || c.Most > maxCapMost {
+		k.faultf("%s.most: %d is not between 0 and %d", field, c.Most, maxCapMost)
+	}
+	if c.Days < 1 || c.Days > maxCapDays {
+		k.faultf("%s.days: %d is not between 1 and %d", field, c.Days, maxCapDays)
+	}
 	if len(c.Actions) > maxActionRules {
 		k.faultf("%s.actions: %d, at most %d", field, len(c.Actions), maxActionRules)
 	}

@@ -95,7 +95,12 @@ func (r *subsetChecker) checkCall(e ast.Expr) *ExpressionFault {
 	if !known {
 		return r.faultAt(e, CodeFunction, c.FunctionName()+" has no place here")
 	}
-	return r.checkAll(listArguments(c))
+	if c.IsMemberFunction() {
+		if f := r.checkExpr(c.Target()); f != nil {
+			return f
+		}
+	}
+	return r.checkAll(c.Args())
 }
 
 // checkMacro accepts exists and all, which the parser has expanded to folds, over literal

@@ -37,7 +37,7 @@ func NewSegmenter(p *event.SegmentsPolicy) (*Segmenter, error) {
 	if len(p.Declared) == 0 {
 		return s, nil
 	}
-	v, err := NewVocabulary(segmentVariables)
+	v, err := newSegmentVocabulary()
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (k *checker) checkSegments(p *event.SegmentsPolicy) {
 		k.faultf("declared: %d segments, at most %d", n, maxSegments)
 		return
 	}
-	v, err := NewVocabulary(segmentVariables)
+	v, err := newSegmentVocabulary()
 	if err != nil {
 		k.faultf("declared: %v", err)
 		return

@@ -57,6 +57,8 @@ var segmentVariables = []Variable{
 	segmentBoughtCategories: {"customer.bought_categories", KindTexts},
 }
 
+func newSegmentVocabulary() (*Vocabulary, error) { return NewVocabulary(segmentVariables) }
+
 func setSegmentFacts(f *Facts, p *event.CustomerProfile, now state.Time) {
 	f.SetText(segmentTier, p.Value.Tier)
 	f.SetText(segmentStage, p.Value.Stage)

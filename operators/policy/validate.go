@@ -157,7 +157,9 @@ func (k *checker) checkShare(field string, d state.Decimal) {
 }
 
 func (k *checker) checkDuration(field string, t, most state.Time) {
-	k.checkRange(field, int64(t), 0, int64(most))
+	if t < 0 || t > most {
+		k.faultf("%s: %d is not between 0 and %d", field, int64(t), int64(most))
+	}
 }
 
 func (k *checker) checkUniqueName(field, name string, names []string) []string {
@@ -217,8 +219,12 @@ func (k *checker) checkCosts(p *event.AllocationPolicy) {
 }
 
 func (k *checker) checkLimits(p *event.AllocationPolicy) {
-	k.checkRange("safety_stock", p.SafetyStock, 0, maxSafety)
-	k.checkRange("return_days", p.ReturnDays, 0, maxDays)
+	if p.SafetyStock < 0 || p.SafetyStock > maxSafety {
+		k.faultf("safety_stock: %d is not between 0 and %d", p.SafetyStock, maxSafety)
+	}
+	if p.ReturnDays < 0 || p.ReturnDays > maxDays {
+		k.faultf("return_days: %d is not between 0 and %d", p.ReturnDays, maxDays)
+	}
 	if p.OrderTimeout < state.Millisecond || p.OrderTimeout > maxTimeout {
 		k.faultf("order_timeout_us: %d is not between 1 ms and 1 h", int64(p.OrderTimeout))
 	}
@@ -259,7 +265,7 @@ func (k *checker) checkAllocationRules(p *event.AllocationPolicy) {
 		if len(r.Channels) == 0 {
 			k.faultf("%s.channels: is missing", field)
 		}
-		k.checkOneOf(field+".channels", r.Channels, event.ChannelClasses)
+		k.checkChannels(field, r.Channels)
 	}
 	for i, r := range p.Franchises {
 		field := fmt.Sprintf("franchises[%d]", i)
@@ -267,7 +273,7 @@ func (k *checker) checkAllocationRules(p *event.AllocationPolicy) {
 		if r.Owner == "" {
 			k.faultf("%s.owner: is missing", field)
 		}
-		k.checkOneOf(field+".channels", r.Channels, event.ChannelClasses)
+		k.checkChannels(field, r.Channels)
 	}
 	k.checkConditionalRules(p.Rules, names)
 }
@@ -280,6 +286,14 @@ func (k *checker) checkRuleName(field, name string, names []string) []string {
 		k.faultf("%s.rule: %q is used twice", field, name)
 	}
 	return append(names, name)
+}
+
+func (k *checker) checkChannels(field string, channels []string) {
+	for _, c := range channels {
+		if !slices.Contains(event.ChannelClasses, c) {
+			k.faultf("%s.channels: %q is none of %v", field, c, event.ChannelClasses)
+		}
+	}
 }
 
 // maxConditions is how many rules with a condition a policy may have.

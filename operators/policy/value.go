@@ -128,12 +128,14 @@ func (k *checker) checkChannelFactors(list []event.ChannelFactor) {
 }
 
 func (k *checker) checkWorth(w *event.EngagementWorth) {
-	k.checkAmount("worth.seen", w.Seen, 0, maxWorth)
-	k.checkAmount("worth.looked", w.Looked, 0, maxWorth)
-	k.checkAmount("worth.wanted", w.Wanted, 0, maxWorth)
-	k.checkAmount("worth.visited", w.Visited, 0, maxWorth)
-	k.checkAmount("worth.tried", w.Tried, 0, maxWorth)
-	k.checkAmount("worth.recommended", w.Recommended, 0, maxWorth)
+	for _, d := range []struct {
+		name  string
+		worth state.Decimal
+	}{
+		{"seen", w.Seen}, {"looked", w.Looked}, {"wanted", w.Wanted}, {"visited", w.Visited}, {"tried", w.Tried}, {"recommended", w.Recommended},
+	} {
+		k.checkAmount("worth."+d.name, d.worth, 0, maxWorth)
+	}
 	k.checkAmount("worth.bought", w.Bought, 0, maxDayWorth)
 	k.checkAmount("worth.share_of_spent", w.Spent, 0, state.One)
 }
