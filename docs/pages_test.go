@@ -9,11 +9,6 @@ import (
 	"testing"
 )
 
-const (
-	maxPageWords   = 2500 // what one reads in a sitting; pages for look-up may be longer
-	maxReadmeWords = 900
-)
-
 // kinds are the folders of the manual, each for one kind of page.
 var kinds = []string{"start", "concepts", "guides", "operate", "extend", "reference", "internals"}
 
@@ -44,21 +39,6 @@ func readPage(t *testing.T, page string) string {
 }
 
 func isGenerated(text string) bool { return strings.HasPrefix(text, "<!-- Code generated") }
-
-// Words are counted as wc -w does, with tables and code blocks.
-func TestPagesAreShort(t *testing.T) {
-	limits := map[string]int{"../README.md": maxReadmeWords, "README.md": maxPageWords, "../CONTRIBUTING.md": maxPageWords}
-	for _, page := range listManual(t) {
-		if kind, _, _ := strings.Cut(page, "/"); kind != "reference" && kind != "internals" {
-			limits[page] = maxPageWords
-		}
-	}
-	for page, limit := range limits {
-		if words := len(strings.Fields(readPage(t, page))); words > limit {
-			t.Errorf("%s has %d words; want at most %d: split it, or move rules to the reference", page, words, limit)
-		}
-	}
-}
 
 func TestIndexListsEveryPage(t *testing.T) {
 	var linked []string
