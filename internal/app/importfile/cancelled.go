@@ -93,7 +93,7 @@ func (t *tableReader) skipCancelled(rows []tableRow) []tableRow {
 	return slices.DeleteFunc(rows, func(row tableRow) bool {
 		isCancelled := row.cancelled != 0 || ofAnyRow&^row.stated != 0
 		if isCancelled {
-			t.notes.add(Position{t.file.Path, row.line}, 1, "left out as cancelled")
+			t.notes.add(Position{t.file.Path, row.line}, 1, "skipped as cancelled")
 		}
 		return isCancelled
 	})

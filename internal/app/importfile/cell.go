@@ -15,7 +15,7 @@ import (
 )
 
 // errDoubted is the fault of a record that a [Doubt] reports already.
-var errDoubted = errors.New("the row cannot be read until the doubt is settled")
+var errDoubted = errors.New("the row cannot be read until the reported ambiguity is resolved")
 
 // isFalse recognises what Odoo and spreadsheets write for an empty text.
 func isFalse(text string) bool { return strings.EqualFold(text, "false") }
@@ -70,7 +70,8 @@ func (r *record) parseName(c cell, use *mapping.Use) wire.Value {
 	}
 	name, err := textfile.ParseName(c.text)
 	if err != nil && namesProduct(use.Field) {
-		r.notes.add(r.locate(c.row), 1, r.headers[c.column]+" is left out, since a spreadsheet has taken it for a number")
+		r.notes.add(r.locate(c.row), 1, r.headers[c.column]+" is ignored, "+
+			"because a spreadsheet has converted it to a number")
 		return wire.Value{}
 	}
 	if err != nil {
@@ -86,7 +87,8 @@ func (r *record) parseIdentifier(c cell, isPhone bool) wire.Value {
 	}
 	value, err := textfile.ParseIdentifier(c.text, isPhone)
 	if err != nil {
-		r.fail(c.row, fmt.Errorf("a spreadsheet has taken %s for a number; export the column as text", r.headers[c.column]))
+		r.fail(c.row, fmt.Errorf("a spreadsheet has converted %s to a number; export the column as text",
+			r.headers[c.column]))
 		return wire.Value{}
 	}
 	return r.makeValue(wire.Text, value)
@@ -106,7 +108,7 @@ func (r *record) parseNumber(c cell, use *mapping.Use) wire.Value {
 		r.doubtCell(c, askDecimalMark, markIsOpen)
 		return wire.Value{}
 	case errors.Is(err, textfile.ErrOtherMark):
-		r.doubtCell(c, askDecimalMark, "has another decimal mark than was assumed")
+		r.doubtCell(c, askDecimalMark, "does not use the expected decimal mark")
 		return wire.Value{}
 	case err != nil && use.As == mapping.AsTestedNumber:
 		return r.makeValue(wire.Text, c.text)
@@ -165,7 +167,7 @@ func (r *record) ReadTime(text, zoneName string) (time.Time, bool) {
 	at, hasOffset, err := textfile.ParseTime(text, order, zone)
 	switch {
 	case errors.Is(err, textfile.ErrOrderOpen):
-		r.doubtCell(c, askDateOrder, "is in a form that puts either the day or the month first")
+		r.doubtCell(c, askDateOrder, "could have either the day or the month first")
 	case errors.Is(err, textfile.ErrOtherOrder):
 		r.doubtCell(c, askDateOrder, "contradicts the date order "+cmp.Or(order, "dmy"))
 	case err != nil:

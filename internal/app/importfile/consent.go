@@ -46,7 +46,9 @@ func (w *ownWords) addWord(row *Row, e wire.Value, field string, known []string)
 func (w ownWords) review(findings *Findings) {
 	for _, o := range w {
 		if !o.isGranted && o.withdrawn.file.assume.answer(askOwnWords) != "keep" {
-			findings.addDoubt(o.withdrawn.locate(), askOwnWords, "the %s %q is none of %s, so the row withdraws nothing", o.field, wire.ShownName(o.word), strings.Join(o.known, ", "))
+			findings.addDoubt(o.withdrawn.locate(), askOwnWords, "the %s %q is not one of %s, "+
+				"so this consent withdrawal would have no effect",
+				o.field, wire.ShownName(o.word), strings.Join(o.known, ", "))
 		}
 	}
 }

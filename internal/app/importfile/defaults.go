@@ -76,7 +76,7 @@ func (f field) addDefault(fields object, text string) error {
 		return f.addDefaultIdentifier(fields, text)
 	}
 	if f.isOption {
-		return errors.New("would be that of every product; give each its options in a column")
+		return errors.New("would give every product the same variant option; put the option in a column instead")
 	}
 	value, err := f.parseConstant(text)
 	if err != nil {
@@ -111,7 +111,7 @@ func (f field) addDefaultIdentifier(fields object, value string) error {
 		typ, value, hasType = strings.Cut(value, ":")
 	}
 	if !hasType {
-		return errors.New("lacks a type; write TYPE:VALUE")
+		return errors.New("has no identifier type; write TYPE:VALUE")
 	}
 	var items []any
 	for _, item := range listObjects(fields[f.within]) {

@@ -10,7 +10,8 @@ import (
 	"anabranch.dev/state"
 )
 
-var errCountTime = errors.New("the count has no time; add one, or say with --as-of when the stock was counted")
+var errCountTime = errors.New("the stock count has no time; add a time to the row, " +
+	"or use --as-of to specify when the stock was counted")
 
 // chooseTime returns the time of a row that has none, or 0 if it must have its own. Without AsOf, reference data are
 // older than anything that a topic brings.
@@ -62,7 +63,7 @@ func (r *reader) makeRow(from origin, text []byte, cells *record) (*Row, error) 
 	row := &Row{Position: from.locate(), from: from}
 	e := r.parseEvent(text)
 	if e.Kind == wire.Absent {
-		return row, errors.New("the line is no JSON object")
+		return row, errors.New("the line is not a JSON object")
 	}
 	row.Type = readMember(e, "type")
 	time := e.Member("time")

@@ -81,7 +81,8 @@ func (w *eventWriter) writeIdentifiers(name string, list wire.Value) {
 		if id.Member("type").Kind == wire.Absent && wire.IsPlaceholder(value) {
 			return false
 		} else if id.Member("type").Kind == wire.Absent {
-			w.err = cmp.Or(w.err, errors.New("the customer lacks a type; write TYPE:VALUE, or name the column after the type, such as loyalty"))
+			w.err = cmp.Or(w.err, errors.New("the customer has no identifier type; write TYPE:VALUE, "+
+				"or name the column after the type, such as loyalty"))
 		}
 		return value != ""
 	})
@@ -125,7 +126,7 @@ func (w *eventWriter) writeLines(lines wire.Value) {
 	w.out = append(w.out, ']')
 }
 
-var errNoLines = errors.New("lines is no list of objects")
+var errNoLines = errors.New("lines is not a list of objects")
 
 func (w *eventWriter) addOpenLine(line wire.Value) {
 	open := importbody.ImportLine{Reserved: w.readParts(line, "reserved", "reserved_at"), Shipped: w.readParts(line, "shipped", "shipped_from")}

@@ -39,7 +39,7 @@ func (d *Doubt) String() string {
 	text := fmt.Sprintf("%s: %s", d.Position, d.Detail)
 	if d.Cases > 1 {
 		lines := strings.ReplaceAll(strings.Trim(fmt.Sprint(d.Further), "[]"), " ", ", ")
-		text += fmt.Sprintf(" (and %d more, as in line %s)", d.Cases-1, lines)
+		text += fmt.Sprintf(" (and %d more, including line %s)", d.Cases-1, lines)
 	}
 	return text + "; " + d.Advice
 }
@@ -54,8 +54,8 @@ type Findings struct {
 
 // maxListedRefusals bounds memory, since one wrong column refuses every row.
 //
-// Limit (api): The refused events that one run of `anabranch import` lists.
-// Beyond (steps): They are counted, and listed once the others are corrected.
+// Limit (api): Rejected events that one `anabranch import` run lists.
+// Beyond (steps): The rest are only counted. Fix the listed events and rerun to see more.
 const maxListedRefusals = 50_000
 
 const maxFurtherLines = 5

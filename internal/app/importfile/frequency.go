@@ -170,7 +170,7 @@ func (r *reader) settleShared(f *frequency, class byte) {
 		r.addDoubt(at, askSharedIdentifiers, "the %s %q is shared by %d of %d %s, and may be a placeholder", f.typ, f.mask(), f.events, c.events[class], classNames[class])
 	case answer == "drop" && !c.dropped[f.identifier]:
 		c.dropped[f.identifier] = true
-		r.addNote("%s: the %s %q is left out of %d %s", at, f.typ, f.mask(), f.events, classNames[class])
+		r.addNote("%s: the %s %q is removed from %d %s", at, f.typ, f.mask(), f.events, classNames[class])
 	}
 }
 

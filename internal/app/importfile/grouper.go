@@ -26,7 +26,7 @@ type tableRow struct {
 
 // maxRecordRows bounds what is in memory at once. It is above the lines that an event may have.
 //
-// Limit (api): The rows of one order, receipt or shelf in the files of an import.
+// Limit (api): Rows for one order, receipt or inventory position in an import.
 // Beyond (refusal): Nothing is imported.
 const maxRecordRows = 20_000
 
@@ -119,7 +119,8 @@ func (g *grouper) visitRuns(sorter *extsort.Sorter, visit func(key []byte, scope
 		if len(rows) == 0 {
 			runKey, scope = append(runKey[:0], key...), row.within
 		} else if len(rows) == maxRecordRows {
-			return fmt.Errorf("%s:%d: more than %d rows have this number; is it read from the right column?", g.path, rows[0].line, maxRecordRows)
+			return fmt.Errorf("%s:%d: more than %d rows have the same order or receipt number; "+
+				"check that the number is read from the right column", g.path, rows[0].line, maxRecordRows)
 		}
 		fillScope(scope, row.within)
 		rows = append(rows, row)

@@ -26,7 +26,7 @@ func holdsJSON(in *bufio.Reader) (bool, error) {
 
 // maxDocumentBytes bounds memory. It is above what a node takes.
 //
-// Limit (api, bytes): One JSON object in the file of an import.
+// Limit (api, bytes): One JSON object in an import file.
 // Beyond (refusal): Nothing is imported.
 const maxDocumentBytes = 16 << 20
 
@@ -45,7 +45,8 @@ func (r *reader) readDocuments(f *file, text *textfile.Reader, in io.Reader) err
 	}
 	switch err := documents.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return fmt.Errorf("%s:%d: what begins here does not end within %d MiB", f.Path, splitter.nextLine, maxDocumentBytes>>20)
+		return fmt.Errorf("%s:%d: the JSON value that starts here does not end within %d MiB",
+			f.Path, splitter.nextLine, maxDocumentBytes>>20)
 	case errors.Is(err, errNoObject):
 		return fmt.Errorf("%s:%d: %w", f.Path, splitter.nextLine, err)
 	case err != nil:
@@ -54,7 +55,7 @@ func (r *reader) readDocuments(f *file, text *textfile.Reader, in io.Reader) err
 		return fmt.Errorf("%s: is empty", f.Path)
 	}
 	if line := text.GuessedLine(); line > 0 {
-		r.addDoubt(Position{f.Path, line}, askEncoding, "the line is not UTF-8, and its encoding would be a guess")
+		r.addDoubt(Position{f.Path, line}, askEncoding, "the line is not UTF-8, and its encoding cannot be detected")
 	}
 	r.Notes = append(r.Notes, text.Notes...)
 	r.addRowNotes(notes)
@@ -90,11 +91,11 @@ func (r *reader) readDocument(from origin, document []byte, mapper *mapping.File
 	if err != nil {
 		r.refuseRow(from.locate(), mapped.Type, err)
 	} else if mapped.Ignored != "" {
-		notes.add(from.locate(), 1, "left out, since "+mapped.Ignored)
+		notes.add(from.locate(), 1, "skipped, because "+mapped.Ignored)
 	}
 }
 
-var errNoObject = errors.New("what begins here is no JSON object")
+var errNoObject = errors.New("the value that starts here is not a JSON object")
 
 // documentSplitter finds the objects of a file. A line that is none is passed on too, so that it is refused alone.
 type documentSplitter struct {

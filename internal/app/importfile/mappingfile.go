@@ -84,7 +84,8 @@ func OpenMapping(name string, readFile func(name string) ([]byte, error)) (*Mapp
 	}
 	text, err := readFile(name)
 	if errors.Is(err, fs.ErrNotExist) || name == "" {
-		return nil, fmt.Errorf("--mapping %q is no file, and none of %s", name, strings.Join(names, ", "))
+		return nil, fmt.Errorf("--mapping %q is neither a file nor a built-in mapping; the built-in mappings are %s",
+			name, strings.Join(names, ", "))
 	} else if err != nil {
 		return nil, err
 	}
@@ -105,15 +106,16 @@ func (m *Mapping) decode() error {
 	var keys object // decoding it finds repeated keys, and aliases without end
 	documents := yaml.NewDecoder(bytes.NewReader(m.text))
 	if err := documents.Decode(&keys); err != nil {
-		return fmt.Errorf("want keys with their values: %w", err)
+		return fmt.Errorf("want a YAML map of keys and values: %w", err)
 	}
 	var next any
 	if documents.Decode(&next) == nil && next != nil {
-		return errors.New("has several documents; give each mapping a file of its own")
+		return errors.New("has several documents; put each mapping in its own file")
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		if !slices.Contains(mappingKeys, key) {
-			return fmt.Errorf("unknown key %q; the rules stand below \"mapping\"%s", key, textfile.SuggestName(key, mappingKeys))
+			return fmt.Errorf("unknown key %q; rules belong under \"mapping\"%s",
+				key, textfile.SuggestName(key, mappingKeys))
 		}
 	}
 	if err := yaml.Unmarshal(m.text, m); err != nil {
@@ -123,7 +125,7 @@ func (m *Mapping) decode() error {
 		return errors.New(`the key "mapping" with the rules is missing`)
 	}
 	if m.Holds != "" && typeOfKind[m.Holds] == "" {
-		return fmt.Errorf("holds: %q is none of %s", m.Holds, strings.Join(slices.Sorted(maps.Keys(typeOfKind)), ", "))
+		return fmt.Errorf("holds: %q is not one of %s", m.Holds, strings.Join(slices.Sorted(maps.Keys(typeOfKind)), ", "))
 	}
 	return errors.Join(m.Assume.Validate(), m.Unpivot.compile())
 }
@@ -155,7 +157,7 @@ func (m *Mapping) fits(kind string, headers []string) bool {
 func (m *Mapping) describeFiles() string {
 	text := "files that no other mapping reads"
 	if m.Holds != "" {
-		text = "files of --" + m.Holds
+		text = "files passed with --" + m.Holds
 	}
 	var columns []string
 	for _, choice := range m.Header {

@@ -85,16 +85,18 @@ func (t *tableReader) dropRepeats(rows []tableRow) []tableRow {
 	overlaps := t.overlaps.findOverlaps(rows)
 	if len(overlaps) == 0 {
 		if len(rows) == 2 && rows[0].unusedHash == rows[1].unusedHash && slices.Equal(rows[0].cells, rows[1].cells) {
-			t.notes.add(Position{t.file.Path, rows[1].line}, 1, "equals the row before, and counts as a second line")
+			t.notes.add(Position{t.file.Path, rows[1].line}, 1,
+				"equals the previous row, and is imported as a second line item")
 		}
 		return rows
 	}
 	earlier, later := rows[overlaps[0].earlier].line, rows[overlaps[0].later].line
 	if answer == "" {
-		t.addDoubt(Position{t.file.Path, later}, askRepeatedRows, "the row repeats line %d, and would count twice", earlier)
+		t.addDoubt(Position{t.file.Path, later}, askRepeatedRows,
+			"the row duplicates line %d, and would be counted twice", earlier)
 		return rows
 	}
-	t.notes.add(Position{t.file.Path, earlier}, len(overlaps), "left out, since a later row repeats it")
+	t.notes.add(Position{t.file.Path, earlier}, len(overlaps), "skipped, because a later row duplicates it")
 	for _, o := range overlaps {
 		rows[o.earlier].cells = nil
 	}

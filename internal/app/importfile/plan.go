@@ -40,7 +40,8 @@ func planTable(config *Config, f *file, findings *Findings) (*tablePlan, error) 
 	case f.Kind == Products && findName(s.headers, "sku") >= 0 && findName(s.headers, "type") < 0: // shops' exports have a type
 	case slices.Equal(s.names, s.headers):
 		p.mapping = known
-		findings.addNote("%s: recognised as %s, and read by the mapping %s, unless you say --mapping none", f.Path, known.Title, known.Name)
+		findings.addNote("%s: recognised as %s, and read by the mapping %s; use --mapping none to disable this",
+			f.Path, known.Title, known.Name)
 	default:
 		findings.addNote("%s: looks like %s; without --column, the mapping %s would read it", f.Path, known.Title, known.Name)
 	}

@@ -18,11 +18,11 @@ func TestProductsHaveNamesAndVariants(t *testing.T) {
 		{flags: "products", text: "sku,name,style,Size,colour,variant.length\nA,Jeans,j,32,blue,34\nB,Belt,,,,\n",
 			want: "name:Jeans,style:j,variant:[{name:size,value:32},{name:colour,value:blue},{name:length,value:34}]} … name:Belt}"},
 		{flags: "products", text: "sku,name,Name,size,Size\nA,Jeans,Hose,32,M\n", want: "name:Jeans,variant:[{name:size,value:32}]}"},
-		{flags: "products", text: "sku,name,style,size\nA,Jeans,4.01E+12,4.01E+12\n", want: "name:Jeans,variant: … style is left out"},
+		{flags: "products", text: "sku,name,style,size\nA,Jeans,4.01E+12,4.01E+12\n", want: "name:Jeans,variant: … style is ignored"},
 		// A shop's columns beside ours do not make a file that shop's export.
 		{flags: "products", text: "sku,brand,price,Regular price,Parent\nA,Acme,5,9,p\n", want: "sku:A,brand:Acme,price:5,"},
 		{flags: "products", text: "sku,brand,Handle,Option1 Value\nA,Acme,a,M\n", want: "sku:A,brand:Acme"},
-		{flags: "products set:size=M", text: "sku\nA\n", want: "error --set size: the value would be that of every product"},
+		{flags: "products set:size=M", text: "sku\nA\n", want: "error --set size: the value would give every product the same"},
 		{flags: "products", text: shopify, want: "sku:L-S,gtin:4006381333931,brand:Acme,category:Shirts,price:45 … " +
 			"sku:Linen Shirt - M / Sand,brand:Acme,category:Shirts,price:46,currency:EUR,name:Linen Shirt,style:linen,variant:[{name:Size,value:M},{name:Color,value:Sand}]} … " +
 			"sku:MUG,brand:Acme,price:9,currency:EUR,name:Mug} … shopify-products"},

@@ -52,8 +52,8 @@ type Config struct {
 
 // sortBytes is the memory of one sorter. At most four are in use at once.
 //
-// Limit (api, bytes): The rows that each of the four sorts of `anabranch import` holds in memory.
-// Beyond (steps): They go to a temporary file.
+// Limit (api, bytes): Memory for each of the four sort buffers of `anabranch import`.
+// Beyond (steps): Rows spill to a temporary file.
 const sortBytes = 16 << 20
 
 // Import is what the files hold.
@@ -120,12 +120,12 @@ func (r *reader) readAll() error {
 	}
 	for _, m := range r.config.Mappings {
 		if !slices.ContainsFunc(r.files, func(f *file) bool { return f.preview.Mapping == m.Name }) {
-			return fmt.Errorf("--mapping %s fits none of the files: it is for %s", m.Name, m.describeFiles())
+			return fmt.Errorf("--mapping %s matches none of the files: it is for %s", m.Name, m.describeFiles())
 		}
 	}
 	for _, header := range slices.Sorted(maps.Keys(r.config.Columns)) {
 		if findName(r.headers, header) < 0 {
-			r.addNote("--column names %q, which no file has", header)
+			r.addNote("--column specifies %q, but no file has that column", header)
 		}
 	}
 	r.ownWords.review(&r.Findings)

@@ -128,13 +128,14 @@ func isSameValue(a, b wire.Value, use *mapping.Use) bool {
 }
 
 func (r *record) describeDifference(other int, use *mapping.Use) error {
-	return fmt.Errorf("%s differs from that in line %d, which has the same number", r.headers[use.Column], r.rows[other].line)
+	return fmt.Errorf("%s differs from line %d, which has the same number", r.headers[use.Column], r.rows[other].line)
 }
 
 func (r *record) doubtNumber(row, other int, use *mapping.Use, what string) {
 	switch r.file.assume.answer(askSameNumber) {
 	case "":
-		r.findings.addDoubt(r.locate(row), askSameNumber, "one number has a second %s: %v", what, r.describeDifference(other, use))
+		r.findings.addDoubt(r.locate(row), askSameNumber, "one order or receipt has more than one %s: %v",
+			what, r.describeDifference(other, use))
 	case "skip":
 		r.fail(row, r.describeDifference(other, use))
 	}

@@ -28,7 +28,7 @@ func (s *subjectReview) reviewShelf(rows []*Row) []*Row {
 			s.addCount(row, last)
 			kept[len(kept)-1] = row
 		case answer == "latest" && !isLater:
-			s.notes.add(last.Position, 1, "left out, since a later row counts the same shelf")
+			s.notes.add(last.Position, 1, "skipped, because a later row counts the same SKU, location and pool")
 			kept[len(kept)-1] = row
 		case isLater, !row.from.file.isTable && string(row.Event) == string(last.Event):
 			kept = append(kept, row)
@@ -39,7 +39,7 @@ func (s *subjectReview) reviewShelf(rows []*Row) []*Row {
 	}
 	for _, row := range kept {
 		if row.from.file.assume.answer(askNegativeStock) == "zero" && readDecimal(s.parseEvent(row.Event), "quantity") < 0 {
-			s.notes.add(row.Position, 1, "the count is below 0, and is taken as 0")
+			s.notes.add(row.Position, 1, "the count is negative, and is imported as 0")
 			s.setQuantity(row, 0)
 		}
 	}
@@ -58,7 +58,7 @@ func (s *subjectReview) dropRecounted(rows []*Row) []*Row {
 	return slices.DeleteFunc(rows, func(row *Row) bool {
 		isRecounted := len(latest) > 1 && row.from.file.assume.answer(askSameShelf) == "add" && row.Time < latest[row.from.unusedHash]
 		if isRecounted {
-			s.notes.add(row.Position, 1, "left out, since a later row counts the same lot or bin")
+			s.notes.add(row.Position, 1, "skipped, because a later row counts the same lot or bin")
 		}
 		return isRecounted
 	})
@@ -74,7 +74,7 @@ func (s *subjectReview) addCount(row, other *Row) {
 	if errMore != nil || errOwn != nil {
 		return
 	}
-	s.notes.add(other.Position, 1, "added to another count of the same shelf")
+	s.notes.add(other.Position, 1, "added to another count of the same SKU, location and pool")
 	s.setQuantity(row, own+more)
 }
 

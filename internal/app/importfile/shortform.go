@@ -31,7 +31,7 @@ func (s *shortForm) writeMapping() (object, error) {
 		if findName(s.names, "type") >= 0 {
 			return nil, errNoEventType
 		}
-		return nil, errors.New(`has no column "type"; say what it holds by a flag such as --stock`)
+		return nil, errors.New(`has no column "type"; specify the file's contents with a flag such as --stock`)
 	}
 	for _, eventType := range slices.Sorted(maps.Keys(conditions)) {
 		if err := s.addType(eventType, conditions[eventType]); err != nil {
@@ -45,7 +45,8 @@ func (s *shortForm) writeMapping() (object, error) {
 	return spec, nil
 }
 
-var errNoEventType = errors.New("type is no event type, such as order.placed; if the column means something else, --column can rename it")
+var errNoEventType = errors.New("type is not an event type such as order.placed; if the column means something else, " +
+	"rename it with --column")
 
 func exists(want bool) object { return object{"exists": want} }
 
@@ -198,7 +199,8 @@ func (s *shortForm) findColumns(eventType string) (*typeColumns, error) {
 		seen[f] = true
 	}
 	if len(c.fields)+len(c.ofLine) == 0 {
-		return nil, fmt.Errorf("no column is a field of %s; the first row must name them, and --column renames them", eventType)
+		return nil, fmt.Errorf("no column is a field of %s; put field names in the first row, "+
+			"or map the headers with --column", eventType)
 	}
 	return c, nil
 }
@@ -232,14 +234,15 @@ func (s *shortForm) joinTime(eventType string, columns []int) (any, error) {
 	case eventType == TypeCount:
 		return nil, errCountTime
 	default:
-		return nil, errors.New(`has no column "time"; --column can rename one`)
+		return nil, errors.New(`has no column "time"; map a column with --column HEADER=time`)
 	}
 	clock := slices.IndexFunc(columns, func(i int) bool {
 		_, _, err := textfile.ParseTime(strings.TrimSpace("20000101 "+s.survey.columns[i].first), "", time.UTC)
 		return err == nil
 	})
 	if clock < 0 || len(columns) > 2 {
-		return nil, errors.New(`has two columns for "time", which are not a date and its time of day; --column HEADER=- leaves one out`)
+		return nil, errors.New(`has two columns for "time" that are not a date and a time of day; ` +
+			`ignore one with --column HEADER=-`)
 	}
 	parts := []string{s.path("$", columns[1-clock]), s.path("$", columns[clock])}
 	if zone := findName(s.names, "time zone"); zone >= 0 {

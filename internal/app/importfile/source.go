@@ -131,7 +131,7 @@ func (s *source) visitRows(visit func(t *textfile.Table, cells []string) error) 
 	}
 	defer t.Close()
 	if !slices.Equal(t.Columns, s.headers[:s.width]) {
-		return nil, fmt.Errorf("%s: has changed while it was read", s.path)
+		return nil, fmt.Errorf("%s: the file changed while it was being read; run the import again", s.path)
 	}
 	cells := make([]string, len(s.names))
 	for err == nil && t.Next() {

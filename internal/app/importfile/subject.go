@@ -25,7 +25,8 @@ func (r *reader) reviewSubjects() error {
 			rows = rows[:0]
 		}
 		if rows = append(rows, row); len(rows) > maxRecordRows {
-			return fmt.Errorf("%s: more than %d events are about this order, receipt or shelf; is it read from the right column?", row.Position, maxRecordRows)
+			return fmt.Errorf("%s: more than %d events belong to this order, receipt or inventory position; "+
+				"check that its number or SKU is read from the right column", row.Position, maxRecordRows)
 		}
 		return r.ctx.Err()
 	})
@@ -34,7 +35,9 @@ func (r *reader) reviewSubjects() error {
 	}
 	r.addRowNotes(s.notes)
 	if s.hasShipments && s.unshipped > 0 || s.hasUnshippedRows {
-		r.addNote("the history has no shipment for %d of its orders, which count as shipped on their own day, without a fulfiller; import those that are still open with --open-orders", s.unshipped)
+		r.addNote("the history has no shipment for %d of its orders; "+
+			"they are treated as shipped on the order date from an unknown location; "+
+			"import orders that are still open with --open-orders", s.unshipped)
 	}
 	return err
 }
@@ -66,7 +69,7 @@ func (s *subjectReview) emitRow(row, lead *Row, isSummed bool) {
 	if shorter := s.identifiers.dropShared(e); shorter != nil {
 		row.Event, row.Buyer, e = shorter, 0, s.parseEvent(shorter)
 		if row.Type == typeLink && e.Member("identifiers").Len() < 2 {
-			s.notes.add(row.Position, 1, "left out, since it links nothing without its shared identifier")
+			s.notes.add(row.Position, 1, "skipped, because the row links nothing once its shared identifier is removed")
 			return
 		}
 	}
@@ -109,12 +112,14 @@ func (s *subjectReview) findRepeats(rows []*Row) (repeats map[*Row]bool, isSkipp
 		what := s.describeDifference(first, row)
 		switch answer := row.from.file.assume.answer(askSameNumber); {
 		case what == "":
-			s.notes.add(row.Position, 1, "repeats another event, and counts once")
+			s.notes.add(row.Position, 1, "duplicates another event, and is counted once")
 		case answer == "":
-			s.addDoubt(row.Position, askSameNumber, "%s has the same number, but differs in its %s", first.Position, what)
+			s.addDoubt(row.Position, askSameNumber, "%s has the same order or receipt number, but differs in its %s",
+				first.Position, what)
 		case answer == "skip":
 			for _, other := range rows {
-				s.refuseRow(other.Position, other.Label(), fmt.Errorf("%s and %s have its number, and differ in their %s", first.Position, row.Position, what))
+				s.refuseRow(other.Position, other.Label(), fmt.Errorf("%s and %s have the same order or receipt "+
+					"number, but differ in their %s", first.Position, row.Position, what))
 			}
 			return nil, true
 		}
@@ -146,7 +151,7 @@ func (s *subjectReview) describeDifference(a, b *Row) string {
 	case !strings.EqualFold(currencyA, currencyB):
 		return "currency"
 	case f == b.from.file && f.isTable && !f.isGrouped:
-		return "row, which a mapping joins only if it has a group"
+		return "row (a mapping combines rows only if it sets group)"
 	case !slices.Equal(linesA, linesB):
 		return "lines"
 	}
@@ -163,7 +168,8 @@ func (s *subjectReview) checkCancelled(rows []*Row) {
 			continue
 		}
 		if !s.takesGoodsBack(row) {
-			s.addDoubt(row.Position, askCancelled, "the column %q marks it as cancelled or refunded, but it would count as bought", row.from.cancelledBy)
+			s.addDoubt(row.Position, askCancelled, "the column %q marks the row as cancelled or refunded, "+
+				"but it would be imported as a purchase", row.from.cancelledBy)
 		}
 	}
 }

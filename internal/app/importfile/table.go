@@ -55,7 +55,7 @@ func (r *reader) readTable(f *file) error {
 		err = t.grouper.visitRecords(t.readRecord)
 	}
 	if f.firstPurchase > 0 && !f.hasCurrency {
-		r.addDoubt(Position{f.Path, f.firstPurchase}, askCurrency, "the file names no currency")
+		r.addDoubt(Position{f.Path, f.firstPurchase}, askCurrency, "the file specifies no currency")
 	}
 	r.Notes = append(r.Notes, notes...)
 	r.addRowNotes(t.notes)
@@ -73,7 +73,8 @@ func (t *tableReader) bindMapping() (err error) {
 		if use.Column >= 0 {
 			t.uses = append(t.uses, use)
 		} else if t.mapping != nil && t.mapping.Header == nil { // a misspelled column would lose its field for good
-			return fmt.Errorf("%s: has no column %q, which %s reads%s; to let columns be missing, list the others under the key header",
+			return fmt.Errorf("%s: has no column %q, which %s reads%s; to make columns optional, "+
+				"list the required columns under the mapping's header key",
 				t.file.Path, use.Name, t.mapping.Name, strings.TrimSuffix(textfile.SuggestName(use.Name, t.source.names), "?"))
 		}
 	}
@@ -130,7 +131,7 @@ func (t *tableReader) readRow(table *textfile.Table, cells []string) error {
 	t.file.preview.Encoding = table.Encoding()
 	switch {
 	case !hasFilled(cells, t.used):
-		t.notes.add(at, 1, "left out, since all columns that are read are empty")
+		t.notes.add(at, 1, "skipped, because all mapped columns are empty")
 		return nil
 	case t.isTotal(cells, at):
 		return nil
@@ -140,7 +141,7 @@ func (t *tableReader) readRow(table *textfile.Table, cells []string) error {
 	}
 	for _, column := range t.used {
 		if table.IsGuess(cells[column]) {
-			t.addDoubt(at, askEncoding, "%s is not UTF-8, and its encoding would be a guess", t.source.headers[column])
+			t.addDoubt(at, askEncoding, "%s is not UTF-8, and its encoding cannot be detected", t.source.headers[column])
 		}
 	}
 	t.rows++
@@ -155,7 +156,7 @@ func (t *tableReader) readRow(table *textfile.Table, cells []string) error {
 		return t.readRecord(t.single[:])
 	}
 	if len(t.grouper.key.Number) == 0 && !row.isStray && t.mapping == nil {
-		t.notes.add(at, 1, "taken as a further line of the row above, since it has nothing else")
+		t.notes.add(at, 1, "treated as another line item of the row above, because it has only line item fields")
 	}
 	return t.ctx.Err()
 }
@@ -171,7 +172,7 @@ func (t *tableReader) readRecord(rows []tableRow) error {
 	from := origin{file: t.file, line: rows[0].line, section: rows[0].section, unusedHash: rows[0].unusedHash}
 	for i := range rows {
 		if rows[i].isStray {
-			t.record.fail(i, errors.New("the row has no number, and may belong to the event above it"))
+			t.record.fail(i, errors.New("the row has no order or receipt number, and may belong to the event above it"))
 		}
 		if rows[i].cancelled != 0 {
 			from.cancelledBy = t.source.headers[t.cancels[bits.TrailingZeros(uint(rows[i].cancelled))].column]
@@ -185,11 +186,11 @@ func (t *tableReader) readRecord(rows []tableRow) error {
 	switch {
 	case errors.Is(err, errDoubted):
 	case err != nil && len(rows) > 1:
-		t.refuseRow(at, mapped.Type, fmt.Errorf("%w; all %d rows with its number are left out", err, len(rows)))
+		t.refuseRow(at, mapped.Type, fmt.Errorf("%w; all %d rows with the same number are skipped", err, len(rows)))
 	case err != nil:
 		t.refuseRow(at, mapped.Type, err)
 	case mapped.Ignored != "":
-		t.notes.add(at, len(rows), "left out, since "+mapped.Ignored)
+		t.notes.add(at, len(rows), "skipped, because "+mapped.Ignored)
 	}
 	return t.ctx.Err()
 }
@@ -214,7 +215,7 @@ func (t *tableReader) describeColumns() {
 	for _, column := range t.unused {
 		p.Unused = append(p.Unused, t.source.headers[column])
 		if name := t.source.names[column]; t.mapping == nil && foldName(name) != "" && !isEnvelopeName(name) {
-			t.addNote("%s: the column %q is no field, and is left out; --column can rename it", t.file.Path, name)
+			t.addNote("%s: the column %q matches no field and is ignored; use --column to map it", t.file.Path, name)
 		}
 	}
 }

@@ -206,9 +206,9 @@ func (t *tableReader) isTotal(cells []string, at Position) bool {
 	}
 	v := t.totals.judgeRow(cells, at.Line)
 	if v == likelyTotal && answer == "" {
-		t.addDoubt(at, askTotals, "the row may be a total of others")
+		t.addDoubt(at, askTotals, "the row may be a total of other rows")
 	} else if v != ordinaryRow {
-		t.notes.add(at, 1, "left out as a row of totals")
+		t.notes.add(at, 1, "skipped as a row of totals")
 	}
 	return v != ordinaryRow
 }

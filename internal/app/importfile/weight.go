@@ -29,7 +29,8 @@ type scale struct {
 
 func (s *scale) addWeighed(sku string, at Position) {
 	if s.pieces.Line > 0 && !s.weighs(sku) {
-		s.findings.addDoubt(at, askProducts, "the product is weighed, but quantities such as that of %s were read before it", s.pieces)
+		s.findings.addDoubt(at, askProducts,
+			"the product is weighed, but is defined after quantities were already read as pieces, first at %s", s.pieces)
 	}
 	s.isWeighed[sku] = true
 }
@@ -67,7 +68,8 @@ func (s *scale) convertQuantity(text string, of goods, r *record) (quantity stri
 	n.Unit = cmp.Or(n.Unit, of.unit)
 	if !of.isWeighed {
 		if n.Unit != "" && textfile.FindMeasure(n.Unit) != textfile.Pieces {
-			r.notes.add(r.locate(0), 1, "the quantity counts as pieces whatever its unit, since the product is not weighed")
+			r.notes.add(r.locate(0), 1,
+				"the quantity is read as pieces and its unit is ignored, because the product is not weighed")
 		}
 		return n.Plain, false, s.checkWhole(n, text, of, r)
 	}
@@ -75,11 +77,12 @@ func (s *scale) convertQuantity(text string, of goods, r *record) (quantity stri
 	isInUnits, isSure := s.chooseScale(n, max(millionths, -millionths), of, r)
 	switch {
 	case !isInUnits && r.pricesByQuantity:
-		return "", false, fmt.Errorf("%s counts thousandths, so a total that is divided by it is no price of a whole unit", text)
+		return "", false, fmt.Errorf("%s is in thousandths, so dividing a total by it does not give the price "+
+			"of a whole unit", text)
 	case !isInUnits:
 		return n.Plain, isSure, s.checkWhole(n, text, of, r)
 	case !ok || millionths%1000 != 0:
-		return "", false, fmt.Errorf("%s is no weight in whole thousandths", n.Plain)
+		return "", false, fmt.Errorf("the weight %s cannot be converted to whole thousandths", n.Plain)
 	}
 	return fmt.Sprint(millionths / 1000), true, nil
 }
@@ -96,7 +99,7 @@ func (s *scale) chooseScale(n textfile.Number, millionths int64, of goods, r *re
 		return false, false
 	case measure == textfile.Thousandths:
 		if of.hasPrice {
-			r.notes.add(at, 1, "the price is taken to be for a thousand "+strings.ToLower(n.Unit))
+			r.notes.add(at, 1, "the price is assumed to be per thousand "+strings.ToLower(n.Unit))
 		}
 		return false, true
 	case isWhole && millionths > maxUnits: // no quantity can be so many units
@@ -106,7 +109,8 @@ func (s *scale) chooseScale(n textfile.Number, millionths int64, of goods, r *re
 		return false, false
 	case measure == textfile.WholeUnits:
 	case n.Unit != "":
-		s.findings.addDoubt(at, askWeights, "the product is weighed, and the unit %.20q does not say how it counts", n.Unit)
+		s.findings.addDoubt(at, askWeights,
+			"the product is weighed, but the unit %.20q could mean whole units or thousandths", n.Unit)
 	case isWhole && n.Places == 0 && !r.computesQuantity:
 		s.whole = cmp.Or(s.whole, at)
 		return false, false
@@ -140,18 +144,21 @@ func (s *scale) checkWhole(n textfile.Number, text string, of goods, r *record) 
 // endFile asks about the weights of a file that do not speak for themselves.
 func (s *scale) endFile() error {
 	if s.inUnits.Line > 0 && s.whole.Line > 0 {
-		s.findings.addDoubt(s.whole, askWeights, "a weighed quantity seems to count thousandths, but that of line %d counts whole units", s.inUnits.Line)
+		s.findings.addDoubt(s.whole, askWeights, "a weighed quantity seems to be in thousandths, "+
+			"but the quantity in line %d is in whole units", s.inUnits.Line)
 	} else if s.inUnits.Line == 0 && s.round.Line > 0 {
-		s.findings.addDoubt(s.round, askWeights, "a weighed quantity may count whole units or thousandths")
+		s.findings.addDoubt(s.round, askWeights, "a weighed quantity could be in whole units or thousandths")
 	} else if s.whole.Line > 0 {
-		s.findings.addNote("%s: weighed quantities without decimal places count thousandths, unless you say --weights units", s.whole)
+		s.findings.addNote("%s: weighed quantities without decimal places are read as thousandths; "+
+			"use --weights units if they are whole units", s.whole)
 	}
 	s.whole, s.round, s.inUnits = Position{}, Position{}, Position{}
 	if !errors.Is(s.err, ErrWeighedUnknown) {
 		return s.err
 	}
 	if s.pieces.Line > 0 {
-		s.findings.addNote("%s: the quantity may be a weight, but counts as pieces unless the files have its product: %v", s.pieces, s.err)
+		s.findings.addNote("%s: the quantity may be a weight, "+
+			"but is read as pieces unless the imported files define the product: %v", s.pieces, s.err)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func buildModel(names []string, persons []Person, clusters []int, same, chance r
 }
 
 // ErrTooFew: there are too few descriptions or pairs to learn from.
-var ErrTooFew = errors.New("too few descriptions to fit a model")
+var ErrTooFew = errors.New("too few customer descriptions to fit a model")
 
 const (
 	randomPairs = 200_000

@@ -76,7 +76,7 @@ func ReadTable(path string, named map[string]string) (baskets []Basket, notes []
 		baskets[positions[key]].AddUnits(sku, (millionths-1)/1e6+1)
 	}
 	if leftOut > 0 {
-		notes = append(notes, fmt.Sprintf("rows left out, as returns or without an SKU or units: %d", leftOut))
+		notes = append(notes, fmt.Sprintf("rows skipped because they are returns or have no SKU or units: %d", leftOut))
 	}
 	SortBaskets(baskets)
 	return baskets, append(t.Notes(), notes...), t.Err()
@@ -98,7 +98,8 @@ func findColumns(header []string, named map[string]string) (at [len(headings)]in
 		case at[i] >= 0:
 			chosen = append(chosen, name+"="+header[at[i]])
 		case given || i <= columnSKU:
-			return at, nil, fmt.Errorf("no column for the %s among %.40q; name it with --column %s=HEADING", name, header, name)
+			return at, nil, fmt.Errorf("no column for the %s among %.40q; specify the column with --column %s=HEADING",
+				name, header, name)
 		default:
 			chosen = append(chosen, "no "+name)
 		}

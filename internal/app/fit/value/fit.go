@@ -58,8 +58,8 @@ func Fit(lines []Line, end int64, base *event.ValuePolicy) (*Fitted, error) {
 var ErrTooFew = errors.New("fewer than 100 customers who bought on more than one day")
 
 // ErrAlike: all customers bought equally often, so no ranking can be learned.
-var ErrAlike = errors.New("all customers bought equally often in the later part of the time, or not at all: " +
-	"there is nothing to foresee")
+var ErrAlike = errors.New("in the later part of the period, all customers bought equally often or not at all, " +
+	"so the model has nothing to predict")
 
 const minRepeaters = 100
 

@@ -146,7 +146,8 @@ type Spend struct {
 }
 
 // ErrNoMean: the fitted distribution of spend has no finite mean.
-var ErrNoMean = errors.New("a few customers spend so much that there is no mean: leave the largest purchases out")
+var ErrNoMean = errors.New("a few customers spend so much that the model has no finite mean; " +
+	"remove the largest purchases from the input")
 
 // LogLikelihood is the log-likelihood of the customers' spend under the model.
 func (m *Spend) LogLikelihood(customers []Customer) (sum float64) {

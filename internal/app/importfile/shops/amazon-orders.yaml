@@ -16,7 +16,7 @@ mapping:
         - $.sales-channel: {matches: '(?i)^non-amazon'}
       ignore: true
 
-    # No rule takes an order with another status, so it is refused.
+    # No rule matches an order with another status, so it is rejected.
     - when:
         $.order-status:
           - &shipped {matches: '(?i)^shipped( - (picked up|out for delivery|delivered to buyer))?$'}
@@ -41,7 +41,7 @@ mapping:
               quantity: &quantity [$item.quantity, $item.quantity-purchased]
               # "item-price" is for all units of the row. It is empty for a free replacement.
               unit_price: {from: $item.item-price, divide: *quantity, default: 0}
-              # This counts only under --open-orders.
+              # This applies only with --open-orders.
               shipped: {when: [{$.order-status: *shipped}, {$item.item-status: *shipped}], from: *quantity}
 
           # Some reports write a promotion with a minus sign, and some without.

@@ -37,7 +37,7 @@ mapping:
     - when: {$.Status: {matches: '(?i)^(quotation|quotation sent|cancell?ed|draft|sent|cancel)$'}}
       ignore: true
 
-    # No rule takes an order with another status, so it is refused. So is a purchase order, which has the same labels.
+    # No rule matches an order with another status, so it is rejected. So is a purchase order, which has the same labels.
     - when: &sold
         $.Status: {matches: '(?i)^(sales? order|locked|sale|done|)$'}
         $.Vendor: {exists: false}
@@ -80,7 +80,7 @@ mapping:
               - from: $item['Order Lines/Unit Price']
                 multiply: {from: 100, subtract: ["$item['Order Lines/Discount (%)']", 0]}
                 divide: 100
-            # These two count only under --open-orders, with --set reserved_at=LOCATION. Odoo can deliver more than was ordered.
+            # These two apply only with --open-orders, with --set reserved_at=LOCATION. Odoo can deliver more than was ordered.
             shipped: &shipped
               - when:
                   - $['Delivery Status']: &full [Fully Delivered, full]

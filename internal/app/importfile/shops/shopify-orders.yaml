@@ -14,7 +14,7 @@ mapping:
         - $['Financial Status']: {matches: '(?i)^(voided|expired|refunded)$'}
       ignore: true
 
-    # No rule takes an order with another status, so it is refused. Cash on delivery stays "pending".
+    # No rule matches an order with another status, so it is rejected. Cash on delivery stays "pending".
     - when:
         $['Financial Status']: &bought {matches: '(?i)^(paid|partially.paid|partially.refunded|authorized|pending|)$'}
         $['Fulfillment Status']: {matches: '(?i)^(fulfilled|partial|partially.fulfilled|unfulfilled|scheduled|on.hold|in.progress|)$'}
@@ -37,7 +37,7 @@ mapping:
               sku: &sku ["$item['Lineitem sku']", "$item['Lineitem name']"]
               quantity: $item['Lineitem quantity']
               unit_price: $item['Lineitem price']
-              # These two count only under --open-orders, with --set reserved_at=LOCATION.
+              # These two apply only with --open-orders, with --set reserved_at=LOCATION.
               shipped: &shipped
                 when:
                   - $['Fulfillment Status']: &fulfilled {matches: '(?i)^fulfilled$'}
@@ -75,7 +75,7 @@ mapping:
               reserved: 0
               unit_price: {from: "$item['Lineitem discount']", multiply: -1}
 
-          # The export does not say what a partial refund was for. It lowers the money, at most to 0, and no units.
+          # The export does not say what a partial refund was for. It reduces the amount, at most to 0, but not the units.
           - each: $rows
             where: {$position: 1, "$['Refunded Amount']": {above: 0}, $.Subtotal: {not: {at_most: 0}}}
             fields:
@@ -93,7 +93,7 @@ mapping:
       time: ["$['Fulfilled at']", "$['Created at']"]
       fields: {order: $.Name, location: $.Location}
 
-    # An order that has left in part has no time in "Fulfilled at".
+    # A partly shipped order has no time in "Fulfilled at".
     - when:
         $['Financial Status']: *bought
         $['Fulfillment Status']: {matches: '(?i)^(partial|partially.fulfilled)$'}

@@ -9,7 +9,7 @@ mapping:
     # Further images have rows of their own.
     - when: {"$['Variant Inventory Qty']": {exists: false}}
       ignore: true
-    # Only a product's first row has its title, so a variant without an SKU is refused. The export of inventory names it.
+    # Only a product's first row has its title, so a variant without an SKU is rejected. The export of inventory names it.
     - type: stock.counted
       fields:
         sku: ["$['Variant SKU']", {when: {"$['Option1 Value']": Default Title}, from: $.Title}]

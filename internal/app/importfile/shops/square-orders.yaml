@@ -1,4 +1,4 @@
-# Square: Reports > Item Sales > Export > Detail CSV. It has one row for each item, and names no currency.
+# Square: Reports > Item Sales > Export > Detail CSV. It has one row for each item, and specifies no currency.
 title: Square's export of item details
 holds: history
 header: [Date, [Item, SKU], Qty, [Net Sales, Gross Sales], Transaction ID]
@@ -17,7 +17,7 @@ mapping:
     - when: {"$['Event Type']": {matches: '(?i)^void(ed)?$'}}
       ignore: true
 
-    # No rule takes another type of event, so it is refused.
+    # No rule matches another type of event, so it is rejected.
     - when: {"$['Event Type']": {matches: '(?i)^(payment|refund|)$'}}
       type: sale.completed
       fields:
@@ -61,7 +61,7 @@ mapping:
             where: {<<: *refunded-discount, $item.Item: *goods}
             fields: {sku: *sku, quantity: -1, unit_price: {from: $item.Discounts, multiply: -1}}
 
-          # A refund without units only lowers the money.
+          # A refund without units only reduces the amount.
           - each: $rows
             where: {$item.Item: *goods, $item.Qty: 0, "$item['Net Sales']": {below: 0}}
             fields: {sku: refund, quantity: 1, unit_price: "$item['Net Sales']"}

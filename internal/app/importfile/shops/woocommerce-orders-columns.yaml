@@ -14,7 +14,7 @@ mapping:
         $.status: {matches: '(?i)^(wc-)?(pending( payment)?|failed|cancell?ed|refunded|(auto-|checkout-)?draft|trash)$'}
       ignore: true
 
-    # No rule takes an order with another status, so it is refused. Add those of your plugins here.
+    # No rule matches an order with another status, so it is rejected. Add your plugins' statuses here.
     - when:
         $.status: {matches: '(?i)^(wc-)?(on.hold|processing|completed)$'}
       continue: true
@@ -32,14 +32,14 @@ mapping:
               - {from: $item.value, extract: '(?:^|\|)sku:([^|]+)'}
               - {from: $item.value, extract: '(?:^|\|)name:([^|]+)'}
             quantity: &quantity {from: $item.value, extract: '\|quantity:([^|]+)'}
-            # The total is after coupons and without tax. A refund names no units, so it only lowers the money.
+            # The total is after coupons and without tax. A refund specifies no units, so it only reduces the amount.
             unit_price:
               from:
                 from: $item.value
                 extract: '\|total:([^|]+)'
                 subtract: {from: $item.value, extract: '\|refunded:([^|]+)', default: 0}
               divide: *quantity
-            # This counts only under --open-orders.
+            # This applies only with --open-orders.
             shipped: {when: &completed {$.status: {matches: '(?i)^(wc-)?completed$'}}, from: *quantity}
 
     - when: *completed

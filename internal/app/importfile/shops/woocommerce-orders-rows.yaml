@@ -12,7 +12,7 @@ mapping:
         $.status: {matches: '(?i)^(wc-)?(pending( payment)?|failed|cancell?ed|refunded|(auto-|checkout-)?draft|trash)$'}
       ignore: true
 
-    # No rule takes an order with another status, so it is refused. Add those of your plugins here.
+    # No rule matches an order with another status, so it is rejected. Add your plugins' statuses here.
     - when:
         $.status: {matches: '(?i)^(wc-)?(on.hold|processing|completed)$'}
       continue: true
@@ -40,7 +40,7 @@ mapping:
               unit_price:
                 from: {from: $item.item_total, subtract: [$item.item_refunded, 0]}
                 divide: *quantity
-              # This counts only under --open-orders.
+              # This applies only with --open-orders.
               shipped: {when: &completed {$.status: {matches: '(?i)^(wc-)?completed$'}}, from: *quantity}
 
     - when: *completed

@@ -14,7 +14,7 @@ mapping:
         $['Order Status']: {matches: '(?i)^(wc-)?(pending( payment)?|failed|cancell?ed|refunded|(auto-|checkout-)?draft|trash)$'}
       ignore: true
 
-    # No rule takes an order with another status, so it is refused. Add those of your plugins here.
+    # No rule matches an order with another status, so it is rejected. Add your plugins' statuses here.
     - when:
         $['Order Status']: {matches: '(?i)^(wc-)?(on.hold|processing|completed)$'}
       continue: true
@@ -47,10 +47,10 @@ mapping:
                   from: ["$item['Order Line Total']", "$item['Order Line (w/o tax)']"]
                   divide: [$item.Quantity, *quantity]
                 - $item['Item Cost']
-              # This counts only under --open-orders.
+              # This applies only with --open-orders.
               shipped: {when: &completed {"$['Order Status']": {matches: '(?i)^(wc-)?completed$'}}, from: *quantity}
 
-          # If the items do not show a partial refund, it lowers the money and no units.
+          # If the items do not show a partial refund, it reduces the amount but not the units.
           - each: $rows
             where:
               $position: 1

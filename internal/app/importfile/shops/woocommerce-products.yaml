@@ -26,14 +26,14 @@ mapping:
         extract: '^(.+) - .+$'
       - $item.Name
     style: $item.Parent
-    # The attributes of other products list all their values, and tell nothing apart.
+    # The attributes of other products list all their values, so they do not identify a variant.
     variant:
       - {name: "$item['Attribute 1 name']", value: {when: &is-variation {$item.Parent: {exists: true}}, from: "$item['Attribute 1 value(s)']"}}
       - {name: "$item['Attribute 2 name']", value: {when: *is-variation, from: "$item['Attribute 2 value(s)']"}}
       - {name: "$item['Attribute 3 name']", value: {when: *is-variation, from: "$item['Attribute 3 value(s)']"}}
       - {name: "$item['Attribute 4 name']", value: {when: *is-variation, from: "$item['Attribute 4 value(s)']"}}
       - {name: "$item['Attribute 5 name']", value: {when: *is-variation, from: "$item['Attribute 5 value(s)']"}}
-    # Of several, the first counts.
+    # If there are several values, the first is used.
     brand: {from: $.Brands, extract: &first '^(?:\\,|[^,])+'}
     category: {from: $.Categories, extract: *first}
     price: $item['Regular price']

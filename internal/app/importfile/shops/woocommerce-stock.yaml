@@ -1,4 +1,4 @@
-# WooCommerce: Products > Export. It has one row for each product and each variation, and knows no locations.
+# WooCommerce: Products > Export. It has one row for each product and each variation, and has no locations.
 title: WooCommerce's export of products
 holds: stock
 header: [SKU, Stock, ['In stock?', Published, Regular price, Type]]
