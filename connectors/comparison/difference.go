@@ -10,7 +10,7 @@ import (
 // Difference is an order, or an occasion for an action, that a run has decided otherwise than history.
 type Difference struct {
 	Order   string         `json:"order,omitempty"`
-	Trigger string         `json:"trigger,omitempty" doc:"of an action"`
+	Trigger string         `json:"trigger,omitempty" doc:"the action's trigger"`
 	Time    time.Time      `json:"time"`
 	History DifferenceSide `json:"history"`
 	Trial   DifferenceSide `json:"trial"`
@@ -23,19 +23,19 @@ type Difference struct {
 // DifferenceSide is what one run has done, and why.
 type DifferenceSide struct {
 	Summary  string             `json:"summary"`
-	Cost     Amount             `json:"cost,omitempty" doc:"of the order, by the common tariffs"`
+	Cost     Amount             `json:"cost,omitempty" doc:"the order's cost, using the tariffs in priced_by"`
 	Currency string             `json:"currency,omitempty"`
-	Attempts []ExplainedAttempt `json:"attempts,omitempty" doc:"up to 3, from the first that differs"`
+	Attempts []ExplainedAttempt `json:"attempts,omitempty" doc:"up to 3 sourcing attempts, starting with the first that differs"`
 	Actions  []ExplainedAction  `json:"actions,omitempty"`
 }
 
 // ExplainedAttempt is a decision about an order. Its costs are those that its own policy has seen.
 type ExplainedAttempt struct {
-	ID        string           `json:"id,omitempty" doc:"only in history"`
+	ID        string           `json:"id,omitempty" doc:"decision id; set only in the history run"`
 	Attempt   int64            `json:"attempt"`
 	Because   string           `json:"because"`
-	Places    []ExplainedPlace `json:"places" doc:"the best, and those that the other run has chosen"`
-	Lines     []ExplainedLine  `json:"lines" doc:"up to 8, first those that differ"`
+	Places    []ExplainedPlace `json:"places" doc:"the best locations, and the locations that the other run chose"`
+	Lines     []ExplainedLine  `json:"lines" doc:"up to 8 order lines, differing lines first"`
 	MoreLines int              `json:"more_lines"`
 }
 
@@ -43,11 +43,11 @@ type ExplainedAttempt struct {
 type ExplainedPlace struct {
 	Location    string `json:"location"`
 	Kilometres  int64  `json:"kilometres"`
-	Fills       string `json:"fills" doc:"the units that it could send alone"`
-	Alone       Amount `json:"alone" doc:"what that would cost"`
-	Opportunity Amount `json:"opportunity" doc:"the bid prices in that cost"`
+	Fills       string `json:"fills" doc:"units that this location could ship by itself"`
+	Alone       Amount `json:"alone" doc:"cost of shipping from this location only"`
+	Opportunity Amount `json:"opportunity" doc:"the part of alone that is bid prices"`
 	Chosen      bool   `json:"chosen"`
-	Why         string `json:"why" doc:"it was not chosen"`
+	Why         string `json:"why" doc:"why the location was not chosen"`
 }
 
 // ExplainedLine is what a decision has done with one line.
@@ -56,7 +56,7 @@ type ExplainedLine struct {
 	SKU     string `json:"sku"`
 	Outcome string `json:"outcome"`
 	Reason  string `json:"reason" doc:"why not all units were allocated"`
-	From    string `json:"from" doc:"such as: 2 from riverside/store"`
+	From    string `json:"from" doc:"the allocation, such as: 2 from riverside/store"`
 }
 
 // ExplainedAction is an action that was considered.
@@ -65,7 +65,7 @@ type ExplainedAction struct {
 	Action   string `json:"action"`
 	SKU      string `json:"sku,omitempty"`
 	Priority Amount `json:"priority,omitempty"`
-	Fate     string `json:"fate" doc:"offered, or why not"`
+	Fate     string `json:"fate" doc:"offered, or the reason why the action was not offered"`
 }
 
 // Title names what was decided.

@@ -179,7 +179,7 @@ func (r *Result) tabulateActions() Section {
 
 // TabulatePlaces returns the parcels of those places whose load changes most, and then of the busiest.
 func (r *Result) TabulatePlaces(most int) Section {
-	s := Section{Title: "Parcels by place"}
+	s := Section{Title: "Parcels by location"}
 	for i, p := range r.Runs[0].Places {
 		f := Figure{Label: p.Location}
 		for _, run := range r.Runs {

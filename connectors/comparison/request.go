@@ -12,7 +12,7 @@ const (
 	// Limit (api): Policies that one backtest compares with history.
 	// Beyond (refusal): The request gets 422 `bad_parameter`.
 	MaxPolicies = 8
-	// Limit (api): Differences that a backtest lists for one policy, of orders and of actions each.
+	// Limit (api): Differences that a backtest lists per policy, counted separately for orders and actions.
 	// Beyond (refusal): The request gets 422 `bad_parameter`.
 	MaxDifferences     = 200
 	DefaultDifferences = 10
@@ -20,23 +20,23 @@ const (
 
 // Request asks for a backtest.
 type Request struct {
-	Policies    []TestedPolicy    `json:"policies,omitempty" doc:"each is one run; may be empty if there are events"`
-	Events      []json.RawMessage `json:"events,omitempty" doc:"further events for every run but history, as for POST /v1/events; one without a time comes at from"`
-	From        time.Time         `json:"from,omitzero" required:"false" doc:"default: the archive's first event, plus warm_up"`
-	To          time.Time         `json:"to,omitzero" required:"false" doc:"default: the archive's end"`
-	WarmUp      string            `json:"warm_up,omitempty" doc:"for how long before from the policies learn in shadow, such as 12h or 30d"`
+	Policies    []TestedPolicy    `json:"policies,omitempty" doc:"policies to test, one run each; may be empty if events is set"`
+	Events      []json.RawMessage `json:"events,omitempty" doc:"events to add to every run except history, as for POST /v1/events; their time defaults to from"`
+	From        time.Time         `json:"from,omitzero" required:"false" doc:"start of the period; default: the archive's first event plus warm_up"`
+	To          time.Time         `json:"to,omitzero" required:"false" doc:"end of the period; default: the end of the archive"`
+	WarmUp      string            `json:"warm_up,omitempty" doc:"how long allocation policies learn demand in shadow mode before the period, such as 12h or 30d"`
 	PriceBy     string            `json:"price_by,omitempty" doc:"the name of the tested policy whose tariffs price all runs; default: history"`
-	Differences *int              `json:"differences,omitempty" doc:"how many to list for each run; default: 10"`
+	Differences *int              `json:"differences,omitempty" doc:"number of differing decisions to list per run; default: 10"`
 }
 
 // TestedPolicy is one of the policies of a backtest.
 type TestedPolicy struct {
-	Name   string          `json:"name" doc:"of its run in the result"`
+	Name   string          `json:"name" doc:"name of this policy's run in the result"`
 	Policy json.RawMessage `json:"policy" doc:"as for POST /v1/policies; allocation or actions"`
 }
 
 // ErrRequest is wrapped by the errors that another request would avoid.
-var ErrRequest = errors.New("the request is refused")
+var ErrRequest = errors.New("invalid backtest request")
 
 // Job runs a backtest whose request was accepted. It reports often what it does, and which share of its work is done.
 type Job func(ctx context.Context, report func(activity string, done float64)) (*Result, error)
@@ -52,11 +52,11 @@ const (
 // Status is what a node says of a backtest.
 type Status struct {
 	ID       string    `json:"id"`
-	Node     string    `json:"node" doc:"the only one that knows the backtest"`
+	Node     string    `json:"node" doc:"the node that runs the backtest; other nodes cannot report on it"`
 	Started  time.Time `json:"started"`
 	State    string    `json:"state" enum:"running,done,failed,cancelled"`
 	Activity string    `json:"activity,omitempty"`
 	Percent  int64     `json:"percent"`
-	Error    string    `json:"error,omitempty" doc:"why it has failed"`
+	Error    string    `json:"error,omitempty" doc:"why the backtest failed"`
 	Result   *Result   `json:"result,omitempty"`
 }

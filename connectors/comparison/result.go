@@ -15,35 +15,35 @@ import (
 const History = "history"
 
 // Caveat goes with every result, because a result travels without the manual.
-const Caveat = "Customers and suppliers do what they did in history, whatever they are offered. " +
-	"A newly chosen place meets its deadlines and never rejects, which flatters change."
+const Caveat = "Customers and suppliers are assumed to behave as they did in history, whatever they are offered. " +
+	"A newly chosen location is assumed to meet its deadlines and never reject an order, which favours the tested change."
 
 // Result compares the runs of a backtest.
 type Result struct {
 	From     time.Time `json:"from"`
 	To       time.Time `json:"to"`
 	PricedBy string    `json:"priced_by" doc:"the policy whose tariffs price all runs"`
-	Events   int       `json:"further_events" doc:"how many every run but history was given"`
-	Runs     []Run     `json:"runs" doc:"history, and then one for each tested policy"`
+	Events   int       `json:"further_events" doc:"number of events added to every run except history"`
+	Runs     []Run     `json:"runs" doc:"the history run, then one run per tested policy"`
 	Warnings []string  `json:"warnings"`
-	Caveat   string    `json:"caveat" doc:"what no backtest can show"`
+	Caveat   string    `json:"caveat" doc:"limitations of every backtest"`
 }
 
 // Run is what has come of one policy.
 type Run struct {
 	Name     string        `json:"name"`
-	Orders   OrderCounts   `json:"orders" doc:"those that were first decided in the period"`
-	Promises PromiseCounts `json:"promises" doc:"those orders that have a promised_by"`
-	Money    []Money       `json:"money" doc:"by currency; all runs list the same ones"`
-	Places   []PlaceLoad   `json:"places" doc:"by name; all runs list the same ones"`
-	Actions  *ActionCounts `json:"actions,omitempty" doc:"if an action policy was tested"`
+	Orders   OrderCounts   `json:"orders" doc:"orders first decided in the period"`
+	Promises PromiseCounts `json:"promises" doc:"outcomes of the orders with promised_by"`
+	Money    []Money       `json:"money" doc:"amounts by currency; all runs list the same currencies"`
+	Places   []PlaceLoad   `json:"places" doc:"load by location; all runs list the same locations"`
+	Actions  *ActionCounts `json:"actions,omitempty" doc:"present if an action policy was tested"`
 
-	LostTillUnits float64   `json:"lost_till_units" doc:"that tills have sold in history, and that this run has no stock for"`
-	Rules         []RuleUse `json:"rules" doc:"how often history was adapted to this run"`
+	LostTillUnits float64   `json:"lost_till_units" doc:"units sold at a POS in history for which this run has no stock"`
+	Rules         []RuleUse `json:"rules" doc:"how often each rule adapted a historical event to this run"`
 
-	Decisions   int64        `json:"decisions" doc:"about orders, reservations and actions, in this run or in history"`
-	Differing   int64        `json:"differing" doc:"of those decisions"`
-	Differences []Difference `json:"differences" doc:"the largest first, without those of erased people"`
+	Decisions   int64        `json:"decisions" doc:"number of order, reservation and action decisions in this run or in history"`
+	Differing   int64        `json:"differing" doc:"number of decisions that differ from history"`
+	Differences []Difference `json:"differences" doc:"differing decisions, largest difference first; omits erased customers"`
 }
 
 // OrderCounts sums orders as they stand at the end. A kilogram counts as one unit.
@@ -51,28 +51,28 @@ type OrderCounts struct {
 	Count  int64 `json:"count"`
 	Failed int64 `json:"failed" doc:"orders with failed units"`
 	Split  int64 `json:"split" doc:"orders with more than one parcel or pickup"`
-	Common int64 `json:"common" doc:"orders of which all runs serve equally many units"`
+	Common int64 `json:"common" doc:"orders for which all runs fulfil the same number of units"`
 
-	Parcels    int64   `json:"parcels" doc:"without those that were cancelled, rejected or moved"`
+	Parcels    int64   `json:"parcels" doc:"excludes cancelled, rejected and moved parcels"`
 	Pickups    int64   `json:"pickups"`
-	Kilometres float64 `json:"kilometres" doc:"of all parcels, on great circles"`
+	Kilometres float64 `json:"kilometres" doc:"total great-circle distance of all parcels"`
 
 	Units        float64 `json:"units" doc:"ordered and not cancelled"`
 	FailedUnits  float64 `json:"failed_units"`
-	WaitingUnits float64 `json:"waiting_units" doc:"backordered, or just being decided again"`
-	ExpiredUnits float64 `json:"expired_units" doc:"reserved, but not reported as shipped in time; they count as served"`
+	WaitingUnits float64 `json:"waiting_units" doc:"backordered, or being re-sourced"`
+	ExpiredUnits float64 `json:"expired_units" doc:"reserved, but not reported as shipped in time; counted as fulfilled"`
 
-	FillRate      *float64 `json:"fill_rate" doc:"the share of units that neither failed nor wait; null without units"`
-	FirstFillRate *float64 `json:"first_fill_rate" doc:"the share of units that the first decision has reserved"`
+	FillRate      *float64 `json:"fill_rate" doc:"share of units that are neither failed nor waiting; null if there are no units"`
+	FirstFillRate *float64 `json:"first_fill_rate" doc:"share of units reserved by the order's first decision"`
 }
 
 // PromiseCounts says what has become of promises.
 type PromiseCounts struct {
 	Kept   int64    `json:"kept"`
-	Late   int64    `json:"late" doc:"shipped or ready too late, or still not when the promise had passed"`
-	Failed int64    `json:"failed" doc:"some units have failed"`
-	Open   int64    `json:"open" doc:"not yet due"`
-	Rate   *float64 `json:"rate" doc:"the share that was kept, of those that are not open"`
+	Late   int64    `json:"late" doc:"orders whose estimated arrival or pickup readiness missed the promise, including overdue orders"`
+	Failed int64    `json:"failed" doc:"orders with failed units"`
+	Open   int64    `json:"open" doc:"orders not yet due"`
+	Rate   *float64 `json:"rate" doc:"share of promises kept, excluding open promises"`
 }
 
 // Amount is an exact decimal.
@@ -87,13 +87,13 @@ func (a Amount) Float() float64 {
 // Money is a run's sums in one currency.
 type Money struct {
 	Currency      string   `json:"currency"`
-	Cost          Amount   `json:"cost" doc:"of the parcels and pickups; the sum of the terms"`
+	Cost          Amount   `json:"cost" doc:"cost of parcels and pickups; the sum of terms"`
 	Terms         TermSums `json:"terms"`
-	CommonCost    Amount   `json:"common_cost" doc:"of the common orders, which failing an order does not lower"`
-	DecidedCost   Amount   `json:"decided_cost" doc:"of every decision about the orders, also of those that were released"`
-	LostOrders    Amount   `json:"lost_orders" doc:"the price of the failed units"`
-	LostTillSales Amount   `json:"lost_till_sales" doc:"the price of lost_till_units"`
-	CostOverTime  []Amount `json:"cost_over_time" doc:"the cost in equal parts of the period, by the orders' first decisions"`
+	CommonCost    Amount   `json:"common_cost" doc:"cost of the orders for which all runs fulfil the same number of units, so failed orders do not look like savings"`
+	DecidedCost   Amount   `json:"decided_cost" doc:"cost of all sourcing decisions, including released allocations"`
+	LostOrders    Amount   `json:"lost_orders" doc:"sales value of the failed units"`
+	LostTillSales Amount   `json:"lost_till_sales" doc:"sales value of lost_till_units"`
+	CostOverTime  []Amount `json:"cost_over_time" doc:"cost per equal interval of the period, by the time of each order's first decision"`
 }
 
 // TermSums is a cost by its causes.
@@ -109,9 +109,9 @@ type TermSums struct {
 // PlaceLoad is what one location has had to do.
 type PlaceLoad struct {
 	Location   string  `json:"location"`
-	Parcels    int64   `json:"parcels" doc:"and pickups"`
+	Parcels    int64   `json:"parcels" doc:"parcels and pickups"`
 	Units      float64 `json:"units"`
-	BusiestDay int64   `json:"busiest_day" doc:"the most parcels that it was given on one day of UTC"`
+	BusiestDay int64   `json:"busiest_day" doc:"most parcels assigned to the location on one UTC day"`
 }
 
 // ActionCounts sums what was done for customers.

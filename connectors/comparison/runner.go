@@ -14,8 +14,8 @@ import (
 	"anabranch.dev/internal/lib/contain"
 )
 
-// Limit (retention): Backtests whose results one node keeps, until it stops.
-// Beyond: The oldest is unknown.
+// Limit (retention): Backtest results that a node keeps until it stops.
+// Beyond: The oldest result is deleted.
 const maxKept = 4
 
 // ErrBusy says that a node can't start a backtest now.
@@ -46,7 +46,8 @@ func (r *Runner) Start(node string, job Job) (Status, error) {
 		return Status{}, fmt.Errorf("%w: the node is stopping", connectors.ErrUnavailable)
 	case len(r.kept) > 0 && r.kept[0].status.State == StateRunning:
 		other := &r.kept[0].status
-		return Status{}, fmt.Errorf("%w, and one is at %d %%; wait, or cancel it with DELETE /v1/backtests/%s", ErrBusy, other.Percent, other.ID)
+		return Status{}, fmt.Errorf("%w, and the current backtest is at %d %%; wait, "+
+			"or cancel it with DELETE /v1/backtests/%s", ErrBusy, other.Percent, other.ID)
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	k := &keptJob{stop: stop, ended: make(chan struct{}),
@@ -99,7 +100,8 @@ func (r *Runner) findJob(id string) (*keptJob, error) {
 			return k, nil
 		}
 	}
-	return nil, fmt.Errorf("%w: only the node that the id begins with knows it, until that restarts or has run %d more", connectors.ErrNotFound, maxKept)
+	return nil, fmt.Errorf("%w: a backtest is available only on the node that its id begins with, "+
+		"until that node restarts or has run %d more backtests", connectors.ErrNotFound, maxKept)
 }
 
 // Await returns a backtest's status when it has ended, or when ctx has. The result must not be changed.

@@ -102,7 +102,8 @@ func (b *Backtest) Run(ctx context.Context, source backtest.Source) (*backtest.O
 	}
 	for i, trial := range b.Trials {
 		if b.WarmUp > 0 && !b.isTesting(i, policy.NameAllocation) {
-			outcome.Warnings = append(outcome.Warnings, trial.Name+": the warm-up changed nothing, because only an allocation policy can run in shadow.")
+			outcome.Warnings = append(outcome.Warnings, trial.Name+": the warm-up changed nothing, "+
+				"because only an allocation policy can run in shadow mode.")
 		}
 	}
 	return outcome, nil
@@ -126,7 +127,8 @@ func (b *Backtest) needsAllGroups(sharding state.Sharding) (needsAll bool, err e
 	for i, trial := range b.Trials {
 		mayChangeOrders := b.isTesting(i, policy.NameAllocation) || len(trial.Events) > 0
 		if mayChangeOrders && sharding.Reserved == 0 {
-			return false, backtest.Refusef("%s: this cluster's orders are spread over groups, so allocation policies and further events "+
+			return false, backtest.Refusef("%s: this cluster's orders are spread over groups, "+
+				"so allocation policies and additional events "+
 				"cannot be backtested; action policies can", trial.Name)
 		}
 		needsAll = needsAll || b.isTesting(i, policy.NameActions)

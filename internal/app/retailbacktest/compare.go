@@ -45,7 +45,8 @@ func (b *Backtest) reportRules(trial int, result *comparison.Result) {
 		run.Rules = append(run.Rules, comparison.RuleUse{Rule: use.Name, Says: use.Text, Count: use.Count})
 	}
 	run.Rules = append(run.Rules, comparison.RuleUse{Rule: "publication_ignored",
-		Says: "A recorded publication of the tested policy was ignored.", Count: int64(b.IgnoredPublications(trial))})
+		Says:  "A policy version published in history was ignored, to keep the tested policy active.",
+		Count: int64(b.IgnoredPublications(trial))})
 	for _, warning := range report.Warnings {
 		result.Warnings = append(result.Warnings, run.Name+": "+warning)
 	}

@@ -52,7 +52,8 @@ func (d *doubts) noteDecisions(s *backtest.Step) error {
 func (d *doubts) listWarnings() (warnings []string) {
 	isAllocation := func(p *testedPolicy) bool { return p != nil && p.document.Name == policy.NameAllocation }
 	if d.versions > 1 && slices.ContainsFunc(d.policies, isAllocation) {
-		warnings = append(warnings, fmt.Sprintf("History has decided by %d versions of the allocation policy. To compare with version %d alone, begin the period at %s.",
+		warnings = append(warnings, fmt.Sprintf("History used %d versions of the allocation policy. "+
+			"To compare with version %d alone, begin the period at %s.",
 			d.versions, d.newest, d.newestSince))
 	}
 	beginsWithArchive := d.WarmUp == 0 && d.from > d.From
@@ -66,10 +67,12 @@ func (d *doubts) listWarnings() (warnings []string) {
 			warnings = append(warnings, trial.Name+": without a warm-up, bid prices may spend much of the period learning demand.")
 		}
 		if beginsWithArchive && slices.ContainsFunc(trial.Events, isUntimedStock) {
-			warnings = append(warnings, trial.Name+": further events without a time came before all others, so perhaps before the opening stock. Give them a time, or the period a start.")
+			warnings = append(warnings, trial.Name+": additional events without a time were applied first, "+
+				"possibly before the opening stock. Give the events a time, or set the start of the period.")
 		}
 		if slices.ContainsFunc(trial.Events, isEarly) {
-			warnings = append(warnings, fmt.Sprintf("%s: further events with a time before the period were given that of its start, %s.", trial.Name, d.from))
+			warnings = append(warnings, fmt.Sprintf("%s: additional events dated before the period were moved to "+
+				"its start, %s.", trial.Name, d.from))
 		}
 	}
 	return warnings

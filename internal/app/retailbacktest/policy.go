@@ -34,7 +34,7 @@ func attachPolicy(plan *topology.Plan, document event.PolicyPublished) (*testedP
 	}
 	document.Shadow = false
 	if faults := policy.Check(&document); len(faults) > 0 {
-		return nil, backtest.Refusef("the policy has faults: %s", strings.Join(faults, "; "))
+		return nil, backtest.Refusef("the policy is invalid: %s", strings.Join(faults, "; "))
 	}
 	stage := plan.Stage(masterdata.StagePolicy)
 	operator := stage.Operator.(*policy.Operator)
@@ -96,7 +96,8 @@ func (p *testedPolicy) listPublishedRows(group *core.Core, document *event.Polic
 		rows, err = p.rehearsePublication(r, uint8(group.Level()), document)
 	})
 	if err != nil {
-		return nil, backtest.Refusef("the cluster was at feature level %d then, and would have refused the policy: %v", group.Level(), err)
+		return nil, backtest.Refusef("the cluster was at feature level %d at that time, "+
+			"and would have rejected the policy: %v", group.Level(), err)
 	}
 	return rows, nil
 }

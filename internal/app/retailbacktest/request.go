@@ -102,7 +102,8 @@ func (rr *requestReader) decodePolicy(tested comparison.TestedPolicy) (*event.Po
 	const longestName = 200
 	isTaken := slices.ContainsFunc(rr.question.Variants, func(v Variant) bool { return v.Name == tested.Name })
 	if tested.Name == "" || len(tested.Name) > longestName || tested.Name == comparison.History || isTaken {
-		return nil, fmt.Errorf("each policy needs a name of its own, of 1 to %d bytes and other than %s", longestName, comparison.History)
+		return nil, fmt.Errorf("each policy needs a unique name of 1 to %d bytes, other than %s",
+			longestName, comparison.History)
 	}
 	events, err := rr.decodeEvent(tested.Policy, tested.Name, operators.InputType[event.PolicyPublished]())
 	if err != nil {
@@ -110,7 +111,7 @@ func (rr *requestReader) decodePolicy(tested comparison.TestedPolicy) (*event.Po
 	}
 	p, isPolicy := events[0].Payload.Value.(*event.PolicyPublished)
 	if !isPolicy {
-		return nil, fmt.Errorf("%s is no policy, but %s", tested.Name, events[0].Type)
+		return nil, fmt.Errorf("%s is not a policy; its type is %s", tested.Name, events[0].Type)
 	}
 	if faults := policy.CheckInDetail(p); len(faults) > 0 {
 		return nil, fmt.Errorf("%s: %s", tested.Name, strings.Join(faults, "; "))
@@ -122,7 +123,7 @@ func (rr *requestReader) decodePolicy(tested comparison.TestedPolicy) (*event.Po
 func (rr *requestReader) decodeEvent(text []byte, label, defaultType string) (events []operators.Event, err error) {
 	envelope := struct{ Type string }{defaultType}
 	if err := json.Unmarshal(text, &envelope); err != nil {
-		return nil, fmt.Errorf("%s is no object with a type", label)
+		return nil, fmt.Errorf("%s is not a JSON object with a type", label)
 	}
 	input := rr.plan.Input(envelope.Type)
 	if input == nil {
@@ -170,5 +171,5 @@ func (rr *requestReader) findTariffs(name string) error {
 		}
 		names = append(names, v.Name)
 	}
-	return fmt.Errorf("there are no tariffs of %q to price by; want one of %s", name, strings.Join(names, ", "))
+	return fmt.Errorf("cannot price the runs by the tariffs of %q; want one of %s", name, strings.Join(names, ", "))
 }

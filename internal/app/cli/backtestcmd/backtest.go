@@ -52,14 +52,14 @@ type command struct {
 func NewBacktest(b nodeconfig.Blueprint, readPolicy PolicyReader) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backtest",
-		Short: "Live a past period again under other policies, and compare the results",
-		Long: `Replays the archive once as it happened, and once under each allocation or action
-policy, with stock, customers and timers. --events adds events to those other runs, to
-ask what a closed store would have meant. Nothing is written to the cluster, the archive
-or Kafka.
+		Short: "Replay a past period with different policies and compare the results",
+		Long: `Replays the archive once as it happened ("history"), and once with each allocation or
+action policy under test. Each run includes stock, customers and timers. --events adds
+events, such as a store closure, to every run except history. Nothing is written to the
+cluster, the archive or Kafka.
 
-It runs on the node at --addr, and Ctrl-C cancels it. With --config it runs here instead,
-and needs no node, but room in $TMPDIR for a copy of the state for each run.
+The backtest runs on the node at --addr, and Ctrl-C cancels it. With --config it runs
+locally without a node, and needs space in $TMPDIR for one copy of the state per run.
 See docs/guides/backtest.md.`,
 		Example: `  anabranch backtest -f policy.yaml --html result.html
   anabranch backtest --events closed.json
@@ -68,15 +68,20 @@ See docs/guides/backtest.md.`,
 	}
 	c := &command{Command: cmd, readPolicy: readPolicy, client: api.AddClientFlags(cmd), archive: archivecmd.AddSourceFlags(cmd, b), out: ui.AddOutputFlag(cmd)}
 	flags := cmd.Flags()
-	flags.Lookup("config").Usage = "configuration file of any node, to run the backtest here and not on a node"
-	flags.Lookup("identity").Usage = "file with age's secret keys, for an encrypted archive; needs --config"
+	flags.Lookup("config").Usage = "any node's configuration file, to run the backtest locally"
+	flags.Lookup("identity").Usage = "file of age secret keys for an encrypted archive; requires --config"
 	flags.StringArrayVarP(&c.policyFiles, "file", "f", nil, "`FILE` with a policy to test, as YAML or JSON, - for standard input; may be repeated")
-	flags.StringVar(&c.eventsFile, "events", "", "`FILE` with further events, as for 'event send'; one without a time comes at --from")
-	flags.String("from", "", "`TIME` at which the period begins, in RFC 3339, or a date for its 00:00 UTC; by default the first event plus --warm-up")
-	flags.String("to", "", "`TIME` before which it ends; by default the end of the archive")
-	flags.StringVar(&c.request.WarmUp, "warm-up", "", "`DURATION` before --from in which the policies learn in shadow, such as 30d")
-	flags.StringVar(&c.request.PriceBy, "price-by", "", "tested `FILE` whose tariffs price all runs; by default those of the period's first decision")
-	c.request.Differences = flags.Int("differences", comparison.DefaultDifferences, "how many of the decisions that differ most to list")
+	flags.StringVar(&c.eventsFile, "events", "",
+		"`FILE` of additional events, as for 'event send'; their time defaults to --from")
+	flags.String("from", "",
+		"start `TIME` in RFC 3339, or a date (00:00 UTC); defaults to the first event's time plus --warm-up")
+	flags.String("to", "", "end `TIME`, exclusive; defaults to the end of the archive")
+	flags.StringVar(&c.request.WarmUp, "warm-up", "",
+		"`DURATION` before --from in which allocation policies learn demand in shadow mode, such as 30d")
+	flags.StringVar(&c.request.PriceBy, "price-by", "",
+		"tested policy `FILE` whose tariffs price all runs; defaults to the policy active at the period's first decision")
+	c.request.Differences = flags.Int("differences", comparison.DefaultDifferences,
+		"number of differing decisions to list, largest difference first")
 	flags.StringVar(&c.pageFile, "html", "", "also write the result to `FILE`, as one page with charts")
 	cmd.RunE = func(*cobra.Command, []string) error { return c.runBacktest() }
 	return cmd
@@ -116,7 +121,7 @@ func (c *command) isGiven(flag string) bool { return c.Flag(flag).Value.String()
 func (c *command) checkFlags() error {
 	switch {
 	case len(c.policyFiles) == 0 && c.eventsFile == "":
-		return ui.Usagef("-f is missing: name a policy to test, or further events with --events")
+		return ui.Usagef("-f is missing: specify a policy to test, or use --events to add events")
 	case c.isGiven("identity") && !c.isGiven("config"):
 		return ui.Usagef("--identity needs --config: secret keys are not sent to a node")
 	}

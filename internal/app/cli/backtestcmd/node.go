@@ -19,7 +19,7 @@ import (
 
 const runElsewhere = "run 'anabranch backtest --config' on another machine"
 
-var errNoRoom = errors.New("the node's disk has no room for a backtest above its alarm; " + runElsewhere)
+var errNoRoom = errors.New("the backtest would take the node's free disk space below its alarm threshold; " + runElsewhere)
 
 // nodeJob is a backtest beside a running node, which must not suffer from it.
 type nodeJob struct {
@@ -35,7 +35,8 @@ func PrepareOnNode(cluster connectors.Cluster, r *comparison.Request) (node stri
 	n, isNode := cluster.(*assembly.Node)
 	switch {
 	case !isNode || n.Archive == nil:
-		return "", nil, errors.New("a backtest needs an archive, and this node has none; set archive.url, or start 'anabranch dev' with --archive")
+		return "", nil, errors.New("a backtest needs an archive, but this node has no archive configured; " +
+			"set archive.url, or start 'anabranch dev' with --archive")
 	case len(n.Archive.Recipients) > 0:
 		return "", nil, errors.New("the archive is encrypted, and no node has its secret key; run 'anabranch backtest' with --config and --identity")
 	case n.SpareDiskBytes() < 0:
@@ -71,7 +72,8 @@ func (j *nodeJob) runBacktest(ctx context.Context, report func(string, float64))
 		return nil, errNoRoom
 	}
 	if err == nil && !isCurrent && !j.hasEnd { // The replay itself warns of an end that it does not reach.
-		result.Warnings = append(result.Warnings, "The archive is behind, and lacks the newest events. 'anabranch cluster status' says why.")
+		result.Warnings = append(result.Warnings,
+			"The archive is behind, so the newest events are missing. Run 'anabranch cluster status' to find the cause.")
 	}
 	return result, err
 }

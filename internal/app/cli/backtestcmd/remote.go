@@ -58,7 +58,7 @@ func (c *command) cancelOnNode(id string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	if _, err := c.askOwner(ctx, api.Delete("backtests", id)); err != nil {
-		return fmt.Errorf("backtest %s may still be running: cancel it: %w", id, err)
+		return fmt.Errorf("backtest %s may still be running, because the request to cancel it failed: %w", id, err)
 	}
 	return errors.New("the backtest is cancelled")
 }

@@ -13,7 +13,7 @@ const shownPlaces = 10
 func renderResult(w *ui.Page, r *comparison.Result) {
 	w.Printf("%s to %s, priced by %s\n", r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), r.PricedBy)
 	if r.Events > 0 {
-		w.Printf("with %s in all runs but history\n", ui.Plural(r.Events, "further event"))
+		w.Printf("with %s in all runs except history\n", ui.Plural(r.Events, "additional event"))
 	}
 	w.Println()
 	columns := []string{"", ">" + comparison.History}
@@ -26,7 +26,7 @@ func renderResult(w *ui.Page, r *comparison.Result) {
 	}
 	w.PrintTable(table)
 	if places.Omitted > 0 {
-		w.Printf("and %s, which --html and -o json show\n", ui.Plural(places.Omitted, "more place"))
+		w.Printf("and %s, which --html and -o json show\n", ui.Plural(places.Omitted, "more location"))
 	}
 	for _, run := range r.Runs[1:] {
 		renderDifferences(w, &run)

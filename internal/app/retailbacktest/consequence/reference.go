@@ -85,9 +85,11 @@ func (o *overrides) listWarnings() (warnings []string) {
 		v := o.locations[name]
 		switch own := v.own[len(v.own)-1].Location; {
 		case own.Deleted && v.past == nil:
-			warnings = append(warnings, fmt.Sprintf("A further event deletes the location %q, of which history has no record.", name))
+			warnings = append(warnings, fmt.Sprintf("An additional event deletes the location %q, "+
+				"which does not exist in history.", name))
 		case !own.Deleted && hasPosition(v.past) && !hasPosition(own):
-			warnings = append(warnings, fmt.Sprintf("A further event replaces the whole record of %q, and has no coordinates. Its parcels count as 0 km.", name))
+			warnings = append(warnings, fmt.Sprintf("An additional event replaces the whole record of %q, "+
+				"but has no coordinates. Parcels from that location count as 0 km.", name))
 		}
 	}
 	return warnings

@@ -35,26 +35,37 @@ const (
 )
 
 var descriptions = [ruleCount]Use{
-	shipmentFollowed:  {Name: "shipment_followed", Text: "A shipment followed the new reservation."},
-	shipmentLost:      {Name: "shipment_lost", Text: "A shipment lost units that now fail or still wait."},
-	shipmentAdded:     {Name: "shipment_added", Text: "A newly served order shipped after the usual delay."},
-	deadlineMet:       {Name: "deadline_met", Text: "A newly chosen place was taken to meet a deadline."},
-	rejectionIgnored:  {Name: "rejection_ignored", Text: "A rejection did not count, because another place was chosen."},
-	returnLost:        {Name: "return_lost", Text: "A return lost units that were not shipped or sold."},
-	cancellationLate:  {Name: "cancellation_late", Text: "A cancellation came after its units had shipped."},
-	cancellationCut:   {Name: "cancellation_cut", Text: "A cancellation of what is left spared units that history had shipped."},
-	substituteIgnored: {Name: "substitute_ignored", Text: "A substitute was not sent, because another place was chosen."},
-	pickingFollowed:   {Name: "picking_followed", Text: "News of picking followed the new reservation."},
-	moveIgnored:       {Name: "move_ignored", Text: "A person's move did not count, because another place was chosen."},
-	voidIgnored:       {Name: "void_ignored", Text: "A void did not count, because its shipment had not."},
-	countCorrected:    {Name: "count_corrected", Text: "A count became the correction that it was."},
-	countFloored:      {Name: "count_floored", Text: "A count's correction was more than the shelf had."},
-	countRevised:      {Name: "count_revised", Text: "A count's correction was revised for a movement that was reported after it."},
-	tagsShifted:       {Name: "tags_shifted", Text: "RFID tags were shifted by the difference in stock."},
-	saleLost:          {Name: "sale_lost", Text: "A line of a till sale found no stock, or its store closed."},
-	movementCut:       {Name: "movement_cut", Text: "A transfer, its receipt or an adjustment was cut to the units that were there."},
-	recordKept:        {Name: "record_kept", Text: "Reference data did not replace that of a further event."},
-	notCovered:        {Name: "not_covered", Text: "An event met a difference for which there is no rule."},
+	shipmentFollowed: {Name: "shipment_followed", Text: "A shipment was moved to the location that this run reserved."},
+	shipmentLost: {Name: "shipment_lost", Text: "A shipment omitted units that failed or still await " +
+		"supply in this run."},
+	shipmentAdded: {Name: "shipment_added", Text: "A newly fulfilled order was assumed to ship after the " +
+		"median delay."},
+	deadlineMet: {Name: "deadline_met", Text: "A newly chosen location was assumed to meet a deadline."},
+	rejectionIgnored: {Name: "rejection_ignored", Text: "A rejection was ignored, " +
+		"because this run chose another location."},
+	returnLost:       {Name: "return_lost", Text: "A return omitted units that this run did not ship or sell."},
+	cancellationLate: {Name: "cancellation_late", Text: "A cancellation came after its units had shipped."},
+	cancellationCut: {Name: "cancellation_cut", Text: "A cancellation of all remaining units excluded units that " +
+		"shipped in history."},
+	substituteIgnored: {Name: "substitute_ignored", Text: "A substitute was not sent, " +
+		"because this run chose another location."},
+	pickingFollowed: {Name: "picking_followed", Text: "A picking update was moved to the location that this " +
+		"run reserved."},
+	moveIgnored:    {Name: "move_ignored", Text: "A manual move was ignored, because this run chose another location."},
+	voidIgnored:    {Name: "void_ignored", Text: "A void was ignored, because its shipment sent nothing in this run."},
+	countCorrected: {Name: "count_corrected", Text: "A stock count was applied as the same gain or loss as in history."},
+	countFloored:   {Name: "count_floored", Text: "A stock count's loss was limited to the units on hand."},
+	countRevised: {Name: "count_revised", Text: "A stock count's correction was revised for a movement reported " +
+		"after the count."},
+	tagsShifted: {Name: "tags_shifted", Text: "RFID tag counts were adjusted by this run's stock difference " +
+		"from history."},
+	saleLost: {Name: "sale_lost", Text: "A POS sale line was lost, because the store was out of stock or closed."},
+	movementCut: {Name: "movement_cut", Text: "A transfer, " +
+		"transfer receipt or adjustment was reduced to the units present."},
+	recordKept: {Name: "record_kept", Text: "A master data update was ignored, " +
+		"to keep an additional event's record."},
+	notCovered: {Name: "not_covered", Text: "An event was applied unchanged, " +
+		"because no rule adapts it to this run."},
 }
 
 // Report says what the rules have done in one trial.
@@ -90,14 +101,18 @@ func (r *Rules) Report(number int) Report {
 	for _, code := range slices.Sorted(maps.Keys(t.deadLetters)) {
 		if more := t.deadLetters[code] - r.history.deadLetters[code]; more > 0 {
 			report.DeadLetters[code] = more
-			report.Warnings = append(report.Warnings, fmt.Sprintf("More events than in history were refused with %s: %d.", code, more))
+			report.Warnings = append(report.Warnings, fmt.Sprintf("More events were rejected with %s than in "+
+				"history: %d more.", code, more))
 		}
 	}
 	switch {
 	case t.uses[shipmentAdded]+t.uses[deadlineMet] > 0 && r.shipping.count+r.collecting.count == 0:
-		report.Warnings = append(report.Warnings, "History reports no shipments, but newly served orders and newly chosen places ship. So stock and promises kept are not comparable.")
+		report.Warnings = append(report.Warnings, "History reports no shipments, "+
+			"but the backtest simulates shipments for newly fulfilled orders and newly chosen locations. "+
+			"Stock and promises kept are therefore not comparable.")
 	case t.uses[shipmentAdded] > 0 && t.hasAssumedDelay:
-		report.Warnings = append(report.Warnings, "Until history's first shipment or pickup, the usual delay was taken to be one day.")
+		report.Warnings = append(report.Warnings, "Until the first shipment or pickup in history, "+
+			"the delay from decision to shipment was assumed to be one day.")
 	}
 	return report
 }

@@ -170,6 +170,7 @@ func explainActions(notes []*actionNote, began state.Time) (side comparison.Diff
 		}
 		side.Actions = append(side.Actions, shown)
 	}
-	side.Summary = cmp.Or(strings.Join(parts, ", "), "nothing: no rule applied, its priority was too low, or it was a repeat")
+	side.Summary = cmp.Or(strings.Join(parts, ", "),
+		"nothing: no rule applied, the priority was too low, or the action was a duplicate")
 	return side
 }

@@ -29,7 +29,7 @@ func (t *Tally) readErased(ctx context.Context) (erasedSet, error) {
 	}
 	events, err := t.cfg.ReadErasures(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read who was erased: %w", err)
+		return nil, fmt.Errorf("read the list of erasures: %w", err)
 	}
 	counts := map[string]int64{}
 	for _, e := range events {

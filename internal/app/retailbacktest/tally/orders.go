@@ -129,22 +129,28 @@ func (j *orderJudge) fillResult(result *comparison.Result) {
 		j.totals[i].fillRun(run, currencies, locations)
 		run.Differences = j.largest[i].appendTo(run.Differences)
 		if j.earlier[i] > 0 {
-			warn("%s: reservations, and orders from before the period, are in no total. Of those, the decisions of %d differ.", run.Name, j.earlier[i])
+			warn("%s: the totals exclude cart reservations and orders from before the period. "+
+				"The decisions differ for %d of them.", run.Name, j.earlier[i])
 		}
 		if more := j.totals[i].expired - j.totals[0].expired; more > 0 {
-			warn("%s: the reservations of %s more units than in history expired without a shipment. They count as served and paid for.", run.Name, formatUnits(more))
+			warn("%s: reservations expired without a shipment for %s more units than in history. "+
+				"These units count as fulfilled, and their cost is included.", run.Name, formatUnits(more))
 		}
 	}
 	history := &j.runs[0].Orders
 	if result.ServesUnequally() {
-		warn("The runs do not serve the same units, and what is not served costs nothing. Compare the lost sales, and the cost of the common orders, "+
-			"which are %d of %d.", history.Common, history.Count)
+		warn("The runs do not fulfil the same units, and unfulfilled units add no cost. Compare the lost sales, "+
+			"and the cost of the common orders, "+
+			"for which all runs fulfil the same number of units (%d of %d).", history.Common, history.Count)
 	}
 	if history.ExpiredUnits > 0 {
-		warn("In history the reservations of %s units expired without a shipment. Expired units count as served and paid for in all runs, but keep no promise.", formatUnits(j.totals[0].expired))
+		warn("In history the reservations of %s units expired without a shipment. In all runs, "+
+			"expired units count as fulfilled and their cost is included, but they do not count towards promises kept.",
+			formatUnits(j.totals[0].expired))
 	}
 	if j.givenUp > 0 {
-		warn("Orders that history could not fill, and that were then cancelled in whole or in part: %d. No run counts those units as lost or as served, "+
+		warn("Orders that could not be filled in history, and were then fully or partly cancelled: %d. "+
+			"No run counts the cancelled units as lost or as fulfilled, "+
 			"so compare the fill rate at the first decision.", j.givenUp)
 	}
 	if !slices.ContainsFunc(j.runs, func(r comparison.Run) bool { return r.Decisions > 0 }) {

@@ -121,7 +121,7 @@ type judge interface {
 // Finish compares the runs as they stand at the end of the period.
 func (t *Tally) Finish(ctx context.Context, end state.Time) (*comparison.Result, error) {
 	result := &comparison.Result{From: t.from.Wall().UTC(), To: end.Wall().UTC(), Warnings: []string{}, Caveat: comparison.Caveat,
-		PricedBy: cmp.Or(t.cfg.TariffsName, "the policy in force")}
+		PricedBy: cmp.Or(t.cfg.TariffsName, "the active policy")}
 	for _, w := range t.watchers {
 		result.Runs = append(result.Runs, comparison.Run{Name: w.name, Actions: w.actions, Rules: []comparison.RuleUse{}, Differences: []comparison.Difference{}})
 	}
@@ -137,7 +137,8 @@ func (t *Tally) Finish(ctx context.Context, end state.Time) (*comparison.Result,
 	actions.listDifferences()
 	orders.fillResult(result)
 	if t.unrated > 0 {
-		result.Warnings = append(result.Warnings, fmt.Sprintf("An exchange rate is missing for %d parcels, whose costs count unconverted.", t.unrated))
+		result.Warnings = append(result.Warnings, fmt.Sprintf("An exchange rate is missing for %d parcels, "+
+			"so their costs are added without conversion.", t.unrated))
 	}
 	return result, nil
 }

@@ -36,7 +36,7 @@ func (w *watcher) addOrderNote(number string) {
 
 func (w *watcher) noteDeadLetter(e *operators.DeadLetter) {
 	if e.Type == w.allocation.Placed.Name && e.Key != "" {
-		w.note = orderNote{Run: w.run, Step: stepRefused, Time: e.LogTime, Because: "refused as " + e.Code}
+		w.note = orderNote{Run: w.run, Step: stepRefused, Time: e.LogTime, Because: "rejected with " + e.Code}
 		w.addOrderNote(e.Key)
 	}
 }
