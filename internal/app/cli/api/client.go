@@ -48,7 +48,8 @@ type Client struct {
 // AddClientFlags gives a command the flags that say how to reach a node.
 func AddClientFlags(cmd *cobra.Command) *Client {
 	c := &Client{dial: new(net.Dialer).DialContext, notes: cmd.ErrOrStderr}
-	cmd.Flags().StringVar(&c.Addr, "addr", "localhost:8470", "HTTP address of a running node; several, separated by commas, are tried in turn")
+	cmd.Flags().StringVar(&c.Addr, "addr", "localhost:8470",
+		"HTTP address of a node, or comma-separated addresses to try in turn")
 	cmd.Flags().StringVar(&c.tokenFile, "token-file", "", "file with the API token")
 	cmd.Flags().StringVar(&c.caFile, "ca-file", "", "PEM certificates to trust for https addresses, instead of the system's")
 	return c
@@ -112,10 +113,11 @@ func (c *Client) readAnswer(addr string, resp *http.Response) ([]byte, error) {
 	answer, err := io.ReadAll(resp.Body)
 	err = errors.Join(err, resp.Body.Close())
 	if err != nil {
-		return nil, explainTransportError(addr, fmt.Errorf("read answer: %w", err))
+		return nil, explainTransportError(addr, fmt.Errorf("read response: %w", err))
 	}
 	if resp.StatusCode == http.StatusUnauthorized && c.bearer != nil && !c.bearer.isNamed(resp.Request.URL) {
-		return answer, fmt.Errorf("%s: wants a token, which is shown only to addresses that --addr names; name it too if it is a node of yours", originOf(resp.Request.URL))
+		return answer, fmt.Errorf("%s: requires a token, but the token is sent only to addresses in --addr; "+
+			"if this is your node, add it to --addr", originOf(resp.Request.URL))
 	}
 	if resp.StatusCode >= 300 {
 		return answer, decodeProblem(addr, resp.StatusCode, answer)

@@ -20,7 +20,7 @@ const (
 	probeTimeout = 2 * time.Second
 )
 
-var errHanging = errors.New("the node hangs")
+var errHanging = errors.New("the node is not responding")
 
 // sendFunc sends one request to an address.
 type sendFunc func(ctx context.Context, addr string) ([]byte, error)
@@ -44,7 +44,7 @@ func (c *Client) tryAddresses(ctx context.Context, isRead bool, send sendFunc) (
 		switch {
 		case isSent && !isRead:
 			if hangs {
-				failure.advice = "the request may still take effect, so no other node got it"
+				failure.advice = "the request may still take effect, so it was not retried on another node"
 			}
 			return nil, failure
 		case ctx.Err() != nil:

@@ -60,7 +60,7 @@ func (c *Client) openStream(ctx context.Context, addr, path string) (*bufio.Read
 	}
 	if !strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
 		_, err := c.readAnswer(addr, resp)
-		return nil, cmp.Or(err, fmt.Errorf("%s: answered without a feed; check --addr", addr))
+		return nil, cmp.Or(err, fmt.Errorf("%s: the response is not a live feed; check --addr", addr))
 	}
 	return bufio.NewReader(resp.Body), nil
 }

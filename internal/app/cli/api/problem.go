@@ -28,7 +28,7 @@ type Problem struct {
 func (p *Problem) Error() string {
 	text := fmt.Sprintf("%s: %s (%d %s)", p.addr, p.Detail, p.Status, p.Code)
 	if p.Status == http.StatusServiceUnavailable || p.Status == http.StatusTooManyRequests {
-		text += "; try again, 'anabranch cluster status' shows what is the matter"
+		text += "; try again, or run 'anabranch cluster status' to find the cause"
 	}
 	return text
 }
@@ -50,10 +50,12 @@ func ProblemCode(err error) string {
 func decodeProblem(addr string, status int, answer []byte) error {
 	p := &Problem{Status: status, addr: addr}
 	if strings.Contains(string(answer), "HTTP request to an HTTPS server") { // the wording of net/http
-		return fmt.Errorf("%s: the node wants TLS: name it as https://%s", addr, strings.TrimPrefix(addr, "http://"))
+		return fmt.Errorf("%s: the node requires TLS; use the address https://%s",
+			addr, strings.TrimPrefix(addr, "http://"))
 	}
 	if err := json.Unmarshal(answer, p); err != nil || p.Detail == "" {
-		return fmt.Errorf("%s: answered %d, not as an Anabranch node does; check --addr", addr, status)
+		return fmt.Errorf("%s: returned status %d, but the response is not from an Anabranch node; check --addr",
+			addr, status)
 	}
 	p.Status = status
 	if p.Code == "bad_parameter" { // the parameter came from a flag or an argument
@@ -67,9 +69,11 @@ func explainTransportError(addr string, err error) error {
 	var op *net.OpError
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return &transportError{addr + ": no node listens there", "start the node (the end of its log says why it stopped), or name another with --addr", err}
+		return &transportError{addr + ": no node listens there",
+			"start the node (the end of its log says why it stopped), or specify another node with --addr", err}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, errHanging):
-		return &transportError{addr + ": no answer in time", "look at the node and the way to it, or name more nodes with --addr", err}
+		return &transportError{addr + ": the request timed out",
+			"check the node and the network, or list more nodes in --addr", err}
 	case errors.As(err, &op):
 		return &transportError{addr + ": " + op.Error(), "check --addr", op}
 	}

@@ -81,7 +81,7 @@ func Call[T any](ctx context.Context, c *Client, r Request) (v T, doc []byte, er
 		return v, nil, err
 	}
 	if err := json.Unmarshal(doc, &v); err != nil {
-		return v, nil, fmt.Errorf("%s: answer is not understood: %w", c.Addr, err)
+		return v, nil, fmt.Errorf("%s: cannot decode the response: %w", c.Addr, err)
 	}
 	return v, doc, nil
 }
@@ -129,7 +129,8 @@ func NewLookupCommand(cmd *cobra.Command, route string, view View) *cobra.Comman
 
 // AddConsistencyFlag gives a command the flag --consistency.
 func AddConsistencyFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("consistency", "linearizable", "linearizable, or stale: this node's own state, which may be behind")
+	return cmd.Flags().String("consistency", "linearizable",
+		"linearizable, or stale to read the node's local state, which may lag")
 }
 
 // Request returns the request for the key.

@@ -50,8 +50,8 @@ func newDeadLettersList() *cobra.Command {
 	}
 	var code, eventType, after string
 	var limit int
-	cmd.Flags().StringVar(&code, "code", "", "only this reason")
-	cmd.Flags().StringVar(&eventType, "type", "", "only this event type")
+	cmd.Flags().StringVar(&code, "code", "", "list only dead letters with this code")
+	cmd.Flags().StringVar(&eventType, "type", "", "list only this event type")
 	cmd.Flags().StringVar(&after, "after", "", "continue from this cursor, printed by the previous list")
 	cmd.Flags().IntVar(&limit, "limit", 100, "maximum number to list, up to 1000")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
@@ -116,9 +116,9 @@ func newDeadLettersRedrive() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "redrive ID…",
 		Short: "Retry dead letters after their cause is fixed",
-		Long: `Reads the event from its input topic again, or takes the message stored with the dead
-letter, and applies it once. If it fails again it becomes a dead letter with a new id,
-and the exit code is 1.`,
+		Long: `Rereads the event from its input topic, or uses the message stored with the dead letter,
+and applies it once. If the retry fails, it creates a dead letter with a new id, and the
+exit code is 1.`,
 		Example: "  anabranch dead-letters redrive ID",
 		Args:    cobra.MinimumNArgs(1),
 	}

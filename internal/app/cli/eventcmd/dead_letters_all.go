@@ -16,10 +16,10 @@ import (
 func newDeadLettersRedriveAll() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "redrive-all CODE",
-		Short: "Retry all dead letters of one code",
-		Long: `Retries each dead letter that has this code now, once and oldest first, and counts the
-outcomes. Those that fail again get new ids, and wait for the next run. The exit code
-is 1 if any could not be applied. Ctrl-C stops it.`,
+		Short: "Retry all dead letters with a given code",
+		Long: `Retries each existing dead letter with this code once, oldest first, and counts the
+outcomes. A dead letter that fails again gets a new id and is left for the next run.
+The exit code is 1 if any retry fails. Ctrl-C stops the command.`,
 		Example: "  anabranch dead-letters redrive-all pickup_invalid",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -66,7 +66,8 @@ func (a *redriveAccount) redrivePages(ctx context.Context, c *api.Client, code s
 	for body := map[string]string{"code": code}; ; {
 		page, _, err := api.Call[response](ctx, c, api.Post(body, "dead-letters", "redrive"))
 		if api.HasStatus(err, http.StatusMethodNotAllowed) {
-			return fmt.Errorf("the node runs an earlier release; name the ids to 'anabranch dead-letters redrive': %w", err)
+			return fmt.Errorf("the node runs an earlier release without this command; "+
+				"pass the ids to 'anabranch dead-letters redrive' instead: %w", err)
 		}
 		if err != nil {
 			return err
@@ -110,7 +111,7 @@ func (a *redriveAccount) findFailure() error {
 		faults = append(faults, fmt.Errorf("%d of %s could not be applied", failed, ui.Plural(tried, "dead letter")))
 	}
 	if !a.Complete {
-		faults = append(faults, errors.New("there were too many for one run; run the command again"))
+		faults = append(faults, errors.New("there were too many dead letters for one run; run the command again"))
 	}
 	return errors.Join(faults...)
 }

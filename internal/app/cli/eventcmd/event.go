@@ -31,14 +31,14 @@ func NewEvent(buildPlan func() (*topology.Plan, error)) *cobra.Command {
 func newEventSend(buildPlan func() (*topology.Plan, error)) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "send",
-		Short: "Send the events of a file and show the outcome of each",
-		Long: `The file holds JSON: one event, several after each other, or arrays of them. They go to
-the node's API one by one, in order. If the file is not JSON, nothing is sent.
+		Short: "Send events from a file and show their outcomes",
+		Long: `The file contains JSON events or arrays of events. They are sent to the node's API one
+at a time, in order. If the file is not valid JSON, nothing is sent.
 
-An event that can't be read is refused; one that can't be applied becomes a dead letter.
-The others are still sent, and the exit code is 1. Sending a file again is safe: an
-event whose source and id were applied in the last 48 hours is a duplicate. Fields that
-the event's type does not have are ignored and named.`,
+A malformed event is rejected. An event that can't be applied becomes a dead letter. In
+both cases the remaining events are still sent, and the exit code is 1. Resending a file
+is safe: an event whose source and id were applied in the last 48 hours is ignored as a
+duplicate. Unknown fields are ignored and reported.`,
 		Example: `  anabranch event send -f events.json --now
   cat events.jsonl | anabranch event send -f - -o json`,
 		Args: cobra.NoArgs,
@@ -46,7 +46,7 @@ the event's type does not have are ignored and named.`,
 	var file string
 	var now bool
 	cmd.Flags().StringVarP(&file, "file", "f", "", "events as JSON, - for standard input (required)")
-	cmd.Flags().BoolVar(&now, "now", false, "shift all times alike, so that the latest event happens now")
+	cmd.Flags().BoolVar(&now, "now", false, "shift all times equally, so that the latest event happens now")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		text, err := ui.ReadFile(cmd.InOrStdin(), file)
 		if err != nil {
@@ -139,7 +139,7 @@ func sendEvent(ctx context.Context, c *api.Client, text []byte) ([]eventOutcome,
 		p, isProblem := errors.AsType[*api.Problem](err)
 		switch {
 		case err == nil && a.Outcome == "":
-			return nil, fmt.Errorf("%s: answered without an outcome; check --addr", c.LastAddr)
+			return nil, fmt.Errorf("%s: the response has no outcome; check --addr", c.LastAddr)
 		case err == nil && len(a.Events) > 0:
 			return a.Events, nil
 		case err == nil:
@@ -155,7 +155,7 @@ func sendEvent(ctx context.Context, c *api.Client, text []byte) ([]eventOutcome,
 func (o *eventOutcome) findHint(plan *topology.Plan, shifted bool) string {
 	switch {
 	case !shifted && (o.Code == "clock_behind" || o.Code == "clock_ahead"):
-		return "--now moves the times of the file to the present"
+		return "--now moves the file's event times to the present"
 	case o.Code == "clock_behind":
 		return "the file spans too long a time; send it in parts, or use 'anabranch dev --clock replay'"
 	case o.Code == wire.CodeUnknownType:
@@ -165,7 +165,8 @@ func (o *eventOutcome) findHint(plan *topology.Plan, shifted bool) string {
 		}
 		return "'anabranch topology show' lists the types" + textfile.SuggestName(o.Type, types)
 	case o.DeadLetter != "":
-		return "correct the event and send it again, or mend the cause and run 'anabranch dead-letters redrive " + o.DeadLetter + "'"
+		return "correct the event and send it again, or fix the cause and run 'anabranch " +
+			"dead-letters redrive " + o.DeadLetter + "'"
 	}
 	return ""
 }
@@ -242,7 +243,7 @@ func splitEvents(file string, text []byte) (events []fileEvent, err error) {
 		}
 	}
 	if len(events) == 0 {
-		return nil, fmt.Errorf("%s: no events in it", file)
+		return nil, fmt.Errorf("%s: no events in the file", file)
 	}
 	return events, nil
 }

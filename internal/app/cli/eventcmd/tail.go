@@ -23,19 +23,19 @@ import (
 func NewTail() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tail [TYPE…]",
-		Short: "Show output records as they are decided",
-		Long: `Follows new records of these types, or of all, until Ctrl-C. Each takes one line, which
-is cut short; with -o json it is the whole value that goes to Kafka.
+		Short: "Show output records as they are produced",
+		Long: `Prints new records of the given types (default: all) until Ctrl-C. Each record is
+truncated to one line; -o json prints the full Kafka record value.
 
-Any node serves them, whichever leads. If the node stops, tail goes on with another of
---addr, or waits for it. Records may then be missed or repeated: read the topics if you
-need each once.`,
+Any node can serve the records. If the node stops, tail continues with another address
+in --addr, or waits for the node. Records may then be missed or duplicated. For
+exactly-once delivery, read the Kafka topics.`,
 		Example: `  anabranch tail
   anabranch tail message.dead_lettered -o json --limit 1`,
 		Args: cobra.ArbitraryArgs,
 	}
 	t := &tail{client: api.AddClientFlags(cmd), out: ui.AddOutputFlag(cmd)}
-	cmd.Flags().UintVar(&t.limit, "limit", 0, "exit after this many records; 0: never")
+	cmd.Flags().UintVar(&t.limit, "limit", 0, "exit after this many records; 0 means unlimited")
 	cmd.RunE = func(cmd *cobra.Command, types []string) error {
 		t.errs = cmd.ErrOrStderr()
 		err := t.followFeeds(cmd.Context(), api.Get(url.Values{"types": {strings.Join(types, ",")}}, "live"))
@@ -66,7 +66,7 @@ func (t *tail) followFeeds(ctx context.Context, request api.Request) error {
 			if broken, err := t.printFeed(feed); !broken || ctx.Err() != nil {
 				return err
 			}
-			ui.Printf(t.errs, "%s is gone; records may be missed until a node answers\n", t.client.LastAddr)
+			ui.Printf(t.errs, "%s is unreachable; records may be missed until a node responds\n", t.client.LastAddr)
 		case t.client.LastAddr == "" || refused && !api.IsTemporary(err):
 			return err
 		}
@@ -103,7 +103,8 @@ func (t *tail) printEvent(e api.FeedEvent) error {
 	if e.Type == "lost" && e.ID == "" {
 		var lost struct{ Records int }
 		err := json.Unmarshal([]byte(e.Data), &lost)
-		ui.Printf(t.errs, "%s missed: they come faster than they are read\n", ui.Plural(lost.Records, "record"))
+		ui.Printf(t.errs, "%s missed: records arrive faster than this command reads them\n",
+			ui.Plural(lost.Records, "record"))
 		return err
 	}
 	if e.Data == "" { // a tombstone

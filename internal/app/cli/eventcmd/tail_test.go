@@ -19,7 +19,7 @@ func TestTailFormats(t *testing.T) {
 	t.Cleanup(node.Close)
 	for format, want := range map[string]string{"json": record, "yaml": "---\nid: d-1", "table": `d-1  why="a\nb" lines=[{id=1.50 sku=mug}]`} {
 		code, out, errs := run(t, "tail", "--limit", "2", "-o", format, "--addr", node.URL)
-		if code != ui.ExitOK || strings.Count(out, want+"\n") != 2 || !strings.Contains(errs, "3 records missed") || !strings.Contains(errs, "is gone") {
+		if code != ui.ExitOK || strings.Count(out, want+"\n") != 2 || !strings.Contains(errs, "3 records missed") || !strings.Contains(errs, "is unreachable") {
 			t.Errorf("%s = %d: %s%s", format, code, out, errs)
 		}
 	}

@@ -18,17 +18,17 @@ func newAction() *cobra.Command {
 func newActionNext() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "next TYPE:VALUE",
-		Short: "Rank the possible actions for a customer now, with the reasons against them",
-		Long: `For staff who are talking to the customer: it sends no alert and counts no contact.
-Without flags it ranks for the customer's current location or open case.`,
+		Short: "Rank a customer's possible actions, and show why any are ruled out",
+		Long: `For staff who are talking to the customer. The command sends no alert and does not count
+towards frequency caps. By default it uses the customer's current location or open case.`,
 		Example: "  anabranch action next phone:+8613800138000 --location sanlitun --sku glasses-7",
 		Args:    cobra.ExactArgs(1),
 	}
 	flags := map[string]*string{}
 	for name, usage := range map[string]string{
-		"trigger":  "what has happened, such as visit.started",
-		"location": "where the customer is",
-		"sku":      "what the customer asks for",
+		"trigger":  "trigger to rank actions for, such as visit.started",
+		"location": "the customer's location",
+		"sku":      "SKU that the customer asks for",
 	} {
 		flags[name] = cmd.Flags().String(name, "", usage)
 	}
@@ -58,7 +58,7 @@ func renderActions(a *retailapi.Actions, w *ui.Page) {
 		r := &a.Ranked[i]
 		why := describeFate(r.Reason)
 		if !r.Allowed && why == "" {
-			why = "what they were told before is not known yet"
+			why = "the customer's contact history is not available yet"
 		}
 		if r.Allowed && best == "" && r.Message != "" {
 			best = r.Message

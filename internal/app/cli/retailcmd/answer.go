@@ -36,17 +36,17 @@ func readValue(doc []byte, v reflect.Value) error {
 	case *state.Decimal:
 		value, ok := new(big.Rat).SetString(strings.Trim(string(doc), `"`))
 		if !ok || !value.Mul(value, big.NewRat(int64(state.One), 1)).IsInt() {
-			return fmt.Errorf("%s is no decimal", doc)
+			return fmt.Errorf("%s is not a decimal", doc)
 		}
 		if !value.Num().IsInt64() {
-			return fmt.Errorf("%s is too large for a table; ask for --output json", doc)
+			return fmt.Errorf("%s is too large for a table; use --output json", doc)
 		}
 		*p = state.Decimal(value.Num().Int64())
 		return nil
 	case *state.WideDecimal:
 		value, ok := state.ParseWideDecimal(strings.Trim(string(doc), `"`))
 		if !ok {
-			return fmt.Errorf("%s is no decimal", doc)
+			return fmt.Errorf("%s is not a decimal", doc)
 		}
 		*p = value
 		return nil
@@ -118,11 +118,11 @@ func roundDecimal(d state.Decimal) string {
 func describeFate(code string) string {
 	switch code {
 	case "told":
-		return "told already"
+		return "already notified"
 	case "unfit":
-		return "no goods suit"
+		return "no suitable product"
 	case "nobody":
-		return "nobody to tell"
+		return "nobody to notify"
 	}
 	return strings.ReplaceAll(code, "_", " ")
 }

@@ -17,7 +17,7 @@ func newCoupon() *cobra.Command {
 func newCouponCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "check CODE",
-		Short:   "Show whether a coupon's code would be accepted, without spending it",
+		Short:   "Check whether a coupon code would be accepted, without redeeming it",
 		Example: couponCheckExample,
 		Args:    cobra.ExactArgs(1),
 	}

@@ -36,7 +36,8 @@ func newSample() *runcmd.Sample {
 		Name:    "sample shop",
 		NewDemo: func(env runcmd.DemoEnv) (*runcmd.Demo, error) { return newDemo(env, stores) },
 		AddFlags: func(dev *cobra.Command) {
-			dev.Flags().IntVar(&stores, "stores", stores, "stores of the sample shop; a data directory keeps those that it has")
+			dev.Flags().IntVar(&stores, "stores", stores,
+				"number of sample stores; stores already in the data directory are kept")
 			dev.PreRunE = func(*cobra.Command, []string) error { return checkStores(dev, stores) }
 		},
 	}
@@ -46,7 +47,7 @@ func checkStores(dev *cobra.Command, stores int) error {
 	valueOf := func(flag string) string { return dev.Flags().Lookup(flag).Value.String() }
 	switch {
 	case stores < sample.MinStores || stores > sample.MaxStores:
-		return ui.Usagef("--stores %d is not from %d to %d", stores, sample.MinStores, sample.MaxStores)
+		return ui.Usagef("--stores %d is not between %d and %d", stores, sample.MinStores, sample.MaxStores)
 	case stores > sample.MinStores && (valueOf("no-sample") == "true" || valueOf("clock") == node.ClockReplay):
 		return ui.Usagef("--stores is for the sample shop, which --no-sample and the replay clock switch off")
 	}
@@ -65,7 +66,7 @@ func newDemo(env runcmd.DemoEnv, stores int) (demo *runcmd.Demo, err error) {
 			demo.Prepare = func(ctx context.Context) error { return sample.EnableFeatures(ctx, sampleCluster{env}, false) }
 		}
 	case env.Clock == node.ClockReplay:
-		demo.Banner = "  sample   off under the replay clock; the replay command brings events\n"
+		demo.Banner = "  sample   off under the replay clock; use the replay command to send events\n"
 		demo.Commands = []string{"replay --help"}
 	default:
 		demo.Banner = "  sample   on\n"

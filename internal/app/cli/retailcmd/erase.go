@@ -22,42 +22,48 @@ func newErase() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "erase TYPE:VALUE",
 		Short: "Erase everything stored about a person, under all their identifiers",
-		Long: `Erasure cannot be undone. The person's earlier activity belongs to nobody from then
-on, even if it arrives late. The command waits until every replica has removed the
-data from its files; that continues if you interrupt it. Kafka's topics and saved
-backups are not touched, and follow their own retention. So does an archive, but once
-it has the erasure, no restore from it brings the person back.
+		Long: `Erasure cannot be undone. The person's earlier activity becomes anonymous, even if its
+events arrive late. The command waits until every replica has removed the data from
+disk. Removal continues if you interrupt the command.
 
-Later activity is ignored too, until the person authenticates a link between the
-identifier and another, or gives a consent; then they start afresh. This also holds
-for an identifier that was unknown. See docs/operate/privacy.md.`,
+Kafka topics, backups and the archive keep the data until their own retention ends.
+Once the erasure is archived, no restore from that archive brings the person back.
+
+Later activity under the identifier is also ignored, even if the identifier was unknown.
+A new profile starts when the person gives consent, or authenticates a link to another
+identifier. See docs/operate/privacy.md.`,
 		Example: "  anabranch erase phone:+8613800138000 --document DSR-17",
 		Args:    cobra.ExactArgs(1),
 	}
 	var document, reason string
 	cmd.Flags().StringVar(&document, "document", "", "reference number of the erasure request")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the erasure")
-	noWait := cmd.Flags().Bool("no-wait", false, "do not wait for the files, which are swept within a day")
+	noWait := cmd.Flags().Bool("no-wait", false, "do not wait for removal from disk, which happens within a day")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		typ, value, err := parseIdentifier(args[0])
 		if err != nil {
 			return err
 		}
 		if strings.EqualFold(typ, "customer") { // nodes ignore the case of types
-			return ui.Usagef("a customer's id is no identifier; name one that they use, such as phone:+8613800138000")
+			return ui.Usagef("cannot erase by customer id; specify one of the person's identifiers, " +
+				"such as phone:+8613800138000")
 		}
 		body := map[string]any{"id": rand.Text(), "source": "anabranch-cli", "type": "subject.erased",
 			"identifiers": []any{map[string]string{"type": typ, "value": value}}, "document": document, "reason": reason}
 		switch lookupProblemCode(cmd.Context(), c, typ, value) {
 		case "not_found":
-			ui.Printf(cmd.ErrOrStderr(), "nothing is known of %s:…; check type and spelling\n", typ)
+			ui.Printf(cmd.ErrOrStderr(), "no customer has the identifier %s:…; check its type and spelling\n", typ)
 		case "role_missing":
-			ui.Printf(cmd.ErrOrStderr(), "without the role customers, a misspelt or shared %s:… goes unnoticed, and erases nobody\n", typ)
+			ui.Printf(cmd.ErrOrStderr(),
+				"cannot check %s:… without the role customers; a misspelt or shared identifier erases nobody\n", typ)
 		case "identifier_shared": // the node would accept the request and erase nothing
-			return fmt.Errorf("not erased: so many persons use %s:… that it stands for none of them; name an identifier that is theirs alone", typ)
+			return fmt.Errorf("not erased: %s:… is shared by too many people to identify anyone; "+
+				"specify an identifier that only this person uses", typ)
 		}
 		if isKeyRotated(cmd.Context(), c) {
-			ui.Printf(cmd.ErrOrStderr(), "the pseudonym key was rotated, and links hold within one version of it: erase each other identifier of theirs too\n")
+			ui.Printf(cmd.ErrOrStderr(), "the pseudonym key was rotated, "+
+				"and identifiers are linked only within one key version; "+
+				"erase each of the person's other identifiers too\n")
 		}
 		before, _, err := api.Call[clusterapi.ErasuresBody](cmd.Context(), c, api.Get(nil, "erasures"))
 		if err != nil {
@@ -68,7 +74,8 @@ for an identifier that was unknown. See docs/operate/privacy.md.`,
 		}
 		err = awaitSweep(cmd.Context(), cmd.ErrOrStderr(), c, before)
 		if cmd.Context().Err() != nil {
-			return fmt.Errorf("%s: no longer waited for: the person is erased, and the replicas go on sweeping their files by themselves; GET /v1/erasures says how far they are", c.LastAddr)
+			return fmt.Errorf("%s: stopped waiting: the person is erased, "+
+				"and the replicas continue to remove the data from disk; GET /v1/erasures shows their progress", c.LastAddr)
 		}
 		return err
 	})
@@ -97,7 +104,7 @@ func submitErasure(ctx context.Context, c *api.Client, out *ui.Output, body any)
 		return fmt.Errorf("not erased: %s %s", a.Outcome, a.Code)
 	}
 	return out.PrintDocument(answer, func(w *ui.Page) {
-		w.Println("being erased, with all that is known to be the same person's")
+		w.Println("being erased, with all data linked to the same person")
 	})
 }
 
@@ -117,7 +124,7 @@ func awaitSweep(ctx context.Context, w io.Writer, c *api.Client, before clustera
 		for _, r := range now.Replicas {
 			name, state := fmt.Sprintf("%s, group %d", r.Node, r.Group), r.State
 			if r.Entry <= last[name] && r.State != "unknown" {
-				done, state = false, "has not heard of it"
+				done, state = false, "has not received the erasure yet"
 			}
 			if r.Why != "" {
 				state += ": " + r.Why

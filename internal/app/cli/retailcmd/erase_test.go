@@ -43,7 +43,7 @@ func eraser(t *testing.T, known bool, swept func()) string {
 func TestEraseUnknown(t *testing.T) {
 	for _, known := range []bool{true, false} {
 		code, out, errs := run(t, "erase", "loyalty:7", "--no-wait", "--addr", eraser(t, known, nil))
-		if code != ui.ExitOK || !strings.Contains(out, "being erased") || strings.Contains(errs, "nothing is known of loyalty:…") == known {
+		if code != ui.ExitOK || !strings.Contains(out, "being erased") || strings.Contains(errs, "no customer has the identifier loyalty:…") == known {
 			t.Errorf("erase of somebody known (%v) = %d: %s%s", known, code, out, errs)
 		}
 	}
@@ -60,9 +60,9 @@ func TestEraseNobody(t *testing.T) {
 		code int
 		says string
 	}{
-		"phone:7":      {ui.ExitFailed, "so many persons use phone:…"},
-		"customer:c-1": {ui.ExitUsage, "no identifier"},
-		"Customer:c-1": {ui.ExitUsage, "no identifier"},
+		"phone:7":      {ui.ExitFailed, "phone:… is shared by too many people"},
+		"customer:c-1": {ui.ExitUsage, "cannot erase by customer id"},
+		"Customer:c-1": {ui.ExitUsage, "cannot erase by customer id"},
 	} {
 		if code, out, errs := run(t, "erase", who, "--no-wait", "--addr", server); code != want.code || out != "" || !strings.Contains(errs, want.says) {
 			t.Errorf("erase %s = %d: %s%s; want %d and to hear %q", who, code, out, errs, want.code, want.says)
@@ -75,7 +75,7 @@ func TestEraseStopped(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var out, errs bytes.Buffer
 	code := NewProgram("dev").Execute(ctx, []string{"erase", "loyalty:7", "--addr", eraser(t, true, stop)}, &out, &errs)
-	if code != ui.ExitFailed || !strings.Contains(errs.String(), "by themselves; GET /v1/erasures") {
+	if code != ui.ExitFailed || !strings.Contains(errs.String(), "from disk; GET /v1/erasures") {
 		t.Errorf("stopped erase = %d: %s%s; want to hear what goes on", code, out.String(), errs.String())
 	}
 }

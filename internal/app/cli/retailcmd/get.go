@@ -42,15 +42,16 @@ func newGetStock() *cobra.Command {
 		Example: "  anabranch get stock glasses-7 --near 39.93,116.45\n  anabranch get stock glasses-7 --near 39.93,116.45 --open --quantity 2\n  anabranch get stock glasses-7 --history --location sanlitun",
 	}
 	cmd.Flags().String("near", "", "LAT,LON in degrees, to list the nearest location first")
-	cmd.Flags().Bool("open", false, "list only stores that are open and can promise something")
-	cmd.Flags().Int64("quantity", 0, "list only places that can promise this many units")
-	cmd.Flags().String("at", "", "tell opening hours for this time, such as 2026-11-20T18:30:00+08:00, instead of now")
+	cmd.Flags().Bool("open", false, "list only open stores with stock available to promise")
+	cmd.Flags().Int64("quantity", 0, "list only stock pools that can promise this many units")
+	cmd.Flags().String("at", "", "show opening hours for this time, such as 2026-11-20T18:30:00+08:00, instead of now")
 	cmd.Flags().String("location-group", "", "list only the locations of this group")
-	cmd.Flags().Int64("limit", 0, "list only so many places that can promise something, up to 100; with --near, the nearest; with --history, so many movements of each shelf instead of 20")
-	cmd.Flags().Bool("history", false, "explain each shelf's figures, and list its recent movements with their causes")
-	cmd.Flags().String("location", "", "with --history, only the shelves of this location")
+	cmd.Flags().Int64("limit", 0, "maximum stock pools with available stock to list, up to 100 (the nearest, "+
+		"with --near); with --history, movements per pool (default 20)")
+	cmd.Flags().Bool("history", false, "explain each pool's stock, and list its recent movements with their causes")
+	cmd.Flags().String("location", "", "with --history, only this location")
 	cmd.Flags().String("pool", "", "with --history, only this pool of the location")
-	cmd.Flags().String("after", "", "with --history, the cursor that leads to a shelf's older movements")
+	cmd.Flags().String("after", "", "with --history, the cursor for a pool's older movements")
 	return api.NewLookupCommand(cmd, "/v1/stock/{sku}", printStock)
 }
 

@@ -17,7 +17,7 @@ func renderAccount(a *credit.AccountAnswer, w *ui.Page) {
 	w.PrintTable(head)
 	w.Printf("\n")
 	if len(a.Credit) == 0 {
-		w.Printf("no credit on these days\n")
+		w.Printf("nothing attributed in this period\n")
 		return
 	}
 	columns := []string{"FROM", "TO", "CURRENCY", ">AMOUNT", ">ONLINE", ">OFFLINE"}

@@ -13,7 +13,7 @@ import (
 func newGetAlert() *cobra.Command {
 	return api.NewLookupCommand(&cobra.Command{
 		Use:     "alert ID",
-		Short:   "Show an alert: what it says, why, and what came of it",
+		Short:   "Show an alert's message, reasons and outcome",
 		Example: "  anabranch get alert d-00a1f4c2… -o yaml",
 	}, "/v1/alerts/{id}", viewOf(renderAlert))
 }
@@ -25,12 +25,13 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 		return
 	}
 	if e := a.Execution; e != nil {
-		w.Printf("execution at %s, sent %s\nthe score %s is below the bar of %s; the weakest term is %s\n",
+		w.Printf("execution at %s, sent %s\nthe score %s is below the threshold of %s; the weakest term is %s\n",
 			e.Location, formatLocalTime(a.Time), roundDecimal(e.Score), e.Bar, e.Weakest)
 		return
 	}
 	o := &a.Offer
-	w.Printf("%s for customer %s: %s\ntold %s at %s, good until %s\nbecause of %s (%s), rule %s of policy %s version %d\n\n",
+	w.Printf("%s for customer %s: %s\nnotified %s at %s, valid until %s\nbecause of %s (%s), "+
+		"rule %s of policy %s version %d\n\n",
 		o.Action, o.Customer, o.Message, formatAddressee(o.To), formatLocalTime(a.Time), formatLocalTime(o.Valid),
 		joinNonEmpty(a.Trigger.Kind, " at ", a.Trigger.Location), strings.Join(o.Causes, ", "), o.Rule, o.Policy.Name, o.Policy.Version)
 	t := ui.NewTable("CANDIDATE", "RULE", "ABOUT", ">PRIORITY", ">= PROPENSITY", ">× CONTEXT", ">× VALUE", ">× LEVER", ">TAKEN", ">NOT", "FATE")

@@ -23,7 +23,7 @@ func newGetCustomer() *cobra.Command {
 id from an alert. The node stores only pseudonyms and shows their first six digits.`,
 		Example: "  anabranch get customer phone:+8613800138000\n  anabranch get customer loyalty:17850 -o yaml",
 	}
-	cmd.Flags().String("brand", "", "show only what they did with this brand, under its id for them")
+	cmd.Flags().String("brand", "", "show only this brand's activity and its id for the customer")
 	return api.NewLookupCommand(cmd, "/v1/customers/{type}/{value}", viewOfCustomer(renderCustomer))
 }
 
@@ -132,9 +132,11 @@ func formatIndex(v *event.CustomerValue) string {
 
 // explainIndex shows the terms that the value index is computed from.
 func explainIndex(t *event.ValueTerms) string {
-	text := fmt.Sprintf("%s for %s × (%s for what they did + %s expected)", roundDecimal(t.ChannelFactor), ui.Plural(len(t.Channels), "channel"), roundDecimal(t.Behaviour), roundDecimal(t.Expected))
+	text := fmt.Sprintf("%s for %s × (%s for behaviour + %s expected)", roundDecimal(t.ChannelFactor),
+		ui.Plural(len(t.Channels), "channel"), roundDecimal(t.Behaviour), roundDecimal(t.Expected))
 	if roundDecimal(t.Purchases) != "0.00" {
-		text += fmt.Sprintf("; %s more purchases at %s, if they still come: %s", roundDecimal(t.Purchases), roundDecimal(t.Spend), roundDecimal(t.Alive))
+		text += fmt.Sprintf("; %s more purchases at %s, probability still active: %s",
+			roundDecimal(t.Purchases), roundDecimal(t.Spend), roundDecimal(t.Alive))
 	}
 	return text
 }

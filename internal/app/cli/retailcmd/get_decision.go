@@ -21,11 +21,11 @@ import (
 func newGetDecision() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "decision ID",
-		Short:   "Show a decision: what was chosen, its cost, and why other locations were not",
-		Long:    "ID is a decision's id, which begins with d-, or an order's number for its latest decision.",
+		Short:   "Show a sourcing decision, its cost, and why other locations were not chosen",
+		Long:    "ID is a decision id (d-…), or an order number to show that order's latest decision.",
 		Example: "  anabranch get decision A-000003\n  anabranch get decision A-000003 --why-not sanlitun\n  anabranch get decision d-00a1f4c2… -o yaml",
 	}
-	cmd.Flags().String("why-not", "", "also say why this location did not serve")
+	cmd.Flags().String("why-not", "", "also explain why this location was not chosen")
 	return api.NewLookupCommand(cmd, "/v1/decisions/{id}", printDecision)
 }
 
@@ -82,7 +82,7 @@ func renderDecision(d *decisionAnswer, w *ui.Page) {
 	if a := d.WhyNot; a != nil && a.IsStored {
 		w.Printf("why not %s: %s\n", a.Location, a.Because)
 	} else if a != nil {
-		w.Printf("why not %s, by today's reference data: %s\n", a.Location, a.Because)
+		w.Printf("why not %s, based on current master data: %s\n", a.Location, a.Because)
 	}
 }
 

@@ -165,7 +165,7 @@ func formatZones(zones []event.ZoneTags) string {
 func newGetTag() *cobra.Command {
 	return api.NewLookupCommand(&cobra.Command{
 		Use:     "tag EPC",
-		Short:   "Show what a tag is attached to, and where it is or was last seen",
+		Short:   "Show an RFID tag's product and its current or last known location",
 		Long:    "EPC is hexadecimal, an EPC URI, a GS1 element string or a Digital Link URI.",
 		Example: "  anabranch get tag urn:epc:id:sgtin:9521234.000030.1",
 	}, "/v1/tags/{epc}", viewOf(renderTag))

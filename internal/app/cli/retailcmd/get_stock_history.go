@@ -22,7 +22,7 @@ func printStock(ctx context.Context, l *api.Lookup) error {
 		return printAnswer(ctx, l.Client, l.Out, l.Request(), renderStock)
 	}
 	if flag := findSetFlag(l, "near", "open", "quantity", "at", "location_group"); flag != "" {
-		return ui.Usagef("%s does not go with --history; choose a shelf with --location", flag)
+		return ui.Usagef("%s cannot be combined with --history; filter with --location instead", flag)
 	}
 	return printAnswer(ctx, l.Client, l.Out, api.Get(l.Query, "stock", l.Key, "history"), renderStatements)
 }
@@ -49,10 +49,10 @@ func renderStatements(all *journal.Statements, w *ui.Page) {
 		renderMovements(&all.Shelves[i], w)
 	}
 	if all.HidesOrders {
-		w.Printf("\nThe numbers of orders and receipts are hidden, since the token lacks the role orders.\n")
+		w.Printf("\nOrder and receipt numbers are hidden, because the token does not have the role orders.\n")
 	}
 	if all.HasMore {
-		w.Printf("\nThere are more shelves. Choose one with --location and --pool.\n")
+		w.Printf("\nThere are more stock pools. Choose one with --location and --pool.\n")
 	}
 }
 
@@ -75,7 +75,7 @@ func renderFigures(s *journal.Statement, w *ui.Page) {
 			printUnits(d.Units, d.Name)
 		}
 	}
-	printUnits(s.Deficit, "taken beyond the book, which the next additions settle")
+	printUnits(s.Deficit, "removed in excess of system inventory, to be deducted from the next additions")
 	printUnits(s.InTransit, "in transit, not yet on hand")
 	if s.Counted != 0 {
 		w.Printf("  last counted %s\n", joinNonEmpty(formatLocalTime(s.Counted), ", document ", s.CountDocument))
@@ -114,7 +114,7 @@ func renderMovements(s *journal.Statement, w *ui.Page) {
 	case journal.OlderDropped:
 		w.Printf("Older movements left %d on hand. They are no longer kept.\n", h.Opening)
 	case journal.OlderUnrecorded:
-		w.Printf("The shelf had %d on hand when the cluster began to keep movements.\n", h.Opening)
+		w.Printf("The pool had %d on hand when the cluster began to record movements.\n", h.Opening)
 	}
 }
 
@@ -144,7 +144,7 @@ func describeNote(m *journal.Movement) string {
 	case journal.NoteBeyondBook:
 		return fmt.Sprintf("%d taken, %d more than on hand", -m.Quantity, m.Change-m.Quantity)
 	case journal.NoteSettlesDeficit:
-		return fmt.Sprintf("%d came, of which %d had been taken already", m.Quantity, m.Quantity-m.Change)
+		return fmt.Sprintf("%d added, of which %d offset the deficit", m.Quantity, m.Quantity-m.Change)
 	}
 	return m.Note
 }

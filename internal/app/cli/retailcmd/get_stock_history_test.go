@@ -36,7 +36,7 @@ func TestGetStockHistory(t *testing.T) {
 		@          0        8  withheld            erp     1 unit, now 1 withheld
 		@          0        8  sale      R-2       till    -1, already in a later count
 		@         +5        8  count     C-1       erp     counted 6, and +2 moved since
-		@         +3        3  receipt   D-1       erp     supplier order P-1; 5 came, of which 2 had been taken already
+		@         +3        3  receipt   D-1       erp     supplier order P-1; 5 added, of which 2 offset the deficit
 		@         -1        0  sale      R-1       till    3 taken, 2 more than on hand
 		Older movements left 1 on hand. See them with --location "S1" --pool "store" --after 4-0-1`, "@", formatLocalTime(0)),
 		"get", "stock", "mug", "--history", "--location", "S1", "--addr", server.URL)

@@ -20,29 +20,28 @@ var importKinds = [...]struct{ name, help string }{
 	{importfile.Products, "products"},
 	{importfile.Stock, "stock counts"},
 	{importfile.Links, "identifiers that belong to one person"},
-	{importfile.Consents, "consents and refusals"},
+	{importfile.Consents, "consents and opt-outs"},
 	{importfile.History, "past orders and sales, with their shipments, cancellations and returns"},
-	{importfile.OpenOrders, "open orders, with what is reserved and shipped"},
+	{importfile.OpenOrders, "open orders, with reserved and shipped quantities"},
 }
 
 func newImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import [FILE...]",
-		Short: "Take in history, stock and open orders from the system that you have",
-		Long: `Files are CSV or JSON Lines, in any order and of any age. A flag says what a file
-holds. In a FILE without a flag each row has its type, as events do. The exports
-of Shopify, Square, Amazon, WooCommerce and Odoo are recognised, and --mapping reads
-any other.
+		Short: "Import history, stock and open orders from an existing system",
+		Long: `Files are CSV or JSON Lines, in any order and of any age. A flag such as --stock specifies
+a file's contents. In a FILE without a flag, each row needs an event type. Exports from
+Shopify, Square, Amazon, WooCommerce and Odoo are recognised. For others, use --mapping.
 
-All files are read first, and the command shows how it has understood them. If they
-disprove an assumption or leave one open, it imports nothing, and names the flag that
-settles it.
+The command first reads all files and shows a preview. If the data is ambiguous, such as
+the date 01/02/2024, or contradicts an assumption, nothing is imported, and the error
+says which flag to set.
 
-History feeds customers and forecasts, and moves no stock. Open orders keep their
-places, and what exceeds the stock is listed. Nothing is allocated or offered. If an
-import is interrupted, run it again: rows that are known change nothing.
+History updates customer profiles and forecasts, but not stock. Open orders keep their
+assigned locations, and reservations that exceed the stock are listed. An import triggers
+no order sourcing or offers. If it is interrupted, run it again: imported rows are skipped.
 
-The exit code is 3 if rows were refused or reservations exceed the stock. See
+The exit code is 3 if rows were rejected or reservations exceed the stock. See
 docs/reference/import-files.md for the columns.`,
 		Example: `  anabranch import --stock stock.csv --as-of 2026-11-20T06:00:00Z --dry-run
   anabranch import --history sales.csv --column InvoiceNo=receipt --set currency=GBP
@@ -51,16 +50,16 @@ docs/reference/import-files.md for the columns.`,
 		Args: cobra.ArbitraryArgs,
 	}
 	in, run, flags := addImportFlags(cmd), new(importRun), cmd.Flags()
-	logTime := flags.String("log-time", "", "time to which a replay clock moves, if not the present")
-	printsMapping := flags.Bool("print-mapping", false, "print the mapping by which one CSV file would be read, and import nothing")
-	flags.BoolVar(&run.result.DryRun, "dry-run", false, "say what the import would do, but change nothing")
+	logTime := flags.String("log-time", "", "time to advance the replay clock to; defaults to now")
+	printsMapping := flags.Bool("print-mapping", false, "print the mapping for one CSV file, and import nothing")
+	flags.BoolVar(&run.result.DryRun, "dry-run", false, "show what the import would do, but change nothing")
 	flags.DurationVar(&run.patience, "stall-timeout", time.Minute, "give up after this long without progress")
 	run.client = api.AddClientFlags(cmd)
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		files := in.listFiles(args)
 		if len(files) == 0 {
-			return ui.Usagef("name a file, such as --stock stock.csv")
+			return ui.Usagef("no file to import; specify a file, such as --stock stock.csv")
 		}
 		config, err := in.makeConfig()
 		if err != nil {
@@ -92,11 +91,13 @@ func addImportFlags(cmd *cobra.Command) *importFlags {
 	for i, kind := range importKinds {
 		flags.StringArrayVar(&in.paths[i], kind.name, nil, "`FILE` of "+kind.help)
 	}
-	flags.StringArrayVar(&in.mappings, "mapping", nil, "`FILE` with a mapping, the name of a shipped one, or none to recognise no header")
+	flags.StringArrayVar(&in.mappings, "mapping", nil,
+		"mapping `FILE`, name of a built-in mapping, or none to disable export recognition")
 	flags.StringToStringVar(&in.config.Columns, "column", nil, "`HEADER=FIELD` reads a CSV column as that field")
-	flags.StringToStringVar(&in.config.Defaults, "set", nil, "`FIELD=VALUE` fills a field that a CSV file lacks or leaves empty")
-	flags.StringVar(&in.asOf, "as-of", "", "time of counts, locations and products that have none")
-	flags.StringVar(&in.zone, "timezone", "UTC", "of times in CSV files and flags that have no offset")
+	flags.StringToStringVar(&in.config.Defaults, "set", nil,
+		"`FIELD=VALUE` sets a default for a missing or empty CSV field")
+	flags.StringVar(&in.asOf, "as-of", "", "default time for stock counts, locations and products")
+	flags.StringVar(&in.zone, "timezone", "UTC", "time zone for CSV and flag times without a UTC offset")
 	flags.StringVar(&in.config.Encoding, "encoding", "", "code page of files that are not Unicode, such as windows-1250 or gbk")
 	for _, q := range importfile.Questions {
 		in.answers[q.Flag] = flags.String(q.Flag, "", strings.Join(q.Answers, " or ")+": "+q.Help)
@@ -131,7 +132,7 @@ func (in *importFlags) makeConfig() (_ *importfile.Config, err error) {
 		return nil, ui.Usagef("--encoding: %v", err)
 	}
 	if config.Zone, err = time.LoadLocation(in.zone); err != nil {
-		return nil, ui.Usagef("--timezone %q is no name such as Europe/Berlin", in.zone)
+		return nil, ui.Usagef("--timezone %q is not a time zone name such as Europe/Berlin", in.zone)
 	}
 	if err := parseTimeFlag("as-of", in.asOf, config.Zone, &config.AsOf); err != nil {
 		return nil, err
@@ -165,5 +166,5 @@ func parseTimeFlag(name, text string, zone *time.Location, to *time.Time) error 
 			return nil
 		}
 	}
-	return ui.Usagef("--%s %q is no time such as 2026-11-20T06:00:00Z", name, text)
+	return ui.Usagef("--%s %q is not a time such as 2026-11-20T06:00:00Z", name, text)
 }

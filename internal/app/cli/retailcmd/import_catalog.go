@@ -53,7 +53,8 @@ func findRecord[T any](c *importCatalog, list, name string, cache map[string]*ca
 			Next, Since string
 		}](c.ctx, c.run, api.Get(query, list))
 		if page.Since != "" || api.HasStatus(err, http.StatusNotFound) || api.ProblemCode(err) == operators.CodeLevelNeeded {
-			c.run.addNote("the cluster cannot list all its %s, so the import may have other shortages", list)
+			c.run.addNote("the cluster cannot list all its %s, "+
+				"so the real import's shortages may differ from this dry run's", list)
 			err = nil
 		}
 		record.isChecked, c.err = page.Next == "", err

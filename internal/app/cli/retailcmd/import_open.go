@@ -128,7 +128,8 @@ func (f *stockForecast) keepRow(row *importfile.Row, isWanted map[[2]string]bool
 
 // decodeImported reads a row that a node has accepted.
 func decodeImported[E state.Visitable](d *wire.Decoder, row *importfile.Row) (payload E, at state.Time, err error) {
-	err = fmt.Errorf("%s: the node reads this row, but this program does not; use the node's version", row.Position)
+	err = fmt.Errorf("%s: the node accepts this row, but this CLI cannot decode it; use the same version as the node",
+		row.Position)
 	record := connectors.RawRecord{Value: row.Event, Headers: []connectors.Header{{Key: "ce_source", Value: []byte("file")}, {Key: "ce_id", Value: []byte("row")}}}
 	d.Decode("", &record, func(e operators.Event) {
 		if value, ok := e.Payload.Value.(E); ok {
@@ -195,12 +196,14 @@ func (f *stockForecast) applyCount(ctx context.Context, count *event.StockCounte
 	onHand := max(0, count.Quantity+moved)
 	// A count from before a search clears only the units that it removes. The API does not give the search's time.
 	if at.NotFound > max(0, at.OnHand-onHand) {
-		f.run.addNote("units of %s were not found at %s; the dry run assumes that the file's count was made afterwards",
+		f.run.addNote("units of %s were reported as not found at %s; "+
+			"the dry run assumes that the file's count was made afterwards",
 			count.SKU, at.Location)
 	}
 	at.OnHand, at.NotFound, at.Counted = onHand, 0, counted
 	if at.Reserved > 0 && at.Position().Unclaimed() < 0 {
-		f.run.addNote("the count of %s at %s removes reserved units; the dry run cannot tell where their orders will go",
+		f.run.addNote("the count of %s at %s removes reserved units; "+
+			"the dry run cannot predict where their orders will be reassigned",
 			count.SKU, at.Location)
 	}
 	return nil

@@ -118,7 +118,7 @@ func TestDryRunAndImportReportTheSameShortages(t *testing.T) {
 		if err := json.Unmarshal([]byte(out), &got); err != nil || !slices.Equal(got.Shortages, want) {
 			t.Errorf("import %s reports %+v, %v; want %+v\n%s%s", mode, got.Shortages, err, want, out, errs)
 		}
-		if hasNote := strings.Contains(out, "units of pot were not found"); hasNote != (mode == "--dry-run") {
+		if hasNote := strings.Contains(out, "units of pot were reported as not found"); hasNote != (mode == "--dry-run") {
 			t.Errorf("import %s notes the pots that were not found: %t; want that only of the dry run", mode, hasNote)
 		}
 	}

@@ -49,8 +49,8 @@ const maxShownRefusals = 50
 
 // maxYAMLRefusals bounds memory, since the library builds a tree of 16 KiB for each.
 //
-// Limit (api): The refused events that `anabranch import -o yaml` lists.
-// Beyond (steps): They are counted, and `-o json` lists more.
+// Limit (api): Rejected events that `anabranch import -o yaml` lists.
+// Beyond (steps): The rest are only counted. `-o json` lists more.
 const maxYAMLRefusals = 5_000
 
 func (r *importResult) printResult(out *ui.Output, files *importfile.Import) error {
@@ -80,9 +80,9 @@ func (r *importResult) printResult(out *ui.Output, files *importfile.Import) err
 			w.Printf("%s: %s (%s)\n", row.Position, row.Detail, row.Code)
 		}
 		if more := refused - maxShownRefusals; refused > len(r.Refused) {
-			w.Printf("%d more were refused; -o json lists %d\n", more, len(r.Refused))
+			w.Printf("%d more were rejected; -o json lists %d\n", more, len(r.Refused))
 		} else if more > 0 {
-			w.Printf("%d more were refused; -o json lists them all\n", more)
+			w.Printf("%d more were rejected; -o json lists them all\n", more)
 		}
 		for _, doubt := range r.Doubts {
 			w.Println(doubt.String())
@@ -92,7 +92,8 @@ func (r *importResult) printResult(out *ui.Output, files *importfile.Import) err
 		}
 	})
 	if err == nil && len(r.Doubts) > 0 {
-		return fmt.Errorf("nothing was imported, because the files leave %s open", ui.Plural(len(r.Doubts), "question"))
+		return fmt.Errorf("nothing was imported, because the files raise %s; "+
+			"follow the advice above and run the import again", ui.Plural(len(r.Doubts), "question"))
 	}
 	if err == nil && refused+len(r.Shortages) > 0 {
 		return ui.Findingsf("%s refused, %s beyond the stock", ui.Plural(refused, "event"), ui.Plural(len(r.Shortages), "reservation"))

@@ -51,7 +51,7 @@ const (
 func (r *importRun) addNote(format string, args ...any) {
 	note := fmt.Sprintf(format, args...)
 	if len(r.result.Notes) >= maxImportNotes {
-		note = "further notes are left out"
+		note = "further notes are omitted"
 	}
 	if !slices.Contains(r.result.Notes, note) {
 		r.result.Notes = append(r.result.Notes, note)
@@ -149,7 +149,8 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 	case err != nil:
 		return err
 	case status.FeatureLevel < feature.Imports || status.Ready && status.LevelInForce < feature.Imports:
-		return errors.New("this cluster takes no imports yet; upgrade its nodes and run 'anabranch cluster upgrade'")
+		return errors.New("this cluster does not support imports yet; " +
+			"upgrade its nodes and run 'anabranch cluster upgrade'")
 	case status.Clock != node.ClockReplay && !r.logTime.IsZero():
 		return ui.Usagef("--log-time needs a cluster on the replay clock")
 	}
@@ -158,7 +159,8 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 		ui.Printf(r.errs, "switched off: %s; to change that, run: %s\n", off.Effect, off.Command)
 	}
 	if status.Ready && status.LevelInForce < feature.HistoryCounts {
-		ui.Printf(r.errs, "until 'anabranch cluster upgrade' has run, history may not count in the reports of sales; import it again afterwards\n")
+		ui.Printf(r.errs, "until 'anabranch cluster upgrade' has run, "+
+			"imported history may be missing from sales reports; import it again afterwards\n")
 	}
 	r.rehearses = r.result.DryRun && status.LevelInForce >= feature.ImportRehearsal
 	if r.result.DryRun && !r.rehearses {
@@ -190,7 +192,8 @@ func (r *importRun) cutBatch(rows []*importfile.Row) (n int) {
 			return whole
 		}
 	}
-	r.addNote("%s: some order, receipt or shelf has more events than fit into a request, so the dry run checks them in parts", rows[0].File)
+	r.addNote("%s: an order, receipt or inventory position has too many events for one request, "+
+		"so the dry run checks them in parts", rows[0].File)
 	return n
 }
 
@@ -248,7 +251,8 @@ func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]im
 		return nil, err
 	}
 	if len(answer.Rows) != len(batch.Rows) {
-		return nil, fmt.Errorf("%s: answered for %d of %d rows", r.client.LastAddr, len(answer.Rows), len(batch.Rows))
+		return nil, fmt.Errorf("%s: the response covers %d of %d rows",
+			r.client.LastAddr, len(answer.Rows), len(batch.Rows))
 	}
 	if !batch.LogTime.IsZero() {
 		r.clockMoved = time.Now()

@@ -18,7 +18,7 @@ import (
 
 // newOrder groups the commands that submit orders through the HTTP API.
 func newOrder() *cobra.Command {
-	return ui.NewGroup("order", "Place orders, and step in when one needs a person",
+	return ui.NewGroup("order", "Place, move, re-source, hold and release orders",
 		"  anabranch order place -f order.json",
 		newOrderPlace(), newOrderMove(), newOrderSource(), newOrderHold(), newOrderRelease())
 }
@@ -27,9 +27,9 @@ func newOrderPlace() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "place",
 		Short: "Place an order and show its replicated decision",
-		Long: `The file holds an order.placed event; id, source, type and time are optional. Placing
-the same order with the same key returns the same decision. The default key is the
-event's id, or a hash of the file if it has none.`,
+		Long: `The file contains an order.placed event; id, source, type and time are optional. A retry
+with the same order and idempotency key returns the same decision. The default key is the
+event's id, or else a hash of the file.`,
 		Example: `  anabranch order place -f order.json
   echo '{"order":"W-1","channel":"own_online","location":"web","currency":"CNY",
          "lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}' | anabranch order place -f -`,

@@ -29,28 +29,30 @@ type movedLine struct {
 }
 
 func newOrderMove() *cobra.Command {
-	return newIntervention(event.InterventionMove, "Move an order's units to a named location",
-		`The location must be able to promise all of them. Otherwise the order stays as it is,
-and the command says what is lacking.`,
+	return newIntervention(event.InterventionMove, "Move an order's units to a specific location",
+		`The location must be able to promise all the units. Otherwise the order is unchanged,
+and the command reports the shortage.`,
 		`--to north-dc --line 1 --author s-204 --reason flooded`)
 }
 
 func newOrderSource() *cobra.Command {
 	return newIntervention(event.InterventionSource, "Source an order's units again",
-		`It seeks a place for the units that have none. If all have one, or with --from, it seeks
-another place for the reserved units. Those for which none is found stay as they are.`,
+		`Finds a location for the order's unallocated units. If all units are allocated, or with
+--from, finds a different location for the reserved units. Units for which no location
+is found are unchanged.`,
 		`--from riverside --author s-204 --reason unreachable`)
 }
 
 func newOrderHold() *cobra.Command {
 	return newIntervention(event.InterventionHold, "Put an order on hold",
-		"Its locations are told to stop. It keeps its goods, and has no deadlines until it is released.",
+		"The fulfilling locations are notified to stop work. The order keeps its reservations,\n"+
+			"and has no deadlines until it is released.",
 		`--author s-204 --reason unpaid`)
 }
 
 func newOrderRelease() *cobra.Command {
-	return newIntervention(event.InterventionRelease, "Release an order from its hold",
-		"Its locations are told to go on, and its deadlines count from now.",
+	return newIntervention(event.InterventionRelease, "Resume an order that is on hold",
+		"The fulfilling locations are notified to resume, and the order's deadlines restart.",
 		`--author s-204 --reason paid`)
 }
 
@@ -59,14 +61,14 @@ func newIntervention(action, short, long, exampleFlags string) *cobra.Command {
 		Example: "  anabranch order " + action + " W-1 " + exampleFlags}
 	body, flags := intervention{Action: action}, cmd.Flags()
 	var lines []string
-	flags.StringVar(&body.Author, "author", "", "who has decided this (required)")
-	flags.StringVar(&body.Reason, "reason", "", "why, without naming the customer (required)")
+	flags.StringVar(&body.Author, "author", "", "person making the change (required)")
+	flags.StringVar(&body.Reason, "reason", "", "reason for the change, without customer PII (required)")
 	if action == event.InterventionMove {
-		flags.StringVar(&body.To, "to", "", "the location that is to serve the units (required)")
+		flags.StringVar(&body.To, "to", "", "location to fulfil the units (required)")
 	}
 	if action == event.InterventionMove || action == event.InterventionSource {
 		flags.StringVar(&body.From, "from", "", "only the units that are reserved at this location")
-		flags.StringSliceVar(&lines, "line", nil, "only this line, or as LINE:QUANTITY only some of its units; may be repeated")
+		flags.StringSliceVar(&lines, "line", nil, "only this order line, or LINE:QUANTITY for part of it; may be repeated")
 	}
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		for _, name := range []string{"to", "author", "reason"} {
@@ -77,7 +79,7 @@ func newIntervention(action, short, long, exampleFlags string) *cobra.Command {
 		for _, text := range lines {
 			line, isValid := parseMovedLine(text)
 			if !isValid {
-				return ui.Usagef("--line is %q; want a line's number, or that and a quantity, as in 2:1", text)
+				return ui.Usagef("--line is %q; want a line number, or LINE:QUANTITY such as 2:1", text)
 			}
 			body.Lines = append(body.Lines, line)
 		}

@@ -17,10 +17,10 @@ func newPolicy() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "policy",
 		Short: "Show, check and publish the policies that shape decisions",
-		Long: `The main ones are allocation (where orders are filled from), actions (what is done for
-customers), value (what customers are worth), identity (which identifiers belong to
-one person) and stock (tags, shelves, gates and proposals). See docs/guides/policies.md
-for the steps, and docs/reference/policies.md for all policies and their fields.`,
+		Long: `The main policies are allocation (order sourcing), actions (next best actions), value
+(customer value), identity (identity resolution) and stock (RFID tags, shelves, gates
+and proposals). See docs/guides/policies.md for the steps, and
+docs/reference/policies.md for all policies and their fields.`,
 		Example: "  anabranch policy get allocation -o json",
 	}
 	cmd.AddCommand(newPolicyGet(), newPolicyHistory(), newPolicyDiff(), newPolicyCheck(), newPolicyPublish(), newPolicyEnable())
@@ -34,7 +34,7 @@ var printPolicy = viewOf((*policyAnswer).renderTables)
 func newPolicyGet() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "get NAME",
-		Short:   "Show the policy in force and how its shadow compares; version 0 is the built-in default",
+		Short:   "Show the active policy and any shadow comparison; version 0 is the built-in default",
 		Example: "  anabranch policy get allocation",
 	}
 	cmd.Flags().Bool("history", false, "also show the stored versions, newest first")
@@ -92,15 +92,15 @@ func newPolicyPublish() *cobra.Command {
 		Use:   "publish",
 		Short: "Publish the next version of a policy",
 		Long: `The file is YAML or JSON with name, author, comment and the rules. Later decisions
-name the new version. A shadow policy decides nothing: its choices are compared with
-the real decisions until the next policy is published.`,
+reference the new version. A shadow policy affects no orders: its choices are only
+compared with the real decisions, until the next version is published.`,
 		Example: "  anabranch policy publish -f policy.yaml --shadow",
 		Args:    cobra.NoArgs,
 	}
 	var file string
 	var shadow bool
 	addPolicyFileFlag(cmd, &file)
-	cmd.Flags().BoolVar(&shadow, "shadow", false, "compare it with the policy in force instead of putting it in force")
+	cmd.Flags().BoolVar(&shadow, "shadow", false, "compare this policy with the active policy without activating it")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		body, faults, err := checkPolicyFile(cmd.InOrStdin(), file, shadow)
 		if err != nil {

@@ -22,7 +22,7 @@ func newPolicyDiff() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff NAME [FROM [TO]]",
 		Short: "Show what differs between two versions of a policy",
-		Long: `FROM and TO are versions and default to the one in force. "diff NAME 3" shows what has
+		Long: `FROM and TO are versions and default to the active version. "diff NAME 3" shows what has
 changed since version 3; "diff NAME -f policy.yaml" shows what the file would change.`,
 		Example: "  anabranch policy diff allocation 3 4\n  anabranch policy diff allocation -f policy.yaml",
 		Args:    cobra.RangeArgs(1, 3),
@@ -60,9 +60,9 @@ func parseVersions(args []string, file string) (versions [2]int64, err error) {
 	versions = [2]int64{versionInForce, versionInForce}
 	switch {
 	case len(args) == 0 && file == "":
-		return versions, ui.Usagef("name a version to compare with, or a file with -f")
+		return versions, ui.Usagef("specify a version to compare with, or a file with -f")
 	case len(args) == 2 && file != "":
-		return versions, ui.Usagef("two versions and -f are given: two sides are enough")
+		return versions, ui.Usagef("-f cannot be combined with two versions; remove -f or one version")
 	}
 	for i, arg := range args {
 		if versions[i], err = strconv.ParseInt(arg, 10, 64); err != nil || versions[i] < 0 {
@@ -77,7 +77,8 @@ func (p *policyAnswer) flattenVersion(version int64) (map[string]string, error) 
 	if version != versionInForce && version != v.Version {
 		i := slices.IndexFunc(p.History, func(v policyVersion) bool { return v.Version == version })
 		if i < 0 {
-			return nil, fmt.Errorf("policy %[1]s has no version %[2]d; 'anabranch policy history %[1]s' lists those that are kept", v.Name, version)
+			return nil, fmt.Errorf("policy %[1]s has no version %[2]d; "+
+				"'anabranch policy history %[1]s' lists the stored versions", v.Name, version)
 		}
 		v = &p.History[i]
 	}

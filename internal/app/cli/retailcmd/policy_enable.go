@@ -21,13 +21,13 @@ import (
 func newPolicyEnable() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "enable FEATURE",
-		Short: "Switch a feature on, and keep the rest of its policy",
-		Long: `It publishes the policy in force with that one change. 'cluster status' lists the
-features that are off.
+		Short: "Enable a feature without changing the rest of its policy",
+		Long: `Publishes a copy of the active policy with the feature enabled. 'cluster status' lists
+the disabled features.
 
 Three features need --declare: traits takes NAME=VALUE,VALUE, segments takes
-NAME=CONDITION, and availability-topic takes a location group. What the policy has
-declared under that name stays as it is.`,
+NAME=CONDITION, and availability-topic takes a location group. An existing declaration
+with the same name is not changed.`,
 		Example: "  anabranch policy enable coupons\n  " + policy.FindSwitch("traits").Command(),
 		Args:    cobra.ExactArgs(1),
 	}
@@ -35,11 +35,11 @@ declared under that name stays as it is.`,
 		cmd.ValidArgs = append(cmd.ValidArgs, s.Name)
 	}
 	declared := cmd.Flags().StringArray("declare", nil, "a trait, segment or location group to add; may be repeated")
-	author := cmd.Flags().String("author", "", "who switches it on, for the policy's history")
+	author := cmd.Flags().String("author", "", "author to record in the policy's history")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		s := policy.FindSwitch(args[0])
 		if s == nil {
-			return ui.Usagef("there is no feature %q; there are %s", args[0], strings.Join(cmd.ValidArgs, ", "))
+			return ui.Usagef("there is no feature %q; the features are %s", args[0], strings.Join(cmd.ValidArgs, ", "))
 		}
 		inForce, doc, err := api.Call[answer[policyAnswer]](cmd.Context(), c, api.Get(nil, "policies", s.Policy))
 		if err != nil {
@@ -79,7 +79,7 @@ func draftEnabled(answer []byte, s *policy.Switch, declared []string, author str
 	err := decoder.Decode(&inForce)
 	section, found := inForce.Current[s.Policy].(map[string]any)
 	if err != nil || !found {
-		return nil, fmt.Errorf("the answer has no policy %s; has 'anabranch cluster upgrade' run?", s.Policy)
+		return nil, fmt.Errorf("the response has no policy %s; check that 'anabranch cluster upgrade' has run", s.Policy)
 	}
 	before := fmt.Sprint(section)
 	if err := addDeclarations(section, s, declared); err != nil {
@@ -90,7 +90,8 @@ func draftEnabled(answer []byte, s *policy.Switch, declared []string, author str
 	case fmt.Sprint(section) == before:
 		return nil, nil
 	case inForce.Shadow != nil:
-		return nil, fmt.Errorf("a new version would end the shadow of the policy %s; set %s in a file, and publish that", s.Policy, s.Field)
+		return nil, fmt.Errorf("not enabled: a new version of the policy %s would end its running shadow comparison; "+
+			"to proceed, set %s in a policy file and publish the file", s.Policy, s.Field)
 	}
 	return map[string]any{"name": s.Policy, "author": author, "comment": "switched on " + s.Name, s.Policy: section}, nil
 }
@@ -128,7 +129,7 @@ func addDeclarations(section map[string]any, s *policy.Switch, declared []string
 	for _, text := range declared {
 		name, item := parseDeclaration(s.Policy, text)
 		if item == nil {
-			return ui.Usagef("--declare %q has no value; write it as in: %s", text, s.Command())
+			return ui.Usagef("--declare %q has no value; example: %s", text, s.Command())
 		}
 		if !slices.ContainsFunc(list, func(other any) bool { return isDeclarationOf(other, name) }) {
 			list = append(list, item)

@@ -86,7 +86,8 @@ func findUnknownBelow(path string, given any, t reflect.Type) (faults []string) 
 			if field, ok := known[name]; ok {
 				faults = append(faults, findUnknownBelow(path+"."+name, given[name], field)...)
 			} else {
-				faults = append(faults, fmt.Sprintf("%s is unknown; there are %s", strings.TrimPrefix(path+"."+name, "."),
+				faults = append(faults, fmt.Sprintf("%s is unknown; the valid fields are %s",
+					strings.TrimPrefix(path+"."+name, "."),
 					strings.Join(slices.Sorted(maps.Keys(known)), ", ")))
 			}
 		}

@@ -84,7 +84,8 @@ const maxShownDifferences = 10
 
 func renderShadow(w *ui.Page, s *policyShadow) {
 	n := s.Counts
-	w.Printf("\nshadow: version %d, %s compared, %d different; %d fill more, %d fill less, else %d cheaper, %d dearer\n",
+	w.Printf("\nshadow: version %d, %s compared, %d different; %d fill more, %d fill less, else %d cheaper, "+
+		"%d more expensive\n",
 		s.Policy.Version, ui.Plural(n.Compared, "decision"), n.Different, n.FillsMore, n.FillsLess, n.Cheaper, n.Dearer)
 	if len(s.Differences) == 0 {
 		return

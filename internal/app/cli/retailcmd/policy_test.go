@@ -126,7 +126,7 @@ func TestPolicyCheckNamesUnknownFields(t *testing.T) {
 	file := clitest.WriteFile(t, t.TempDir(), "p.yaml", `{name: allocation, shdow: true, allocation: {order_timeout_us: 30000000, reservation_ttl_us: 86400000000,
   returns_to: on_hand, safty_stock: 1, pools: [{rule: r, pool: store, channel: [social]}]}}`)
 	code, out, _ := run(t, "policy", "check", "-f", file)
-	for _, want := range []string{"allocation.safty_stock is unknown; there are acceptance_floor,", "shdow is unknown", "allocation.pools[0].channel is unknown; there are channels, pool, rule"} {
+	for _, want := range []string{"allocation.safty_stock is unknown; the valid fields are acceptance_floor,", "shdow is unknown", "allocation.pools[0].channel is unknown; the valid fields are channels, pool, rule"} {
 		if code != ui.ExitFindings || !strings.Contains(out, want) {
 			t.Errorf("policy check = %d: %s; want %q", code, out, want)
 		}

@@ -32,7 +32,7 @@ func NewProgram(version string) *cli.Program {
 		Long: `Anabranch consumes retail events from Kafka, keeps live stock in replicated memory,
 and writes order allocations to Kafka, exactly once and with their reasons.`,
 		Example: `  anabranch dev                 # a whole system in one process, with a sample shop
-  anabranch get stock glasses-7 # what is where, in another terminal`,
+  anabranch get stock glasses-7 # query stock, in another terminal`,
 		Plan:            retail.Plan,
 		Formats:         retailwire.Formats(),
 		Features:        retailapi.FeaturesWith(backtestcmd.PrepareOnNode),
@@ -66,8 +66,9 @@ func checkInvariants(plan *topology.Plan, r state.Reader, shards []state.Shard, 
 
 // toldWarnings covers the answers that customers have acted on, and that may now turn out otherwise.
 var toldWarnings = map[string]string{
-	"allocation.failed": "these orders may now get stock, so cancel those that their buyers have given up",
-	"coupon.granted":    "most of these codes stop working, and their claims get new ones, even if the old code was spent",
+	"allocation.failed": "these failed orders may now be allocated stock, so cancel any that the customer has abandoned",
+	"coupon.granted": "most of these codes stop working, and their claims get new codes, " +
+		"even if the old code was redeemed",
 }
 
 // findOrder passes over the reservations, which share the topic of orders.

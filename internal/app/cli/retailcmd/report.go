@@ -20,26 +20,28 @@ import (
 func newReport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report [MEASURE]",
-		Short: "Report a measure by place, channel, day, brand or other dimensions",
-		Long: `Without a measure, it lists the measures and their dimensions. A report says at which
-entry of each group's log it is true, and what limits it. A long one shows its progress
-on standard error. No decision waits for a report.`,
+		Short: "Report a measure by location, channel, day, brand or other dimensions",
+		Long: `Without MEASURE, lists the measures and their dimensions. A report states its caveats,
+and the log index at which each Raft group was read. A slow report shows its progress
+on standard error. Reports never block decisions.`,
 		Example: `  anabranch report
   anabranch report anonymous-orders --by city_tier,month
   anabranch report sales-by-fulfiller --where channel=own_online --from 2026-11-01 -o csv`,
 		Args: cobra.MaximumNArgs(1),
 	}
-	by := cmd.Flags().StringSlice("by", nil, "dimensions, separated by commas, or total for none; each measure has a default")
-	where := cmd.Flags().StringArray("where", nil, "DIMENSION=VALUE: count only what has this value; may be repeated")
+	by := cmd.Flags().StringSlice("by", nil,
+		"comma-separated dimensions to group by, or total for no grouping; each measure has a default")
+	where := cmd.Flags().StringArray("where", nil, "DIMENSION=VALUE filter; may be repeated")
 	from, to := cmd.Flags().String("from", "", "the first day, such as 2026-11-01"), cmd.Flags().String("to", "", "the last day")
 	compare := cmd.Flags().String("compare", "", "previous or year: show the change since the period before --from, or since the same period a year before")
-	localDays := cmd.Flags().Bool("local-days", false, "give a measure that has the days of UTC those of each place")
+	localDays := cmd.Flags().Bool("local-days", false,
+		"use each location's local days for a measure that defaults to UTC days")
 	consistency, client, out := api.AddConsistencyFlag(cmd), api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	format, flag := &formatWithCSV{Value: out}, cmd.Flags().Lookup("output")
 	flag.Value, flag.Usage = format, "output format: table, json, yaml or csv"
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 && (format.csv || len(*by)+len(*where) > 0 || *from+*to+*compare != "" || *localDays) {
-			return ui.Usagef("MEASURE is missing; '%s' alone lists them", cmd.CommandPath())
+			return ui.Usagef("MEASURE is missing; run '%s' without flags to list the measures", cmd.CommandPath())
 		} else if len(args) == 0 {
 			return api.CallAndPrint(cmd.Context(), client, out, api.Get(nil, "reports"), renderMeasures)
 		}
@@ -115,7 +117,7 @@ func awaitReport(cmd *cobra.Command, client *api.Client, measure string, query u
 		decoder := json.NewDecoder(bytes.NewReader(doc))
 		decoder.UseNumber()
 		if err := decoder.Decode(&body); err != nil {
-			return nil, nil, fmt.Errorf("%s: answer is not understood: %w", client.LastAddr, err)
+			return nil, nil, fmt.Errorf("%s: cannot decode the response: %w", client.LastAddr, err)
 		}
 		ended := body.Columns != nil || body.Run == ""
 		if progress == nil && !ended {

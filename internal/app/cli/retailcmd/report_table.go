@@ -76,7 +76,7 @@ func renderReport(a *report.Answer, w *ui.Page) {
 	}
 	w.PrintTable(t)
 	if len(a.Rows) == 0 {
-		w.Println("nothing has been counted for this question")
+		w.Println("no data matches this query")
 	}
 	w.Println()
 	for _, note := range a.ListNotes() {

@@ -13,7 +13,7 @@ import (
 // staffLines words the records about service, coupons, credit, segments and scores. It never shows a coupon's code.
 var staffLines = map[string]lineFormat{
 	"contact.assigned": describeAs(func(r *event.ContactAssigned) (string, string) {
-		return "assigned", fmt.Sprintf("%s contact to %s: %s", r.About.Medium, cmp.Or(r.Agent, "the robot"), r.Because)
+		return "assigned", fmt.Sprintf("%s contact to %s: %s", r.About.Medium, cmp.Or(r.Agent, "the bot"), r.Because)
 	}),
 	"contact.queued": describeAs(func(r *event.ContactQueued) (string, string) {
 		return "queued", fmt.Sprintf("%s contact at position %d: %s", r.About.Medium, r.Position, r.Because)

@@ -90,7 +90,8 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 	product := event.FormatProduct(r.SKU, r.Name, r.Variant)
 	switch r.Kind {
 	case event.AlertDiscrepancy:
-		return "discrepancy", joinNonEmpty(fmt.Sprintf("%s: %d in the book, %d found", product, r.Expected, r.Found), "; look at ", r.Zone)
+		return "discrepancy", joinNonEmpty(fmt.Sprintf("%s: %d in system inventory, %d found",
+			product, r.Expected, r.Found), "; look at ", r.Zone)
 	case event.AlertMisplaced:
 		return "misplaced", joinNonEmpty(fmt.Sprintf("%d × %s at %s", r.Found, product, r.Zone), ": take to ", r.Home)
 	case event.AlertOutOfStock:

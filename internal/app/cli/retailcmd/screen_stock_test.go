@@ -14,12 +14,12 @@ func TestScreenWordsStockRecords(t *testing.T) {
 	outlook, tags := event.Outlook{Free: 2, PerDay: 3 * state.One / 2}, []event.Tag{{SKU: "mug"}, {SKU: "lamp"}, {SKU: "mug"}}
 	for typ, records := range map[string]map[string]state.Visitable{
 		"stock.alert": {
-			"S1 discrepancy mug: 3 in the book, 9 found":       &event.StockAlert{Kind: event.AlertDiscrepancy, Location: "S1", SKU: "mug", Expected: 3, Found: 9},
-			"misplaced 1 × mug at window: take to wall":        &event.StockAlert{Kind: event.AlertMisplaced, SKU: "mug", Found: 1, Zone: "window", Home: "wall"},
-			"sold out mug: 4 elsewhere":                        &event.StockAlert{Kind: event.AlertOutOfStock, SKU: "mug", Elsewhere: 4},
-			"low mug: 1 free, safety stock 2":                  &event.StockAlert{Kind: event.AlertBelowSafety, SKU: "mug", Here: 1, SafetyStock: 2},
-			"unsold 1 × lamp, 2 × mug left by door":            &event.StockAlert{Kind: event.AlertUnsoldExit, Zone: "door", Gate: &event.GateReport{Tags: tags}},
-			"replenish order 9 × mug: 2 free, 1.50 sold a day": &event.StockAlert{Kind: event.AlertReplenish, SKU: "mug", Quantity: 9, Outlook: &outlook},
+			"S1 discrepancy mug: 3 in system inventory, 9 found": &event.StockAlert{Kind: event.AlertDiscrepancy, Location: "S1", SKU: "mug", Expected: 3, Found: 9},
+			"misplaced 1 × mug at window: take to wall":          &event.StockAlert{Kind: event.AlertMisplaced, SKU: "mug", Found: 1, Zone: "window", Home: "wall"},
+			"sold out mug: 4 elsewhere":                          &event.StockAlert{Kind: event.AlertOutOfStock, SKU: "mug", Elsewhere: 4},
+			"low mug: 1 free, safety stock 2":                    &event.StockAlert{Kind: event.AlertBelowSafety, SKU: "mug", Here: 1, SafetyStock: 2},
+			"unsold 1 × lamp, 2 × mug left by door":              &event.StockAlert{Kind: event.AlertUnsoldExit, Zone: "door", Gate: &event.GateReport{Tags: tags}},
+			"replenish order 9 × mug: 2 free, 1.50 sold a day":   &event.StockAlert{Kind: event.AlertReplenish, SKU: "mug", Quantity: 9, Outlook: &outlook},
 			"slow seller mug: 0 free, 0.00 sold a day (low confidence)": &event.StockAlert{Kind: event.AlertSlowSeller, SKU: "mug",
 				Outlook: &event.Outlook{Confidence: event.ConfidenceLow}},
 			"slow seller mug: 2 free, 1.50 sold a day": &event.StockAlert{Kind: event.AlertSlowSeller, SKU: "mug", Outlook: &outlook},

@@ -305,7 +305,7 @@ func loadProgress(file string) (*progress, error) {
 		_, err = progressFormat.Read(text, p)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("sample shop: %s: %w; remove it to open the shop anew", file, err)
+		return nil, fmt.Errorf("sample shop: %s: %w; delete the file to reset the sample shop", file, err)
 	}
 	p.saved = p.Tick
 	return p, nil

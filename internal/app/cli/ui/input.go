@@ -11,7 +11,7 @@ import (
 func ReadFile(stdin io.Reader, file string) ([]byte, error) {
 	switch file {
 	case "":
-		return nil, Usagef("-f is missing: name a file, or - for standard input")
+		return nil, Usagef("-f is missing: specify a file, or - for standard input")
 	case "-":
 		return io.ReadAll(textfile.NewReader(file, stdin))
 	}

@@ -24,7 +24,7 @@ func (p *Page) PrintObject(doc []byte) {
 	d.UseNumber()
 	fields, err := readFields(d, "")
 	if err != nil {
-		p.err = fmt.Errorf("answer is not JSON: %w", err)
+		p.err = fmt.Errorf("the response is not JSON: %w", err)
 		return
 	}
 	if len(p.products.bySKU) > 0 {

@@ -34,7 +34,7 @@ func (o *Output) Type() string   { return "format" }
 
 func (o *Output) Set(s string) error {
 	if !slices.Contains([]string{"table", "json", "yaml"}, s) {
-		return fmt.Errorf("%q is none of table, json, yaml", s)
+		return fmt.Errorf("%q is not one of table, json, yaml", s)
 	}
 	o.format = s
 	return nil
@@ -47,7 +47,7 @@ func (o *Output) PrintDocument(doc []byte, render func(w *Page)) error {
 	switch o.format {
 	case "json":
 		if err := json.Indent(&page.text, escapeJSON(doc), "", "  "); err != nil {
-			return fmt.Errorf("answer is not JSON: %w", err)
+			return fmt.Errorf("the response is not JSON: %w", err)
 		}
 		page.Println()
 	case "yaml":
@@ -126,7 +126,7 @@ func (p *Page) PrintFilledTables(tables ...*Table) {
 func (p *Page) PrintYAML(doc []byte) {
 	var n yaml.Node
 	if err := yaml.Unmarshal(escapeJSON(doc), &n); err != nil {
-		p.err = fmt.Errorf("answer is not JSON: %w", err)
+		p.err = fmt.Errorf("the response is not JSON: %w", err)
 		return
 	}
 	setBlockStyle(&n)

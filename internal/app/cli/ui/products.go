@@ -78,6 +78,6 @@ func (p *Page) printLegend() {
 	}
 	p.PrintFilledTables(legend)
 	if names.fault != "" {
-		p.Printf("\nThe names are missing: %s\n", names.fault)
+		p.Printf("\nProduct names are missing: %s\n", names.fault)
 	}
 }

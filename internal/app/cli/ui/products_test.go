@@ -23,7 +23,7 @@ func TestPagesShowTheNamesOfProducts(t *testing.T) {
 		}, "SKU  UNITS  NAME\na        2  Shirt" + escapeText("\x1b") + ", M\nc        1  -\nand b\n\nSKU  NAME\nb    Mug\n"},
 		{`{"sku":"b","products":{"b":{"name":"Mug"}}}`, nil, "sku  b\n\nSKU  NAME\nb    Mug\n"},
 		{`{"products":{"b":{"units":1}}}`, nil, "products.b.units  1\n"},
-		{`{"products_error":"no replica"}`, func(*Page) {}, "\nThe names are missing: no replica\n"},
+		{`{"products_error":"no replica"}`, func(*Page) {}, "\nProduct names are missing: no replica\n"},
 	} {
 		var printed strings.Builder
 		cmd := new(cobra.Command)
