@@ -23,7 +23,7 @@ test("a limited token survives a reload, and is offered nothing that it may not 
   });
   await page.goto(`${url}/#/stock`);
   await enterText(page, "Token", "a-token-that-is-wrong");
-  await expect(page.getByRole("alert")).toContainText("does not know that token");
+  await expect(page.getByRole("alert")).toContainText("does not recognise that token");
   await checkView(page);
   await enterText(page, "Token", nameToken("store"));
   await expectTitle(page, "Stock");
@@ -32,7 +32,7 @@ test("a limited token survives a reload, and is offered nothing that it may not 
   await expect(findRow(page, "hill-pot")).toBeHidden();
   await clickLink(page, "harbour-pot");
   await expect(page.getByRole("link", { name: /^Show/ })).toHaveText(["Show alerts"]);
-  const offered = ["Live", "Stock", "Places", "Reports", "Alerts", "Proposals", "Staff"];
+  const offered = ["Live", "Stock", "Locations", "Reports", "Alerts", "Proposals", "Staff"];
   await expect(findMenu(page).getByRole("link")).toHaveText(offered);
   for (const name of offered) {
     await openSection(page, name);

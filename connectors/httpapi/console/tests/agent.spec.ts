@@ -95,7 +95,7 @@ test("an agent serves, resolves and transfers their contacts", async ({ page, ri
     await clickButton(dialog, "Transfer contact");
     await expectToast(page, `is transferred to ${markup}`);
     await page.goBack();
-    await expect(main).toContainText("is not yours now");
+    await expect(main).toContainText("is not assigned to you");
   });
 
   await test.step("a contact that is taken away closes", async () => {
@@ -104,7 +104,7 @@ test("an agent serves, resolves and transfers their contacts", async ({ page, ri
     await clickLink(page, "K-3");
     await expect(findCard(page, "Customer")).toBeVisible();
     await sendEvents(url, [{ type: "service.transferred", contact: "K-3", from_staff: "a-1", to_skill: "claims" }]);
-    await expect(main).toContainText("is not yours now");
+    await expect(main).toContainText("is not assigned to you");
     await expect(findCard(page, "Customer")).toBeHidden();
   });
 
@@ -141,7 +141,7 @@ test("a supervisor moves contacts among 2,000 agents, and sets their status", as
   await clickLink(page, "K-1");
   await expect(findCard(page, "Recent orders")).toContainText("O-7");
   await clickButton(page, "Transfer contact");
-  await expect(dialog).toContainText("There are more.");
+  await expect(dialog).toContainText("There are more results.");
   await dialog.getByLabel("Find an agent or a skill").fill("b-299");
   await dialog.getByRole("radio", { name: "b-2992" }).check();
   await clickButton(dialog, "Transfer contact");

@@ -152,12 +152,12 @@ async function checkPagesOfReport(page: Page, url: string) {
 
 async function checkPagesOfItem(page: Page, url: string) {
   await page.goto(`${url}/#/stock/bowl`);
-  const places = findCard(page, "By place").locator("tbody tr");
+  const places = findCard(page, "By location").locator("tbody tr");
   await expect(places.first()).toContainText("store-1234");
   await checkView(page);
   await clickLink(page, "Next page");
   await expect(places.first()).toContainText("store-1019");
-  await enterText(page, "Place", "store-77");
+  await enterText(page, "Location", "store-77");
   await expect(places).toHaveText([/store-77/]);
   await expect(page.getByRole("definition").first()).toHaveText("3");
 }
@@ -204,7 +204,7 @@ test("with 2,000 stores no page loads more than it shows", async ({ page, rig })
   await page.goto(`${url}/#/places/store-7`);
   await expect(page.getByRole("definition").first()).toHaveText("Store");
   await page.goto(`${url}/#/staff`);
-  await page.getByLabel("Place", { exact: true }).and(page.locator("input")).fill("store-199");
+  await page.getByLabel("Location", { exact: true }).and(page.locator("input")).fill("store-199");
   await expect(page.locator("datalist option").first()).toHaveAttribute("value", "store-199");
   await expect(page.locator("datalist option")).toHaveCount(10);
 

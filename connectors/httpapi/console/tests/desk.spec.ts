@@ -52,28 +52,28 @@ test("the order desk works through the orders at risk", async ({ page, rig }) =>
   await signIn(page, url, "desk");
   await openSection(page, "Orders");
   await clickLink(page, "At risk");
-  await expect(page.locator("tbody tr")).toHaveText([/lacking.*No place could serve/s, /paused.*on hold/s]);
+  await expect(page.locator("tbody tr")).toHaveText([/lacking.*Units could not be allocated/s, /paused.*On hold/s]);
   await checkView(page);
 
   await test.step("source again, once there is stock", async () => {
     await clickLink(page, "lacking");
-    await clickButton(page, "Source again");
+    await clickButton(page, "Re-source");
     await expect(dialog).toContainText("no other place can serve it");
-    await expect(dialog.getByRole("button", { name: "Source the order again" })).toBeDisabled();
+    await expect(dialog.getByRole("button", { name: "Re-source the order" })).toBeDisabled();
     await checkView(page);
     await clickButton(dialog, "Close");
     await sendEvent(url, { type: "stock.counted", sku: "vase", location: "river", quantity: 1 });
-    await clickButton(page, "Source again");
+    await clickButton(page, "Re-source");
     const cost = await readPreview(page, "river");
     expect((await readOrder("lacking")).lines[0].failed).toBe(1);
-    await confirm(page, "Source the order again");
+    await confirm(page, "Re-source the order");
     expect(await readCost("lacking")).toBe(cost);
   });
 
   await test.step("release, and move away from the last unit of a place", async () => {
     await page.goBack();
     await clickLink(page, "paused");
-    await expect(page.getByText(`ann has stopped the work on it: ${markup}`)).toBeVisible();
+    await expect(page.getByText(`ann put the order on hold: ${markup}`)).toBeVisible();
     await checkView(page);
     await clickButton(page, "Release");
     expect(await readPreview(page, "hill")).toBe(await readCost("paused"));
@@ -82,7 +82,7 @@ test("the order desk works through the orders at risk", async ({ page, rig }) =>
 
     await clickButton(page, "Move");
     await expect(findCard(page, "Cost now")).toContainText((await readCost("paused")).toFixed(2));
-    await page.getByLabel("New place").fill("harbour"); // another order has its lamp
+    await page.getByLabel("New location").fill("harbour"); // another order has its lamp
     await expect(dialog).toContainText("This is not possible now");
     await clickButton(dialog, "market");
     const cost = await readPreview(page, "market");
@@ -90,7 +90,7 @@ test("the order desk works through the orders at risk", async ({ page, rig }) =>
     await checkView(page);
     await confirm(page, "Move the order");
     expect(await readCost("paused")).toBe(cost);
-    await expect(findCard(page, "Life of the order")).toContainText(`By desk: ${markup}`);
+    await expect(findCard(page, "Order history")).toContainText(`By desk: ${markup}`);
   });
 
   await test.step("hold and cancel", async () => {
@@ -102,13 +102,13 @@ test("the order desk works through the orders at risk", async ({ page, rig }) =>
     expect(await readPreview(page, "Nothing is reserved")).toBe(0);
     await checkView(page);
     await clickButton(dialog, "Cancel the order");
-    await expect(findCard(page, "Where the goods are")).toContainText("1 cancelled");
+    await expect(findCard(page, "Order lines")).toContainText("1 cancelled");
     await expect(page.getByRole("button", { name: "Move" })).toBeHidden();
     expect((await readOrder("paused")).reserved).toBe(0);
   });
 
   await page.goBack();
-  await expect(page.getByText("No order here needs a person.")).toBeVisible();
+  await expect(page.getByText("No order here needs attention.")).toBeVisible();
 });
 
 test("the queue keeps its ranking from page to page", async ({ page, rig }) => {
@@ -120,10 +120,10 @@ test("the queue keeps its ranking from page to page", async ({ page, rig }) => {
   await signIn(page, url, "desk");
   await openSection(page, "Orders");
   await clickLink(page, "At risk");
-  await expect(page.locator("tbody tr", { hasText: "No place could serve" })).toHaveCount(25);
+  await expect(page.locator("tbody tr", { hasText: "Units could not be allocated" })).toHaveCount(25);
   await clickLink(page, "Next page");
   await expect(page.locator("tbody tr")).toHaveText([/F-10/, /F-11/, /paused/]);
-  await page.getByLabel("Why it is at risk").selectOption("held");
+  await page.getByLabel("Risk reason").selectOption("held");
   await expect(page.locator("tbody tr")).toHaveText([/paused/]);
 });
 
@@ -154,8 +154,8 @@ test("a shelf shows its history in pages", async ({ page, rig }) => {
   await expect(rows).toHaveText([/Counted.*\+1\.5/s]);
   await expect(rows).toContainText(markup);
   await checkView(page);
-  await clickLink(page, "Show all places");
-  await expect(findCard(page, "By place")).toContainText("7.75");
+  await clickLink(page, "Show all locations");
+  await expect(findCard(page, "By location")).toContainText("7.75");
 });
 
 test("the planner changes, answers and exports proposals", async ({ page, rig }) => {
@@ -179,7 +179,7 @@ test("the planner changes, answers and exports proposals", async ({ page, rig })
 
   await signIn(page, url, "planner");
   await openSection(page, "Proposals");
-  await enterText(page, "Place", "harbour");
+  await enterText(page, "Location", "harbour");
   const [worklist, all] = [findCard(page, "Worklist"), findCard(page, "All proposals")];
 
   await test.step("accept another weight, and correct it", async () => {
@@ -202,7 +202,9 @@ test("the planner changes, answers and exports proposals", async ({ page, rig })
     await sendEvent(url, { type: "stock.received", sku: "mug-11", location: "harbour", quantity: 50 });
     await expect.poll(() => listProposals("open")).toHaveLength(25);
     await clickButton(all, "Accept selected");
-    await expect(all.getByRole("alert")).toContainText(/1 proposal was not answered.*mug-11.*This proposal has ended/s);
+    await expect(all.getByRole("alert")).toContainText(
+      /1 proposal could not be updated.*mug-11.*This proposal no longer applies/s,
+    );
     await expect(all).toContainText("1 selected");
     await expect.poll(() => listProposals("accepted")).toHaveLength(3);
     await checkView(page);

@@ -23,7 +23,7 @@ test("a stopped node shows on the first page, also if it served the page", async
   await expect(page.getByText("Nodes n2, n3 do not answer").first()).toBeVisible();
   await checkAccessibility(page);
   await killNode("n1");
-  await expectWithinFiveSeconds(page, "The node that serves this page does not answer");
+  await expectWithinFiveSeconds(page, "The node that serves this page is not responding");
   await expect(page.getByRole("link", { name: "Open this page on" })).toHaveCount(2);
   await checkAccessibility(page);
 });
@@ -50,13 +50,13 @@ test("a refused topic and a backlog show on the first page", async ({ page, rig 
   await expectHealth(page);
   await broker.command("refuse retail.allocations");
   await broker.command("orders 1");
-  await expectWithinFiveSeconds(page, "Kafka refuses a topic");
+  await expectWithinFiveSeconds(page, "Kafka rejects writes to a topic");
   await expect(page.getByRole("main")).toContainText("retail.allocations");
   await checkView(page);
   await broker.command("allow retail.allocations");
   await expectHealth(page);
   await broker.command("orders 150000");
-  await expectWithinFiveSeconds(page, "A backlog is being worked off");
+  await expectWithinFiveSeconds(page, "A backlog is being processed");
 });
 
 test("Cluster shows zones, where the groups live, and a move", async ({ page, rig }) => {
@@ -69,7 +69,7 @@ test("Cluster shows zones, where the groups live, and a move", async ({ page, ri
   await expect(placement.getByText(/^n\d/)).toHaveCount(9);
   await expect(placement.getByText(", leader")).toHaveCount(3);
   await killNode("n4");
-  await expect(placement).toContainText("n4, no answer");
+  await expect(placement).toContainText("n4, unreachable");
   await expect(() => callApi(`${url}/v1/cluster/remove`, { node: "n4", force: true })).toPass();
   await page.getByText(/replicas? to move/).waitFor();
   await expect(placement).not.toContainText("n4");

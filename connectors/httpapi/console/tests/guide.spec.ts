@@ -61,14 +61,14 @@ const findItem = (list: Locator, text: string) => list.getByRole("listitem").fil
 const expectToast = (page: Page, text: string) => expect(page.getByRole("status").last()).toContainText(text);
 
 async function serveCustomer(page: Page, url: string) {
-  const alert = findItem(findCard(page, "Alerts"), "A customer has come in who has looked at Wool coat, M.");
+  const alert = findItem(findCard(page, "Alerts"), "A customer who viewed Wool coat, M has entered the store.");
   await expect(alert).toContainText("In stock here");
   await expect(page.getByRole("main")).not.toContainText(/c-[0-9a-f]{4}/);
   await checkView(page);
   await clickButton(alert, "Acknowledge");
   await expect(alert).toContainText("You are on it");
 
-  const looked = findCard(page, "What they have looked at");
+  const looked = findCard(page, "Recent interests");
   const taps = await countTaps(page, async () => {
     await clickLink(alert, "Open card");
     await expect(findItem(looked, "Wool coat, M")).toContainText("In stock here");
@@ -78,11 +78,11 @@ async function serveCustomer(page: Page, url: string) {
   await checkView(page);
 
   await clickButton(page, "Record consent");
-  await page.getByLabel("How they may be reached").selectOption("By e-mail");
-  await page.getByLabel("They refuse it").check();
+  await page.getByLabel("Contact method").selectOption("By e-mail");
+  await page.getByLabel("Opt out").check();
   await checkView(page);
   await clickButton(page.getByRole("dialog"), "Record");
-  await expect(findItem(findCard(page, "Consent"), "By e-mail")).toContainText("Refused");
+  await expect(findItem(findCard(page, "Consent"), "By e-mail")).toContainText("Opted out");
   const { consents } = await callApi(`${url}/v1/customers/loyalty/shopper-mei`);
   expect(consents).toContainEqual(expect.objectContaining({ purpose: "marketing", medium: "email", granted: false }));
 }
@@ -103,7 +103,7 @@ async function workOffOrders(page: Page, url: string) {
     await clickButton(pickup, "Mark ready");
     await clickButton(pickup, "Hand over");
     await checkView(page);
-    await clickButton(dialog, "The customer has it");
+    await clickButton(dialog, "Confirm handover");
     await expect(pickup).toBeHidden();
   });
   expect(taps).toBeLessThanOrEqual(3);
@@ -114,7 +114,7 @@ async function workOffOrders(page: Page, url: string) {
   await clickButton(parcel, "Start picking");
   await expect(parcel).toContainText("Being picked");
   await clickButton(parcel, "Ship");
-  await clickButton(dialog, "The parcel has left");
+  await clickButton(dialog, "Confirm shipment");
   await expect(parcel).toBeHidden();
   expect((await callApi(`${url}/v1/orders/W-1`)).lines[0].shipped).toBe(1);
 
@@ -123,7 +123,7 @@ async function workOffOrders(page: Page, url: string) {
   await dialog.getByRole("spinbutton").fill("1");
   await checkView(page);
   await clickButton(dialog, "Report as missing");
-  await expectToast(page, "The missing goods of order W-2 are reported.");
+  await expectToast(page, "The missing items of order W-2 are reported.");
   await expect.poll(async () => (await callApi(`${url}/v1/orders/W-2`)).lines[0].failed).toBeGreaterThan(0);
 }
 
@@ -132,11 +132,11 @@ async function takeReturn(page: Page, url: string) {
   await clickButton(page, "Take a return");
   await dialog.getByLabel("Order number").fill("P-9");
   await dialog.getByLabel("Item").fill("wool");
-  await clickButton(dialog, "Book the return");
+  await clickButton(dialog, "Record the return");
   await expect(dialog.getByRole("alert")).toHaveText("No order has this number.");
   await checkView(page);
   await dialog.getByLabel("Order number").fill("P-1");
-  await clickButton(dialog, "Book the return");
+  await clickButton(dialog, "Record the return");
   await expectToast(page, "The return of Wool coat, M is reported.");
   expect((await callApi(`${url}/v1/orders/P-1`)).lines[0].returned).toBe(1);
 }
@@ -196,10 +196,10 @@ test("a guide does the day's work on a phone", async ({ page, rig }) => {
   await workOffOrders(page, url);
   await takeReturn(page, url);
   await redeemCoupon(page, code);
-  await expect(findCard(page, "Your credit this month")).toContainText("CNY");
+  await expect(findCard(page, "Your attributed sales this month")).toContainText("CNY");
 
   const alert = findItem(findCard(page, "Alerts"), "A customer was here, and has left.");
-  await clickButton(alert, "What came of it?");
+  await clickButton(alert, "Record outcome");
   await page.getByLabel("They were not interested").check();
   await checkView(page);
   await clickButton(page.getByRole("dialog"), "Record");

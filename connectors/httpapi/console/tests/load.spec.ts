@@ -50,7 +50,7 @@ test("Live stays usable and level at 2,000 decisions a second", async ({ page, r
   await decisions.hover();
   const openMs = await timeAction(async () => {
     await clickLink(decisions, /^L-/);
-    await findCard(page, "Why this place").waitFor();
+    await findCard(page, "Why this location").waitFor();
   });
   console.table(samples);
   console.log({ achieved, behindSeconds, openMs });

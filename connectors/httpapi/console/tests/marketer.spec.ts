@@ -64,11 +64,11 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   await expect(findMenu(page).getByRole("link")).toHaveText(["Campaigns", "Segments", "Action rules", "Reports"]);
 
   await clickButton(page, "New campaign");
-  await fillIn(page, { "Id, as in links and ads": "spring", Name: markup, Places: "harbour, hill" });
+  await fillIn(page, { "Id, as in links and ads": "spring", Name: markup, Locations: "harbour, hill" });
   await fillIn(page, { Begins: "2020-03-01T08:00", Ends: "2020-02-01T08:00" });
   await expectRefusal(page, "must end after it begins");
   await fillIn(page, { Ends: "2020-04-01T08:00" });
-  await expectRefusal(page, "must lie in the future");
+  await expectRefusal(page, "must be in the future");
   await fillIn(page, { Ends: "2090-04-01T08:00" });
   await submit(page);
   await expect(findRow(page, "spring")).toContainText(markup);
@@ -81,7 +81,7 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   const readCampaign = async () => (await callApi(`${url}/v1/campaigns`)).items[0];
   await sendEvent(url, { type: "campaign", ...(await readCampaign()), name: "Named by a colleague" });
   await page.getByLabel("Grant coupons").check();
-  await expect(findDialog(page)).toContainText("Switched off: coupons");
+  await expect(findDialog(page)).toContainText("Disabled: coupons");
   await fillIn(page, { "Number of coupons": "500" });
   await checkView(page);
   await submit(page);
@@ -119,12 +119,12 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   await clickButton(page, "New campaign");
   await fillIn(page, summer);
   await page.route("**/v1/events", (route) => route.fetch().then(() => route.abort()), { times: 1 });
-  await expectRefusal(page, "does not answer");
+  await expectRefusal(page, "is not responding");
   await fillIn(page, { Name: "Summer" });
   await submit(page);
   await clickButton(page, "New campaign");
   await fillIn(page, summer);
-  await expectRefusal(page, "exists already");
+  await expectRefusal(page, "already exists");
   expect(await readCampaign()).toMatchObject({ campaign: "acme:summer", name: "Summer" });
 });
 
@@ -146,7 +146,7 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
   await expect(dialog.getByRole("alert")).toBeHidden();
   await dialog.getByLabel("Add a variable").selectOption({ label: "customer.purchases" });
   await expect(dialog).toContainText(/Matches 30 of 120 customers.*lack of consent: 10/s);
-  await dialog.getByLabel("Needs consent to").selectOption("");
+  await dialog.getByLabel("Required consent").selectOption("");
   await expect(dialog).toContainText("Matches 40 of 120 customers");
   await submit(page);
   await checkView(page);
@@ -158,7 +158,7 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
   await clickButton(page, "New rule");
   await fillIn(page, { Name: "thanks", Action: "thank", Message: markup, Condition: "trigger.quantity > 1" });
   await dialog.getByLabel("Triggers").selectOption("sale.completed");
-  await expect(dialog).toContainText("known only when the trigger comes: trigger.quantity");
+  await expect(dialog).toContainText("known only when the trigger fires: trigger.quantity");
   await fillIn(page, { Condition: "customer.purchases == 0" });
   await expect(dialog).toContainText("Matches 80 of 120 customers");
   await submit(page);
@@ -213,10 +213,10 @@ test("a marketer overwrites no colleague, and saves nothing twice", async ({ pag
 
   await clickButton(page, "New segment");
   await fillIn(page, { "Name (a–z, 0–9, - and _)": "guests", Condition: "true" });
-  await expectRefusal(page, "exists already");
+  await expectRefusal(page, "already exists");
   await fillIn(page, { "Name (a–z, 0–9, - and _)": "readers" });
   await page.route("**/v1/policies", (route) => route.fetch().then(() => route.abort()), { times: 1 });
-  await expectRefusal(page, "does not answer");
+  await expectRefusal(page, "is not responding");
   await submit(page);
   expect((await readPolicy(url, "segments")).version).toBe(5);
 

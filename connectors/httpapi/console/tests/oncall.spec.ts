@@ -48,7 +48,7 @@ test("on call redrives all dead letters of a reason", async ({ page, rig }) => {
   await signIn(page, url, "operator");
   await openSection(page, "Dead letters");
   await clickLink(page, "Pickup invalid · 210");
-  await clickButton(page, "Redrive all of this reason");
+  await clickButton(page, "Redrive all with this reason");
   const dialog = page.getByRole("dialog");
   await checkView(page);
 
@@ -63,7 +63,7 @@ test("on call redrives all dead letters of a reason", async ({ page, rig }) => {
   );
   await clickButton(dialog, "Start");
   await expect(dialog.getByRole("status")).toHaveText(/Stopped\s+\d+ of 210 tried/);
-  await clickButton(dialog, "Go on");
+  await clickButton(dialog, "Continue");
   await expect(dialog.getByRole("status")).toHaveText(/Finished\s+210 of 210 tried/);
   await expect(dialog.locator("dl > div")).toHaveText([
     /Applied\s*207/,
@@ -76,8 +76,8 @@ test("on call redrives all dead letters of a reason", async ({ page, rig }) => {
   expect((await callApi(`${url}/v1/orders/kiosk-206`)).pickup.location).toBe("kiosk");
 
   await openSection(page, "Cluster");
-  await expect(findCard(page, "Processor")).toContainText("Node n1");
-  await expect(findCard(page, "Archive’s lag")).toHaveCount(0);
+  await expect(findCard(page, "CPU")).toContainText("Node n1");
+  await expect(findCard(page, "Archive lag")).toHaveCount(0);
   await openEditor(page, "Allocation");
   await expect(findCard(page, "Backtest")).toContainText("this node has none");
   await openEditor(page, "Coupons");
@@ -100,7 +100,7 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
   await test.step("a check names every fault", async () => {
     await expect(findCard(page, "Backtest")).toContainText("needs a token with the roles");
     await editDraft(page, { return_days: 99999, retrun_days: 14 });
-    await expect(page.getByRole("alert")).toContainText(/2 faults.*retrun_days.*return_days/s);
+    await expect(page.getByRole("alert")).toContainText(/2 errors.*retrun_days.*return_days/s);
     await expect(page.getByRole("button", { name: "Publish" })).toBeDisabled();
     await checkView(page);
   });
@@ -112,9 +112,9 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
     await setHidden(page, true);
     await editDraft(other, { shipping_per_parcel: "9", split_per_parcel: "8" });
     await other.getByLabel("Your name").fill("Mei");
-    await other.getByLabel("Why it changes").fill(markup);
+    await other.getByLabel("Reason for the change").fill(markup);
     await clickButton(other, "Publish");
-    await expect(findCard(other, "In force")).toContainText("Version 1");
+    await expect(findCard(other, "Active")).toContainText("Version 1");
 
     const [refusal] = await Promise.all([page.waitForResponse("**/v1/policies"), clickButton(page, "Publish")]);
     expect(refusal.status()).toBe(409);
@@ -122,17 +122,17 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
     await expect(callApi(`${url}/v1/policies`, refusal.request().postDataJSON())).rejects.toThrow(
       /409.*policy_changed/,
     );
-    const meanwhile = findCard(page, "Published meanwhile");
+    const meanwhile = findCard(page, "Newer versions");
     await expect(meanwhile).toContainText(`Mei: ${markup}`);
     await expect(findRow(meanwhile, "Shipping per parcel")).toContainText("9");
     await expect(page.getByRole("button", { name: "Publish" })).toBeDisabled();
     await checkView(page);
 
-    await clickButton(page, "Take this into my draft");
+    await clickButton(page, "Merge into my draft");
     await expect(findCard(page, "Publication")).toContainText("allocation.split_per_parcel");
     await expect(difference.locator("tbody tr")).toHaveCount(2);
     const [success] = await Promise.all([page.waitForRequest("**/v1/policies"), clickButton(page, "Publish")]);
-    await expect(findCard(page, "In force")).toContainText("Version 2");
+    await expect(findCard(page, "Active")).toContainText("Version 2");
     await callApi(`${url}/v1/policies`, success.postDataJSON());
     expect(await readPolicy()).toMatchObject({
       version: 2,
@@ -149,10 +149,10 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
     // The answer is lost, and the editor then sees its own version. That is no collision.
     await page.route("**/v1/policies", (route) => route.fetch().then(() => route.abort()), { times: 1 });
     await clickButton(page, "Publish");
-    await expect(findCard(page, "Publication")).toContainText("The node does not answer");
+    await expect(findCard(page, "Publication")).toContainText("The node is not responding");
     await clickButton(page, "Check");
     await expect(findRow(difference, "Return days")).toBeHidden();
-    await expect(findCard(page, "Published meanwhile")).toBeHidden();
+    await expect(findCard(page, "Newer versions")).toBeHidden();
     await clickButton(page, "Publish");
     await expect(findCard(page, "History")).toContainText("Back to version 0");
     expect(await readPolicy()).toMatchObject({ version: 3, allocation: builtIn.allocation });
@@ -160,8 +160,8 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
 
   await test.step("the cluster's page has the node's charts", async () => {
     await openSection(page, "Cluster");
-    for (const name of ["processor", "memory", "disk", "archive’s lag"])
-      await expect(page.getByRole("img", { name: `Chart of the ${name}` })).toBeVisible();
+    for (const name of ["CPU", "Memory", "Disk", "Archive lag"])
+      await expect(page.getByRole("img", { name: `${name} chart` })).toBeVisible();
     await expect(findCard(page, "Memory")).toContainText(/In use: [1-9]/);
     await checkView(page);
   });

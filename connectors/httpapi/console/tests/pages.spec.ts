@@ -19,14 +19,14 @@ test("two clicks say why an order failed and where its goods are", async ({ page
   await clickLink(findCard(page, "Failed orders"), "Show all");
   await expectTitle(page, "Orders");
   await clickLink(page, "F-0000");
-  await expect(page.getByRole("alert")).toContainText("No place had any free to promise");
-  const goods = findCard(page, "Where the goods are");
-  await expect(goods).toContainText(/tianjin-dc\s+has 6 in stock: 6 held back/);
-  await expect(goods).toContainText("on the way to jingan");
-  await expect(findCard(page, "Why no place")).toContainText("sanlitun");
+  await expect(page.getByRole("alert")).toContainText("No location had stock available to promise");
+  const goods = findCard(page, "Order lines");
+  await expect(goods).toContainText(/tianjin-dc\s+has 6 on hand: 6 withheld/);
+  await expect(goods).toContainText("inbound to jingan");
+  await expect(findCard(page, "Why no location")).toContainText("sanlitun");
   await checkView(page);
   await clickLink(goods, /^vase/);
-  await expect(findCard(page, "By place")).toContainText("tianjin-dc");
+  await expect(findCard(page, "By location")).toContainText("tianjin-dc");
   await checkView(page);
 });
 
@@ -64,13 +64,13 @@ test("a quote names the place that would serve", async ({ page }) => {
   await page.getByLabel("Deliver near").fill("jingan");
   await clickButton(page, "Get the quote");
   await expect(findRow(page, "mug-4")).toContainText(/1 from\s+\w+/);
-  await expect(findRow(page, "unheard-of")).toContainText("No place has ever had this item.");
+  await expect(findRow(page, "unheard-of")).toContainText("No location has ever stocked this item.");
   await checkView(page);
 });
 
 test("Live shows places apart, charts and new decisions", async ({ page }) => {
   const pins = findCard(page, "Order flow").locator("a[title]");
-  await expect(pins.filter({ hasText: "tianjin-dc" })).toContainText("served");
+  await expect(pins.filter({ hasText: "tianjin-dc" })).toContainText("fulfilled");
   const boxes = await pins.evaluateAll((all) => all.map((pin): DOMRect => pin.getBoundingClientRect().toJSON()));
   for (const a of boxes)
     expect(boxes.filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).toEqual([
@@ -90,7 +90,7 @@ test("stock is listed in pages, and by place with shelves and counts", async ({ 
   await clickLink(page, "Next page");
   await expect(findRow(page, "vase-0")).toBeVisible();
   await checkView(page);
-  await openSection(page, "Places");
+  await openSection(page, "Locations");
   await checkView(page);
   await clickLink(page, "boutique");
   await clickLink(page, "Shelves");
@@ -101,7 +101,7 @@ test("stock is listed in pages, and by place with shelves and counts", async ({ 
   await checkView(page);
   await clickLink(page, "Counts");
   await clickLink(page, "spring");
-  await expect(findCard(page, "What was counted")).toBeVisible();
+  await expect(findCard(page, "Counted items")).toBeVisible();
   await checkView(page);
 });
 
@@ -113,7 +113,7 @@ test("a customer has a timeline, a value, links and a next action", async ({ pag
   await enterText(page, "Number or address", "shopper-1");
   await expect(findCard(page, "Timeline")).toContainText(/Own store.*Own web shop/s);
   await expect(findCard(page, "Value")).toContainText("For using 2 channels");
-  await expect(findCard(page, "Who is who")).toContainText("Cookie");
+  await expect(findCard(page, "Linked identifiers")).toContainText("Cookie");
   await expect(findCard(page, "Next best action")).toContainText("Best");
   await expect(findCard(page, "Recommended")).toContainText("In stock at");
   await expect(page.getByText("Chance to buy in 30 days").locator("../..")).toContainText("%");
@@ -125,7 +125,7 @@ test("a customer has a timeline, a value, links and a next action", async ({ pag
 
 test("a theft from before the page was opened is acknowledged", async ({ page, shop }) => {
   await openSection(page, "Alerts");
-  await enterText(page, "Place", "boutique");
+  await enterText(page, "Location", "boutique");
   await checkView(page);
   await clickLink(page, "Unsold goods left the store");
   await expect(findCard(page, "Goods at the gate")).toContainText("sunglasses");
@@ -138,9 +138,9 @@ test("a theft from before the page was opened is acknowledged", async ({ page, s
 test("an alert about a customer says why this action", async ({ page }) => {
   await openSection(page, "Staff");
   await clickLink(page, "lin");
-  await clickLink(page, "Tell a guide");
-  await expect(findCard(page, "Why this action")).toContainText("Tell a guide");
-  await expect(findCard(page, "Who was told")).toContainText("lin");
+  await clickLink(page, "Notify a store associate");
+  await expect(findCard(page, "Why this action")).toContainText("Notify a store associate");
+  await expect(findCard(page, "Notified")).toContainText("lin");
   await checkView(page);
 });
 
@@ -157,7 +157,7 @@ test("the ids of a contact and of a decision lead to them", async ({ page, shop 
 
 test("proposals say why, and are answered from a worklist", async ({ page }) => {
   await openSection(page, "Proposals");
-  await enterText(page, "Place", "sanlitun");
+  await enterText(page, "Location", "sanlitun");
   await enterText(page, "Item", "vase");
   const [worklist, proposal] = [findCard(page, "Worklist"), findRow(findCard(page, "All proposals"), "vase-0")];
   await expect(proposal.locator("p")).not.toBeEmpty();
@@ -174,9 +174,9 @@ test("proposals say why, and are answered from a worklist", async ({ page }) => 
 
 for (const { section, link, card, text } of [
   { section: "Service", link: "an", card: "Contacts", text: "Resolved" },
-  { section: "Staff", link: "lin", card: "Credit for sales", text: "Made the sale" },
+  { section: "Staff", link: "lin", card: "Attributed sales", text: "Made the sale" },
   { section: "Campaigns", link: "stroll", card: "Granted by brand", text: "Halda" },
-  { section: "Policies", link: "Allocation", card: "Comparison in shadow", text: "Version 2" },
+  { section: "Policies", link: "Allocation", card: "Shadow comparison", text: "Version 2" },
 ]) {
   test(`${section} leads to ${card}`, async ({ page }) => {
     await openSection(page, section);

@@ -71,9 +71,9 @@ test("weighed goods have decimals", async ({ page, shop }) => {
   await sendEvent(shop, { type: "stock.counted", sku: "tea", location: "jingan", quantity: 12_500 });
   await placeOrder(shop, "weighed", { sku: "tea", quantity: 750, decimals: 3 });
   await page.goto(`${shop}/#/orders/weighed`);
-  await expect(page.getByText("0.75 taken")).toBeVisible();
+  await expect(page.getByText("0.75 allocated")).toBeVisible();
   await clickLink(page, "tea");
-  await expect(findCard(page, "By place")).toContainText("12.5");
+  await expect(findCard(page, "By location")).toContainText("12.5");
 });
 
 test("an unknown order says what to do", async ({ page, shop }) => {
@@ -92,7 +92,7 @@ test("a console that waits for its node says so", async ({ page, shop }) => {
 test("a console that cannot open says why, and can be tried again", async ({ page, shop }) => {
   await page.route("**/v1/token/rights", (route) => route.abort());
   await page.goto(shop);
-  await expect(page.getByRole("main")).toContainText("The node does not answer");
+  await expect(page.getByRole("main")).toContainText("The node is not responding");
   await checkAccessibility(page);
   await page.unroute("**/v1/token/rights");
   await clickButton(page, "Try again");

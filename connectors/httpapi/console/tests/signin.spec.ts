@@ -128,5 +128,5 @@ test("a node starts while the provider hangs, and takes a company account once i
   const expired = company.signAgain(await readToken(page), { exp: 1 });
   await page.evaluate((token) => sessionStorage.setItem("token", token), expired);
   await page.reload();
-  await expect(page.getByText("Your sign-in has ended")).toBeVisible();
+  await expect(page.getByText("Your session has expired")).toBeVisible();
 });

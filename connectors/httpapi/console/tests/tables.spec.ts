@@ -92,7 +92,7 @@ test.describe("where a comma is the decimal sign", () => {
     await page.getByLabel("Sort", { exact: true }).selectOption("Item");
     await clickButton(page, "Ascending");
     await expectFirst("z-20", "z-19");
-    await page.getByLabel("Sort", { exact: true }).selectOption("Usual order");
+    await page.getByLabel("Sort", { exact: true }).selectOption("Default order");
     await expectFirst("a", "b");
   });
 
@@ -199,7 +199,7 @@ test("today’s sales have the decimals of their currencies", async ({ page, rig
   });
   await openSection(page, "Live");
   await expect(sales).toContainText("12,345,678,901,234,567.891 KWD");
-  await expect(sales).toContainText("Counting sales is switched off");
+  await expect(sales).toContainText("Sales reporting is disabled");
   await checkView(page);
 
   await clickButton(page, "Sign out");
@@ -238,6 +238,6 @@ test("Chinese is chosen at sign-in, and English in the menu", async ({ page, rig
   await expect(findHeader(page, "净销售额").first()).toBeVisible();
   await checkView(page);
   await page.getByLabel("语言").selectOption("English");
-  await expectTitle(page, "Trade");
+  await expectTitle(page, "Sales overview");
   await expect(findMenu(page)).toBeVisible();
 });

@@ -59,7 +59,7 @@ export async function finishSignIn() {
   localStorage.setItem("askAgain", "");
   if (answer.has("error"))
     throw new Error(
-      answer.get("error_description") ?? t("The answer was {answer}.", { answer: answer.get("error") ?? "" }),
+      answer.get("error_description") ?? t("The response was {answer}.", { answer: answer.get("error") ?? "" }),
     );
   const grant = { redirect_uri: redirectUri, code: answer.get("code"), verifier: attempt.verifier };
   keepTokens(await takeStep("finish", grant));

@@ -17,10 +17,10 @@ export function useCluster() {
 }
 
 export const severities = {
-  stopped: { tone: "bad", text: t("Work has stopped") },
-  late: { tone: "warn", text: t("Running late") },
+  stopped: { tone: "bad", text: t("Processing stopped") },
+  late: { tone: "warn", text: t("Delayed") },
   unsafe: { tone: "warn", text: t("At risk") },
-  notice: { tone: "info", text: t("Worth a look") },
+  notice: { tone: "info", text: t("Needs review") },
 } satisfies Record<string, { tone: Tone; text: string }>;
 
 /** Lists the replicas of all nodes. A status's own `groups` are only those that the answering node holds. */

@@ -51,6 +51,7 @@ export function findEmployee(id: string) {
 /** Asks by POST, which keeps the identifier out of addresses, and so out of the logs of proxies. */
 export async function findCustomerId(type: string, value: string): Promise<string> {
   const answer = await post("/v1/actions", { body: { customer: { type, value } } }).catch(allowMissing);
-  if (!answer?.customer) throw new Error(t("No customer has this identifier. Check its kind and its spelling."));
+  if (!answer?.customer)
+    throw new Error(t("No customer has this identifier. Check the identifier’s type and spelling."));
   return answer.customer;
 }

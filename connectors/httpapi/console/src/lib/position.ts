@@ -4,8 +4,8 @@ import { t } from "./translate";
 
 /** The states in which the book keeps units from being promised, in the order in which they are shown. */
 const states = [
-  { field: "reserved", label: t("Promised"), describe: (quantity: string) => t("{quantity} promised", { quantity }) },
-  { field: "withheld", label: t("Held back"), describe: (quantity: string) => t("{quantity} held back", { quantity }) },
+  { field: "reserved", label: t("Reserved"), describe: (quantity: string) => t("{quantity} reserved", { quantity }) },
+  { field: "withheld", label: t("Withheld"), describe: (quantity: string) => t("{quantity} withheld", { quantity }) },
 ] as const;
 
 /** The units of one shelf, as lookups, statements and decisions give them. */
@@ -25,13 +25,13 @@ export function describeHolding(stock: Position, decimals = 0): string {
   const describeShare = (units: number, describe: (quantity: string) => string) =>
     units > 0 ? [describe(formatQuantity(units, decimals))] : [];
   const shares = [
-    ...describeShare(stock.atp, (quantity) => t("{quantity} free", { quantity })),
+    ...describeShare(stock.atp, (quantity) => t("{quantity} available", { quantity })),
     ...deductions.flatMap(({ units, describe }) => describeShare(units, describe)),
     ...describeShare(stock.not_found ?? 0, (quantity) => t("{quantity} not found", { quantity })),
     ...describeShare(safety, (quantity) => t("{quantity} kept as safety stock", { quantity })),
   ];
-  return t("{quantity} in stock: {shares}", {
+  return t("{quantity} on hand: {shares}", {
     quantity: formatQuantity(stock.on_hand, decimals),
-    shares: shares.join(", ") || t("none free"),
+    shares: shares.join(", ") || t("none available"),
   });
 }

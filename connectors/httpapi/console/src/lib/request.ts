@@ -19,13 +19,13 @@ export async function askNode(address: string, init: RequestInit = {}): Promise<
     cache: "no-store",
     ...init,
   }).catch(() => {
-    throw new ApiError(0, t("The node does not answer."));
+    throw new ApiError(0, t("The node is not responding."));
   });
   if (response.ok) return response;
   const isProblem = response.headers.get("Content-Type")?.includes("json");
   const problem: { detail?: string } = isProblem ? await response.json() : {};
   const answer = `${response.status} ${response.statusText}`;
-  throw new ApiError(response.status, problem.detail ?? t("The answer was {answer}.", { answer }));
+  throw new ApiError(response.status, problem.detail ?? t("The response was {answer}.", { answer }));
 }
 
 export const hasStatus = (error: unknown, ...statuses: number[]) =>

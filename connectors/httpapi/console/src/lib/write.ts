@@ -49,7 +49,7 @@ export type Outcome = Answer<"/v1/events", "post">;
 export const isApplied = ({ outcome }: Outcome) => outcome === "applied" || outcome === "duplicate";
 
 export function explainOutcome({ outcome, code, detail }: Outcome): string {
-  return t("That was not applied: {reason}", { reason: detail ?? nameCode(code ?? outcome) });
+  return t("The change was not applied: {reason}", { reason: detail ?? nameCode(code ?? outcome) });
 }
 
 /** Sends events in one request, and returns the outcome of each. */

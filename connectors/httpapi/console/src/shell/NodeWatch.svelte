@@ -25,11 +25,11 @@
     tone="warn"
     title={t("The node that serves this page is not ready")}
   >
-    {t("What you see may be behind. If this lasts, tell whoever runs the cluster.")}
-  </Notice>{:else if lastAnswer.error}<Notice tone="bad" title={t("The node that serves this page does not answer")}>
+    {t("This page may be out of date. If the problem persists, contact your administrator.")}
+  </Notice>{:else if lastAnswer.error}<Notice tone="bad" title={t("The node that serves this page is not responding")}>
     <p>
-      {#if lastAnswer.value}{t("What you see is from {time}.", { time: formatTime(lastAnswer.value) })}{/if}
-      {t("The page keeps trying. Check your network, and that the node is running.")}
+      {#if lastAnswer.value}{t("The data shown is from {time}.", { time: formatTime(lastAnswer.value) })}{/if}
+      {t("The page keeps retrying. Check your network, and that the node is running.")}
     </p>
     {#each offered as node (node.node)}<a href="//{node.http.replace(/^https?:\/\//, '')}/{route.hash}">
         {t("Open this page on {node}", { node: node.node })}

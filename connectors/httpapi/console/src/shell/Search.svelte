@@ -84,7 +84,7 @@
       aria-activedescendant={matches[active] && `match-${active}`}
       autocomplete="off"
       placeholder={session.isRetail
-        ? t("An order, a product’s name or SKU, a place, a page, or loyalty:1234")
+        ? t("An order, a product’s name or SKU, a location, a page, or loyalty:1234")
         : t("A page")}
       bind:value={text}
       oninput={() => (active = 0)}
@@ -105,7 +105,7 @@
       </button>{/each}
   </div>
   {#if found.error}<Failure error={found.error} retry={found.refresh} />{:else if !matches.length}<Empty
-      text={things ? t("Nothing begins like this. Try fewer letters.") : t("Searching…")}
+      text={things ? t("No matches. Try fewer letters.") : t("Searching…")}
     />{/if}
 </dialog>
 

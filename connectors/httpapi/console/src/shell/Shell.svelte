@@ -58,7 +58,9 @@
           />
         {:else}<Page title={t("No such page")}>
             <Empty
-              text={t("This address does not exist, or your token may not open it. Choose a page from the menu.")}
+              text={t(
+                "This page does not exist, or you do not have permission to open it. Choose a page from the menu.",
+              )}
             />
           </Page>{/if}
         {#snippet failed(error, retry)}<Failure error={toError(error)} {retry} />{/snippet}

@@ -27,7 +27,7 @@
     <div class="row">
       <div>
         <strong>{session.caller?.name}</strong>
-        <p class="muted">{session.caller?.locations?.join(", ") ?? t("All places")}</p>
+        <p class="muted">{session.caller?.locations?.join(", ") ?? t("All locations")}</p>
         {#if session.caller?.brands}
           <p class="muted">{t("Brands: {brands}", { brands: session.caller.brands.join(", ") })}</p>
         {/if}

@@ -37,11 +37,11 @@
     {#if session.signInFault}
       <Notice tone="bad" title={t("You could not be signed in")}>
         <p>{formatSentence(session.signInFault.message)}</p>
-        <p>{t("If this lasts, tell whoever runs the cluster.")}</p>
+        <p>{t("If the problem persists, contact your administrator.")}</p>
       </Notice>
     {:else if hasAccount()}
-      <Notice tone="info" title={t("Your sign-in has ended")}>
-        <p>{t("Sign in again to go on where you were.")}</p>
+      <Notice tone="info" title={t("Your session has expired")}>
+        <p>{t("Sign in again to continue.")}</p>
       </Notice>
     {/if}
     {#if hasProvider}
@@ -51,14 +51,14 @@
     {/if}
     <p class="muted">
       {hasProvider
-        ? t("Or ask whoever runs the cluster for a token. It is kept until you close this tab.")
-        : t("Ask whoever runs the cluster for a token. It is kept until you close this tab.")}
+        ? t("Or ask your administrator for a token. The token is stored until you close this tab.")
+        : t("Ask your administrator for a token. The token is stored until you close this tab.")}
     </p>
     {#if (session.hasToken && !hasAccount()) || isMalformed}<Notice
         tone="bad"
-        title={t("This node does not know that token")}
+        title={t("This node does not recognise that token")}
       >
-        <p>{t("Check that you have copied all of it, and nothing else.")}</p>
+        <p>{t("Check that you have copied the whole token, and nothing else.")}</p>
       </Notice>{/if}
     <label>
       {t("Token")}

@@ -112,7 +112,7 @@ const sections: Section[] = [
   },
   {
     name: "places",
-    title: t("Places"),
+    title: t("Locations"),
     needs: "/v1/locations",
     group: t("Shop"),
     Symbol: StoreIcon,
@@ -237,7 +237,7 @@ const sections: Section[] = [
   { name: "quote", title: t("Try a quote"), needs: "/v1/quotes", method: "post", under: "orders", Overview: QuotePage },
   {
     name: "receipts",
-    title: t("Till receipts"),
+    title: t("POS receipts"),
     needs: "/v1/sales",
     under: "orders",
     Overview: ReceiptsPage,

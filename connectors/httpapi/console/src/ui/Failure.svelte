@@ -8,9 +8,9 @@
 
   const advice: Record<number, string> = {
     0: t("Check your network, or open the console of another node."),
-    403: t("Sign in with a token that has this right."),
-    404: t("Check the spelling. It may also be too old to be kept."),
-    422: t("Correct what you have entered."),
+    403: t("Sign in with a token that has this permission."),
+    404: t("Check the spelling. The record may also be past its retention period."),
+    422: t("Correct your input."),
     429: t("The node is busy. Wait a moment."),
   };
   const status = $derived(error instanceof ApiError ? error.status : 500);
@@ -21,7 +21,7 @@
     tone={outdated ? "warn" : "bad"}
     title={outdated ? t("This may be out of date") : status === 404 ? t("Not found") : t("This could not be loaded")}
   >
-    <p>{formatSentence(error.message)} {advice[status] ?? t("If this lasts, tell whoever runs the cluster.")}</p>
+    <p>{formatSentence(error.message)} {advice[status] ?? t("If the problem persists, contact your administrator.")}</p>
     <button onclick={retry}>{t("Try again")}</button>
   </Notice>
 </div>

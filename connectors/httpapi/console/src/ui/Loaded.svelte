@@ -12,7 +12,7 @@
 {#if from.value !== undefined}
   {@render children(from.value)}
   {#if from.isAudited}<div class="inline spread padded">
-      <small>{t("Reads of customers are recorded, so this does not update by itself.")}</small>
+      <small>{t("Access to customer data is audited, so this view does not refresh automatically.")}</small>
       <button onclick={from.refresh}>{t("Refresh")}</button>
     </div>{/if}
 {:else if !from.error}<div class="stack padded" role="progressbar" aria-label={t("Loading")}>

@@ -19,4 +19,4 @@
   const places = new Poll(suggestPlaces, { everyMs: 0 });
 </script>
 
-<Filter {name} label={t("Place")} suggestions={places.value ?? []} ontype={(text) => (prefix = text)} />
+<Filter {name} label={t("Location")} suggestions={places.value ?? []} ontype={(text) => (prefix = text)} />

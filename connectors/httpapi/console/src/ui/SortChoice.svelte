@@ -18,7 +18,7 @@
 
 <div>
   <select class="quiet" aria-label={t("Sort")} bind:value={() => sort?.label ?? "", chooseColumn}>
-    <option value="">{t("Usual order")}</option>
+    <option value="">{t("Default order")}</option>
     {#each new Set(labels) as label (label)}<option value={label}>{t("By: {column}", { column: label })}</option>{/each}
   </select>
   {#if sort}

@@ -10,8 +10,8 @@
 </script>
 
 {#each off as { feature, effect, command } (feature)}
-  <Notice tone="info" title={t("Switched off: {feature}", { feature: findTranslation(`code:${feature}`) ?? feature })}>
-    <p>{formatSentence(effect)} {t("To switch it on, run:")}</p>
+  <Notice tone="info" title={t("Disabled: {feature}", { feature: findTranslation(`code:${feature}`) ?? feature })}>
+    <p>{formatSentence(effect)} {t("To enable the feature, run:")}</p>
     <code>{command}</code>
   </Notice>
 {/each}

@@ -83,7 +83,7 @@ Where it is narrow, each row becomes a block.
           {#if sort && !presorted}
             <tr class="note">
               <td colspan={table?.rows[0]?.cells.length}>
-                <small>{t("Only the rows on this page are sorted. There are more.")}</small>
+                <small>{t("Only the rows on this page are sorted. There are more rows.")}</small>
               </td>
             </tr>
           {/if}

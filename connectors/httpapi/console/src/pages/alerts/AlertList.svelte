@@ -13,11 +13,7 @@
   let { from }: { from: Poll<Answer<"/v1/alerts">> } = $props();
 </script>
 
-<List
-  {from}
-  key={(alert) => alert.id}
-  empty={t("No alert matches, so there is nothing to do here. Alerts are kept for 7 days.")}
->
+<List {from} key={(alert) => alert.id} empty={t("No alert matches. Alerts are kept for 7 days.")}>
   {#snippet row(alert)}
     <Cell label={t("Alert")} wide>
       <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
@@ -25,9 +21,9 @@
     </Cell>
     <Cell label={t("About")}>
       <Ref kind={alert.customer ? "customer" : "item"} id={alert.customer || alert.sku} />
-    </Cell><Cell label={t("Place")}>
+    </Cell><Cell label={t("Location")}>
       <Ref kind="place" id={alert.location} />
-    </Cell><Cell label={t("Person")}><Ref kind="staff" id={alert.staff} /></Cell><Cell label={t("Raised")} wide>
+    </Cell><Cell label={t("Employee")}><Ref kind="staff" id={alert.staff} /></Cell><Cell label={t("Raised")} wide>
       <Time at={alert.time} />
     </Cell>
     <Cell label={t("State")} wide numeric>

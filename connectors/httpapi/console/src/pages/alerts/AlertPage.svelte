@@ -40,15 +40,15 @@
           <Fact label={t("State")}><Badge code={summary?.state ?? alert.state} /></Fact><Fact label={t("Raised")}>
             <Time at={alert.time} />
           </Fact>
-          {#if summary?.location}<Fact label={t("Place")}><Ref kind="place" id={summary.location} /></Fact>{/if}
+          {#if summary?.location}<Fact label={t("Location")}><Ref kind="place" id={summary.location} /></Fact>{/if}
           {#if alert.stock?.zone}<Fact label={t("Zone")}>{alert.stock.zone}</Fact>{/if}
           {#if summary?.sku}<Fact label={t("Item")}><Ref kind="item" id={summary.sku} /></Fact>{/if}
           {#if summary?.customer}<Fact label={t("Customer")}><Ref kind="customer" id={summary.customer} /></Fact>{/if}
-          {#if summary?.staff}<Fact label={t("Person")}><Ref kind="staff" id={summary.staff} /></Fact>{/if}
+          {#if summary?.staff}<Fact label={t("Employee")}><Ref kind="staff" id={summary.staff} /></Fact>{/if}
           {#if alert.outcome}<Fact label={t("Outcome")}>{nameCode(alert.outcome)}</Fact>{/if}
         </Facts>
       </Card>
-      {#if alert.stock?.places.length}<Card title={t("Who had it then")}>
+      {#if alert.stock?.places.length}<Card title={t("Locations with stock at the time")}>
           <ul class="divided">
             {#each alert.stock.places as place, index (index)}<li class="inline spread">
                 <Ref kind="place" id={place.location} />
@@ -64,7 +64,7 @@
               </li>{/each}
           </ul>
         </Card>{/if}
-      {#if alert.offer && summary?.customer}<Card title={t("Who was told")}>
+      {#if alert.offer && summary?.customer}<Card title={t("Notified")}>
           <ol class="padded">
             {#each [{ time: alert.time, to: alert.offer.to }, ...alert.levels] as { time, to }, index (index)}<Moment
                 title={nameCode(to.role || to.medium)}

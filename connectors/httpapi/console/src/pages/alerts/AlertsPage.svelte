@@ -29,10 +29,10 @@
   );
 </script>
 
-<Page title={t("Alerts")} about={t("Acknowledge an alert to tell the others that you are taking care of it.")}>
+<Page title={t("Alerts")} about={t("Acknowledge an alert to show your colleagues that you are handling it.")}>
   <Tabs name="state" codes={["open", "acknowledged", "answered", "withdrawn", "expired"]} />
   <div class="fields">
-    <PlaceFilter /><Filter name="staff" label={t("Person")} /><Filter name="sku" label={t("Item")} /><Filter
+    <PlaceFilter /><Filter name="staff" label={t("Employee")} /><Filter name="sku" label={t("Item")} /><Filter
       name="about"
       label={t("About")}
       codes={["stock", "store", ...(session.hasRole("customers") ? ["customer"] : [])]}

@@ -17,8 +17,8 @@
   async function sendAnswer(outcome: Verdict) {
     await sendEvent({ ...buildAnswer(proposal, outcome), skus }).finally(ondone);
     return outcome === "accepted"
-      ? t("Accepted. Carry it out in your own system.")
-      : t("Declined. It rests for a while.");
+      ? t("Accepted. Carry out the proposal in your own system.")
+      : t("Declined. The proposal stays off the worklist during its cooldown.");
   }
 </script>
 

@@ -33,7 +33,7 @@
   }
 </script>
 
-<List {from} empty={t("No proposal matches. Proposals need some sales, and must be switched on in the stock policy.")}>
+<List {from} empty={t("No proposal matches. Proposals need sales history, and must be enabled in the stock policy.")}>
   {#snippet row(proposal)}
     {const accepted = $derived(findOtherQuantity(proposal))}
     <Cell label={t("Select")} controls wide>
@@ -56,8 +56,8 @@
     <Cell label={t("Item")}>
       {#if proposal.sku}<Ref kind="item" id={proposal.sku} />{:else}“{proposal.query}”{/if}
     </Cell>
-    <Cell label={t("For place")}><Ref kind="place" id={proposal.location} /></Cell>
-    <Cell label={t("From place")}><Ref kind="place" id={proposal.from} /></Cell>
+    <Cell label={t("For location")}><Ref kind="place" id={proposal.location} /></Cell>
+    <Cell label={t("From location")}><Ref kind="place" id={proposal.from} /></Cell>
     <Cell label={t("Quantity")} numeric>
       <span class="quantity">
         {proposal.quantity ? formatQuantity(accepted ?? proposal.quantity, proposal.decimals) : "–"}
@@ -75,7 +75,7 @@
       value={Number(proposal.stake) ? formatMoney(proposal.stake, proposal.currency) : ""}
     />
     <Cell label={t("Confidence")} value={nameCode(proposal.confidence)} />
-    <Cell label={t("Answer")} controls wide>
+    <Cell label={t("Response")} controls wide>
       {#if proposal.state}<AnswerProposal {proposal} ondone={onanswer} />{/if}
     </Cell>
   {/snippet}

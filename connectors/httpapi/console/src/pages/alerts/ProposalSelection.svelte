@@ -73,7 +73,7 @@
       <Notice
         tone="bad"
         title={t(
-          "{count, plural, one {# proposal was not answered, and stays} other {# proposals were not answered, and stay}} selected",
+          "{count, plural, one {# proposal could not be updated, and stays} other {# proposals could not be updated, and stay}} selected",
           { count: failed.length },
         )}
       >

@@ -41,25 +41,28 @@
   const onchoose = (proposal: Changeable) => (changing = proposal);
 </script>
 
-<Page title={t("Proposals")} about={t("What to move, reorder or reprice. A proposal goes away when its cause does.")}>
+<Page
+  title={t("Proposals")}
+  about={t("Suggested transfers, replenishments and price changes. A proposal disappears when it no longer applies.")}
+>
   <SwitchedOff answer={proposals.value} />
   <div class="fields"><PlaceFilter /></div>
   {#if seesWorklists}<Card
       title={t("Worklist")}
       about={place === headOffice
-        ? t("Today’s prices, for the head office. Choose a place to see its own list.")
-        : t("What {place} should do today, the most money first.", { place })}
+        ? t("Today’s price proposals for head office. Choose a location to see its worklist.")
+        : t("Today’s proposals for {place}, ranked by the amount at stake.", { place })}
     >
       <Loaded from={worklist}>
         {#snippet children(list)}{#if list}<Worklist {list} onanswer={refreshBoth} {onchoose} />{:else}<Empty
-              text={t("No place has this name.")}
+              text={t("No location has this name.")}
             />{/if}{/snippet}
       </Loaded>
     </Card>{/if}
   <div class="fields">
     <Filter name="prefix" label={t("Item")} /><Filter
       name="kind"
-      label={t("Kind")}
+      label={t("Type")}
       codes={["transfer", "replenish", "price_up", "price_down", "add", "deepen", "remove"]}
     />
     <Filter name="state" label={t("State")} codes={["open", "accepted", "declined"]} />

@@ -42,7 +42,7 @@
     await sendEvent({ ...buildAnswer(proposal, "accepted"), quantity });
     await ondone();
     onclose();
-    return t("Accepted with a quantity of {quantity}. Carry it out in your own system.", { quantity: shown });
+    return t("Accepted with a quantity of {quantity}. Carry out the proposal in your own system.", { quantity: shown });
   }
 </script>
 
@@ -55,7 +55,7 @@
           <Ref kind="item" id={proposal.sku} />
         </p>
         <p class="muted">
-          {t("The proposal for {place} is {quantity}. Your quantity is for all pools of that place.", {
+          {t("The proposed quantity for {place} is {quantity}. Enter the total for all stock pools at that location.", {
             place: proposal.location,
             quantity: formatQuantity(proposed, proposal.decimals),
           })}

@@ -23,10 +23,10 @@
 
   function describeOmission({ reason, proposals: count }: Worklist["left_out"][number]): string {
     const texts: Record<string, string> = {
-      max_items: t("{count, plural, one {# proposal} other {# proposals}} beyond a day’s work", { count }),
-      max_spend: t("{count, plural, one {# proposal} other {# proposals}} beyond the day’s money", { count }),
+      max_items: t("{count, plural, one {# proposal} other {# proposals}} over the daily task limit", { count }),
+      max_spend: t("{count, plural, one {# proposal} other {# proposals}} over the daily budget", { count }),
       cost_unknown: t("{count, plural, one {# proposal} other {# proposals}} of unknown cost", { count }),
-      too_long: t("{count, plural, one {# proposal} other {# proposals}} for which the list is too long", { count }),
+      too_long: t("{count, plural, one {# proposal} other {# proposals}} over the list’s size limit", { count }),
       not_compared: t("{count, plural, one {# proposal} other {# proposals}} with too little at stake", { count }),
       accepted: t("{count, plural, one {# proposal} other {# proposals}} accepted", { count }),
       declined: t("{count, plural, one {# proposal} other {# proposals}} declined", { count }),
@@ -48,7 +48,7 @@
 
 <Facts>
   <Fact label={t("At stake")} figure={formatAmount(list.stake)} />
-  <Fact label={t("Goods to buy")} figure={formatAmount(list.spend)}>
+  <Fact label={t("Purchase cost")} figure={formatAmount(list.spend)}>
     {#if Number(list.max_spend)}
       {t("{spent} of {budget} spent today", {
         spent: formatAmount(list.accepted_spend),
@@ -62,9 +62,9 @@
     label={t("Accepted today")}
     figure={t("{count, number} of {most, number}", { count: list.accepted_items, most: list.max_items })}
   >
-    {#if list.accepted_items > list.max_items}{t("That is more than a day’s work.")}{/if}
+    {#if list.accepted_items > list.max_items}{t("This exceeds the daily task limit.")}{/if}
   </Fact>
-  <Fact label={t("Left out")}>
+  <Fact label={t("Omitted")}>
     {#each list.left_out as omission (omission.reason)}<p>{describeOmission(omission)}</p>{:else}{t("Nothing")}{/each}
   </Fact>
 </Facts>
@@ -95,7 +95,7 @@
     </Cell>
     <Cell label={t("At stake")} numeric value={describeStake(item)} />
     <Cell label={t("Cost")} numeric value={Number(item.spend) ? formatAmount(item.spend) : ""} />
-    <Cell label={t("Answer")} controls wide>
+    <Cell label={t("Response")} controls wide>
       <AnswerProposal
         proposal={subject}
         skus={item.from ? item.lines.map((line) => line.sku) : undefined}

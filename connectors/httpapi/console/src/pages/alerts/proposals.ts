@@ -41,7 +41,9 @@ export function buildAnswer({ location, kind, from, sku, query }: Subject, outco
 }
 
 function explainRefusal({ code, detail, outcome }: Outcome): string {
-  return code === "proposal_unknown" ? t("This proposal has ended.") : formatSentence(detail ?? code ?? outcome);
+  return code === "proposal_unknown"
+    ? t("This proposal no longer applies.")
+    : formatSentence(detail ?? code ?? outcome);
 }
 
 const answersAtOnce = 100;
@@ -52,7 +54,7 @@ export async function answerAll(subjects: Subject[], outcome: Verdict): Promise<
   const allowed: Subject[] = []; // one that is forbidden would refuse the whole request
   for (const subject of subjects) {
     if (outcome === "declined" || mayAccept(subject)) allowed.push(subject);
-    else faults.set(identify(subject), t("Only the place that it is for can accept it."));
+    else faults.set(identify(subject), t("Only the receiving location can accept this proposal."));
   }
   for (let first = 0; first < allowed.length; first += answersAtOnce) {
     const batch = allowed.slice(first, first + answersAtOnce);

@@ -22,7 +22,7 @@
   {edit}
   {onclose}
   title={t("New campaign")}
-  consequence={t("Its coupons can no longer be redeemed. Its revenue stays in the reports.")}
+  consequence={t("The campaign’s coupons can no longer be redeemed. Its revenue stays in the reports.")}
 >
   <div class="fields">
     {#if edit.isNew}<label>
@@ -41,10 +41,12 @@
   </div>
   <div class="fields">
     <Field label={t("Brands")} notation={names} bind:value={draft.brands} />
-    <Field label={t("Places")} notation={names} bind:value={draft.locations} />
+    <Field label={t("Locations")} notation={names} bind:value={draft.locations} />
     <Field label={t("Districts")} notation={names} bind:value={draft.districts} />
   </div>
-  <small>{t("Separate ids by commas. Without any, the campaign is for all brands and applies everywhere.")}</small>
+  <small>
+    {t("Separate ids with commas. If these fields are empty, the campaign applies to all brands, everywhere.")}
+  </small>
   <Checkbox label={t("Grant coupons")} bind:checked={draft.coupons} />
   {#if draft.coupons}
     <SwitchedOff {answer} />

@@ -23,9 +23,9 @@
   const outcomes = [
     ["granted", t("Granted")],
     ["redeemed", t("Redeemed")],
-    ["returned", t("Came back")],
-    ["refused", t("Claims refused")],
-    ["declined", t("Declined at a till")],
+    ["returned", t("Returned")],
+    ["refused", t("Claims rejected")],
+    ["declined", t("Declined at POS")],
     ["flagged", t("Above the limit")],
   ] as const;
 </script>

@@ -45,7 +45,7 @@
     <List
       from={list}
       key={(item) => item.campaign}
-      empty={t("No campaign matches. Clear a filter, or start a new one.")}
+      empty={t("No campaign matches. Clear a filter, or create a campaign.")}
     >
       {#snippet row(item)}<Cell label={t("Campaign")} wide>
           <Ref kind="campaign" id={item.campaign} />

@@ -40,7 +40,7 @@
   <Loaded from={answer}>
     {#snippet children(report)}
       {#if report.rows?.length}<ReportTable columns={listShownColumns(report)} rows={report.rows} />
-      {:else}<Empty text={t("No click, cost or sale has named this campaign yet.")} />{/if}
+      {:else}<Empty text={t("No click, cost or sale references this campaign yet.")} />{/if}
     {/snippet}
   </Loaded>
 </Card>

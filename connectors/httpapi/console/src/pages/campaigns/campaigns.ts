@@ -16,7 +16,9 @@ async function open(id: string) {
     if (entry?.from && entry.until && Date.parse(entry.until) <= Date.parse(entry.from))
       throw new Error(t("The campaign must end after it begins."));
     if (entry?.until && !entry.coupons && Date.parse(entry.until) <= Date.now())
-      throw new Error(t("A campaign without coupons is kept only until its end, so that must lie in the future."));
+      throw new Error(
+        t("The end time must be in the future, because a campaign without coupons is deleted when it ends."),
+      );
     await sendEvent({ type: "campaign", ...(entry ?? { ...stored, campaign: id, deleted: true }) });
   }
   return { stored, write };

@@ -19,25 +19,25 @@
 </script>
 
 <div class="halves">
-  <Card title={t("Rate")} about={t("Per second, over the last hour.")}>
+  <Card title={t("Throughput")} about={t("Per second, over the last hour.")}>
     <Loaded from={history}>
       {#if points.length < 2}<Empty text={tooEarly} />{:else}<TimeChart
-          label={t("Chart of the rate")}
+          label={t("Throughput chart")}
           names={[session.isRetail ? t("Decisions") : t("Records"), t("Events")]}
           data={[times, readSeries(output), readSeries("events")]}
           format={formatRounded}
         />{/if}
     </Loaded>
   </Card>
-  <Card title={t("Latency")} about={t("From an event’s arrival until it has taken effect.")}>
+  <Card title={t("Latency")} about={t("Time from an event’s arrival until it is applied.")}>
     <Loaded from={history}>
       {#if points.length < 2}<Empty text={tooEarly} />{:else if points.some((point) => point.apply_p50_us)}<TimeChart
-          label={t("Chart of the latency")}
-          names={[t("Typical"), t("Slowest 1%")]}
+          label={t("Latency chart")}
+          names={[t("Median"), t("99th percentile")]}
           data={[times, readSeries("apply_p50_us"), readSeries("apply_p99_us")]}
           format={formatDuration}
         />{:else}<Empty
-          text={t("Only a leader measures this, while events arrive. Open the console of a node that leads.")}
+          text={t("Only a leader measures latency, and only while events arrive. Open the console on a leader node.")}
         />{/if}
     </Loaded>
   </Card>

@@ -19,7 +19,7 @@
     <Fact label={t("Behind by")}>
       {t("{count, plural, one {# second} other {# seconds}}", { count: Math.round(archive.lag_seconds) })}
     </Fact>
-    <Fact label={t("Yet to upload")}>
+    <Fact label={t("Pending upload")}>
       {waitingBytes < 2 ** 20
         ? t("{size} KiB", { size: formatRounded(Math.ceil(waitingBytes / 2 ** 10)) })
         : t("{size} MiB", { size: formatRounded(waitingBytes / 2 ** 20) })}
@@ -28,7 +28,7 @@
       {#if archive.snapshot}<Time at={archive.snapshot} />{/if}
       {#if !archive.restorable}<Badge tone="warn" text={archive.snapshot ? t("Before a gap") : t("None known")} />{/if}
     </Fact>
-    <Fact label={t("Kept for")}>
+    <Fact label={t("Retention")}>
       {t("{count, plural, one {# day} other {# days}}", { count: archive.retention_days })}
     </Fact>
     <Fact label={t("Encrypted")}>{archive.encrypted ? t("Yes") : t("No")}</Fact>

@@ -22,12 +22,12 @@
   const status = useCluster();
 </script>
 
-<Page title={t("Cluster")} about={t("Whether the nodes are well, and keep up with what is sent.")}>
+<Page title={t("Cluster")} about={t("Node health, throughput and lag.")}>
   <Loaded from={status}>
     {#snippet children(cluster)}{#if cluster}
         <Findings />{#if !cluster.problems?.length && !status.error}<Notice
             tone="good"
-            title={t("Nothing is wrong")}
+            title={t("No problems found")}
           />{/if}
         <Card>
           <Facts>

@@ -11,12 +11,12 @@
 </script>
 
 {#if cluster.value?.off?.length}
-  <Card title={t("Switched off")} about={t("These features do nothing until you switch them on.")}>
+  <Card title={t("Disabled features")} about={t("These features do nothing until you enable them.")}>
     <Table rows={cluster.value.off} empty="">
       {#snippet row(off)}
         <Cell label={t("Feature")} value={off.feature} />
         <Cell label={t("Effect")} wide value={formatSentence(off.effect)} />
-        <Cell label={t("To switch it on")} wide><code>{off.command}</code></Cell>
+        <Cell label={t("To enable")} wide><code>{off.command}</code></Cell>
       {/snippet}
     </Table>
   </Card>

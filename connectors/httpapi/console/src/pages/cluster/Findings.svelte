@@ -8,23 +8,23 @@
 
   const cluster = useCluster();
   const titles: Record<string, string> = {
-    node_unreachable: t("A node does not answer"),
-    delivery_refused: t("Kafka refuses a topic"),
-    backlog: t("A backlog is being worked off"),
+    node_unreachable: t("A node is unreachable"),
+    delivery_refused: t("Kafka rejects writes to a topic"),
+    backlog: t("A backlog is being processed"),
     no_leader: t("A group has no leader"),
     paused: t("The cluster is paused"),
     halted: t("A group has halted"),
-    disk_filling: t("A disk is filling"),
+    disk_filling: t("A disk is filling up"),
     disk_full: t("A disk is full"),
     certificate_expiring: t("A certificate must be renewed"),
-    reload_failed: t("A changed file is not in use"),
+    reload_failed: t("A file could not be reloaded"),
     memory_above_limit: t("A node may run out of memory"),
-    orders_failing: t("Many orders fail"),
+    orders_failing: t("Many orders are failing"),
     archive_failing: t("The archive is failing"),
     archive_behind: t("The archive is behind"),
-    archive_incomplete: t("The archive cannot restore the present"),
-    archive_differs: t("The nodes disagree about the archive"),
-    insecure: t("Open to the network"),
+    archive_incomplete: t("The archive cannot restore the current state"),
+    archive_differs: t("Archive settings differ between nodes"),
+    insecure: t("A port is open without authentication"),
   };
 </script>
 

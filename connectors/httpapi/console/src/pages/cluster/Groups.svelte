@@ -14,8 +14,8 @@
     Math.max(...replicas.filter((replica) => replica.group === group).map((replica) => replica.commit));
 </script>
 
-<Card title={t("Groups")} about={t("The replicas on the nodes that answer.")}>
-  <Table rows={replicas} empty={t("Groups start when the cluster is formed.")}>
+<Card title={t("Groups")} about={t("The replicas on all reachable nodes.")}>
+  <Table rows={replicas} empty={t("Groups start when the cluster is created.")}>
     {#snippet row(replica)}
       <Cell
         label={t("Replica")}
@@ -26,7 +26,7 @@
       </Cell><Cell label={t("Term")} value={replica.term} /><Cell label={t("Applied")} value={replica.applied} /><Cell
         label={t("Entries behind")}
         value={Math.max(0, findCommit(replica.group) - replica.applied)}
-      /><Cell label={t("Yet to deliver")} value={replica.outbox_records} /><Cell
+      /><Cell label={t("Pending delivery")} value={replica.outbox_records} /><Cell
         label={t("Delivery to Kafka")}
         value={replica.role === "leader"
           ? (findTranslation(`code:${replica.delivery}`) ?? capitalise(replica.delivery))

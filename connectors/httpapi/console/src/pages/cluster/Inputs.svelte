@@ -21,7 +21,7 @@
   ] as const;
 </script>
 
-<Card title={t("Input topics")} about={t("Lag is the number of records that wait in Kafka.")}>
+<Card title={t("Input topics")} about={t("Lag is the number of unread records in Kafka.")}>
   <Table rows={topics} empty={t("No topic is being read. Check that the input topics exist.")}>
     {#snippet row({ name, partitions })}
       {const states = $derived(

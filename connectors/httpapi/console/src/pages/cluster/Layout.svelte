@@ -25,9 +25,9 @@
 
   function describeHolder(group: number, id: string) {
     const node = findNode(id);
-    if (node?.unreachable) return { tone: "bad", text: t("{node}, no answer", { node: id }) } as const;
+    if (node?.unreachable) return { tone: "bad", text: t("{node}, unreachable", { node: id }) } as const;
     if (move?.group === group && move.to === id && move.stage === "copying")
-      return { tone: "info", text: t("{node}, arriving", { node: id }) } as const;
+      return { tone: "info", text: t("{node}, copying", { node: id }) } as const;
     if (move?.group === group && move.from === id)
       return { tone: "warn", text: t("{node}, leaving", { node: id }) } as const;
     if (node?.groups?.some((replica) => replica.group === group && replica.role === "leader"))
@@ -56,13 +56,15 @@
 <Card
   title={t("Placement")}
   about={layout.replication_factor
-    ? t("Each group lives on {count, plural, one {# node} other {# nodes}}.", { count: layout.replication_factor })
-    : t("Each group lives on every node.")}
+    ? t("Each group is replicated on {count, plural, one {# node} other {# nodes}}.", {
+        count: layout.replication_factor,
+      })
+    : t("Each group is replicated on every node.")}
 >
-  <Table rows={groups} empty={t("The replication factor is not in force yet.")}>
+  <Table rows={groups} empty={t("The replication factor is not active yet.")}>
     {#snippet row({ group, holders })}
       <Cell label={t("Group")} wide value={t("Group {group}", { group })} />
-      <Cell label={t("Held by")} wide>
+      <Cell label={t("Replica nodes")} wide>
         <span class="holders">
           {#each holders as id (id)}<Badge {...describeHolder(group, id)} />{/each}
         </span>

@@ -14,7 +14,7 @@
 <Card title={t("Nodes")}>
   <Table
     rows={cluster.nodes}
-    empty={cluster.nodes_unknown ? formatSentence(cluster.nodes_unknown) : t("Form the cluster with “cluster init”.")}
+    empty={cluster.nodes_unknown ? formatSentence(cluster.nodes_unknown) : t("Create the cluster with “cluster init”.")}
   >
     {#snippet row(node)}
       <Cell label={t("Node")} wide>
@@ -22,7 +22,7 @@
         <small>{node.http}</small>
       </Cell>
       <Cell label={t("State")} wide>
-        {#if node.unreachable}<Badge tone="bad" text={t("No answer")} />{:else if node.ready}<Badge
+        {#if node.unreachable}<Badge tone="bad" text={t("Unreachable")} />{:else if node.ready}<Badge
             code="ready"
           />{:else}<Badge tone="warn" text={t("Not ready")} />
           <small>{node.not_ready}</small>{/if}
@@ -31,7 +31,7 @@
       {#if hasZones}<Cell label={t("Availability zone")} value={node.zone} />{/if}<Cell
         label={t("Version")}
         value={node.version}
-      /><Cell label={t("Groups held")} value={node.groups?.length ?? ""} numeric /><Cell
+      /><Cell label={t("Replicas")} value={node.groups?.length ?? ""} numeric /><Cell
         label={t("Groups led")}
         value={node.groups?.filter((group) => group.role === "leader").length ?? 0}
       /><Cell

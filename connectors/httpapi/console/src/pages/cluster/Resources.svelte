@@ -47,11 +47,11 @@
   }
 
   const processor: Chart = $derived({
-    title: t("Processor"),
+    title: t("CPU"),
     about: last
       ? t("Node {node}, as a share of its {cores, plural, one {# core} other {# cores}}.", { node, cores: last.cores })
       : t("Node {node}.", { node }),
-    label: t("Chart of the processor"),
+    label: t("CPU chart"),
     name: t("In use"),
     read: (point) => point.busy_cores / point.cores,
     format: formatShare,
@@ -59,25 +59,25 @@
   const memory: Chart = $derived({
     title: t("Memory"),
     about: last?.memory_limit_bytes
-      ? t("Node {node}, which may take {size}.", { node, size: formatBytes(last.memory_limit_bytes) })
+      ? t("Node {node}. Memory limit: {size}.", { node, size: formatBytes(last.memory_limit_bytes) })
       : t("Node {node}.", { node }),
-    label: t("Chart of the memory"),
+    label: t("Memory chart"),
     name: t("In use"),
     ...plotBytes((point) => point.memory_bytes),
   });
   const disk: Chart = $derived({
     title: t("Disk"),
     about: last?.disk_size_bytes
-      ? t("Node {node}, whose disk holds {size}.", { node, size: formatBytes(last.disk_size_bytes) })
+      ? t("Node {node}. Disk size: {size}.", { node, size: formatBytes(last.disk_size_bytes) })
       : t("Node {node}.", { node }),
-    label: t("Chart of the disk"),
+    label: t("Disk chart"),
     name: t("Free space"),
     ...plotBytes((point) => (point.disk_size_bytes ? point.disk_free_bytes : undefined)),
   });
   const lag: Chart = $derived({
-    title: t("Archive’s lag"),
-    about: t("The slowest group, as node {node} sees it.", { node }),
-    label: t("Chart of the archive’s lag"),
+    title: t("Archive lag"),
+    about: t("The group with the highest lag, as reported by node {node}.", { node }),
+    label: t("Archive lag chart"),
     name: t("Behind by"),
     read: (point) => point.archive_lag_seconds,
     format: (seconds) => formatDuration(seconds * 1e6),
@@ -92,7 +92,7 @@
         {#if points.length < 2}
           <Empty text={t("The chart begins ten seconds after the node has started.")} />
         {:else if values.every((value) => value === null)}
-          <Empty text={t("This node’s system does not tell.")} />
+          <Empty text={t("This node’s operating system does not report this metric.")} />
         {:else}
           <TimeChart
             label={chart.label}

@@ -49,7 +49,7 @@
           <Fact label={t("Now at")}>
             <Ref kind="place" id={customer.presence?.location ?? ""} />
           </Fact><Fact label={t("Segments")}>{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
-          {#if customer.held_out?.length}<Fact label={t("Held out by")}>{customer.held_out.join(", ")}</Fact>{/if}
+          {#if customer.held_out?.length}<Fact label={t("Hold-out groups")}>{customer.held_out.join(", ")}</Fact>{/if}
           <Fact label={t("Interested in")}>
             {#each customer.interests.slice(0, 3) as { sku }, index (index)}<div>
                 <Ref kind="item" id={sku} />

@@ -36,11 +36,11 @@
 
 <Page
   title={t("Customers")}
-  about={t("No names are kept. Find a person by something that they tell you, such as a loyalty number.")}
+  about={t("Names are not stored. Find a customer by an identifier, such as a loyalty number.")}
 >
   <form class="fields" {onsubmit}>
     <label>
-      {t("Kind")}
+      {t("Type")}
       <select bind:value={type}>
         {#each identifierTypes as code (code)}<option value={code}>{nameCode(code)}</option>{/each}
       </select>
@@ -64,7 +64,7 @@
         >
           <Badge code={item.stage || "none"} />
         </Cell><Cell label={t("Tier")} value={nameCode(item.tier)} /><Cell
-          label={t("Approach")}
+          label={t("Strategy")}
           value={nameCode(item.strategy)}
         /><Cell label={t("First seen")}><Time at={item.first_seen} /></Cell><Cell
           label={t("Identifiers")}

@@ -18,7 +18,7 @@
   </span>{/snippet}
 
 <Card
-  title={t("Who is who")}
+  title={t("Linked identifiers")}
   about={t(
     "{identifiers, plural, one {# identifier} other {# identifiers}} and {links, plural, one {# link} other {# links}}. Only pseudonyms are kept.",
     { identifiers: customer.identifiers.length, links: customer.links_total },
@@ -29,7 +29,7 @@
         <div class="inline">
           {@render identifier(link.a)}<LinkIcon size={14} />{@render identifier(link.b)}{#if !link.accepted}<Badge
               tone="warn"
-              text={t("Kept apart")}
+              text={t("Not merged")}
             /><Ref kind="customer" id={link.other} />{:else if link.authenticated}<Badge
               tone="good"
               text={t("Signed in")}

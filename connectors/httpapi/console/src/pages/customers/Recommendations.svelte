@@ -14,7 +14,8 @@
       get("/v1/customers/{type}/{value}/recommendations", { type: "customer", value: id, limit: 5, consistency }),
     { personal: true },
   );
-  const describeStock = (place?: string) => (place ? t("In stock at {place}", { place }) : t("In stock at any place"));
+  const describeStock = (place?: string) =>
+    place ? t("In stock at {place}", { place }) : t("In stock at any location");
 </script>
 
 <Card title={t("Recommended")} about={answer.value && describeStock(answer.value.location)}>
@@ -27,9 +28,9 @@
         {#each items as item (item.sku)}<li>
             <div class="inline spread">
               <div class="inline">
-                <Ref kind="item" id={item.sku} />{#if item.new}<Badge tone="info" text={t("New to them")} />{/if}
+                <Ref kind="item" id={item.sku} />{#if item.new}<Badge tone="info" text={t("New to customer")} />{/if}
               </div>
-              <small>{t("{quantity} free", { quantity: formatQuantity(item.stock, item.decimals) })}</small>
+              <small>{t("{quantity} available", { quantity: formatQuantity(item.stock, item.decimals) })}</small>
             </div>
             <p class="muted">{formatSentence(item.message)}</p>
           </li>{:else}<li class="muted">{t("Nothing to recommend now.")}</li>{/each}

@@ -27,11 +27,11 @@
             id={skus}
           />{/if}{#if entry.query}<span>“{entry.query}”</span>{/if}
         {#if Number(entry.amount)}<span>{formatMoney(entry.amount, entry.currency)}</span>{/if}
-        {#if entry.location}<small>{t("Place")} <Ref kind="place" id={entry.location} /></small>{/if}
+        {#if entry.location}<small>{t("Location")} <Ref kind="place" id={entry.location} /></small>{/if}
         {#if entry.zone}<small>{t("Zone")} {entry.zone}</small>{/if}
         {#each references as [kind, label] (kind)}
           {#if entry[kind]}<small>{label} <Ref {kind} id={entry[kind]} /></small>{/if}
         {/each}
-      </Moment>{:else}<li class="muted">{t("This customer has done nothing yet.")}</li>{/each}
+      </Moment>{:else}<li class="muted">{t("This customer has no activity yet.")}</li>{/each}
   </ol>
 </Card>

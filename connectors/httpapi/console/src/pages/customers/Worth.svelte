@@ -13,8 +13,8 @@
   const { terms } = $derived(value);
   const parts = $derived(
     [
-      { name: t("What they have done"), size: Number(terms.behaviour) },
-      { name: t("Expected to spend"), size: Number(terms.expected) },
+      { name: t("Past behaviour"), size: Number(terms.behaviour) },
+      { name: t("Expected spend"), size: Number(terms.expected) },
       {
         name: t("For using {count, plural, one {# channel} other {# channels}}", { count: terms.channels.length }),
         size: (Number(terms.behaviour) + Number(terms.expected)) * (Number(terms.channel_factor) - 1),
@@ -36,7 +36,7 @@
   <Facts>
     <Fact label={t("Expected purchases × spend on each")}>
       {formatRounded(terms.expected_purchases)} × {formatMoney(terms.expected_spend, value.currency)}
-    </Fact><Fact label={t("Approach")}>{nameCode(value.strategy || "none")}</Fact><Fact label={t("Entitled to")}>
+    </Fact><Fact label={t("Strategy")}>{nameCode(value.strategy || "none")}</Fact><Fact label={t("Entitled to")}>
       {value.entitlements.map(nameCode).join(", ") || "–"}
     </Fact>
   </Facts>

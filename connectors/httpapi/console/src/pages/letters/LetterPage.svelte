@@ -25,7 +25,7 @@
     const line = Number(index) + 1;
     if (field === "line") return t("Number of line {line}", { line });
     if (field) return t("{field} of line {line}", { field: nameCode(field), line });
-    return name === "field" ? t("Faulty field") : nameCode(name);
+    return name === "field" ? t("Invalid field") : nameCode(name);
   }
 </script>
 
@@ -36,13 +36,13 @@
       />{/if}{/snippet}
   <Loaded from={answer}>
     {#snippet children({ cause, ...letter })}<Advice code={letter.code} />
-      <Card title={t("Where it came from")}>
+      <Card title={t("Origin")}>
         <Facts>
           <Fact label={t("Event")}>{letter.type || t("Unreadable")}</Fact><Fact label={t("Event id")}>
             {cause.id || "–"}
           </Fact><Fact label={t("Sender")}>
             {cause.source || "–"}
-          </Fact><Fact label={t("Came by")}>
+          </Fact><Fact label={t("Received via")}>
             {cause.topic
               ? t("{topic}, partition {partition}, offset {offset}", {
                   topic: cause.topic,
@@ -55,7 +55,7 @@
           </Fact>
         </Facts>
       </Card>
-      <Card title={t("What it said")}>
+      <Card title={t("Event fields")}>
         <Facts>
           {#each letter.fields as { name, value }, index (index)}{const kind = $derived(
               kinds[name.replace(/.*\./, "")],

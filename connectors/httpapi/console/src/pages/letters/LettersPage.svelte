@@ -32,12 +32,12 @@
 
 <Page
   title={t("Dead letters")}
-  about={t("Events that could not be applied. Mend the cause, then redrive them to try again.")}
+  about={t("Events that could not be applied. Fix the cause, then redrive the events to retry them.")}
 >
   {#snippet actions()}
     {#if route.query.code && letters.value?.items.length && session.allows("/v1/dead-letters/redrive", "post")}
       <button class="primary" onclick={() => (redrivenCode = route.query.code)}>
-        <RotateCwIcon size={14} />{t("Redrive all of this reason")}
+        <RotateCwIcon size={14} />{t("Redrive all with this reason")}
       </button>
     {/if}
   {/snippet}
@@ -52,11 +52,7 @@
   </Loaded>
   {#if route.query.code}<Advice code={route.query.code} />{/if}
   <Card>
-    <List
-      from={letters}
-      key={(letter) => letter.id}
-      empty={t("There are no dead letters here, so there is nothing to mend.")}
-    >
+    <List from={letters} key={(letter) => letter.id} empty={t("There are no dead letters here.")}>
       {#snippet row(letter)}
         <Cell label={t("Reason")} wide><Ref kind="letter" id={letter.id} text={nameCode(letter.code)} /></Cell><Cell
           label={t("Event")}

@@ -9,8 +9,8 @@
   let { id, ondone }: { id: string; ondone: () => unknown } = $props();
   const successes: Record<string, string> = {
     applied: t("The event is applied."),
-    duplicate: t("The event had been applied meanwhile."),
-    ignored: t("The event is of no use here, and was dropped."),
+    duplicate: t("The event was already applied."),
+    ignored: t("The event was ignored, because Anabranch does not use events of this type."),
   };
 
   async function redriveLetter() {
@@ -20,8 +20,8 @@
     if (success) return success;
     throw new Error(
       outcome === "dead_letter"
-        ? t("It failed again, and is a new dead letter. {remedy}", { remedy: explainCode(code).remedy })
-        : t("It can’t be redriven: {reason}", { reason: detail ?? nameCode(code) }),
+        ? t("The event failed again, and is now a new dead letter. {remedy}", { remedy: explainCode(code).remedy })
+        : t("The dead letter can’t be redriven: {reason}", { reason: detail ?? nameCode(code) }),
     );
   }
 </script>

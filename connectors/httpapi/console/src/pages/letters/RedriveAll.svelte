@@ -23,12 +23,12 @@
   const rows = $derived(
     [
       { name: t("Applied"), count: run.count("applied", "duplicate"), isAlwaysShown: true },
-      { name: t("Dropped, since they are of no use"), count: run.count("ignored") },
+      { name: t("Ignored (unused event type)"), count: run.count("ignored") },
       { name: t("Failed again"), count: run.count("dead_letter"), isAlwaysShown: true, outcome: "dead_letter" },
       { name: t("Could not be redriven"), count: run.count("refused"), isAlwaysShown: true, outcome: "refused" },
       { name: t("Not confirmed by the cluster"), count: run.count("unknown") },
       {
-        name: t("Gone meanwhile, or their answer was lost"),
+        name: t("Already removed, or response lost"),
         count: run.state === "ended" ? run.total - run.tried : 0,
       },
     ].filter((row) => row.count || row.isAlwaysShown),
@@ -46,7 +46,7 @@
   {#if run.state === "ready"}
     <p>
       {t(
-        "Mend the cause first. Each dead letter of this reason is then tried once, oldest first. One that fails again becomes a new dead letter.",
+        "Fix the cause first. Each dead letter with this reason is retried once, oldest first. An event that fails again becomes a new dead letter.",
       )}
     </p>
   {:else}
@@ -71,10 +71,10 @@
   {/if}
   {#if run.error}
     <Notice tone="bad" title={formatSentence(run.error.message)}>
-      <p>{t("The last request may have redriven more than is counted here. It is safe to go on.")}</p>
+      <p>{t("The last request may have redriven more dead letters than are counted here. It is safe to continue.")}</p>
     </Notice>
   {:else if run.state === "ended" && !run.isComplete}
-    <Notice tone="warn" title={t("There were too many for one run. Redrive this reason again for the rest.")} />
+    <Notice tone="warn" title={t("There were too many dead letters for one run. Redrive again to retry the rest.")} />
   {/if}
   <div class="inline">
     <!-- It stays one button while the run goes on, so that it keeps the focus. -->
@@ -84,7 +84,7 @@
     >
       {#if isBusy}{t("Stop")}
       {:else if run.state === "ready"}{t("Start")}
-      {:else if run.state === "stopped"}{t("Go on")}
+      {:else if run.state === "stopped"}{t("Continue")}
       {:else}{t("Done")}{/if}
     </button>
   </div>

@@ -11,8 +11,9 @@ export function explainCode(code: string): { cause: string; remedy: string } {
     .split("|")
     .map((cell) => formatSentence(cell.trim()));
   return {
-    cause: cause || t("An operator has refused the event."),
+    cause: cause || t("A processing stage rejected the event."),
     remedy:
-      remedy || t("If the event itself is wrong, send a corrected one. Otherwise mend the cause, and redrive it."),
+      remedy ||
+      t("If the event is wrong, send a corrected event. Otherwise fix the cause and redrive the dead letter."),
   };
 }

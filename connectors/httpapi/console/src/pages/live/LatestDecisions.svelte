@@ -29,7 +29,7 @@
 </script>
 
 <Card title={t("Latest decisions")}>
-  {#snippet actions()}{#if held}<small>{t("Held while you point at it")}</small>{/if}{/snippet}
+  {#snippet actions()}{#if held}<small>{t("Paused while you hover")}</small>{/if}{/snippet}
   <div
     role="presentation"
     onpointerenter={holdRows}
@@ -42,7 +42,7 @@
         {#snippet row(entry)}
           <Cell label={t("Order")}><Ref kind="order" id={entry.order} /></Cell><Cell label={t("Outcome")}>
             <Badge code={entry.outcome} />
-          </Cell><Cell label={t("Served by")}><Ref kind="place" id={entry.served_by} /></Cell><Cell
+          </Cell><Cell label={t("Fulfilled by")}><Ref kind="place" id={entry.served_by} /></Cell><Cell
             label={t("Why")}
             wide
             value={explainReason(entry.because)}

@@ -25,18 +25,17 @@
 <Card
   title={t("Order flow")}
   about={flows.length
-    ? t(
-        "The last {count, plural, one {order} other {# orders}}, from the place of ordering to the place that serves.",
-        { count: flows.length },
-      )
+    ? t("The last {count, plural, one {order} other {# orders}}, from ordering location to fulfilment location.", {
+        count: flows.length,
+      })
     : ""}
 >
   {#snippet actions()}<a href={linkTo("places")}>
-      {earlier.value?.hasMore ? t("The {count} busiest of all places", { count: maxPlaces }) : t("All places")}
+      {earlier.value?.hasMore ? t("Busiest {count} of all locations", { count: maxPlaces }) : t("All locations")}
     </a>{/snippet}
   <Loaded from={earlier}>
     {#if earlier.value?.places.length}<PlacePlan places={earlier.value.places} {flows} {moving} />{:else}<Empty
-        text={t("No places yet. Describe your stores and warehouses with location records.")}
+        text={t("No locations yet. Send a location record for each store and warehouse.")}
       />{/if}
   </Loaded>
 </Card>

@@ -20,7 +20,7 @@
 
 <a
   href={linkTo("places", pin.location)}
-  title={t("{place}: {taken} ordered here, {served} served from here", { place, taken, served })}
+  title={t("{place}: {taken} ordered here, {served} fulfilled from here", { place, taken, served })}
   style:left="{pin.x}px"
   style:top="{pin.y}px"
   onpointerenter={() => onpoint(true)}
@@ -32,7 +32,7 @@
   <strong>{pin.location}</strong>
   <small class="figures">
     {served
-      ? t("{served} served", { served })
+      ? t("{served} fulfilled", { served })
       : taken
         ? t("{taken} ordered", { taken })
         : pin.city || nameCode(pin.kind)}

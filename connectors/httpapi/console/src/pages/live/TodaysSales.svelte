@@ -34,7 +34,7 @@
   // Each report reads the sales of several days.
   const sales = new Poll(readSales, { everyMs: 120_000 });
   const about = $derived(
-    sales.value ? t("As of {time}. Each place counts by its own calendar day.", { time: sales.value.time }) : "",
+    sales.value ? t("As of {time}. Each location uses its local calendar day.", { time: sales.value.time }) : "",
   );
 </script>
 
@@ -63,12 +63,14 @@
       {/if}
       {#if sales.value && !sales.value.isOff && !sales.value.totals.some(({ day }) => day === sales.value?.day)}
         <p class="padded muted">
-          {t("No sale has today’s date, {day}, yet. An order counts when its goods leave.", { day: sales.value.day })}
+          {t("No sales yet today, {day}. An order counts as a sale when it is shipped or collected.", {
+            day: sales.value.day,
+          })}
         </p>
       {/if}
       {#if sales.value?.isOff}
         <p class="padded muted">
-          {t("Counting sales is switched off, so new sales are missing here. To switch it on, run:")}
+          {t("Sales reporting is disabled, so new sales are missing here. To enable it, run:")}
           <code>anabranch policy enable {feature}</code>
         </p>
       {/if}

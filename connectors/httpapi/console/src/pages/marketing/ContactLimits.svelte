@@ -8,7 +8,7 @@
   const { caps, quiet_from: from, quiet_until: until } = $derived(policy);
 </script>
 
-<Card title={t("Contact limits")} about={t("Whoever runs the cluster sets these, and the rules for service.")}>
+<Card title={t("Contact limits")} about={t("Your administrator sets these limits and the service rules.")}>
   <ul class="divided">
     <li class="inline spread">
       <span class="muted">{t("Quiet hours")}</span>

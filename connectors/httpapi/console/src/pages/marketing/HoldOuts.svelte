@@ -22,15 +22,18 @@
   }
 </script>
 
-<Card title={t("Hold-outs")} about={t("Customers who get no marketing, so that its lift can be measured.")}>
+<Card
+  title={t("Hold-outs")}
+  about={t("Control groups that receive no marketing, so that marketing lift can be measured.")}
+>
   {#snippet actions()}<button onclick={() => (edit = new Edit(holdOuts, blankHoldOut))}>
       {t("New hold-out")}
     </button>{/snippet}
-  <Table {rows} key={holdOuts.nameOf} empty={t("Nobody is held out, so there is no lift to read.")}>
+  <Table {rows} key={holdOuts.nameOf} empty={t("There is no hold-out group, so lift can’t be measured.")}>
     {#snippet row(item)}
       <Cell label={t("Name")} wide><strong>{item.hold_out}</strong></Cell>
       <Cell label={t("Held out")} numeric value={formatShare(item.share)} />
-      <Cell label={t("Actions held back")} value={item.actions.map(nameCode).join(", ") || t("All marketing")} />
+      <Cell label={t("Suppressed actions")} value={item.actions.map(nameCode).join(", ") || t("All marketing")} />
       <EditCell name={item.hold_out} onclick={() => (edit = new Edit(holdOuts, item))} />
     {/snippet}
   </Table>
@@ -40,7 +43,7 @@
     {edit}
     {onclose}
     title={t("New hold-out")}
-    consequence={t("Its customers get marketing again, and its measurement ends.")}
+    consequence={t("The hold-out’s customers receive marketing again, and its lift measurement ends.")}
   >
     <div class="fields">
       {#if edit.isNew}<label>
@@ -50,11 +53,11 @@
       <Field label={t("Share of customers, %")} notation={percent} bind:value={edit.draft.share} />
     </div>
     <Choices
-      label={t("Actions held back")}
+      label={t("Suppressed actions")}
       codes={actionNames}
       unset={t("All marketing")}
       bind:value={edit.draft.actions}
     />
-    {#if !edit.isNew}<small>{t("A change ends the running measurement, and begins a new one.")}</small>{/if}
+    {#if !edit.isNew}<small>{t("A change ends the current lift measurement and starts a new measurement.")}</small>{/if}
   </EditDialog>
 {/if}

@@ -21,7 +21,7 @@
   const addressees = $derived(draft.escalation.length ? ["guide", "agent"] : ["customer", "guide", "agent"]);
   const items = {
     trigger: t("The trigger’s item"),
-    interests: t("Their interests"),
+    interests: t("Customer’s interests"),
     new: t("Something new"),
     exchange: t("A replacement"),
   };
@@ -36,7 +36,7 @@
   {edit}
   {onclose}
   title={t("New rule")}
-  consequence={t("It makes no further offers. Those that it has made stay valid.")}
+  consequence={t("The rule makes no further offers. Existing offers stay valid.")}
 >
   {#if vocabulary.error}<Failure error={vocabulary.error} retry={vocabulary.refresh} />{/if}
   <div class="fields">
@@ -56,7 +56,7 @@
     <input bind:value={draft.say} />
   </label>
   <div class="fields">
-    <Choice label={t("Who is told")} codes={addressees} bind:value={draft.to} />
+    <Choice label={t("Recipient")} codes={addressees} bind:value={draft.to} />
     <Choice
       label={t("Once for each")}
       codes={["trigger", "visit", "item", "order", "case", "customer"]}
@@ -76,17 +76,17 @@
           bind:value={draft.about}
         />
         <Field label={nameDelay(draft)} notation={hours} max={400 * 24} bind:value={draft.after_us} />
-        <Field label={t("Again after, in hours")} notation={hours} max={31 * 24} bind:value={draft.again_us} />
+        <Field label={t("Cooldown in hours")} notation={hours} max={31 * 24} bind:value={draft.again_us} />
       </div>
       {#if draft.about || draft.suits}<Condition
-          label={t("Which items suit")}
+          label={t("Item condition")}
           use="item"
           {terms}
           bind:value={draft.suits}
         />{/if}
       <div class="fields">
         <Field label={t("Expected uptake, %")} notation={percent} bind:value={draft.propensity} />
-        <Field label={t("Fit to the moment, %")} notation={percent} bind:value={draft.context} />
+        <Field label={t("Context relevance, %")} notation={percent} bind:value={draft.context} />
         <Field label={t("Effect on the customer, %")} notation={percent} bind:value={draft.lever} />
       </div>
     </div>

@@ -29,7 +29,7 @@
 
 <Page
   title={t("Action rules")}
-  about={t("What is offered to whom, and when. Only customers who allow marketing get an offer.")}
+  about={t("Rules decide which customers get which offers, and when. Offers require marketing consent.")}
 >
   {#snippet actions()}
     <a class="button" href={linkTo("reports", "lift")}>{t("See lift")}</a>
@@ -49,7 +49,7 @@
             <p class="muted"><code>{item.when}</code></p>
           </Cell>
           <Cell label={nameCode("action")} value={nameCode(item.action)} />
-          <Cell label={t("Who is told")} value={nameCode(item.to)} />
+          <Cell label={t("Recipient")} value={nameCode(item.to)} />
           <EditCell name={item.rule} onclick={() => (edit = new Edit(rules, item))} />
         {/snippet}
       </Table>

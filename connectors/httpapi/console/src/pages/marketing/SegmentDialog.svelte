@@ -26,7 +26,7 @@
   {edit}
   {onclose}
   title={t("New segment")}
-  consequence={t("All its members leave it, and reports no longer show it.")}
+  consequence={t("All members leave the segment, and reports no longer show it.")}
 >
   {#if vocabulary.error}<Failure error={vocabulary.error} retry={vocabulary.refresh} />{/if}
   {#if edit.isNew}
@@ -38,7 +38,7 @@
   <Condition label={t("Condition")} use="segment" {terms} {consent} bind:value={draft.when} />
   <div class="fields">
     <Choice
-      label={t("Needs consent to")}
+      label={t("Required consent")}
       codes={terms?.purposes}
       unset={t("Nothing")}
       bind:value={() => draft.purpose, choosePurpose}
@@ -51,5 +51,8 @@
       </label>
     {/if}
   </div>
-  {#if draft.purpose}<Checkbox label={t("Tell other systems who enters and leaves")} bind:checked={draft.live} />{/if}
+  {#if draft.purpose}<Checkbox
+      label={t("Publish membership changes to other systems")}
+      bind:checked={draft.live}
+    />{/if}
 </EditDialog>

@@ -44,7 +44,7 @@
               {#if item.live}<Badge tone="info" text={t("Sent to other systems")} />{/if}
             </Cell>
             <Cell label={t("Condition")} wide><code>{item.when}</code></Cell>
-            <Cell label={t("Needs consent to")} value={describeConsent(item)} />
+            <Cell label={t("Required consent")} value={describeConsent(item)} />
             <EditCell name={item.segment} onclick={() => (edit = new Edit(segments, item))} />
           {/snippet}
         </Table>

@@ -17,7 +17,7 @@
     const [count, all] = [matches.estimate, customers.estimate];
     if (exact)
       return t("Matches {count, number} of {all, plural, one {# customer} other {# customers}}", { count, all });
-    if (!matches.in_sample) return t("Matches nobody in the sample");
+    if (!matches.in_sample) return t("Matches no customer in the sample");
     return t("Matches about {count} of {all} customers", { count: formatRounded(count), all: formatRounded(all) });
   }
 </script>
@@ -32,30 +32,32 @@
     </p>
   </Notice>
 {:else if check.depends_on}
-  <Notice tone="neutral" title={t("The condition is valid, but its customers can’t be counted")}>
-    <p>{t("It reads what is known only when the trigger comes: {names}.", { names: check.depends_on.join(", ") })}</p>
+  <Notice tone="neutral" title={t("The condition is valid, but matching customers can’t be counted")}>
+    <p>
+      {t("These variables are known only when the trigger fires: {names}.", { names: check.depends_on.join(", ") })}
+    </p>
   </Notice>
 {:else if check.audience}
   {const { exact, matches, customers, without_consent: refusing, left_out: leftOut } = $derived(check.audience)}
   <Notice tone="info" title={describeMatches(check.audience)}>
     <p>
       {#if exact}
-        {t("Everyone was counted.")}
-        {#if refusing.estimate}{t("Left out for lack of consent: {count, number}.", { count: refusing.estimate })}{/if}
+        {t("All customers were counted.")}
+        {#if refusing.estimate}{t("Excluded for lack of consent: {count, number}.", { count: refusing.estimate })}{/if}
       {:else}
         {t("Between {low} and {high} with 95% confidence, from a sample of {size, number}.", {
           low: formatRounded(matches.low),
           high: formatRounded(matches.high),
           size: customers.in_sample,
         })}
-        {#if refusing.estimate}{t("Left out for lack of consent: about {count}.", {
+        {#if refusing.estimate}{t("Excluded for lack of consent: about {count}.", {
             count: formatRounded(refusing.estimate),
           })}{/if}
       {/if}
-      {#if leftOut}{t("Identifiers that are changing just now, and were skipped: {count, number}.", {
+      {#if leftOut}{t("Identifiers skipped because they are being updated: {count, number}.", {
           count: leftOut,
         })}{/if}
-      {#if isRule}{t("The rule reaches only those who set off a trigger, within the caps.")}{/if}
+      {#if isRule}{t("The rule reaches only customers who fire a trigger, subject to frequency caps.")}{/if}
     </p>
   </Notice>
 {:else}

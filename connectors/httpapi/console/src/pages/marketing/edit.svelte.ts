@@ -70,23 +70,25 @@ export class Edit<T extends object> {
   async remove() {
     const { stored, write } = await this.#store.open(this.name);
     if (!stored) return;
-    this.#warnIfUnknown(stored, t("Somebody has changed this meanwhile. To remove it all the same, confirm again."));
+    this.#warnIfUnknown(stored, t("Another user has changed this entry. To remove it anyway, confirm again."));
     await write();
   }
 
   #mergeInto(stored: T | undefined, draft: T): T {
     if (this.#store.nameOf(this.#start) !== this.name) {
-      if (stored) throw new Error(t("“{name}” exists already. Choose another name.", { name: this.name }));
+      if (stored) throw new Error(t("“{name}” already exists. Choose another name.", { name: this.name }));
       return draft;
     }
     if (!stored) {
-      this.#warnIfUnknown(stored, t("This was removed meanwhile. Save again to bring it back."));
+      this.#warnIfUnknown(stored, t("Another user has removed this entry. Save again to restore it."));
       return draft;
     }
     const { merged, clashes } = mergeChanges(this.#start, draft, stored);
     if (clashes.length) {
       const changes = clashes.map((field) => `${nameCode(field)}: ${stored[field as keyof T] ?? "–"}`).join("; ");
-      const warning = t("Somebody has changed this meanwhile ({changes}). Save again to replace that.", { changes });
+      const warning = t("Another user has changed this entry ({changes}). Save again to overwrite their changes.", {
+        changes,
+      });
       this.#warnIfUnknown(stored, warning);
     }
     return merged as T;

@@ -14,7 +14,7 @@ export type HoldOut = NonNullable<Actions["hold_outs"]>[number];
 /** A condition's own field shows where its fault is. */
 function explainFault(fault: string): string {
   const [, reason] = /^(?:when|suits): \w+ at \d+:\d+: (.*)/s.exec(fault) ?? [];
-  return reason ? t("A condition has a fault: {reason}", { reason: translateSentence(reason) }) : fault;
+  return reason ? t("A condition is invalid: {reason}", { reason: translateSentence(reason) }) : fault;
 }
 
 /** `path` is that of the edited entry. Faults are told without it, since a position means nothing in a form. */
@@ -29,7 +29,7 @@ async function publishAfter({ name, version }: Version, section: object, comment
     await writeOnce(content, (id) => post("/v1/policies", { body: { ...content, id } as Body<"/v1/policies"> }));
   } catch (error) {
     if (!hasStatus(error, 409)) throw error;
-    throw new Error(t("Somebody else has published at the same moment. Try again."), { cause: error });
+    throw new Error(t("Another user published the policy at the same moment. Try again."), { cause: error });
   }
 }
 

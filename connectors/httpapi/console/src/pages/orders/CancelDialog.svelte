@@ -19,9 +19,7 @@
 <Dialog title={t("Cancel the order")} {onclose}>
   <Form submit={t("Cancel the order")} {run} destructive>
     <p class="muted">
-      {t(
-        "All units that have not left are cancelled, and other orders can take their stock. This can’t be undone here.",
-      )}
+      {t("All unshipped units are cancelled, and their stock is released for other orders. This can’t be undone here.")}
     </p>
     <CostComparison {order} after={cancelled} />
     {#snippet actions()}<button type="button" onclick={onclose}>{t("Keep the order")}</button>{/snippet}

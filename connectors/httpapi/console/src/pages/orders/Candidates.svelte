@@ -19,16 +19,16 @@
   );
 </script>
 
-<Card title={t("Stock when it was decided")}>
-  <Table {rows} empty={t("No place had these items. Book a delivery or a count for them.")}>
+<Card title={t("Stock at decision time")}>
+  <Table {rows} empty={t("No location had these items. Record a delivery or a stock count.")}>
     {#snippet row({ decimals, ...stock })}
-      <Cell label={t("Item")}><Ref kind="item" id={stock.sku} /></Cell><Cell label={t("Place")}>
+      <Cell label={t("Item")}><Ref kind="item" id={stock.sku} /></Cell><Cell label={t("Location")}>
         <Ref kind="place" id={stock.location} />
-      </Cell><Cell label={t("Free")} value={stock.atp} {decimals} />
+      </Cell><Cell label={t("Available")} value={stock.atp} {decimals} />
       <Cell label={t("Result")} wide>
         {#if stock.taken}<Badge
             tone="good"
-            text={t("{quantity} taken", { quantity: formatQuantity(stock.taken, decimals) })}
+            text={t("{quantity} allocated", { quantity: formatQuantity(stock.taken, decimals) })}
           />{:else}<span class="muted">
             {explainReason(
               stock.why === "short" ? describeHolding(stock, decimals) : stock.why,

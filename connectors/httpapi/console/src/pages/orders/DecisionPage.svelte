@@ -14,4 +14,4 @@
   });
 </script>
 
-<Page title={t("Decision")}><Loaded from={answer}>{t("Opening its order…")}</Loaded></Page>
+<Page title={t("Decision")}><Loaded from={answer}>{t("Opening the order…")}</Loaded></Page>

@@ -27,7 +27,7 @@
   );
 </script>
 
-<Card title={t("Where the goods are")}>
+<Card title={t("Order lines")}>
   <Table rows={order.lines} empty={t("The order has no lines yet.")}>
     {#snippet row(line)}
       <Cell label={t("Item")}>

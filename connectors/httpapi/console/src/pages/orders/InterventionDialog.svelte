@@ -70,7 +70,7 @@
   <Form submit={texts.submit} {run} disabled={!isComplete || !isPreviewed || isRefused}>
     <p class="muted">{texts.about}</p>
     {#if action === "move"}
-      <SuggestedInput label={t("New place")} required suggest={suggestPlaces} bind:value={typed} />
+      <SuggestedInput label={t("New location")} required suggest={suggestPlaces} bind:value={typed} />
       {#if runnersUp.length}
         <div class="inline">
           <small>{t("Had stock at the last decision:")}</small>
@@ -85,9 +85,9 @@
         {t("Which units")}
         <select bind:value={from}>
           <option value="">
-            {action === "source" && now.unplacedLines ? t("Those without a place") : t("All units")}
+            {action === "source" && now.unplacedLines ? t("Unallocated units") : t("All units")}
           </option>
-          {#each now.places as place (place)}<option value={place}>{t("Those at {place}", { place })}</option>{/each}
+          {#each now.places as place (place)}<option value={place}>{t("Units at {place}", { place })}</option>{/each}
         </select>
       </label>
     {/if}

@@ -45,7 +45,7 @@
   });
 </script>
 
-<Card title={t("Life of the order")}>
+<Card title={t("Order history")}>
   <ol class="padded">
     <Moment title={t("Placed")} at={order.placed} />
     {#each steps as step, index (index)}<Moment title={nameCode(step.code)} at={step.at} tone={chooseTone(step.code)}>

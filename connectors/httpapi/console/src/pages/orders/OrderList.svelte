@@ -25,7 +25,7 @@
       label={t("Channel")}
       value={nameCode(order.channel)}
     />
-    <Cell label={t("Place of ordering")}><Ref kind="place" id={order.location} /></Cell><Cell label={t("Served by")}>
+    <Cell label={t("Ordering location")}><Ref kind="place" id={order.location} /></Cell><Cell label={t("Fulfilled by")}>
       <Ref kind="place" id={order.served_by} />
     </Cell>
     <Cell label={t("Amount")} numeric value={formatMoney(order.amount, order.currency)} />{/snippet}

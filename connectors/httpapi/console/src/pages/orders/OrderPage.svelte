@@ -49,7 +49,7 @@
       {#if order.hold}
         <Notice tone="info" title={t("This order is on hold")}>
           <p>
-            {t("{author} has stopped the work on it: {reason}", {
+            {t("{author} put the order on hold: {reason}", {
               author: order.hold.author,
               reason: order.hold.reason,
             })}
@@ -64,7 +64,7 @@
             {#snippet children(found)}{#if found}<WhyThisPlace explanation={found} /><Candidates
                   explanation={found}
                   {order}
-                />{:else}<Card title={t("Why this place")}>
+                />{:else}<Card title={t("Why this location")}>
                   <Empty
                     text={t(
                       "There is no explanation. The order is still being decided, or was decided more than 7 days ago.",
@@ -76,7 +76,7 @@
         <div class="stack">
           <Card title={t("Details")}>
             <Facts>
-              <Fact label={t("Channel")}>{nameCode(order.origin.channel)}</Fact><Fact label={t("Place of ordering")}>
+              <Fact label={t("Channel")}>{nameCode(order.origin.channel)}</Fact><Fact label={t("Ordering location")}>
                 <Ref kind="place" id={order.origin.location} />
               </Fact>
               {#if order.origin.staff}<Fact label={t("Taken by")}>
@@ -86,7 +86,7 @@
                   label={t("Collect by")}
                 >
                   <Time at={order.pickup.collect_by} />
-                </Fact>{:else}<Fact label={t("Goes to region")}>{order.destination?.region || "–"}</Fact>{/if}
+                </Fact>{:else}<Fact label={t("Destination region")}>{order.destination?.region || "–"}</Fact>{/if}
               <Fact label={t("Promised by")}><Time at={order.promised_by} /></Fact>
               {#each order.deadlines ?? [] as deadline, index (index)}
                 <Fact label={deadlineNames[deadline.step] ?? nameCode(deadline.step)}>

@@ -41,11 +41,11 @@
 <Page
   title={t("Orders")}
   about={isQueue
-    ? t("The orders that need a person, the most urgent first. Open one to move, hold or cancel it.")
-    : t("Every order, the newest first. Open one to see why it is served from where it is.")}
+    ? t("Orders that need attention, most urgent first. Open an order to move, hold or cancel it.")
+    : t("All orders, newest first. Open an order to see why its fulfilment location was chosen.")}
 >
   {#snippet actions()}{#if session.allows("/v1/sales")}<a class="button" href={linkTo("receipts")}>
-        {t("Till receipts")}
+        {t("POS receipts")}
       </a>{/if}
     {#if session.allows("/v1/quotes", "post")}<a class="button primary" href={linkTo("quote")}>
         {t("Try a quote")}
@@ -71,7 +71,7 @@
       label={t("Channel")}
       codes={salesChannels}
     />
-    {#if isQueue}<Filter name="risk" label={t("Why it is at risk")} codes={riskCodes} />{/if}
+    {#if isQueue}<Filter name="risk" label={t("Risk reason")} codes={riskCodes} />{/if}
     <PeriodFilter />
     {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>
         {t("Show all customers")}

@@ -23,7 +23,7 @@
   const answer = new Poll(() => requestQuote(route.query), { everyMs: 0 });
 </script>
 
-<Page title={t("Try a quote")} about={t("See how an order would be served right now. Nothing is reserved.")}>
+<Page title={t("Try a quote")} about={t("See how an order would be fulfilled right now. Nothing is reserved.")}>
   <div class="halves">
     <Card title={t("Basket")}><QuoteForm onrepeat={answer.refresh} /></Card>
     <Card title={t("Quote")} about={explainReason(answer.value?.because ?? "")}>
@@ -47,7 +47,7 @@
                 /><Cell label={t("Outcome")}>
                   <Badge code={line.outcome} text={line.outcome === "allocated" ? t("Can be allocated") : undefined} />
                 </Cell>
-                <Cell label={t("From place")} wide>
+                <Cell label={t("From location")} wide>
                   {#each line.parts as part, index (index)}<p>
                       {t("{quantity} from {place}", {
                         quantity: formatQuantity(part.quantity, line.decimals),

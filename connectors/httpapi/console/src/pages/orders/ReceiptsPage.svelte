@@ -26,15 +26,15 @@
   );
 </script>
 
-<Page title={id ? t("Receipt {id}", { id }) : t("Till receipts")} about={t("Sales at a till are kept for 31 days.")}>
+<Page title={id ? t("Receipt {id}", { id }) : t("POS receipts")} about={t("POS sales are kept for 31 days.")}>
   <div class="fields">
     {#if !id}<Filter name="prefix" label={t("Receipt number")} />{/if}
     <PlaceFilter /><PeriodFilter />
   </div>
   <Card>
-    <List from={sales} empty={t("No receipt matches. Check its number and its place.")}>
+    <List from={sales} empty={t("No receipt matches. Check the receipt number and the location.")}>
       {#snippet row(sale)}<Cell label={t("Receipt")} wide><Ref kind="receipt" id={sale.receipt} /></Cell><Cell
-          label={t("Place")}
+          label={t("Location")}
         >
           <Ref kind="place" id={sale.location} />
         </Cell><Cell label={t("Time")}><Time at={sale.time} /></Cell><Cell

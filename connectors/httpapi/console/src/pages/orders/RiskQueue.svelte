@@ -12,16 +12,16 @@
   let { from }: { from: Poll<PageOfOrders> } = $props();
 </script>
 
-<List {from} key={(order) => order.order} empty={t("No order here needs a person.")}>
+<List {from} key={(order) => order.order} empty={t("No order here needs attention.")}>
   {#snippet row(order)}
     <Cell label={t("Order")} wide><Ref kind="order" id={order.order} /></Cell>
-    <Cell label={t("Why it is at risk")} wide>
+    <Cell label={t("Risk reason")} wide>
       <div class="inline">
         {#each rankRisks(order.risks) as { code, tone, text } (code)}<Badge {tone} {text} />{/each}
       </div>
     </Cell>
     <Cell label={t("Placed")}><Time at={order.placed} /></Cell>
-    <Cell label={t("Served by")}><Ref kind="place" id={order.served_by} /></Cell>
+    <Cell label={t("Fulfilled by")}><Ref kind="place" id={order.served_by} /></Cell>
     <Cell label={t("Amount")} numeric value={formatMoney(order.amount, order.currency)} />
   {/snippet}
 </List>

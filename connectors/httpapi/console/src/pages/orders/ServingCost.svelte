@@ -39,7 +39,7 @@
     <p>{serving.places.join(", ") || t("Nothing is reserved.")}</p>
     {#if serving.unplacedLines}
       <p>
-        {t("{count, plural, one {# line has} other {# lines have}} units without a place.", {
+        {t("{count, plural, one {# line has} other {# lines have}} unallocated units.", {
           count: serving.unplacedLines,
         })}
       </p>
@@ -53,7 +53,9 @@
       {/each}
     </ul>
     {#if serving.isOverstated}
-      <small>{t("This still counts the share of a place that has since shipped or lost its units.")}</small>
+      <small>
+        {t("This cost still includes a location whose units have since been shipped or are no longer reserved there.")}
+      </small>
     {/if}
   {:else}<strong class="muted">–</strong>{/if}
 </section>

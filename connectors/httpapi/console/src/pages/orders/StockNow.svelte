@@ -21,15 +21,15 @@
   {#each places as place, index (index)}<p>
       <Ref kind="place" id={place.location} />
       {t("has {holding}", { holding: describeHolding(place, decimals) })}
-    </p>{:else}<p>{t("No place has any now.")}</p>{/each}
+    </p>{:else}<p>{t("No location has stock now.")}</p>{/each}
   {#each stock.value?.inbound ?? [] as delivery, index (index)}<p>
-      {t("{quantity} on the way to {place}", {
+      {t("{quantity} inbound to {place}", {
         quantity: formatQuantity(delivery.quantity, decimals),
         place: delivery.location,
       })}
     </p>{/each}
   {#if places.length === limit || stock.value?.more_inbound}
-    <p><Ref kind="item" id={sku} text={t("Show all places")} /></p>
+    <p><Ref kind="item" id={sku} text={t("Show all locations")} /></p>
   {/if}
 </Loaded>
 

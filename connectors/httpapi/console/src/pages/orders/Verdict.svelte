@@ -9,7 +9,7 @@
   const { decision, lines } = $derived(explanation);
   const unserved = $derived(lines.filter((line) => line.reason));
   const title = $derived(
-    decision.failed ? t("This order could not be served") : t("Not everything could be served at once"),
+    decision.failed ? t("This order could not be allocated") : t("Some units could not be allocated immediately"),
   );
 </script>
 

@@ -35,7 +35,7 @@
 </script>
 
 <Card
-  title={hasPlace && !decision.failed ? t("Why this place") : t("Why no place")}
+  title={hasPlace && !decision.failed ? t("Why this location") : t("Why no location")}
   about={decision.failed ? "" : explainReason(decision.because)}
 >
   {#if plans.length}<ol aria-label={t("Plans")}>
@@ -46,7 +46,7 @@
     </div>{/if}
   <div class="divided">
     {#if excluded.length}<div>
-        <h3>{t("Places left out")}</h3>
+        <h3>{t("Excluded locations")}</h3>
         <ul>
           {#each excluded as place (place.location)}<li class="inline muted">
               <BanIcon size={14} /><Ref kind="place" id={place.location} />
@@ -57,10 +57,10 @@
     <p>
       <small>
         {search}
-        {t("The plan that serves the most wins, and among those the cheapest.")}
+        {t("The plan that fulfils the most units wins. If plans tie, the cheapest wins.")}
         {formatSentence(decision.bound)}
         {#if plans.some((plan) => Number(plan.terms?.opportunity))}
-          {t("Opportunity is what later orders lose when these units are taken.")}
+          {t("Opportunity cost is the margin that later orders lose if this order takes these units.")}
         {/if}
         <Ref
           kind="policy"

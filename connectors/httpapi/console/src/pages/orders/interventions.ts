@@ -12,22 +12,26 @@ export const actionTexts: Record<Action, { button: string; submit: string; about
   move: {
     button: t("Move"),
     submit: t("Move the order"),
-    about: t("The place that you name gets the units that have not left, if it can serve them all."),
+    about: t("Reassigns the unshipped units to the location that you choose, if it can fulfil them all."),
   },
   source: {
-    button: t("Source again"),
-    submit: t("Source the order again"),
-    about: t("A place is sought for the units that have none. If all have one, the best other place is sought."),
+    button: t("Re-source"),
+    submit: t("Re-source the order"),
+    about: t(
+      "Finds a location for the unallocated units. If all units are allocated, finds the best alternative location.",
+    ),
   },
   hold: {
     button: t("Hold"),
     submit: t("Hold the order"),
-    about: t("Its places are told to stop. It keeps its goods, and has no deadlines until it is released."),
+    about: t(
+      "Tells the fulfilment locations to stop. The order keeps its reservations, and has no deadlines until it is released.",
+    ),
   },
   release: {
     button: t("Release"),
     submit: t("Release the order"),
-    about: t("Its places go on with their work, and their deadlines count anew."),
+    about: t("The fulfilment locations resume work on the order, and their deadlines restart."),
   },
 };
 
@@ -37,8 +41,8 @@ function describeResult(action: Action, order: Order): string {
   if (action === "release") return t("Order {order} is released.", { order: order.order });
   const { places, decisions } = describeServing(order);
   if (!decisions)
-    return t("Order {order} is now served from {places}.", { order: order.order, places: places.join(", ") });
-  return t("Order {order} is now served from {places}, for {cost}.", {
+    return t("Order {order} is now allocated to {places}.", { order: order.order, places: places.join(", ") });
+  return t("Order {order} is now allocated to {places}, at a cost of {cost}.", {
     order: order.order,
     places: places.join(", "),
     cost: formatMoney(sumCost(decisions), findCostCurrency(order)),

@@ -16,7 +16,8 @@ async function buildLine(line: number, query: Query) {
   const product = await findProduct(sku);
   const decimals = product?.decimals ?? 0;
   const quantity = Number((Number(query[`quantity${line}`] ?? 1) * 10 ** decimals).toFixed(3));
-  if (!Number.isInteger(quantity)) throw new ApiError(422, t("The item {sku} is not sold in such fractions.", { sku }));
+  if (!Number.isInteger(quantity))
+    throw new ApiError(422, t("The quantity of item {sku} has too many decimal places.", { sku }));
   if (product?.currency && product.currency !== query.currency?.toUpperCase())
     throw new ApiError(
       422,
@@ -30,7 +31,7 @@ export async function requestQuote(query: Query) {
   if (!lines.length) return null;
   const near = query.near ? await findPlace(query.near) : undefined;
   if (query.near && !near?.lat && !near?.lon)
-    throw new ApiError(422, t("No place with coordinates is called {place}.", { place: query.near }));
+    throw new ApiError(422, t("Location {place} does not exist or has no coordinates.", { place: query.near }));
   const quote = await post("/v1/quotes", {
     body: {
       lines,

@@ -7,31 +7,31 @@ type Terms = Decision["cost"]["terms"];
 
 const reasons = new Map(
   Object.entries({
-    "no stock known": t("No place has ever had this item."),
-    "nothing to promise": t("No place had any free to promise."),
-    short: t("Too few were free to promise."),
-    "taken by others": t("Other orders got the stock first."),
+    "no stock known": t("No location has ever stocked this item."),
+    "nothing to promise": t("No location had stock available to promise."),
+    short: t("Too few units were available to promise."),
+    "taken by others": t("Other orders reserved the stock first."),
     "no answer in time": t("The stock could not be reserved in time."),
-    rejected: t("The place has rejected this order, or has lost it."),
-    moved_away: t("The order was to leave this place."),
-    not_named: t("A person has chosen another place."),
-    capacity: t("The place can send no more parcels in time."),
-    acceptance: t("The place rejects orders too often."),
-    confidence: t("The stock figure is too doubtful. A count would help."),
-    late: t("The goods would come later than promised."),
-    closed: t("The place does not open in time."),
-    deleted: t("The place has been deleted."),
-    store_closed: t("The store of the pickup is closed or deleted."),
-    closed_for_days: t("It is closed for days, and other places have enough."),
-    no_distance: t("It has no coordinates, and other places have enough."),
-    no_service: t("No delivery service goes from there to the customer."),
-    no_rate: t("The exchange rate for the place’s costs is missing."),
+    rejected: t("The location rejected this order, or the order was reassigned away from it."),
+    moved_away: t("The order was being moved away from this location."),
+    not_named: t("Another location was chosen manually."),
+    capacity: t("The location has no capacity to ship more parcels in time."),
+    acceptance: t("The location rejects orders too often."),
+    confidence: t("Confidence in the stock figure is too low. A stock count would raise it."),
+    late: t("The goods would arrive later than promised."),
+    closed: t("The location does not open in time."),
+    deleted: t("The location has been deleted."),
+    store_closed: t("The pickup store is closed or deleted."),
+    closed_for_days: t("The location is closed for days, and other locations have enough stock."),
+    no_distance: t("The location has no coordinates, and other locations have enough stock."),
+    no_service: t("No delivery service reaches the customer from this location."),
+    no_rate: t("The exchange rate for the location’s costs is missing."),
     other_store: t("The customer collects at another store."),
     incomplete: t("A pickup needs one store that has everything."),
-    packed_elsewhere: t("The goods are already packed at another place."),
-    low_service_score: t("Its service score is low, and other places have enough."),
-    "bundle incomplete": t("Another part of the bundle is lacking."),
-    "equal cost, later name": t("It costs the same, and comes later in the alphabet."),
+    packed_elsewhere: t("The goods are already packed at another location."),
+    low_service_score: t("The location’s service score is low, and other locations have enough stock."),
+    "bundle incomplete": t("Another component of the bundle is unavailable."),
+    "equal cost, later name": t("The location costs the same, and ties are broken alphabetically."),
   }),
 );
 
@@ -41,15 +41,15 @@ export function explainReason(reason: string, currency = ""): string {
   if (/^\S+: -?[\d.]+ to promise/.test(reason)) return t("At {reason}.", { reason: translateSentence(reason) });
 
   const [, rule] = /^(?:rule|pool|franchise):(.+)/.exec(reason) ?? [];
-  if (rule) return t("The policy’s rule “{rule}” forbids it.", { rule });
+  if (rule) return t("Excluded by the policy rule “{rule}”.", { rule });
 
   const [, extra] = /^dearer by ([\d.]+)$/.exec(reason) ?? [];
-  if (extra && Number(extra) < 0.005) return t("It costs slightly more.");
-  if (extra) return t("It costs {amount} more.", { amount: formatMoney(extra, currency) });
+  if (extra && Number(extra) < 0.005) return t("The location costs slightly more.");
+  if (extra) return t("The location costs {amount} more.", { amount: formatMoney(extra, currency) });
 
   const [, filled, wanted] = /^fills ([\d.]+) of ([\d.]+) alone$/.exec(reason) ?? [];
   if (filled && wanted)
-    return t("Alone it could serve only {filled} of the order’s {wanted} units.", { filled, wanted });
+    return t("On its own, the location could fulfil only {filled} of the order’s {wanted} units.", { filled, wanted });
 
   return reasons.get(reason) ?? formatSentence(reason);
 }
@@ -61,7 +61,7 @@ export const termNames: [keyof Terms, string][] = [
   ["capacity", t("Workload")],
   ["acceptance", t("Risk of rejection")],
   ["rules", t("Policy rules")],
-  ["opportunity", t("Opportunity")],
+  ["opportunity", t("Opportunity cost")],
 ];
 
 /** The parts of a cost, always in the same order, so that each has the same colour in every bar. */

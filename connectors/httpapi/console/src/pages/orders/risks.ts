@@ -4,15 +4,15 @@ import type { Tone } from "$lib/words";
 
 /** Why an order needs a person, the most urgent first. */
 const ranking = [
-  { code: "promise_passed", tone: "bad", text: t("The promised time has passed") },
-  { code: "failed", tone: "bad", text: t("No place could serve some units") },
-  { code: "expired", tone: "bad", text: t("Its reservation has expired") },
-  { code: "ship_overdue", tone: "warn", text: t("The place is late with shipping") },
-  { code: "ready_overdue", tone: "warn", text: t("The pickup is not ready in time") },
-  { code: "accept_overdue", tone: "warn", text: t("The place has not accepted it in time") },
-  { code: "supply_overdue", tone: "warn", text: t("The goods that it waits for are late") },
-  { code: "collect_overdue", tone: "info", text: t("The customer has not collected it") },
-  { code: "held", tone: "neutral", text: t("It is on hold") },
+  { code: "promise_passed", tone: "bad", text: t("Promised time missed") },
+  { code: "failed", tone: "bad", text: t("Units could not be allocated") },
+  { code: "expired", tone: "bad", text: t("Reservation expired") },
+  { code: "ship_overdue", tone: "warn", text: t("Shipment overdue") },
+  { code: "ready_overdue", tone: "warn", text: t("Pickup preparation overdue") },
+  { code: "accept_overdue", tone: "warn", text: t("Acceptance overdue") },
+  { code: "supply_overdue", tone: "warn", text: t("Inbound delivery overdue") },
+  { code: "collect_overdue", tone: "info", text: t("Collection overdue") },
+  { code: "held", tone: "neutral", text: t("On hold") },
 ] as const satisfies { code: string; tone: Tone; text: string }[];
 
 export const riskCodes = ranking.map((risk) => risk.code);

@@ -82,14 +82,14 @@
   });
 </script>
 
-<Card title={t("Backtest")} about={t("What the draft would have made of the past. It changes nothing.")}>
+<Card title={t("Backtest")} about={t("Replays archived events with the draft policy. Live data is not changed.")}>
   {#if obstacle}
     <p class="padded muted">{obstacle}</p>
   {:else}
     <div class="padded">
       <Form submit={t("Run the backtest")} run={runBacktest} disabled={!document}>
         <label>
-          {t("From when; leave it empty for the whole archive")}
+          {t("Start time (leave empty for the whole archive)")}
           <input type="datetime-local" bind:value={from} />
         </label>
         {#if status?.state === "running"}

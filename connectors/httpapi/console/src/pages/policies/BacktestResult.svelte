@@ -28,8 +28,8 @@
   </div>
   <Table rows={compareRuns(history, draft)} empty="">
     {#snippet row({ name, before, after, change })}
-      <Cell label={t("Figure")} wide value={name} />
-      <Cell label={t("As it was")} numeric value={before} />
+      <Cell label={t("Metric")} wide value={name} />
+      <Cell label={t("Actual")} numeric value={before} />
       <Cell label={t("With the draft")} numeric value={after} />
       <Cell label={t("Difference")} numeric value={change} />
     {/snippet}
@@ -43,13 +43,16 @@
               difference.trigger ?? "",
             )}{/if}
         </Cell>
-        <Cell label={t("As it was")} value={translateSentence(difference.history.summary)} />
+        <Cell label={t("Actual")} value={translateSentence(difference.history.summary)} />
         <Cell label={t("With the draft")} value={translateSentence(difference.trial.summary)} />
       {/snippet}
     </Table>
   {/if}
   <p class="padded part">
-    <small>{t("Both runs are priced by the tariffs that were in force.")} {translateSentence(result.caveat)}</small>
+    <small>
+      {t("Both runs are costed at the rates that were active at the time.")}
+      {translateSentence(result.caveat)}
+    </small>
   </p>
 {/if}
 

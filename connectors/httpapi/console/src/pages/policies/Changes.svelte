@@ -11,10 +11,10 @@
     beforeLabel?: string;
     afterLabel: string;
   }
-  let { before, after, beforeLabel = t("In force"), afterLabel }: Props = $props();
+  let { before, after, beforeLabel = t("Active"), afterLabel }: Props = $props();
 </script>
 
-<Table rows={compareVersions(before, after)} empty={t("Its settings are the same as those in force.")}>
+<Table rows={compareVersions(before, after)} empty={t("The settings are the same as in the active version.")}>
   {#snippet row(change)}
     <Cell label={t("Setting")} wide value={change.name} />
     <Cell label={beforeLabel} value={change.before} />

@@ -19,14 +19,14 @@
   }
 </script>
 
-<Card title={t("Published meanwhile")}>
+<Card title={t("Newer versions")}>
   <div class="padded">
-    <Notice tone="bad" title={t("The policy has changed since you began. Your draft is kept.")}>
+    <Notice tone="bad" title={t("The policy has changed since you started editing. Your draft is kept.")}>
       {#each newer as entry (entry.version)}
         <p>
           <strong>
             {entry.shadow
-              ? t("Version {version}, in shadow", { version: entry.version })
+              ? t("Version {version} (shadow)", { version: entry.version })
               : t("Version {version}", { version: entry.version })}
           </strong>
           · {describeVersion(entry)}
@@ -35,9 +35,9 @@
     </Notice>
   </div>
   {#if policy.current.version !== seen.version}
-    <Changes before={seen} after={policy.current} beforeLabel={t("When you began")} afterLabel={t("In force")} />
+    <Changes before={seen} after={policy.current} beforeLabel={t("When you started")} afterLabel={t("Active")} />
   {/if}
   <div class="padded">
-    <Form submit={draft.isRollback ? t("Roll this back too") : t("Take this into my draft")} run={catchUp} />
+    <Form submit={draft.isRollback ? t("Roll this back too") : t("Merge into my draft")} run={catchUp} />
   </div>
 </Card>

@@ -53,7 +53,7 @@
       const latest = await get("/v1/policies/{name}", { name }); // unlike a refresh, this fails if the node can't tell
       await refresh();
       if (!isOutdated && findNewest(latest).version > findNewest(draft.seen).version)
-        throw new Error(t("The policy has changed since you began. Your draft is kept."));
+        throw new Error(t("The policy has changed since you started editing. Your draft is kept."));
     }
     if (isOutdated) return;
     isPublishing = true;
@@ -62,7 +62,7 @@
       await refresh();
       closeEditor();
       return draft.isShadow
-        ? t("Version {version} is published in shadow.", { version })
+        ? t("Version {version} is published as a shadow policy.", { version })
         : t("Version {version} is published.", { version });
     } catch (error) {
       isAnswerLost = Boolean(draft.check?.takesExpectedVersion) && !isRefusal(error);
@@ -77,11 +77,11 @@
 </script>
 
 <!-- The collision itself stands beside the button that it stops, which may be far below. -->
-{#if isOutdated}<Notice tone="warn" title={t("There is a newer version. Take it into your draft below.")} />{/if}
+{#if isOutdated}<Notice tone="warn" title={t("There is a newer version. Merge it into your draft below.")} />{/if}
 <div class="halves">
   <Card
     title={start ? t("Draft from version {version}", { version: start.version }) : t("Draft")}
-    about={t("It replaces the whole policy. Nothing changes until you publish it.")}
+    about={t("The draft replaces the whole policy. Nothing changes until you publish it.")}
   >
     <div class="padded">
       <Form submit={t("Check")} run={checkDraft}>
@@ -93,7 +93,7 @@
           {const { faults } = $derived(draft.check)}
           <Notice
             tone="bad"
-            title={t("{count, plural, one {The draft has # fault} other {The draft has # faults}}", {
+            title={t("{count, plural, one {The draft has # error} other {The draft has # errors}}", {
               count: faults.length,
             })}
           >
@@ -113,7 +113,7 @@
       {#if draft.document && draft.check?.document}
         <Changes before={policy.current} after={draft.check.document} afterLabel={t("Draft")} />
       {:else}
-        <Empty text={t("It is shown once the draft is checked, and has no faults.")} />
+        <Empty text={t("The changes appear after the draft passes the check.")} />
       {/if}
     </Card>
     <Backtest {name} document={draft.document} />
@@ -122,17 +122,23 @@
       <div class="padded">
         <Form submit={t("Publish")} run={publishDraft} disabled={!draft.document || isOutdated}>
           {#if draft.clashes.length}
-            <Notice tone="warn" title={t("You have both changed these settings")}>
+            <Notice tone="warn" title={t("Another user also changed these settings")}>
               <ul>
                 {#each draft.clashes as path (path)}<li><code>{path}</code></li>{/each}
               </ul>
-              <p>{t("The draft keeps your values, so publishing it replaces theirs. Look at the difference first.")}</p>
+              <p>
+                {t(
+                  "The draft keeps your values, so publishing overwrites the other user’s values. Review the difference first.",
+                )}
+              </p>
             </Notice>
           {/if}
           {#if policy.shadow}
             <Notice
               tone="info"
-              title={t("Publishing ends the shadow of version {version}.", { version: policy.shadow.policy.version })}
+              title={t("Publishing ends the shadow comparison of version {version}.", {
+                version: policy.shadow.policy.version,
+              })}
             />
           {/if}
           <label>
@@ -140,13 +146,13 @@
             <input bind:value={draft.author} maxlength="200" />
           </label>
           <label>
-            {t("Why it changes")}
+            {t("Reason for the change")}
             <input bind:value={draft.comment} maxlength="300" />
           </label>
           {#if name === "allocation"}
             <label class="choice">
               <input type="checkbox" bind:checked={draft.isShadow} />
-              {t("Only compare it in shadow, and change no order")}
+              {t("Publish as a shadow policy, which affects no orders")}
             </label>
           {/if}
         </Form>

@@ -16,7 +16,7 @@
   const policies = new Poll(async () => ({ items: (await get("/v1/policies")).policies ?? [] }), { everyMs: 30_000 });
 </script>
 
-<Page title={t("Policies")} about={t("The rules by which decisions are made. Open one to change it.")}>
+<Page title={t("Policies")} about={t("The business rules behind each decision. Open a policy to change it.")}>
   <Card>
     <List from={policies} empty={t("This node has no policies.")}>
       {#snippet row(policy)}
@@ -24,10 +24,10 @@
           <Ref kind="policy" id={policy.name} text={nameCode(policy.name)} />
           {#if policy.shadow_version}<Badge
               tone="info"
-              text={t("Version {version} in shadow", { version: policy.shadow_version })}
+              text={t("Shadow version {version}", { version: policy.shadow_version })}
             />{/if}
           <p class="muted">{policyPurposes.get(policy.name)}</p>
-        </Cell><Cell label={t("In force")}>
+        </Cell><Cell label={t("Active")}>
           <Badge
             tone={policy.version ? "good" : "neutral"}
             text={policy.version ? t("Version {version}", { version: policy.version }) : t("Built-in")}

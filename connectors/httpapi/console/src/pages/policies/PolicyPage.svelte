@@ -48,7 +48,7 @@
                 {#snippet actions()}
                   {#if mayPublish}
                     <a class="button" href={route.linkWith({ view: "draft" })}>
-                      {shown.shadow ? t("Put this version in force") : t("Roll back to this version")}
+                      {shown.shadow ? t("Activate this version") : t("Roll back to this version")}
                     </a>
                   {/if}
                 {/snippet}
@@ -56,7 +56,7 @@
               </Card>
             {:else if shadow}<Shadow {shadow} {current} />{/if}
             <Card
-              title={version === current.version ? t("In force") : t("Not in force")}
+              title={version === current.version ? t("Active") : t("Inactive")}
               about={version ? t("Version {version}", { version }) : t("The built-in default")}
             >
               <Settings version={shown} />
@@ -68,7 +68,7 @@
                 {#each history as entry, index (index)}
                   <Moment
                     title={entry.shadow
-                      ? t("Version {version}, in shadow", { version: entry.version })
+                      ? t("Version {version} (shadow)", { version: entry.version })
                       : t("Version {version}", { version: entry.version })}
                     at={entry.published}
                     tone={entry.version === current.version ? "good" : "neutral"}
@@ -80,7 +80,7 @@
                   </Moment>
                 {/each}
               </ol>
-            {:else}<Empty text={t("Nobody has published a version.")} />{/if}
+            {:else}<Empty text={t("No version has been published.")} />{/if}
           </Card>
         </div>
       {/if}

@@ -15,15 +15,15 @@
     ["compared", t("Orders compared")],
     ["different", t("Decided differently")],
     ["cheaper", t("Cheaper")],
-    ["dearer", t("Dearer")],
-    ["fills_more", t("More served")],
-    ["fills_less", t("Less served")],
+    ["dearer", t("More expensive")],
+    ["fills_more", t("More units fulfilled")],
+    ["fills_less", t("Fewer units fulfilled")],
   ] as const;
 </script>
 
 <Card
-  title={t("Comparison in shadow")}
-  about={t("What version {version} would have decided. It changes no order.", { version: shadow.policy.version })}
+  title={t("Shadow comparison")}
+  about={t("What version {version} would have decided. Orders are not affected.", { version: shadow.policy.version })}
 >
   <BarChart
     bars={outcomes.map(([field, name]) => ({
@@ -43,13 +43,13 @@
     empty={t("So far, both versions agree on every order.")}
   >
     {#snippet row({ order, chosen, instead })}<Cell label={t("Order")}><Ref kind="order" id={order} /></Cell><Cell
-        label={t("Served by")}
+        label={t("Fulfilled by")}
       >
         <Ref kind="place" id={chosen.from} />
-      </Cell><Cell label={t("In shadow")}><Ref kind="place" id={instead.from} /></Cell><Cell
+      </Cell><Cell label={t("Shadow location")}><Ref kind="place" id={instead.from} /></Cell><Cell
         label={t("Cost")}
         numeric
         value={formatMoney(chosen.cost)}
-      /><Cell label={t("Cost in shadow")} numeric value={formatMoney(instead.cost)} />{/snippet}
+      /><Cell label={t("Shadow cost")} numeric value={formatMoney(instead.cost)} />{/snippet}
   </Table>
 </Card>

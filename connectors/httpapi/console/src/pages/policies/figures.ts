@@ -22,7 +22,7 @@ export function compareRuns(history: Run, draft: Run) {
 
   addRow(t("Offers"), (run) => run.actions?.offers);
   addRow(t("Customers with an offer"), (run) => run.actions?.customers);
-  addRow(t("Offers held back"), (run) => run.actions?.suppressions);
+  addRow(t("Offers suppressed"), (run) => run.actions?.suppressions);
   addRow(t("Orders"), (run) => run.orders.count);
   addRow(t("Fill rate"), (run) => run.orders.fill_rate, formatShare);
   addRow(t("Promises kept"), (run) => run.promises.rate, formatShare);
@@ -34,9 +34,9 @@ export function compareRuns(history: Run, draft: Run) {
     addRow(t("Cost"), (run) => run.money?.[index]?.cost, format);
     // An order that fails costs nothing, so the whole cost flatters the run that serves less.
     if (draft.orders.common < Math.max(history.orders.count, draft.orders.count))
-      addRow(t("Cost of orders that both serve"), (run) => run.money?.[index]?.common_cost, format);
-    addRow(t("Lost sales of orders"), (run) => run.money?.[index]?.lost_orders, format);
-    addRow(t("Lost sales at tills"), (run) => run.money?.[index]?.lost_till_sales, format);
+      addRow(t("Cost of orders fulfilled equally in both runs"), (run) => run.money?.[index]?.common_cost, format);
+    addRow(t("Lost order sales"), (run) => run.money?.[index]?.lost_orders, format);
+    addRow(t("Lost POS sales"), (run) => run.money?.[index]?.lost_till_sales, format);
   }
   return rows;
 }

@@ -8,20 +8,20 @@ export type PolicyVersion = Schemas["Policy"]["current"];
 export type PolicyDocument = { name: string };
 
 export const policyPurposes = new Map([
-  ["allocation", t("Which place serves an order, and what that costs.")],
-  ["deadlines", t("How long a place may take over an order.")],
+  ["allocation", t("Which location fulfils an order, and at what cost.")],
+  ["deadlines", t("How long a location has to process an order.")],
   ["stock", t("Shelves, gates and proposals.")],
-  ["worklists", t("How much a place is asked to do in a day.")],
-  ["identity", t("When two identifiers are one person.")],
-  ["value", t("What a customer is worth, and the tiers.")],
-  ["actions", t("What to do next for a customer.")],
-  ["segments", t("Which groups of customers there are.")],
+  ["worklists", t("Daily task and spending limits for each location.")],
+  ["identity", t("When two identifiers belong to the same customer.")],
+  ["value", t("Customer value and tiers.")],
+  ["actions", t("The next best action for a customer.")],
+  ["segments", t("Customer segment definitions.")],
   ["traits", t("Which coarse traits a customer may have.")],
   ["service", t("Which agent gets a contact.")],
-  ["credit", t("How a sale is divided among those who helped.")],
+  ["credit", t("How a sale is attributed to the staff and media that contributed.")],
   ["coupons", t("How coupons are granted and redeemed.")],
-  ["scores", t("How places are rated.")],
-  ["reports", t("Whether sales are summed for reports.")],
+  ["scores", t("How locations are rated.")],
+  ["reports", t("Whether sales are aggregated for reports.")],
 ]);
 
 interface Setting {

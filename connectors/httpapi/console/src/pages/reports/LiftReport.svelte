@@ -40,7 +40,7 @@
 {#each new Set(rows.map(namePeriod)) as title (title)}
   {const period = $derived(rows.filter((each) => namePeriod(each) === title))}
   <Card {title} about={describeArms(period)}>
-    <Table rows={period.filter((each) => each.arm === "treated")} empty={t("Nothing was counted.")}>
+    <Table rows={period.filter((each) => each.arm === "treated")} empty={t("No data.")}>
       {#snippet row(treated)}
         {const held = $derived(
           period.find((each) => each.arm === "held_out" && nameMetric(each) === nameMetric(treated)),

@@ -43,7 +43,7 @@
 <Card
   title={t("All figures")}
   about={report.more_rows
-    ? t("{count, number} rows. Sorting ranks them all, and “Download CSV” has all.", { count: report.row_count })
+    ? t("{count, number} rows. Sorting and “Download CSV” cover all rows.", { count: report.row_count })
     : ""}
 >
   <Loaded from={page}>

@@ -17,7 +17,7 @@
   const kinds: Record<string, RefKind> = { place: "place", origin: "place", fulfiller: "place", sku: "item" };
 </script>
 
-<Table {rows} {presorted} bind:sort empty={t("Nothing was counted. Choose more days, or another place.")}>
+<Table {rows} {presorted} bind:sort empty={t("No data. Choose a longer period or another location.")}>
   {#snippet row(cells)}{#each columns as shown (shown.at)}
       {const { column, at } = $derived(shown)}
       {const kind = $derived(kinds[column.name])}

@@ -15,7 +15,7 @@
 
 <Page
   title={t("Reports")}
-  about={t("Figures by place, channel, day or brand, as a chart and as a file for your spreadsheet.")}
+  about={t("Figures by location, channel, day or brand, as a chart and as a file for your spreadsheet.")}
 >
   <Loaded from={catalogue}>
     <div class="tiles">

@@ -15,7 +15,7 @@
   </Fact>
   <Fact label={t("Skills")}>{agent.skills.join(", ") || t("General")}</Fact>
   <Fact
-    label={t("Busy with")}
+    label={t("Active contacts")}
     figure={agent.capacity ? t("{load} of {capacity}", { load: agent.load, capacity: agent.capacity }) : 0}
   />
   <Fact label={t("Handled")} figure={agent.handled} />

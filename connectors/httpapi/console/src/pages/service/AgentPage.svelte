@@ -20,7 +20,7 @@
 
 <Page title={t("Agent {id}", { id })}>
   {#snippet actions()}
-    {#if staffLink}<a class="button" href={staffLink}>{t("Show credit and alerts")}</a>{/if}
+    {#if staffLink}<a class="button" href={staffLink}>{t("Show sales and alerts")}</a>{/if}
     {#if answer.value && session.hasRole("supervisor")}
       <button class="primary" onclick={() => (edited = answer.value)}>{t("Change status")}</button>
     {/if}

@@ -15,7 +15,7 @@
 
   function describeAlert({ action, message, sku, places }: Schemas["ContactAlert"]): string {
     if (action !== "service_recovery") return translateSentence(message); // a retailer's own rule has its own words
-    if (!sku || !places.length) return t("Solve this case before you offer anything else.");
+    if (!sku || !places.length) return t("Resolve this case before you offer anything else.");
     return t("Offer an exchange for {item}, in stock at {places}.", {
       item: nameItem(sku),
       places: formatPlaces(places),

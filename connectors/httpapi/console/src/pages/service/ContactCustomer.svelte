@@ -54,10 +54,10 @@
             </li>
           {/each}
         </ul>
-      {:else}<Empty text={t("Their recent activity has no purchase.")} />{/if}
+      {:else}<Empty text={t("No recent purchases.")} />{/if}
     </Card>
   </div>
-  <Card title={t("Timeline")} about={t("Their latest activity, the newest first.")}>
+  <Card title={t("Timeline")} about={t("The customer’s recent activity, newest first.")}>
     <ol class="padded">
       {#each customer.timeline as fact, index (index)}
         <Moment title={nameCode(fact.kind)} at={fact.time} tone={fact.amount ? "good" : "info"}>

@@ -39,7 +39,7 @@
         <Badge code={contact.state} />
       </Cell><Cell label={t("Since")}><Time at={contact.time} /></Cell><Cell label={t("Agent")}>
         <Ref kind="agent" id={contact.agent} />
-      </Cell><Cell label={t("Kind")} value={nameCode(contact.kind)} /><Cell label={t("Order")}>
+      </Cell><Cell label={t("Type")} value={nameCode(contact.kind)} /><Cell label={t("Order")}>
         <Ref kind="order" id={contact.order} />
       </Cell>{/snippet}
   </List>

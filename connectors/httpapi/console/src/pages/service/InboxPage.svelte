@@ -23,7 +23,9 @@
   async function setAvailable(agent: string, available: boolean) {
     await changeStatus(agent, { available });
     await answer.refresh();
-    return available ? t("You are taking contacts.") : t("You are away. Any contacts that you had are passed on.");
+    return available
+      ? t("You are taking contacts.")
+      : t("You are away. Your open contacts go to other agents or back to the queue.");
   }
 </script>
 
@@ -38,7 +40,7 @@
   <Loaded from={answer}>
     {#snippet children(work)}
       {#if work.suspended}
-        <Notice tone="warn" title={t("You get only customers whom you have served lately.")}>
+        <Notice tone="warn" title={t("You are assigned only customers whom you have served recently.")}>
           <p>{t("A supervisor can lift this suspension.")}</p>
         </Notice>
       {/if}
@@ -53,7 +55,7 @@
             <Cell label={t("Contact")} wide>
               <a href={linkTo("inbox", each.contact, { source: each.source })}>{each.contact}</a>
             </Cell>
-            <Cell label={t("Kind")} value={nameCode(each.kind ?? "")} />
+            <Cell label={t("Type")} value={nameCode(each.kind ?? "")} />
             <Cell label={t("Medium")} value={nameCode(each.medium ?? "")} />
             <Cell label={t("Order")} value={each.order} />
             <Cell label={t("Last message")}><Time at={each.heard} /></Cell>

@@ -23,7 +23,7 @@
 
 <Dialog title={t("Resolve contact {contact}", { contact: card.contact })} {onclose}>
   <Form submit={t("Resolve")} run={resolveContact}>
-    <p class="muted">{t("This ends the contact and closes its case. It pays no refund.")}</p>
+    <p class="muted">{t("This ends the contact and closes its case. It does not issue a refund.")}</p>
     <div role="radiogroup" aria-label={t("Outcome")}>
       {#each outcomes as value (value)}
         <Tick label={nameCode(value)}><input type="radio" name="outcome" {value} bind:group={outcome} /></Tick>

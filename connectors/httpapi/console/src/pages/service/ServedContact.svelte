@@ -46,7 +46,7 @@
     {#snippet children(card)}
       {#if card}
         {#if card.other_sources}
-          <Notice tone="info" title={t("Other sources have a contact of the same name.")}>
+          <Notice tone="info" title={t("Other sources have a contact with the same id.")}>
             {#each card.other_sources as source (source)}<p><a href={route.linkWith({ source })}>{source}</a></p>{/each}
           </Notice>
         {/if}
@@ -55,7 +55,7 @@
           <Facts>
             <Fact label={t("State")}><Badge code={card.state} /></Fact>
             <Fact label={t("Agent")}><Ref kind="agent" id={card.agent ?? ""} /></Fact>
-            {#if card.kind}<Fact label={t("Kind")}>{nameCode(card.kind)}</Fact>{/if}
+            {#if card.kind}<Fact label={t("Type")}>{nameCode(card.kind)}</Fact>{/if}
             {#if card.medium}<Fact label={t("Medium")}>{nameCode(card.medium)}</Fact>{/if}
             {#if card.skill}<Fact label={t("Skill")}>{card.skill}</Fact>{/if}
             {#if card.order}<Fact label={t("Order")}><Ref kind="order" id={card.order} /></Fact>{/if}
@@ -70,12 +70,12 @@
             <Empty
               text={card.expires
                 ? t("This contact is anonymous.")
-                : t("The customer is shown only while a contact is going on.")}
+                : t("The customer is shown only while the contact is active.")}
             />
           </Card>
         {/if}
       {:else}
-        <Card><Empty text={t("This contact is unknown, has ended, or is not yours now.")} /></Card>
+        <Card><Empty text={t("This contact is unknown, has ended, or is not assigned to you.")} /></Card>
       {/if}
     {/snippet}
   </Loaded>

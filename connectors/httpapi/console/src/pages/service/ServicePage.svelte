@@ -25,7 +25,7 @@
   });
 </script>
 
-<Page title={t("Service")} about={t("Who is waiting for help, and who is free to give it.")}>
+<Page title={t("Service")} about={t("Waiting contacts and available agents.")}>
   {#snippet actions()}<Filter name="agents" label={t("Go to agent")} unset={t("Beginning of an id")} />{/snippet}
   <SwitchedOff answer={answer.value} />
   <Loaded from={answer}>
@@ -36,7 +36,7 @@
             label={t("With an agent")}
             figure={service.load}
           /><Fact label={t("Resolved by agents")} figure={service.resolved} /><Fact
-            label={t("Resolved by the robot")}
+            label={t("Resolved by the bot")}
             figure={service.robot_resolved}
           /><Fact label={t("Led to a sale")} figure={service.led_sales} /><Fact
             label={t("Not served")}
@@ -46,7 +46,7 @@
       </Card>
       <div class="halves">
         <Card title={t("Queues")}>
-          <Table rows={service.groups} empty={t("There are no queues. The service policy declares them.")}>
+          <Table rows={service.groups} empty={t("There are no queues. Define them in the service policy.")}>
             {#snippet row(queue)}<Cell label={t("Skill")} wide value={queue.skill || t("General")} /><Cell
                 label={t("Waiting")}
                 value={queue.waiting}
@@ -61,14 +61,14 @@
           <Table
             rows={service.agents}
             key={(agent) => agent.agent}
-            empty={t("Agents appear here when they report for work.")}
+            empty={t("Agents appear here after their first status update.")}
           >
             {#snippet row(agent)}<Cell label={t("Agent")} wide><Ref kind="agent" id={agent.agent} /></Cell><Cell
                 label={t("State")}
               >
                 <Badge code={agent.status} />
               </Cell><Cell
-                label={t("Busy with")}
+                label={t("Active contacts")}
                 numeric
                 value={t("{load} of {capacity}", { load: agent.load, capacity: agent.capacity })}
               /><Cell label={t("Resolved")} value={agent.resolved} />{/snippet}

@@ -53,10 +53,16 @@
     disabled={Object.values(change).every((value) => value === undefined)}
   >
     <div>
-      <Tick label={t("Takes contacts")} note={t("Otherwise their contacts go to colleagues or into the queue.")}>
+      <Tick
+        label={t("Takes contacts")}
+        note={t("If unticked, the agent’s contacts go to other agents or back to the queue.")}
+      >
         <input type="checkbox" bind:checked={entered.available} />
       </Tick>
-      <Tick label={nameCode("suspended")} note={t("They get only customers whom they have served lately.")}>
+      <Tick
+        label={nameCode("suspended")}
+        note={t("The agent is assigned only customers whom they have served recently.")}
+      >
         <input type="checkbox" bind:checked={entered.suspended} />
       </Tick>
     </div>

@@ -38,10 +38,10 @@
     <Loaded from={targets}>
       {#snippet children({ agents, skills, more })}
         <div class="halves">
-          <div role="group" aria-label={t("Agents who have room")}>
-            <strong>{t("Agents who have room")}</strong>
+          <div role="group" aria-label={t("Agents with capacity")}>
+            <strong>{t("Agents with capacity")}</strong>
             {#each agents.filter(({ agent }) => agent !== card.agent) as { agent, load, capacity } (agent)}
-              <Tick label={agent} note={t("Busy with {load} of {capacity}", { load, capacity })}>
+              <Tick label={agent} note={t("Active contacts: {load} of {capacity}", { load, capacity })}>
                 <input type="radio" name="target" onchange={() => (target = { to_staff: agent })} />
               </Tick>
             {:else}<p class="muted">{t("None found.")}</p>{/each}
@@ -51,7 +51,7 @@
             {#each skills as { skill, available, waiting } (skill)}
               <Tick
                 label={skill}
-                note={t("{available, plural, one {# agent} other {# agents}} at work, {waiting, number} waiting", {
+                note={t("{available, plural, one {# agent} other {# agents}} available, {waiting, number} waiting", {
                   available,
                   waiting,
                 })}
@@ -61,7 +61,7 @@
             {:else}<p class="muted">{t("None found.")}</p>{/each}
           </div>
         </div>
-        {#if more}<small>{t("There are more. Type the beginning of a name.")}</small>{/if}
+        {#if more}<small>{t("There are more results. Type the beginning of a name.")}</small>{/if}
       {/snippet}
     </Loaded>
   </Form>

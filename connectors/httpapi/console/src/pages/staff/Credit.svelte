@@ -28,14 +28,14 @@
   );
   const roles = [
     ["originator", t("Made the sale")],
-    ["assister", t("Helped")],
-    ["fulfiller", t("Sent the goods")],
-    ["service", t("Gave service")],
+    ["assister", t("Assisted")],
+    ["fulfiller", t("Fulfilled the order")],
+    ["service", t("Customer service")],
   ] as const;
 </script>
 
 <Card
-  title={id ? t("Credit for sales") : t("Your credit this month")}
+  title={id ? t("Attributed sales") : t("Your attributed sales this month")}
   about={answer.value?.points
     ? t("Also {count, plural, one {# point} other {# points}} for new contacts and saved sales.", {
         count: answer.value.points,
@@ -61,8 +61,8 @@
       />
     {:else}<Empty
         text={id
-          ? t("No sale has been credited. Credit is booked only after “anabranch policy enable credit”.")
-          : t("No sale has been credited to you this month.")}
+          ? t("No sales have been attributed. Attribution starts only after “anabranch policy enable credit”.")
+          : t("No sales have been attributed to you this month.")}
       />{/each}
   </Loaded>
 </Card>

@@ -27,7 +27,7 @@
   <Card>
     <Loaded from={employee}>
       {#snippet children(person)}{#if person}<Facts>
-            <Fact label={t("Role")}>{nameCode(person.role)}</Fact><Fact label={t("Place")}>
+            <Fact label={t("Role")}>{nameCode(person.role)}</Fact><Fact label={t("Location")}>
               <Ref kind="place" id={person.location} />
             </Fact><Fact label={t("Manager")}><Ref kind="staff" id={person.manager} /></Fact><Fact
               label={t("Department")}
@@ -35,7 +35,7 @@
               {person.department || "–"}
             </Fact>
           </Facts>{:else}<Empty
-            text={t("None of your places has a record of this person. Check the spelling.")}
+            text={t("None of your locations has a record of this employee. Check the spelling.")}
           />{/if}{/snippet}
     </Loaded>
   </Card>

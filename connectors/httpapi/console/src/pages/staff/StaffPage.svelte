@@ -17,18 +17,18 @@
   );
 </script>
 
-<Page title={t("Staff")} about={t("Open a person to see their alerts, and their credit for sales.")}>
+<Page title={t("Staff")} about={t("Select an employee to see their alerts and attributed sales.")}>
   <div class="fields"><Filter name="prefix" label={t("Name")} /><PlaceFilter /></div>
   <Card>
     <List
       from={staff}
       key={(person) => person.staff}
-      empty={t("Nobody matches. Clear a filter, or describe your employees with staff records.")}
+      empty={t("No employee matches. Clear a filter, or send a staff record for each employee.")}
     >
-      {#snippet row(person)}<Cell label={t("Person")} wide><Ref kind="staff" id={person.staff} /></Cell><Cell
+      {#snippet row(person)}<Cell label={t("Employee")} wide><Ref kind="staff" id={person.staff} /></Cell><Cell
           label={t("Role")}
           value={nameCode(person.role)}
-        /><Cell label={t("Place")}><Ref kind="place" id={person.location} /></Cell><Cell label={t("Manager")}>
+        /><Cell label={t("Location")}><Ref kind="place" id={person.location} /></Cell><Cell label={t("Manager")}>
           <Ref kind="staff" id={person.manager} />
         </Cell>{/snippet}
     </List>

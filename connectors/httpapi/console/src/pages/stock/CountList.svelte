@@ -21,7 +21,7 @@
   empty={t("No count matches. A count appears here when a store starts one with its RFID reader.")}
 >
   {#snippet row(count)}
-    <Cell label={t("Count")} wide><Ref kind="count" id={count.session} /></Cell><Cell label={t("Place")}>
+    <Cell label={t("Count")} wide><Ref kind="count" id={count.session} /></Cell><Cell label={t("Location")}>
       <Ref kind="place" id={count.location} />
     </Cell><Cell label={t("State")}>
       <Badge code={count.status} text={count.status === "open" ? t("In progress") : undefined} />

@@ -27,17 +27,17 @@
         <Facts>
           <Fact label={t("State")}>
             <Badge code={count.status} text={count.status === "open" ? t("In progress") : undefined} />
-          </Fact><Fact label={t("Place")}>
+          </Fact><Fact label={t("Location")}>
             <Ref kind="place" id={count.location} />
           </Fact><Fact label={t("Started")}><Time at={count.started} /></Fact><Fact label={t("Ended")}>
             <Time at={count.ended} />
           </Fact><Fact label={t("Tags read")} figure={count.tags} /><Fact
-            label={t("Differences")}
+            label={t("Discrepancies")}
             figure={page.total_differences}
           />
         </Facts>
       </Card>
-      <Card title={t("What was counted")}>
+      <Card title={t("Counted items")}>
         <ShelfTable {page} empty={t("This count has read no tags.")} />
       </Card>{/snippet}
   </Loaded>

@@ -38,7 +38,7 @@
   {#snippet actions()}<RelatedLinks query={{ sku: id }} />{/snippet}
   <Loaded from={product}>
     {#if location && pool}<ShelfHistory sku={id} {location} {pool} {decimals} />{:else}
-      {#if product.value?.parts?.length}<Notice tone="info" title={t("This bundle’s stock is that of its parts")}>
+      {#if product.value?.parts?.length}<Notice tone="info" title={t("This bundle’s stock comes from its components")}>
           <Ref kind="item" id={product.value.parts.map((part) => part.sku)} />
         </Notice>{/if}
       <ItemStock sku={id} {decimals} />

@@ -37,12 +37,12 @@
   const seesHistory = session.allows("/v1/stock/{sku}/history");
 
   const totals = [
-    ["on_hand", t("In the book")],
-    ["reserved", t("Promised")],
-    ["atp", t("Free to promise")],
-    ["in_transit", t("On the way")],
+    ["on_hand", t("On hand")],
+    ["reserved", t("Reserved")],
+    ["atp", t("Available to promise")],
+    ["in_transit", t("Inbound")],
   ] as const;
-  const names = [t("Promised"), t("Free"), t("Safety stock or held back")];
+  const names = [t("Reserved"), t("Available"), t("Safety stock or withheld")];
 
   function divideStock({ reserved, atp, on_hand }: Schemas["StockOverview"]["places"][number]) {
     return [reserved, atp, on_hand - reserved - atp].map((size, index) => ({
@@ -63,28 +63,28 @@
   </Card>
   {#if location || placeCount > limit}<div class="fields"><PlaceFilter name="place" /></div>{/if}
   <Card
-    title={t("By place")}
+    title={t("By location")}
     about={placeCount > limit
-      ? t("{count, number} places, those with the most free units first.", { count: placeCount })
+      ? t("{count, number} locations, sorted by available units, highest first.", { count: placeCount })
       : ""}
   >
     {#snippet actions()}<Legend {names} />{/snippet}
     <Table
       rows={places}
       empty={location
-        ? t("This place has never had the item.")
-        : t("No place has had this item. Check its spelling, or book a delivery.")}
+        ? t("This location has never stocked this item.")
+        : t("No location has stocked this item. Check the SKU, or record a delivery.")}
     >
       {#snippet row(place)}
-        <Cell label={t("Place")} wide>
+        <Cell label={t("Location")} wide>
           <Ref kind="place" id={place.location} />
           {#if place.pool !== "store"}<small>{place.pool}</small>{/if}
         </Cell><Cell label={t("Share of the stock")} wide><Bar parts={divideStock(place)} {scale} /></Cell>
-        <Cell label={t("In the book")} value={place.on_hand} {decimals} /><Cell
-          label={t("Promised")}
+        <Cell label={t("On hand")} value={place.on_hand} {decimals} /><Cell
+          label={t("Reserved")}
           value={place.reserved}
           {decimals}
-        /><Cell label={t("Free")} value={place.atp} {decimals} /><Cell
+        /><Cell label={t("Available")} value={place.atp} {decimals} /><Cell
           label={t("Not seen")}
           value={place.missing}
           {decimals}
@@ -103,16 +103,15 @@
     {#if !location}<Pager name="skip" next={offset + limit < placeCount ? String(offset + limit) : undefined} />{/if}
   </Card>
   <div class="halves">
-    <Card
-      title={t("On the way")}
-      about={stock.value?.more_inbound ? t("Only the earliest deliveries are listed.") : ""}
-    >
+    <Card title={t("Inbound")} about={stock.value?.more_inbound ? t("Only the earliest deliveries are listed.") : ""}>
       <Table
         rows={stock.value?.inbound ?? []}
         partial={stock.value?.more_inbound}
-        empty={stock.value?.more_inbound ? t("None of these is of this place.") : t("No delivery is expected.")}
+        empty={stock.value?.more_inbound
+          ? t("None of the listed entries is for this location.")
+          : t("No delivery is expected.")}
       >
-        {#snippet row(delivery)}<Cell label={t("For place")}>
+        {#snippet row(delivery)}<Cell label={t("For location")}>
             <Ref kind="place" id={delivery.location} />
           </Cell><Cell label={t("Arrives")}>
             <Time at={delivery.arrives} />
@@ -120,17 +119,19 @@
       </Table>
     </Card>
     <Card
-      title={t("Asked for in vain")}
-      about={stock.value?.more_unmet ? t("Only the latest are listed. The report of unmet demand has all.") : ""}
+      title={t("Unmet demand")}
+      about={stock.value?.more_unmet
+        ? t("Only the latest enquiries are listed. The unmet demand report covers all enquiries.")
+        : ""}
     >
       <Table
         rows={stock.value?.unmet ?? []}
         partial={stock.value?.more_unmet}
         empty={stock.value?.more_unmet
-          ? t("None of these is of this place.")
-          : t("Nobody has asked for it where it was sold out.")}
+          ? t("None of the listed entries is for this location.")
+          : t("No customer has asked for this item where it was sold out.")}
       >
-        {#snippet row(demand)}<Cell label={t("Place")}><Ref kind="place" id={demand.location} /></Cell><Cell
+        {#snippet row(demand)}<Cell label={t("Location")}><Ref kind="place" id={demand.location} /></Cell><Cell
             label={t("Day")}
             value={demand.day}
           /><Cell label={t("Enquiries")} value={demand.customers + demand.anonymous} />{/snippet}

@@ -34,13 +34,13 @@
   <Card>
     <Loaded from={place}>
       {#snippet children(found)}{#if found}<Facts>
-            <Fact label={t("Kind")}>{nameCode(found.kind)}</Fact><Fact label={t("City")}>{found.city || "–"}</Fact><Fact
+            <Fact label={t("Type")}>{nameCode(found.kind)}</Fact><Fact label={t("City")}>{found.city || "–"}</Fact><Fact
               label={t("Opening hours")}
             >
               {found.opens ? `${found.opens}–${found.closes} ${found.timezone}` : t("Always open")}
-            </Fact><Fact label={t("Takes returns")}>{found.takes_returns ? t("Yes") : t("No")}</Fact>
+            </Fact><Fact label={t("Accepts returns")}>{found.takes_returns ? t("Yes") : t("No")}</Fact>
           </Facts>{:else}<Empty
-            text={t("Nobody has described this place. Check its spelling, or send a location record for it.")}
+            text={t("This location is missing from master data. Check the spelling, or send a location record.")}
           />{/if}{/snippet}
     </Loaded>
   </Card>

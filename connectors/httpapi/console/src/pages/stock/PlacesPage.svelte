@@ -16,17 +16,17 @@
   );
 </script>
 
-<Page title={t("Places")} about={t("Stores, warehouses and online shops, each with its stock, shelves and counts.")}>
+<Page title={t("Locations")} about={t("Stores, warehouses and online shops, each with its stock, shelves and counts.")}>
   <div class="fields"><Filter name="prefix" label={t("Name")} /><Filter name="city" label={t("City")} /></div>
   <Card>
     <List
       from={places}
       key={(place) => place.location}
-      empty={t("No place matches. Clear a filter, or describe your places with location records.")}
+      empty={t("No location matches. Clear a filter, or send a location record for each location.")}
     >
       {#snippet row(place)}
-        <Cell label={t("Place")} wide><Ref kind="place" id={place.location} /></Cell><Cell
-          label={t("Kind")}
+        <Cell label={t("Location")} wide><Ref kind="place" id={place.location} /></Cell><Cell
+          label={t("Type")}
           value={nameCode(place.kind)}
         /><Cell label={t("City")} value={place.city} /><Cell
           label={t("Channel")}

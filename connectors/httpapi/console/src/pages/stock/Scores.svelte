@@ -25,12 +25,12 @@
             label={kind === "service" ? t("Service score") : t("Execution score")}
             figure={formatShare(scores[kind])}
           >
-            {t("It should be at least {share}.", { share: formatShare(scores[`${kind}_bar`]) })}
+            {t("The threshold is {share}.", { share: formatShare(scores[`${kind}_bar`]) })}
           </Fact>
         </Facts>
         <Table rows={scores[`${kind}_terms`]} empty={t("Nothing has been measured yet.")}>
           {#snippet row(term)}<Cell label={t("Measure")} value={nameCode(term.term)} /><Cell
-              label={t("Reached")}
+              label={t("Achieved")}
               numeric
             >
               {const isShort = $derived(Number(term.share) < Number(term.target))}
@@ -42,6 +42,6 @@
             </Cell><Cell label={t("Target")} numeric value={formatShare(term.target)} />{/snippet}
         </Table>{/each}
     {:else}<Empty
-        text={t("This place has no scores. They are kept only after “anabranch policy enable scores”.")}
+        text={t("This location has no scores. Scoring starts only after “anabranch policy enable scores”.")}
       />{/if}{/snippet}
 </Loaded>

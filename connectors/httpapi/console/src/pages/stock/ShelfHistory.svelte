@@ -27,26 +27,26 @@
   });
 
   const causes: Record<string, string> = {
-    sale: t("Sold at a till"),
+    sale: t("POS sale"),
     return: t("Returned by a customer"),
     shipment: t("Shipped for an order"),
-    void: t("Shipment taken back"),
+    void: t("Shipment voided"),
     receipt: t("Delivered by a supplier"),
-    transfer_out: t("Sent to another place"),
-    transfer_in: t("Came from another place"),
+    transfer_out: t("Transferred out"),
+    transfer_in: t("Transferred in"),
     adjustment: t("Adjusted"),
     count: t("Counted"),
     import: t("Imported"),
     rfid: t("Counted by RFID"),
     epcis: t("Reported by EPCIS"),
-    withheld: t("Held back"),
-    released: t("No longer held back"),
+    withheld: t("Withheld"),
+    released: t("No longer withheld"),
   };
   const notes: Record<string, string> = {
-    late_count: t("The movements after the time of the count were added to it."),
-    before_count: t("It happened before the last count, which includes it."),
-    beyond_book: t("More was taken than the book had."),
-    settles_deficit: t("Some of these units had been taken already."),
+    late_count: t("The count arrived late, so later movements were added to the counted quantity."),
+    before_count: t("This movement predates the last count, which already includes it."),
+    beyond_book: t("More units left than system inventory showed. The excess is recorded as a deficit."),
+    settles_deficit: t("Some of these units offset an earlier deficit in system inventory."),
   };
   const endings: Record<string, string> = {
     dropped: t("Older movements are no longer kept."),
@@ -57,26 +57,22 @@
 
 <Card
   title={t("History at {place}", { place: location })}
-  about={pool === "store" ? "" : t("In the pool {pool}", { pool })}
+  about={pool === "store" ? "" : t("Stock pool: {pool}", { pool })}
 >
   {#snippet actions()}<a class="button" href={route.linkWith({ location: "", pool: "" })}>
-      {t("Show all places")}
+      {t("Show all locations")}
     </a>{/snippet}
   <Loaded from={answer}>
     {#snippet children(shelf)}
       {#if shelf}
         <Facts>
-          <Fact label={t("In the book")} figure={formatQuantity(shelf.on_hand, decimals)} />
+          <Fact label={t("On hand")} figure={formatQuantity(shelf.on_hand, decimals)} />
           {#each listDeductions(shelf) as { field, label, units } (field)}
             <Fact {label} figure={formatQuantity(units, decimals)} />
           {/each}
-          <Fact label={t("Free to promise")} figure={formatQuantity(shelf.atp, decimals)} />
+          <Fact label={t("Available to promise")} figure={formatQuantity(shelf.atp, decimals)} />
         </Facts>
-        <Table
-          rows={shelf.history.movements}
-          key={(move) => String(move.sequence)}
-          empty={t("Nothing has moved here.")}
-        >
+        <Table rows={shelf.history.movements} key={(move) => String(move.sequence)} empty={t("No stock movements.")}>
           {#snippet row(move)}
             <Cell label={t("What happened")} wide>
               {causes[move.cause] ?? nameCode(move.cause)}
@@ -86,12 +82,12 @@
             <Cell label={t("Time")} wide><Time at={move.time} /></Cell>
             <Cell label={t("Document")} value={move.document} />
             <Cell label={t("In or out")} numeric value={formatChange(move.change)} />
-            <Cell label={t("In the book")} value={move.on_hand} {decimals} />
+            <Cell label={t("On hand")} value={move.on_hand} {decimals} />
           {/snippet}
         </Table>
         {#if endings[shelf.history.older]}<p class="padded muted">{endings[shelf.history.older]}</p>{/if}
         <Pager next={shelf.history.next} />
-      {:else}<Empty text={t("This place has never had this item.")} />{/if}
+      {:else}<Empty text={t("This location has never stocked this item.")} />{/if}
     {/snippet}
   </Loaded>
 </Card>

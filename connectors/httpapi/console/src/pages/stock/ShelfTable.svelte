@@ -26,7 +26,7 @@
     <Cell label={t("Item")} wide>
       {#if item.sku}<Ref kind="item" id={item.sku} />{:else}{t("Unknown barcode {gtin}", { gtin: item.gtin })}{/if}
     </Cell>
-    <Cell label={t("In the book")} numeric value={item.observed ? item.book : ""} /><Cell
+    <Cell label={t("On hand")} numeric value={item.observed ? item.book : ""} /><Cell
       label={t("Seen")}
       numeric
       value={item.observed ? item.seen : ""}
@@ -41,7 +41,7 @@
             text={describeDifference(kind, units, home)}
           />{:else}<Badge
             tone={item.observed ? "good" : "neutral"}
-            text={item.observed ? t("No difference") : t("Not read yet")}
+            text={item.observed ? t("No discrepancy") : t("Not read yet")}
           />{/each}
       </div>
     </Cell>{/snippet}

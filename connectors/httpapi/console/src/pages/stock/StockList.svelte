@@ -16,22 +16,22 @@
 <List
   from={stock}
   key={(item) => item.sku}
-  empty={t("No stock matches. Clear a filter, or book a delivery or a count.")}
+  empty={t("No stock matches. Clear a filter, or record a delivery or a stock count.")}
 >
   {#snippet row({ decimals, ...item })}
     <Cell label={t("Item")} wide>
       <Ref kind="item" id={item.sku} />
-      {#if item.atp <= 0}<Badge tone="bad" text={t("None free")} />{/if}
+      {#if item.atp <= 0}<Badge tone="bad" text={t("None available")} />{/if}
     </Cell>
-    <Cell label={t("In the book")} value={item.on_hand} {decimals} /><Cell
-      label={t("Promised")}
+    <Cell label={t("On hand")} value={item.on_hand} {decimals} /><Cell
+      label={t("Reserved")}
       value={item.reserved}
       {decimals}
-    /><Cell label={t("Free to promise")} value={item.atp} {decimals} /><Cell
-      label={t("Held back")}
+    /><Cell label={t("Available to promise")} value={item.atp} {decimals} /><Cell
+      label={t("Withheld")}
       value={item.withheld}
       {decimals}
-    /><Cell label={t("On the way")} value={item.in_transit} {decimals} /><Cell label={t("Changed")} numeric>
+    /><Cell label={t("Inbound")} value={item.in_transit} {decimals} /><Cell label={t("Changed")} numeric>
       <Time at={item.changed} />
     </Cell>{/snippet}
 </List>

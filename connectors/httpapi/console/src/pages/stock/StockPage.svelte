@@ -22,9 +22,7 @@
 
 <Page
   title={t("Stock")}
-  about={t(
-    "What the book says, what is promised to orders, and what is still free. Safety stock and missing units are not free.",
-  )}
+  about={t("Stock on hand, reserved and available to promise. Safety stock and missing units are not available.")}
 >
   <Tabs name="view" codes={views} />
   <div class="fields">

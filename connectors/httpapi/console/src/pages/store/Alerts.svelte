@@ -42,7 +42,7 @@
         {#if alert.state === "open" && (alert.customer || alert.about !== "customer")}
           <Acknowledge alert={alert.id} ondone={alerts.refresh} />
         {:else}
-          <button onclick={() => (answering = alert)}>{t("What came of it?")}</button>
+          <button onclick={() => (answering = alert)}>{t("Record outcome")}</button>
         {/if}
       </div>
     {/snippet}

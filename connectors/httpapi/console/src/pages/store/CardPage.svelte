@@ -29,14 +29,14 @@
     favourite: t("One of their favourites"),
     viewed: t("Looked at it"),
     bought_before: t("Bought it before"),
-    bought_together: t("Often bought with what they like"),
-    liked_category: t("Of a kind that they like"),
-    liked_brand: t("Of a brand that they like"),
-    bestseller: t("Sells well"),
+    bought_together: t("Often bought with items they like"),
+    liked_category: t("From a category they like"),
+    liked_brand: t("From a brand they like"),
+    bestseller: t("Bestseller"),
   };
 
   function describeVisit({ in_store: store, since, zone }: Schemas["GuideCard"]): string {
-    if (!store || !since) return t("One of your own customers, and not in the store now.");
+    if (!store || !since) return t("This is one of your own customers. They are not in the store now.");
     const time = formatMoment(since);
     if (zone) return t("At {store} since {time}, now in the zone {zone}.", { store, time, zone });
     return t("At {store} since {time}.", { store, time });
@@ -61,7 +61,7 @@
             <div class="with-aside">
               <div class="stack">
                 {#if card.allows_advice}
-                  <Card title={t("What they have looked at")}>
+                  <Card title={t("Recent interests")}>
                     {#if card.interests.length}
                       <ul class="divided">
                         {#each card.interests as { sku, reason, in_stock, elsewhere } (sku)}
@@ -80,20 +80,20 @@
                           </li>
                         {/each}
                       </ul>
-                    {:else}<Empty text={t("They have not looked at anything lately.")} />{/if}
+                    {:else}<Empty text={t("The customer has not viewed any items recently.")} />{/if}
                   </Card>
                   {#if card.suggestions.length}
-                    <Card title={t("Also in stock for them")}>
+                    <Card title={t("Recommended and in stock")}>
                       <ul class="divided">
                         {#each card.suggestions as { sku, reason } (sku)}<li>{@render name(sku, reason)}</li>{/each}
                       </ul>
                     </Card>
                   {/if}
                 {:else}
-                  <Notice tone="info" title={t("They have not agreed to personal advice.")}>
+                  <Notice tone="info" title={t("The customer has not consented to personalised advice.")}>
                     <p>
                       {t(
-                        "What they have looked at is shown only if they allow marketing and have not refused profiling.",
+                        "Interests are shown only if the customer has consented to marketing and has not opted out of profiling or automated decisions.",
                       )}
                     </p>
                   </Notice>
@@ -104,7 +104,9 @@
           {:else}
             <Card>
               <Empty
-                text={t("This card is closed. It opens only while a customer is in your store, or is one of your own.")}
+                text={t(
+                  "This card is closed. You can open it only if the customer is in your store or is one of your own customers.",
+                )}
               />
             </Card>
           {/if}

@@ -23,7 +23,7 @@
 
 <Card title={t("Choose your store")} about={t("This device remembers your choice.")}>
   <label class="padded">
-    {t("Start of its name")}
+    {t("Name starts with")}
     <input type="search" bind:value={typed} />
   </label>
   <Loaded from={stores}>
@@ -32,7 +32,7 @@
         <div class="fields padded">
           {#each found as store (store)}<button onclick={() => chosen.choose(store)}>{store}</button>{/each}
         </div>
-      {:else}<Empty text={t("No place begins like that.")} />{/if}
+      {:else}<Empty text={t("No location matches.")} />{/if}
     {/snippet}
   </Loaded>
 </Card>

@@ -38,7 +38,7 @@
     await writeOnce(body, (key) => post("/v1/guide/consents", { body, key }));
     await ondone();
     entered = undefined;
-    return granted ? t("The consent is recorded.") : t("The refusal is recorded.");
+    return granted ? t("The consent is recorded.") : t("The opt-out is recorded.");
   }
 </script>
 
@@ -58,11 +58,11 @@
               <small><time datetime={time}>{formatMoment(time)}</time></small>
             </div>
           </div>
-          <Badge tone={granted ? "good" : "bad"} text={granted ? t("Allowed") : t("Refused")} />
+          <Badge tone={granted ? "good" : "bad"} text={granted ? t("Opted in") : t("Opted out")} />
         </li>
       {/each}
     </ul>
-  {:else}<Empty text={t("They have not been asked yet.")} />{/if}
+  {:else}<Empty text={t("No consent has been recorded.")} />{/if}
 </Card>
 {#if entered}
   <Dialog title={t("Record consent")} onclose={() => (entered = undefined)}>
@@ -75,21 +75,21 @@
       </label>
       {#if entered.purpose === "marketing"}
         <label>
-          {t("How they may be reached")}
+          {t("Contact method")}
           <select bind:value={entered.medium}>
             {#each Object.entries(media) as [value, text] (value)}<option {value}>{text}</option>{/each}
           </select>
         </label>
       {/if}
       <fieldset>
-        <legend>{t("What the customer has told you")}</legend>
+        <legend>{t("Customer’s choice")}</legend>
         <label class="choice">
           <input type="radio" name="granted" value={true} bind:group={entered.granted} />
-          {t("They allow it")}
+          {t("Opt in")}
         </label>
         <label class="choice">
           <input type="radio" name="granted" value={false} bind:group={entered.granted} />
-          {t("They refuse it")}
+          {t("Opt out")}
         </label>
       </fieldset>
     </Form>

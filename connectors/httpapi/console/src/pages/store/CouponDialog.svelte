@@ -13,7 +13,7 @@
   const refusals: Record<string, string> = {
     already_redeemed: t("This coupon has been used already."),
     expired: t("This coupon has expired."),
-    campaign_deleted: t("The campaign of this coupon has been stopped."),
+    campaign_deleted: t("This coupon’s campaign has been stopped."),
     unknown_code: t("No coupon has this code."),
   };
   let code = $state("");
@@ -37,7 +37,7 @@
     const body = { code, location: store, staff: session.caller?.staff, receipt: receipt.trim() || undefined };
     requireAccepted(await writeOnce(body, (key) => post("/v1/redemptions", { body, key })));
     onclose();
-    return t("The coupon is redeemed. Give the discount at the till.");
+    return t("The coupon is redeemed. Apply the discount at the POS.");
   }
 </script>
 

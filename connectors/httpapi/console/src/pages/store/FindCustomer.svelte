@@ -18,7 +18,7 @@
   async function openCard() {
     const body = { type, value: value.trim(), location: store };
     const card = await post("/v1/guide/cards", { body }).catch(allowMissing);
-    if (!card) throw new Error(t("No such customer is in the store now, or is one of your own."));
+    if (!card) throw new Error(t("No such customer is in the store now or among your own customers."));
     route.open(linkTo("store", card.customer));
     return undefined;
   }

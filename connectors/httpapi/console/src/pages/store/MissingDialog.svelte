@@ -27,11 +27,11 @@
     await sendEvent({ type: "order.rejected", order: number, location: store, document, reason: "not_found", lines });
     await ondone();
     onclose();
-    return t("The missing goods of order {order} are reported.", { order: number });
+    return t("The missing items of order {order} are reported.", { order: number });
   }
 </script>
 
-<Dialog title={t("What is missing of {order}?", { order: order.order })} {onclose}>
+<Dialog title={t("What is missing from {order}?", { order: order.order })} {onclose}>
   <Form submit={t("Report as missing")} run={rejectLines} disabled={!lines.length}>
     <div>
       {#each order.lines as { line, sku, quantity, decimals = 0 } (line)}
@@ -61,7 +61,7 @@
       {/each}
     </div>
     <p class="muted">
-      {t("These units are no longer promised here. The order gets them from another place if it can.")}
+      {t("These units are no longer reserved here. They are re-sourced from another location if possible.")}
     </p>
   </Form>
 </Dialog>

@@ -21,8 +21,8 @@
     new: [t("To pick"), "warn"],
     picking: [t("Being picked"), "info"],
     ready: [t("Ready to collect"), "good"],
-    awaited: [t("Waits for a parcel"), "neutral"],
-    sent_to_store: [t("Parcel on its way"), "neutral"],
+    awaited: [t("Awaiting parcel"), "neutral"],
+    sent_to_store: [t("Parcel in transit"), "neutral"],
     held: [t("On hold"), "neutral"],
   };
   const [stateName, tone] = $derived(states[order.state]);

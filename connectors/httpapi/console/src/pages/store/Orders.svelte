@@ -35,7 +35,7 @@
     from={orders}
     key={(order) => order.order}
     bind:limit
-    empty={prefix ? t("No open order here begins like that.") : t("There is nothing to pick or to hand over.")}
+    empty={prefix ? t("No open order here matches this number.") : t("There is nothing to pick or to hand over.")}
   >
     {#snippet row(order)}
       <OrderRow
@@ -48,7 +48,9 @@
     {/snippet}
   </WorkList>
   {#if orders.value?.partial}
-    <p class="padded muted">{t("There are more open orders than can be ranked. Find an older one by its number.")}</p>
+    <p class="padded muted">
+      {t("There are too many open orders to rank them all. Search for an older order by its number.")}
+    </p>
   {/if}
 </Card>
 {#if releasing}

@@ -24,7 +24,7 @@
   }
 </script>
 
-<Dialog title={t("What came of it?")} {onclose}>
+<Dialog title={t("Record outcome")} {onclose}>
   <Form submit={t("Record")} run={recordOutcome} disabled={!outcome}>
     <fieldset>
       <legend>{describeAlert(alert)}</legend>

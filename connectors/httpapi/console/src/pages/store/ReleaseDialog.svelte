@@ -33,7 +33,7 @@
   title={order.pickup ? t("Hand over {order}", { order: order.order }) : t("Ship {order}", { order: order.order })}
   {onclose}
 >
-  <Form submit={order.pickup ? t("The customer has it") : t("The parcel has left")} run={releaseGoods}>
+  <Form submit={order.pickup ? t("Confirm handover") : t("Confirm shipment")} run={releaseGoods}>
     <Goods lines={order.lines} />
   </Form>
 </Dialog>

@@ -60,13 +60,13 @@
 </script>
 
 <Dialog title={t("Take a return")} {onclose}>
-  <Form submit={t("Book the return")} run={takeReturn} disabled={!item}>
+  <Form submit={t("Record the return")} run={takeReturn} disabled={!item}>
     <div class="pair">
       <label>
-        {t("Bought with")}
+        {t("Proof of purchase")}
         <select bind:value={entered.proof}>
           <option value="order">{t("An order")}</option>
-          <option value="receipt">{t("A till receipt")}</option>
+          <option value="receipt">{t("A POS receipt")}</option>
           <option value="none">{t("No proof")}</option>
         </select>
       </label>

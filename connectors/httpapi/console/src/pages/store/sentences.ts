@@ -8,13 +8,13 @@ function describeCustomer({ customer, kind, sku }: Alert): string {
   const item = nameItem(sku);
   switch (kind) {
     case "tell_guide":
-      return t("A customer has come in who has looked at {item}.", { item });
+      return t("A customer who viewed {item} has entered the store.", { item });
     case "ship_or_hold":
-      return t("A customer has asked for {item}. Offer to ship it, or to hold it elsewhere.", { item });
+      return t("A customer has asked for {item}. Offer to ship it, or to reserve it at another store.", { item });
     case "show_new":
       return t("A regular customer has come in. Show them {item}.", { item });
     case "service_recovery":
-      return t("A customer has an open case about {item}. Solve that first.", { item });
+      return t("A customer has an open case about {item}. Resolve the case first.", { item });
     default:
       return t("A customer needs your attention about {item}: {action}.", { item, action: nameCode(kind) });
   }
@@ -39,17 +39,17 @@ function describeGoods({ kind, sku, document: order = "", zone = "", home = "" }
     case "replenish":
       return t("{item} is running low.", { item });
     case "misplaced":
-      return t("{item} lies in {zone}, and belongs in {home}.", { item, zone, home });
+      return t("{item} is in {zone}, but belongs in {home}.", { item, zone, home });
     case "discrepancy":
-      return t("The stock of {item} differs from the book.", { item });
+      return t("The stock of {item} differs from system inventory.", { item });
     case "delivery_mismatch":
       return t("A delivery differs from its document.");
     case "slow_seller":
-      return t("{item} hardly sells.", { item });
+      return t("{item} is selling slowly.", { item });
     case "return_late":
-      return t("{item} came back after its return period.", { item });
+      return t("{item} was returned after its return period.", { item });
     case "execution":
-      return t("The store’s execution score is below its bar.");
+      return t("The store’s execution score is below the threshold.");
     default:
       return item ? t("{kind}: {item}", { kind: nameCode(kind), item }) : nameCode(kind);
   }
