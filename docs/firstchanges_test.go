@@ -134,9 +134,9 @@ func (x *exercise) checkDocuments() {
 		"schemas/out/store.crowded.json":   `"people"`,
 		"asyncapi.json":                    "door.counted",
 		"openapi.json":                     "/v1/occupancy/{location}",
-		"reference/events/interactions.md": "people who came in",
-		"reference/events/sales.md":        "wrapped as a gift",
-		"reference/events/reference.md":    "serves no orders for now",
+		"reference/topics/interactions.md": "people who came in",
+		"reference/topics/sales.md":        "wrapped as a gift",
+		"reference/topics/reference.md":    "serves no orders for now",
 	} {
 		if text, err := os.ReadFile(filepath.Join(docs, file)); !strings.Contains(strings.ToLower(string(text)), want) {
 			x.t.Errorf("generated %s lacks %s: %v", file, want, err)

@@ -12,9 +12,9 @@ import (
 
 const clusterStatusIntro = `# Cluster status
 
-This page lists the fields of ~GET /v1/cluster~, and what they are in a healthy cluster. The queried node
+This page lists the fields of ~GET /v1/cluster~, and their values in a healthy cluster. The queried node
 collects them from all nodes, and ~anabranch cluster status~ shows them as tables.
-[Monitoring](../operate/monitoring.md) says how to watch a cluster.
+[Monitoring](../operate/monitoring.md) explains how to monitor a cluster.
 `
 
 // statusField is read from a field's comment: its meaning, then "Healthy: …", then a list whose items

@@ -27,9 +27,8 @@ const (
 
 const codesIntro = `# Error codes and alarms
 
-This page explains the codes with which Anabranch reports a failure: those of [dead letters](#codes-of-dead-letters),
-of [errors of the HTTP API](#errors-of-the-api), of [alarms](#alarms) and of the [problems in the cluster's status](#problems-of-the-cluster).
-[Limits](limits.md) lists the bounds behind many of them.
+Anabranch reports failures as [dead letters](#codes-of-dead-letters), [HTTP API errors](#errors-of-the-api),
+[alarms](#alarms) and [cluster status problems](#problems-of-the-cluster). Many codes refer to a [limit](limits.md).
 
 ## Codes of dead letters
 
@@ -41,7 +40,7 @@ var codeTables = []codeTable{
 	{labelUnreadable, `### The record can't be read
 
 A redrive reads the same bytes again, so it helps only after you have corrected the topic's [mapping](mappings.md), or after an upgrade to a release that can decode them.
-Otherwise fix the producer and send the event again. It may keep its id.`, []string{"Code", "Cause"}},
+Otherwise fix the producer and send the event again. The event may keep its id.`, []string{"Code", "Cause"}},
 
 	{labelRefused, "### The event can't be applied as it is", []string{"Code", "Cause", "What to do"}},
 
@@ -53,15 +52,15 @@ nothing. Report the dead letter, and redrive it after an upgrade.`, []string{"Co
 	{"Invalid condition", `### Codes of conditions
 
 The rules of a policy have [conditions](features/order-sourcing.md#conditions). If a condition is invalid, the publication fails with ~policy_invalid~,
-and the fault is reported with its line, its column and one of these codes:`, []string{"Code", "Meaning"}},
+and the error gives the line, the column and one of these codes:`, []string{"Code", "Meaning"}},
 
-	{"Failed condition", `A valid condition can still fail when it is evaluated for an order. It then counts as true.
+	{"Failed condition", `A valid condition can still fail when it is evaluated for an order. The condition is then treated as true.
 The decision gives one of the following codes after the rule's name, as in ~rule:far-away (overflow)~:`, []string{"Code", "Meaning"}},
 
 	{"API error", `## Errors of the API
 
-The [HTTP API](http.md) answers an error with a problem document (RFC 9457). Its ~code~ is stable, and its ~detail~ is for people.
-A request whose event is refused gets the [code of a dead letter](#codes-of-dead-letters), usually with the status 422, or with 409 if it conflicts with a known order.
+The [HTTP API](http.md) returns errors as RFC 9457 problem details. ~code~ is stable, but ~detail~ may change.
+A request whose event is rejected gets a [dead-letter code](#codes-of-dead-letters), usually with the status 422, or with 409 if it conflicts with a known order.
 The API has these codes of its own:`, []string{"Code", "Status", "Meaning"}},
 
 	{"Alarm", `## Alarms
@@ -71,7 +70,7 @@ An alarm is a problem that a node reports by itself. A critical alarm makes the 
 
 	{"Status problem", `## Problems of the cluster
 
-~cluster status~ and the ~problems~ of [~/v1/cluster~](cluster-status.md) list what is wrong, each time with an action to take.
+~cluster status~ and the ~problems~ of [~/v1/cluster~](cluster-status.md) list each problem with a recommended action.
 They include the alarms of all nodes, with the severity ~stopped~ if the alarm is critical and ~unsafe~ if it is not. These are the other problems:`,
 		[]string{"Code", "Severity", "Meaning"}},
 }

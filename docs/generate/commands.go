@@ -13,13 +13,12 @@ import (
 
 const commandsIntro = `# Commands
 
-This page lists every command of the command line (CLI) with its flags. It has the same text as ~--help~,
-which every command takes. The help of [anabranch](#anabranch) itself has the exit codes, and says how to
-set a flag in the environment.
+This CLI reference has the same text as ~--help~. The help of [anabranch](#anabranch) itself lists the exit codes
+and explains how to set flags through environment variables.
 
 ## Shared flags
 
-These flags are described once. Each command below names those that it takes.
+Each command lists the shared flags that it accepts.
 `
 
 // minFlagSharers is how many commands must have the very same flag for it to be described only once.
@@ -173,12 +172,17 @@ func formatSubcommands(c cli.CommandHelp) string {
 	if len(c.Commands) == 0 {
 		return ""
 	}
-	text := "\n" + formatTableHead("Command", "Purpose")
+	var links []string
+	table := formatTableHead("Command", "Purpose")
 	for _, child := range c.Commands {
 		link := formatSectionLink(strings.TrimPrefix(child.Path, c.Path+" "), child.Path)
-		text += formatTableRow(link, escapeHelpText(child.Short))
+		links = append(links, link)
+		table += formatTableRow(link, escapeHelpText(child.Short))
 	}
-	return text
+	if strings.Contains(c.Path, " ") { // the subcommands follow directly, each with its purpose
+		return "\nSubcommands: " + strings.Join(links, ", ") + ".\n"
+	}
+	return "\n" + table
 }
 
 // escapeHelpText keeps Markdown from reading plain text as markup.

@@ -17,16 +17,9 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
 )
 
-const (
-	inputIntro = "Each event also has the [envelope](/docs/reference/topics.md#the-envelope). " +
-		"[](/docs/reference/topics/formats.md#how-values-are-written) explains the types of the fields.\n"
-	outputIntro = "Each record also has the fields of all [output records](/docs/reference/topics/output.md). " +
-		"[](/docs/reference/topics/formats.md#how-values-are-written) explains the types of the fields. " +
-		"An optional field may be left out while it is 0, false or empty.\n"
-)
+const topicDirectory = "reference/topics/"
 
 // eventType is one type of event that comes in or goes out.
 type eventType struct {
@@ -42,24 +35,16 @@ func (e *eventType) publishesPolicy() bool {
 	return e.root != nil && e.root.Type == reflect.TypeFor[event.PolicyPublished]()
 }
 
-// choosePage returns the name of the event's page, both in events and in topics.
-func (e *eventType) choosePage() string {
-	if e.publishesPolicy() {
-		return "policy.md"
-	}
-	return cmp.Or(e.topic, "api") + ".md"
-}
-
-// renderEvents writes a page for each topic, with the fields of its events.
+// renderEvents returns the pages in docs/reference/topics with current field tables, by their path below docs.
 func renderEvents(src source) (map[string]string, error) {
 	events, err := listEventTypes(src.plan)
 	if err != nil {
 		return nil, err
 	}
 	var shapes []wire.Shape
-	byPage := map[string][]*eventType{}
+	byName := map[string]*eventType{}
 	for _, e := range events {
-		byPage[e.choosePage()] = append(byPage[e.choosePage()], e)
+		byName[e.name] = e
 		if e.root != nil {
 			shapes = append(shapes, wire.Shape{Type: e.name, Root: e.root})
 		}
@@ -68,19 +53,57 @@ func renderEvents(src source) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	pages := map[string]string{}
+	pages, err := readTopicPages(src.root)
+	if err != nil {
+		return nil, err
+	}
+	addMissingRegions(pages, events)
 	var faults []error
-	for _, name := range slices.Sorted(maps.Keys(byPage)) {
-		// A topic need not have a page of rules.
-		rules, err := os.ReadFile(filepath.Join(src.root, "docs", "reference", "topics", name))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
+	for _, name := range slices.Sorted(maps.Keys(pages)) {
+		p := topicPage{comments: c, events: byName, described: map[string]string{}}
+		pages[name] = p.fillRegions(pages[name])
+		if err := errors.Join(p.faults...); err != nil {
+			faults = append(faults, fmt.Errorf("%s: %w", name, err))
 		}
-		page, err := c.formatEventPage(byPage[name], splitSections(string(rules)))
-		pages[filepath.Join("events", name)] = page
-		faults = append(faults, err)
 	}
 	return pages, errors.Join(faults...)
+}
+
+// readTopicPages returns the topic pages by their path below docs.
+func readTopicPages(root string) (map[string]string, error) {
+	docs := os.DirFS(filepath.Join(root, "docs"))
+	names, err := fs.Glob(docs, topicDirectory+"*.md")
+	if err != nil {
+		return nil, err
+	}
+	pages := map[string]string{}
+	for _, name := range names {
+		text, err := fs.ReadFile(docs, name)
+		if err != nil {
+			return nil, err
+		}
+		pages[name] = string(text)
+	}
+	return pages, nil
+}
+
+// addMissingRegions gives each event type that no region lists a section at the end of its topic's page.
+func addMissingRegions(pages map[string]string, events []*eventType) {
+	var listed []string
+	for _, page := range pages {
+		for _, m := range fieldRegion.FindAllStringSubmatch(page, -1) {
+			listed = append(listed, strings.Fields(m[1])...)
+		}
+	}
+	for _, e := range events {
+		if slices.Contains(listed, e.name) {
+			continue
+		}
+		topic := cmp.Or(e.topic, "api")
+		name := topicDirectory + topic + ".md"
+		page := cmp.Or(pages[name], "# "+capitaliseSentence(topic)+"\n")
+		pages[name] = page + "\n## " + e.name + "\n\n" + formatRegion(e.name, "") + "\n"
+	}
 }
 
 // listEventTypes returns the types of a plan that have a JSON Schema, sorted by name.
@@ -115,63 +138,6 @@ func listEventTypes(plan *topology.Plan) ([]*eventType, error) {
 	return slices.CompactFunc(events, func(a, b *eventType) bool { return a.name == b.name && a.topic == b.topic }), nil
 }
 
-// formatEventPage returns the page of a topic's events. rules are the sections of its page in topics.
-func (c comments) formatEventPage(events []*eventType, rules []pageSection) (string, error) {
-	page := formatEventIntro(events[0], len(rules) > 0)
-	var faults []error
-	for _, e := range events {
-		fields, err := c.formatEventFields(e)
-		faults = append(faults, err)
-		page += fmt.Sprintf("\n## %s\n\n%s\n%s\n", e.name, fields, formatEventLinks(e, rules))
-	}
-	return page, errors.Join(faults...)
-}
-
-// formatEventIntro returns the title and the first paragraph of the page that an event is on.
-func formatEventIntro(e *eventType, hasRules bool) string {
-	topic := cmp.Or(retail.DefaultTopics()[e.topic], e.topic)
-	var title, subject string
-	switch {
-	case e.publishesPolicy():
-		title = "The event that publishes a policy"
-		subject = "the event that publishes a policy, which only the API accepts"
-	case e.topic == "":
-		title = "Events of the API"
-		subject = "the events that only the API accepts"
-	case e.input:
-		title = "Events on " + topic
-		subject = "the events on the input topic " + formatCodeWords(topic)
-	default:
-		title = "Records on " + topic
-		subject = "the records on the output topic " + formatCodeWords(topic)
-	}
-	text := fmt.Sprintf("# %s\n\nThis page lists the fields of %s.\n", title, subject)
-	if hasRules {
-		text += fmt.Sprintf("[](/docs/reference/topics/%s) has the rules and examples.\n", e.choosePage())
-	}
-	if e.input {
-		return text + inputIntro
-	}
-	return text + outputIntro
-}
-
-// formatEventFields returns an event's description and its table.
-func (c comments) formatEventFields(e *eventType) (string, error) {
-	if e.root == nil {
-		return "The rules and the schema of this type list its fields.\n", nil
-	}
-	comment := c[formatCommentKey(e.root.Type, "")]
-	if comment == "" {
-		return "", fmt.Errorf("%s has no description: add a comment to %s", e.name, e.root.Type)
-	}
-	description := describeEvent(comment)
-	if e.publishesPolicy() {
-		description += " [Policies](../policies.md) lists the fields within each policy."
-	}
-	table, err := c.formatEventTable(e)
-	return description + "\n\n" + table, err
-}
-
 var (
 	// commentSubject matches the beginning of a struct's comment: its Go name, and its types in parentheses.
 	commentSubject = regexp.MustCompile(`^\w+(?: \("[^)]*\))?`)
@@ -185,22 +151,4 @@ func describeEvent(comment string) string {
 		return capitaliseSentence(sentence)
 	}
 	return "This event" + text
-}
-
-// formatEventLinks returns the links to an event's schema and to the section of its rules, if it has one.
-// That is the section whose heading names the type, or else the first with an example of it.
-func formatEventLinks(e *eventType, rules []pageSection) string {
-	folder := "out"
-	if e.input {
-		folder = "in"
-	}
-	schema := fmt.Sprintf("[JSON Schema](../../%s/%s/%s.json)", schemaFolder, folder, e.name)
-	i := slices.IndexFunc(rules, func(s pageSection) bool { return slices.Contains(strings.Split(s.heading, ", "), e.name) })
-	if i < 0 {
-		i = slices.IndexFunc(rules, func(s pageSection) bool { return strings.Contains(s.body, `"type": "`+e.name+`"`) })
-	}
-	if i < 0 {
-		return "See its " + schema + "."
-	}
-	return fmt.Sprintf("See its [rules and example](../topics/%s#%s), and its %s.", e.choosePage(), formatAnchor(rules[i].heading), schema)
 }

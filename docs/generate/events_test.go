@@ -36,15 +36,15 @@ func copyOperators(t *testing.T) string {
 	return root
 }
 
-// findEventSection returns what a page of events says about a type.
+// findEventSection returns the generated region that describes a type.
 func findEventSection(t *testing.T, pages map[string]string, page, eventType string) string {
 	t.Helper()
-	for _, s := range splitSections(pages[filepath.Join("events", page)]) {
-		if s.heading == eventType {
-			return s.body
+	for _, m := range fieldRegion.FindAllStringSubmatch(pages[topicDirectory+page], -1) {
+		if slices.Contains(strings.Fields(m[1]), eventType) {
+			return m[2]
 		}
 	}
-	t.Fatalf("%s has no heading %s", page, eventType)
+	t.Fatalf("%s has no region for %s", page, eventType)
 	return ""
 }
 
@@ -54,37 +54,61 @@ func TestEventSections(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ page, eventType, want string }{
-		{"stock.md", "stock.transferred", "| `to` | string | yes | shown | The location"},
-		{"stock.md", "stock.transferred", "(../topics/stock.md#stocktransferred), and its [JSON Schema](../../schemas/in/stock.transferred.json)"},
-		{"clicks.md", "cart.added", "| `sku` | string | yes |"},
-		{"clicks.md", "cart.viewed", "| `sku` | string | |"},
-		{"interactions.md", "staff.assisted", "\nAn employee has served a person.\n"},
+		{"stock.md", "stock.transferred", "| `to` | string | yes | shown | The "},
+		{"stock.md", "stock.transferred", "(../../schemas/in/stock.transferred.json)"},
+		{"clicks.md", "cart.added", "| `sku` | string | in `cart.added`, `cart.removed`, `product.clicked`"},
 		{"allocations.md", "allocation.failed", "| `lines[].parts[].quantity` | integer |"},
 		{"allocations.md", "allocation.failed", "| `lines[].bundle` | object or null, optional |"},
-		{"allocations.md", "allocation.failed", "(../topics/allocations.md#allocationdecided-allocationfailed)"},
-		{"alerts.md", "price.suggested", "(../topics/alerts.md#suggestions)"},
+		{"segments.md", "segment.left", "The fields are those of [`segment.entered`](#segmententered)."},
 		{"service.md", "contact.assigned", "| `waited_us` | duration |"},
-		{"rfid.md", "tags.read", "(../topics/rfid.md#tagsread)"},
+		{"rfid.md", "tags.read", "(../../schemas/in/tags.read.json)"},
 		{"dead-letters.md", "message.dead_lettered", "(../../schemas/out/message.dead_lettered.json)"},
-		{"policy.md", "policy.published", "(../policies.md)"},
 	} {
-		if got := findEventSection(t, pages, c.page, c.eventType); !strings.Contains(got, c.want) {
-			t.Errorf("%s lacks %q:\n%s", c.eventType, c.want, got)
+		if got := findEventSection(t, pages, c.page, c.eventType); strings.Count(got, c.want) != 1 {
+			t.Errorf("%s does not have %q exactly once:\n%s", c.eventType, c.want, got)
 		}
+	}
+	alerts := pages[topicDirectory+"alerts.md"]
+	if strings.Count(alerts, "| `outlook.per_day` |") != 1 || !strings.Contains(alerts, "Same fields as `outlook` in [") {
+		t.Errorf("alerts.md does not describe the shared object outlook once:\n%s", alerts)
 	}
 	if got := findEventSection(t, pages, "policy.md", "policy.published"); strings.Contains(got, "| `allocation.") {
 		t.Errorf("policy.published lists the fields within a policy:\n%s", got)
 	}
 }
 
-func TestEventNeedsNoWrittenPage(t *testing.T) {
-	pages, err := renderEvents(newEventSource(t, copyOperators(t)))
+func TestRegionsOfWrittenPages(t *testing.T) {
+	src := newEventSource(t, copyOperators(t))
+	render := func(page string) (map[string]string, error) {
+		t.Helper()
+		if err := writeFiles(src.root, map[string][]byte{"docs/" + topicDirectory + "stock.md": []byte(page)}); err != nil {
+			t.Fatal(err)
+		}
+		return renderEvents(src)
+	}
+	pages, err := render("# Stock\nBefore.\n" + formatRegion("stock.counted", "Outdated.\n") + "\nAfter.\n")
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := findEventSection(t, pages, "stock.md", "stock.transferred")
-	if !strings.Contains(got, "This event sends goods") || !strings.Contains(got, "| `to` |") || strings.Contains(got, "topics/stock.md") {
-		t.Errorf("stock.transferred = %s; want its description and fields, and no link to its rules", got)
+	page := pages[topicDirectory+"stock.md"]
+	if !strings.Contains(page, "Before.") || !strings.Contains(page, "After.") || strings.Contains(page, "Outdated.") {
+		t.Errorf("stock.md = %s; want only its region replaced", page)
+	}
+	// A type that no region lists gets a section, also if its topic has no page.
+	for page, eventType := range map[string]string{"stock.md": "stock.transferred", "rfid.md": "count.started"} {
+		if got := findEventSection(t, pages, page, eventType); !strings.Contains(got, "| `location` |") {
+			t.Errorf("%s = %s; want its fields", eventType, got)
+		}
+	}
+	const unclosed = "<!-- fields: stock.valued -->\nHand-written.\n"
+	for _, c := range []struct{ page, want string }{
+		{formatRegion("stock.lost", ""), "unknown event type stock.lost"},
+		{unclosed + formatRegion("stock.counted", ""), "stock.valued has no <!-- end -->"},
+		{unclosed, "stock.valued has no <!-- end -->"},
+	} {
+		if _, err := render(c.page); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("error for %q = %v; want %q", c.page, err, c.want)
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 const featureLevelsIntro = `# Feature levels
 
 This page lists each feature level, the first release that has it, and what it turns on.
-[Upgrading](../operate/upgrading.md#feature-levels) explains levels, and how to put one in force. An upgraded
+[Upgrading](../operate/upgrading.md#feature-levels) explains levels, and how to activate a level. An upgraded
 cluster goes straight from its level to that of the new build. The names of the features are those of the
 constants in [feature.go](../../internal/lib/feature/feature.go).
 

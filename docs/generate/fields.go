@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -28,28 +27,6 @@ func walkFields(path []*wire.Field, prefix string, visit func(f *wire.Field, nam
 		}
 		walkFields(append(path, f), name+".", visit)
 	}
-}
-
-// formatEventTable returns the table of an event's fields. Its error names every field without a comment.
-func (c comments) formatEventTable(e *eventType) (string, error) {
-	table := formatTableHead("Field", "Type", "Meaning")
-	if e.input {
-		table = formatTableHead("Field", "Type", "Required", privacyTitle, "Meaning")
-	}
-	var faults []error
-	walkFields([]*wire.Field{e.root}, "", func(f *wire.Field, name string) bool {
-		meaning := c[formatCommentKey(f.Owner, f.GoName)]
-		if meaning == "" {
-			faults = append(faults, fmt.Errorf("%s: field %s has no description: add a comment to %s.%s", e.name, name, f.Owner, f.GoName))
-		}
-		if e.input {
-			table += formatTableRow(formatCodeWords(name), describeType(f), describeRequirement(f), fmt.Sprint(f.Class), meaning)
-		} else {
-			table += formatTableRow(formatCodeWords(name), describeOutputType(f), meaning)
-		}
-		return !e.publishesPolicy()
-	})
-	return table, errors.Join(faults...)
 }
 
 // describeRequirement says whether an input event must have a field.

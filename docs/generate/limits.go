@@ -13,21 +13,21 @@ import (
 
 const limitsIntro = `# Limits
 
-This page lists the built-in limits that you can run into, such as maximum sizes, counts and retention periods, and what happens beyond each.
-An event from Kafka that is refused becomes a [dead letter](topics/dead-letters.md), and a request to the API gets an error. [Codes](codes.md) explains both.
-The limits that you can change are in the [configuration](configuration.md) and in the [policies](policies.md).
+These maximum sizes, counts and retention periods are built in. Adjustable limits are in the
+[configuration](configuration.md) and the [policies](policies.md). There are three kinds of limit:
 
-A limit is of one of three kinds:
+- **Rejects**: a Kafka event becomes a [dead letter](topics/dead-letters.md). An API request gets an [error](codes.md),
+  or a response that says what was not done.
+- **Defers**: nothing is lost. The remaining work follows in a later step or page, or the sender has to wait.
+- **Drops**: the least important data is dropped or omitted. The [metric](metrics.md)
+  ~anabranch_core_forgotten_total~ counts each drop. Its ~limit~ label is the name in the table.
+  Omissions from query responses are not counted.
 
-- **Refusal**: the sender gets an error or a dead letter, or the answer says what was not done.
-- **Steps**: nothing is lost. The rest follows in a later step or page, or its source has to wait.
-- **Forgets**: what matters least is dropped or left out. The [metric](metrics.md) ` + "`anabranch_core_forgotten_total`" + ` counts it,
-  with the name in the table as its label ` + "`limit`" + `. What a lookup leaves out is not counted.
+Two kinds of work are not split into steps, so they delay the Raft group's other events:
 
-Two kinds of work take no steps, and a group's other events wait for them:
-
-- All that follows from one event. It grows with the lines of an order, sale or return.
-- All timers that are due at the same time, such as those of backorders with one promised date, or the next step of each case on a pallet.
+- Processing one event. The work grows with the number of lines in an order, sale or return.
+- Firing all timers that are due at the same time, such as the timers of backorders with the same promised date, or the
+  next step for every case on a pallet.
 `
 
 // A limitSection has the limits whose mark names its subject, as in "Limit (orders): Lines of an order."
@@ -38,16 +38,18 @@ const subjectRetention = "retention"
 
 var limitSections = []limitSection{
 	{"events", "Records and events", ""},
-	{"api", "Requests to the API", "The [OpenAPI document](../openapi.json) gives the page size of every list."},
+	{"api", "API requests", "The [OpenAPI document](../openapi.json) gives the page size of every list."},
 	{"orders", "Orders and sourcing", ""},
 	{"stock", "Stock", ""},
 	{"stores", "Tags, gates and counts", ""},
-	{"reference", "Reference data", ""},
+	{"reference", "Master data", ""},
 	{"customers", "Customers and service", ""},
-	{"credit", "Credit", ""},
+	{"credit", "Attribution", ""},
 	{"reports", "Reports and proposals", ""},
 	{"policies", "Policies", ""},
-	{"operators", "Operators", "These limits hold for the built-in operators and for your own, except that orders, receipts and order books have room for the largest documents. A message that fails changes nothing."},
+	{"operators", "Operators", "These limits apply to built-in and custom operators. " +
+		"Orders, receipts and order books have higher limits, which fit the largest documents. " +
+		"A message that fails changes nothing."},
 	{"queues", "Queues", "A full queue slows down its source; this is back-pressure. [Memory and disk](resources.md) says what a node needs in all."},
 	{subjectRetention, "Retention", "A row may be deleted later than the table says, by up to an hour or 1/32 of the time for which it is kept."},
 }
@@ -62,13 +64,13 @@ func renderLimits(src source) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	page := limitsIntro
+	page := restoreBackticks(limitsIntro)
 	for _, s := range limitSections {
 		page += "\n## " + s.heading + "\n"
 		if s.intro != "" {
 			page += "\n" + s.intro + "\n"
 		}
-		columns := []string{"What", "Limit", "Kind", "Beyond it"}
+		columns := []string{"What", "Limit", "Kind", "When exceeded"}
 		if s.subject == subjectRetention {
 			columns = []string{"Data", "Kept for", "Afterwards"}
 		}
@@ -88,11 +90,11 @@ var forgetting = regexp.MustCompile(`^forgets ([a-z]+(?:_[a-z]+)*)$`)
 func formatKind(kind string) (string, error) {
 	switch m := forgetting.FindStringSubmatch(kind); {
 	case m != nil:
-		return "Forgets `" + m[1] + "`", nil
+		return "Drops `" + m[1] + "`", nil
 	case kind == "refusal":
-		return "Refusal", nil
+		return "Rejects", nil
 	case kind == "steps":
-		return "Steps", nil
+		return "Defers", nil
 	}
 	return "", errors.New(`needs a kind: "Beyond (refusal):", "Beyond (steps):" or "Beyond (forgets label_of_the_metric):"`)
 }

@@ -20,7 +20,7 @@ func TestLimitValues(t *testing.T) {
 	} {
 		file := parseDeclarations(t, "// Why.\n//\n// Limit ("+c.argument+"): Things of\n// one SKU.\n// Beyond (refusal): No.\n//\n// More.\nconst "+c.declaration)
 		rows, err := collectLimitRows(readConstants(file), newEvaluator(moduleRoot))
-		if got, want := strings.Join(rows["stock"], ""), "| Things of one SKU | "+c.want+" | Refusal | No |\n"; err != nil || got != want {
+		if got, want := strings.Join(rows["stock"], ""), "| Things of one SKU | "+c.want+" | Rejects | No |\n"; err != nil || got != want {
 			t.Errorf("%s: got %q, %v; want %q", c.declaration, got, err, want)
 		}
 	}
@@ -66,8 +66,8 @@ func TestLimitsNameKnownCodes(t *testing.T) {
 
 func TestKindsOfLimits(t *testing.T) {
 	for marks, want := range map[string]string{
-		"(stock): Things.\n// Beyond (steps)":              "| Things | 1 | Steps | No |\n",
-		"(stock): Things.\n// Beyond (forgets old_things)": "| Things | 1 | Forgets `old_things` | No |\n",
+		"(stock): Things.\n// Beyond (steps)":              "| Things | 1 | Defers | No |\n",
+		"(stock): Things.\n// Beyond (forgets old_things)": "| Things | 1 | Drops `old_things` | No |\n",
 		"(retention): Things.\n// Beyond":                  "| Things | 1 | No |\n",
 	} {
 		rows, err := collectLimitRows(readConstants(parseDeclarations(t, "// Limit "+marks+": No.\nconst maxThings = 1")), newEvaluator(moduleRoot))

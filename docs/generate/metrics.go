@@ -11,10 +11,10 @@ import (
 const metricsIntro = `# Metrics
 
 This page lists the Prometheus metrics that a node serves at ~/metrics~.
-[Monitoring](../operate/monitoring.md) says how to watch a cluster.
+[Monitoring](../operate/monitoring.md) explains how to monitor a cluster.
 
 A name ends in its unit, if it has one. Latencies and sizes are native histograms; unless Prometheus enables
-those, you get only ~_sum~ and ~_count~. A scrape omits the gauges of a group that does not answer within
+native histograms, you get only ~_sum~ and ~_count~. A scrape omits the gauges of a group that does not respond within
 2 seconds. The standard ~go_…~, ~process_…~ and ~promhttp_…~ metrics are exported too.
 
 `

@@ -18,7 +18,7 @@ This page lists every field of every policy, with its type, its default and its 
 [Change a policy](../guides/policies.md) shows how to publish one.
 
 The defaults are those of the built-in version 0. A duration is a whole number of microseconds.
-A document replaces the whole policy, so a field that it leaves out never keeps its former value.
+A document replaces the whole policy, so an omitted field never keeps its previous value.
 
 A document has the section of one policy, and these fields:
 
@@ -26,8 +26,8 @@ A document has the section of one policy, and these fields:
 
 // What becomes of the fields that a document leaves out.
 const (
-	omittedIsDefault = "A field that a document leaves out gets its default."
-	omittedIsZero    = "A field that a document leaves out becomes 0, false or empty, and does **not** get its default."
+	omittedIsDefault = "An omitted field gets its default."
+	omittedIsZero    = "An omitted field becomes 0, false or empty, and does **not** get its default."
 )
 
 // renderPolicies writes the page of all policies, from the sections of policy.published.

@@ -20,15 +20,23 @@ type renderer func(source) (map[string]string, error)
 
 // renderers has one renderer for each part of the reference that the code knows.
 var renderers = []renderer{
-	renderEvents, renderPolicies, renderConfiguration, renderCommands, renderMetrics,
+	renderPolicies, renderConfiguration, renderCommands, renderMetrics,
 	renderClusterStatus, renderFeatureLevels, renderCodes, renderLimits,
 }
 
 // renderPages returns the generated pages by their path below docs: the reference, and those that forward.
+// The topic pages are hand-written apart from their field regions, so they have no generatedNotice.
 func renderPages(src source) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	for name, text := range renderForwards() {
 		files[name] = []byte(generatedNotice + "\n" + text)
+	}
+	topics, err := renderEvents(src)
+	if err != nil {
+		return nil, err
+	}
+	for name, text := range topics {
+		files[name] = []byte(text)
 	}
 	for _, render := range renderers {
 		pages, err := render(src)
