@@ -35,12 +35,12 @@ func TestArchiveUsage(t *testing.T) {
 		`--to is ""`:           {"restore", "new", "--to", ""},
 		"--without needs --to": {"restore", "new", "--without", "erp"},
 		"want SOURCE":          {"restore", "new", "--to", to, "--without", "=added"},
-		"exclude each other":   {"restore", "new", "--to", to, "--without", "erp", "--state-only"},
+		"mutually exclusive":   {"restore", "new", "--to", to, "--without", "erp", "--state-only"},
 		"--from is after --to": {"verify", "--from", "2026-11-24T00:00:00Z", "--to", to},
 	} {
 		wantResult(t, buildPlan, 2, want, append([]string{"archive"}, args...)...)
 	}
-	wantResult(t, buildPlan, 1, "is there already", "archive", "restore", t.TempDir())
+	wantResult(t, buildPlan, 1, "already exists", "archive", "restore", t.TempDir())
 }
 
 // buildChangedPlan decides otherwise than the program that has written the archive.

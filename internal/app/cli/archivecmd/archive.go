@@ -30,7 +30,7 @@ type OrderFinder func(topic, recordType, key string) string
 // NewArchive groups the commands that read an archive. findOrder may be nil, and so may
 // toldWarnings, which says by type what it means that Kafka has a record and the restored state has not.
 func NewArchive(b nodeconfig.Blueprint, findOrder OrderFinder, toldWarnings map[string]string) *cobra.Command {
-	return ui.NewGroup("archive", "Restore a cluster from its archive, to any time",
+	return ui.NewGroup("archive", "Inspect the archive, or restore a cluster to a point in time",
 		`  anabranch archive list --config anabranch.yaml
   anabranch archive verify --config anabranch.yaml
   anabranch archive restore /backup/restored --config anabranch.yaml`,
@@ -53,7 +53,7 @@ type Source struct {
 func AddSourceFlags(cmd *cobra.Command, b nodeconfig.Blueprint) *Source {
 	s := &Source{blueprint: b}
 	cmd.Flags().StringVar(&s.configFile, "config", "", "configuration file of any node, YAML (required)")
-	cmd.Flags().StringVar(&s.identityFile, "identity", "", "file with age's secret keys, to verify or restore an encrypted archive")
+	cmd.Flags().StringVar(&s.identityFile, "identity", "", "age identity file (private keys) for an encrypted archive")
 	return s
 }
 
@@ -65,7 +65,7 @@ func (s *Source) openArchive(cmd *cobra.Command) (err error) {
 	settings := s.file.Settings
 	s.key, err = wire.LoadKey(cmp.Or(settings.Privacy.KeyFile, filepath.Join(settings.Node.Data, "pseudonym.key")))
 	if err != nil {
-		return fmt.Errorf("%w; privacy.pseudonym_key_file must name the key of the archived cluster", err)
+		return fmt.Errorf("%w; set privacy.pseudonym_key_file to the archived cluster's key file", err)
 	}
 	cfg, err := s.file.OpenArchive(s.key)
 	if err != nil {
@@ -122,7 +122,8 @@ func (s *Source) newWorkspace(dir string, errs io.Writer) (*restore.Workspace, e
 	// Every version of the key opens the archive, but the state has pseudonyms of the newest.
 	for _, r := range s.catalog.Ranges {
 		if used := r.Snapshots[len(r.Snapshots)-1].Fingerprint; s.key.AsOf(used).Fingerprint() != used {
-			return nil, fmt.Errorf("the pseudonym key was rotated, and its file lacks the version %s; use the newest file", used)
+			return nil, fmt.Errorf("the pseudonym key was rotated, and the configured key file is missing version %s; "+
+				"use the newest key file", used)
 		}
 	}
 	log := slog.New(slog.NewTextHandler(errs, &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -141,15 +142,17 @@ func addAdvice(err error) error {
 	case errors.Is(err, context.Canceled):
 		advice = "the command was interrupted, and has to be run again from the start"
 	case errors.As(err, new(restore.SkippableError)):
-		advice = "put the object back if you have a copy, or go on without what it held with --skip-damage"
+		advice = "restore the archive object from a copy, or add --skip-damage to continue without its data"
 	case errors.Is(err, archive.ErrNoIdentity), errors.Is(err, archive.ErrWrongIdentity):
-		advice = "give --identity a file with a secret key of archive.recipients, and those of former recipients"
+		advice = "set --identity to a file with a private key for archive.recipients, " +
+			"and the private keys of former recipients"
 	case errors.Is(err, archive.ErrWrongKey):
-		advice = "check privacy.pseudonym_key_file, and that archive.url is not another cluster's"
+		advice = "check privacy.pseudonym_key_file, and check that archive.url points to this cluster's archive"
 	case errors.Is(err, restore.ErrNoLastSnapshot):
-		advice = "put its manifest back, or give that time as --to and heed the warnings; if the last restore had --to and --without, repeat those instead"
+		advice = "restore the snapshot's manifest from a copy, or pass that end time as --to and check the warnings; " +
+			"if the previous restore used --to and --without, use the same flags instead"
 	case errors.Is(err, archive.ErrDamaged), errors.Is(err, archive.ErrMissing):
-		advice = "put the object back if you have a copy, or see docs/operate/point-in-time.md#refusals"
+		advice = "restore the archive object from a copy, or see docs/operate/point-in-time.md#refusals"
 	default:
 		return err
 	}

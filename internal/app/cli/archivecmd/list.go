@@ -13,10 +13,10 @@ import (
 func newList(b nodeconfig.Blueprint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the ranges of time that can be restored",
-		Long: `A range is a snapshot with an unbroken log behind it. A gap in the log ends one, and
-each restore begins another. The exit code is 3 if a part of the archive is missing.
-Only 'anabranch archive verify' reads the logs and snapshots themselves.`,
+		Short: "List the periods that can be restored",
+		Long: `A recovery window is a snapshot and the unbroken log after it. A gap in the log ends a
+window, and each restore starts a new window. The exit code is 3 if part of the archive
+is missing. To check the contents of logs and snapshots, use 'anabranch archive verify'.`,
 		Example: "  anabranch archive list --config anabranch.yaml",
 		Args:    cobra.NoArgs,
 	}

@@ -40,30 +40,37 @@ type restoreRun struct {
 func newRestore(b nodeconfig.Blueprint, findOrder OrderFinder, toldWarnings map[string]string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
-		Short: "Write a backup of the cluster as it was at a time",
-		Long: `Applies the archived log to a snapshot, up to --to or to its end, and writes an ordinary
-backup to the new directory DIR. Restore that on each node with 'anabranch snapshot
-restore'. Decisions up to that time keep their ids.
+		Short: "Write a point-in-time backup from the archive",
+		Long: `Replays the archived log on a snapshot, up to the restore point (--to), and writes a
+backup to the new directory DIR. Then run 'anabranch snapshot restore' on each node.
+Decisions up to the restore point keep their ids.
 
-Later input is decided again by a new incarnation: API commands come from the archive,
-in their order among Kafka's records. --without leaves out a source, and so undoes a
-wrong import or policy. Erasures and withdrawn consents always hold.
+Input after the restore point is processed again: archived API commands and Kafka
+records, in their original order. To undo a wrong import or policy, exclude its event
+source with --without. Erasures and consent withdrawals always apply.
 
-What Kafka has been told since that time is written to DIR` + toldSuffix + `. The command only
-reads the archive and Kafka. Except in a drill, stop the old cluster first: what it does
-from now on is not in the backup. See docs/operate/point-in-time.md.`,
+Records that were already published to Kafka after the restore point are listed in
+DIR` + toldSuffix + `. The command changes neither the archive nor Kafka.
+
+Except in a drill, stop the old cluster first, or the backup will miss its later
+changes. See docs/operate/point-in-time.md.`,
 		Example: `  anabranch archive restore /backup/restored --config anabranch.yaml
   anabranch archive restore undone --config anabranch.yaml --to 2026-11-23T09:41Z --without anabranch:import`,
 		Args: cobra.ExactArgs(1),
 	}
 	r := &restoreRun{Source: AddSourceFlags(cmd, b), findOrder: findOrder, toldWarnings: toldWarnings}
 	flags := cmd.Flags()
-	flags.String("to", "", "`TIME` to go back to, in RFC 3339; by default the end of the archive")
-	flags.StringArrayVar(&r.without, "without", nil, "leave out the later events of a `SOURCE`, or with SOURCE=TYPE those of one type; may be repeated")
-	flags.BoolVar(&r.request.StateOnly, "state-only", false, "submit no later command again, except erasures and withdrawals")
-	flags.BoolVar(&r.request.SkipDamage, "skip-damage", false, "go on without the objects that are missing; move damaged ones out of the archive first")
-	flags.BoolVar(&r.noKafka, "no-kafka", false, "do not ask Kafka for its cluster, its incarnations and what it has been told")
-	flags.Uint64Var(&r.request.Incarnation, "incarnation", 0, "number of the new incarnation, if higher than the next")
+	flags.String("to", "", "`TIME` to restore to, in RFC 3339; by default the end of the archive")
+	flags.StringArrayVar(&r.without, "without", nil,
+		"exclude events from `SOURCE` after --to; SOURCE=TYPE excludes one event type; may be repeated")
+	flags.BoolVar(&r.request.StateOnly, "state-only", false,
+		"do not resubmit API commands after --to, except erasures and consent withdrawals")
+	flags.BoolVar(&r.request.SkipDamage, "skip-damage", false,
+		"skip missing archive objects; move corrupt objects out of the archive first")
+	flags.BoolVar(&r.noKafka, "no-kafka", false,
+		"do not check Kafka for the cluster's identity, incarnations and already published records")
+	flags.Uint64Var(&r.request.Incarnation, "incarnation", 0,
+		"new incarnation (cluster generation) number; by default the next")
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.parseRequest(cmd, args[0]); err != nil {
@@ -85,9 +92,9 @@ func (r *restoreRun) parseRequest(cmd *cobra.Command, dir string) (err error) {
 	case err != nil:
 		return err
 	case len(r.without) > 0 && r.request.To == archive.End:
-		return ui.Usagef("--without needs --to, with a time before the first event to leave out")
+		return ui.Usagef("--without needs --to, with a time before the first event to exclude")
 	case len(r.without) > 0 && r.request.StateOnly:
-		return ui.Usagef("--without and --state-only exclude each other")
+		return ui.Usagef("--without and --state-only are mutually exclusive")
 	}
 	for _, text := range r.without {
 		selector := replay.Selector{Source: text}
@@ -103,7 +110,7 @@ func (r *restoreRun) parseRequest(cmd *cobra.Command, dir string) (err error) {
 	// The list of an earlier run would pass for that of this one.
 	for _, path := range []string{r.request.BackupDir, r.request.BackupDir + toldSuffix} {
 		if _, err := os.Lstat(path); err == nil {
-			return fmt.Errorf("%s is there already: name a new folder", path)
+			return fmt.Errorf("%s already exists: specify a new directory", path)
 		}
 	}
 	return nil
@@ -134,7 +141,8 @@ func (r *restoreRun) restoreArchive(cmd *cobra.Command) (err error) {
 		r.request.CheckCut = k.compareCut
 	}
 	if asked := r.request.Incarnation; asked != 0 && asked <= highest {
-		return fmt.Errorf("--incarnation is %d, but incarnation %d has run already", asked, highest)
+		return fmt.Errorf("--incarnation is %d, but incarnation %d has run already; use a higher number, "+
+			"or omit the flag", asked, highest)
 	}
 	r.request.Incarnation = max(r.request.Incarnation, highest+1)
 

@@ -32,17 +32,20 @@ func (r *restoreRun) openKafka(ctx context.Context) (k *kafkaCheck, err error) {
 		delete(k.lineage.Others, archived.Snapshots[0].Origin)
 	}
 	if k.lineage.Incarnation == 0 && len(k.lineage.Others) > 0 && k.config.Delivery != kafka.AtLeastOnce {
-		return nil, refuseOtherCluster(fmt.Sprintf("its cluster %s has the origin %q, and this Kafka knows that name only with %q",
+		return nil, refuseOtherCluster(fmt.Sprintf("the archived cluster %s has the origin (unique id) %q, "+
+			"but the clusters of that name in this Kafka have the origins %q",
 			k.config.Cluster, k.config.Origin, slices.Sorted(maps.Keys(k.lineage.Others))))
 	}
 	if known := k.lineage.Incarnation; known > r.catalog.HighestIncarnation() {
-		r.warnf("Kafka knows incarnation %d, of which the archive has nothing: its API commands are lost, erasures too", known)
+		r.warnf("incarnation %d has written to Kafka but is missing from the archive: its API commands, "+
+			"including erasures, are lost", known)
 	}
 	return k, nil
 }
 
 func explainKafkaError(err error) error {
-	return fmt.Errorf("ask Kafka: %w; --no-kafka restores without knowing what it has been told", err)
+	return fmt.Errorf("query Kafka: %w; fix the connection or the ACLs, "+
+		"or add --no-kafka to restore without listing already published records", err)
 }
 
 func refuseOtherCluster(evidence string) error {
@@ -59,8 +62,9 @@ func (k *kafkaCheck) compareCut(ctx context.Context, cut *restore.CutState) erro
 	}
 	for _, origin := range slices.Sorted(maps.Keys(k.lineage.Others)) {
 		if last := k.lineage.Others[origin]; last > cut.Time {
-			k.warnf("another cluster named %s (origin %q) has written to this Kafka until %s: make sure that this is the right archive, "+
-				"and stop that cluster, which a restore does not fence", k.config.Cluster, origin, last)
+			k.warnf("another cluster named %s (origin %q) wrote to this Kafka until %s: "+
+				"check that this is the right archive, and stop the other cluster, because a restore does not fence it",
+				k.config.Cluster, origin, last)
 		}
 	}
 	return k.writeToldFile(ctx, cut)
@@ -93,10 +97,12 @@ func (k *kafkaCheck) checkInputs(inputs []restore.Input, topics []connectors.Top
 		}
 	}
 	if !isOurs {
-		return refuseOtherCluster("this Kafka has none of the topics that it has read, going by their ids")
+		return refuseOtherCluster("this Kafka has none of the topics that the archived cluster consumed " +
+			"(compared by topic id)")
 	}
 	if len(lacking) > 0 {
-		k.warnf("Kafka no longer has all records of %q since the restored time: expect gaps, and see docs/operate/on-call.md#gaps",
+		k.warnf("Kafka no longer has all records of %q after the restore point, "+
+			"so the restored cluster will report input gaps; see docs/operate/on-call.md#gaps",
 			slices.Sorted(maps.Keys(lacking)))
 	}
 	return nil

@@ -79,8 +79,9 @@ func (r *restoreReport) render(w *ui.Page, program string) {
 	if r.Manifest.MAC != "" {
 		authenticated = " --require-authenticated"
 	}
-	w.Printf("  1. Make sure that the old cluster stays stopped, and copy the folder to each node.\n")
-	w.Printf("  2. On each, with an empty node.data: %s snapshot restore %s --config FILE%s\n", program, ui.QuoteWord(r.Dir), authenticated)
+	w.Printf("  1. Make sure that the old cluster stays stopped, and copy the directory to each node.\n")
+	w.Printf("  2. On each node, with an empty node.data: %s snapshot restore %s --config FILE%s\n",
+		program, ui.QuoteWord(r.Dir), authenticated)
 	w.Printf("  3. Start the nodes. If there are several, run '%s cluster init' once.\n", program)
 }
 
@@ -106,15 +107,17 @@ const maxShownOrders = 5000
 
 func (t *toldReport) render(w *ui.Page) {
 	if t.Records == 0 {
-		w.Printf("Kafka has been told nothing since the restored time.\n\n")
+		w.Printf("No records were published to Kafka after the restore point.\n\n")
 		return
 	}
 	if len(t.Orders) > 0 {
-		w.Printf("Kafka has heard of %s since the restored time. They may be decided again, or be lost:\n", ui.Plural(len(t.Orders), "order"))
+		w.Printf("Records of %s were published to Kafka after the restore point. "+
+			"These orders may be decided again, or be lost:\n", ui.Plural(len(t.Orders), "order"))
 		renderOrders(w, t.Orders)
 	}
 	if len(t.APIOrders) > 0 {
-		w.Printf("Input from Kafka comes again. These had API commands, which the archive may lack, so look them up once the cluster runs:\n")
+		w.Printf("These orders were placed or changed by API commands, which may be missing from the archive. " +
+			"Check them once the cluster is running:\n")
 		renderOrders(w, t.APIOrders)
 	}
 	topics := ui.NewTable("TOPIC", ">TOLD SINCE")
@@ -131,7 +134,7 @@ func renderOrders(w *ui.Page, orders []string) {
 		w.Printf("  %s\n", strings.Join(line, "  "))
 	}
 	if len(shown) < len(orders) {
-		w.Printf("  and %d more, which the file and -o json name\n", len(orders)-len(shown))
+		w.Printf("  and %d more; use -o json to list all orders\n", len(orders)-len(shown))
 	}
 	w.Println()
 }

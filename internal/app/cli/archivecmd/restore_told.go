@@ -70,7 +70,7 @@ func (k *kafkaCheck) writeToldFile(ctx context.Context, cut *restore.CutState) (
 	}
 	err = w.readTopics(ctx)
 	if w.writeErr != nil {
-		return fmt.Errorf("write the list of later records: %w", w.writeErr)
+		return fmt.Errorf("write the list of already published records: %w", w.writeErr)
 	}
 	if err != nil {
 		return explainKafkaError(err)
@@ -86,13 +86,15 @@ func (w *toldWriter) warnOfRecords() {
 
 	for _, topic := range w.file.Plan.Topics {
 		if name := w.workspace.Node.Topics[topic.Alias]; topic.Compacted && w.report.Told.Topics[name] > 0 {
-			w.warnf("%s keeps the old cluster's last value of a key until that changes again: have its consumers look up the keys in %s",
+			w.warnf("compacted topic %s keeps the old cluster's last value for each key until the key is updated; "+
+				"consumers should query the API for the keys listed in %s",
 				name, w.request.BackupDir+toldSuffix)
 		}
 	}
 	for _, recordType := range slices.Sorted(maps.Keys(w.types)) {
 		if warning := w.toldWarnings[recordType]; warning != "" {
-			w.warnf("Kafka has been told %d %s since the restored time: %s", w.types[recordType], recordType, warning)
+			w.warnf("the old cluster published %d %s record(s) after the restore point: %s",
+				w.types[recordType], recordType, warning)
 		}
 	}
 }
@@ -106,7 +108,7 @@ func (w *toldWriter) readTopics(ctx context.Context) error {
 	}
 	for _, topic := range w.file.Plan.Topics {
 		if name := w.workspace.Node.Topics[topic.Alias]; topic.Optional && slices.Contains(denied.Topics, name) {
-			w.warnf("there is no right to %s, so what it has been told is not listed", name)
+			w.warnf("Kafka ACLs deny access to topic %s, so its already published records are not listed", name)
 			delete(w.aliases, name)
 		}
 	}

@@ -23,14 +23,16 @@ func (r *restoreRun) warnf(format string, args ...any) {
 // warnOfRange says where the archive has less than was asked for.
 func (r *restoreRun) warnOfRange(chosen *archive.Range, result *restore.Result) {
 	if to := r.request.To; to != archive.End && to > chosen.To {
-		r.warnf("the archive's last range ends at %s, before --to, so this is a restore to its end", chosen.To)
+		r.warnf("the archive's last recovery window ends at %s, before --to, "+
+			"so the restore stops at the end of that window", chosen.To)
 	}
 	for g, cut := range result.Cut.Groups {
 		if cut.Halt != nil {
 			r.warnf("group %d was halted at entry %d (%s), and is restored to before that entry", g, cut.Halt.Index, cut.Halt.Code)
 		}
 		if cut.Waits && cut.LogTime < min(r.request.To, chosen.To)-usualLag {
-			r.warnf("group %d is restored only to %s, because its later entries depend on some that another group's log lacks up to that time", g, cut.LogTime)
+			r.warnf("group %d is restored only to %s, because its later log entries depend on entries that another "+
+				"group's archived log does not contain up to the restore point", g, cut.LogTime)
 		}
 	}
 	for i, timeline := range result.Later {
@@ -42,19 +44,23 @@ func (r *restoreRun) warnOfRange(chosen *archive.Range, result *restore.Result) 
 			r.warnOfGaps(timeline.ID.Incarnation, g, log, after)
 		}
 		if i > 0 && !r.request.StateOnly {
-			r.warnf("this goes back to before the restore that began incarnation %d: what that left out is back, unless you have left it out again",
+			r.warnf("the restore point is before the earlier restore that started incarnation %d: "+
+				"events excluded by that restore are applied again, unless you used the same --without",
 				timeline.ID.Incarnation)
 		}
 	}
 	for _, damage := range result.Skipped {
-		r.warnf("skipped: %s; send the API commands that it held again, above all erasures and withdrawn consents", damage)
+		r.warnf("skipped: %s; resend the API commands in the skipped data, especially erasures and consent withdrawals",
+			damage)
 	}
 	if faults := r.catalog.Faults(); len(faults) > 0 && len(result.Skipped) == 0 {
-		r.warnf("'archive list' has %s in parts that this restore has not used, such as: %v", ui.Plural(len(faults), "finding"), faults[0])
+		r.warnf("'archive list' reports %s in parts of the archive that this restore did not use, such as: %v",
+			ui.Plural(len(faults), "finding"), faults[0])
 	}
 	if r.noKafka {
-		r.warnf("Kafka was not asked: what it has been told since is unknown, and if incarnation %d has run without archiving, "+
-			"this restore must be repeated with a higher --incarnation", r.request.Incarnation)
+		r.warnf("Kafka was not checked (--no-kafka), so already published records are not listed; "+
+			"if incarnation %d has already run without archiving, repeat this restore with a higher --incarnation",
+			r.request.Incarnation)
 	}
 }
 
@@ -63,8 +69,9 @@ func (r *restoreRun) warnOfGaps(incarnation uint64, group int, log *archive.Log,
 		if reach.Last == 0 {
 			continue // A restored log begins at the index of its backup.
 		}
-		r.warnf("the archive lacks entries %d to %d of group %d in incarnation %d, after %s: their API commands are lost, "+
-			"so send them again, above all withdrawn consents", reach.Last+1, reach.Resumes-1, group, incarnation, max(reach.Time, r.request.Snapshot.Time))
+		r.warnf("the archive is missing log entries %d to %d of group %d in incarnation %d, after %s: "+
+			"resend the API commands of that period, especially consent withdrawals",
+			reach.Last+1, reach.Resumes-1, group, incarnation, max(reach.Time, r.request.Snapshot.Time))
 	}
 }
 
@@ -72,23 +79,29 @@ func (r *restoreRun) warnOfGaps(incarnation uint64, group int, log *archive.Log,
 func (r *restoreRun) warnOfRedo(result *restore.Result) {
 	redo := result.Redo
 	if redo.ErasureUnfinished {
-		r.warnf("an erasure has steps left, so the backup may hold that person; follow it up once the cluster runs")
+		r.warnf("an erasure is incomplete, so the backup may still contain that person's data; " +
+			"check the erasure once the cluster is running")
 	}
 	if redo.AlsoErased > 0 {
-		r.warnf("the erasures have reached %s more than they had, by the links of the restored time: "+
-			"if a wrong link was split since, that erases somebody else, so restore to a time after the split", ui.Plural(redo.AlsoErased, "identifier"))
+		r.warnf("the reapplied erasures deleted %s more than the original erasures, "+
+			"because they followed the identity links at the restore point; if a wrong link was split later, "+
+			"another person has been erased too, so restore to a time after the split",
+			ui.Plural(redo.AlsoErased, "identifier"))
 	}
 	if redo.DeadLetters > 0 {
-		r.warnf("the later input has made %s; see 'dead-letters list' once the cluster runs", ui.Plural(redo.DeadLetters, "dead letter"))
+		r.warnf("reprocessing the input after the restore point produced %s; "+
+			"run 'dead-letters list' once the cluster is running", ui.Plural(redo.DeadLetters, "dead letter"))
 	}
 	if redo.Skipped > 0 {
 		r.warnf("skipped %s that halted a group; see the dead letters", ui.Plural(redo.Skipped, "message"))
 	}
 	if redo.FailedRedrives > 0 {
-		r.warnf("%s could not be repeated, because later dead letters have new ids; redrive them again", ui.Plural(redo.FailedRedrives, "redrive"))
+		r.warnf("%s could not be repeated, because dead letters after the restore point have new ids; "+
+			"redrive those dead letters again", ui.Plural(redo.FailedRedrives, "redrive"))
 	}
 	if redo.UnreadPartitions > 0 {
-		r.warnf("the archive lacks records of %s, which the cluster reads from Kafka after the API commands that once followed them",
+		r.warnf("the archive is missing records of %s; the restored cluster reads these records from Kafka, "+
+			"so they are applied after API commands that originally came later",
 			ui.Plural(redo.UnreadPartitions, "partition"))
 	}
 	if result.OutboxBytes > largeOutboxBytes {

@@ -17,22 +17,22 @@ import (
 func newVerify(b nodeconfig.Blueprint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify",
-		Short: "Replay the archive, and compare the result with what the cluster computed",
-		Long: `Authenticates the snapshots, logs and erasures, and checks each snapshot's rows against
-its digests. It then replays the log on each snapshot. The state must match the digests
-that the cluster archived on the way, and in the end the next snapshot. Ranges that
-have neither are listed as not compared. They are not findings.
+		Short: "Check the archive by replaying it",
+		Long: `Authenticates the snapshots, logs and erasures, and checks each snapshot against its
+digests (state hashes). Then replays the log on each snapshot. The replayed state must
+match the archived digests and the next snapshot. A period with nothing to match is
+listed as "not compared", which is not a failure.
 
-It needs neither the cluster nor Kafka, but room for the state of all groups in
-$TMPDIR. The exit code is 0 without findings, 3 with findings, and 1 if the check could
-not run or had nothing to compare.`,
+The command needs space in $TMPDIR for the whole state. It contacts neither the cluster
+nor Kafka. The exit code is 0 without findings, 3 with findings, and 1 if the check
+could not run or had nothing to compare.`,
 		Example: `  anabranch archive verify --config anabranch.yaml
   anabranch archive verify --config anabranch.yaml --from 2026-11-22T00:00:00Z`,
 		Args: cobra.NoArgs,
 	}
 	archived, out := AddSourceFlags(cmd, b), ui.AddOutputFlag(cmd)
-	cmd.Flags().String("from", "", "begin at the last snapshot up to this `TIME`, and not at the oldest")
-	cmd.Flags().String("to", "", "replay up to this `TIME`, and not to the end")
+	cmd.Flags().String("from", "", "start at the last snapshot up to this `TIME`; by default the oldest")
+	cmd.Flags().String("to", "", "replay up to this `TIME`; by default to the end")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		from, fromErr := ParseTime(cmd, "from", 0)
 		to, toErr := ParseTime(cmd, "to", archive.End)
@@ -54,9 +54,11 @@ not run or had nothing to compare.`,
 		case report.Good || len(report.Findings) > 0:
 			return sumUpFindings(report.Findings)
 		case len(report.Stretches) == 0:
-			return fmt.Errorf("%w in that time; see 'anabranch archive list'", archive.ErrNoRange)
+			return fmt.Errorf("%w in the requested period; see 'anabranch archive list'", archive.ErrNoRange)
 		}
-		return errors.New("nothing was compared: the objects are intact, but neither a digest nor another snapshot follows; verify a longer time, or try again later")
+		return errors.New("nothing was compared: the archive objects are intact, " +
+			"but there is no later digest or snapshot to compare the replay with; verify a longer period, " +
+			"or try again later")
 	}
 	return cmd
 }
@@ -124,7 +126,7 @@ func (r *verifyReport) render(w *ui.Page) {
 		w.PrintTable(t)
 	}
 	if len(r.Uncompared) > 0 {
-		w.Printf("\nnot compared: no digest or later snapshot confirms the replay of these ranges\n")
+		w.Printf("\nnot compared: no digest or later snapshot confirms the replay of these periods\n")
 	}
 	for _, s := range r.Uncompared {
 		w.Printf("  incarnation %d, from %s to %s\n", s.Incarnation, formatTime(s.From), formatTime(s.To))

@@ -24,7 +24,7 @@ func TestVerifyNamesRangesWithoutAComparison(t *testing.T) {
 	if err := page.FlushTo(&text); err != nil {
 		t.Fatal(err)
 	}
-	want := "these ranges\n  incarnation 2, from 1970-01-01T00:00:01.000000Z to 1970-01-01T00:00:03.000000Z\n\n"
+	want := "these periods\n  incarnation 2, from 1970-01-01T00:00:01.000000Z to 1970-01-01T00:00:03.000000Z\n\n"
 	if !strings.Contains(text.String(), want) {
 		t.Errorf("text = %s; want %q", &text, want)
 	}

@@ -17,7 +17,7 @@ import (
 // NewCluster groups the commands that administer a cluster. All but recover and
 // certificates work through the HTTP API of any running node.
 func NewCluster(b nodeconfig.Blueprint) *cobra.Command {
-	return ui.NewGroup("cluster", "Form, inspect, change and repair a cluster",
+	return ui.NewGroup("cluster", "Create, inspect, change and repair a cluster",
 		`  anabranch cluster init --addr 10.0.0.1:8470
   anabranch cluster status --addr 10.0.0.1:8470,10.0.0.2:8470,10.0.0.3:8470`,
 		newClusterInit(), newClusterStatus(), newClusterTransfer(), newClusterMove(), newClusterSkip(),
@@ -28,10 +28,10 @@ func NewCluster(b nodeconfig.Blueprint) *cobra.Command {
 func newClusterInit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Form a new cluster and wait until its nodes are ready",
-		Long: `Forms a cluster of the nodes in cluster.join. All must be running, be new, and agree
-on the cluster's settings and the pseudonym key. Run it once, against any node.
-Running it again completes an interrupted attempt and changes nothing else.`,
+		Short: "Create a cluster and wait until its nodes are ready",
+		Long: `Creates a cluster from the nodes in cluster.join. All nodes must be new and running,
+with the same cluster settings and pseudonym key. Run the command once, against any
+node. It is idempotent: a retry completes an interrupted attempt.`,
 		Example: "  anabranch cluster init --addr 10.0.0.1:8470",
 		Args:    cobra.NoArgs,
 	}
@@ -44,7 +44,7 @@ Running it again completes an interrupted attempt and changes nothing else.`,
 		}
 		s, doc, err := awaitStatus(ctx, c, (*clusterStatus).explainNotReady)
 		if err != nil {
-			return fmt.Errorf("the cluster is formed, but not ready in time: %w", err)
+			return fmt.Errorf("the cluster was created, but was not ready before the --wait timeout: %w", err)
 		}
 		return printNodes(out, doc, s, fmt.Sprintf("cluster %s is formed of %s", s.Cluster, ui.Plural(len(s.Nodes), "node")))
 	})
@@ -53,9 +53,10 @@ Running it again completes an interrupted attempt and changes nothing else.`,
 func newClusterTransfer() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "transfer GROUP",
-		Short: "Hand the leadership of a group to another node",
-		Long: `The leader stops taking events, lets the other node catch up and hands over. Events
-wait meanwhile; none is lost. Without --to, any node that has caught up takes over.`,
+		Short: "Transfer a Raft group's leadership to another node",
+		Long: `The leader stops accepting events, waits for the target node to catch up, and transfers
+leadership. Events are delayed, but not lost. Without --to, any up-to-date node takes
+over.`,
 		Example: "  anabranch cluster transfer 0 --to n2",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -63,7 +64,7 @@ wait meanwhile; none is lost. Without --to, any node that has caught up takes ov
 		Group int    `json:"group"`
 		To    string `json:"to,omitempty"`
 	}
-	cmd.Flags().StringVar(&body.To, "to", "", "node that takes over")
+	cmd.Flags().StringVar(&body.To, "to", "", "id of the new leader")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		var err error
 		if body.Group, err = strconv.Atoi(args[0]); err != nil || body.Group < 0 {
@@ -84,9 +85,9 @@ func newClusterMove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "move SHARD GROUP",
 		Short: "Move a shard to another group",
-		Long: `Events for the shard's keys wait while its rows are copied; none is lost, duplicated
-or reordered. A move that takes too long is cancelled, and the shard stays where it
-was. GET /v1/shards lists the shards and their groups.`,
+		Long: `Events for the shard are delayed while its rows are copied, but are not lost, duplicated
+or reordered. A move that times out is cancelled, and the shard stays in its group. GET
+/v1/shards lists the shards and their groups.`,
 		Example: "  anabranch cluster move 40 1",
 		Args:    cobra.ExactArgs(2),
 	}
@@ -113,12 +114,11 @@ func newClusterUpgrade() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "upgrade",
 		Short: "Raise the feature level to the highest that all nodes support",
-		Long: `The last step of an upgrade, once every node runs the new build. From then on state is
-written in the new formats, and an older build refuses to start. Until then a node can
-be rolled back.
+		Long: `Run this command once every node runs the new build. Until then, you can roll nodes
+back. Afterwards, state is written in the new formats, and older builds cannot start.
 
-It is refused while a node lacks the level or does not answer. Running it again
-completes an interrupted attempt and changes nothing else.`,
+The upgrade is rejected if a node is unreachable or does not support the level. The
+command is idempotent: a retry completes an interrupted attempt.`,
 		Example: "  anabranch cluster upgrade --addr 10.0.0.1:8470",
 		Args:    cobra.NoArgs,
 	}

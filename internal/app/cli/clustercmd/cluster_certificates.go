@@ -22,7 +22,7 @@ import (
 func newClusterCertificates() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "certificates CLUSTER NODE[=HOST,...]...",
-		Short: "Create the certificates that nodes authenticate each other with",
+		Short: "Create certificates for mTLS between nodes",
 		Long: `Creates a certificate authority for the cluster (ca.pem, ca.key) and a certificate for
 each node (NODE.pem, NODE.key), for peer.tls. If you list the hosts at which clients
 reach a node, its certificate also serves for http.tls; clients trust it with
@@ -41,7 +41,7 @@ keys. A node needs ca.pem and its own two files; keep ca.key off the nodes.`,
 	renew := cmd.Flags().Bool("renew", false, "replace the certificates of the named nodes")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *days < 1 {
-			return ui.Usagef("--days %d is less than a day", *days)
+			return ui.Usagef("--days is %d; it must be at least 1", *days)
 		}
 		nodes, err := parseNodeArgs(args[0], args[1:])
 		if err != nil {
@@ -87,11 +87,11 @@ func parseNodeArgs(cluster string, args []string) (nodes []authority.Node, err e
 		}
 		switch {
 		case name == authority.Name:
-			return nil, ui.Usagef("a node called %s would have the authority's files", name)
+			return nil, ui.Usagef("a node can't be named %s, because the certificate authority's files use that name", name)
 		case slices.ContainsFunc(nodes, func(o authority.Node) bool { return o.Name == name }):
 			return nil, ui.Usagef("node %s is named twice", name)
 		case slices.ContainsFunc(n.Hosts, isInvalidHost):
-			return nil, ui.Usagef("%s: want names or IP addresses without a port, separated by commas", arg)
+			return nil, ui.Usagef("%s: want host names or IP addresses without a port, separated by commas", arg)
 		}
 		nodes = append(nodes, n)
 	}

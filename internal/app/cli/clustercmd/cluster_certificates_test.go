@@ -47,11 +47,11 @@ func TestCertificates(t *testing.T) {
 		{[]string{"retail", "n3", "--renew"}, "", []string{"n3.pem"}},
 		{[]string{"retail", "n3=shop.example"}, "", nil}, // a renewed one is good for the hosts it had
 		{[]string{"other", "n1"}, "it is that of [anabranch://retail/n1], not of anabranch://other/n1", nil},
-		{[]string{"retail", "ca"}, "would have the authority's files", nil},
+		{[]string{"retail", "ca"}, "authority's files use that name", nil},
 		{[]string{"retail", "../n1"}, "is not a name", nil},
 		{[]string{"retail", "n5=::1", "n5"}, "named twice", nil},
-		{[]string{"retail", "n5=10.0.0.1:8471"}, "want names or IP addresses without a port", nil},
-		{[]string{"retail", "n5=http://shop"}, "want names or IP addresses", nil},
+		{[]string{"retail", "n5=10.0.0.1:8471"}, "want host names or IP addresses without a port", nil},
+		{[]string{"retail", "n5=http://shop"}, "want host names or IP addresses", nil},
 	}
 	for _, s := range steps {
 		certificates(s.want, s.args...)

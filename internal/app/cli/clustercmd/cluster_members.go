@@ -30,7 +30,8 @@ func changeMembers(ctx context.Context, c *api.Client, maxWait time.Duration, ro
 	}
 	s, _, err := awaitStatus(ctx, c, pending)
 	if err != nil {
-		return nil, s, fmt.Errorf("it is decided that node %s is %s, but not carried out in time: %w", member.Node, member.State, err)
+		return nil, s, fmt.Errorf("the change is committed (node %s is %s), "+
+			"but did not complete before the --wait timeout: %w", member.Node, member.State, err)
 	}
 	return doc, s, nil
 }
@@ -43,27 +44,27 @@ func newClusterAdd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add ID PEER",
 		Short: "Add a node to the running cluster",
-		Long: `Start the node first, with an empty data directory, the cluster's settings and key,
-and a cluster.join that lists members and itself. PEER is where the others reach it:
-its node.advertise, or else its node.peer.
+		Long: `Start the new node first, with an empty data directory and the cluster's settings and
+pseudonym key. Its cluster.join must list existing members and the node itself. PEER is
+the node's node.advertise address or, if unset, node.peer.
 
-It copies the state from the leaders and becomes a voter in each group once it has
+The node copies the state from the leaders and becomes a voter in each group once it has
 caught up. Run the command again to keep waiting, or 'cluster remove' to cancel.
 
-With a cluster.replication_factor it is a member at once, and then gets its share of
-the replicas, one at a time. 'cluster status' shows how far they are.`,
+If cluster.replication_factor is set, the node becomes a member immediately, then
+receives its replicas one at a time. 'cluster status' shows the progress.`,
 		Example: "  anabranch cluster add n4 10.0.0.4:8471",
 		Args:    cobra.ExactArgs(2),
 	}
-	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until it is a full member")
+	wait := cmd.Flags().Duration("wait", 10*time.Minute, "timeout for the node to become a full member")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "add", map[string]any{"node": args[0], "peer": args[1]}, func(s *clusterStatus) string {
 			n := s.findNode(args[0])
 			switch {
 			case n == nil:
-				return "the asked node does not know it yet"
+				return "the node at --addr does not list the new node yet"
 			case n.State != "member":
-				return fmt.Sprintf("it is %s; %s%s", n.State, n.NotReady, n.Unreachable)
+				return fmt.Sprintf("the node is %s; %s%s", n.State, n.NotReady, n.Unreachable)
 			}
 			// The new node may be there to replace one that is dead.
 			living := *s
@@ -84,17 +85,17 @@ the replicas, one at a time. 'cluster status' shows how far they are.`,
 func newClusterDrain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drain ID",
-		Short: "Move all leaderships off a node and keep them off",
-		Long: `The node's replicas keep following and voting, so fault tolerance is unchanged. Drain
-a node before you remove it or work on its machine. It stays drained across restarts,
-until --undo. That declares a maintenance: however long a drained node is away, its
-replicas are not made anew elsewhere.`,
+		Short: "Stop a node from leading any Raft group",
+		Long: `Drain a node before maintenance or removal. Its replicas keep replicating and voting, so
+fault tolerance is unchanged. The node stays drained across restarts, until you use
+--undo. A drained node's replicas are not rebuilt on other nodes, however long the node
+is down.`,
 		Example: `  anabranch cluster drain n1
   anabranch cluster drain n1 --undo`,
 		Args: cobra.ExactArgs(1),
 	}
-	undo := cmd.Flags().Bool("undo", false, "let it lead again")
-	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it leads nothing")
+	undo := cmd.Flags().Bool("undo", false, "let the node lead groups again")
+	wait := cmd.Flags().Duration("wait", time.Minute, "timeout for transferring leadership")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		id, summary := args[0], ""
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "drain", map[string]any{"node": id, "undo": *undo}, func(s *clusterStatus) string {
@@ -108,9 +109,10 @@ replicas are not made anew elsewhere.`,
 					switch {
 					case g.Leader != id:
 					case s.IsDrainedGroup(g.Group):
-						summary = fmt.Sprintf("node %s is drained: it leads only groups that live on drained nodes alone", id)
+						summary = fmt.Sprintf("node %s is drained: it leads only groups whose replicas are all "+
+							"on drained nodes", id)
 					default:
-						return fmt.Sprintf("it leads group %d", g.Group)
+						return fmt.Sprintf("the node still leads group %d", g.Group)
 					}
 				}
 			}
@@ -127,29 +129,29 @@ func newClusterRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove ID",
 		Short: "Remove a node from the cluster",
-		Long: `The node must be drained or still joining; use --force for one that is gone for good.
-Its replicas leave all groups, then the node leaves the list of members. Its process
-exits and refuses to start again with the same data. With a cluster.replication_factor
-each replica is first copied to another node. Drain all nodes that are to go before you
-remove one, so that nothing is copied to them.
+		Long: `The node must be drained or still joining. Use --force for a permanently lost node. The
+removed node's process exits and cannot restart with the same data.
 
-It is refused if the remaining nodes would not be a quorum. --addr must name a node
-that stays. Run the command again to keep waiting.`,
+If cluster.replication_factor is set, each replica is first copied to another node. To
+remove several nodes, drain them all first, so that no replica is copied to them.
+
+The removal is rejected if the remaining nodes would not form a quorum. --addr must
+point to a remaining node. Run the command again to keep waiting.`,
 		Example: `  anabranch cluster remove n1
   anabranch cluster remove n3 --force`,
 		Args: cobra.ExactArgs(1),
 	}
-	force := cmd.Flags().Bool("force", false, "remove a node that does not answer, even if it was not drained")
-	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until it is removed")
+	force := cmd.Flags().Bool("force", false, "remove an unreachable node, even if it was not drained")
+	wait := cmd.Flags().Duration("wait", 10*time.Minute, "timeout for the removal")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		if s, _, err := fetchStatus(cmd.Context(), c); err != nil {
 			return err
 		} else if s.Node == args[0] {
-			return ui.Usagef("%s is node %s itself: ask another one, with --addr", c.LastAddr, s.Node)
+			return ui.Usagef("%s is node %s itself, which is to be removed: set --addr to another node", c.LastAddr, s.Node)
 		}
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "remove", map[string]any{"node": args[0], "force": *force}, func(s *clusterStatus) string {
 			if s.findNode(args[0]) != nil {
-				return cmp.Or(s.describeMoves(), "its replicas are being taken out")
+				return cmp.Or(s.describeMoves(), "the node's replicas are still being removed")
 			}
 			return ""
 		})
@@ -158,7 +160,7 @@ that stays. Run the command again to keep waiting.`,
 		}
 		summary := fmt.Sprintf("node %s is removed; the cluster has %s", args[0], ui.Plural(len(s.Nodes), "node"))
 		if len(s.Nodes) == 2 {
-			summary += ". Two stop when either is lost: add a third soon"
+			summary += ". A two-node cluster stops if either node fails: add a third soon"
 		}
 		return printNodes(out, m, s, summary)
 	})

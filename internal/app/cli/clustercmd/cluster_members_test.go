@@ -26,16 +26,17 @@ func TestClusterMembers(t *testing.T) {
 		{[]string{"add", "n3", "10.0.0.3:8471"}, `/v1/cluster/add {"node":"n3","peer":"10.0.0.3:8471"}`, "joining",
 			strings.Replace(two, `"state":"member"}]`, `"state":"joining"}]`, 1), two, ui.ExitOK, "node n3 is a member; the cluster has 2 nodes\n\nNODE  READY"},
 		{[]string{"add", "n4", "10.0.0.4:8471"}, `/v1/cluster/add {"node":"n4","peer":"10.0.0.4:8471"}`, "joining", two, two, ui.ExitFailed,
-			"it is decided that node n4 is joining, but not carried out in time: the asked node does not know it yet"},
+			"the change is committed (node n4 is joining), but did not complete before the --wait timeout: " +
+				"the node at --addr does not list the new node yet"},
 		{[]string{"drain", "n3"}, `/v1/cluster/drain {"node":"n3","undo":false}`, "draining",
 			`{"node":"n2","nodes":[{"node":"n3","groups":[{"group":1,"leader":"n3"}]}]}`, strings.Replace(two, `"state":"member"}]`, `"state":"draining"}]`, 1),
 			ui.ExitOK, "node n3 is drained: it leads nothing\n\nNODE  READY          CLOCK  VERSION  LEVEL  API  PEERS\nn2    yes               0s\nn3    yes, draining     0s\n"},
 		{[]string{"drain", "n3"}, `/v1/cluster/drain {"node":"n3","undo":false}`, "draining", alone, alone,
-			ui.ExitOK, "node n3 is drained: it leads only groups that live on drained nodes alone"},
+			ui.ExitOK, "node n3 is drained: it leads only groups whose replicas are all on drained nodes"},
 		{[]string{"drain", "n3", "--undo"}, `/v1/cluster/drain {"node":"n3","undo":true}`, "member", two, two, ui.ExitOK, "node n3 is a member as before"},
 		{[]string{"remove", "n1", "--force"}, `/v1/cluster/remove {"force":true,"node":"n1"}`, "leaving",
-			`{"node":"n2","nodes":[{"node":"n1"},{"node":"n2"},{"node":"n3"}]}`, two, ui.ExitOK, "node n1 is removed; the cluster has 2 nodes. Two stop when either is lost: add a third soon\n"},
-		{[]string{"remove", "n2"}, "", "leaving", two, two, ui.ExitUsage, "is node n2 itself: ask another one"},
+			`{"node":"n2","nodes":[{"node":"n1"},{"node":"n2"},{"node":"n3"}]}`, two, ui.ExitOK, "node n1 is removed; the cluster has 2 nodes. A two-node cluster stops if either node fails: add a third soon\n"},
+		{[]string{"remove", "n2"}, "", "leaving", two, two, ui.ExitUsage, "is node n2 itself, which is to be removed: set --addr"},
 		{[]string{"remove"}, "", "", two, two, ui.ExitUsage, "ID is missing"},
 	}
 	for _, tt := range tests {

@@ -18,20 +18,19 @@ import (
 func newClusterPause() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pause",
-		Short: "Stop deciding and deliver what was decided, before a last snapshot",
-		Long: `The groups stop reading Kafka, refuse events from the API and hold their timers. The
-command returns once they have finished what they began and Kafka has all records. A
-snapshot that is saved then holds every decision of the cluster, so a cluster that is
-restored from it decides nothing twice. Producers may go on writing to Kafka, and
-queries are still answered.
+		Short: "Stop processing and flush output to Kafka, before a final snapshot",
+		Long: `The cluster stops consuming from Kafka, rejects API events and suspends its timers. The
+command returns once in-flight work is finished and all output is in Kafka. A snapshot
+saved during the pause contains every decision, so restoring it repeats no decision.
+Producers can keep writing to Kafka, and queries still work.
 
-The pause outlasts restarts, until --undo. A restored cluster is not paused.`,
+The pause survives restarts, until you use --undo. A restored cluster is not paused.`,
 		Example: `  anabranch cluster pause
   anabranch cluster pause --undo`,
 		Args: cobra.NoArgs,
 	}
-	undo := cmd.Flags().Bool("undo", false, "go on deciding, from where the pause began")
-	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait for the cluster to come to rest")
+	undo := cmd.Flags().Bool("undo", false, "resume processing")
+	wait := cmd.Flags().Duration("wait", 2*time.Minute, "timeout for in-flight work to finish")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		answer, err := pauseCluster(cmd.Context(), c, *undo, time.Now().Add(*wait))
 		if err != nil {
@@ -62,12 +61,14 @@ func pauseCluster(ctx context.Context, c *api.Client, undo bool, deadline time.T
 			if undo || watch.AddSample(true, len(groups), groups) {
 				return &answer, nil
 			}
-			err = fmt.Errorf("%s for Kafka and %s between groups are left", ui.Plural(records, "record"), ui.Plural(messages, "message"))
+			err = fmt.Errorf("%s for Kafka and %s between groups are still undelivered",
+				ui.Plural(records, "record"), ui.Plural(messages, "message"))
 		} else if !api.HasStatus(err, http.StatusServiceUnavailable, http.StatusGatewayTimeout) {
 			return nil, fmt.Errorf("%w; 'cluster status' shows whether some groups are paused", err)
 		}
 		if time.Now().After(deadline) || !wait.Sleep(ctx, 100*time.Millisecond) {
-			return nil, fmt.Errorf("not done, and some groups may be paused: %w; see 'cluster status', then run this again or with --undo", err)
+			return nil, fmt.Errorf("the command did not complete, and some groups may be paused: %w; "+
+				"check 'cluster status', then retry, or resume with --undo", err)
 		}
 	}
 }

@@ -21,21 +21,21 @@ import (
 func newClusterRecover(b nodeconfig.Blueprint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover",
-		Short: "Rebuild a cluster from the surviving nodes after its majority is lost for good",
-		Long: `Converts a stopped node's data directory to a new incarnation of the cluster whose
-only members are the survivors. Run it on each survivor, with the same list, before
-starting any. Without --acknowledge-loss it only reports what would be kept and what
-may be lost.
+		Short: "Rebuild a cluster from the surviving nodes after a permanent loss of quorum",
+		Long: `Converts a stopped node's data directory to a new incarnation (generation) of the
+cluster, with only the survivors as members. Run the command on every survivor, with the
+same list, before starting any node. Without --acknowledge-loss, this is a dry run that
+reports the possible data loss.
 
-Each group continues with everything the survivors have, committed or not. Entries
-that only the lost nodes had are gone, along with decisions that may already be in
-Kafka. Groups resume from different moments, so they resend their messages to each
-other. Inputs are read again from each group's position; events already applied are
-recognised by source and id.
+Each group keeps all log entries that the survivors have, committed or not. Other
+entries are lost, even if their decisions are already in Kafka. Groups resume from
+different points, so they resend their messages to each other. Input is read again from
+each group's stored offsets, and deduplicated by event source and id.
 
-Never start a lost node with its old data; the survivors refuse it. The old directory
-is kept beside the new one. If you can still start a majority, do that instead: it
-loses nothing. A recent backup is a consistent alternative.`,
+Never start a lost node with its old data; the survivors reject it. Each survivor keeps
+its old directory beside the new one. If you can still start a quorum, do that instead:
+it loses no data. Alternatively, restore a recent backup, which is consistent across
+groups.`,
 		Example: `  anabranch cluster recover --config anabranch.yaml --survivors n1
   anabranch cluster recover --config anabranch.yaml --survivors n1 --acknowledge-loss production`,
 		Args: cobra.NoArgs,
@@ -45,7 +45,8 @@ loses nothing. A recent backup is a consistent alternative.`,
 	cmd.Flags().StringVar(&file, "config", "", "configuration file of the node, YAML (required)")
 	cmd.Flags().StringSliceVar(&r.Survivors, "survivors", nil, "ids of all surviving nodes, the same list on each (required)")
 	cmd.Flags().StringVar(&acknowledged, "acknowledge-loss", "", "the cluster's name, to confirm that you accept the loss")
-	cmd.Flags().Uint64Var(&r.Incarnation, "incarnation", 0, "number of the new incarnation, if not the next")
+	cmd.Flags().Uint64Var(&r.Incarnation, "incarnation", 0,
+		"new incarnation (cluster generation) number; by default the next")
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		loaded, err := nodeconfig.Load(b, file)
@@ -55,12 +56,12 @@ loses nothing. A recent backup is a consistent alternative.`,
 		cfg := loaded.Settings
 		switch {
 		case len(r.Survivors) == 0:
-			return ui.Usagef("--survivors is missing: name the nodes that are left, this one among them")
+			return ui.Usagef("--survivors is missing: list all surviving nodes, including this node")
 		case acknowledged != "" && acknowledged != cfg.Cluster.Name:
-			return ui.Usagef("--acknowledge-loss is %q; the cluster is named %s", acknowledged, cfg.Cluster.Name)
+			return ui.Usagef("--acknowledge-loss is %q, but must be the cluster's name, %s", acknowledged, cfg.Cluster.Name)
 		}
 		if _, err := os.Stat(filepath.Join(cfg.Node.Data, "node")); err != nil {
-			return fmt.Errorf("data directory %s: there is no node in it", cfg.Node.Data)
+			return fmt.Errorf("data directory %s contains no node data; check node.data", cfg.Node.Data)
 		}
 		r.Apply, r.Now = acknowledged != "", time.Now()
 		var done *node.Recovered
@@ -90,11 +91,13 @@ func renderRecovery(w *ui.Page, d *node.Recovered, now time.Time) {
 		w.Println(line)
 	}
 	lost := cmp.Or(strings.Join(d.Lost, ", "), "this node")
-	w.Printf("\nMay be lost: what %s decided after these entries, though it may be on Kafka.\n"+
-		"May stand on Kafka twice: what is undelivered here and was delivered all the same.\n", lost)
+	w.Printf("\nMay be lost: decisions that %s made after these log entries, even if they are already in Kafka.\n"+
+		"May be duplicated in Kafka: records that count as UNDELIVERED here, but were in fact delivered.\n", lost)
 	if d.Before == "" {
-		w.Printf("Nothing was changed. To go on with %s as incarnation %d: --acknowledge-loss %s\n", strings.Join(d.Survivors, ", "), d.Incarnation, d.Cluster)
+		w.Printf("Nothing was changed. To recover with %s as incarnation %d, add --acknowledge-loss %s\n",
+			strings.Join(d.Survivors, ", "), d.Incarnation, d.Cluster)
 	} else {
-		w.Printf("Node %s is one of incarnation %d of cluster %s now, with %s. What it was is in %s\n", d.Node, d.Incarnation, d.Cluster, strings.Join(d.Survivors, ", "), d.Before)
+		w.Printf("Node %s now belongs to incarnation %d of cluster %s, whose members are %s. "+
+			"Its previous data is in %s\n", d.Node, d.Incarnation, d.Cluster, strings.Join(d.Survivors, ", "), d.Before)
 	}
 }

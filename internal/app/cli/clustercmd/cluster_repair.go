@@ -16,8 +16,8 @@ func newClusterSkip() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "skip",
 		Short: "Skip the message that halts a group",
-		Long: `A group halts when a message breaks an invariant; 'cluster status' names the entry and
-the message. Every replica skips that message and no other. It becomes a dead letter
+		Long: `A group halts when a message violates an invariant. 'cluster status' shows the log entry
+and message to skip. Every replica skips only that message, which becomes a dead letter
 with the reason "skipped" and can be redriven.`,
 		Example: "  anabranch cluster skip --group 0 --entry 4711 --message 3",
 		Args:    cobra.NoArgs,
@@ -28,11 +28,11 @@ with the reason "skipped" and can be redriven.`,
 		Message uint64 `json:"message"`
 	}
 	cmd.Flags().IntVar(&body.Group, "group", 0, "group that is halted")
-	cmd.Flags().Uint64Var(&body.Index, "entry", 0, "index of the entry (required)")
-	cmd.Flags().Uint64Var(&body.Message, "message", 0, "message in the entry, from 0")
+	cmd.Flags().Uint64Var(&body.Index, "entry", 0, "index of the log entry (required)")
+	cmd.Flags().Uint64Var(&body.Message, "message", 0, "message number within the log entry, from 0")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		if body.Index == 0 {
-			return ui.Usagef("--entry is missing; 'anabranch cluster status' names the entry")
+			return ui.Usagef("--entry is missing; 'anabranch cluster status' shows the log entry at which the group halted")
 		}
 		answer, err := c.Send(cmd.Context(), api.Post(body, "cluster", "skip"))
 		if err != nil {
@@ -56,7 +56,7 @@ progress is intact are not changed.`,
 			w.Println("the progress of all groups is sound")
 		}
 		for _, g := range done.Repaired {
-			w.Printf("group %d: progress is begun anew, delivery goes on\n", g)
+			w.Printf("group %d: the progress record was reset, and delivery has resumed\n", g)
 		}
 	})
 }
@@ -69,10 +69,10 @@ func newClusterAcceptClock() *cobra.Command {
 	return newRepairCommand(&cobra.Command{
 		Use:   "accept-clock",
 		Short: "Confirm the leaders' wall clocks and set log time to them",
-		Long: `First check the time that 'cluster status' shows. If log time moves forward,
-everything due in between happens at once and cannot be undone. If it moves back,
-current events are accepted again; those refused meanwhile are dead letters and can be
-redriven.`,
+		Long: `Log time is the cluster's own clock. First check the time in 'cluster status'. If log
+time moves forward, all timers due in between fire immediately, which cannot be undone.
+If log time moves back, current events are accepted again. Events that were rejected
+meanwhile are dead letters and can be redriven.`,
 	}, func(done *struct{ Groups []change }, w *ui.Page) {
 		for _, c := range done.Groups {
 			w.Printf("group %d: log time is %s, before it was %s\n", c.Group, c.To.Format(time.RFC3339), c.From.Format(time.RFC3339))

@@ -24,14 +24,14 @@ func newClusterScale() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scale NAME COUNT",
 		Short: "Add or remove numbered nodes until COUNT of them are members",
-		Long: `For nodes named NAME-0, NAME-1 and so on, like the pods of a StatefulSet. The Helm chart
-runs it. Members with other names are left alone, and it never forms a cluster.
+		Long: `The Helm chart runs this command for StatefulSet pods named NAME-0, NAME-1 and so on.
+The command ignores members with other names, and never creates a cluster.
 
-With --add it adds the nodes below COUNT, which the others reach at ID.DOMAIN:PORT.
-With --remove it drains and removes the nodes from COUNT on, and ends when they hold
-nothing and may be stopped. --addr must name nodes that stay.
+--add adds the nodes numbered below COUNT, with the peer address ID.DOMAIN:PORT.
+--remove drains and removes the nodes numbered COUNT or higher, and returns when they
+can be stopped. --addr must point to remaining nodes.
 
-It waits as long as replicas are being copied. Run it again to continue.`,
+The command waits while replicas are copied. If interrupted, run it again.`,
 		Example: `  anabranch cluster scale shop 5 --add shop-nodes.east.svc:8471
   anabranch cluster scale shop 3 --remove`,
 		Args: cobra.ExactArgs(2),
@@ -39,18 +39,21 @@ It waits as long as replicas are being copied. Run it again to continue.`,
 	var sc scaling
 	cmd.Flags().StringVar(&sc.domain, "add", "", "add the missing nodes, whose peer addresses end in this `DOMAIN:PORT`")
 	remove := cmd.Flags().Bool("remove", false, "remove the surplus nodes")
-	ifRunning := cmd.Flags().String("if-running", "", "with --remove, ask the cluster only if DNS knows a surplus node as ID.`DOMAIN`")
-	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to keep trying while a node does not answer or a change is refused")
+	ifRunning := cmd.Flags().String("if-running", "",
+		"with --remove, do nothing unless ID.`DOMAIN` resolves in DNS for a surplus node")
+	wait := cmd.Flags().Duration("wait", 2*time.Minute,
+		"how long to retry while a node is unreachable or a change is rejected")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) (err error) {
 		if sc.count, err = strconv.Atoi(args[1]); err != nil || sc.count < 1 {
-			return ui.Usagef("COUNT is %q, not a number from 1 on", args[1])
+			return ui.Usagef("COUNT is %q; it must be a positive integer", args[1])
 		}
 		if *remove == (sc.domain != "") {
 			return ui.Usagef("give either --add or --remove")
 		}
 		sc.name, sc.client = args[0], c
 		if *remove && *ifRunning != "" && !sc.maySurplusRun(cmd.Context(), net.DefaultResolver.LookupHost, *ifRunning) {
-			ui.Printf(cmd.ErrOrStderr(), "no node from %s-%d on has an address, so none is removed\n", sc.name, sc.count)
+			ui.Printf(cmd.ErrOrStderr(),
+				"%s-%d and the following node names do not resolve in DNS, so no node is removed\n", sc.name, sc.count)
 			return nil
 		}
 		step := sc.addNext
@@ -124,9 +127,9 @@ func (sc *scaling) addNext(ctx context.Context, s *clusterStatus) (string, error
 			}
 			return "adding " + id, nil
 		case n.State == "leaving":
-			return "", fmt.Errorf("node %s is being removed, and can be added again once it is out", id)
+			return "", fmt.Errorf("node %s is being removed; add it again after the removal has finished", id)
 		case n.State == "joining" && n.Unreachable != "":
-			return "", fmt.Errorf("node %s is joining and does not answer: %s", id, n.Unreachable)
+			return "", fmt.Errorf("node %s is joining but is unreachable: %s", id, n.Unreachable)
 		case n.State == "joining":
 			return "adding " + id, nil
 		}
@@ -173,7 +176,8 @@ func (sc *scaling) removeNext(ctx context.Context, s *clusterStatus) (string, er
 // checkRemaining returns why the nodes that stay can't take over.
 func (sc *scaling) checkRemaining(s *clusterStatus) error {
 	if sc.isSurplus(clusterapi.NodeBody{Node: s.Node}) {
-		return fmt.Errorf("%w through node %s, which is to go: ask another one, with --addr", errCannotScale, s.Node)
+		return fmt.Errorf("%w through node %s, which is to be removed: set --addr to a remaining node",
+			errCannotScale, s.Node)
 	}
 	staying := slices.DeleteFunc(slices.Clone(s.Nodes), sc.isSurplus)
 	if l := s.Layout; l != nil && l.Factor > len(staying) {
@@ -181,7 +185,7 @@ func (sc *scaling) checkRemaining(s *clusterStatus) error {
 	}
 	for _, n := range staying {
 		if n.Unreachable != "" {
-			return fmt.Errorf("node %s is to stay and does not answer: %s", n.Node, n.Unreachable)
+			return fmt.Errorf("node %s must remain in the cluster but is unreachable: %s", n.Node, n.Unreachable)
 		}
 	}
 	return nil

@@ -17,10 +17,10 @@ func TestScaleFailsWhenNodesCannotLeave(t *testing.T) {
 	const staying = `{"node":"shop-0","state":"member"},{"node":"shop-1","state":"member"},{"node":"shop-2","state":"member"},`
 	const leaving = staying + `{"node":"shop-3","state":"leaving"}`
 	for want, status := range map[string]string{
-		"node shop-3 can't leave: group 0 needs its replica": `"nodes":[` + leaving + `],"layout":{"replication_factor":3,"blocked":"node shop-3 can't leave: group 0 needs its replica"}`,
-		"node other does not answer":                         `"nodes":[` + leaving + `],"layout":{"replication_factor":3,"moves_left":1,"move":{"to":"other","waiting":"node other does not answer"}}`,
-		"lower cluster.replication_factor first, which is 4": `"nodes":[` + leaving + `],"layout":{"replication_factor":4}`,
-		"node other is to stay and does not answer: refused": `"nodes":[` + leaving + `,{"node":"other","unreachable":"refused"}]`,
+		"node shop-3 can't leave: group 0 needs its replica":                `"nodes":[` + leaving + `],"layout":{"replication_factor":3,"blocked":"node shop-3 can't leave: group 0 needs its replica"}`,
+		"node other does not answer":                                        `"nodes":[` + leaving + `],"layout":{"replication_factor":3,"moves_left":1,"move":{"to":"other","waiting":"node other does not answer"}}`,
+		"lower cluster.replication_factor first, which is 4":                `"nodes":[` + leaving + `],"layout":{"replication_factor":4}`,
+		"node other must remain in the cluster but is unreachable: refused": `"nodes":[` + leaving + `,{"node":"other","unreachable":"refused"}]`,
 	} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if _, err := io.WriteString(w, `{"node":"shop-0",`+status+`}`); err != nil || r.Method != http.MethodGet {

@@ -23,16 +23,16 @@ func newClusterStatus() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show nodes, replicas, inputs and their problems",
-		Long: `Each node reports on itself and its replicas; inputs are reported by the nodes that
-read them. The output begins with the problems, worst first: one line for each cause,
-and its advice below. JSON and YAML hold only the response of the node at --addr.
+		Long: `The output lists problems first, by severity, each with advice. Each node reports on
+itself, its replicas and the inputs that it reads. JSON and YAML output contain only the
+response of the node at --addr.
 
-BEHIND is the number of log entries that a replica has yet to apply. CLOCK is how far
-a node's clock is ahead of the queried node's. LEVEL is the highest feature level that
-its build supports. The last table lists the features that are switched off.
+BEHIND is the number of log entries that a replica has yet to apply. CLOCK is how far a
+node's clock is ahead of the queried node's. LEVEL is the highest feature level that a
+node supports. The last table lists disabled features.
 
-The exit code is 3 if a member reports that it is not ready, as on /readyz, unless it
-is only catching up. It is 3 too while the replicas of a lost node are not made anew.`,
+The exit code is 3 if a member reports that it is not ready, as on /readyz, unless it is
+only catching up. The exit code is also 3 until a lost node's replicas are rebuilt.`,
 		Example: "  anabranch cluster status --addr localhost:8470",
 		Args:    cobra.NoArgs,
 	}
@@ -59,7 +59,7 @@ func (s *clusterStatus) sumUpFindings() error {
 		case isFailing(n):
 			return ui.Findingsf("node %s is not ready", n.Node)
 		case s.Layout.FindAbsence(n.Node).LacksReplicas():
-			return ui.Findingsf("the replicas of node %s are not made anew yet", n.Node)
+			return ui.Findingsf("the replicas of node %s have not yet been rebuilt on other nodes", n.Node)
 		}
 	}
 	return nil
@@ -226,8 +226,9 @@ func (s *clusterStatus) fetchInputsFromLeaders(ctx context.Context, c *api.Clien
 		}
 		theirs, err := fetchInputs(ctx, c, n.HTTP)
 		if err != nil {
-			s.readerProblems = append(s.readerProblems, clusterapi.Finding{Message: fmt.Sprintf("how node %s gets on with the inputs that it reads is not known: %v", n.Node, err),
-				Action: "ask that node itself, with --addr"})
+			s.readerProblems = append(s.readerProblems, clusterapi.Finding{Message: fmt.Sprintf("the status of the "+
+				"inputs that node %s reads is unknown: %v", n.Node, err),
+				Action: "query that node directly, with --addr"})
 			continue
 		}
 		for i := range s.Inputs {

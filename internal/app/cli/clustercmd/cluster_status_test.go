@@ -86,7 +86,7 @@ func TestStatusAsksReaders(t *testing.T) {
 	}
 	for _, tt := range []struct{ http, want string }{
 		{reader, "1. Kafka does not serve the cluster: dial: refused; not read: retail.sales"},
-		{clitest.ClosedAddr(t), "1. how node n1 gets on with the inputs that it reads is not known"},
+		{clitest.ClosedAddr(t), "1. the status of the inputs that node n1 reads is unknown"},
 	} {
 		if code, out, errs := run(t, "cluster", "status", "--addr", asked(tt.http)); code != ui.ExitOK || !strings.Contains(out, tt.want) {
 			t.Errorf("status = %d: %s%s; want %q", code, out, errs, tt.want)

@@ -69,7 +69,7 @@ func TestClusterInit(t *testing.T) {
 		t.Errorf("init = %d after %d questions: %s%s", code, asked, out, errs)
 	}
 	code, _, errs = run(t, "cluster", "init", "--addr", clitest.ServeAnswer(t, 200, three, nil), "--wait", "300ms")
-	if code != ui.ExitFailed || !strings.Contains(errs, "not ready in time: node n2: group 0: catching up") {
+	if code != ui.ExitFailed || !strings.Contains(errs, "not ready before the --wait timeout: node n2: group 0: catching up") {
 		t.Errorf("init that takes too long = %d: %s", code, errs)
 	}
 	refused := clitest.ServeAnswer(t, 409, `{"status":409,"detail":"form cluster: n2 has 64 shards, not 256","code":"refused"}`, nil)

@@ -28,7 +28,7 @@ func fetchStatus(ctx context.Context, c *api.Client) (clusterStatus, []byte, err
 // awaitStatus polls until pending returns "". If ctx ends first, the error says what
 // was still pending.
 func awaitStatus(ctx context.Context, c *api.Client, pending func(*clusterStatus) string) (clusterStatus, []byte, error) {
-	reason := "no node has answered"
+	reason := "no node has responded"
 	for {
 		s, doc, err := fetchStatus(ctx, c)
 		if err == nil {
@@ -39,7 +39,7 @@ func awaitStatus(ctx context.Context, c *api.Client, pending func(*clusterStatus
 			reason = err.Error()
 		}
 		if !wait.Sleep(ctx, 100*time.Millisecond) {
-			return s, nil, fmt.Errorf("%s; 'anabranch cluster status' shows how it goes on", reason)
+			return s, nil, fmt.Errorf("%s; 'anabranch cluster status' shows the progress", reason)
 		}
 	}
 }
@@ -49,7 +49,7 @@ func (s *clusterStatus) explainNotReady() string {
 	for _, n := range s.Nodes {
 		switch {
 		case n.Unreachable != "": // until the cluster is formed, only its address is known
-			return fmt.Sprintf("node %s does not answer: %s", cmp.Or(n.Node, n.Peer), n.Unreachable)
+			return fmt.Sprintf("node %s is unreachable: %s", cmp.Or(n.Node, n.Peer), n.Unreachable)
 		case !n.Ready:
 			return fmt.Sprintf("node %s: %s", n.Node, n.NotReady)
 		}

@@ -30,15 +30,15 @@ func NewVerify(buildPlan func() (*topology.Plan, error), checkInvariants Invaria
 	cmd := &cobra.Command{
 		Use:   "verify [DIR|ADDR]",
 		Short: "Check a stopped node's data directory, or a running cluster",
-		Long: `Given a data directory that no process has open, it reads and cross-checks everything:
-the identity, log records, snapshot files, table blocks, rows, digests, outboxes,
-lanes, timers, positions and the topology's invariants. It changes nothing, and
-ignores the embedded broker's files.
+		Long: `With DIR, the command cross-checks a stopped node's data: identity, log records,
+snapshot files, table blocks, rows, digests, outboxes, message queues, timers, input
+offsets and the topology's invariants. It changes nothing, and ignores the embedded
+broker's files.
 
-Given a running cluster, all nodes must answer their peers, be ready, have the same
-settings, keep up, and have equal digests at a common index. One address is enough.
-A note names any node whose digests could not be compared.
-Nodes also compare digests and scrub their files continuously by themselves.
+With the ADDR of any node, the command checks that all nodes are reachable, ready and up
+to date. Their settings must match, and so must their digests (state hashes) at a common
+log index. The output notes any node whose digests could not be compared. Nodes also
+compare digests and scrub their files in the background.
 
 The exit code is 0 without findings, 3 with findings, and 1 if the check could not
 run.`,
@@ -78,7 +78,8 @@ func (v directoryVerifier) verifyDirectory(cmd *cobra.Command, path string, out 
 	}
 	defer func() { err = errors.Join(err, held.Close()) }()
 	if _, err := backup.ReadManifest(path); !errors.Is(err, backup.ErrNoSnapshot) { // it would look like a damaged node
-		return fmt.Errorf("%s is a saved snapshot: 'anabranch snapshot list %s' reads it through", path, path)
+		return fmt.Errorf("%s is a saved snapshot, not a data directory: check it with 'anabranch snapshot list %s'",
+			path, path)
 	}
 	report, err := v.inspectDirectory(cmd.Context(), path, held, cmd.ErrOrStderr())
 	if err != nil {

@@ -49,13 +49,19 @@ const (
 )
 
 var clusterMeanings = map[verify.Part]string{
-	partNode:        "It does not do its part; the cluster goes on as long as a majority of each group's voters does. Its log says more.",
-	partSettings:    "Nodes with different settings may decide differently. Bring the configuration files into line and restart the node.",
-	partReplica:     "The node replaces the replica by itself as long as a majority is well.",
-	partLag:         "It can't lead, and is one the less for a majority, until it has caught up. Look at its disk and its network.",
-	partLeader:      "The group decides nothing until a majority of its voters is there, or until the message that halts it is skipped.",
-	partClock:       "A node whose clock is off gives leadership away. Look at its time service.",
-	verify.Replicas: "Replicas at one index must be equal. The nodes find the wrong one by majority and replace it; keep its quarantined files and report it.",
+	partNode: "The node is unavailable. The cluster keeps running as long as each group has a quorum. " +
+		"Check the node's log.",
+	partSettings: "Nodes with different settings may decide differently. Make the configuration files match, " +
+		"then restart the node.",
+	partReplica: "The node replaces the replica automatically, as long as a quorum of replicas is healthy.",
+	partLag: "Until the replica has caught up, it can't lead or help to form a quorum. " +
+		"Check the node's disk and network.",
+	partLeader: "The group processes no events until it has a quorum or, if it is halted, " +
+		"until you skip the message that halted it.",
+	partClock: "A node with clock skew gives up leadership. Check the node's time synchronisation (NTP).",
+	verify.Replicas: "Replicas must be identical at the same log index. " +
+		"The nodes identify the divergent replica by majority and replace it. " +
+		"Keep its quarantined files and report the problem.",
 }
 
 const (
@@ -140,7 +146,7 @@ func (r *clusterReport) checkReadiness(s *clusterStatus) {
 	for _, n := range s.Nodes {
 		switch cause := n.FindSharedCause(problems); {
 		case n.Unreachable != "":
-			r.addFinding(n.Node, -1, partNode, n.Peer, "does not answer node %s: %s", s.Node, n.Unreachable)
+			r.addFinding(n.Node, -1, partNode, n.Peer, "is unreachable from node %s: %s", s.Node, n.Unreachable)
 		case n.Ready:
 		case cause == nil:
 			r.addFinding(n.Node, -1, partNode, n.Peer, "is not ready: %s", n.NotReady)
@@ -178,15 +184,16 @@ func (r *clusterReport) checkNodes(ctx context.Context, c *api.Client, first *cl
 		case first.LevelInForce >= feature.RelayedDigests:
 			nodes = append(nodes, reachableNode{n.Node, nil, n.Groups})
 		default:
-			r.Notes = append(r.Notes, fmt.Sprintf("node %s answers its peers, but its digests are not compared: %v", n.Node, err))
+			r.Notes = append(r.Notes, fmt.Sprintf("node %s is reachable by its peers, "+
+				"but its digests are not compared: %v", n.Node, err))
 		}
 		if n.Differs != "" && len(r.Findings) == before { // nodes compare more settings than their API shows
 			r.addFinding(n.Node, -1, partSettings, "configuration", "differs from node %s: %s", first.Node, n.Differs)
 		}
 		if n.Version != "" && n.Version != first.Version {
 			r.Findings = append(r.Findings, verify.Finding{Node: n.Node, Group: -1, Part: partSettings, Place: "version",
-				Text:    fmt.Sprintf("is %s, on node %s %s", n.Version, first.Node, first.Version),
-				Meaning: "Builds may be mixed during an upgrade. Finish it: run the same build on every node."})
+				Text:    fmt.Sprintf("is %s, but node %s has %s", n.Version, first.Node, first.Version),
+				Meaning: "Builds may be mixed during an upgrade. To finish the upgrade, run the same build on every node."})
 		}
 	}
 	return nodes
@@ -200,7 +207,7 @@ func fetchMemberStatus(ctx context.Context, c *api.Client, node string) (cluster
 	defer cancel()
 	s, _, err := fetchStatus(ctx, c)
 	if err == nil && s.Node != node {
-		err = fmt.Errorf("%s: node %s of cluster %s answers there", c.Addr, s.Node, s.Cluster)
+		err = fmt.Errorf("%s: this address belongs to node %s of cluster %s", c.Addr, s.Node, s.Cluster)
 	}
 	return s, err
 }
@@ -208,7 +215,7 @@ func fetchMemberStatus(ctx context.Context, c *api.Client, node string) (cluster
 func (r *clusterReport) checkSettings(first, s *clusterStatus) {
 	check := func(what string, has, want any) {
 		if has != want {
-			r.addFinding(s.Node, -1, partSettings, what, "is %v, on node %s %v", has, first.Node, want)
+			r.addFinding(s.Node, -1, partSettings, what, "is %v, but node %s has %v", has, first.Node, want)
 		}
 	}
 	check("cluster", s.Cluster, first.Cluster)
@@ -228,7 +235,7 @@ func (r *clusterReport) checkGroups(s *clusterStatus) {
 				leaders[g.Group] = append(leaders[g.Group], n.Node)
 			}
 			if s.IsDamaged(&n, &g) {
-				r.addFinding(n.Node, g.Group, partReplica, g.Replica, "is damaged: %s", g.Damaged)
+				r.addFinding(n.Node, g.Group, partReplica, g.Replica, "is corrupt: %s", g.Damaged)
 			}
 			if g.Halted != "" && g.Role == "leader" {
 				r.addFinding(n.Node, g.Group, partLeader, g.Replica, "the group is halted: %s", g.Halted)
@@ -246,7 +253,7 @@ func (r *clusterReport) checkGroups(s *clusterStatus) {
 		case len(list) == 0:
 			r.addFinding("", g, partLeader, "", "the group has no leader")
 		case len(list) > 1: // one of them may just have been deposed
-			r.addFinding("", g, partLeader, "", "%s say that they lead", strings.Join(list, " and "))
+			r.addFinding("", g, partLeader, "", "%s each claim to be the leader", strings.Join(list, " and "))
 		}
 	}
 }

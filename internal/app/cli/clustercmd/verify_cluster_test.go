@@ -80,11 +80,11 @@ func TestVerifyCluster(t *testing.T) {
 	for _, want := range []verify.Finding{
 		{Node: "n2", Part: partNode, Text: "is not ready: catching up"},
 		{Node: "n2", Part: partClock, Text: "is 2s ahead of node n1"},
-		{Node: "n2", Part: partSettings, Text: "is memory, on node n1 disk"},
-		{Node: "n2", Part: partReplica, Text: "is damaged: bad record"},
+		{Node: "n2", Part: partSettings, Text: "is memory, but node n1 has disk"},
+		{Node: "n2", Part: partReplica, Text: "is corrupt: bad record"},
 		{Node: "n2", Part: partLag, Text: "is 19991 entries behind"},
 		{Node: "n2", Part: verify.Replicas, Text: "its digest of shard 1 at entry 9 differs from that of node n1"},
-		{Node: "n3", Part: partNode, Text: "does not answer node n1: refused"},
+		{Node: "n3", Part: partNode, Text: "is unreachable from node n1: refused"},
 	} {
 		i := slices.IndexFunc(r.Findings, func(f verify.Finding) bool {
 			return f.Node == want.Node && f.Part == want.Part && f.Text == want.Text && f.Meaning != ""
@@ -108,7 +108,7 @@ func TestVerifyThroughOneAddress(t *testing.T) {
 		level, code  int
 		digest, want string
 	}{
-		{6, ui.ExitOK, ``, "note: node n2 answers its peers, but its digests are not compared"},
+		{6, ui.ExitOK, ``, "note: node n2 is reachable by its peers, but its digests are not compared"},
 		{7, ui.ExitOK, `{"index":5,"digest":"aa"}`, "5  n1, n2\n\nnothing is off"},
 		{7, ui.ExitFindings, `{"index":5,"digest":"ab"}`, "its digest at entry 5 differs"},
 	} {

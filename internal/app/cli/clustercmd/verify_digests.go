@@ -49,7 +49,8 @@ func (r *clusterReport) noteUncompared(nodes []reachableNode) {
 	for _, n := range nodes {
 		isLeftOut := func(g comparedGroup) bool { return n.votesIn(g.Group) && !slices.Contains(g.Nodes, n.name) }
 		if n.client == nil && slices.ContainsFunc(r.Compared, isLeftOut) {
-			r.Notes = append(r.Notes, "not all digests of node "+n.name+" are compared: try again, or name it in --addr too")
+			r.Notes = append(r.Notes, "not all digests of node "+n.name+" are compared: try again, "+
+				"or add the node's address to --addr")
 		}
 	}
 }

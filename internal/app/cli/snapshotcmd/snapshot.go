@@ -38,9 +38,9 @@ it from the leaders through the node at --addr, and writes it to DIR. DIR appear
 when it is complete and on disk. An interrupted save leaves DIR.partial, which the
 next save replaces.
 
-From feature level 2 the manifest has a MAC, which restore checks with the pseudonym
-key. The snapshot contains neither that key nor Kafka's topics: back the key up
-separately.`,
+From feature level 2, the manifest has a message authentication code (MAC), which a
+restore checks with the pseudonym key. The snapshot contains neither that key nor
+Kafka's topics: back the key up separately.`,
 		Example: "  anabranch snapshot save /backup/monday --addr 10.0.0.1:8470,10.0.0.2:8470",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -55,8 +55,9 @@ separately.`,
 			return err
 		}
 		if m.MAC == "" {
-			cmd.PrintErrf("WARNING: this backup is NOT AUTHENTICATED: whoever can write to it can change it unnoticed; backups have a MAC once "+
-				"'anabranch cluster upgrade' has put feature level %d in force\n", feature.BackupMAC)
+			cmd.PrintErrf("WARNING: this backup is NOT AUTHENTICATED: anyone with write access can change it "+
+				"undetected; backups have a MAC once 'anabranch cluster upgrade' has activated feature level %d\n",
+				feature.BackupMAC)
 		}
 		return out.PrintValue(m, func(w *ui.Page) {
 			w.PrintTable(manifestTable(m))

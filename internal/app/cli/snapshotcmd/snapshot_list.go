@@ -20,10 +20,9 @@ func newSnapshotList() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list DIR...",
 		Short: "List saved snapshots and check that they are intact",
-		Long: `Each DIR is a snapshot or a directory of snapshots. Every file is read and compared
-with the length and checksum in the manifest, and the manifest with its own checksum.
-With --key-file the manifest's MAC is checked too. The exit code is 3 if a snapshot is
-damaged.`,
+		Long: `Each DIR is a snapshot or a directory of snapshots. The command verifies the manifest's
+checksum, and every file's length and checksum. With --key-file it also verifies the
+manifest's MAC. The exit code is 3 if a snapshot is corrupt.`,
 		Example: "  anabranch snapshot list /backup",
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -51,7 +50,7 @@ damaged.`,
 			return err
 		}
 		if broken > 0 {
-			return ui.Findingsf("%s not whole", ui.Plural(broken, "snapshot"))
+			return ui.Findingsf("%s failed the integrity check", ui.Plural(broken, "snapshot"))
 		}
 		return nil
 	}

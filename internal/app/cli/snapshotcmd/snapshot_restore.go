@@ -23,30 +23,30 @@ func newSnapshotRestore(b nodeconfig.Blueprint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
 		Short: "Create a node's data directory from a snapshot",
-		Long: `Checks that the snapshot in DIR is intact and fits the configuration, then creates the
-node's data directory, which must be empty or missing. The pseudonym key must be that
-of the saved cluster. Restore the same snapshot on each node and start them. Several
-nodes then need 'anabranch cluster init', which refuses nodes restored from different
-snapshots.
+		Long: `Checks that the snapshot in DIR is intact and matches the configuration, then creates
+the node's data directory, which must be empty or missing. Use the saved cluster's
+pseudonym key. Restore the same snapshot on every node, then start the nodes. For a
+multi-node cluster, run 'anabranch cluster init', which rejects nodes restored from
+different snapshots.
 
-Stop the old cluster first. The new one starts the next incarnation, or --incarnation,
-which must be higher than that of any cluster of this name that has used the same
-Kafka. Its leaders fence those of all earlier incarnations.
+Stop the old cluster first. The restored cluster gets the next incarnation (generation)
+number, or --incarnation. The number must be higher than any that this cluster name has
+used on the same Kafka. The new leaders fence the leaders of all earlier incarnations.
 
-The manifest's MAC is checked with the pseudonym key. Backups of feature level 1 have
-none and are restored with a warning. A forged backup can pass for one of those, so
-use --require-authenticated once yours are of level 2.
+The manifest's MAC is checked with the pseudonym key. Backups from feature level 1 have
+no MAC and are restored with a warning. A forged backup can claim to be from level 1, so
+use --require-authenticated once your backups are from level 2 or higher.
 
-With --clock wall, a snapshot of the replay clock goes live. The configuration must
-then have the wall clock too, and may name other topics and where they start. The
-cluster's feature level is raised if necessary. See docs/guides/going-live.md.
+--clock wall turns a snapshot of a backfill (replay clock) into a live cluster. The
+configuration must set cluster.clock to wall, and may specify different topics and start
+positions. The feature level is raised if necessary. See docs/guides/going-live.md.
 
-With --groups, the snapshot's shards are dealt to another number of groups, which must
-be the configuration's cluster.groups. Save the snapshot after 'cluster pause',
-so that nothing is decided twice. One that was saved while a shard or a message was
-between two groups is refused. See docs/operate/regrouping.md.
+--groups redistributes the shards over a different number of Raft groups, which must
+equal cluster.groups. Save the snapshot after 'cluster pause', so that no decision is
+repeated. The snapshot is rejected if a shard or message was in transit between groups.
+See docs/operate/regrouping.md.
 
-If a restore is interrupted, run it again; until then the node refuses to start.`,
+If a restore is interrupted, run it again. Until then the node cannot start.`,
 		Example: `  anabranch snapshot restore /backup/monday --config anabranch.yaml
   anabranch snapshot restore /backup/last --config anabranch.yaml --groups 4`,
 		Args: cobra.ExactArgs(1),
@@ -54,18 +54,21 @@ If a restore is interrupted, run it again; until then the node refuses to start.
 	var file string
 	var o restoreOptions
 	cmd.Flags().StringVar(&file, "config", "", "configuration file of the node, YAML (required)")
-	cmd.Flags().Uint64Var(&o.incarnation, "incarnation", 0, "number of the new incarnation, if not the next")
-	cmd.Flags().IntVar(&o.groups, "groups", 0, "deal the shards to this many groups, as cluster.groups says")
-	cmd.Flags().StringVar(&o.clock, "clock", "", "wall: take a snapshot of the replay clock to the wall clock")
-	cmd.Flags().BoolVar(&o.requireMAC, "require-authenticated", false, "refuse a backup without a MAC, even of feature level 1")
-	cmd.Flags().BoolVar(&o.allowNoMAC, "allow-unauthenticated", false, "accept a backup without a MAC at any feature level, as older programs save it")
+	cmd.Flags().Uint64Var(&o.incarnation, "incarnation", 0,
+		"new incarnation (cluster generation) number; by default the next")
+	cmd.Flags().IntVar(&o.groups, "groups", 0, "redistribute the shards over this many groups; must equal cluster.groups")
+	cmd.Flags().StringVar(&o.clock, "clock", "", "wall: switch a backfill (replay clock) snapshot to real time")
+	cmd.Flags().BoolVar(&o.requireMAC, "require-authenticated", false,
+		"reject a backup without a MAC, even from feature level 1")
+	cmd.Flags().BoolVar(&o.allowNoMAC, "allow-unauthenticated", false,
+		"accept a backup without a MAC at any feature level, such as one saved by an older CLI")
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if o.requireMAC && o.allowNoMAC {
-			return ui.Usagef("--require-authenticated and --allow-unauthenticated exclude each other")
+			return ui.Usagef("--require-authenticated and --allow-unauthenticated are mutually exclusive")
 		}
 		if cmd.Flags().Changed("groups") && o.groups < 1 {
-			return ui.Usagef("--groups is %d, not 1 or more", o.groups)
+			return ui.Usagef("--groups is %d; it must be at least 1", o.groups)
 		}
 		loaded, err := nodeconfig.Load(b, file)
 		if err != nil {
@@ -73,7 +76,8 @@ If a restore is interrupted, run it again; until then the node refuses to start.
 		}
 		cfg := loaded.Settings
 		if cfg.Privacy.KeyFile == "" {
-			return fmt.Errorf("%s: privacy.pseudonym_key_file is missing: name the key of the cluster that was saved, without which nobody in the state is recognised", file)
+			return fmt.Errorf("%s: privacy.pseudonym_key_file is missing: set it to the saved cluster's key file, "+
+				"which is needed to match identifiers to stored customers", file)
 		}
 		key, err := wire.LoadKey(cfg.Privacy.KeyFile)
 		if err != nil {
@@ -145,14 +149,16 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, loaded *nod
 		return node.Restore(cmd.Context(), parts, r)
 	})
 	if maxLevel != 0 && errors.Is(err, core.ErrLevelUnknown) {
-		err = fmt.Errorf("%s: its state is of a higher feature level than its manifest says: %w", dir, errMACRemoved)
+		err = fmt.Errorf("%s: the backup's state has a higher feature level than its manifest declares: %w",
+			dir, errMACRemoved)
 	}
 	if errors.Is(err, core.ErrNotDrained) {
 		drain := "run 'cluster pause'"
 		if m.Clock == node.ClockReplay {
-			drain = "stop the producers, wait until nothing lags,"
+			drain = "stop the producers, wait until the lag is zero,"
 		}
-		err = fmt.Errorf("%w; %s and save another snapshot, if need be of a cluster that is restored from this one without --groups", err, drain)
+		err = fmt.Errorf("%w; %s and save another snapshot; if the original cluster is gone, "+
+			"first restore this snapshot without --groups", err, drain)
 	}
 	return &restoreResult{Node: cfg.Node.ID, Data: cfg.Node.Data, Cluster: m.Cluster, Incarnation: incarnation, Groups: cfg.Cluster.Groups, Snapshot: m}, err
 }
@@ -163,7 +169,8 @@ func (o restoreOptions) checkGroups(saved, configured int) error {
 	case o.groups != 0 && o.groups != configured:
 		return ui.Usagef("--groups is %d, but the configuration's cluster.groups is %d", o.groups, configured)
 	case o.groups == 0 && saved != configured:
-		return fmt.Errorf("the snapshot does not fit: cluster.groups is %d in the snapshot, not %d; to regroup, add --groups %[2]d", saved, configured)
+		return fmt.Errorf("the snapshot is incompatible with this node: "+
+			"cluster.groups is %d in the snapshot, not %d; to regroup, add --groups %[2]d", saved, configured)
 	}
 	return nil
 }
@@ -176,13 +183,16 @@ func (o restoreOptions) checkClock(saved, configured string) error {
 	case saved == configured || o.clock == node.ClockWall:
 		return nil
 	case saved == node.ClockReplay:
-		return errors.New("the snapshot does not fit: cluster.clock is replay in the snapshot, not wall; to go live, add --clock wall")
+		return errors.New("the snapshot is incompatible with this node: " +
+			"cluster.clock is replay in the snapshot, not wall; to go live, add --clock wall")
 	}
-	return errors.New("the snapshot does not fit: cluster.clock is wall in the snapshot, not replay")
+	return errors.New("the snapshot is incompatible with this node: " +
+		"cluster.clock is wall in the snapshot, not replay")
 }
 
-var errMACRemoved = fmt.Errorf("%w; backups of feature level %d or higher have one, unless it was removed or an older program saved them: "+
-	"if you trust this one, restore it with --allow-unauthenticated", backup.ErrNoMAC, feature.BackupMAC)
+var errMACRemoved = fmt.Errorf("%w; backups from feature level %d or higher have a MAC, "+
+	"unless it was removed or an older CLI saved the backup; if you trust this backup, "+
+	"restore it with --allow-unauthenticated", backup.ErrNoMAC, feature.BackupMAC)
 
 // checkMAC refuses a backup that is not authentic, or warns about one without a MAC. The
 // manifest of such a backup can claim any feature level, so its state must be held to
@@ -198,6 +208,6 @@ func (o restoreOptions) checkMAC(warnings io.Writer, m *backup.Manifest, key wir
 		}
 		maxLevel = feature.BackupMAC - 1
 	}
-	_, err = fmt.Fprintf(warnings, "WARNING: %v; --require-authenticated refuses such a backup\n", err)
+	_, err = fmt.Fprintf(warnings, "WARNING: %v; --require-authenticated rejects such a backup\n", err)
 	return maxLevel, err
 }
