@@ -56,7 +56,8 @@ func Open(cfg Config) (*Node, error) {
 		return nil, userplan.ErrNoPlan
 	}
 	if cfg.Verbatim && len(cfg.Codes) > 0 {
-		return nil, errors.New("app: Verbatim keeps all fields and Codes only some: set one of them")
+		return nil, errors.New("app: Verbatim and Codes are both set; set Verbatim to keep all fields, " +
+			"or Codes to keep the listed string fields")
 	}
 	dir, err := assembly.DataDirConfig{Path: cfg.Dir, KeyFile: cfg.KeyFile, PathSetting: "Dir"}.Open()
 	if err != nil {

@@ -110,7 +110,7 @@ func (c *Cluster) initCluster(ctx context.Context) error {
 		case err == nil || ctx.Err() != nil:
 			return nil
 		case !errors.Is(err, connectors.ErrUnavailable) && !errors.Is(err, peer.ErrUnreachable):
-			return fmt.Errorf("form cluster: %w", err)
+			return fmt.Errorf("create cluster: %w", err)
 		}
 		select {
 		case <-ctx.Done():

@@ -72,7 +72,7 @@ const (
 
 var markers = stored.Format{VersionMember: "layout", Version: thisLayout, First: 2}
 
-var errMarker = fmt.Errorf("%w: %s is not what it should be", ErrForeign, markerName)
+var errMarker = fmt.Errorf("%w: %s is corrupt or has an unknown format", ErrForeign, markerName)
 
 func readMarker(path string) (m marker, err error) {
 	text, err := os.ReadFile(path)
@@ -136,7 +136,7 @@ func (d *DataDir) open() error {
 	if d.lock, err = os.OpenFile(filepath.Join(d.Path, lockName), os.O_CREATE|os.O_RDWR, 0o600); err != nil {
 		return stripPath(err)
 	}
-	if err := lockFile(d.lock, "stop that one, or name another directory with "+d.cfg.PathSetting); err != nil {
+	if err := lockFile(d.lock, "stop that process, or specify another directory with "+d.cfg.PathSetting); err != nil {
 		return err
 	}
 	if err := d.checkPartial(); err != nil {
@@ -206,7 +206,7 @@ func (d *DataDir) checkMarker() error {
 		return stripPath(err)
 	}
 	if has := max(m.Nodes, 1); has != d.cfg.Nodes {
-		return fmt.Errorf("holds a cluster of %s, not of %d: start it with %s %d, or name another directory with %s",
+		return fmt.Errorf("contains a cluster of %s, not %d: start it with %s %d, or specify another directory with %s",
 			formatNodeCount(has), d.cfg.Nodes, d.cfg.NodesSetting, has, d.cfg.PathSetting)
 	}
 	return nil
@@ -226,7 +226,7 @@ func (d *DataDir) refuseForeignFiles() error {
 	}
 	for _, e := range entries {
 		if !slices.Contains([]string{lockName, markerName + ".new", partialName, lostFoundName}, e.Name()) {
-			return fmt.Errorf("%w: it holds %s; name an empty or new directory", ErrForeign, e.Name())
+			return fmt.Errorf("%w: it contains %s; specify an empty or new directory", ErrForeign, e.Name())
 		}
 	}
 	return nil
@@ -261,7 +261,8 @@ func (d *DataDir) loadKey() error {
 		return err
 	}
 	if _, err := os.Stat(d.NodeDir(0)); err == nil {
-		return fmt.Errorf("%s is missing: without it the people in the state can't be recognised; put it back", keyName)
+		return fmt.Errorf("%s is missing: identifiers can't be matched to stored customers without this key; "+
+			"restore the file from your copy", keyName)
 	}
 	d.Key, err = wire.CreateKey(path)
 	return errors.Join(err, faultdisk.SyncDir(filepath.Dir(path)))

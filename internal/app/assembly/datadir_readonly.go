@@ -72,7 +72,7 @@ func (h *ReadOnlyDir) open(path string) error {
 		h.Faults = append(h.Faults, fmt.Sprintf("%s: %v", keyName, err))
 	}
 	if len(h.Nodes) == 0 {
-		return fmt.Errorf("%w: there is no node in it", ErrForeign)
+		return fmt.Errorf("%w: it contains no node data", ErrForeign)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func (h *ReadOnlyDir) takeLock(path string) error {
 		return stripPath(err)
 	}
 	h.lock = lock
-	return lockFile(lock, "ask that one, by its HTTP address, or stop it")
+	return lockFile(lock, "stop that process, or specify its HTTP address instead of the directory")
 }
 
 func (h *ReadOnlyDir) checkMarker(path string) {
@@ -95,6 +95,7 @@ func (h *ReadOnlyDir) checkMarker(path string) {
 	case err != nil:
 		h.Faults = append(h.Faults, fmt.Sprintf("%s: %v", markerName, err))
 	case max(m.Nodes, 1) != len(h.Nodes):
-		h.Faults = append(h.Faults, fmt.Sprintf("%s says %s, %d are there", markerName, formatNodeCount(max(m.Nodes, 1)), len(h.Nodes)))
+		h.Faults = append(h.Faults, fmt.Sprintf("%s specifies %s, but the directory contains %d",
+			markerName, formatNodeCount(max(m.Nodes, 1)), len(h.Nodes)))
 	}
 }

@@ -35,7 +35,8 @@ func (d *DataDir) checkPartial() error {
 		return err
 	}
 	if len(before) > 0 {
-		return fmt.Errorf("a recovery or a restore did not finish: rename the newest of %v to node and run 'anabranch cluster recover' again, or run 'anabranch snapshot restore'", before)
+		return fmt.Errorf("a recovery or a restore did not finish: either rename the newest of the directories %v to "+
+			"'node' and run 'anabranch cluster recover' again, or run 'anabranch snapshot restore'", before)
 	}
 	return errors.New("a restore did not finish: run 'anabranch snapshot restore' again, or empty the directory to begin without data")
 }

@@ -94,10 +94,10 @@ func TestDataDirKeepsItsNodes(t *testing.T) {
 	if err := errors.Join(d.Close(), open(t, one).Close()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (assembly.DataDirConfig{Path: three}).Open(); err == nil || !strings.Contains(err.Error(), "holds a cluster of 3 nodes, not of 1: start it with --nodes 3") {
+	if _, err := (assembly.DataDirConfig{Path: three}).Open(); err == nil || !strings.Contains(err.Error(), "contains a cluster of 3 nodes, not 1: start it with --nodes 3") {
 		t.Errorf("opening three as one = %v", err)
 	}
-	if _, err := (assembly.DataDirConfig{Path: one, Nodes: 3}).Open(); err == nil || !strings.Contains(err.Error(), "holds a cluster of 1 node, not of 3") {
+	if _, err := (assembly.DataDirConfig{Path: one, Nodes: 3}).Open(); err == nil || !strings.Contains(err.Error(), "contains a cluster of 1 node, not 3") {
 		t.Errorf("opening one as three = %v", err)
 	}
 	if d, err = (assembly.DataDirConfig{Path: three, Nodes: 3}).Open(); err != nil {

@@ -126,7 +126,8 @@ func Open(cfg Config) (*Node, error) {
 		n.Archive = &parts.Archive.Config
 	}
 	if err := os.RemoveAll(n.ScratchDir()); err != nil {
-		parts.Log.Warn("the folder of an unfinished backtest remains; delete it", "error", err)
+		parts.Log.Warn("the working directory of an unfinished backtest could not be removed; delete it manually",
+			"error", err)
 	}
 	return n, nil
 }

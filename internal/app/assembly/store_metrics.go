@@ -41,15 +41,15 @@ func (w *meteredStore) emitMetrics(value func(name, help string, kind metrics.Ki
 	}
 	s := w.Stats()
 	value("anabranch_state_hits_total", "Keys found in memory.", metrics.Counter, float64(s.Hits))
-	value("anabranch_state_misses_total", "Keys not found in memory, new ones too.", metrics.Counter, float64(s.Misses))
+	value("anabranch_state_misses_total", "Cache misses, including new keys.", metrics.Counter, float64(s.Misses))
 	value("anabranch_state_loads_total", "Keys loaded from disk.", metrics.Counter, float64(s.Loads))
 	value("anabranch_state_fetches_total", "Rows of large tables read from disk.", metrics.Counter, float64(s.Fetches))
 	value("anabranch_state_evictions_total", "Keys evicted from memory.", metrics.Counter, float64(s.Evictions))
-	value("anabranch_state_hot_bytes", "Rows in memory, about.", metrics.Gauge, float64(s.HotBytes))
-	// They are handed to the writer, and not yet written.
-	value("anabranch_state_queue_entries", "Entries waiting to be written behind.", metrics.Gauge, float64(s.QueueEntries))
-	// This is the size of the rows in `anabranch_state_queue_entries`.
-	value("anabranch_state_queue_bytes", "Rows waiting or being written behind.", metrics.Gauge, float64(s.QueueBytes))
+	value("anabranch_state_hot_bytes", "Approximate size of cached rows.", metrics.Gauge, float64(s.HotBytes))
+	value("anabranch_state_queue_entries",
+		"Log entries whose state changes are queued for writing to disk.", metrics.Gauge, float64(s.QueueEntries))
+	value("anabranch_state_queue_bytes",
+		"Size of the rows that are queued or being written to disk.", metrics.Gauge, float64(s.QueueBytes))
 	value("anabranch_state_flushes_total", "Flushes to disk.", metrics.Counter, float64(s.Flushes))
-	value("anabranch_state_disk_bytes", "State on disk.", metrics.Gauge, float64(s.DiskBytes))
+	value("anabranch_state_disk_bytes", "Size of the state on disk.", metrics.Gauge, float64(s.DiskBytes))
 }

@@ -15,8 +15,8 @@ import (
 
 // CodeTopicUnwritable refuses an event that would switch on output which Kafka does not take.
 //
-// API error (422): A policy would switch on output to a topic that the node cannot create or may not write to. The
-// field `detail` names the cause.
+// API error (422): A policy would enable output to a topic that the node cannot create or write to. The
+// field `detail` gives the cause.
 const CodeTopicUnwritable = "topic_unwritable"
 
 // prepareTimeout leaves a request the time to say that Kafka does not answer.
@@ -29,7 +29,8 @@ func (n *Node) Submit(ctx context.Context, e operators.Event, answer bool) (conn
 		case errors.Is(err, connectors.ErrPermanent):
 			return connectors.Reply{Outcome: core.OutcomeRefused, Code: CodeTopicUnwritable, Detail: err.Error()}, nil
 		case err != nil: // not wrapped: a timeout here leaves no doubt that nothing was applied
-			return connectors.Reply{}, fmt.Errorf("%w: its output topic can't be checked: %v", connectors.ErrUnavailable, err)
+			return connectors.Reply{}, fmt.Errorf("%w: the output topic that this event needs can't be checked: %v",
+				connectors.ErrUnavailable, err)
 		}
 	}
 	return n.Node.Submit(ctx, e, answer)

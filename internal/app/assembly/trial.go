@@ -66,7 +66,7 @@ func (t *Trial) AddRecord(ctx context.Context, place string, r *connectors.RawRe
 			_, result.Detail = wire.ExplainReject(e.Reject)
 			result.Code = e.Reject.Code
 		} else if in == nil || in.Topic == "" {
-			result.Code, result.Detail = wire.CodeUnknownType, "no topic may bring "+e.Type
+			result.Code, result.Detail = wire.CodeUnknownType, "no input topic accepts the event type "+e.Type
 		}
 		switch result.Code {
 		case "":

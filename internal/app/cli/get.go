@@ -34,7 +34,7 @@ func (p *Program) addLookups(root *cobra.Command) {
 	}
 	get, _, _ := root.Find([]string{"get"})
 	if get == root {
-		get = &cobra.Command{Use: "get", Short: "Look up what is kept under a key", Hidden: err != nil}
+		get = &cobra.Command{Use: "get", Short: "Look up stored data by key", Hidden: err != nil}
 		root.AddCommand(get)
 	}
 	if err != nil { // said instead of "unknown command"
@@ -62,7 +62,7 @@ func (p *Program) newLookupCommand(l httpapi.Lookup, view LookupView) *cobra.Com
 	cmd := &cobra.Command{
 		Use:     strings.TrimSpace(l.Name + " " + key),
 		Short:   "Show " + help,
-		Long:    "Show " + help + ".\nOver HTTP this is GET " + l.Lookup.Route + ".",
+		Long:    "Show " + help + ".\nEndpoint: GET " + l.Lookup.Route + ".",
 		Example: "  " + p.Name + " get " + l.Name + " " + cmp.Or(view.Example, strings.TrimSpace(key+" -o yaml")),
 	}
 	for _, parameter := range l.Parameters {

@@ -27,7 +27,8 @@ func (p *Program) addLists(root *cobra.Command) {
 	if len(lists) == 0 {
 		return
 	}
-	cmd := &cobra.Command{Use: "list", Short: "List and search what is kept, page by page", Example: "  " + p.Name + " list " + lists[0].Name + " --limit 10"}
+	cmd := &cobra.Command{Use: "list", Short: "List and search stored data, page by page",
+		Example: "  " + p.Name + " list " + lists[0].Name + " --limit 10"}
 	for _, l := range lists {
 		cmd.AddCommand(p.newListCommand(l))
 	}
@@ -37,7 +38,7 @@ func (p *Program) addLists(root *cobra.Command) {
 func (p *Program) newListCommand(l operators.List) *cobra.Command {
 	help := "List " + strings.ToLower(l.Help[:1]) + l.Help[1:]
 	cmd := &cobra.Command{Use: l.Name, Short: help, Args: cobra.NoArgs, Example: "  " + p.Name + " list " + l.Name + " --all -o json",
-		Long: help + ".\nRepeat a filter for any of several values. Over HTTP this is GET /v1/" + l.Name + "."}
+		Long: help + ".\nRepeat a filter to match any of several values. Endpoint: GET /v1/" + l.Name + "."}
 	flags := cmd.Flags()
 	for _, f := range l.Filters {
 		name := strings.ReplaceAll(f.Name, "_", "-")
@@ -50,10 +51,10 @@ func (p *Program) newListCommand(l operators.List) *cobra.Command {
 		}
 		flags.StringArray(name, nil, f.Help)
 	}
-	flags.String("prefix", "", "only items whose id begins with this")
-	flags.String("from", "", "only items of this date or time, or later")
+	flags.String("prefix", "", "only items with this id prefix")
+	flags.String("from", "", "only items at or after this date or time")
 	flags.String("until", "", "only items before this date or time")
-	flags.String("after", "", "continue where an earlier page has ended")
+	flags.String("after", "", "pagination cursor from the previous page")
 	flags.Int("limit", 50, "items on a page, at most 1000")
 	api.AddConsistencyFlag(cmd)
 	var parameters []*pflag.Flag
@@ -76,7 +77,7 @@ func printPages(cmd *cobra.Command, client *api.Client, out *ui.Output, query ur
 		}
 		var page httpapi.Page
 		if err := json.Unmarshal(doc, &page); err != nil {
-			return fmt.Errorf("answer is not a page: %w", err)
+			return fmt.Errorf("the response is not a valid list page: %w", err)
 		}
 		if all && out.String() != "table" {
 			for i := 0; i < len(page.Items) && err == nil; i++ {
@@ -92,10 +93,11 @@ func printPages(cmd *cobra.Command, client *api.Client, out *ui.Output, query ur
 			query.Set("after", page.Next)
 			continue
 		case page.Next != "" && out.String() == "table":
-			ui.Printf(cmd.ErrOrStderr(), "there are more: add --all, or --after=%s\n", page.Next)
+			ui.Printf(cmd.ErrOrStderr(), "there are more items: add --all, or --after=%s\n", page.Next)
 		}
 		if page.Since != "" {
-			ui.Printf(cmd.ErrOrStderr(), "items from before %s are left out: raise limits.index_memory to list them\n", page.Since)
+			ui.Printf(cmd.ErrOrStderr(),
+				"items from before %s are omitted: raise limits.index_memory to list them\n", page.Since)
 		}
 		return nil
 	}

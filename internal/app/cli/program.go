@@ -103,10 +103,10 @@ func (p *Program) newFixedCommands() *cobra.Command {
 	root.Short, root.Example = p.Short, p.Example
 	root.Long = cmp.Or(p.Long, p.Short) + `
 
-Every flag can also be set in the environment: --addr as ANABRANCH_ADDR, --token-file
-as ANABRANCH_TOKEN_FILE (but --data as ANABRANCH_DATA_DIR). The command line wins.
+Every flag can also be set in the environment: --addr as ANABRANCH_ADDR, --token-file as
+ANABRANCH_TOKEN_FILE (but --data as ANABRANCH_DATA_DIR). Flags take precedence.
 
-Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`
+Exit codes: 0 success, 1 failure, 2 usage error, 3 a check found problems.`
 	p.warnOfEnvironment(root)
 	nodes := p.Blueprint()
 	root.AddCommand(

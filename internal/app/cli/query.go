@@ -16,10 +16,10 @@ import (
 func NewQuery(p *Program) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "query STAGE QUERY KEY [QUESTION]",
-		Short: "Ask an operator about one key",
+		Short: "Query an operator's state for one key",
 		Long: `Runs a query that an operator declares with operators.Answers, through any node.
-QUESTION is a JSON object with the question's fields. Without arguments, the queries
-are named. Over HTTP this is GET /v1/queries/STAGE/QUERY/KEY?question=QUESTION.`,
+QUESTION is a JSON object with the query's parameters. Without arguments, the command
+lists the queries. Endpoint: GET /v1/queries/STAGE/QUERY/KEY?question=QUESTION.`,
 		Example: "  " + p.Name + " query STAGE QUERY KEY\n  " + p.Name + " query STAGE QUERY KEY '{\"limit\":10}' -o json",
 		Args:    cobra.MaximumNArgs(4),
 	}
@@ -56,5 +56,5 @@ func (p *Program) checkQueryArgs(args []string) error {
 	for _, q := range queries {
 		forms = append(forms, "\n  "+p.Name+" query "+q.Stage+" "+q.Name+" KEY")
 	}
-	return ui.Usagef("name a query and a key:%s", strings.Join(forms, ""))
+	return ui.Usagef("specify a query and a key:%s", strings.Join(forms, ""))
 }

@@ -49,7 +49,7 @@ func newTopologyShow(p *Program) *cobra.Command {
 			}
 		case "text":
 		default:
-			return ui.Usagef("--format %q is none of text, mermaid, json", form)
+			return ui.Usagef("--format is %q; it must be text, mermaid or json", form)
 		}
 		return out.PrintValue(outlinePlan(plan), func(w *ui.Page) { renderOutline(w, outlinePlan(plan)) })
 	}
@@ -150,7 +150,7 @@ func renderOutline(w *ui.Page, o planOutline) {
 func newTopologyCheck(p *Program) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "check",
-		Short:   "List the topology's faults; exit code 3 if there are any",
+		Short:   "Validate the topology; exit code 3 if it has errors",
 		Example: "  anabranch topology check",
 		Args:    cobra.NoArgs,
 	}

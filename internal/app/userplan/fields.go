@@ -28,6 +28,8 @@ func WarnOfDroppedFields(log *slog.Logger, types []wire.Type) {
 		}
 	}
 	if len(fields) > 0 {
-		cmp.Or(log, slog.Default()).Warn("string fields of incoming events are dropped: Codes does not name them; add them, or keep all fields: leave Codes out and, in app.Config, set Verbatim", "fields", fields)
+		cmp.Or(log, slog.Default()).Warn("string fields of incoming events are dropped because Codes does not list "+
+			"them; add the fields to Codes, or keep all fields by omitting Codes and, in app.Config, setting Verbatim",
+			"fields", fields)
 	}
 }

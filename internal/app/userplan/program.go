@@ -19,7 +19,7 @@ import (
 )
 
 // ErrNoPlan refuses a configuration without a plan.
-var ErrNoPlan = errors.New("app: no topology")
+var ErrNoPlan = errors.New("app: no topology; set the Plan field")
 
 // Program describes a user's program. The entry points document its first four fields.
 type Program struct {

@@ -31,7 +31,7 @@ type File struct {
 // Load reads the configuration file that --config names, and opens nothing else.
 func Load(b Blueprint, file string) (*File, error) {
 	if file == "" {
-		return nil, ui.Usagef("--config is missing: name the node's configuration file")
+		return nil, ui.Usagef("--config is missing: specify the node's configuration file")
 	}
 	plan, err := b.Plan()
 	if err != nil {

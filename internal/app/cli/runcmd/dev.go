@@ -39,11 +39,10 @@ Decisions and dead letters are printed as they are read back from their topics.
 With --nodes 3, three nodes run Raft over loopback ports, each with its own directory
 and HTTP address; 'anabranch cluster transfer' moves leadership.
 
-Ctrl-C shuts down gracefully. Without --data everything is kept in a temporary
-directory and removed at the end; with it, the next start continues where this one
-stopped.
+Ctrl-C shuts down gracefully. With --data, the state survives restarts. Without --data,
+the state is stored in a temporary directory that is deleted on exit.
 
-With --data and --archive you can try a restore to any second: see
+With --data and --archive you can try a point-in-time restore: see
 docs/operate/point-in-time.md.`,
 		Example: `  anabranch dev
   anabranch dev --nodes 3
@@ -56,17 +55,22 @@ docs/operate/point-in-time.md.`,
 	f.addArchiveFlag(cmd)
 	cmd.Flags().IntVar(&f.nodes, "nodes", 1, "nodes of the cluster: 1, 3 or 5; fixed when the data directory is created")
 	cmd.Flags().IntVar(&f.groups, "groups", 1, "Raft groups; fixed when the data directory is created")
-	cmd.Flags().StringVar(&f.clock, "clock", node.ClockWall, "wall, or replay: log time follows the events; fixed when the data directory is created")
-	cmd.Flags().StringVar(&f.data, "data", "", "directory to keep everything in")
+	cmd.Flags().StringVar(&f.clock, "clock", node.ClockWall,
+		"wall (real time) or replay (follows event timestamps); fixed when the data directory is created")
+	cmd.Flags().StringVar(&f.data, "data", "", "persistent data directory")
 	cmd.Flags().StringVar(&f.kafka, "kafka", "", "HOST:PORT of a Kafka to use instead of the embedded broker")
-	cmd.Flags().IntVar(&f.kafkaPort, "kafka-port", embedded.DefaultPort, "port of the embedded broker, 0 for any; unless given, the next free port if it is taken")
-	cmd.Flags().Var(&f.compression, "kafka-compression", "of all that is written to Kafka: none, gzip, snappy, lz4 or zstd")
+	cmd.Flags().IntVar(&f.kafkaPort, "kafka-port", embedded.DefaultPort,
+		"port of the embedded broker, 0 for any; if the default is in use, the next free port")
+	cmd.Flags().Var(&f.compression, "kafka-compression", "compression of produced records: none, gzip, snappy, lz4 or zstd")
 	cmd.Flags().StringSliceVar(&f.registry.URLs, "schema-registry", nil, "`URL` of a schema registry, for topics in Avro, Protobuf or JSON Schema")
-	cmd.Flags().StringVar(&f.durability, "durability", node.DurabilityDisk, "disk: every append is on disk before it counts; memory: within 10 ms")
-	cmd.Flags().StringVar(&f.delivery, "delivery", node.ExactlyOnce, "exactly_once: in transactions; at_least_once: without, consumers drop repeated ids")
+	cmd.Flags().StringVar(&f.durability, "durability", node.DurabilityDisk,
+		"disk: fsync the log before acknowledging; memory: fsync within 10 ms")
+	cmd.Flags().StringVar(&f.delivery, "delivery", node.ExactlyOnce,
+		"exactly_once (Kafka transactions) or at_least_once (consumers deduplicate by id)")
 	cmd.Flags().StringVar(&f.onGap, "on-gap", node.GapStop, "if input records were deleted before they were read: stop that input, or skip and record the gap")
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:8470", "address of the HTTP API; the next free port if it is taken")
-	cmd.Flags().StringVar(&f.hotMemory, "hot-memory", "", "memory for each node's rows, such as 512MiB (default 64MiB; under the replay clock what the machine can spare, up to 2GiB)")
+	cmd.Flags().StringVar(&f.hotMemory, "hot-memory", "",
+		"state cache per node, such as 512MiB (default 64MiB; with --clock replay up to 2GiB, depending on free memory)")
 	if sample != nil {
 		cmd.Long += "\n\nA " + sample.Name + " produces events, and the API serves a web console."
 		cmd.Flags().BoolVar(&f.noSample, "no-sample", false, "do not run the "+sample.Name)
@@ -74,8 +78,8 @@ docs/operate/point-in-time.md.`,
 	if sample != nil && sample.AddFlags != nil {
 		sample.AddFlags(cmd)
 	}
-	cmd.Flags().BoolVar(&f.audit, "audit", false, "record who reads about a person, on the topic "+devAuditTopic)
-	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print no decisions after the first")
+	cmd.Flags().BoolVar(&f.audit, "audit", false, "log reads of personal data to the topic "+devAuditTopic)
+	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print only the first decision")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		for _, c := range []struct{ name, value, one, other string }{
 			{"clock", f.clock, node.ClockWall, node.ClockReplay},
@@ -88,10 +92,10 @@ docs/operate/point-in-time.md.`,
 			}
 		}
 		if f.nodes != 1 && f.nodes != 3 && f.nodes != 5 {
-			return ui.Usagef("--nodes %d is neither 1, 3 nor 5", f.nodes)
+			return ui.Usagef("--nodes is %d; it must be 1, 3 or 5", f.nodes)
 		}
 		if f.groups < 1 || f.groups > 64 {
-			return ui.Usagef("--groups %d is not from 1 to 64", f.groups)
+			return ui.Usagef("--groups is %d; it must be from 1 to 64", f.groups)
 		}
 		if f.kafkaPort < 0 || f.kafkaPort > 65535 {
 			return ui.Usagef("--kafka-port %d is not a port", f.kafkaPort)

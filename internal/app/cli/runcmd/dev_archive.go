@@ -14,7 +14,8 @@ import (
 const archiveInData = "DATA/archive"
 
 func (f *devFlags) addArchiveFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.archive, "archive", "", "keep an archive, in the data directory or at a `URL`: a folder or s3://BUCKET/PREFIX")
+	cmd.Flags().StringVar(&f.archive, "archive", "",
+		"enable archiving, to the data directory or to a `URL`: a directory or s3://BUCKET/PREFIX")
 	cmd.Flags().Lookup("archive").NoOptDefVal = archiveInData
 }
 

@@ -26,7 +26,8 @@ func (d *devSystem) openKafka(ctx context.Context, plan *topology.Plan) (err err
 	}
 	d.deferClose(d.broker.Close)
 	if d.flags.exactPort && d.broker.PortTaken() {
-		return fmt.Errorf("--kafka-port %d is taken or not allowed; name another, or 0 for any", d.flags.kafkaPort)
+		return fmt.Errorf("--kafka-port %d is in use or not permitted; specify another port, or 0 for any free port",
+			d.flags.kafkaPort)
 	}
 	d.brokers = []string{d.broker.Addr()}
 	return nil
@@ -50,7 +51,8 @@ func ensureTopics(ctx context.Context, brokers []string, delivery kafka.Delivery
 	reached, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	if err := admin.Ping(reached); err != nil {
-		return fmt.Errorf("broker %s: not reachable: %w; check --kafka, or leave it out for the embedded broker", brokers[0], err)
+		return fmt.Errorf("broker %s: not reachable: %w; check --kafka, or omit the flag to use the embedded broker",
+			brokers[0], err)
 	}
 	// A broker that has just started is slow to create topics.
 	ctx, cancel = context.WithTimeout(ctx, time.Minute)

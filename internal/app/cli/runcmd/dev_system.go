@@ -91,7 +91,7 @@ func (d *devSystem) open(ctx context.Context) (err error) {
 			cfg.Registry = &d.flags.registry
 		}
 		if !isLoopback(cfg.HTTP) {
-			cfg.Warnings = []string{noTokenWarning(cfg.HTTP) + "; leave out --http, or use 'anabranch serve' with tokens"}
+			cfg.Warnings = []string{noTokenWarning(cfg.HTTP) + "; omit --http, or use 'anabranch serve' with tokens"}
 			logExposure(d.log, cfg.Warnings)
 		}
 		if d.flags.nodes > 1 {
@@ -176,7 +176,7 @@ func listenNear(address string) (l net.Listener, taken string, err error) {
 			break
 		}
 	}
-	return nil, "", fmt.Errorf("--http %s: %w; name another address", address, err)
+	return nil, "", fmt.Errorf("--http %s: %w; specify another address", address, err)
 }
 
 // run serves until ctx ends or a part fails. The demo and the APIs stop before the
@@ -216,7 +216,7 @@ func (d *devSystem) prepareDemo(ctx context.Context, demo *Demo) {
 	limited, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	if err := demo.Prepare(limited); err != nil && ctx.Err() == nil {
-		d.log.Warn("some features stay off", "error", err)
+		d.log.Warn("the demo setup failed, so some features remain disabled", "error", err)
 	}
 }
 

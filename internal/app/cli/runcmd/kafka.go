@@ -15,9 +15,9 @@ func NewKafka(buildPlan func() (*topology.Plan, error)) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "kafka",
 		Short: "Run the embedded Kafka broker alone",
-		Long: `Runs one broker for development on 127.0.0.1, with the topology's topics. If the port
-is in use it takes the next free one and says so. It has no replication, and its speed
-says nothing about Apache Kafka's.`,
+		Long: `Runs one development broker on 127.0.0.1, with the topology's topics. If the port is in
+use, the broker uses and prints the next free port. The broker has no replication, and
+its performance is not representative of Apache Kafka.`,
 		Example: "  anabranch kafka --data ./kafka-data --port 9092",
 		Args:    cobra.NoArgs,
 	}

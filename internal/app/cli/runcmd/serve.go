@@ -52,18 +52,18 @@ func NewServe(b nodeconfig.Blueprint, checkEnvironment func(root *cobra.Command)
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Run one node of a cluster",
-		Long: `Runs the node that a configuration file describes. A new cluster of several nodes
-waits for 'anabranch cluster init'; a single node forms its cluster by itself. The
-node waits for missing input topics and creates missing output topics.
+		Long: `Runs the node that a configuration file describes. A new multi-node cluster waits for
+'anabranch cluster init'; a single node bootstraps itself. The node waits for missing
+input topics and creates missing output topics.
 
-The environment overrides any setting of the file: log.level as ANABRANCH_LOG_LEVEL,
-lists separated by commas. The log goes to standard error.
+Environment variables override the file: for example, ANABRANCH_LOG_LEVEL sets
+log.level. Separate list values with commas. Logs go to standard error.
 
-SIGTERM or Ctrl-C shuts down gracefully: requests in flight are answered and
-leadership is handed over. A second signal exits at once.
+SIGTERM or Ctrl-C shuts down gracefully: the node completes in-flight requests and
+transfers leadership. A second signal exits immediately.
 
-A node that is removed from its cluster ends with the exit code 0, so that it is not
-restarted. Started again with its old data, it exits with 4.`,
+A node that is removed from its cluster exits with code 0, so that its supervisor does
+not restart it. If restarted with its old data, the node exits with code 4.`,
 		Example: `  anabranch serve --config anabranch.yaml
   anabranch serve --config anabranch.yaml --print-config`,
 		Args: cobra.NoArgs,
@@ -110,7 +110,7 @@ func (s *server) explainRemoval(err error) error {
 	case s.node == nil:
 		return ui.WithExitCode(err, ui.ExitRemoved)
 	}
-	s.log.Warn("stopped for good", "reason", err)
+	s.log.Warn("stopped permanently", "reason", err)
 	return nil
 }
 
@@ -219,7 +219,8 @@ func (s *server) startPort() error {
 func (s *server) serveAPI(ctx context.Context) error {
 	connections, feeds := apiLimits(s.cfg.Limits, s.openFiles)
 	if connections.Total < s.cfg.Limits.Connections { // only now, so that a start that fails says nothing but why
-		s.log.Info("limits lowered to fit the limit of open files", "open_files", s.openFiles, "connections", connections.Total, "live_feeds", feeds.Total)
+		s.log.Info("connection limits lowered to fit the open file limit",
+			"open_files", s.openFiles, "connections", connections.Total, "live_feeds", feeds.Total)
 	}
 	handler, err := s.blueprint.NewHandler(s.node, httpapi.Config{
 		Brokers: s.cfg.Kafka.Brokers, Hosts: s.hosts,

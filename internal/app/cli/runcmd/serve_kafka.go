@@ -78,7 +78,8 @@ func (s *server) prepareTopicsOnce(ctx context.Context) error {
 	}
 	unchecked, err := s.admin.CheckCleanup(ctx, topics)
 	if len(unchecked) > 0 {
-		s.log.Warn("no right to read cleanup.policy, which must be compact", "topics", unchecked)
+		s.log.Warn("cleanup.policy must be compact, but can't be checked without the DescribeConfigs ACL",
+			"topics", unchecked)
 	}
 	if err != nil {
 		return err
@@ -94,10 +95,10 @@ func (s *server) logWeaknesses(ctx context.Context, topics, outputs []kafka.Topi
 	}
 	found, unchecked, err := s.admin.FindWeaknesses(ctx, topics, outputs)
 	for _, what := range slices.Sorted(maps.Keys(found)) {
-		s.log.Warn("kafka weakens a promise", "what", what, "topics", found[what])
+		s.log.Warn("a Kafka setting weakens a guarantee", "what", what, "topics", found[what])
 	}
 	if len(unchecked) > 0 {
-		s.log.Info("settings not checked: no right to DescribeConfigs", "topics", unchecked)
+		s.log.Info("topic settings not checked: the DescribeConfigs ACL is missing", "topics", unchecked)
 	}
 	return err
 }

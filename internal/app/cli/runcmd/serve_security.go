@@ -37,7 +37,7 @@ func exposureWarnings(c *config.Config) (warnings []string) {
 }
 
 func noTokenWarning(address string) string {
-	return "the API at " + address + " asks for no token: anybody who reaches it can send any event, " +
+	return "the API at " + address + " requires no token: anybody who reaches it can send any event, " +
 		"read and change all data and remove nodes"
 }
 

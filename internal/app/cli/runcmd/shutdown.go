@@ -70,5 +70,6 @@ func summariseDiskFull(dir string, err error) error {
 	if err == nil || dir == "" || !strings.Contains(err.Error(), syscall.ENOSPC.Error()) {
 		return err
 	}
-	return fmt.Errorf("data directory %s: %w; free some and start again, nothing that was decided is lost", dir, syscall.ENOSPC)
+	return fmt.Errorf("data directory %s: %w; free some disk space and restart; no committed decision is lost",
+		dir, syscall.ENOSPC)
 }

@@ -24,9 +24,9 @@ func newKeyCreate() *cobra.Command {
 	return &cobra.Command{
 		Use:   "create FILE",
 		Short: "Create a pseudonym key",
-		Long: `Writes a random key to a new file that only its owner can read. All nodes of a cluster
-need the same key: copy it to each, set privacy.pseudonym_key_file, and protect it
-like a password. Without it, the people in the state can no longer be recognised.`,
+		Long: `Writes a random key for hashing customer identifiers to a new file that only its owner
+can read. Copy the file to every node, set privacy.pseudonym_key_file, and protect it
+like a password. Without the key, identifiers cannot be matched to stored customers.`,
 		Example: "  anabranch key create people.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,19 +44,19 @@ func newKeyRotate() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate FILE NEW_FILE",
 		Short: "Add a new version to a pseudonym key",
-		Long: `Copies the key in FILE to NEW_FILE and adds a version. The new version applies to
-events whose time is at least --after from now. Before then, install NEW_FILE on every
-node and restart the nodes one by one. A node that has started with it refuses the old
-file.
+		Long: `Copies the key in FILE to NEW_FILE and adds a version. The new version applies to events
+whose time is at least --after from now. Before then, install NEW_FILE on every node and
+do a rolling restart. A node that has started with NEW_FILE rejects the old file.
 
-People start afresh under the new version. Their data stays under the old one, where
-they can still be found, be erased and withdraw consent. Links, consents, objections,
-erasures and staff devices must be sent again to apply to new events; see
+Customers start with empty profiles under the new key version. Lookups, erasures and
+consent withdrawals still reach their data under the old version. Resend identity links,
+consents, objections, erasures and staff devices so that they apply to new events; see
 docs/operate/privacy.md.`,
 		Example: "  anabranch key rotate people.key people-2.key --after 2h",
 		Args:    cobra.ExactArgs(2),
 	}
-	after := cmd.Flags().Duration("after", 24*time.Hour, "when the new version takes effect; allow time to restart every node")
+	after := cmd.Flags().Duration("after", 24*time.Hour,
+		"delay until the new version takes effect; allow time to restart every node")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *after < 0 {
 			return ui.Usagef("--after %v is in the past", *after)
@@ -67,7 +67,8 @@ docs/operate/privacy.md.`,
 			return explainCreateError(args[1], err)
 		}
 		cmd.Printf("%s: a key with the fingerprint %s; restart every node with it before %s\n", args[1], key.Fingerprint(), from.UTC().Format(time.RFC3339))
-		cmd.Println("persons begin anew then: send links, consents, objections, erasures and staff again")
+		cmd.Println("customers start with empty profiles at that time: resend identity links, consents, objections, " +
+			"erasures and staff devices")
 		return nil
 	}
 	return cmd
@@ -75,7 +76,7 @@ docs/operate/privacy.md.`,
 
 func explainCreateError(path string, err error) error {
 	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s is there already; name a new file", path)
+		return fmt.Errorf("%s already exists; specify a new file", path)
 	}
 	return err
 }

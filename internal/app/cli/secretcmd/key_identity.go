@@ -13,9 +13,9 @@ func newKeyCreateIdentity() *cobra.Command {
 	return &cobra.Command{
 		Use:   "create-identity FILE",
 		Short: "Create the key that decrypts an archive",
-		Long: `Writes a post-quantum identity of age to a new file that only its owner can read, and
-prints its public key for archive.recipients. Keep the file off the nodes, and keep it
-for good: without it, the archive can be neither verified nor restored.`,
+		Long: `Writes a post-quantum private key (an age identity) to a new file that only its owner
+can read, and prints the public key for archive.recipients. Store the file permanently,
+but not on the nodes. Without it, the archive cannot be verified or restored.`,
 		Example: "  anabranch key create-identity archive.identity",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -14,7 +14,7 @@ func TestKeyCreate(t *testing.T) {
 	if code != ui.ExitOK || !strings.Contains(out, "a new key with the fingerprint") {
 		t.Fatalf("key create = %d: %s%s", code, out, errs)
 	}
-	if code, _, errs := run(t, "key", "create", path); code != ui.ExitFailed || !strings.Contains(errs, "is there already") {
+	if code, _, errs := run(t, "key", "create", path); code != ui.ExitFailed || !strings.Contains(errs, "already exists") {
 		t.Errorf("key create again = %d: %s", code, errs)
 	}
 }
@@ -25,7 +25,7 @@ func TestKeyCreateIdentity(t *testing.T) {
 	if code != ui.ExitOK || !strings.HasPrefix(recipient, "age1pq1") {
 		t.Fatalf("key create-identity = %d: %s%s", code, recipient, errs)
 	}
-	if code, _, errs := run(t, "key", "create-identity", dir+"/identity"); code != ui.ExitFailed || !strings.Contains(errs, "is there already") {
+	if code, _, errs := run(t, "key", "create-identity", dir+"/identity"); code != ui.ExitFailed || !strings.Contains(errs, "already exists") {
 		t.Errorf("key create-identity again = %d: %s", code, errs)
 	}
 	if !strings.Contains(clitest.ReadSecretFiles(t, dir)["identity"], recipient+"AGE-SECRET-KEY-") {

@@ -33,14 +33,14 @@ func newTokenCreate(help TokenHelp) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create FILE",
 		Short: "Add a new token to a file, and print it",
-		Long: `Appends a random token to FILE, creating the file if needed so that only its owner can
-read it. Set it as http.auth.tokens_file on every node; nodes follow its changes.
+		Long: `Appends a random token to FILE. A new file is readable only by its owner. Set
+http.auth.tokens_file to this file on every node; nodes reload it when it changes.
 
-The token is printed only this once. Clients send it as 'Authorization: Bearer TOKEN',
-or pass a file that holds it to --token-file.
+The token is printed only once. Clients send it as 'Authorization: Bearer TOKEN'.
+Commands read it from the file given in --token-file.
 
-Without --roles the token has all roles, without --locations all locations, and without
---brands all brands.`,
+By default the token has all roles, locations and brands. Restrict it with --roles,
+--locations and --brands.`,
 		Example: `  anabranch token create tokens
   anabranch token create tokens --for dashboard`,
 		Args: cobra.ExactArgs(1),
@@ -49,14 +49,14 @@ Without --roles the token has all roles, without --locations all locations, and 
 		cmd.Example += "\n  anabranch token create tokens " + help.Example
 	}
 	holder := cmd.Flags().String("for", "", "who the token is for; written as a comment above it")
-	cmd.Flags().String("name", "", "name of the token in refusals and in the audit")
-	cmd.Flags().StringSlice("roles", nil, "what it may do: "+cmp.Or(help.Roles, "operate"))
-	cmd.Flags().StringSlice("locations", nil, "the locations that it is limited to")
-	cmd.Flags().StringSlice("brands", nil, "the brands that it is limited to")
-	cmd.Flags().String("staff", "", "id of the employee who holds it")
+	cmd.Flags().String("name", "", "token name shown in access errors and the audit log")
+	cmd.Flags().StringSlice("roles", nil, "roles to grant: "+cmp.Or(help.Roles, "operate"))
+	cmd.Flags().StringSlice("locations", nil, "restrict the token to these locations")
+	cmd.Flags().StringSlice("brands", nil, "restrict the token to these brands")
+	cmd.Flags().String("staff", "", "id of the employee who uses the token")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if strings.ContainsFunc(*holder, func(r rune) bool { return r < ' ' }) {
-			return ui.Usagef("--for %q is more than a line", *holder)
+			return ui.Usagef("--for %q must be a single line without control characters", *holder)
 		}
 		token := rand.Text()
 		line, err := formatToken(token, cmd)
@@ -77,7 +77,7 @@ func formatToken(token string, cmd *cobra.Command) (string, error) {
 	line := token
 	if name := cmd.Flag("name"); name.Changed {
 		if strings.ContainsFunc(name.Value.String(), unicode.IsSpace) {
-			return "", errors.New("--name has a space")
+			return "", errors.New("--name must not contain a space")
 		}
 		line += " name=" + name.Value.String()
 	}

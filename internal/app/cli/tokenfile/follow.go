@@ -48,7 +48,8 @@ func (f *follower) applyText(texts [][]byte) (*access.TokenSet, error) {
 		return nil, err
 	}
 	if f.isForMetrics && slices.ContainsFunc(tokens, isRestricted) {
-		return nil, fmt.Errorf("%s: tokens for metrics take no roles or locations", f.path)
+		return nil, fmt.Errorf("%s: metrics tokens can't be restricted to roles, locations or brands; "+
+			"remove these settings", f.path)
 	}
 	target, err := filepath.EvalSymlinks(f.path)
 	if err != nil {

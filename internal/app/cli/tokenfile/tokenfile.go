@@ -48,7 +48,7 @@ func Append(path, line, holder string) error {
 // minTokenLength keeps tokens hard to guess.
 const minTokenLength = 16
 
-var errNoToken = errors.New("holds no token")
+var errNoToken = errors.New("contains no token")
 
 // Parse reads one token per line; # starts a comment. path names the text in errors.
 func Parse(path, text string) (tokens []access.Token, err error) {
@@ -66,7 +66,8 @@ func Parse(path, text string) (tokens []access.Token, err error) {
 		case earlier < 0:
 			tokens = append(tokens, token)
 		case !reflect.DeepEqual(tokens[earlier], token):
-			return nil, fmt.Errorf("%s:%d: an earlier line has this token with other settings", path, number)
+			return nil, fmt.Errorf("%s:%d: an earlier line has the same token with different settings; "+
+				"remove one of the lines", path, number)
 		}
 	}
 	if len(tokens) == 0 {
@@ -84,17 +85,17 @@ func ParseLine(line string) (_ access.Token, err error) {
 	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
 	t := access.Token{Secret: words[0], Roles: access.ListRoles()}
 	if tokenSetting.MatchString(t.Secret) {
-		return t, errors.New("settings follow their token on the same line")
+		return t, errors.New("the line starts with a setting; put settings after their token, on the same line")
 	}
 	if len(t.Secret) < minTokenLength {
-		return t, fmt.Errorf("a token has %d or more characters and no space", minTokenLength)
+		return t, fmt.Errorf("a token must have %d or more characters and no spaces", minTokenLength)
 	}
 	seen := map[string]bool{}
 	for i, word := range words[1:] {
 		setting, value, _ := strings.Cut(word, "=")
 		switch {
 		case !slices.Contains([]string{"name", "roles", "locations", "brands", "staff"}, setting):
-			return t, fmt.Errorf("word %d is none of name=NAME, roles=A,B, locations=A,B, brands=A,B and staff=ID", i+2)
+			return t, fmt.Errorf("word %d must be name=NAME, roles=A,B, locations=A,B, brands=A,B or staff=ID", i+2)
 		case seen[setting]:
 			return t, fmt.Errorf("%s is given twice", setting)
 		case value == "":

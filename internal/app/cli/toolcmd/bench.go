@@ -22,10 +22,10 @@ func newBenchDecide() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "decide",
 		Short: "Measure the time from an event in memory to its replicated decision",
-		Long: `One-line orders arrive as encoded records on a fixed schedule. A decision counts once
-a majority has it and the leader has applied it. All nodes run in this process, with
-Raft over loopback ports and no broker. The exit code is 1 if stock is oversold or a
-decision is lost or duplicated.`,
+		Long: `One-line orders arrive as encoded records on a fixed schedule. Latency is measured until
+a quorum has the decision and the leader has applied it. All nodes run in this process,
+with Raft over loopback ports and no broker. The exit code is 1 if stock is oversold or
+a decision is lost or duplicated.`,
 		Example: "  anabranch bench decide --nodes 3 --durability memory --rate 5000 --duration 30s -o json",
 	}
 	var cfg bench.Config
@@ -33,7 +33,7 @@ decision is lost or duplicated.`,
 	f.addLoadFlags(cmd, 5000, "orders")
 	state := cmd.Flags().Int64("state-mib", 0, "first fill each node's memory with this many MiB of rows")
 	cmd.Flags().IntVar(&cfg.Profiles, "customers", 0, "first load this many customers, each with identifiers, a consent, clicks and a sale")
-	cmd.Flags().StringVar(&cfg.Measure, "report", "", "run reports of this measure, such as customers, for half of the time")
+	cmd.Flags().StringVar(&cfg.Measure, "report", "", "run this report, such as customers, during half of the benchmark")
 	cmd.PreRun = func(*cobra.Command, []string) { cfg.State = *state << 20 }
 	return bindBenchmark(cmd, f, &cfg, bench.Decide)
 }
@@ -41,10 +41,10 @@ decision is lost or duplicated.`,
 func newBenchHotSKU() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hot-sku",
-		Short: "Like decide, with all orders for one item",
-		Long: `Every order asks for the same item, and there is stock for half of them. The rest are
-backordered or refused, and counted separately. The exit code is 1 if stock is
-oversold or a decision is lost or duplicated.`,
+		Short: "Run 'bench decide' with all orders for one SKU",
+		Long: `Every order is for the same SKU, and stock covers half of the orders. The rest are
+backordered or rejected, and counted separately. The exit code is 1 if stock is oversold
+or a decision is lost or duplicated.`,
 		Example: "  anabranch bench hot-sku --nodes 1 --durability memory --rate 20000 --duration 20s -o json",
 	}
 	var cfg bench.Config
@@ -57,18 +57,18 @@ func newBenchKafka() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "kafka",
 		Short: "Measure the time from producing an event to consuming its committed decision",
-		Long: `Orders are produced one by one (linger 0) on a fixed schedule. A decision counts once
-a read_committed consumer has it. The run creates its own topics and deletes them
-afterwards. Without --kafka it uses an embedded broker, whose speed says nothing about
-Apache Kafka's. At the end the decision topic is read again; the exit code is 1 if a
-decision is lost or duplicated.`,
+		Long: `Orders are produced one by one (linger 0) on a fixed schedule. Latency is measured until
+a read_committed consumer receives the decision. The run uses temporary topics. Without
+--kafka it uses an embedded broker, whose performance is not representative of Apache
+Kafka. At the end the decision topic is read again; the exit code is 1 if a decision is
+lost or duplicated.`,
 		Example: `  anabranch bench kafka --nodes 3 --rate 2000 --duration 30s -o json
   anabranch bench kafka --nodes 1 --kafka localhost:9092 --rate 5000 --duration 30s -o json`,
 	}
 	var cfg bench.KafkaConfig
 	f := addBenchFlags(cmd, &cfg.Config, 1)
 	f.addLoadFlags(cmd, 2000, "orders")
-	cmd.Flags().Var(&cfg.Compression, "kafka-compression", "of orders and decisions: none, gzip, snappy, lz4 or zstd")
+	cmd.Flags().Var(&cfg.Compression, "kafka-compression", "record compression: none, gzip, snappy, lz4 or zstd")
 	addBrokerFlags(cmd, &cfg.Broker, &cfg.Delivery)
 	return bindBenchmark(cmd, f, &cfg, bench.Kafka)
 }
@@ -121,10 +121,10 @@ func newBenchMove() *cobra.Command {
 		Use:   "move",
 		Short: "Measure the cost of moving shards between groups",
 		Long: `'anabranch serve' processes with several groups decide a steady stream of orders from
-Kafka; one in ten is cancelled once decided. Shards are moved one at a time. The
-reserved ones stay; with a build that reserves none, every third holds an input partition
-or an item. Latency runs from an order's scheduled time until a read_committed consumer
-sees its decision, before and during the moves.
+Kafka; one order in ten is then cancelled. Shards move one at a time, except the
+reserved order and stock shards. In a build without reserved shards, every third move
+picks a shard with an input partition or a SKU. Latency runs from an order's scheduled
+time until a read_committed consumer sees its decision, before and during the moves.
 
 At the end the whole decision topic is read. The exit code is 1 if a move is
 cancelled, or a decision is lost, duplicated or out of order for its key.`,
@@ -145,11 +145,11 @@ func newBenchMix() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mix",
 		Short: "Measure everything at once: orders, sales, visits, clicks, tags, links and stock",
-		Long: `Events of all streams arrive as encoded records on a fixed schedule and pass through
-the whole topology. Every 25 events hold 5 orders (one in five anonymous), 3 sales
-(one in three), 6 clicks, 5 beacon pings, 2 tag reads, 2 stock events, 1 consent and 1
-link. With them, a new visitor browses, links their device and enters a store a second
-later.
+		Long: `Events arrive as encoded records on a fixed schedule and pass through the whole
+topology. Every 25 events comprise 5 orders (1 anonymous), 3 sales (1 anonymous), 6
+clicks, 5 beacon pings, 2 tag reads, 2 stock events, 1 consent and 1 identity link.
+Within these events, a new visitor browses, links their device and enters a store a
+second later.
 
 Latency runs from an event's scheduled time until a majority has its result: the
 decision for an order, or the alert for a cart or a visit. There is no broker. The
@@ -166,15 +166,15 @@ func newBenchCustomers() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "customers",
 		Short: "Measure with more customers than fit in memory",
-		Long: `Customers log in, each with three or four new identifiers. Then a few regulars click
-repeatedly, and then random customers, whose rows must be read from disk. The load is
-closed-loop, so the rate is what the machine can do. There is no broker. At the end
-1,000 customers are queried; the exit code is 1 if one lacks an identifier or a click.`,
+		Long: `Customers log in, each with three or four new identifiers. Next, a few regulars click
+repeatedly. Then random customers click, so their rows must be read from disk. The load
+is closed-loop, at the machine's maximum rate. There is no broker. At the end 1,000
+customers are queried; the exit code is 1 if an identifier or a click is missing.`,
 		Example: "  anabranch bench customers --customers 3000000 --hot-memory-mib 512 --durability memory -o json",
 	}
 	var cfg bench.CustomersConfig
 	f := addBenchFlags(cmd, &cfg.Config, 1)
-	cmd.Flags().IntVar(&cfg.Customers, "customers", 300_000, "number of customers; every three have ten identifiers")
+	cmd.Flags().IntVar(&cfg.Customers, "customers", 300_000, "number of customers, with ten identifiers per three customers")
 	cmd.Flags().IntVar(&cfg.Regulars, "regulars", 0, "number of regulars; by default one in a hundred")
 	cmd.Flags().IntVar(&cfg.Clicks, "clicks", 200_000, "clicks by regulars, and as many by random customers")
 	addHotMemoryFlag(cmd, &cfg.Config, 512)
@@ -182,33 +182,34 @@ closed-loop, so the rate is what the machine can do. There is no broker. At the 
 }
 
 func addHotMemoryFlag(cmd *cobra.Command, cfg *bench.Config, mib int64) {
-	memory := cmd.Flags().Int64("hot-memory-mib", mib, "rows that a node keeps in memory, in MiB")
+	memory := cmd.Flags().Int64("hot-memory-mib", mib, "state cache per node, in MiB")
 	cmd.PreRun = func(*cobra.Command, []string) { cfg.HotMemory = *memory << 20 }
 }
 
 func newBenchRFID() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rfid",
-		Short: "Measure tag reads per second from a preloaded topic, and the memory of the tags",
-		Long: `Shops have up to 50,000 tags, readers 1,000 on four antennas. Every tag is read in every
-epoch, 100 reads to a record. The topic is filled while one 'anabranch serve' process is
-stopped; the time runs from its start until it has applied all reads. The first epoch, in
-which all tags are new, is also shown apart. The exit code is 1 if a read is not counted
-or a tag is not on its shelf.`,
+		Short: "Measure RFID read throughput from a preloaded topic, and memory use",
+		Long: `Each store has up to 50,000 tags, and each reader covers 1,000 tags with four antennas.
+Every tag is read in every epoch (one second), with 100 reads per record. The topic is
+filled first. An 'anabranch serve' process is then timed from its start until it has
+applied all reads. The first epoch, in which all tags are new, is also reported
+separately. The exit code is 1 if a read is lost or a tag is in the wrong zone.`,
 		Example: `  anabranch bench rfid --tags 100000 --epochs 60 --repeats 1 -o json
   anabranch bench rfid --tags 10000000 --epochs 3 --kafka localhost:9092 --kafka-pid 4711 -o json`,
 	}
 	var cfg bench.RFIDConfig
 	f := addBenchFlags(cmd, &cfg.Config, 1)
-	cmd.Flags().IntVar(&cfg.Tags, "tags", 100_000, "tags in all shops")
-	cmd.Flags().IntVar(&cfg.TagsPerSKU, "tags-per-sku", 50, "tags of one item in a shop")
-	cmd.Flags().IntVar(&cfg.Epochs, "epochs", 30, "seconds of the readers' clocks")
-	cmd.Flags().IntVar(&cfg.Repeats, "repeats", 1, "reads per tag, antenna and epoch; with 1, folding gains nothing")
+	cmd.Flags().IntVar(&cfg.Tags, "tags", 100_000, "total tags in all stores")
+	cmd.Flags().IntVar(&cfg.TagsPerSKU, "tags-per-sku", 50, "tags per SKU and store")
+	cmd.Flags().IntVar(&cfg.Epochs, "epochs", 30, "seconds of reads to simulate")
+	cmd.Flags().IntVar(&cfg.Repeats, "repeats", 1, "reads per tag, antenna and epoch; 1 means no duplicate reads")
 	cmd.Flags().BoolVar(&cfg.Scattered, "scattered", false, "the worst case: random serial numbers, and all antennas mixed in each record")
 	cmd.Flags().StringVar(&cfg.Format, "format", "plain", "plain, zebra, impinj, or arrays of tag.read")
-	memory := cmd.Flags().Int64("hot-memory-mib", 1792, "rows that the node keeps in memory, in MiB; it aims at twice that plus 512 in all")
+	memory := cmd.Flags().Int64("hot-memory-mib", 1792,
+		"state cache in MiB; the node's total memory target is twice this value plus 512")
 	addBrokerFlags(cmd, &cfg.Broker, &cfg.Delivery)
-	cmd.Flags().IntVar(&cfg.BrokerPID, "kafka-pid", 0, "process id of that Kafka, to report its processor time")
+	cmd.Flags().IntVar(&cfg.BrokerPID, "kafka-pid", 0, "process id of the --kafka broker, to report its CPU time")
 	cmd.PreRun = func(*cobra.Command, []string) { cfg.HotMemory = *memory << 20 }
 	return bindBenchmark(cmd, f, &cfg, bench.RFID)
 }

@@ -12,12 +12,12 @@ import (
 func newBenchChain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "chain",
-		Short: "Measure orders and lookups among thousands of stores, and among eight",
-		Long: `Stores with capacities stand where people live. Each has a shelf for every SKU; a tenth
-of the SKUs is in stock everywhere, and the others in ever fewer stores. Orders have as
-many lines as the invoices of the UCI data set, 25 on average. As many other events come
-with them: sales at tills, and counts. For half of the time a storefront asks the HTTP
-API for the nearest stores, availability, quotes and whole lists of stock.
+		Short: "Compare order and lookup latency for eight stores and for thousands",
+		Long: `Stores have capacity limits and are distributed by population. Each store has an
+inventory position for every SKU. A tenth of the SKUs are in stock everywhere, the rest
+in progressively fewer stores. Order sizes follow the UCI data set: 25 lines on average.
+There is one POS sale or stock count per order. For half of the run, a storefront
+queries the HTTP API for nearest stores, availability, quotes and full stock lists.
 
 The load runs twice, first with eight stores. Latency runs from an order's scheduled time
 until its decision is replicated. There is no broker. The exit code is 1 if stock is

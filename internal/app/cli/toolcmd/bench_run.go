@@ -42,10 +42,10 @@ func runBenchmark[C any, P benchConfig[C]](cmd *cobra.Command, f *benchFlags, cf
 		return err
 	}
 	if report.Checks.Failed() {
-		return errors.New("a check failed: see checks")
+		return errors.New("a correctness check failed: see 'checks' in the report")
 	}
 	if m := report.Move; m != nil && m.CalledOff > 0 {
-		return fmt.Errorf("%d of the moves were called off", m.CalledOff)
+		return fmt.Errorf("%d of the shard moves were cancelled", m.CalledOff)
 	}
 	if report.Sizing != nil {
 		return report.Sizing.CheckGoals()
@@ -72,7 +72,8 @@ func addBenchFlags(cmd *cobra.Command, cfg *bench.Config, nodes int) *benchFlags
 	if nodes > 0 {
 		cmd.Flags().IntVar(&f.Nodes, "nodes", nodes, "nodes of the cluster: 1 or 3")
 	}
-	cmd.Flags().StringVar(&f.Durability, "durability", node.DurabilityDisk, "disk: every append is on disk before it counts; memory: within 10 ms")
+	cmd.Flags().StringVar(&f.Durability, "durability", node.DurabilityDisk,
+		"disk: fsync the log before acknowledging; memory: fsync within 10 ms")
 	cmd.Flags().StringVar(&f.Dir, "data", "", "empty directory for the nodes' data, on the disk to measure; by default a temporary one")
 	cmd.Flags().StringVar(&f.SharedWith, "shared-with", "", "what else runs on the machine, for the report")
 	cmd.Flags().StringVar(&f.cpuProfile, "cpu-profile", "", "write this process's CPU profile to a file, for 'go tool pprof'")
@@ -90,7 +91,7 @@ func (f *benchFlags) addLoadFlags(cmd *cobra.Command, rate float64, what string)
 
 func addBrokerFlags(cmd *cobra.Command, broker, delivery *string) {
 	cmd.Flags().StringVar(broker, "kafka", "", "HOST:PORT of a Kafka; by default an embedded broker")
-	cmd.Flags().StringVar(delivery, "delivery", node.ExactlyOnce, "exactly_once: in transactions; at_least_once: without")
+	cmd.Flags().StringVar(delivery, "delivery", node.ExactlyOnce, "exactly_once (Kafka transactions) or at_least_once")
 }
 
 // startProfiles starts the requested profiles; stop writes them.

@@ -12,22 +12,24 @@ import (
 func newBenchSizing() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sizing",
-		Short: "Measure what a node holds among three and among six, and what each event costs",
+		Short: "Measure state per node with three and six nodes, and the cost per event",
 		Long: `Three clusters of 'anabranch serve' processes run one after the other, each on an embedded
 broker: one node, three nodes with one group, and six nodes with four groups of three
 replicas. Each gets customers, clicks, orders and tags as fast as it applies them. Clicks
 at --rate are timed until a read_committed consumer sees their alert. The single node gets
 only --events customers, and is stopped after each phase to count the bytes of its rows.
 
-The exit code is 1 if the fullest of the six nodes holds more than 0.7 of the row bytes of
-one of the three, an order takes more than one commit, or a customer, decision or alert is
-lost or duplicated.`,
+The exit code is 1 in any of these cases:
+- A node in the six-node cluster has over 70 % of a node's state in the three-node
+  cluster.
+- An order takes more than one commit.
+- A customer, decision or alert is lost or duplicated.`,
 		Example: "  anabranch bench sizing --customers 1000000 --hot-memory-mib 768 -o json",
 	}
 	var cfg bench.SizingConfig
 	f := addBenchFlags(cmd, &cfg.Config, 0)
 	f.addLoadFlags(cmd, 100, "timed clicks")
-	cmd.Flags().IntVar(&cfg.Customers, "customers", 100_000, "number of customers; every three have ten identifiers")
+	cmd.Flags().IntVar(&cfg.Customers, "customers", 100_000, "number of customers, with ten identifiers per three customers")
 	cmd.Flags().IntVar(&cfg.Events, "events", 20_000, "number of clicks, of orders and of tags")
 	addHotMemoryFlag(cmd, &cfg.Config, 512)
 	return bindBenchmark(cmd, f, &cfg, bench.Sizing)

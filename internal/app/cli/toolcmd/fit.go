@@ -19,7 +19,7 @@ import (
 // newFit groups the commands that fit a model to local data and write it to a file.
 // They publish nothing.
 func newFit() *cobra.Command {
-	return ui.NewGroup("fit", "Fit a policy, or the neighbours of products, to historical data",
+	return ui.NewGroup("fit", "Fit a policy or product recommendations to historical data",
 		"  anabranch fit value cdnow data/cdnow --until 1997-09-30",
 		newFitValue(), newFitIdentity(), newFitMedia(), newFitNeighbours())
 }
@@ -35,7 +35,7 @@ func addFileFlags(cmd *cobra.Command, file *string, name, usage string) {
 	force := cmd.Flags().Bool("force", false, "overwrite the file if it exists")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if info, err := os.Stat(*file); err == nil && info.Mode().IsRegular() && *file != "-" && !*force {
-			return fmt.Errorf("%s is there already; name another file with -f, or overwrite it with --force", *file)
+			return fmt.Errorf("%s already exists; specify another file with -f, or overwrite it with --force", *file)
 		}
 		return nil
 	}
@@ -45,7 +45,7 @@ func addFileFlags(cmd *cobra.Command, file *string, name, usage string) {
 // after the policy.
 func writePolicy(stdout io.Writer, file string, p *event.PolicyPublished, rules state.Visitable) error {
 	if faults := policy.CheckInDetail(p); len(faults) > 0 {
-		return fmt.Errorf("what was fitted makes no good policy:\n  %s", strings.Join(faults, "\n  "))
+		return fmt.Errorf("the fitted model is not a valid policy:\n  %s", strings.Join(faults, "\n  "))
 	}
 	fields, err := wire.MarshalJSON(rules)
 	if err != nil {

@@ -21,15 +21,16 @@ import (
 func newFitIdentity() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "identity FILE.csv",
-		Short: "Fit the model that matches two descriptions of one person",
+		Short: "Fit the model that matches records of the same person",
 		Long: `The file is CSV with a header. Each row describes a person, and several rows may
 describe the same one; no labels are needed. Fields are hashed with the cluster's key
 before fitting, so the policy holds only weights and keyed hashes.
 
-Two rows are compared if they agree on a block: a field, ~field for its sound, or
-several joined by +. By default blocks are chosen from all fields and pairs of fields,
-with a threshold at which they merge no rows that look like strangers on the whole.
-The rest is copied from the built-in policy: review the file before you publish it.`,
+Two rows are compared only if they share a blocking key (--block): a field, ~field for a
+phonetic match, or several fields joined by +. By default, the command chooses blocking
+keys from all fields and field pairs, and a match threshold that avoids merging
+different people. Other settings come from the built-in policy: review the file before
+you publish it.`,
 		Example: `  anabranch fit identity persons.csv --key people.key --field surname,born,city
   anabranch policy publish -f identity.yaml`,
 		Args: cobra.ExactArgs(1),
@@ -39,10 +40,10 @@ The rest is copied from the built-in policy: review the file before you publish 
 	addPolicyFileFlags(cmd, &file, policy.NameIdentity)
 	cmd.Flags().StringVar(&keyFile, "key", "", "file with the cluster's pseudonym key (required)")
 	cmd.Flags().StringSliceVar(&fields, "field", nil, "columns that describe a person; by default all but the first")
-	cmd.Flags().StringSliceVar(&blocks, "block", nil, "what two rows must agree on to be compared")
+	cmd.Flags().StringSliceVar(&blocks, "block", nil, "blocking keys: only rows that share one are compared")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if keyFile == "" {
-			return ui.Usagef("--key is missing: name the file that privacy.pseudonym_key_file names")
+			return ui.Usagef("--key is missing: specify the cluster's pseudonym key file (privacy.pseudonym_key_file)")
 		}
 		key, err := wire.LoadKey(keyFile)
 		if err != nil {
@@ -67,7 +68,7 @@ The rest is copied from the built-in policy: review the file before you publish 
 		}
 		if !given {
 			if blocks, parsed, threshold = minimiseBlocks(m, persons, blocks, parsed); len(blocks) == 0 {
-				return fmt.Errorf("%s: no two descriptions are of one person", args[0])
+				return fmt.Errorf("%s: no two rows appear to describe the same person, so the model can't be fitted", args[0])
 			}
 			pairs = identity.CandidatePairs(persons, parsed)
 		}
@@ -99,7 +100,8 @@ func readPersons(path string, fields []string, h *keyed.Hasher) ([]string, []ide
 		fields, first = t.Columns[1:], 1
 	}
 	if len(fields) > matching.MaxFields {
-		return nil, nil, fmt.Errorf("%s: %d columns to describe a person, at most %d: name those that tell persons apart with --field",
+		return nil, nil, fmt.Errorf("%s: %d columns describe a person, but at most %d are allowed: "+
+			"select the most distinctive columns with --field",
 			path, len(fields), matching.MaxFields)
 	}
 	var persons []identity.Person

@@ -22,13 +22,14 @@ import (
 func newFitMedia() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "media FILE",
-		Short: "Weigh media by their removal effect, for the credit policy",
-		Long: `Computes for each medium the share of purchases that would be lost without it.
+		Short: "Fit media weights for the attribution policy (credit)",
+		Long: `Computes each marketing medium's removal effect: the share of purchases that would be
+lost without that medium.
 
-FILE is a CSV file with the columns path, bought and left. A path lists media in the order
-in which people met them, such as "video > search". The other two columns count those who
-then bought, and those who did not. The rest of the policy is copied from the built-in one,
-and is switched on: review the file before you publish it.`,
+FILE is a CSV file with the columns path, bought and left. path lists media touchpoints
+in order, such as "video > search". bought counts the people who then bought, and left
+counts the people who did not. The policy is enabled, and its other settings come from
+the built-in policy: review the file before you publish it.`,
 		Example: "  anabranch fit media paths.csv\n  anabranch policy publish -f credit.yaml",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -95,7 +96,7 @@ func weighMedia(file string) (weights []event.MediaWeight, notes []string, err e
 			}
 		}
 		if chain.AddPath(steps, t.Int(bought), t.Int(left)); len(chain.Media) > policy.MaxMediaWeights {
-			t.Reject(path, fmt.Sprintf("brings the media to more than the %d that a policy can have", policy.MaxMediaWeights))
+			t.Reject(path, fmt.Sprintf("exceeds the limit of %d distinct media per policy", policy.MaxMediaWeights))
 		}
 	}
 	if err := t.Err(); err != nil {
@@ -108,7 +109,7 @@ func weighMedia(file string) (weights []event.MediaWeight, notes []string, err e
 		return cmp.Or(cmp.Compare(b.Weight, a.Weight), cmp.Compare(a.Name, b.Name))
 	})
 	if len(weights) == 0 || weights[0].Weight == 0 {
-		return nil, nil, fmt.Errorf("%s: nobody has bought after meeting a medium", file)
+		return nil, nil, fmt.Errorf("%s: no path with a medium led to a purchase, so there are no weights to fit", file)
 	}
 	if notes = t.Notes(); rows > 2 && last == sum {
 		notes = append(notes, file+": the last row was read as a path, but is the sum of the others; if it is a total, delete it and fit again")

@@ -22,14 +22,14 @@ import (
 func newFitNeighbours() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "neighbours [DATASET] PATH",
-		Short: "Compute from sales what is bought together, for recommendations",
-		Long: `Writes one reference event for each SKU: what is bought with it, how popular it is, and
-how often it is bought again. The events name no customer.
+		Short: "Find products that are bought together, for recommendations",
+		Long: `Writes one master data event per SKU, with the products bought with it, its popularity
+and its repurchase rate. The events identify no customer.
 
-PATH is a CSV file with a row for each line of a receipt. It needs the columns receipt
-and sku, and should have date, customer, quantity and location. Usual headings such as
-"Order ID" are recognised. A .json, .jsonl or .ndjson file holds sales and orders as
-events. DATASET is one of those of 'anabranch fit value'.`,
+PATH is a CSV file with one row per receipt line. It needs the columns receipt and sku,
+and should have date, customer, quantity and location. Common headings such as "Order
+ID" are recognised. PATH may also be a .json, .jsonl or .ndjson file of sale and order
+events. DATASET is as for 'anabranch fit value'.`,
 		Example: `  anabranch fit neighbours sales.csv --column receipt=Bon --column sku=Artikel
   anabranch fit neighbours uci-online-retail data/uci-online-retail --until 2011-09-30
   anabranch event send -f neighbours.jsonl`,
@@ -37,8 +37,8 @@ events. DATASET is one of those of 'anabranch fit value'.`,
 	}
 	var file string
 	addFileFlags(cmd, &file, "neighbours.jsonl", "write the events to this file, for 'anabranch event send'")
-	until := cmd.Flags().String("until", "", "last day to learn from, YYYY-MM-DD; by default that of the last sale")
-	columns := cmd.Flags().StringToString("column", nil, "the heading of a column of the CSV file, as in sku=Artikel")
+	until := cmd.Flags().String("until", "", "last day of training data, YYYY-MM-DD; by default the last sale's date")
+	columns := cmd.Flags().StringToString("column", nil, "map a column to its CSV heading, as in sku=Artikel")
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		last, err := parseTime("until", *until)
@@ -89,13 +89,14 @@ func fitNeighbours(baskets []neighbours.Basket, lastDay time.Time) (events []byt
 		end := lastDay.Truncate(24*time.Hour).AddDate(0, 0, 1)
 		baskets = slices.DeleteFunc(baskets, func(b neighbours.Basket) bool { return b.Time.IsZero() || !b.Time.Before(end) })
 		if len(baskets) == 0 {
-			return nil, s, fmt.Errorf("has no sales with a date until %s", lastDay.Format(time.DateOnly))
+			return nil, s, fmt.Errorf("has no sales dated on or before %s; check --until", lastDay.Format(time.DateOnly))
 		}
 	}
 	at, now := baskets[len(baskets)-1].Time, time.Now()
 	switch {
 	case at.After(now.AddDate(0, 0, 1)):
-		return nil, s, fmt.Errorf("has a sale in the future, on %s; correct it, or leave it out with --until", at.Format(time.DateOnly))
+		return nil, s, fmt.Errorf("has a sale in the future, on %s; correct the date, or exclude the sale with --until",
+			at.Format(time.DateOnly))
 	case at.IsZero() || at.After(now): // local times were read as UTC
 		at = now
 	}

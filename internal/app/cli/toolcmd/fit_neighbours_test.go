@@ -66,15 +66,15 @@ func TestFitNeighbours(t *testing.T) {
 
 func TestFitNeighboursExplainsFaults(t *testing.T) {
 	for want, tt := range map[string][]string{
-		"has no sales":         {"receipt,sku\n"},
-		"--column sku=HEADING": {"receipt,Artikel\n1,pot\n"},
-		"want one of receipt":  {potsAndLids, "--column", "colour=sku"},
-		`:7: date "3/1/2020"`:  {potsAndLids + "3,pot,3/1/2020\n"},
-		"may have lost digits": {potsAndLids + "3,4.00638E+12,2020-03-01\n"},
-		"is for a CSV file":    {potsAndLids, "--column", "sku=Artikel", "events"},
-		"in the future":        {potsAndLids + "3,pot,2220-03-01\n"},
-		"no sales with a date": {potsAndLids, "--until", "2019-01-01"},
-		`receipt "" is empty`:  {potsAndLids + ",pot,2020-03-01\n"},
+		"has no sales":                {"receipt,sku\n"},
+		"--column sku=HEADING":        {"receipt,Artikel\n1,pot\n"},
+		"want one of receipt":         {potsAndLids, "--column", "colour=sku"},
+		`:7: date "3/1/2020"`:         {potsAndLids + "3,pot,3/1/2020\n"},
+		"may have lost digits":        {potsAndLids + "3,4.00638E+12,2020-03-01\n"},
+		"is for a CSV file":           {potsAndLids, "--column", "sku=Artikel", "events"},
+		"in the future":               {potsAndLids + "3,pot,2220-03-01\n"},
+		"no sales dated on or before": {potsAndLids, "--until", "2019-01-01"},
+		`receipt "" is empty`:         {potsAndLids + ",pot,2020-03-01\n"},
 	} {
 		if _, err := runFitNeighbours(t, "sales.csv", tt[0], tt[1:]...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("fit neighbours %q = %v; want %q", tt, err, want)

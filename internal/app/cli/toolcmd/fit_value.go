@@ -30,9 +30,9 @@ func newFitValue() *cobra.Command {
 the tier thresholds, and each category's price quintiles. The rest is copied from the
 built-in policy: review the file before you publish it.
 
-The data sets are those of 'anabranch replay'; events is a file of your own sales, one
-JSON event per line. With --until, later purchases are held out and used to evaluate
-the model.`,
+DATASET is uci-online-retail, cdnow, completejourney (see 'anabranch replay') or events:
+your own sales, one JSON event per line. With --until, later purchases are held out and
+used to evaluate the model.`,
 		Example: `  anabranch fit value events sales.jsonl
   anabranch fit value cdnow data/cdnow --until 1997-09-30 -f value.yaml
   anabranch policy publish -f value.yaml`,
@@ -40,7 +40,7 @@ the model.`,
 	}
 	var file, until string
 	addPolicyFileFlags(cmd, &file, policy.NameValue)
-	cmd.Flags().StringVar(&until, "until", "", "last day to learn from, YYYY-MM-DD; by default that of the last purchase")
+	cmd.Flags().StringVar(&until, "until", "", "last day of training data, YYYY-MM-DD; by default the last purchase's date")
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		last, err := parseTime("until", until)
@@ -117,10 +117,10 @@ func (f *fittedValue) renderSummary(w *ui.Page, file string) {
 		fmt.Sprintf("purchases   r %.4f  alpha %.4f  a %.4f  b %.4f  log-likelihood %.2f", p.R, p.Alpha, p.A, p.B, f.Likelihood),
 		fmt.Sprintf("spend       p %.3f  q %.3f  gamma %.3f: %.2f a day of purchase", s.P, s.Q, s.Gamma, s.Mean()),
 		fmt.Sprintf("behaviour   a purchase is worth %s, half of it after %d days", f.Policy.Worth.Bought, f.Policy.HalfLifeDays),
-		"foresight   " + formatScore(f.Backtest) + ", inside these days",
+		"foresight   " + formatScore(f.Backtest) + ", within the training period",
 	}
 	if f.Later != nil {
-		lines = append(lines, "            "+formatScore(*f.Later)+", after them")
+		lines = append(lines, "            "+formatScore(*f.Later)+", in the held-out period")
 	}
 	for _, t := range f.Policy.Tiers {
 		lines = append(lines, fmt.Sprintf("tier        %s from %s", t.Tier, t.From))
@@ -217,7 +217,7 @@ func parsePurchase(e *replay.Event) (p purchase, err error) {
 		}
 		worth := event.WideAmount(state.Decimal(*l.UnitPrice), int64(*l.Quantity/one), int64(l.Decimals/one))
 		if worth.Exceeds(event.MaxAmount.Widen()) {
-			return p, fmt.Errorf("lines[%d] is worth %s, at most %s", i, worth, event.MaxAmount)
+			return p, fmt.Errorf("lines[%d] has the amount %s, which exceeds the limit of %s", i, worth, event.MaxAmount)
 		}
 	}
 	return p, nil
@@ -243,7 +243,7 @@ func readDataset(dataset, path string) (*replay.Script, error) {
 		return read(path, replay.Options{Stock: 1})
 	}
 	if dataset != "events" {
-		return nil, ui.Usagef("data set %q is none of uci-online-retail, cdnow, completejourney and events", dataset)
+		return nil, ui.Usagef("unsupported data set %q; use uci-online-retail, cdnow, completejourney or events", dataset)
 	}
 	return replay.Events(path, func(string) string { return "" }, "", replay.Options{})
 }

@@ -26,29 +26,29 @@ import (
 func newReplay() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay DATASET PATH...",
-		Short: "Turn a data set into events on the topics, in event-time order",
+		Short: "Produce a data set to the input topics, in event-time order",
 		Long: `Data sets:
 
-  uci-online-retail  PATH is the folder or file of online_retail.csv(.gz): invoices
+  uci-online-retail  PATH is online_retail.csv(.gz) or its directory: invoices
                      become orders, shipped a day later; cancellation lines become
                      cancellations or returns
-  cdnow              PATH is the folder or file of CDNOW_sample.txt: purchases become
+  cdnow              PATH is CDNOW_sample.txt or its directory: purchases become
                      sales
-  completejourney    PATH is the folder of transactions_sample.csv.gz and
+  completejourney    PATH is the directory of transactions_sample.csv.gz and
                      products.csv.gz: baskets become sales
   rees46             PATH is a month's file such as 2019-Oct.csv(.gz): rows become clicks
                      and sales. A month has tens of millions: select a few days with
                      --from and --to
-  openepcis          each PATH is an EPCIS document in JSON-LD or XML, or a folder of them
-  events             PATH is a file of JSON events in any format that the topics take,
+  openepcis          each PATH is an EPCIS file (JSON-LD or XML) or a directory of them
+  events             PATH is a file of JSON events in any format that the topics accept,
                      one per line or in an array
 
-Events go to the Kafka that the node at --addr reads. Those that its topics hold
-already are left out, so a second replay changes nothing. The command waits until the
-node has applied everything, then shows the outcome and what was left out.
+Events are produced to the Kafka that the node at --addr reads. Events that are already
+in the topics are skipped, so a second replay changes nothing. The command waits until
+the node has applied everything, then shows the outcome and the skipped events.
 
-Historical data needs a cluster on the replay clock, where log time follows the events:
-start one with 'anabranch dev --clock replay'.`,
+Historical data needs a cluster whose clock follows the event timestamps: start one with
+'anabranch dev --clock replay'.`,
 		Example: `  anabranch dev --clock replay --quiet &
   anabranch replay uci-online-retail data/uci-online-retail
   anabranch replay cdnow data/cdnow
@@ -61,16 +61,18 @@ start one with 'anabranch dev --clock replay'.`,
 		},
 	}
 	f := replayFlags{}
-	cmd.Flags().StringVar(&f.kafka, "kafka", "", "HOST:PORT of the node's Kafka, or several separated by commas; by default the node is asked")
-	cmd.Flags().Var(&f.compression, "kafka-compression", "of the events: none, gzip, snappy, lz4 or zstd")
-	cmd.Flags().StringVar(&f.rate, "rate", "max", "events per second, max, or a multiple of the events' own time such as 10x")
+	cmd.Flags().StringVar(&f.kafka, "kafka", "",
+		"the node's Kafka brokers, as comma-separated HOST:PORT; by default discovered from the node")
+	cmd.Flags().Var(&f.compression, "kafka-compression", "record compression: none, gzip, snappy, lz4 or zstd")
+	cmd.Flags().StringVar(&f.rate, "rate", "max", "events per second, max, or a speed-up over real time such as 10x")
 	cmd.Flags().StringVar(&f.from, "from", "", "skip events before this time, RFC 3339 or YYYY-MM-DD")
 	cmd.Flags().StringVar(&f.to, "to", "", "skip events at or after this time")
 	cmd.Flags().StringVar(&f.as, "as", "orders", "invoices become orders or sales")
 	cmd.Flags().Float64Var(&f.stock, "stock", 1.05, "opening stock as a multiple of the demand")
 	cmd.Flags().BoolVar(&f.resend, "resend", false, "also load events that are on the topics already")
 	cmd.Flags().BoolVar(&f.openEnd, "open-end", false, "leave the last visits and try-ons open, for a file that continues this one")
-	cmd.Flags().DurationVar(&f.stall, "stall-timeout", time.Minute, "give up after this long without a node or without progress")
+	cmd.Flags().DurationVar(&f.stall, "stall-timeout", time.Minute,
+		"fail if the node is unreachable or makes no progress for this long")
 	f.client, f.out = api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		pace, err := parseRate(f.rate)
@@ -113,7 +115,8 @@ func parseRate(s string) (replay.Pace, error) {
 	number, times := strings.CutSuffix(s, "x")
 	n, err := strconv.ParseFloat(number, 64)
 	if err != nil || !(n > 0) {
-		return replay.Pace{}, ui.Usagef("--rate %q is none of max, a number of events per second, or a multiple such as 10x", s)
+		return replay.Pace{}, ui.Usagef("--rate is %q; it must be max, a number of events per second, "+
+			"or a speed-up such as 10x", s)
 	}
 	if times {
 		return replay.Pace{Times: n}, nil
@@ -127,10 +130,10 @@ func (f *replayFlags) parseOptions() (replay.Options, error) {
 		return opts, ui.Usagef("--as %q is neither orders nor sales", f.as)
 	}
 	if !(f.stock > 0) {
-		return opts, ui.Usagef("--stock %g is not above 0", f.stock)
+		return opts, ui.Usagef("--stock is %g; it must be above 0", f.stock)
 	}
 	if f.stall <= 0 {
-		return opts, ui.Usagef("--stall-timeout %s is not above 0", f.stall)
+		return opts, ui.Usagef("--stall-timeout is %s; it must be above 0", f.stall)
 	}
 	var err error
 	if opts.From, err = parseTime("from", f.from); err != nil {
@@ -166,7 +169,8 @@ func (r *replayRun) run(ctx context.Context, dataset string, paths []string, opt
 		return err
 	}
 	if dataset != "events" && dataset != "openepcis" && datasets[dataset] == nil {
-		return ui.Usagef("data set %q is none of uci-online-retail, cdnow, completejourney, rees46, openepcis and events", dataset)
+		return ui.Usagef("unknown data set %q; use uci-online-retail, cdnow, completejourney, rees46, openepcis or events",
+			dataset)
 	}
 	for _, path := range paths { // a wrong path must not wait for the node
 		if _, err := os.Stat(path); err != nil {
@@ -175,7 +179,7 @@ func (r *replayRun) run(ctx context.Context, dataset string, paths []string, opt
 	}
 	before, err := r.awaitInputs(ctx)
 	if err != nil {
-		return fmt.Errorf("the cluster's clock and inputs must be known: %w", err)
+		return fmt.Errorf("query the cluster's clock and input topics: %w", err)
 	}
 	opts.ReplayClock, opts.Now = before.Clock == node.ClockReplay, time.Now()
 	if opts.ReplayClock {
@@ -186,7 +190,8 @@ func (r *replayRun) run(ctx context.Context, dataset string, paths []string, opt
 		return err
 	}
 	if !opts.ReplayClock && slices.ContainsFunc(script.Events, isOutOfDate) {
-		advice := fmt.Errorf("%s runs on clock %s, where events more than 30 days old or in the future become dead letters; start one with 'anabranch dev --clock replay'",
+		advice := fmt.Errorf("%s runs on clock %s, where events more than 30 days old or in the future become dead "+
+			"letters; for historical data, start a cluster with 'anabranch dev --clock replay'",
 			r.flags.client.Addr, before.Clock)
 		if dataset != "events" {
 			return advice
@@ -206,7 +211,8 @@ func (r *replayRun) run(ctx context.Context, dataset string, paths []string, opt
 		return err
 	}
 	if !opts.ReplayClock && slices.ContainsFunc(script.Events, func(e replay.Event) bool { return e.IsSensor() }) {
-		ui.Printf(r.errs, "on this clock, visits and try-ons are decided over the next minutes\n")
+		ui.Printf(r.errs,
+			"the cluster uses the wall clock, so results for visits and try-ons will appear over the next minutes\n")
 	}
 	return r.printSummary(script, &before, &after, time.Since(began))
 }

@@ -24,7 +24,8 @@ import (
 func (r *replayRun) loadScript(ctx context.Context, script *replay.Script, status *clusterStatus) (offsets, error) {
 	brokers := cmp.Or(r.flags.kafka, strings.Join(status.Brokers, ","))
 	if brokers == "" {
-		return nil, ui.Usagef("%s is too old to say which Kafka it reads; name it with --kafka", r.flags.client.Addr)
+		return nil, ui.Usagef("the node at %s runs an older release that does not report its Kafka brokers; "+
+			"specify them with --kafka", r.flags.client.Addr)
 	}
 	l := &scriptLoader{replayRun: r, script: script, status: status, cfg: kafka.Config{Brokers: strings.Split(brokers, ","), Compression: r.flags.compression}}
 	var err error
@@ -145,7 +146,7 @@ func (l *scriptLoader) describeInputs(ctx context.Context) (err error) {
 		name := l.status.findTopicName(t.Alias)
 		found, err := l.admin.DescribeTopics(ctx, []string{name})
 		if err != nil {
-			return fmt.Errorf("not reachable: %w; name a listener without TLS or login with --kafka", err)
+			return fmt.Errorf("not reachable: %w; set --kafka to a listener without TLS or authentication", err)
 		}
 		if len(found) == 0 || !l.status.readsTopic(name, found[0].TopicID) {
 			return fmt.Errorf("not the Kafka that %s reads: topic %s is missing or has another id; check --kafka", l.flags.client.Addr, name)

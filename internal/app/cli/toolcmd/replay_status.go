@@ -58,7 +58,8 @@ func (r *replayRun) awaitInputs(ctx context.Context) (clusterStatus, error) {
 		s, err := r.fetchStatus(ctx)
 		closed := slices.IndexFunc(r.plan.Topics, func(t topology.Topic) bool { return t.Input && s.findTopicName(t.Alias) == "" })
 		if err == nil && closed >= 0 {
-			err = fmt.Errorf("%s does not read topic %s: %s", r.flags.client.Addr, r.plan.Topics[closed].Alias, cmp.Or(s.NotReady, "does it exist?"))
+			err = fmt.Errorf("%s does not read topic %s: %s", r.flags.client.Addr, r.plan.Topics[closed].Alias, cmp.Or(s.NotReady,
+				"check that the topic exists"))
 		} else if !api.IsTemporary(err) {
 			return s, err
 		}
@@ -99,14 +100,15 @@ func (r *replayRun) awaitSettled(ctx context.Context, ends offsets) (clusterStat
 			busy := unread == 0 && (shared || unsent == 0 && s.Clock != node.ClockReplay) && time.Since(progressed) > busyGrace
 			if watch.AddSample(unread == 0, s.countGroups(), s.leaderReports()) || busy {
 				if shared {
-					ui.Printf(r.errs, "others write to these topics too: the counts include their events\n")
+					ui.Printf(r.errs, "other producers write to these topics too: the counts include their events\n")
 				}
 				return s, nil
 			}
 			cause = fmt.Errorf("%d records are not applied%s, %d not delivered", unread, where, unsent)
 		}
 		if time.Since(progressed) > r.flags.stall {
-			return s, fmt.Errorf("loaded, but no progress for %s: %w; see 'anabranch cluster status'", r.flags.stall, cause)
+			return s, fmt.Errorf("the events are in Kafka, but the cluster has made no progress for %s: %w; "+
+				"see 'anabranch cluster status'", r.flags.stall, cause)
 		}
 		if !wait.Sleep(ctx, pollInterval) {
 			return s, ctx.Err()

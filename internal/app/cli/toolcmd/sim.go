@@ -27,8 +27,9 @@ goroutine. The seed determines all that happens: crashes, deposed leaders, lost 
 duplicated messages, fenced sinks, unknown commit outcomes, lost input, recreated
 topics, new policies, shard moves and recoveries from one node.
 
-The exit code is 3 if a seed breaks an invariant; the command to replay it is printed.
-It is also 3 if 500 or more seeds never reach a fault or rare path that they should.
+The exit code is 3 if a seed violates an invariant; the command to replay the seed is
+printed. The exit code is also 3 if a run of 500 or more seeds never exercises a
+required fault or rare code path.
 
 --seed replays one run and prints its trace. --shrink reduces a failing run to fewer
 groups, events and kinds of fault; the last command printed replays the smallest.`,
@@ -43,7 +44,7 @@ groups, events and kinds of fault; the last command printed replays the smallest
 	cmd.Flags().Uint64Var(&f.seed, "seed", 0, "replay this seed and print its trace")
 	cmd.Flags().IntSliceVar(&f.groups, "groups", []int{1, 2}, "numbers of groups to simulate")
 	cmd.Flags().IntVar(&f.things, "things", simload.DefaultActions, "amount of shop activity per seed")
-	cmd.Flags().StringVar(&f.clock, "clock", string(core.ClockWall), "wall or replay, which runs with one group")
+	cmd.Flags().StringVar(&f.clock, "clock", string(core.ClockWall), "wall or replay; replay uses one group")
 	cmd.Flags().StringSliceVar(&f.without, "without", nil, "kinds of fault to switch off: "+strings.Join(sim.FaultKinds(), ", "))
 	cmd.Flags().BoolVar(&f.shrink, "shrink", false, "minimise the failing run of --seed")
 	out := ui.AddOutputFlag(cmd)
@@ -59,7 +60,7 @@ groups, events and kinds of fault; the last command printed replays the smallest
 		}
 		for _, kind := range f.without {
 			if !slices.Contains(sim.FaultKinds(), kind) {
-				return ui.Usagef("--without %q is none of %s", kind, strings.Join(sim.FaultKinds(), ", "))
+				return ui.Usagef("--without is %q; it must be one of %s", kind, strings.Join(sim.FaultKinds(), ", "))
 			}
 		}
 		switch {
@@ -123,7 +124,7 @@ func (f *simFlags) replaySeed(w io.Writer) error {
 // explainFailure turns a broken invariant into a finding, and passes other errors on.
 func explainFailure(err error) error {
 	if failure, ok := errors.AsType[*sim.Failure](err); ok {
-		return ui.Findingsf("%w\nwith --shrink it is made smaller", failure)
+		return ui.Findingsf("%w\nadd --shrink to minimise the failing run", failure)
 	}
 	return err
 }
@@ -174,7 +175,8 @@ const coverageSeeds = 500
 func checkCoverage(results []simResult) error {
 	for _, r := range results {
 		if r.Seeds >= coverageSeeds && len(r.Missing) > 0 {
-			return ui.Findingsf("%d seeds with %s never had: %v", r.Seeds, ui.Plural(r.Groups, "group"), r.Missing)
+			return ui.Findingsf("%d seeds with %s never exercised these faults or code paths: %v",
+				r.Seeds, ui.Plural(r.Groups, "group"), r.Missing)
 		}
 	}
 	return nil

@@ -15,7 +15,8 @@ import (
 
 // NewTopic groups the commands for further input topics.
 func NewTopic(b nodeconfig.Blueprint) *cobra.Command {
-	return ui.NewGroup("topic", "Read further Kafka topics, and map their records to events", "  anabranch topic apply -f topics.yaml",
+	return ui.NewGroup("topic", "Consume additional Kafka topics, and map their records to events",
+		"  anabranch topic apply -f topics.yaml",
 		newTopicTry(b), newTopicApply(), newTopicList(), newTopicGet(), newTopicRemove())
 }
 
@@ -24,9 +25,9 @@ func newTopicApply() *cobra.Command {
 		Use:   "apply",
 		Short: "Add topics to the running cluster, or replace their mappings",
 		Long: `The file has one YAML document per topic, with the keys topic, input, start and mapping.
-They are applied in that order, up to the first that is refused. The cluster stores
-them, so all nodes use the same, and applying a file again changes nothing. Topics that
-the file does not name stay as they are. See docs/guides/existing-topics.md.`,
+Documents are applied in order, stopping at the first rejection. The cluster stores the
+settings for all nodes. The command is idempotent, and does not change topics that are
+not in the file. See docs/guides/existing-topics.md.`,
 		Example: "  anabranch topic apply -f topics.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -51,7 +52,7 @@ the file does not name stay as they are. See docs/guides/existing-topics.md.`,
 
 func printTopics(list *clusterapi.TopicsBody, w *ui.Page) {
 	if len(list.Topics) == 0 {
-		w.Println("only the topics of the nodes' configuration are read, without mappings")
+		w.Println("only the topics in the nodes' configuration files are read, without mappings")
 		return
 	}
 	table := ui.NewTable("TOPIC", "INPUT", "START", "MAPPING")
@@ -66,7 +67,8 @@ func printTopics(list *clusterapi.TopicsBody, w *ui.Page) {
 }
 
 func newTopicList() *cobra.Command {
-	cmd := &cobra.Command{Use: "list", Short: "List the topics that were applied", Example: "  anabranch topic list", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "list", Short: "List the topics added with 'topic apply'",
+		Example: "  anabranch topic list", Args: cobra.NoArgs}
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		return api.CallAndPrint(cmd.Context(), c, out, api.Get(nil, "topics"), printTopics)
 	})
@@ -81,7 +83,7 @@ func newTopicGet() *cobra.Command {
 		}
 		i := slices.IndexFunc(list.Topics, func(t clusterapi.TopicBody) bool { return t.Topic == args[0] })
 		if i < 0 {
-			return fmt.Errorf("topic %s was not applied; see 'anabranch topic list'", args[0])
+			return fmt.Errorf("topic %s was not added with 'topic apply'; see 'anabranch topic list'", args[0])
 		}
 		doc, err := json.Marshal(list.Topics[i])
 		if err != nil {
@@ -95,9 +97,9 @@ func newTopicRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove TOPIC",
 		Short: "Stop reading a topic that was added",
-		Long: `The cluster remembers how far it has read. If the topic is applied again, reading goes on
-from there, or from its new start if that is later. A topic of the nodes' configuration
-only loses its mapping. Nothing is deleted in Kafka.`,
+		Long: `The cluster keeps the topic's offsets. If you apply the topic again, reading resumes at
+those offsets, or at the new start position if that is later. A topic in the nodes'
+configuration files only loses its mapping. Nothing is deleted in Kafka.`,
 		Example: "  anabranch topic remove erp.changes",
 		Args:    cobra.ExactArgs(1),
 	}

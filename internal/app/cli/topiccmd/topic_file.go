@@ -25,7 +25,7 @@ func readTopicFile(stdin io.Reader, file string) (topics []connectors.Topic, err
 		var doc yaml.Node
 		switch err := documents.Decode(&doc); {
 		case errors.Is(err, io.EOF) && len(topics) == 0:
-			return nil, fmt.Errorf("%s: names no topic", file)
+			return nil, fmt.Errorf("%s: the file defines no topic", file)
 		case errors.Is(err, io.EOF):
 			return topics, nil
 		case err != nil:
@@ -35,7 +35,7 @@ func readTopicFile(stdin io.Reader, file string) (topics []connectors.Topic, err
 		}
 		t, err := decodeTopic(doc.Content[0])
 		if err == nil && slices.ContainsFunc(topics, func(other connectors.Topic) bool { return other.Name == t.Name }) {
-			err = fmt.Errorf("topic %s is named twice; one mapping can make events of several types", t.Name)
+			err = fmt.Errorf("topic %s is defined twice; use one mapping, which can produce events of several types", t.Name)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s, document at line %d: %w", file, doc.Content[0].Line, err)
@@ -63,15 +63,15 @@ func decodeTopic(doc *yaml.Node) (t connectors.Topic, err error) {
 				}
 			}
 		case texts[key] == nil:
-			return t, fmt.Errorf("%q is unknown; there are topic, input, start and mapping", key)
+			return t, fmt.Errorf("key %q is unknown; the valid keys are topic, input, start and mapping", key)
 		case value.Kind != yaml.ScalarNode:
-			return t, fmt.Errorf("%s must be one text", key)
+			return t, fmt.Errorf("%s must be a single string", key)
 		default:
 			*texts[key] = value.Value
 		}
 	}
 	if t.Name == "" || t.Input == "" {
-		return t, errors.New("it needs the keys topic and input")
+		return t, errors.New("the keys topic and input are required")
 	}
 	return t, nil
 }

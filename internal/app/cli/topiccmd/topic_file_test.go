@@ -24,8 +24,8 @@ mapping: {base: &base {007: 012, day: 2026-11-21}, more: {<<: *base, id: 1234567
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("readTopicFile = %+v, %v; want %+v", got, err, want)
 	}
-	for text, want := range map[string]string{"# nothing": "names no topic", "- a": "needs the keys", "{topic: a, inptu: b}": `"inptu" is unknown`,
-		"{topic: a, input: b}\n---\n{topic: a, input: c}": "named twice", "{topic: a, topic: b}": "already defined", "mapping: &a [*a]": "itself"} {
+	for text, want := range map[string]string{"# nothing": "defines no topic", "- a": "topic and input are required", "{topic: a, inptu: b}": `"inptu" is unknown`,
+		"{topic: a, input: b}\n---\n{topic: a, input: c}": "defined twice", "{topic: a, topic: b}": "already defined", "mapping: &a [*a]": "itself"} {
 		if _, err := readTopicFile(strings.NewReader(text), "-"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v; want %q", text, err, want)
 		}

@@ -25,11 +25,12 @@ type topicTryFlags struct {
 func newTopicTry(b nodeconfig.Blueprint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "try",
-		Short: "Show what a topic's records would become, and change nothing",
-		Long: `Checks the mappings in a file, reads records from Kafka or from another file, and prints
-the events that each would become, or why it would be ignored or become a dead letter.
-It needs no running node and commits no offsets. Pseudonyms are made with a dummy key.
-The exit code is not 0 if there would be a dead letter. See docs/reference/mappings.md.`,
+		Short: "Dry-run a topic's mapping on sample records",
+		Long: `Validates the mappings in a file and applies them to records from Kafka or --records.
+For each record, the command prints the resulting events, or why the record would be
+ignored or dead-lettered. It needs no running node and commits no offsets. Pseudonyms
+use a dummy key. The exit code is 3 if there would be a dead letter. See
+docs/reference/mappings.md.`,
 		Example: `  anabranch topic try -f topics.yaml --config anabranch.yaml
   anabranch topic try -f topics.yaml --records records.jsonl`,
 		Args: cobra.NoArgs,
@@ -67,7 +68,7 @@ func (f *topicTryFlags) tryTopics(cmd *cobra.Command, b nodeconfig.Blueprint) ([
 	case len(topics) == 0:
 		return nil, ui.Usagef("--topic: %s has no topic %s", f.file, f.topic)
 	case len(topics) > 1 && f.records != "":
-		return nil, ui.Usagef("%s has several topics: say with --topic which one the records are from", f.file)
+		return nil, ui.Usagef("%s has several topics: use --topic to specify which topic the records are from", f.file)
 	case f.limit < 1:
 		return nil, ui.Usagef("--limit must be at least 1")
 	case f.file == "-" && f.records == "-":
@@ -127,7 +128,7 @@ func (f *topicTryFlags) tryTopic(cmd *cobra.Command, cfg assembly.Config, t conn
 	case len(cfg.Kafka.Brokers) > 0:
 		samples, err = fetchSamples(cmd.Context(), cfg.Kafka, t.Name, start, f.limit)
 	default:
-		err = ui.Usagef("say where its records are, with --config, --kafka or --records")
+		err = ui.Usagef("no source of records: specify --config, --kafka or --records")
 	}
 	for i := 0; i < len(samples) && err == nil; i++ {
 		err = tried.AddRecord(cmd.Context(), samples[i].place, &samples[i].RawRecord)
