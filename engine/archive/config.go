@@ -28,15 +28,15 @@ type Config struct {
 var (
 	ErrNoArchive     = errors.New("there is no archive")
 	ErrVanished      = errors.New("the archive has vanished")
-	ErrDamaged       = errors.New("the archive is damaged")
+	ErrDamaged       = errors.New("the archive is corrupt")
 	ErrMissing       = errors.New("a part of the archive is missing")
 	ErrWrongKey      = errors.New("the archive was written with another pseudonym key")
 	ErrNoIdentity    = errors.New("the archive is encrypted, and no age identity was given")
 	ErrWrongIdentity = errors.New("the archive is encrypted for another age identity")
 	ErrNewerVersion  = errors.New("the archive was written by a newer release")
-	ErrOtherCluster  = errors.New("the archive is another cluster's")
-	ErrForked        = errors.New("the archive holds another history of this log")
-	ErrNoRange       = errors.New("the archive has no range to restore")
+	ErrOtherCluster  = errors.New("the archive belongs to another cluster")
+	ErrForked        = errors.New("the archived log has diverged from the cluster's log")
+	ErrNoRange       = errors.New("the archive has no recovery window")
 )
 
 // IsUnusable reports whether an object was fetched, and is not what this cluster wrote.
@@ -74,7 +74,8 @@ func parseRecipients(keys []string) ([]age.Recipient, error) {
 	for i, key := range keys {
 		parsed, err := age.ParsePostQuantumRecipients(strings.NewReader(key))
 		if err != nil { // not passed on: it may quote a secret key that was given by mistake
-			return nil, fmt.Errorf("recipient %d is no post-quantum public key of age (age1pq1…): make one with 'anabranch key create-identity' or 'age-keygen -pq'", i+1)
+			return nil, fmt.Errorf("recipient %d is not a post-quantum age public key (age1pq1…): "+
+				"create a key with 'anabranch key create-identity' or 'age-keygen -pq'", i+1)
 		}
 		recipients = append(recipients, parsed...)
 	}
@@ -87,7 +88,7 @@ func parseIdentities(text string) ([]age.Identity, error) {
 	}
 	identities, err := age.ParseIdentities(strings.NewReader(text))
 	if err != nil { // not passed on: it may quote the secret
-		return nil, errors.New("the identity file must hold secret keys of age, one AGE-SECRET-KEY-… on each line")
+		return nil, errors.New("the identity file must contain age secret keys, one AGE-SECRET-KEY-… per line")
 	}
 	return identities, nil
 }

@@ -95,7 +95,8 @@ func (l *Log) checkErasureCount(names []string) error {
 	from, _ := slices.BinarySearch(names, l.id.erasureDir())
 	to, _ := slices.BinarySearch(names, l.head.LastErasure+afterAll)
 	if l.head.Erasures > 0 && to-from < l.head.Erasures {
-		return fmt.Errorf("%s: %w: only %d of %d objects with erasures are there", l.id.erasureDir(), ErrMissing, to-from, l.head.Erasures)
+		return fmt.Errorf("%s: %w: found only %d of %d erasure objects",
+			l.id.erasureDir(), ErrMissing, to-from, l.head.Erasures)
 	}
 	return nil
 }
@@ -103,7 +104,7 @@ func (l *Log) checkErasureCount(names []string) error {
 func (s *sealedStore) readErasureObject(ctx context.Context, name string) ([]Erasure, error) {
 	id, index, ok := parseErasureName(name)
 	if !ok {
-		return nil, fmt.Errorf("%s: %w: the object is in no group's folder", name, ErrDamaged)
+		return nil, fmt.Errorf("%s: %w: the object is not in a group's directory", name, ErrDamaged)
 	}
 	content, err := s.readContent(ctx, name)
 	if err != nil {

@@ -81,7 +81,8 @@ func (l *Log) FindReach(after uint64) Reach {
 }
 
 func (l *Log) describeMissing(first, last uint64) error {
-	return fmt.Errorf("%s: %w: no piece has entries %d to %d of group %d", l.id.pieceDir(), ErrMissing, first, last, l.id.group)
+	return fmt.Errorf("%s: %w: no log segment has entries %d to %d of group %d",
+		l.id.pieceDir(), ErrMissing, first, last, l.id.group)
 }
 
 // ReadLog returns the entries after an index, up to a declared gap or the end that the catalog saw. Where a piece

@@ -41,7 +41,7 @@ func (s *sealedStore) readRoot(ctx context.Context) (*sealedStore, error) {
 	found := *s
 	found.owner, err = peekOwner(object)
 	if err == nil && found.owner.Cluster != s.owner.Cluster {
-		return nil, fmt.Errorf("%w: it is of %q, not of %q", ErrOtherCluster, found.owner.Cluster, s.owner.Cluster)
+		return nil, fmt.Errorf("%w: its cluster name is %q, not %q", ErrOtherCluster, found.owner.Cluster, s.owner.Cluster)
 	}
 	if err == nil {
 		_, err = found.openObject(rootName, object)
@@ -70,7 +70,7 @@ func peekOwner(object []byte) (owner, error) {
 	}
 	var o owner
 	if err := json.Unmarshal(content, &o); err != nil || o.Cluster == "" {
-		return owner{}, fmt.Errorf("%w: the object names no cluster", ErrDamaged)
+		return owner{}, fmt.Errorf("%w: the object has no cluster name", ErrDamaged)
 	}
 	return o, nil
 }

@@ -57,7 +57,7 @@ func decodePiece(s Span, content []byte) ([]Entry, error) {
 		return nil, err
 	}
 	if len(fields)%2 != 0 || uint64(len(fields)/2) != s.Last-s.First+1 {
-		return nil, fmt.Errorf("%w: the piece does not hold entries %d to %d", ErrDamaged, s.First, s.Last)
+		return nil, fmt.Errorf("%w: the log segment does not contain entries %d to %d", ErrDamaged, s.First, s.Last)
 	}
 	entries := make([]Entry, 0, len(fields)/2)
 	for i := 0; i < len(fields); i += 2 {
@@ -82,7 +82,7 @@ func splitBytes(content []byte) ([][]byte, error) {
 	for len(content) > 0 {
 		size, n := binary.Uvarint(content)
 		if n <= 0 || size > uint64(len(content)-n) {
-			return nil, fmt.Errorf("%w: a record is cut off", ErrDamaged)
+			return nil, fmt.Errorf("%w: a record is truncated", ErrDamaged)
 		}
 		end := n + int(size)
 		fields = append(fields, content[n:end:end])

@@ -222,7 +222,7 @@ func (p *pruning) deleteManifests(ctx context.Context, t *Timeline, before strin
 func (p *pruning) deleteUnusedChunks(ctx context.Context, now time.Time) error {
 	// A damaged manifest may yet be replaced by a good copy, and nobody knows which chunks it names.
 	if err := p.catalog.checkManifests("", afterAll); err != nil {
-		return fmt.Errorf("no chunk is pruned until this manifest is deleted or expires: %w", err)
+		return fmt.Errorf("snapshot chunks cannot be pruned until this manifest is deleted or expires: %w", err)
 	}
 	used := map[string]bool{}
 	for _, timeline := range p.catalog.Timelines {

@@ -41,7 +41,7 @@ func (d *deleter) flushBatch(ctx context.Context) error {
 		d.count += len(batch)
 		return nil
 	}
-	err = fmt.Errorf("delete expired objects from %s on: %w", batch[0], err)
+	err = fmt.Errorf("delete expired objects, starting at %s: %w", batch[0], err)
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		return err
 	}

@@ -97,7 +97,7 @@ func (c *Catalog) ChooseSnapshot(to state.Time) (*Range, *Snapshot, error) {
 
 func (c *Catalog) findRange(to state.Time) (*Range, error) {
 	if len(c.Ranges) == 0 {
-		return nil, fmt.Errorf("%w: it holds no snapshot", ErrNoRange)
+		return nil, fmt.Errorf("%w: it contains no snapshot", ErrNoRange)
 	}
 	for _, r := range slices.Backward(c.Ranges) {
 		if r.From <= to && to <= r.To {
@@ -106,7 +106,7 @@ func (c *Catalog) findRange(to state.Time) (*Range, error) {
 	}
 	if newest := c.Ranges[len(c.Ranges)-1]; to > newest.To {
 		if newest.Fault != nil {
-			return nil, fmt.Errorf("%w; it is whole up to %s", newest.Fault, formatMoment(newest.To))
+			return nil, fmt.Errorf("%w; the archive is intact up to %s", newest.Fault, formatMoment(newest.To))
 		}
 		return newest, nil
 	}
@@ -118,7 +118,8 @@ func (c *Catalog) findRange(to state.Time) (*Range, error) {
 			cause = r.Fault
 		}
 	}
-	return nil, errors.Join(fmt.Errorf("%w at %s, only %s", ErrNoRange, formatMoment(to), strings.Join(ranges, ", ")), cause)
+	return nil, errors.Join(fmt.Errorf("%w that includes %s; it covers only %s",
+		ErrNoRange, formatMoment(to), strings.Join(ranges, ", ")), cause)
 }
 
 // checkManifests returns the faults of the manifests between two names.

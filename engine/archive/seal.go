@@ -117,7 +117,7 @@ func extractPayload(object []byte) ([]byte, error) {
 	sumAt := len(object) - crc32.Size
 	switch {
 	case len(object) < payloadAt+trailerBytes || !bytes.HasPrefix(object, []byte(magic)):
-		return nil, fmt.Errorf("%w: the object is cut off, or none of an archive", ErrDamaged)
+		return nil, fmt.Errorf("%w: the object is truncated, or is not an archive object", ErrDamaged)
 	case binary.LittleEndian.Uint32(object[sumAt:]) != computeChecksum(object[:sumAt]):
 		return nil, fmt.Errorf("%w: the object's checksum does not match", ErrDamaged)
 	case object[versionAt] > Version:

@@ -158,7 +158,8 @@ func (s *Shipper) shipIfNeeded(ctx context.Context, now time.Time, role Role) (r
 	if h.Last > last && role != Follower {
 		// A new leader is behind for a moment. One that stays behind has lost entries that were committed.
 		if stalled >= gapAfter {
-			return shippedNothing, fmt.Errorf("%w: it reaches entry %d, and the leader only %d; %s", ErrForked, h.Last, last, forkedAdvice)
+			return shippedNothing, fmt.Errorf("%w: the archive reaches entry %d, but the leader's log ends at %d; %s",
+				ErrForked, h.Last, last, forkedAdvice)
 		}
 		return shippedNothing, nil
 	}

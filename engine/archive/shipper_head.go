@@ -47,7 +47,7 @@ func (s *Shipper) findHead(ctx context.Context, now time.Time, first, last uint6
 	return h, err
 }
 
-const forkedAdvice = "if data directories were copied or set back, give the cluster a new archive"
+const forkedAdvice = "if data directories were copied or rolled back, give the cluster a new archive"
 
 func (s *Shipper) checkSameLog(h head, first, last uint64) error {
 	if first <= h.CheckedIndex && h.CheckedIndex <= last && h != s.written {

@@ -74,7 +74,7 @@ func (s *Snapshot) allChunks(yield func(string) bool) {
 func (s *Snapshot) checkChunks(stored []string) error {
 	for name := range s.allChunks {
 		if _, found := slices.BinarySearch(stored, name); !found {
-			return fmt.Errorf("%s: %w: it needs %s", s.Name, ErrMissing, name)
+			return fmt.Errorf("%s: %w: the snapshot needs %s", s.Name, ErrMissing, name)
 		}
 	}
 	return nil

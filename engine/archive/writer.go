@@ -30,7 +30,7 @@ func NewWriter(c Config, origin string, timeline TimelineID) (*Writer, error) {
 		return nil, err
 	}
 	if id, _ := parseLogID(logID{timeline: timeline}.headName()); id.timeline != timeline {
-		return nil, fmt.Errorf("the cluster id %q can't be part of a name", timeline.ClusterID)
+		return nil, fmt.Errorf("the cluster id %q is not valid in an object name", timeline.ClusterID)
 	}
 	recipients := slices.Sorted(slices.Values(c.Recipients))
 	w := &Writer{timeline: timeline, origin: origin, recipients: strings.Join(recipients, ",")}
@@ -45,7 +45,7 @@ func (w *Writer) claimArchive(ctx context.Context) (*sealedStore, error) {
 	found, err := known.readRoot(ctx)
 	if errors.Is(err, ErrMissing) {
 		if hadClaimed {
-			return nil, fmt.Errorf("%w: the object %s is no longer there", ErrVanished, rootName)
+			return nil, fmt.Errorf("%w: the object %s no longer exists", ErrVanished, rootName)
 		}
 		found, err = known, known.writeRoot(ctx)
 	}
@@ -55,7 +55,8 @@ func (w *Writer) claimArchive(ctx context.Context) (*sealedStore, error) {
 	// A cluster that was formed without an origin gets one when it is restored.
 	hasGainedOrigin := found.owner.Origin == "" && w.timeline.Incarnation > 1
 	if found.owner.Origin != w.origin && !hasGainedOrigin {
-		return nil, fmt.Errorf("%w: it has the same name, but the origin %q, not %q; give each cluster a folder or prefix of its own",
+		return nil, fmt.Errorf("%w: that cluster has the same name, but the origin %q, not %q; "+
+			"give each cluster its own directory or prefix",
 			ErrOtherCluster, found.owner.Origin, w.origin)
 	}
 	w.objects.Store(found)

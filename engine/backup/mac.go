@@ -11,9 +11,11 @@ import (
 
 var (
 	// ErrNoMAC means that the manifest is not authenticated: anyone may have written it.
-	ErrNoMAC = errors.New("the backup is NOT AUTHENTICATED: its manifest has no MAC, so whoever could write to it may have changed it")
+	ErrNoMAC = errors.New("the backup is NOT AUTHENTICATED: " +
+		"its manifest has no MAC, so anyone with write access could have changed the backup")
 	// ErrWrongMAC means that the manifest was changed, or written with another key.
-	ErrWrongMAC = errors.New("the manifest's MAC does not match: the backup was changed, or is of another pseudonym key")
+	ErrWrongMAC = errors.New("the manifest's MAC does not match: " +
+		"the backup was changed, or was saved with another pseudonym key")
 )
 
 // computeMAC hashes the stored text, so that the MAC covers fields that this build does not

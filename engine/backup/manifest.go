@@ -52,7 +52,7 @@ const (
 var ErrNoSnapshot = errors.New("no snapshot")
 
 // ErrDamaged means that the folder has changed since it was written.
-var ErrDamaged = errors.New("snapshot is damaged")
+var ErrDamaged = errors.New("snapshot is corrupt")
 
 // Group is one group's state.
 type Group struct {
@@ -113,7 +113,7 @@ func ReadManifest(dir string) (*Manifest, error) {
 	}
 	o, err := stored.ParseObject(text)
 	if err == nil && string(o.Get("format")) != `"`+formatName+`"` {
-		return nil, fmt.Errorf("%s: %w: it is no manifest of ours", path, ErrNoSnapshot)
+		return nil, fmt.Errorf("%s: %w: the file is not an Anabranch manifest", path, ErrNoSnapshot)
 	}
 	m := &Manifest{text: o}
 	if err == nil {
@@ -145,11 +145,11 @@ func (m *Manifest) checkFiles() error {
 		for k, f := range g.Files {
 			switch {
 			case !fileName.MatchString(f.Name):
-				return fmt.Errorf("%q is no name of a file", f.Name)
+				return fmt.Errorf("%q is not a valid file name", f.Name)
 			case f.Size < 0:
 				return fmt.Errorf("%s has %d bytes", f.Name, f.Size)
 			case k > 0 && f.Name <= g.Files[k-1].Name:
-				return fmt.Errorf("files of group %d are not in order, or one comes twice", i)
+				return fmt.Errorf("the files of group %d are not sorted, or a file is listed twice", i)
 			}
 		}
 	}
@@ -183,13 +183,15 @@ func (m *Manifest) CheckTarget(t Target) (incarnation uint64, err error) {
 	check("kafka.lateness", m.Lateness, t.Lateness.String())
 	check("pseudonym key's fingerprint", m.Fingerprint, t.Fingerprint)
 	if m.FeatureLevel > t.FeatureLevel {
-		differs = append(differs, fmt.Sprintf("feature level is %d in the snapshot, this build knows %d", m.FeatureLevel, t.FeatureLevel))
+		differs = append(differs, fmt.Sprintf("feature level is %d in the snapshot, "+
+			"but this build supports only up to %d", m.FeatureLevel, t.FeatureLevel))
 	}
 	if t.Incarnation != 0 && t.Incarnation <= m.Incarnation {
-		differs = append(differs, fmt.Sprintf("incarnation is %d in the snapshot, the new one must be higher than that, not %d", m.Incarnation, t.Incarnation))
+		differs = append(differs, fmt.Sprintf("incarnation is %d in the snapshot, "+
+			"so the new incarnation must be higher, not %d", m.Incarnation, t.Incarnation))
 	}
 	if len(differs) > 0 {
-		return 0, fmt.Errorf("the snapshot does not fit: %s", strings.Join(differs, "; "))
+		return 0, fmt.Errorf("the snapshot is incompatible with this node: %s", strings.Join(differs, "; "))
 	}
 	return max(t.Incarnation, m.Incarnation+1), nil
 }

@@ -15,15 +15,15 @@ func TestOpenNamesWhatIsWrong(t *testing.T) {
 		damage func(dir string) error
 		want   string
 	}{
-		"a file is missing":     {func(d string) error { return os.Remove(filepath.Join(d, "group-1", "empty")) }, "group-1/empty: snapshot is damaged: it is missing"},
-		"a group is missing":    {func(d string) error { return os.RemoveAll(filepath.Join(d, "group-0")) }, "group-0/000001.sst: snapshot is damaged: it is missing"},
+		"a file is missing":     {func(d string) error { return os.Remove(filepath.Join(d, "group-1", "empty")) }, "group-1/empty: snapshot is corrupt: it is missing"},
+		"a group is missing":    {func(d string) error { return os.RemoveAll(filepath.Join(d, "group-0")) }, "group-0/000001.sst: snapshot is corrupt: it is missing"},
 		"a file is cut off":     {func(d string) error { return os.Truncate(filepath.Join(d, "group-0", "000001.sst"), 399_999) }, "it has 399999 bytes, not 400000"},
 		"a file is longer":      {func(d string) error { return write(filepath.Join(d, "group-0", "empty"), []byte("x")) }, "it has 1 bytes, not 0"},
-		"a bit changed":         {func(d string) error { return write(filepath.Join(d, "group-1", "MANIFEST-000002"), []byte("lisT")) }, "group-1/MANIFEST-000002: snapshot is damaged: its checksum"},
-		"a file is foreign":     {func(d string) error { return write(filepath.Join(d, "group-1", "000009.sst"), nil) }, "group-1/000009.sst: snapshot is damaged: it does not belong"},
-		"the manifest changed":  {func(d string) error { return edit(d, `"index": 100`, `"index": 101`) }, "manifest.json: snapshot is damaged: its checksum"},
+		"a bit changed":         {func(d string) error { return write(filepath.Join(d, "group-1", "MANIFEST-000002"), []byte("lisT")) }, "group-1/MANIFEST-000002: snapshot is corrupt: its checksum"},
+		"a file is foreign":     {func(d string) error { return write(filepath.Join(d, "group-1", "000009.sst"), nil) }, "group-1/000009.sst: snapshot is corrupt: it does not belong"},
+		"the manifest changed":  {func(d string) error { return edit(d, `"index": 100`, `"index": 101`) }, "manifest.json: snapshot is corrupt: its checksum"},
 		"the manifest is older": {func(d string) error { return edit(d, fmt.Sprintf(`"version": %d`, formatNumber), `"version": 9`) }, "version 9, this build knows"},
-		"the manifest is half":  {func(d string) error { return os.Truncate(filepath.Join(d, "manifest.json"), 200) }, "manifest.json: snapshot is damaged"},
+		"the manifest is half":  {func(d string) error { return os.Truncate(filepath.Join(d, "manifest.json"), 200) }, "manifest.json: snapshot is corrupt"},
 		"there is no manifest":  {func(d string) error { return os.Remove(filepath.Join(d, "manifest.json")) }, "no snapshot"},
 	} {
 		t.Run(name, func(t *testing.T) {

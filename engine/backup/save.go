@@ -37,7 +37,7 @@ func (s Saver) Save(ctx context.Context) (m *Manifest, err error) {
 		s.Progress = func(int64, int64) {}
 	}
 	if _, err := os.Stat(s.Dir); !errors.Is(err, os.ErrNotExist) {
-		return nil, errors.Join(fmt.Errorf("%s is there already: name a new folder", s.Dir), err)
+		return nil, errors.Join(fmt.Errorf("%s already exists: specify a new directory", s.Dir), err)
 	}
 	taken := s.Now()
 	cut, err := s.From.TakeSnapshot(ctx)
@@ -57,7 +57,7 @@ func (s Saver) Save(ctx context.Context) (m *Manifest, err error) {
 	m = manifestOf(&described, taken)
 	m.Fingerprint = cut.Fingerprint // of the node that derived the key
 	if err := m.checkFiles(); err != nil {
-		return nil, fmt.Errorf("the node's answer: %w", err)
+		return nil, fmt.Errorf("the node's response: %w", err)
 	}
 	if err := s.writeFolder(ctx, &cut, m); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.Dir+partialSuffix))
@@ -132,7 +132,7 @@ func (s *Saver) fetchFile(ctx context.Context, id string, group int, f File, dir
 			return "", err
 		}
 		if len(b) == 0 || at+int64(len(b)) > f.Size {
-			return "", fmt.Errorf("%d bytes came behind %d of %d", len(b), at, f.Size)
+			return "", fmt.Errorf("received %d bytes at offset %d of a file of %d bytes", len(b), at, f.Size)
 		}
 		h.Write(b) // never fails
 		if _, err := file.Write(b); err != nil {

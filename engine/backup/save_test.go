@@ -77,7 +77,7 @@ func TestSave(t *testing.T) {
 	if !slices.Equal(from.dropped, []string{"s1"}) {
 		t.Errorf("dropped on the nodes: %v; want s1", from.dropped)
 	}
-	if _, err := (Saver{Dir: dir, From: from}).Save(t.Context()); err == nil || !strings.Contains(err.Error(), "there already") {
+	if _, err := (Saver{Dir: dir, From: from}).Save(t.Context()); err == nil || !strings.Contains(err.Error(), "already exists") {
 		t.Errorf("Save over a snapshot = %v; want it refused", err)
 	}
 	if _, err := (Saver{Dir: filepath.Dir(dir) + "/tuesday/", From: from}).Save(t.Context()); err != nil {

@@ -83,7 +83,7 @@ func (c *cluster) applyEvent(t task, now state.Time) error {
 	e := t.event
 	input := c.Plan.Input(e.Type)
 	if input == nil {
-		return fmt.Errorf("no stage takes the scheduled event %s", e.Type)
+		return fmt.Errorf("no stage accepts the scheduled event %s", e.Type)
 	}
 	shard := c.groups[0].Config.ShardOf(input.Port.Stage, input.Key(e.Payload.Value))
 	g := c.findServer(shard)

@@ -38,7 +38,7 @@ type Outcome struct {
 }
 
 // ErrRefused marks the errors of a question that cannot be answered as it was put.
-var ErrRefused = errors.New("the backtest is refused")
+var ErrRefused = errors.New("cannot run the backtest")
 
 // Refusef returns an [ErrRefused] that has only the given text.
 func Refusef(format string, args ...any) error { return refusal(fmt.Sprintf(format, args...)) }
@@ -52,7 +52,7 @@ func (r refusal) Unwrap() error { return ErrRefused }
 func (b *Backtest) Validate() error {
 	var faults []error
 	if b.From < 0 || b.To < 0 || b.From != 0 && b.From <= b.WarmUp {
-		faults = append(faults, Refusef("the period and its warm-up must lie after 1970"))
+		faults = append(faults, Refusef("the period and its warm-up must be after 1970"))
 	}
 	if b.To != 0 && b.To <= b.From {
 		faults = append(faults, Refusef("the period ends at %s, which is not after its start at %s", b.To, b.From))

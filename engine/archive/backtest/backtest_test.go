@@ -194,8 +194,8 @@ func TestRefusals(t *testing.T) {
 		"leaves nothing to compare":   {WarmUp: state.Day},
 		"only allocation and actions": newQuestion(&event.PolicyPublished{Name: policy.NameStock}),
 		"safety_stock":                newQuestion(faulty),
-		"(store.closed) is refused":   newQuestion(nil, newFurther("store.closed", 0, newStore(0))),
-		"1 (location) is refused":     newQuestion(nil, newFurther("location", 0, &event.Location{Location: "store-0", Timezone: "Mars/Olympus"})),
+		"(store.closed) was rejected": newQuestion(nil, newFurther("store.closed", 0, newStore(0))),
+		"1 (location) was rejected":   newQuestion(nil, newFurther("location", 0, &event.Location{Location: "store-0", Timezone: "Mars/Olympus"})),
 		"spread over groups":          newQuestion(newChoosyAllocation()),
 	} {
 		from := source
@@ -258,7 +258,7 @@ func TestPeriodBeyondTheLog(t *testing.T) {
 	q.To = changeAt + state.Day
 	got, err := runBacktest(t.Context(), q, newChain(t, 1, core.ClockWall).trade(doNothing).openSource())
 	must(t, err)
-	for _, want := range []string{"before the end of the period", "further events that were not applied"} {
+	for _, want := range []string{"before the end of the period", "additional events that were not applied"} {
 		if !slices.ContainsFunc(got.Warnings, mentions(want)) {
 			t.Errorf("Warnings = %q; want %q", got.Warnings, want)
 		}

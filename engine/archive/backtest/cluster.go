@@ -218,8 +218,8 @@ func (c *cluster) listWarnings() (warnings []string) {
 			unapplied++
 		}
 	}
-	warn(unapplied, "further events that were not applied, because their times are after the last entry")
-	warn(halts, "messages that halted a group and were skipped, so that the rules may count their neighbours twice")
-	warn(c.letters.unpaired, "redrives that were left out, because the same dead letter was not found")
+	warn(unapplied, "additional events that were not applied, because their times are after the last log entry")
+	warn(halts, "messages that halted a group and were skipped (rule counts may include neighbouring messages twice)")
+	warn(c.letters.unpaired, "redrives that were skipped, because the replay had no matching dead letter")
 	return warnings
 }

@@ -57,7 +57,7 @@ func (h *history) applyEntry(group int, e replay.Entry) (err error) {
 
 	h.out, err = h.replay.ApplyEntry(group, e)
 	if errors.Is(err, replay.ErrDiverged) {
-		return fmt.Errorf("%w; use the build that the cluster ran then", err)
+		return fmt.Errorf("%w; use the build that the cluster ran at that time", err)
 	}
 	if halt := h.out.Halt; halt != nil {
 		done := slices.IndexFunc(h.entries, func(e replay.Entry) bool { return e.Index == halt.Index })

@@ -119,7 +119,8 @@ func (c *cluster) checkMoves(g *group) error {
 	recorded := c.history.cores[c.history.group]
 	for _, m := range c.history.out.Moved {
 		if g.core.ServesShard(m.Shard) != recorded.ServesShard(m.Shard) {
-			return fmt.Errorf("group %d cannot follow the move of shard %d at %s; choose a period before or after it", g.Config.Group, m.Shard, recorded.LogTime())
+			return fmt.Errorf("group %d cannot replay the move of shard %d at %s; "+
+				"choose a period before or after the move", g.Config.Group, m.Shard, recorded.LogTime())
 		}
 	}
 	return nil

@@ -58,7 +58,8 @@ func (r *run) openSnapshot(ctx context.Context) error {
 	}
 	r.to = r.To
 	if extent.Break != 0 && r.From >= extent.Break {
-		return Refusef("the warm-up cannot go past %s, where %s; shorten it, or begin the period later", extent.Break, extent.BreakCause)
+		return Refusef("the warm-up cannot go past %s, where %s; shorten the warm-up, or begin the period later",
+			extent.Break, extent.BreakCause)
 	}
 	if r.To == 0 && extent.Break != 0 {
 		r.to = extent.Break
@@ -173,7 +174,7 @@ func (r *run) fixStart(first state.Time) {
 	}
 	// A night without events is not worth a word.
 	if r.from-first < r.WarmUp-r.WarmUp/20 {
-		r.warnf("The warm-up is shorter than was asked for: the archive has no events before %s.", first)
+		r.warnf("The warm-up is shorter than requested: the archive has no events before %s.", first)
 	}
 }
 
@@ -203,7 +204,7 @@ func (r *run) endPeriod(waiting []replay.Entry) error {
 		r.warnf("The archived log ends at %s, before the end of the period.", r.now)
 	}
 	if len(waiting) > 0 && waiting[0].Moment+endSlack < end {
-		r.warnf("Not all groups could be replayed after %s, because the log of one ends there.", waiting[0].Moment)
+		r.warnf("Not all groups could be replayed after %s, because one group's log ends there.", waiting[0].Moment)
 	}
 	for g, held := range r.history.held {
 		if len(held) > 0 {

@@ -75,7 +75,7 @@ func (t *Trial) checkEvents(to state.Time) error {
 }
 
 func refuseEvent(number int, e *operators.Event, cause string) error {
-	return Refusef("further event %d (%s) is refused: %s", number, e.Type, cause)
+	return Refusef("additional event %d (%s) was rejected: %s", number, e.Type, cause)
 }
 
 // fillAgenda plans the warm-up, the period and the further events.

@@ -30,7 +30,8 @@ func (s Source) FillContinuation(ctx context.Context, next *Continuation) error 
 	clock := s.Timeline.Snapshots[0].Clock
 	for _, timeline := range s.Catalog.Timelines[slices.Index(s.Catalog.Timelines, s.Timeline):] {
 		if len(timeline.Snapshots) > 0 && timeline.Snapshots[0].Clock != clock && !next.StateOnly {
-			return fmt.Errorf("incarnation %d ran under another clock, so its inputs cannot be applied again: restore a later time, or only the state",
+			return fmt.Errorf("incarnation %d ran with a different cluster.clock, so its input cannot be reprocessed: "+
+				"restore to a later time, or use --state-only",
 				timeline.ID.Incarnation)
 		}
 		next.Later = append(next.Later, s.openTimeline(ctx, timeline, s.Reader.ReadLogAcrossGaps))

@@ -24,7 +24,7 @@ func (r *Replay) compareDigest(g *group, archived state.Digest) error {
 			sum = sum.Add(digest)
 		}
 		if sum != archived {
-			return fmt.Errorf("%w: group %d, entry %d at %s: the digest is %s, and %s in the archive",
+			return fmt.Errorf("%w: group %d, entry %d at %s: the digest is %s after the replay, but %s in the archive",
 				ErrDiverged, g.Config.Group, g.read, g.core.LogTime(), sum, archived)
 		}
 		return nil
@@ -42,7 +42,8 @@ func (r *Replay) noteLanes(e *core.Entry) {
 
 func (r *Replay) checkCut(cut Cut) error {
 	if !slices.ContainsFunc(cut.Groups, func(g GroupCut) bool { return !g.Waits }) {
-		return fmt.Errorf("%w: each waits for another, group 0 after entry %d", ErrInconsistent, cut.Groups[0].Index)
+		return fmt.Errorf("%w: every group is waiting for another group; group 0 stopped after entry %d",
+			ErrInconsistent, cut.Groups[0].Index)
 	}
 	for s := range r.groups[0].Config.Shards {
 		if err := r.groups.checkOwner(state.Shard(s)); err != nil {

@@ -129,7 +129,8 @@ func (c *cluster) carryMessages(from *group) error {
 		out := c.applyItems(c.groups[id], from.core.LogTime(), items...)
 		for i, it := range items {
 			if i >= len(out.LaneAcks) || out.LaneAcks[i].Through < it.Lane.First {
-				return fmt.Errorf("%w: group %d does not take message %d from shard %d to %d", ErrInconsistent, id, it.Lane.First, it.Lane.From, it.Lane.To)
+				return fmt.Errorf("%w: group %d does not accept message %d from shard %d to %d",
+					ErrInconsistent, id, it.Lane.First, it.Lane.From, it.Lane.To)
 			}
 			acks = append(acks, core.Item{LaneAck: &out.LaneAcks[i]})
 		}

@@ -103,7 +103,8 @@ func (r *Replay) validateContinuation(next Continuation) error {
 	case len(next.Later) > 0 && len(next.Later[0]) != len(r.groups):
 		return fmt.Errorf("%w: %d logs for %d groups", ErrInconsistent, len(next.Later[0]), len(r.groups))
 	case next.StateOnly && len(next.Without) > 0:
-		return errors.New("no source can be left out when only the state is restored: the cluster reads all later records from Kafka")
+		return errors.New("a state-only restore cannot omit a source, " +
+			"because the cluster reads all later records from Kafka")
 	}
 	return nil
 }

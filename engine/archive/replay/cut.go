@@ -13,7 +13,7 @@ var (
 	// ErrDiverged means that a replayed state is not the one that the cluster had.
 	ErrDiverged = errors.New("the replay differs from what the cluster computed")
 	// ErrInconsistent means that the snapshots and logs of the groups are not of one history.
-	ErrInconsistent = errors.New("the groups do not fit together")
+	ErrInconsistent = errors.New("the groups are inconsistent with each other")
 )
 
 // Bound says how far a replay may go. The zero value means the end of the logs.

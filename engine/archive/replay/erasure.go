@@ -62,7 +62,7 @@ func (c *cluster) repeatErasures(ctx context.Context, erasures []operators.Event
 		case core.OutcomeApplied:
 			c.report.Erasures++
 		case core.OutcomeRefused, core.OutcomeDeadLetter:
-			return fmt.Errorf("repeat erasure %s of %s: %s", r.ID, r.Source, r.Code)
+			return fmt.Errorf("reapply erasure %s of %s: %s", r.ID, r.Source, r.Code)
 		}
 	}
 	return c.finishErasures(ctx)

@@ -56,7 +56,8 @@ func (r *redoer) redoEntries(ctx context.Context, later laterLogs, count int) er
 	r.report.UnreadPartitions = len(r.unread)
 	if len(r.notLeftOut) > 0 {
 		p := slices.MinFunc(slices.Collect(maps.Keys(r.notLeftOut)), func(a, b core.Partition) int { return strings.Compare(a.String(), b.String()) })
-		return fmt.Errorf("%w offset %d of topic %s, partition %d: the archive lacks records before it, so the cluster would read it again; restore to a time after that gap",
+		return fmt.Errorf("%w offset %d of topic %s, partition %d: earlier records are missing from the archive, "+
+			"so the cluster would read this offset from Kafka again; restore to a time after that gap",
 			ErrNotLeftOut, r.notLeftOut[p], p.Topic, p.Partition)
 	}
 	return nil

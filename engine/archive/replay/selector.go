@@ -10,7 +10,7 @@ import (
 )
 
 // ErrNotLeftOut means that a [Selector] matches nothing, or that the restored cluster would read its events again.
-var ErrNotLeftOut = errors.New("cannot leave out")
+var ErrNotLeftOut = errors.New("cannot omit")
 
 // Selector names the events of a source.
 type Selector struct {

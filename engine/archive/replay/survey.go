@@ -72,7 +72,8 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 	})
 	if err == nil && len(s.unmatched) > 0 {
 		slices.Sort(s.sources)
-		err = fmt.Errorf("%w %s: the archive has no such event after the restored time; its sources since then include %q", ErrNotLeftOut, s.unmatched[0], s.sources)
+		err = fmt.Errorf("%w %s: the archive has no such event after the restored time; "+
+			"the sources of later events include %q", ErrNotLeftOut, s.unmatched[0], s.sources)
 	}
 	return s, err
 }

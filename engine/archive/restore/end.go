@@ -27,11 +27,13 @@ func CheckEnd(c *archive.Catalog, to state.Time) error {
 	end := newest.To.Wall().Format(time.RFC3339Nano)
 	for _, timeline := range c.Timelines[slices.Index(c.Timelines, newest.Timeline)+1:] {
 		if timeline.HasEntries() {
-			return fmt.Errorf("%w: incarnation %d has only its log, and the last range ends at %s", ErrNoLastSnapshot, timeline.ID.Incarnation, end)
+			return fmt.Errorf("%w: incarnation %d has a log but no snapshot, and the last recovery window ends at %s",
+				ErrNoLastSnapshot, timeline.ID.Incarnation, end)
 		}
 	}
 	if newest.EndsInGap {
-		return fmt.Errorf("%w: the log goes on after a gap, and the last range ends at %s", ErrNoLastSnapshot, end)
+		return fmt.Errorf("%w: the log continues after a gap, and the last recovery window ends at %s",
+			ErrNoLastSnapshot, end)
 	}
 	return nil
 }

@@ -16,14 +16,15 @@ import (
 func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *archive.Snapshot, error) {
 	ranges := listReplayable(c)
 	if len(ranges) == 0 {
-		return nil, nil, backtest.Refusef("the archive has no snapshot with a log after it yet")
+		return nil, nil, backtest.Refusef("the archive does not yet have a snapshot followed by log entries")
 	}
 	for i, r := range slices.Backward(ranges) {
 		if start != 0 && (start < r.From && i > 0 || start > r.To) || to != 0 && to <= r.From {
 			continue
 		}
 		if cause := describeBreak(c, r); cause != "" && to > r.To {
-			return nil, nil, backtest.Refusef("a backtest cannot go past %s, where %s; the archive has %s", r.To, cause, describeRanges(ranges))
+			return nil, nil, backtest.Refusef("a backtest cannot go past %s, where %s; the archive covers %s",
+				r.To, cause, describeRanges(ranges))
 		}
 		within := *c
 		within.Ranges = []*archive.Range{r}
@@ -31,9 +32,11 @@ func choosePeriod(c *archive.Catalog, start, to state.Time) (*archive.Range, *ar
 		return within.ChooseSnapshot(max(start-1, r.From))
 	}
 	if start == 0 {
-		return nil, nil, backtest.Refusef("the period ends at %s, and the archive has only %s", to, describeRanges(ranges))
+		return nil, nil, backtest.Refusef("the period ends at %s, but the archive covers only %s",
+			to, describeRanges(ranges))
 	}
-	return nil, nil, backtest.Refusef("the period, with any warm-up, begins at %s, and the archive has only %s", start, describeRanges(ranges))
+	return nil, nil, backtest.Refusef("the period, including any warm-up, begins at %s, but the archive covers only %s",
+		start, describeRanges(ranges))
 }
 
 // listReplayable leaves out the ranges without a log, and those that the range before is about to take in. A new
@@ -58,7 +61,7 @@ func describeBreak(c *archive.Catalog, r *archive.Range) string {
 	later := c.Timelines[slices.Index(c.Timelines, r.Timeline)+1:]
 	switch {
 	case r.Fault != nil:
-		return fmt.Sprintf("the archive is damaged (%v)", r.Fault)
+		return fmt.Sprintf("the archive is corrupt (%v)", r.Fault)
 	case r.EndsInGap:
 		return "the archive has a gap"
 	case slices.ContainsFunc(later, (*archive.Timeline).HasEntries):

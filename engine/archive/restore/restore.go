@@ -92,7 +92,7 @@ func (r *restorer) planContinuation(ctx context.Context, timeline *archive.Timel
 		return next, err
 	}
 	for i, later := range r.result.Later {
-		logs := r.reportProgress("going through later input", next.Later[i])
+		logs := r.reportProgress("processing later input", next.Later[i])
 		for g := range logs {
 			logs[g] = r.skipMissingPieces(logs[g], later.Logs[g])
 		}

@@ -154,7 +154,8 @@ func (v *verifier) checkSnapshot(ctx context.Context, s *archive.Snapshot, store
 	for g := range archived {
 		for shard, digest := range archived[g] {
 			if digest != expected[g][shard] {
-				v.addFinding(fmt.Errorf("%s: %w: shard %d of group %d has the digest %s, and %s in this snapshot",
+				v.addFinding(fmt.Errorf("%s: %w: shard %d of group %d has the digest %s after the replay, "+
+					"but %s in this snapshot",
 					s.Name, replay.ErrDiverged, shard, g, expected[g][shard], digest))
 				return nil
 			}
@@ -197,7 +198,7 @@ func (v *verifier) readPiecesSince(ctx context.Context, first *archive.Snapshot)
 					return err
 				}
 				if entry.Index%progressEntries == 0 {
-					v.Progress("checking the pieces of group %d: at entry %d", g, entry.Index)
+					v.Progress("checking the log segments of group %d: at entry %d", g, entry.Index)
 				}
 			}
 		}

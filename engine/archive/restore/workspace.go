@@ -44,9 +44,11 @@ func (w *Workspace) stateDir(g int) string { return backup.GroupDir(filepath.Joi
 func (w *Workspace) checkSnapshot(s *archive.Snapshot) error {
 	switch {
 	case s.Topology != w.Node.Plan.Name:
-		return fmt.Errorf("the archive is of the topology %s, and this program runs %s", s.Topology, w.Node.Plan.Name)
+		return fmt.Errorf("the archive was written by the topology %s, but this program runs %s",
+			s.Topology, w.Node.Plan.Name)
 	case s.FeatureLevel > core.Level:
-		return fmt.Errorf("the archive is of feature level %d, and this build knows %d; use version %s", s.FeatureLevel, core.Level, s.Program)
+		return fmt.Errorf("the archive is at feature level %d, but this build supports only up to %d; use version %s",
+			s.FeatureLevel, core.Level, s.Program)
 	}
 	return nil
 }
@@ -57,7 +59,7 @@ func (w *Workspace) downloadSnapshot(ctx context.Context, s *archive.Snapshot) e
 		return err
 	}
 	for g, part := range s.Groups {
-		w.Progress("downloading group %d of the snapshot of %s, %d MiB in all", g, s.Time, s.Bytes()>>20)
+		w.Progress("downloading group %d of the snapshot of %s, %d MiB in total", g, s.Time, s.Bytes()>>20)
 		if err := os.RemoveAll(w.stateDir(g)); err != nil {
 			return err
 		}
