@@ -53,10 +53,10 @@ var (
 )
 
 const (
-	// Limit (operators): Effects of one call of a handler, such as messages and timers.
+	// Limit (operators): Effects, such as messages and timers, per handler call.
 	// Beyond (refusal): The message fails with `too_many_emits`.
 	maxEffects = 8192
-	// Limit (operators): Internal messages that cause each other in a row.
+	// Limit (operators): Length of a chain of internal messages, each causing the next.
 	// Beyond (refusal): The message fails with `too_deep`.
 	maxDepth      = 32
 	envelopeBytes = 4096 // reserved in an outbox row for all but the payload

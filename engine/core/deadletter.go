@@ -35,9 +35,9 @@ const (
 )
 
 const (
-	// Limit (events): Dead letters that one shard stores.
-	// Beyond (forgets dead_letters): The oldest ones of the commonest code and type are deleted. A new letter that names an
-	// erased person is counted too, if it can't be redriven without their data.
+	// Limit (events): Dead letters stored per shard.
+	// Beyond (forgets dead_letters): The oldest dead letters of the commonest code and type are deleted. The metric
+	// also counts new dead letters that can't be redriven without an erased person's data.
 	maxDeadLetters = 4096
 	evictedAtOnce  = 128 // by deleteCommonest, so that a flood reads a shard's letters only now and then
 	maxDetailRunes = 600

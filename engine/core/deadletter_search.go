@@ -28,7 +28,7 @@ type letterSearch struct {
 
 const (
 	// Limit (events): Dead letters that an erasure searches in one step.
-	// Beyond (steps): The others follow. Until its end, the erasure is `undelivered`.
+	// Beyond (steps): The search continues in later steps. Meanwhile the erasure is `undelivered`.
 	stepLetters = 64
 	// stepLetterBytes ends a step early, because a letter may hold a whole record.
 	stepLetterBytes = 64 << 10

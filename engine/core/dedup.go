@@ -25,7 +25,7 @@ type dedup struct {
 }
 
 // Limit (retention): Each event's `source` and `id`.
-// Beyond: A repeat is recognised only by its business number, if it has one.
+// Beyond: A duplicate is detected only by its business key, such as an order number.
 const seenLifetime = 48 * state.Hour
 
 var tabSeen = newTable[seenRow](cellStageName, "seen", operators.Lifetime(seenLifetime)) // row key: [seenKey]

@@ -34,7 +34,7 @@ type dispatcher struct {
 
 // maxCalls bounds the calls that one message causes. One more halts the group.
 //
-// Limit (operators): Calls of handlers that one event or timer causes in its group. They take no steps.
+// Limit (operators): Handler calls that one event or timer causes in its group. They run without interruption.
 // Beyond (refusal): The group halts until that message is skipped. See docs/operate/on-call.md#a-halted-group.
 const maxCalls = 1_000_000
 

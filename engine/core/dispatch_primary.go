@@ -17,15 +17,15 @@ import (
 // Limits of an event's time, relative to log time.
 const (
 	// Limit (events): How far an event's `time` may be ahead of the leader's clock, except under the replay clock.
-	// Beyond (refusal): The event is refused with `clock_ahead`.
+	// Beyond (refusal): The event is rejected with `clock_ahead`.
 	MaxClockAhead = 5 * state.Minute
-	// Limit (events): How far an event's `time` may be behind log time. Reference data, EPCIS events and the counts
-	// and orders in a database's tables may be of any age.
-	// Beyond (refusal): The event is refused with `clock_behind`.
+	// Limit (events): How far an event's `time` may be behind log time. Master data, EPCIS events, and counts and
+	// orders from database tables are exempt.
+	// Beyond (refusal): The event is rejected with `clock_behind`.
 	maxClockBehind = 30 * state.Day
-	// Limit (events): How far an event's `time` may be behind log time under the replay clock, with the same
-	// exceptions.
-	// Beyond (refusal): The event is refused with `late`.
+	// Limit (events): How far an event's `time` may be behind log time under the replay clock. The exemptions from
+	// `clock_behind` apply.
+	// Beyond (refusal): The event is rejected with `late`.
 	maxEventAge = 31 * state.Day
 )
 

@@ -32,8 +32,8 @@ const (
 
 // MaxFrozen is how many shards of a group may be frozen at a time.
 //
-// Limit (queues): Shards that leave one group at a time.
-// Beyond (refusal): A further move is refused until one has finished.
+// Limit (queues): Concurrent shard moves out of one group.
+// Beyond (refusal): Further moves are rejected until a move finishes.
 const MaxFrozen = 8
 
 // CodeMovesFull refuses a move beyond [MaxFrozen]. Retry when another has finished.

@@ -96,7 +96,7 @@ func (c *Core) checkDrained() error {
 		return true
 	})
 	if messages > 0 {
-		return fmt.Errorf("messages between shards were under way: %d", messages)
+		return fmt.Errorf("messages between shards were still in flight: %d", messages)
 	}
 	return nil
 }

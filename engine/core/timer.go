@@ -81,7 +81,7 @@ const (
 	// maxExpiredRows is how many rows of a table one expiry deletes.
 	//
 	// Limit (operators): Expired rows of one key and table that are deleted at once.
-	// Beyond (steps): The others follow.
+	// Beyond (steps): The remaining rows are deleted later.
 	maxExpiredRows = 1000
 )
 

@@ -25,7 +25,7 @@ import (
 
 // maxTimerSteps ends a chain of timers that set each other without time advancing.
 //
-// Limit (operators): Timers in event time that set each other while time stands still.
+// Limit (operators): Event-time timers that set each other without time advancing.
 // Beyond (refusal): The timer fails with `too_deep`.
 const maxTimerSteps = 10_000
 

@@ -61,9 +61,10 @@ func (s *backups) BeginCopy(id string) (Copy, error) {
 	defer s.mu.Unlock()
 	switch {
 	case s.byID[id] != nil:
-		return Copy{}, fmt.Errorf("snapshot %s is there already", id)
+		return Copy{}, fmt.Errorf("snapshot %s already exists", id)
 	case len(s.byID) >= maxBackups:
-		return Copy{}, fmt.Errorf("%w: group %d keeps %d snapshots that are being fetched", connectors.ErrOverloaded, s.cfg.Core.Group, maxBackups)
+		return Copy{}, fmt.Errorf("%w: group %d already has %d snapshots that are being downloaded",
+			connectors.ErrOverloaded, s.cfg.Core.Group, maxBackups)
 	case !s.consensus.started.Load():
 		return Copy{}, fmt.Errorf("%w: %w", connectors.ErrUnavailable, errReplaying)
 	}
@@ -120,7 +121,8 @@ func (s *backups) touchBackup(id string) *backup {
 func (s *backups) AwaitCopy(ctx context.Context, id string) (Copy, error) {
 	b := s.touchBackup(id)
 	if b == nil {
-		return Copy{}, fmt.Errorf("%w: group %d has no snapshot %s here", connectors.ErrNotFound, s.cfg.Core.Group, id)
+		return Copy{}, fmt.Errorf("%w: group %d has no snapshot %s on this node",
+			connectors.ErrNotFound, s.cfg.Core.Group, id)
 	}
 	select {
 	case <-b.done:
@@ -190,7 +192,7 @@ func (s *backups) dropUnused() {
 		if time.Since(b.used) > backupKept {
 			delete(s.byID, id)
 			if err := faultdisk.RemoveAll(b.dir); err != nil {
-				s.cfg.Log.Warn("snapshot that nobody fetched is left", "id", id, "err", err)
+				s.cfg.Log.Warn("cannot delete an unused snapshot", "id", id, "err", err)
 			}
 		}
 	}

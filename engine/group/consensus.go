@@ -133,7 +133,7 @@ func (c *consensus) stopRaft(handOver bool) error {
 	shutdown := c.storage.logStore.shutdown()
 	err := errors.Join(c.streams.Close(), shutdown.Error()) // cut first, or a silent peer delays the shutdown
 	if !closedWithin(answered, c.cfg.Drain) {
-		c.cfg.Log.Warn("raft left proposals without an answer")
+		c.cfg.Log.Warn("raft left proposals without a result")
 	}
 	// A leader's Raft leaves a goroutine behind that reads the log for its metrics. Finding
 	// the log closed is no fault.
@@ -283,9 +283,9 @@ func (c *consensus) TransferLeadership(ctx context.Context, node string) error {
 
 // transferTo tries the responsive voters in turn. Raft brings each up to date first.
 func (c *consensus) transferTo(node string) error {
-	err := errors.New("no other replica that votes answers")
+	err := errors.New("no other voting replica is responding")
 	if node != "" {
-		err = fmt.Errorf("node %s has no replica that votes and has answered lately", node)
+		err = fmt.Errorf("node %s has no voting replica that has responded recently", node)
 	}
 	for _, s := range c.responsiveVoters() {
 		if string(s.ID) == c.cfg.Replica || node != "" && peer.NodeOf(string(s.ID)) != node {

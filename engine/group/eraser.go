@@ -71,7 +71,8 @@ func (e *eraser) ErasureStatus() (s connectors.Erasure, err error) {
 	snapshot, resweepAt := e.storage.snapshotIndex(), s.Erased+resweepAfter
 	switch {
 	case e.spool.holdsUpSweep.Load():
-		s.State, s.Unreachable = connectors.ErasureSweeping, "it waits up to 30 minutes for its log to be archived"
+		s.State, s.Unreachable = connectors.ErasureSweeping,
+			"the replica is waiting up to 30 minutes for its log to be archived"
 	case e.sweeping.Load(), e.backups.hasCopyUpTo(swept.To):
 		s.State = connectors.ErasureSweeping
 	case erasing:
@@ -112,7 +113,7 @@ func (e *eraser) sweepWhenDue(ctx context.Context) {
 			err = e.sweepFiles(ctx)
 			pendingSince = time.Time{}
 		}
-		e.failure.warnUnlessStopping(ctx, "files are not swept after an erasure; it is tried again", err)
+		e.failure.warnUnlessStopping(ctx, "cannot remove erased data from the files; will retry", err)
 	}
 }
 

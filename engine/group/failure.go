@@ -176,6 +176,6 @@ func (f *failure) writeDamageNote(fault error) {
 		err = errors.Join(err, note.Sync(), note.Close(), faultdisk.SyncDir(f.cfg.Dir))
 	}
 	if err != nil {
-		f.cfg.Log.Warn("damage not noted", "err", err)
+		f.cfg.Log.Warn("cannot record that the replica is damaged", "err", err)
 	}
 }

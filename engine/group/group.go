@@ -135,12 +135,12 @@ func (g *Group) runHousekeeping(ctx context.Context) {
 			return
 		}
 		g.backups.dropUnused()
-		g.failure.warnUnlessStopping(ctx, "archived log is not deleted", g.spool.trimLog())
+		g.failure.warnUnlessStopping(ctx, "cannot delete archived log entries", g.spool.trimLog())
 		if err := g.consensus.endSoloTimeouts(); err != nil {
-			g.cfg.Log.Warn("timeouts of a group with one voter stay", "err", err)
+			g.cfg.Log.Warn("cannot adjust the Raft timeouts of a group that had one voter", "err", err)
 		}
 		if g.snapshotter.isDue(lastSnapshot) {
-			g.failure.warnUnlessStopping(ctx, "no snapshot", g.TakeSnapshot()) // the log only grows longer
+			g.failure.warnUnlessStopping(ctx, "cannot take a snapshot", g.TakeSnapshot()) // the log only grows longer
 			lastSnapshot = g.storage.snapshotIndex()
 		}
 	}

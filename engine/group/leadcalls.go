@@ -91,7 +91,7 @@ func (lp *leadLoop) Alarms(ctx context.Context) ([]connectors.Alarm, []SourceSta
 }
 
 // ErrHoldLost means that a hold of the lanes expired, or that the leader changed.
-var ErrHoldLost = errors.New("lanes were not held back until the end")
+var ErrHoldLost = errors.New("messages between groups resumed before the snapshot was complete")
 
 // HoldLanes keeps traffic between groups out of this group's log until [Group.ReleaseLanes]
 // or the limit, and returns once none is in flight. Everything else goes on.
@@ -152,12 +152,12 @@ func (lp *leadLoop) RepairProgress(ctx context.Context) (repaired bool, err erro
 		case !leads:
 			return false, cmp.Or(err, connectors.ErrUnavailable)
 		case stopped != "":
-			return false, fmt.Errorf("delivery stays stopped: %s", stopped)
+			return false, fmt.Errorf("delivery is still stopped: %s", stopped)
 		case !pending:
 			return done > before, nil
 		}
 		if !wait.Sleep(ctx, 20*time.Millisecond) {
-			return false, fmt.Errorf("the repair goes on: %w", ctx.Err())
+			return false, fmt.Errorf("the repair is still running: %w", ctx.Err())
 		}
 	}
 }

@@ -29,7 +29,7 @@ type membership struct {
 
 // Reasons for refusing a change of members.
 var (
-	ErrNoQuorum   = errors.New("too few replicas would remain that answer")
+	ErrNoQuorum   = errors.New("too few reachable replicas would remain for a quorum")
 	ErrSuperseded = errors.New("replica was replaced by a newer one")
 )
 

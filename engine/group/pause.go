@@ -39,8 +39,9 @@ func (q *requests) submitPause(ctx context.Context, paused bool) error {
 	case r.Code == core.CodeShardMoving:
 		return fmt.Errorf("%w: a shard is moving", connectors.ErrUnavailable)
 	case r.Code == core.CodeClockReplay:
-		return errors.New("the replay clock needs no pause: stop the producers, and wait until 'cluster status' shows no lag and empty outboxes")
+		return errors.New("a cluster on the replay clock cannot be paused: " +
+			"stop the producers instead, and wait until 'cluster status' shows no lag and empty outboxes")
 	default:
-		return fmt.Errorf("%s refused: %s", kind, r.Code)
+		return fmt.Errorf("%s was rejected: %s", kind, r.Code)
 	}
 }

@@ -9,11 +9,12 @@ import (
 )
 
 // ErrReadOnly refuses a request while [Group.SetReadOnly] holds. Nothing was proposed.
-var ErrReadOnly = fmt.Errorf("%w: a disk is full, and nothing is decided until it has room", connectors.ErrUnavailable)
+var ErrReadOnly = fmt.Errorf("%w: a disk is full, and no events are processed until space is freed",
+	connectors.ErrUnavailable)
 
 // errWritableAgain ends a leadership that was read-only. A backlog has built up meanwhile, and a new leadership
 // reads that in order, as after any outage.
-var errWritableAgain = errors.New("the disks have room again")
+var errWritableAgain = errors.New("the disks have free space again")
 
 // readOnlyStepEvery replaces the timers of a read-only leadership, which would always be due.
 const readOnlyStepEvery = 100 * time.Millisecond

@@ -126,7 +126,7 @@ func (q *requests) RaiseLevel(ctx context.Context, level uint64) error {
 	}
 	r, err := q.SubmitControl(ctx, core.Control{Kind: core.ControlRaise, Level: level})
 	if err == nil && r.Outcome != core.OutcomeApplied {
-		err = fmt.Errorf("raise to feature level %d refused: %s", level, r.Code)
+		err = fmt.Errorf("the upgrade to feature level %d was rejected: %s", level, r.Code)
 	}
 	return err
 }
@@ -148,7 +148,7 @@ func (q *requests) AcceptClock(ctx context.Context) (from, to state.Time, err er
 	}
 	r, err := q.SubmitControl(ctx, *rewind)
 	if err == nil && r.Outcome != core.OutcomeApplied {
-		err = fmt.Errorf("setting log time back refused: %s", r.Code)
+		err = fmt.Errorf("the request to set log time back was rejected: %s", r.Code)
 	}
 	return was, now, err
 }

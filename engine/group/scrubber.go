@@ -68,12 +68,12 @@ func (s *scrubber) scrubAll(ctx context.Context, bytesPerSecond int64) bool {
 	if err == nil {
 		if err = s.scrubSnapshot(ctx, bytesPerSecond); errors.Is(err, state.ErrDamaged) {
 			s.cfg.Metrics.CountFault("snapshot")
-			s.cfg.Log.Error("snapshot is damaged and made anew", "err", err)
+			s.cfg.Log.Error("snapshot is corrupt; taking a new snapshot", "err", err)
 			err = s.snapshotter.replaceSnapshot(ctx)
 		}
 	}
 	// The store may have been replaced meanwhile. If it has failed, it reports that itself.
-	s.failure.warnUnlessStopping(ctx, "state not read through", err)
+	s.failure.warnUnlessStopping(ctx, "background check of the state did not finish", err)
 	return err == nil
 }
 

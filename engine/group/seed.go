@@ -61,7 +61,7 @@ type SeedInfo struct {
 func MakeSeed(ctx context.Context, s SeedConfig) (out SeedInfo, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("group %d: make state of the new incarnation: %w", s.Core.Group, err)
+			err = fmt.Errorf("group %d: create the state of the new incarnation: %w", s.Core.Group, err)
 		}
 	}()
 	err = UseSaved(s.Core, s.OpenStore, s.From, func(c *core.Core, store Store) error {
@@ -140,7 +140,8 @@ func (d *storage) installSeed() error {
 		return fmt.Errorf("%s: %w", filepath.Join(seedDir, seedFile), err)
 	}
 	if len(d.cfg.Voters) == 0 {
-		return fmt.Errorf("state of a new incarnation is there, but replica %s is none of its founders", d.cfg.Replica)
+		return fmt.Errorf("the directory has the state of a new incarnation, "+
+			"but replica %s is not one of its founding replicas", d.cfg.Replica)
 	}
 	k, err := d.snapshots.Create(1, s.Index, s.Term, initialConfiguration(d.cfg.Voters), s.Index, nil)
 	if err != nil {

@@ -119,7 +119,7 @@ func (p *pendingSnapshot) Persist(sink raft.SnapshotSink) error {
 func (p *pendingSnapshot) Release() {
 	if !p.awaited { // Raft skipped Persist, but the store is still writing
 		if err := p.awaitFiles(); err != nil {
-			p.log.Warn("checkpoint without a use failed", "err", err)
+			p.log.Warn("an unused checkpoint failed", "err", err)
 		}
 	}
 	// What is left after an error is deleted before the next checkpoint.

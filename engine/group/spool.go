@@ -37,7 +37,7 @@ type spool struct {
 const maxArchiveWait = 30 * time.Minute
 
 // ErrCompacted means that an entry is no longer in this replica's log.
-var ErrCompacted = errors.New("entry has left the log")
+var ErrCompacted = errors.New("entry was removed by log compaction")
 
 // CommittedBounds returns the indexes that [spool.ReadCommitted] can read. There are none if last is below first.
 func (s *spool) CommittedBounds() (first, last uint64, err error) {

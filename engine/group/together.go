@@ -29,9 +29,9 @@ func inputPlace(plan *topology.Plan, alias string) place {
 
 func (p place) String() string {
 	if p.together {
-		return p.what + " is together"
+		return p.what + " is on the reserved shards"
 	}
-	return p.what + " is apart"
+	return p.what + " is outside the reserved shards"
 }
 
 // placesOf returns nothing without reserved shards, since all keys are hashed alike then.
@@ -104,8 +104,8 @@ func (m *misplacedRows) checkCell(id state.CellID) {
 }
 
 // errReservedUnknown is met by a backup whose manifest lacks the cluster's origin.
-var errReservedUnknown = errors.New("the rows are of a cluster with reserved shards, and the backup does not say how many: " +
-	"save it with the 'anabranch' command of this build, not with an earlier one")
+var errReservedUnknown = errors.New("the backup is from a cluster with reserved shards, but does not record how many: " +
+	"save the backup again with this build's 'anabranch' command")
 
 func (m *misplacedRows) refuseRows() error {
 	if m.misHashed > 0 {
@@ -123,6 +123,7 @@ func refusePlaces(plan *topology.Plan, changed map[place]bool) error {
 		list = append(list, p.String())
 	}
 	slices.Sort(list)
-	return fmt.Errorf("%w: in topology %s %s, but not in the stored state: name the former stages and topics to topology.Together and topology.TogetherTopics",
+	return fmt.Errorf("%w: in topology %s %s, unlike in the stored state: "+
+		"pass the same stages and topics as before to topology.Together and topology.TogetherTopics",
 		ErrTopologyChanged, plan.Name, strings.Join(list, ", "))
 }

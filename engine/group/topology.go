@@ -41,7 +41,7 @@ func checkTopology(cfg *Config, store Store, level uint64) error {
 		_, err = topologyFormat.Read(text, &before)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		cfg.Log.Warn("list of stages and tables is made anew", "file", path, "err", err)
+		cfg.Log.Warn("rebuilding the list of stages and tables", "file", path, "err", err)
 	}
 	if slices.Equal(before.Names, names) {
 		return nil
@@ -153,6 +153,7 @@ func refuseUnknownRows(store Store, cfg *core.Config, formerNames []string) erro
 		}
 	}
 	slices.Sort(list)
-	return fmt.Errorf("%w: topology %s lacks %s: run a build with the former names, or give the rows up with topology.Retired",
+	return fmt.Errorf("%w: topology %s is missing %s: "+
+		"run a build with the former names, or abandon the rows with topology.Retired",
 		ErrTopologyChanged, plan.Name, strings.Join(list, ", "))
 }

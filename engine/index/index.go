@@ -190,9 +190,10 @@ func (x *Index) awaitChanges(ctx context.Context, c connectors.Consistency, grou
 		return nil
 	case <-ctx.Done():
 		if cause := x.failure.Load(); cause != nil {
-			return fmt.Errorf("%w: this node can't update its index of lists: %w", connectors.ErrUnavailable, *cause)
+			return fmt.Errorf("%w: this node can't update its list index: %w", connectors.ErrUnavailable, *cause)
 		}
-		return fmt.Errorf("%w: this node is updating its index of lists, and has read %d of %d shards", connectors.ErrUnavailable, x.shards.Load(), x.cfg.Shards)
+		return fmt.Errorf("%w: this node is updating its list index, and has read %d of %d shards",
+			connectors.ErrUnavailable, x.shards.Load(), x.cfg.Shards)
 	}
 }
 

@@ -115,7 +115,7 @@ func (w *updater) applyUpdate(ctx context.Context, u *update) bool {
 		if err := w.updateShards(ctx, u); err != nil {
 			w.failure.Store(&err)
 			if failures++; failures == int(time.Minute/retryPause) {
-				w.cfg.Log.Warn("lists have not been updated for a minute; it is tried again", "error", err)
+				w.cfg.Log.Warn("lists have not been updated for a minute; retrying", "error", err)
 			}
 			if !wait.Sleep(ctx, retryPause) {
 				return false

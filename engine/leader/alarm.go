@@ -18,18 +18,18 @@ const (
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (critical): The progress topic was deleted or shortened. See docs/operate/failures.md#lost-progress.
+	// Alarm (critical): The progress topic was deleted or truncated. See docs/operate/failures.md#lost-progress.
 	codeProgressLost = "progress_lost"
-	// Alarm (critical after 30 seconds): Kafka refuses a write, which holds back all outputs of the group. The alarm
-	// ends by itself when the cause is fixed. See docs/operate/kafka.md#refused-writes.
+	// Alarm (critical after 30 seconds): Kafka rejects a write, which blocks all of the group's output. The alarm
+	// clears when the cause is fixed. See docs/operate/kafka.md#refused-writes.
 	codeDeliveryRefused = "delivery_refused"
 	// Alarm (critical): The progress topic contradicts the outbox or is unreadable, or a record cannot be encoded.
 	codeDeliveryStopped = "delivery_stopped"
-	// Alarm (critical): Another producer took the leader's transactional ids three times in a minute.
+	// Alarm (critical): Another producer with the same transactional ids fenced the leader three times in a minute.
 	codeDeliveryFenced = "delivery_fenced"
 	// Alarm (critical): Records are pending and none was delivered for 30 seconds.
 	codeDeliveryStalled = "delivery_stalled"
-	// Alarm (not critical): Nothing is decided after `cluster pause`, until `--undo`. See
+	// Alarm (not critical): `cluster pause` has stopped event processing. `--undo` resumes it. See
 	// docs/operate/regrouping.md#the-pause.
 	codePaused = "paused"
 	// Alarm (critical beyond an hour): Log time is over a minute ahead of the leader's clock. See
@@ -38,7 +38,7 @@ const (
 	// Alarm (not critical): The leader's clock is over a minute ahead of log time, and no event's timestamp confirms
 	// its time. See docs/operate/failures.md#a-wrong-clock.
 	codeLogTimeBehind = "log_time_behind"
-	// Alarm (not critical): Another cluster of the same name delivered in the last 15 to 30 seconds.
+	// Alarm (not critical): Another cluster with the same name wrote to Kafka in the last 15 to 30 seconds.
 	codeClusterNameShared = "cluster_name_shared"
 )
 
@@ -54,24 +54,30 @@ func (d *Delivery) listAlarms(now state.Time) (list []connectors.Alarm) {
 	}
 	switch {
 	case d.state == Stopped && d.watch.lost:
-		critical(codeProgressLost, "nothing is delivered: "+d.stopReason, "decisions are kept and wait; run: anabranch cluster repair-progress")
+		critical(codeProgressLost, "nothing is delivered: "+d.stopReason,
+			"decisions are kept in the outbox; run: anabranch cluster repair-progress")
 	case d.state == Stopped:
-		critical(codeDeliveryStopped, "nothing is delivered: "+d.stopReason, "mend that, then run 'anabranch cluster transfer GROUP', or restart the leading node")
+		critical(codeDeliveryStopped, "nothing is delivered: "+d.stopReason,
+			"fix the cause, then run 'anabranch cluster transfer GROUP' or restart the leader's node")
 	case d.isRefused():
 		// Rights flicker on managed brokers: that must not take the node out of a load balancer.
 		r := d.refusal
 		list = append(list, connectors.Alarm{Code: codeDeliveryRefused, Message: "nothing is delivered: " + r.cause.Error(),
-			Action: r.cause.Remedy + "; decisions are kept, and delivery goes on by itself", Critical: now-r.first > stuckLimit})
+			Action:   r.cause.Remedy + "; decisions are kept, and delivery resumes automatically",
+			Critical: now-r.first > stuckLimit})
 	case len(d.fences) == fenceLimit && now-d.fences[0] < alarmMemory:
-		critical(codeDeliveryFenced, "another producer takes its transactional ids again and again",
-			"stop the other cluster that has this name on this Kafka, or that runs on a copy of these data")
+		critical(codeDeliveryFenced, "another producer with the same transactional ids keeps fencing the leader",
+			"stop the other cluster, which uses the same name on this Kafka or runs on a copy of this cluster's data")
 	case d.stuckSince != 0 && now-d.stuckSince > stuckLimit:
-		critical(codeDeliveryStalled, fmt.Sprintf("nothing was delivered for %s, %d records wait", formatSpan(now-d.stuckSince), len(d.queue)),
-			"look at the brokers, and at the way to them; records leave when Kafka is back, do not restart nodes")
+		critical(codeDeliveryStalled, fmt.Sprintf("nothing was delivered for %s, %d records are waiting",
+			formatSpan(now-d.stuckSince), len(d.queue)),
+			"check the brokers and the network; delivery resumes when Kafka is back, so do not restart nodes")
 	}
 	if w := &d.watch; w.twin != "" {
-		list = append(list, connectors.Alarm{Code: codeClusterNameShared, Message: "another cluster of this name delivers to this Kafka, with the id " + w.twin,
-			Action: "if both use the same topics, consumers get the decisions of both: stop one, or give it other topics and another name"})
+		list = append(list, connectors.Alarm{Code: codeClusterNameShared,
+			Message: "another cluster with the same name is writing to this Kafka; its id is " + w.twin,
+			Action: "if both clusters use the same topics, consumers get decisions from both: " +
+				"stop one cluster, or change its name and topics"})
 	}
 	return list
 }
@@ -82,13 +88,16 @@ func (p *Proposer) clockAlarms(now state.Time) []connectors.Alarm {
 		return nil
 	}
 	wall := now.Wall().UTC().Format(time.RFC3339)
-	a := connectors.Alarm{Action: "if that clock is wrong, put it right; if it is right, run: anabranch cluster accept-clock"}
+	a := connectors.Alarm{Action: "if the leader's clock is wrong, correct it; otherwise run: " +
+		"anabranch cluster accept-clock"}
 	if ahead < 0 {
 		a.Code = codeLogTimeBehind
-		a.Message = fmt.Sprintf("the leader's clock says %s, %s after log time, which follows only when events confirm it", wall, formatSpan(-ahead))
+		a.Message = fmt.Sprintf("the leader's clock says %s, %s ahead of log time; "+
+			"log time catches up only when event timestamps confirm the clock", wall, formatSpan(-ahead))
 	} else {
 		a.Code, a.Critical = codeLogTimeAhead, ahead > aheadLimit
-		a.Message = fmt.Sprintf("the leader's clock says %s, %s before log time: events may be refused as too old", wall, formatSpan(ahead))
+		a.Message = fmt.Sprintf("the leader's clock says %s, %s behind log time: events may be rejected as too old",
+			wall, formatSpan(ahead))
 	}
 	return []connectors.Alarm{a}
 }

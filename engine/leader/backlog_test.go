@@ -105,7 +105,7 @@ func TestSilentPartitionIsGivenUp(t *testing.T) {
 	r.answer("sales", 12.9, 0)
 	expect(t, "just in time", r.drain(12.9)+stock.State(sec(12.9)), "reading")
 	expect(t, "too late", r.drain(13), "sales@3")
-	expect(t, "state", stock.State(sec(13)), "waiting: no answer for 10s")
+	expect(t, "state", stock.State(sec(13)), "waiting: no response for 10s")
 
 	// Two partitions that return one after the other are merged.
 	r.answer("sales", 60, 0)

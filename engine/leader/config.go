@@ -62,18 +62,18 @@ type Limits struct {
 
 // Defaults of [Limits] that users can run into.
 const (
-	// Limit (queues): Records that are fetched and not applied, per input partition.
+	// Limit (queues): Records fetched but not yet applied, per input partition.
 	// Beyond (steps): Fetching pauses.
 	defaultBufferBytes = 2 << 20
 	// Limit (queues): Unacknowledged messages to other groups, per group.
-	// Beyond (steps): The group stops reading Kafka, though events that it has already read still add messages. At four times
-	// as many all groups stop reading, and at ten times as many API requests wait.
+	// Beyond (steps): The group stops reading Kafka, though events already read still add messages. At four times the
+	// limit, all groups stop reading. At ten times the limit, API requests wait.
 	defaultLaneMessages = 2_000
 	// Limit (queues): Queued messages from other groups, per group.
 	// Beyond (steps): The group stops reading Kafka.
 	defaultEntryBytes = 256 << 10
-	// Limit (queues): Queued API commands of a group, and likewise its queued messages from other groups.
-	// Beyond (refusal): Requests get 429 `overloaded`. Messages are dropped, and their senders send them again.
+	// Limit (queues): Each of a group's two queues: API commands, and messages from other groups.
+	// Beyond (refusal): Requests get 429 `overloaded`. Messages are dropped, and their senders retry.
 	defaultQueueBytes = 8 << 20
 	// Limit (queues): Records in a group's outbox.
 	// Beyond (steps): Events and commands wait.

@@ -121,7 +121,8 @@ func (t *Leadership) AcceptClock(now state.Time) (was state.Time, rewind *core.C
 	p := t.Proposer
 	switch was = p.clock.peekTime(now); {
 	case p.replay:
-		return 0, nil, errors.New("under the replay clock log time follows the events alone")
+		return 0, nil, errors.New("the cluster uses the replay clock, " +
+			"so log time follows only the events and cannot be set")
 	case was <= now+maxStep:
 		p.clock.doubt, p.barrier = 0, true
 		return was, nil, nil

@@ -35,6 +35,6 @@ func (p *Proposer) pauseAlarms() []connectors.Alarm {
 	if !p.paused {
 		return nil
 	}
-	return []connectors.Alarm{{Code: codePaused, Message: "nothing is decided: the cluster is paused",
-		Action: "save the last snapshot and stop the nodes, or run: anabranch cluster pause --undo"}}
+	return []connectors.Alarm{{Code: codePaused, Message: "no events are processed: the cluster is paused",
+		Action: "save a final snapshot and stop the nodes, or resume with: anabranch cluster pause --undo"}}
 }

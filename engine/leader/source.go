@@ -126,7 +126,7 @@ func (s *Source) State(now state.Time) string {
 	case s.failing != nil:
 		return "waiting: " + s.failing.Error()
 	case s.wait.ended:
-		return "waiting: no answer for " + formatSpan(Patience)
+		return "waiting: no response for " + formatSpan(Patience)
 	case s.paused:
 		return "paused"
 	case s.isIdle(now):
@@ -263,7 +263,7 @@ func (s *Source) advanceTo(next int64) {
 // rewindTo offers everything from next again, and refetches what is no longer buffered.
 func (s *Source) rewindTo(next int64) {
 	if next < 0 {
-		s.stopped = "the log doesn't know this partition"
+		s.stopped = "this partition is not registered in the group's log"
 		return
 	}
 	s.advanceTo(next)

@@ -142,7 +142,7 @@ func TestErasureOutlastsGap(t *testing.T) {
 		t.Fatalf("an erasure is answered, and would not outlast a kill: %v", err)
 	}
 	r.submitAndCompact("lost")
-	r.awaitArchiveAlarm(0, "gets a gap")
+	r.awaitArchiveAlarm(0, "will have a gap")
 	r.stop(0)
 	store.isAbsent.Store(false)
 	r.start(0)

@@ -64,7 +64,7 @@ func TestDigestInTheMinority(t *testing.T) {
 		})
 		r.replaced(victim, 2)
 		reason, err := os.ReadFile(filepath.Join(r.quarantine(victim)[0], "reason.txt"))
-		if err != nil || !strings.Contains(string(reason), "the majority of voters has another one") ||
+		if err != nil || !strings.Contains(string(reason), "the majority of voters has a different digest") ||
 			!strings.Contains(string(reason), fmt.Sprintf("first in shard %d", state.ShardOf("a", 16))) {
 			t.Errorf("reason in quarantine = %q, %v; want the digest and shard %d", reason, err, state.ShardOf("a", 16))
 		}

@@ -59,7 +59,7 @@ func TestHealingGoesAroundACopyThatHangs(t *testing.T) {
 	for _, n := range r.nodes[:2] {
 		eventually(t, "the status names the copy", func() bool {
 			m := n.layoutController.DescribeLayout().Move
-			return m != nil && strings.Contains(m.Waiting, "the copy to node n4 does not advance")
+			return m != nil && strings.Contains(m.Waiting, "the copy to node n4 has stalled")
 		})
 	}
 	r.addHolder(4)

@@ -138,7 +138,7 @@ func TestInitNeedsAllNodes(t *testing.T) {
 	r.start(1)
 	ctx, cancel := context.WithTimeout(context.Background(), longest)
 	defer cancel()
-	if err := r.nodes[0].Init(ctx); err == nil || !strings.Contains(err.Error(), r.cfgs[2].Peer+" does not answer") {
+	if err := r.nodes[0].Init(ctx); err == nil || !strings.Contains(err.Error(), r.cfgs[2].Peer+" does not respond") {
 		t.Errorf("Init without node 3 = %v; want it to name its address", err)
 	}
 	r.start(2)

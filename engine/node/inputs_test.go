@@ -92,7 +92,7 @@ func TestTopicMadeAnew(t *testing.T) {
 	}
 	produce(t, b.Addr(), countertest.Line("new", "a", 1))
 	eventually(t, "the stop", func() bool {
-		_, ok := r.inputState("stopped: the topic was made anew")
+		_, ok := r.inputState("stopped: the topic was re-created")
 		return ok
 	})
 	r.mustEnd()

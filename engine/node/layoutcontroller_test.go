@@ -162,7 +162,7 @@ func TestFactorTakesEffectOnceAllNodesHaveIt(t *testing.T) {
 		r.cfgs[i].ReplicationFactor = 2
 		r.start(i)
 		r.ready()
-		if l := r.nodes[i].layoutController.DescribeLayout(); i < 2 && (l.Factor != 0 || !strings.Contains(l.Waiting, "not in force yet: node n")) {
+		if l := r.nodes[i].layoutController.DescribeLayout(); i < 2 && (l.Factor != 0 || !strings.Contains(l.Waiting, "not active yet: node n")) {
 			t.Fatalf("layout is %+v; want it to wait for the other nodes", l)
 		}
 	}
@@ -191,7 +191,7 @@ func TestSurvivorsRecoverTheirShares(t *testing.T) {
 	}
 	together := l.Groups[0].Holders // the other two nodes share the other groups
 	_, err := Recover(patient(t), r.cfgs[0], RecoverOptions{Survivors: together})
-	if err == nil || !strings.Contains(err.Error(), "none of them has survived: restore a backup") {
+	if err == nil || !strings.Contains(err.Error(), "none of these nodes has survived: restore a backup") {
 		t.Errorf("Recover on %v = %v; want it refused", together, err)
 	}
 	other := slices.IndexFunc(r.cfgs, func(c Config) bool { return !slices.Contains(together, c.ID) })
@@ -242,7 +242,7 @@ func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
 		eventually(t, "n4 counts as silent", func() bool { return !n.peers.ViewOf("n4").IsFresh() })
 	}
 	again(t, "drain n3", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n3", false) })
-	const why = "group 0 needs its replica while it has to do without n4"
+	const why = "group 0 needs the replica on that node while it cannot use n4"
 	eventually(t, "a refusal", func() bool {
 		_, err := r.nodes[0].RemoveNode(patient(t), "n3", false)
 		if err == nil {

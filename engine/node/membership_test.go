@@ -148,8 +148,8 @@ func TestAddDrainRemove(t *testing.T) {
 	n2 := r.nodes[1]
 	r.start(3)
 	r.start(4)
-	refused(t, "does not answer", func() (connectors.Membership, error) { return n2.AddNode(patient(t), "n6", "127.0.0.1:1") })
-	refused(t, "node n4 is at", func() (connectors.Membership, error) { return n2.AddNode(patient(t), "n6", r.cfgs[3].Peer) })
+	refused(t, "does not respond", func() (connectors.Membership, error) { return n2.AddNode(patient(t), "n6", "127.0.0.1:1") })
+	refused(t, "node, n4, is at", func() (connectors.Membership, error) { return n2.AddNode(patient(t), "n6", r.cfgs[3].Peer) })
 	var adding sync.WaitGroup
 	for i := 3; i < 5; i++ { // at the same time, at different nodes
 		adding.Go(func() {

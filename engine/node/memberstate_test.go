@@ -14,10 +14,10 @@ func TestRemoveNeedsQuorum(t *testing.T) {
 	r.stop(2)
 	eventually(t, "n3 is missed", func() bool { return !n2.peers.ViewOf("n3").IsFresh() && !r.nodes[0].peers.ViewOf("n3").IsFresh() })
 	again(t, "drain", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n1", false) })
-	refused(t, "of the 2 that would remain 1 answer and vote in every group, 2 have to; not so n3",
+	refused(t, "2 nodes would remain, with 1 reachable and voting in every group, but a quorum needs 2; unreachable or not voting: n3",
 		func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n1", false) })
-	refused(t, "no other member could lead", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n2", false) })
-	refused(t, "n3 does not answer", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n3", false) })
+	refused(t, "no other member could take over", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n2", false) })
+	refused(t, "n3 does not respond", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n3", false) })
 	refused(t, "n7 is not a member", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n7", false) })
 	again(t, "remove", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n3", true) })
 	r.becomes("n3", "removed")
@@ -26,7 +26,7 @@ func TestRemoveNeedsQuorum(t *testing.T) {
 	again(t, "remove", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n1", false) })
 	r.removed(0)
 	eventually(t, "n2 is alone", n2.dir.IsAlone)
-	refused(t, "no other member could lead", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n2", false) })
+	refused(t, "no other member could take over", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n2", false) })
 	for i := range 20 {
 		r.submit(1, fmt.Sprint("e", i), "a")
 	}

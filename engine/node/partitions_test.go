@@ -48,7 +48,7 @@ func TestTopicMadeAnewWhereNothingIsOpen(t *testing.T) {
 			t.Fatalf("group 0 opens %v of topic %v, which was made anew", open[0].Partition, made.ID)
 		}
 		return slices.ContainsFunc(n.inputs.DescribeInputs(nil), func(in connectors.InputStatus) bool {
-			return in.Topic == "numbers" && strings.HasPrefix(in.State, "stopped: the topic was made anew")
+			return in.Topic == "numbers" && strings.HasPrefix(in.State, "stopped: the topic was re-created")
 		})
 	})
 }

@@ -260,8 +260,8 @@ func TestRecoverNamesDisputedShards(t *testing.T) {
 		want    string
 	}{
 		{-1, ""},
-		{from, fmt.Sprintf("shard 3: group %d has it by its latest move, and group %d has lost that it let it go", 1-from, from)},
-		{1 - from, "shard 3: no group has it"},
+		{from, fmt.Sprintf("shard 3: the shard moved to group %d, but its previous owner, group %d, was recovered", 1-from, from)},
+		{1 - from, "shard 3: no group owns the shard"},
 	} {
 		kept := cfg
 		kept.Dir = filepath.Join(t.TempDir(), "node")

@@ -132,7 +132,7 @@ func TestDamagedMajorityIsRefused(t *testing.T) {
 		alter(t, flip(400), r.cfgs[i].Dir, "group-0", "log", "*.wal")
 	}
 	r.startAll()
-	const advice = "'anabranch cluster recover' makes a cluster of the nodes that are left, with what was lost acknowledged"
+	const advice = "'anabranch cluster recover' can rebuild the cluster from the surviving nodes, if you accept possible data loss"
 	for i, other := range []string{"n2 is damaged too", "n1 is damaged too"} {
 		eventually(t, "a refusal", func() bool {
 			s := r.replica(i)
@@ -162,7 +162,7 @@ func TestDamagedOfTwoIsRefused(t *testing.T) {
 	r.stop(0)
 	alter(t, flip(400), r.cfgs[0].Dir, "group-0", "log", "*.wal")
 	r.start(0)
-	eventually(t, "a refusal", func() bool { return strings.Contains(r.replica(0).Damaged, "of two members one alone") })
+	eventually(t, "a refusal", func() bool { return strings.Contains(r.replica(0).Damaged, "one of two members is not a quorum") })
 	if put := r.quarantine(0); len(put) > 0 {
 		t.Errorf("put aside %v; want the files untouched", put)
 	}

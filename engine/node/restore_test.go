@@ -22,7 +22,7 @@ func TestOnlyNodesOfOneSnapshotAreFormed(t *testing.T) {
 	r.cfgs[2].Dir = t.TempDir() // forgotten
 	r.startAll()
 	err := r.nodes[0].Init(patient(t))
-	if err == nil || !strings.Contains(err.Error(), "node n3") || !strings.Contains(err.Error(), "restore all nodes from one snapshot") {
+	if err == nil || !strings.Contains(err.Error(), "node n3") || !strings.Contains(err.Error(), "restore all nodes from the same snapshot") {
 		t.Fatalf("Init = %v; want n3 refused, which is new", err)
 	}
 	r.stop(2)

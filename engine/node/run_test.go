@@ -74,7 +74,7 @@ func TestRefusedWriteSuspendsTheReplica(t *testing.T) {
 	produce(t, b.Addr(), lines(30, 60)...)
 	eventually(t, "an alarm that names the quota", func() bool {
 		s, err := r.Status(patient(t))
-		return err == nil && strings.Contains(s.NotReady, "raise its quota")
+		return err == nil && strings.Contains(s.NotReady, "raise the disk quota")
 	})
 	full.Store(false)
 	r.ready()

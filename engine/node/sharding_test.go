@@ -69,7 +69,7 @@ func TestReservedShardsOutliveNodes(t *testing.T) {
 	if r.crossedGroups(0) {
 		t.Error("events took a lane; want each applied in the commit that reads it")
 	}
-	if err := r.nodes[1].Move(patient(t), 1, 1); err == nil || !strings.Contains(err.Error(), "shards 0 to 1 hold the stages that decide together") {
+	if err := r.nodes[1].Move(patient(t), 1, 1); err == nil || !strings.Contains(err.Error(), "shards 0 to 1 are reserved shards") {
 		t.Errorf("Move of a reserved shard = %v; want it refused", err)
 	}
 	if code, err := r.nodes[0].mover.TestingRequestMove(patient(t), 1, 1); err != nil || code != core.CodeShardReserved {
@@ -162,13 +162,13 @@ func TestWhatIsTogetherDoesNotChangeUnderRows(t *testing.T) {
 			t.Errorf("Open with %v together = %v; want %s", together, err, want)
 		}
 	}
-	wantRefused("this build's topology tally names none")
-	wantRefused(`stage "idle" is together, but not in the stored state`, "idle", countertest.Stage, countertest.Input)
+	wantRefused("this build's topology tally passes no stages")
+	wantRefused(`stage "idle" is on the reserved shards, unlike in the stored state`, "idle", countertest.Stage, countertest.Input)
 	if err := os.Remove(filepath.Join(cfg.Dir, "group-0", "topology.json")); err != nil { // as after a restore
 		t.Fatal(err)
 	}
-	wantRefused(`input "numbers" is apart, but`, countertest.Stage)
-	wantRefused(`stage "tally" is apart, but`, "idle", countertest.Input)
+	wantRefused(`input "numbers" is outside the reserved shards, unlike`, countertest.Stage)
+	wantRefused(`stage "tally" is outside the reserved shards, unlike`, "idle", countertest.Input)
 
 	r.cfgs[0].Plan = planTogether(t, "idle", countertest.Stage, countertest.Input) // a new stage, as far as the state tells
 	r.start(0)
@@ -188,7 +188,7 @@ func TestBackupThatHidesItsReservedShardsIsRefused(t *testing.T) {
 	cfg.Dir = filepath.Join(t.TempDir(), "restored")
 	options := readRestoreOptions(t, cfg, r.save(0))
 	options.Origin = ""
-	if err := Restore(patient(t), cfg, options); err == nil || !strings.Contains(err.Error(), "the backup does not say how many") {
+	if err := Restore(patient(t), cfg, options); err == nil || !strings.Contains(err.Error(), "but does not record how many") {
 		t.Errorf("Restore = %v; want it refused", err)
 	}
 }

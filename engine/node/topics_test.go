@@ -171,7 +171,7 @@ func TestTopicsBeginAtTheirStarts(t *testing.T) {
 	for want, topic := range map[string]connectors.Topic{
 		"start is missing": {Name: "shop"}, "from 0 to 1": {Name: "shop", Start: "2"}, "partition 1 needs": {Name: "shop", Start: "0:1"},
 		"is not earliest": {Name: "shop", Start: "today"}, "a bad mapping": {Name: "shop", Mapping: "bad"}, "does not exist": {Name: "none", Start: "latest"},
-		"topics.totals": {Name: "t.totals"}, "start.numbers": {Name: "t.numbers", Start: "1"}, "never goes back": {Name: "shop1", Start: "earliest"}, "not a name": {Name: "a:b"},
+		"topics.totals": {Name: "t.totals"}, "start.numbers": {Name: "t.numbers", Start: "1"}, "cannot be rewound": {Name: "shop1", Start: "earliest"}, "not a name": {Name: "a:b"},
 	} {
 		topic.Input = countertest.Input
 		if _, err := r.nodes[0].PutTopic(patient(t), topic); !errors.Is(err, connectors.ErrTopicInvalid) || !strings.Contains(err.Error(), want) {
@@ -310,5 +310,5 @@ func TestUnreadableAddedTopicsStopNoOthers(t *testing.T) {
 	r.ready()
 	r.produceTo("t.numbers", "a", time.Now())
 	r.awaitSum("a", 3)
-	eventually(t, "the reason", func() bool { _, ok := r.nodes[0].inputState("waiting: its start was not found"); return ok })
+	eventually(t, "the reason", func() bool { _, ok := r.nodes[0].inputState("waiting: cannot find the start offset"); return ok })
 }

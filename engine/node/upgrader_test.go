@@ -113,13 +113,13 @@ func TestRollingUpgrade(t *testing.T) {
 			}
 			r.surplus(step.node, fmt.Sprint("surplus", i), 0) // what not all know is refused
 		}
-		r.refusedUpgrade(step.node, "feature level 2 can't be put in force", "node n3 knows feature level 1")
+		r.refusedUpgrade(step.node, "feature level 2 can't be activated", "node n3 supports only up to level 1")
 	}
 	r.levels(1)
 	r.stop(2)
 	eventually(t, "a refusal, as a node is away", func() bool {
 		_, err := r.nodes[0].Upgrade(patient(t))
-		return err != nil && strings.Contains(err.Error(), "node n3 does not answer")
+		return err != nil && strings.Contains(err.Error(), "node n3 does not respond")
 	})
 	r.cfgs[2].MaxLevel = 2
 	r.start(2)
@@ -180,7 +180,7 @@ func TestLevelOfNewCluster(t *testing.T) {
 		return err == nil && s.LevelInForce == 2 && s.FeatureLevel == 3
 	})
 	r.start(3)
-	refused(t, "it knows feature level 1, the cluster is at 2", func() (connectors.Membership, error) {
+	refused(t, "supports only up to feature level 1, but the cluster is at 2", func() (connectors.Membership, error) {
 		return r.nodes[0].AddNode(patient(t), "n4", r.cfgs[3].Peer)
 	})
 }

@@ -80,7 +80,7 @@ var (
 	// ErrUnreachable means that the call was certainly not carried out.
 	ErrUnreachable = errors.New("node is not reachable")
 	// ErrBroken means that the response was lost. The call may have been carried out.
-	ErrBroken = errors.New("connection broke before the answer")
+	ErrBroken = errors.New("connection broke before the response")
 
 	errClosed = errors.New("peer port is closed")
 )

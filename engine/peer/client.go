@@ -67,7 +67,7 @@ func (c *clientConn) readResponse(r *bufio.Reader) error {
 		return err
 	}
 	if !c.waiting.CompareAndSwap(true, false) {
-		return errors.New("a response that nobody asked for")
+		return errors.New("received a response without a request")
 	}
 	c.answers <- a
 	return nil

@@ -75,7 +75,7 @@ func (f *credentialFiles) parseCredentials(texts [][]byte) (*credentials, error)
 	authority, cert, key := texts[0], texts[1], texts[2]
 	creds := &credentials{authority: x509.NewCertPool()}
 	if err := creds.parseAuthority(authority); err != nil {
-		return nil, fmt.Errorf("authority %s: %w", f.files.CAFile, err)
+		return nil, fmt.Errorf("CA file %s: %w", f.files.CAFile, err)
 	}
 	var err error
 	if creds.cert, err = tls.X509KeyPair(cert, key); err != nil {
@@ -106,7 +106,7 @@ func (f *credentialFiles) checkOwnCert(creds *credentials) error {
 	}
 	node, err := nodeOfCert(creds.cert.Leaf, f.cluster)
 	if err == nil && node != f.node {
-		err = fmt.Errorf("certificate is that of node %s, not %s", node, f.node)
+		err = fmt.Errorf("certificate belongs to node %s, not %s", node, f.node)
 	}
 	return errors.Join(err, creds.verifyChain(chain, x509.ExtKeyUsageServerAuth), creds.verifyChain(chain, x509.ExtKeyUsageClientAuth))
 }
@@ -129,9 +129,9 @@ func (creds *credentials) parseAuthority(rest []byte) error {
 		if block, rest = pem.Decode(rest); block == nil {
 			switch {
 			case bytes.Contains(rest, []byte("-----BEGIN")):
-				return errors.New("PEM block is cut off")
+				return errors.New("PEM block is truncated")
 			case n == 0:
-				return errors.New("no PEM certificate in it")
+				return errors.New("the file contains no PEM certificate")
 			}
 			return nil
 		}

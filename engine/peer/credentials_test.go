@@ -22,11 +22,11 @@ func TestTLSFiles(t *testing.T) {
 		"no authority":    {func(f *TLS) { f.CAFile += "x" }, "ca.pemx: no such file"},
 		"no key":          {func(f *TLS) { f.KeyFile = "" }, "no such file"},
 		"other key":       {func(f *TLS) { _, key := ca.issue(t, time.Time{}, "x:y"); write(t, f.KeyFile, key) }, "private key does not match"},
-		"other node":      {func(f *TLS) { *f = *ca.files(t, t.TempDir(), "anabranch://retail/z") }, "that of node z, not a"},
-		"other cluster":   {func(f *TLS) { *f = *ca.files(t, t.TempDir(), "anabranch://whole/a") }, "not of a node of cluster retail"},
+		"other node":      {func(f *TLS) { *f = *ca.files(t, t.TempDir(), "anabranch://retail/z") }, "belongs to node z, not a"},
+		"other cluster":   {func(f *TLS) { *f = *ca.files(t, t.TempDir(), "anabranch://whole/a") }, "not to a node of cluster retail"},
 		"other authority": {func(f *TLS) { write(t, f.CAFile, newAuthority(t).pem) }, "unknown authority"},
 		"key for CA":      {func(f *TLS) { f.CAFile = f.KeyFile }, "is a EC PRIVATE KEY, want certificates only"},
-		"CA cut off":      {func(f *TLS) { write(t, f.CAFile, append(ca.pem, ca.pem[:200]...)) }, "cut off"},
+		"CA cut off":      {func(f *TLS) { write(t, f.CAFile, append(ca.pem, ca.pem[:200]...)) }, "truncated"},
 		"CA empty":        {func(f *TLS) { write(t, f.CAFile, nil) }, "no PEM certificate"},
 		"expired": {func(f *TLS) {
 			cert, key := ca.issue(t, time.Now().Add(-time.Minute), "anabranch://retail/a")

@@ -57,8 +57,8 @@ const (
 )
 
 var (
-	errChecksum = newRefusal(ReasonFrame, "checksum of a frame does not fit")
-	errFrame    = newRefusal(ReasonFrame, "frame is cut off inside")
+	errChecksum = newRefusal(ReasonFrame, "frame checksum does not match")
+	errFrame    = newRefusal(ReasonFrame, "frame is truncated")
 	errTooLong  = newRefusal(ReasonFrame, "frame is above the limit")
 )
 

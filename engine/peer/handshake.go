@@ -62,7 +62,7 @@ func (p *Port) authenticateConn(raw net.Conn) (net.Conn, *header, error) {
 	case h.cluster != p.opts.Cluster:
 		err = newRefusal(ReasonCluster, "cluster is %s, not %s", p.opts.Cluster, h.cluster)
 	case p.tls != nil && h.from != certified.node:
-		err = newRefusal(ReasonNode, "certificate is that of node %s, not %s", certified.node, h.from)
+		err = newRefusal(ReasonNode, "certificate belongs to node %s, not %s", certified.node, h.from)
 	default:
 		err = p.checkIncarnation(h)
 	}

@@ -77,13 +77,13 @@ func TestHeadersRefused(t *testing.T) {
 		reason Reason
 		want   string
 	}{
-		{"GET / HTTP/1.1\r\nHost: b\r\n\r\n", ReasonGarbage, "not a node of anabranch"},
-		{strings.Repeat("\xff", 1<<16), ReasonGarbage, "not a node of anabranch"},
+		{"GET / HTTP/1.1\r\nHost: b\r\n\r\n", ReasonGarbage, "not an Anabranch node"},
+		{strings.Repeat("\xff", 1<<16), ReasonGarbage, "not an Anabranch node"},
 		{"anb\x01" + strings.Repeat("\x00", 20), ReasonVersion, "version of the protocol is 3, not 1"},
 		{"\x16\x03\x01\x02\x00\x01\x00\x01", ReasonTLS, "this port has no TLS"},
 		{"anb\x03\xff\xff", ReasonGarbage, "header of 65535 bytes"},
 		{"anb\x03\x00\x03abc", ReasonGarbage, "header of 3 bytes"},
-		{string(cut), ReasonGarbage, "cut off"},
+		{string(cut), ReasonGarbage, "truncated"},
 		{string(more), ReasonGarbage, "1 bytes too many"},
 		{header1(header{kind: 9, cluster: "retail", from: "a"}), ReasonGarbage, "kind 9"},
 		{header1(header{kind: kindCalls, group: 4, cluster: "retail", from: "a"}), ReasonGarbage, "calls to a group"},

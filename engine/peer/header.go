@@ -96,7 +96,7 @@ func readHeader(r io.Reader) (*header, error) {
 	case pre[0] == tlsRecord:
 		return nil, newRefusal(ReasonTLS, "this port has no TLS")
 	case magic&^0xff != anyMagic:
-		return nil, newRefusal(ReasonGarbage, "not a node of anabranch")
+		return nil, newRefusal(ReasonGarbage, "the client is not an Anabranch node")
 	case magic != headerMagic:
 		return nil, newRefusal(ReasonVersion, "version of the protocol is %d, not %d", headerMagic&0xff, magic&0xff)
 	case n < minHeader || n > maxHeader:
@@ -119,7 +119,7 @@ func parseHeader(rest []byte) (*header, error) {
 	for _, name := range [...]*string{&h.cluster, &h.from, &h.target} {
 		var ok bool
 		if *name, rest, ok = cutName(rest); !ok {
-			return nil, newRefusal(ReasonGarbage, "a name in the header is cut off")
+			return nil, newRefusal(ReasonGarbage, "a name in the header is truncated")
 		}
 		if !isPrintable(*name) {
 			return nil, newRefusal(ReasonGarbage, "a name in the header is not printable")
@@ -148,14 +148,14 @@ func writeAnswer(c net.Conn, reason string) error {
 func readAnswer(c net.Conn) error {
 	var head [5]byte
 	if _, err := io.ReadFull(c, head[:]); err != nil {
-		return fmt.Errorf("no answer to the header: %w", err)
+		return fmt.Errorf("no response to the handshake: %w", err)
 	}
 	if binary.BigEndian.Uint32(head[:]) != headerMagic {
-		return errors.New("no node of anabranch there, or one of another version")
+		return errors.New("the address is not an Anabranch peer port, or uses another protocol version")
 	}
 	reason := make([]byte, head[4])
 	if _, err := io.ReadFull(c, reason); err != nil {
-		return fmt.Errorf("answer to the header: %w", unexpectedEOF(err))
+		return fmt.Errorf("handshake response: %w", unexpectedEOF(err))
 	}
 	if len(reason) > 0 {
 		return fmt.Errorf("refused: %s", reason)

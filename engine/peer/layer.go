@@ -62,7 +62,7 @@ func (p *Port) offerStream(pc *pendingConn, c net.Conn, h *header) error {
 	case <-l.ctx.Done():
 		return newRefusal(ReasonTarget, "group %d is leaving this node", h.group)
 	case <-timeout.C:
-		return newRefusal(ReasonBusy, "group %d takes no streams now", h.group)
+		return newRefusal(ReasonBusy, "group %d is not accepting streams now", h.group)
 	}
 }
 

@@ -111,11 +111,11 @@ func (p *Port) acceptConns() {
 			return
 		}
 		if errors.Is(err, net.ErrClosed) {
-			p.opts.Log.Error("peer port accepts no more: its listener was closed by somebody else", "err", err)
+			p.opts.Log.Error("peer port stopped accepting connections: its listener was closed unexpectedly", "err", err)
 			return
 		}
 		if wait == minAcceptBackoff {
-			p.opts.Log.Error("peer port can't accept, tries again", "err", err)
+			p.opts.Log.Error("peer port can't accept a connection; retrying", "err", err)
 		}
 		select {
 		case <-time.After(wait):

@@ -84,9 +84,9 @@ func (r *refusals) recordRefusal(reason Reason, remote net.Addr, err error) {
 	switch {
 	case !due:
 	case reason == ReasonSilent: // health checks and port scans do this all day
-		r.log.Debug("peer connection left without a word", "from", remote, "before", suppressed)
+		r.log.Debug("peer connection closed without sending data", "from", remote, "before", suppressed)
 	default:
-		r.log.Warn("peer connection refused", "reason", string(reason), "from", remote, "err", err, "before", suppressed)
+		r.log.Warn("peer connection rejected", "reason", string(reason), "from", remote, "err", err, "before", suppressed)
 	}
 }
 

@@ -29,17 +29,17 @@ func nodeOfCert(cert *x509.Certificate, cluster string) (string, error) {
 			continue
 		}
 		if found != "" {
-			return "", fmt.Errorf("certificate names more than one node: %s and %s", found, u)
+			return "", fmt.Errorf("certificate identifies more than one node: %s and %s", found, u)
 		}
 		found = u.String()
 	}
 	if found == "" {
-		return "", fmt.Errorf("certificate names no node: no URI of the form %s://CLUSTER/NODE in it", scheme)
+		return "", fmt.Errorf("certificate does not identify a node: it needs a URI of the form %s://CLUSTER/NODE", scheme)
 	}
 	// Compare as text, so that user info, queries and escapes can't disguise another name.
 	node, ok := strings.CutPrefix(found, scheme+"://"+cluster+"/")
 	if !ok || node == "" {
-		return "", fmt.Errorf("certificate is that of %s, not of a node of cluster %s", found, cluster)
+		return "", fmt.Errorf("certificate belongs to %s, not to a node of cluster %s", found, cluster)
 	}
 	return node, nil
 }
@@ -60,7 +60,7 @@ func (p *Port) secureAccepted(raw net.Conn) (net.Conn, certIdentity, error) {
 	c := tls.Server(raw, p.tls.currentCredentials().server)
 	err := c.HandshakeContext(p.ctx)
 	if wrong, ok := errors.AsType[tls.RecordHeaderError](err); ok && wrong.Conn != nil {
-		return raw, certIdentity{}, newRefusal(ReasonTLS, "this port wants TLS")
+		return raw, certIdentity{}, newRefusal(ReasonTLS, "this port requires TLS")
 	}
 	if err != nil {
 		return c, certIdentity{}, classifyTLSError(err)
@@ -92,7 +92,7 @@ func (p *Port) secureDialed(ctx context.Context, raw net.Conn, node string) (net
 	c := tls.Client(raw, conf)
 	err := c.HandshakeContext(ctx)
 	if _, ok := errors.AsType[tls.RecordHeaderError](err); ok {
-		return c, fmt.Errorf("no TLS there: %w", err)
+		return c, fmt.Errorf("the peer does not use TLS: %w", err)
 	}
 	return c, err
 }
@@ -107,7 +107,7 @@ func (creds *credentials) verifyServer(s tls.ConnectionState, cluster, node stri
 		return err
 	}
 	if node != "" && got != node {
-		return fmt.Errorf("certificate is that of node %s, not %s", got, node)
+		return fmt.Errorf("certificate belongs to node %s, not %s", got, node)
 	}
 	return nil
 }

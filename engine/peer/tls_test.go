@@ -150,11 +150,11 @@ func TestTLSDialled(t *testing.T) {
 		from       *Port
 		node, want string
 	}{
-		{a, "c", "certificate is that of node b, not c"},
-		{a, "w", "certificate is that of anabranch://wholesale/w, not of a node of cluster retail"},
+		{a, "c", "certificate belongs to node b, not c"},
+		{a, "w", "certificate belongs to anabranch://wholesale/w, not to a node of cluster retail"},
 		{a, "s", "unknown authority"},
-		{a, "plain", "no TLS there"},
-		{toTLS, "b", "this port wants TLS"},
+		{a, "plain", "does not use TLS"},
+		{toTLS, "b", "this port requires TLS"},
 	} {
 		_, err := tt.from.Call(withTimeout(t), tt.node, "m", nil)
 		if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), tt.want) {
@@ -188,11 +188,11 @@ func TestTLSGuests(t *testing.T) {
 		want   string
 	}{
 		{"member", pair(ca, ever, "anabranch://retail/a"), "a", 0, "", ""},
-		{"another name", pair(ca, ever, "anabranch://retail/c"), "a", 0, ReasonNode, "certificate is that of node c, not a"},
+		{"another name", pair(ca, ever, "anabranch://retail/c"), "a", 0, ReasonNode, "certificate belongs to node c, not a"},
 		{"not admitted", pair(ca, ever, "anabranch://retail/expelled"), "expelled", 0, ReasonNode, "node expelled is not a member"},
-		{"another cluster", pair(ca, ever, "anabranch://wholesale/a"), "a", 0, ReasonCertificate, "not of a node of cluster retail"},
-		{"cluster that begins so", pair(ca, ever, "anabranch://retail.x/a"), "a", 0, ReasonCertificate, "not of a node of cluster retail"},
-		{"no node", pair(ca, ever, "https://retail/a"), "a", 0, ReasonCertificate, "names no node"},
+		{"another cluster", pair(ca, ever, "anabranch://wholesale/a"), "a", 0, ReasonCertificate, "not to a node of cluster retail"},
+		{"cluster that begins so", pair(ca, ever, "anabranch://retail.x/a"), "a", 0, ReasonCertificate, "not to a node of cluster retail"},
+		{"no node", pair(ca, ever, "https://retail/a"), "a", 0, ReasonCertificate, "does not identify a node"},
 		{"empty node", pair(ca, ever, "anabranch://retail/"), "", 0, ReasonGarbage, "a name in the header is missing"},
 		{"two nodes", pair(ca, ever, "anabranch://retail/a", "anabranch://retail/b"), "a", 0, ReasonCertificate, "more than one node"},
 		{"expired", pair(ca, time.Now().Add(-time.Hour), "anabranch://retail/a"), "a", 0, ReasonTLS, "expired certificate"},

@@ -51,7 +51,7 @@ func (n Inspection) Run() Inspected {
 	if meta := r.checkMeta(); meta != nil {
 		r.checkLog(meta)
 		if end := max(r.found.Last, n.Snapshot); end < left.index {
-			r.Fault("log", fmt.Errorf("%w: it ends at %d, the mark is %d", ErrBehind, end, left.index))
+			r.Fault("log", fmt.Errorf("%w: it ends at entry %d, but had reached entry %d", ErrBehind, end, left.index))
 		}
 	}
 	r.found.Replicas = slices.Sorted(maps.Keys(r.names))

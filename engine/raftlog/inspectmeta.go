@@ -65,7 +65,7 @@ func readMeta(path string) (m *memoryMeta, err error) {
 
 func (m *memoryMeta) copyBuckets(tx *bbolt.Tx) error {
 	if info, err := os.Stat(tx.DB().Path()); err != nil || info.Size() < tx.Size() {
-		return fmt.Errorf("%w: the file is cut off", ErrCorrupt)
+		return fmt.Errorf("%w: the file is truncated", ErrCorrupt)
 	}
 	for err := range tx.Check() {
 		m.pages = append(m.pages, fmt.Errorf("%w: %w", ErrCorrupt, err))

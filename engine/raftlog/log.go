@@ -171,7 +171,8 @@ func (l *Log) openFiles() (err error) {
 		return fmt.Errorf("%w: no valid mark", ErrCorrupt)
 	}
 	if max(last, l.o.Snapshot) < left.index {
-		return fmt.Errorf("%w: it ends at %d, the mark is %d", ErrBehind, max(last, l.o.Snapshot), left.index)
+		return fmt.Errorf("%w: it ends at entry %d, but had reached entry %d",
+			ErrBehind, max(last, l.o.Snapshot), left.index)
 	}
 	l.appended.Store(last)
 	l.synced.Store(last)
@@ -246,7 +247,7 @@ func (l *Log) GetLog(index uint64, log *raft.Log) error {
 	case err != nil:
 		return fmt.Errorf("%w: %s: %w", ErrDisk, OpRead, err)
 	case log.Index != index:
-		return fmt.Errorf("%w: record %d stands at %d", ErrCorrupt, log.Index, index)
+		return fmt.Errorf("%w: found record %d at index %d", ErrCorrupt, log.Index, index)
 	}
 	return nil
 }

@@ -25,10 +25,11 @@ type mark struct {
 // Errors of opening a log.
 var (
 	// ErrBehind: the log or the state lacks entries that were acknowledged.
-	ErrBehind = errors.New("log is behind what was acknowledged")
+	ErrBehind = errors.New("log is missing acknowledged entries")
 	// ErrUnclean: in memory durability, the machine went down without an
 	// orderly stop, so the last entries may be lost.
-	ErrUnclean = errors.New("machine restarted without an orderly stop in memory durability")
+	ErrUnclean = errors.New("machine restarted without a graceful shutdown, " +
+		"so with memory durability the log may be incomplete")
 )
 
 const markName = "mark"

@@ -57,7 +57,9 @@ func checkNode(ctx context.Context, cfg Config, path string, r *Report) (err err
 		r.addFinding(name, -1, Identity, f.place, f.text)
 	}
 	if cfg.Fingerprint != "" && o.Known && o.Fingerprint != cfg.Fingerprint {
-		r.addFinding(name, -1, Identity, "node.json", fmt.Sprintf("it was made with pseudonym key %s, the key beside it is %s", o.Fingerprint, cfg.Fingerprint))
+		r.addFinding(name, -1, Identity, "node.json",
+			fmt.Sprintf("the directory was created with pseudonym key %s, but the current key is %s",
+				o.Fingerprint, cfg.Fingerprint))
 	}
 	for i := range o.Replicas {
 		c := &replicaCheck{cfg: cfg, report: r, offline: o, replica: &o.Replicas[i], name: name}

@@ -49,7 +49,7 @@ func harms() []harm {
 		}, Record, "log record ", "checksum"},
 		{"log cut off below its mark", func(t *testing.T, _, g string) {
 			alter(t, one(t, g, "log", "*.wal"), func(b []byte) []byte { return b[:len(b)/1000] })
-		}, Log, "log", "the mark is"},
+		}, Log, "log", "but had reached entry"},
 		{"mark", func(t *testing.T, _, g string) { alter(t, filepath.Join(g, "log", "mark"), flip(20)) },
 			Mark, "log/mark", "checksum"},
 		{"vote in the log's meta store", func(t *testing.T, _, g string) {
@@ -71,7 +71,7 @@ func harms() []harm {
 		{"missing table", func(t *testing.T, _, g string) { remove(t, one(t, g, "state", "*.sst")) },
 			Table, "state", "file does not exist"},
 		{"MANIFEST", func(t *testing.T, _, g string) { alter(t, one(t, g, "state", "MANIFEST-*"), flip(60)) },
-			Manifest, "state manifest", "is not what was synced"},
+			Manifest, "state manifest", "has changed since it was synced"},
 		{"mark of the MANIFEST", func(t *testing.T, _, g string) { alter(t, filepath.Join(g, "state", "manifest-mark"), flip(20)) },
 			Manifest, "state manifest", "slot 0"},
 		{"row that was never written", func(t *testing.T, _, g string) {
@@ -104,7 +104,7 @@ func harms() []harm {
   "sum"`)
 				return []byte(text + "\n}\n")
 			})
-		}, Identity, "group-0", "not of replica n7.1"},
+		}, Identity, "group-0", "not belong to replica n7.1"},
 		{"state of another group", func(t *testing.T, dir, g string) {
 			if err := errors.Join(os.RemoveAll(filepath.Join(g, "state")), os.Rename(filepath.Join(dir, "group-1", "state"), filepath.Join(g, "state"))); err != nil {
 				t.Fatal(err)

@@ -123,7 +123,8 @@ func (c *replicaCheck) checkMembership() {
 		return
 	}
 	slices.Sort(c.memberIDs)
-	c.addFinding(Identity, filepath.Base(c.replica.Dir), fmt.Sprintf("its files are not of replica %s: they tell of %s", c.replica.ID, strings.Join(slices.Compact(c.memberIDs), ", ")))
+	c.addFinding(Identity, filepath.Base(c.replica.Dir), fmt.Sprintf("the files do not belong to replica %s: "+
+		"they list the replicas %s", c.replica.ID, strings.Join(slices.Compact(c.memberIDs), ", ")))
 }
 
 func (c *replicaCheck) checkState(ctx context.Context) error {

@@ -18,8 +18,8 @@ import (
 
 // A key without a record for numberLifetime starts at 1 again. Its ids still differ, by their hour.
 //
-// Limit (retention): The last sequence number of an output key, from its last record.
-// Beyond: The key's numbers start at 1 again. Those of a `stock.level` may go on instead.
+// Limit (retention): An output key's sequence number, counted from the key's last record.
+// Beyond: The key's numbering restarts at 1. For `stock.level`, numbering may continue instead.
 const numberLifetime = 400 * state.Day
 
 // forgottenLifetime is how long numbers outlast [Meta.ForgetNumbers]. If they went at once, a late record would get the

@@ -25,14 +25,14 @@ type Work struct {
 var Budget = Work{Calls: budgetCalls, Rows: budgetRows, Bytes: budgetBytes}
 
 const (
-	// Limit (operators): Calls of handlers that one event or timer causes in a story.
-	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
+	// Limit (operators): Handler calls per event or timer in a story test.
+	// Beyond (refusal): The test fails, unless `Suite.Budget` allows more. Nodes ignore this limit.
 	budgetCalls = 2_000
-	// Limit (operators): Rows that these calls read or write, with their timers and events.
-	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
+	// Limit (operators): Rows accessed, including timers and events, per event or timer in a story test.
+	// Beyond (refusal): The test fails, unless `Suite.Budget` allows more. Nodes ignore this limit.
 	budgetRows = 20_000
-	// Limit (operators): The size of the rows and records that these calls write.
-	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
+	// Limit (operators): Rows and records written per event or timer in a story test.
+	// Beyond (refusal): The test fails, unless `Suite.Budget` allows more. Nodes ignore this limit.
 	budgetBytes = 8 << 20
 )
 

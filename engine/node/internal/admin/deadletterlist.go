@@ -29,7 +29,7 @@ func (dl *DeadLetters) ListLetters(ctx context.Context, f connectors.DeadLetterF
 	} else if f.After != "" {
 		d, err := dl.FindLetter(ctx, f.After)
 		if err != nil {
-			return nil, fmt.Errorf("go on after dead letter %s: %w", f.After, err)
+			return nil, fmt.Errorf("continue the list after dead letter %s: %w", f.After, err)
 		}
 		q.After = &operators.DeadLetter{ID: d.ID, LogTime: d.LogTime}
 	}
@@ -75,7 +75,8 @@ func (dl *DeadLetters) collectLetters(ctx context.Context, q *lettersRequest, fo
 		}
 		rest = elsewhere
 		if s, _ := shardSet(rest[0].Shards).min(); !dl.router.AwaitRetry(bounded, s) {
-			return fmt.Errorf("%w: dead letters of shard %d: it is on the move", connectors.ErrUnavailable, s)
+			return fmt.Errorf("%w: dead letters of shard %d: the shard is moving to another group",
+				connectors.ErrUnavailable, s)
 		}
 	}
 }

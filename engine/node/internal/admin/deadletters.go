@@ -68,7 +68,7 @@ func (dl *DeadLetters) serveFind(ctx context.Context, q *rpc.IDRequest) (*letter
 		switch {
 		case err != nil:
 		case !slices.Contains(served, shard): // a frozen shard may have changed in its new group
-			err = fmt.Errorf("shard %d is on the move, or has moved: %w", shard, core.ErrElsewhere)
+			err = fmt.Errorf("shard %d is moving or has moved: %w", shard, core.ErrElsewhere)
 		default:
 			d, err = core.FindDeadLetter(r, q.ID)
 		}
@@ -206,7 +206,7 @@ func (dl *DeadLetters) submitAllButLast(ctx context.Context, events []operators.
 		case err != nil:
 			return failed, err
 		case r.Outcome == core.OutcomeRefused:
-			return failed, fmt.Errorf("one of its events was refused with %s", r.Code)
+			return failed, fmt.Errorf("one of the record's events was rejected with %s", r.Code)
 		case r.Outcome == core.OutcomeDeadLetter:
 			failed = r
 		}
@@ -215,7 +215,7 @@ func (dl *DeadLetters) submitAllButLast(ctx context.Context, events []operators.
 }
 
 // errSeveralEvents means that a redrive, which applies one event, would lose others.
-var errSeveralEvents = errors.New("the dead letter stands for several events")
+var errSeveralEvents = errors.New("the dead letter covers several events")
 
 const codeSeveralEvents = "several_events"
 

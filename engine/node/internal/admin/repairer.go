@@ -81,7 +81,8 @@ func (rp *Repairer) AcceptClock(ctx context.Context) (changes []connectors.Clock
 
 func (rp *Repairer) serveAcceptClock(ctx context.Context, q *repairRequest) (*clockAnswer, error) {
 	if off := rp.cfg.WallClock().Sub(q.Wall.Wall()); off.Abs() > time.Minute {
-		return nil, fmt.Errorf("the clock of its leader %s is %s off that of the asked node: put the wrong one right first", rp.cfg.ID, off.Round(time.Second))
+		return nil, fmt.Errorf("the clock of the leader, %s, differs by %s from the clock of the queried node: "+
+			"correct the wrong clock first", rp.cfg.ID, off.Round(time.Second))
 	}
 	a := &clockAnswer{}
 	return a, rp.replicas.WithLeader(int(q.Group), func(g *group.Group) (err error) {

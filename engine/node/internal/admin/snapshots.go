@@ -60,7 +60,7 @@ func (sn *Snapshots) TakeSnapshot(ctx context.Context) (connectors.Snapshot, err
 		}
 		// Leftovers of this attempt would block the next.
 		if dropped := sn.DropSnapshot(context.WithoutCancel(ctx), s.ID); dropped != nil {
-			sn.cfg.Log.Warn("parts of a snapshot are left until they are unused for long", "id", s.ID, "err", dropped)
+			sn.cfg.Log.Warn("cannot delete parts of a snapshot; they will expire later", "id", s.ID, "err", dropped)
 		}
 		if !errors.Is(err, group.ErrHoldLost) && !errors.Is(err, connectors.ErrUnknown) {
 			return connectors.Snapshot{}, fmt.Errorf("take snapshot: %w", err)
@@ -68,7 +68,7 @@ func (sn *Snapshots) TakeSnapshot(ctx context.Context) (connectors.Snapshot, err
 		if try == cutTries || ctx.Err() != nil {
 			return connectors.Snapshot{}, fmt.Errorf("take snapshot: %w: %d times in a row: %w", connectors.ErrUnavailable, try, err)
 		}
-		sn.cfg.Log.Info("snapshot is tried again", "err", err)
+		sn.cfg.Log.Info("retrying the snapshot", "err", err)
 	}
 }
 
@@ -140,7 +140,7 @@ func (sn *Snapshots) DescribeSnapshot(ctx context.Context, id string) (connector
 		q := &copyRequest{Group: uint64(i), ID: id}
 		a, err := callCopyHolder(ctx, sn, callCopied, q, sn.serveDescribeCopy)
 		if group.IsDiskFull(err) { // this copy will never be complete, so the client must not wait for it
-			err = fmt.Errorf("%w: a disk was too full to make it: %w", connectors.ErrNotFound, err)
+			err = fmt.Errorf("%w: a disk was too full to take the snapshot: %w", connectors.ErrNotFound, err)
 		}
 		if err != nil {
 			return connectors.Snapshot{}, fmt.Errorf("snapshot %s: group %d: %w", id, i, err)

@@ -11,7 +11,7 @@ const (
 	TaskErasures = "upload erasures"
 	TaskCheck    = "read the archive"
 	TaskSnapshot = "upload a snapshot"
-	TaskPrune    = "delete what has expired"
+	TaskPrune    = "delete expired objects"
 )
 
 type task struct {

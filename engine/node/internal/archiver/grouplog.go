@@ -117,7 +117,8 @@ func (l *groupLog) runStep(ctx context.Context, shipper *archive.Shipper, role a
 	l.shipped = status
 	l.mu.Unlock()
 	if status.Gaps > before.Gaps {
-		l.cfg.Log.Warn("the archive has a gap; a new snapshot will begin a new range", "group", l.slot.GroupID(), "before_entry", status.Since)
+		l.cfg.Log.Warn("the archive has a gap; a new snapshot will begin a new recovery window",
+			"group", l.slot.GroupID(), "before_entry", status.Since)
 	}
 	return pause
 }
@@ -126,7 +127,8 @@ func (l *groupLog) flushLog(ctx context.Context, shipper *archive.Shipper) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
 	defer cancel()
 	if err := shipper.Flush(ctx, time.Now()); err != nil {
-		l.cfg.Log.Warn("the end of the log is left for another node or the next start to archive", "err", err)
+		l.cfg.Log.Warn("the end of the log is not archived yet; "+
+			"another node will archive it, or this node after a restart", "err", err)
 	}
 }
 

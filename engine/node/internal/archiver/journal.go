@@ -66,7 +66,8 @@ func (j *journal) appendEntry(group int, out *core.Output) {
 	for i := range out.Erasures {
 		event, err := j.cfg.Codec.Append(nil, archive.ErasureLevel, &out.Erasures[i])
 		if err != nil {
-			j.cfg.Log.Error("an erasure can't be archived; repeat it after any restore", "group", group, "entry", out.Index, "err", err)
+			j.cfg.Log.Error("an erasure can't be archived; submit the erasure again after any restore",
+				"group", group, "entry", out.Index, "err", err)
 			continue
 		}
 		entry.Events = append(entry.Events, event)
@@ -75,7 +76,8 @@ func (j *journal) appendEntry(group int, out *core.Output) {
 	defer j.mu.Unlock()
 	j.waiting = append(j.waiting, entry)
 	if err := j.appendLineLocked(entry); err != nil {
-		j.cfg.Log.Error("an erasure waits for the archive in memory only", "group", group, "entry", out.Index, "err", err)
+		j.cfg.Log.Error("cannot write an erasure to disk; it is kept only in memory until it is archived",
+			"group", group, "entry", out.Index, "err", err)
 	}
 	j.isUnsynced.Store(true)
 }
@@ -106,7 +108,7 @@ func (j *journal) syncFile() {
 		err = errors.Join(file.Sync(), file.Close(), faultdisk.SyncDir(filepath.Dir(j.path)))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		j.cfg.Log.Error("erasures that wait for the archive may not outlast a power cut", "err", err)
+		j.cfg.Log.Error("erasures that are not archived yet may be lost in a power failure", "err", err)
 	}
 }
 
@@ -128,7 +130,8 @@ func (j *journal) loadFile() error {
 			return fmt.Errorf("%s has version %d: %w", j.path, entry.Version, archive.ErrNewerVersion)
 		}
 		if err != nil || !isWhole {
-			j.cfg.Log.Error("an erasure that waited for the archive is damaged; unless another replica had it, repeat the latest erasures", "file", j.path)
+			j.cfg.Log.Error("the record of an unarchived erasure is corrupt; "+
+				"unless another replica had a copy, submit the latest erasures again", "file", j.path)
 			continue
 		}
 		loaded = append(loaded, entry)

@@ -57,7 +57,8 @@ func (lr *LentRows) serveOpen(ctx context.Context, q *borrowRequest) (*loanAnswe
 	}
 	ranges, ok := rows.(pebblestate.RangeReader)
 	if !ok {
-		return nil, errors.Join(fmt.Errorf("group %d: the store of node %s can't be read by other nodes", q.Group, lr.cfg.ID), rows.Close())
+		return nil, errors.Join(fmt.Errorf("group %d: the state store of node %s can't be read by other nodes",
+			q.Group, lr.cfg.ID), rows.Close())
 	}
 	id := rand.Text()
 	lr.mu.Lock()

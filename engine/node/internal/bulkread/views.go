@@ -121,7 +121,7 @@ func (vs *Views) sumApplied() (sum uint64) {
 func (vs *Views) awaitReadIndex(ctx context.Context, id int) error {
 	a, err := rpc.RouteToGroup(ctx, vs.router, id, callReadIndex, rpc.Idempotent, &rpc.GroupRequest{Group: uint64(id)}, vs.serveReadIndex)
 	if err != nil {
-		return fmt.Errorf("ask the leader of group %d how far its log is: %w", id, err)
+		return fmt.Errorf("query the leader of group %d for its log position: %w", id, err)
 	}
 	g, err := vs.replicas.RequireGroup(uint64(id), connectors.ErrUnavailable)
 	if err != nil {

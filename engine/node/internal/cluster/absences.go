@@ -78,7 +78,7 @@ func (ab *Absences) recordAnswer(h *roster.Hello) {
 		return // its goodbye has overtaken this answer
 	}
 	if p.instance != h.Instance && !p.excused && !p.reported {
-		ab.log.Error("node has restarted without an orderly stop", "node", h.Node)
+		ab.log.Error("node has restarted without a graceful shutdown", "node", h.Node)
 	}
 	*p = presence{at: ab.now(), instance: h.Instance, excused: h.Knows < feature.Goodbyes}
 }
@@ -93,7 +93,8 @@ func (ab *Absences) recordSilence(node string, err error) {
 	p := ab.findLocked(node)
 	if silent := ab.now().Sub(p.at); !p.reported && (silent > roster.ViewTTL || errors.Is(err, syscall.ECONNREFUSED)) {
 		p.reported = true
-		ab.log.Error("node is down or cut off", "node", node, "silent_for", silent.Round(time.Second).String(), "err", err)
+		ab.log.Error("node is down or unreachable",
+			"node", node, "silent_for", silent.Round(time.Second).String(), "err", err)
 	}
 }
 

@@ -53,9 +53,10 @@ func (b *Balancer) TransferLeadership(ctx context.Context, group int, node strin
 	case id.FindMember(node) == nil:
 		return fmt.Errorf("%w: node %s is not a member", connectors.ErrNotFound, node)
 	case !b.dir.MayLead(node):
-		return fmt.Errorf("node %s is %s: it may not lead", node, id.FindMember(node).State)
+		return fmt.Errorf("node %s is %s, so it cannot become a leader", node, id.FindMember(node).State)
 	case !id.Layout.Wants(node, group):
-		return fmt.Errorf("node %s can't lead group %d, which lives on %s", node, group, strings.Join(id.Layout.Groups[group].Holders, ", "))
+		return fmt.Errorf("node %s can't lead group %d, whose replicas are on %s",
+			node, group, strings.Join(id.Layout.Groups[group].Holders, ", "))
 	}
 	q := &transferRequest{Group: uint64(group), Node: node}
 	_, err := rpc.RouteToGroup(ctx, b.router, group, callTransfer, rpc.AtMostOnce, q, rpc.WithEmptyAnswer(b.serveTransfer))
@@ -143,7 +144,7 @@ func (b *Balancer) SpreadLeaderships(ctx context.Context) {
 			if led[m.ID]+2 > led[b.cfg.ID] || !b.peers.CanTakeOver(m.ID, id) {
 				continue
 			}
-			b.cfg.Log.Info("handing over, to spread the groups", "group", id, "to", m.ID)
+			b.cfg.Log.Info("transferring leadership to balance the groups", "group", id, "to", m.ID)
 			err := b.serveTransfer(ctx, &transferRequest{Group: uint64(id), Node: m.ID})
 			if err != nil && ctx.Err() == nil {
 				b.cfg.Log.Warn("leadership not handed over", "group", id, "to", m.ID, "err", err)

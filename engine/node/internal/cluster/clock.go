@@ -56,12 +56,12 @@ func (b *Balancer) StepDownIfClockOff(ctx context.Context) {
 
 // stepDownForClock reports whether another node has taken over.
 func (b *Balancer) stepDownForClock(ctx context.Context, id int, g *group.Group, off time.Duration) bool {
-	b.cfg.Log.Error("clock is off, leadership is given up", "group", id, "off", off)
+	b.cfg.Log.Error("clock is off; stepping down as leader", "group", id, "off", off)
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	err := b.stepDown(ctx, id, g)
 	if err != nil && ctx.Err() == nil {
-		b.cfg.Log.Warn("nobody takes the leadership", "group", id, "err", err)
+		b.cfg.Log.Warn("no other node took over the leadership", "group", id, "err", err)
 	}
 	return err == nil
 }

@@ -60,7 +60,7 @@ func (lc *LayoutController) watchCopy() {
 	wasStalled := lc.copies.isStalled(l)
 	lc.copies.recordReport(l, report, time.Now())
 	if !wasStalled && lc.copies.isStalled(l) {
-		lc.cfg.Log.Warn("copy of a replica does not advance", "group", l.Move.Group, "on", l.Move.To)
+		lc.cfg.Log.Warn("replica copy has stalled", "group", l.Move.Group, "on", l.Move.To)
 	}
 }
 

@@ -73,7 +73,8 @@ func (fm *Formation) ResumeOrFormAlone() error {
 func (fm *Formation) formAlone() error {
 	return fm.dir.UpdateIdentity(func(id *datadir.Identity) error {
 		if id.Stage == datadir.StageForming {
-			return fmt.Errorf("data directory %s: an init of %s was interrupted; join the same nodes again, or name an empty directory",
+			return fmt.Errorf("data directory %s: 'cluster init' with nodes %s was interrupted; "+
+				"list the same nodes in cluster.join again, or use an empty directory",
 				fm.dir.Path(), strings.Join(datadir.MemberIDs(id.Members), ", "))
 		}
 		id.Level = id.FoundingLevel(fm.cfg.MaxLevel)
@@ -131,7 +132,8 @@ func (fm *Formation) checkFit(q *formRequest) error {
 // checkLineage requires that all founders are new, or all were restored from one snapshot.
 func checkLineage(id *datadir.Identity, q *formRequest) error {
 	if own, theirs := id.Lineage(), (datadir.Lineage{Incarnation: q.Incarnation, Snapshot: q.Snapshot}); own != theirs {
-		return fmt.Errorf("node %s is %s, the others are %s: restore all nodes from one snapshot, or none", id.Node, own, theirs)
+		return fmt.Errorf("node %s is %s, but the other nodes are %s: "+
+			"restore all nodes from the same snapshot, or start them all empty", id.Node, own, theirs)
 	}
 	return nil
 }
@@ -190,7 +192,9 @@ func (fm *Formation) joinCluster(q *formRequest, last uint64) error {
 			}
 		case datadir.StageNew:
 			if id.Snapshot != "" {
-				return fmt.Errorf("node %s was restored after its cluster had been formed without it: name an empty directory, and it takes the others' data", fm.cfg.ID)
+				return fmt.Errorf("node %s was restored from a snapshot, "+
+					"but the cluster was already created without this node: "+
+					"start the node with an empty directory, and it copies the data from the other nodes", fm.cfg.ID)
 			}
 			id.Incarnation = max(q.Incarnation, 1)
 			for g := range fm.cfg.Groups {

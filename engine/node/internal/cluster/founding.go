@@ -21,7 +21,7 @@ func (fm *Formation) proposeLayout(ctx context.Context, q *formRequest, all []di
 	for _, f := range all {
 		h, err := fm.prober.fetchFullHello(ctx, f)
 		if err != nil {
-			return fmt.Errorf("%w: %s does not answer: %v", connectors.ErrUnavailable, f.address, err)
+			return fmt.Errorf("%w: %s does not respond: %v", connectors.ErrUnavailable, f.address, err)
 		}
 		if h.Stage == string(datadir.StageFormed) { // it no longer tells which groups it was restored with
 			return rpc.ErrForming
@@ -42,7 +42,7 @@ func (fm *Formation) addLayout(q *formRequest, founders []*roster.Hello) error {
 		theirs := cmp.Or(h.Holding, &roster.Holding{})
 		switch {
 		case factor > 0 && h.Knows < feature.ReplicaLayout:
-			return fmt.Errorf("node %s runs a build that knows no replication factor", h.Node)
+			return fmt.Errorf("node %s runs a build that does not support a replication factor: upgrade that node", h.Node)
 		case int(theirs.Factor) != factor:
 			return fmt.Errorf("node %s: replication factor is %s, not %s", h.Node, formatFactor(int(theirs.Factor)), formatFactor(factor))
 		case factor == 0 && theirs.Unseeded != 0:
@@ -56,7 +56,7 @@ func (fm *Formation) addLayout(q *formRequest, founders []*roster.Hello) error {
 	q.Layout = layout.New(factor, fm.cfg.Groups, nodes, func(node string, g int) bool { return unseeded[node]&(1<<g) == 0 })
 	for id, g := range q.Layout.Groups {
 		if len(g.Holders) == 0 {
-			return fmt.Errorf("no node was restored with group %d: restore all nodes with the same addresses to join", id)
+			return fmt.Errorf("no node was restored with group %d: restore all nodes with the same cluster.join", id)
 		}
 	}
 	q.Level, q.InForce = max(q.Level, feature.ReplicaLayout), max(q.InForce, feature.ReplicaLayout)

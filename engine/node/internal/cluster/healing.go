@@ -69,7 +69,8 @@ func (lc *LayoutController) CountLostReplicas() (count int) {
 func (lc *LayoutController) logHealing(m *layout.Move, nodes []layout.Node) {
 	for _, n := range nodes {
 		if m != nil && !m.Retiring && m.From == n.ID && n.Lost && !n.Leaving {
-			lc.cfg.Log.Warn("replica of a lost node is made anew", "group", m.Group, "node", m.From, "on", m.To, "heal_after", lc.cfg.HealAfter.String())
+			lc.cfg.Log.Warn("rebuilding a lost node's replica",
+				"group", m.Group, "node", m.From, "on", m.To, "heal_after", lc.cfg.HealAfter.String())
 		}
 	}
 }

@@ -61,7 +61,7 @@ func (fm *Formation) tryInit(ctx context.Context) error {
 	}
 	q := fm.proposeCluster(&id, all)
 	if err := fm.proposeLayout(ctx, q, all); err != nil {
-		return fmt.Errorf("cluster can't be formed: %w", err)
+		return fmt.Errorf("cannot create the cluster: %w", err)
 	}
 	if err := fm.callFounders(ctx, rpc.CallForm, q, fm.servePromise); err != nil {
 		return fmt.Errorf("cluster init: %w: %w", connectors.ErrUnavailable, err)
@@ -70,7 +70,8 @@ func (fm *Formation) tryInit(ctx context.Context) error {
 		return err
 	}
 	if err := fm.callFounders(ctx, rpc.CallFormed, q, fm.serveFormed); err != nil {
-		fm.cfg.Log.Warn("not all nodes know yet that the cluster is formed; they will ask", "err", err)
+		fm.cfg.Log.Warn("some nodes were not notified that the cluster was created; they will find out by polling",
+			"err", err)
 	}
 	return nil
 }
@@ -86,7 +87,7 @@ func (fm *Formation) checkCandidates(id *datadir.Identity, all []discovery) erro
 	for _, f := range all {
 		if f.err != nil {
 			silent++
-			fault("%s does not answer: %v", f.address, f.err)
+			fault("%s does not respond: %v", f.address, f.err)
 			continue
 		}
 		if other, twice := seen[f.hello.Node]; twice {
@@ -102,19 +103,20 @@ func (fm *Formation) checkCandidates(id *datadir.Identity, all []discovery) erro
 			fault("node %s at %s: %s", f.hello.Node, f.address, strings.Join(d, ", "))
 		}
 		if theirs := (datadir.Lineage{Incarnation: f.hello.Incarnation, Snapshot: f.hello.Snapshot}); theirs != own {
-			fault("node %s at %s is %s, this one is %s: restore all nodes from one snapshot, or none", f.hello.Node, f.address, theirs, own)
+			fault("node %s at %s is %s, but this node is %s: "+
+				"restore all nodes from the same snapshot, or start them all empty", f.hello.Node, f.address, theirs, own)
 		}
 	}
 	if here, ok := seen[fm.cfg.ID]; silent == 0 && (!ok || here.hello.Instance != fm.prober.instance) {
-		fault("this node %s is at none of the addresses to join", fm.cfg.ID)
+		fault("cluster.join does not include the address of this node, %s", fm.cfg.ID)
 	}
 	switch {
 	case len(faults) == 0:
 		return checkInterruptedInit(all)
 	case silent == len(faults):
-		return fmt.Errorf("cluster can't be formed: %w: %s", connectors.ErrUnavailable, strings.Join(faults, "; "))
+		return fmt.Errorf("cannot create the cluster: %w: %s", connectors.ErrUnavailable, strings.Join(faults, "; "))
 	}
-	return fmt.Errorf("cluster can't be formed: %s", strings.Join(faults, "; "))
+	return fmt.Errorf("cannot create the cluster: %s", strings.Join(faults, "; "))
 }
 
 // checkInterruptedInit refuses to continue an init that was begun with other nodes.
@@ -125,7 +127,8 @@ func checkInterruptedInit(all []discovery) error {
 			continue
 		}
 		if promised := datadir.MemberIDs(f.hello.Members); !slices.Equal(promised, ids) {
-			return fmt.Errorf("cluster can't be formed: an init of %s was interrupted, at %s, but %s are to join; start new nodes on empty directories",
+			return fmt.Errorf("cannot create the cluster: an earlier init with nodes %s was interrupted on node %s, "+
+				"but cluster.join now lists %s; start new nodes on empty directories",
 				strings.Join(promised, ", "), f.hello.Node, strings.Join(ids, ", "))
 		}
 	}

@@ -102,7 +102,7 @@ func (lc *LayoutController) whyFactorWaits(list *core.Members) string {
 			return fmt.Sprintf("node %s is %s", m.ID, m.State)
 		case m.ID == lc.cfg.ID:
 		case !v.IsFresh() || v.Hello.Holding == nil:
-			return fmt.Sprintf("node %s does not answer", m.ID)
+			return fmt.Sprintf("node %s does not respond", m.ID)
 		case int(v.Hello.Holding.Factor) != lc.cfg.ReplicationFactor:
 			return fmt.Sprintf("node %s is configured with %s", m.ID, formatFactor(int(v.Hello.Holding.Factor)))
 		}
@@ -143,7 +143,7 @@ func (lc *LayoutController) DescribeLayout() *connectors.Layout {
 	}
 	s := &connectors.Layout{Factor: factorOf(l)}
 	if s.Factor != lc.cfg.ReplicationFactor {
-		s.Waiting = fmt.Sprintf("replication factor %s is not in force yet", formatFactor(lc.cfg.ReplicationFactor))
+		s.Waiting = fmt.Sprintf("replication factor %s is not active yet", formatFactor(lc.cfg.ReplicationFactor))
 		if why := lc.whyFactorWaits(list); why != "" {
 			s.Waiting += ": " + why
 		}
@@ -193,7 +193,8 @@ func whyNodeStays(l *layout.Layout, node string, nodes []layout.Node) string {
 			missed = append(missed, n.ID+" (no room)")
 		}
 	}
-	return fmt.Sprintf("group %d needs its replica%s", kept[0], joinWithPrefix(" while it has to do without ", missed))
+	return fmt.Sprintf("group %d needs the replica on that node%s",
+		kept[0], joinWithPrefix(" while it cannot use ", missed))
 }
 
 func describeProgress(m *layout.Move, nodes []layout.Node, isStalled bool) *connectors.ReplicaMove {
@@ -203,10 +204,11 @@ func describeProgress(m *layout.Move, nodes []layout.Node, isStalled bool) *conn
 	}
 	s.Stage = connectors.MoveCopying
 	if slices.ContainsFunc(nodes, func(n layout.Node) bool { return n.ID == m.To && n.Down }) {
-		s.Waiting = fmt.Sprintf("node %s does not answer: the move is called off within seconds", m.To)
+		s.Waiting = fmt.Sprintf("node %s does not respond: the move will be cancelled within seconds", m.To)
 	} else if isStalled {
-		s.Waiting = fmt.Sprintf("the copy to node %s does not advance: look at its log, its disk and the way to it from the leader of group %d, "+
-			"or let another node in with 'anabranch cluster add'", m.To, m.Group)
+		s.Waiting = fmt.Sprintf("the copy to node %s has stalled: "+
+			"check that node's log, disk and connection to the leader of group %d, "+
+			"or add another node with 'anabranch cluster add'", m.To, m.Group)
 	}
 	return s
 }

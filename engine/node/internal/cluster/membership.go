@@ -90,7 +90,7 @@ func (ms *Membership) refreshList(ctx context.Context) error {
 func (ms *Membership) ConfirmWanted(ctx context.Context, node string, group int) (bool, error) {
 	if id := ms.dir.Identity(); id.FindMember(node) == nil || id.Layout != nil {
 		if err := ms.refreshList(ctx); err != nil {
-			return false, fmt.Errorf("whether node %s belongs in group %d: %w", node, group, err)
+			return false, fmt.Errorf("check whether node %s belongs in group %d: %w", node, group, err)
 		}
 	}
 	return ms.dir.WantsReplica(node, group), nil
@@ -118,7 +118,7 @@ func (ms *Membership) serveChange(ctx context.Context, q *membersRequest) (*memb
 			return &membersAnswer{Members: *next}, ms.peers.AdoptMembers(next)
 		}
 	}
-	return nil, fmt.Errorf("%w: the members change all the time", connectors.ErrUnavailable)
+	return nil, fmt.Errorf("%w: other membership changes keep conflicting with this change", connectors.ErrUnavailable)
 }
 
 // readLatestList reads the list linearizably. Before the first change there is no row, and the
@@ -134,7 +134,7 @@ func (ms *Membership) readLatestList(ctx context.Context) (list *core.Members, e
 	if id := ms.dir.Identity(); err == nil && (list == nil || list.ClusterID != id.ClusterID) {
 		list = id.MemberList()
 		if list.Version > 0 {
-			err = fmt.Errorf("members are at change %d, the first group knows of none", list.Version)
+			err = fmt.Errorf("the member list is at version %d, but group 0 has no member list", list.Version)
 		}
 	}
 	return list, err
@@ -145,7 +145,7 @@ func (ms *Membership) proposeList(ctx context.Context, next *core.Members) (take
 	err = ms.replicas.WithLeader(0, func(g *group.Group) error {
 		r, err := g.SubmitControl(ctx, core.Control{Kind: core.ControlMembers, Members: next})
 		if err == nil && r.Outcome != core.OutcomeApplied && r.Code != core.CodeMembersChanged {
-			err = fmt.Errorf("change of members refused: %s", r.Code)
+			err = fmt.Errorf("the membership change was rejected: %s", r.Code)
 		}
 		taken = r.Outcome == core.OutcomeApplied
 		return err

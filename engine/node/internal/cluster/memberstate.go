@@ -67,7 +67,7 @@ func (ms *Membership) applyAction(ctx context.Context, list *core.Members, q *me
 		list.Gone = list.Gone[max(0, len(list.Gone)-maxGone):]
 		return nil
 	}
-	return fmt.Errorf("no change of members is named %s in this version", q.Action)
+	return fmt.Errorf("this version does not support the membership change %s", q.Action)
 }
 
 // promoteMember makes m a full member if it is in the state from.
@@ -87,15 +87,16 @@ func (ms *Membership) addMember(ctx context.Context, list *core.Members, at int,
 	if at >= 0 {
 		switch m := &list.List[at]; {
 		case m.State == datadir.MemberLeaving:
-			return fmt.Errorf("node %s is being removed; wait until it is out", q.Node)
+			return fmt.Errorf("node %s is being removed; wait until the removal has finished", q.Node)
 		case m.State == datadir.MemberJoining && m.Peer != q.Peer:
-			return fmt.Errorf("node %s is joining already, at %s; remove it first if that is wrong", q.Node, m.Peer)
+			return fmt.Errorf("node %s is already joining, at %s; if that address is wrong, remove the node first",
+				q.Node, m.Peer)
 		}
 		return errUnchanged
 	}
 	for _, m := range ms.dir.Identity().Members {
 		if m.Peer == q.Peer {
-			return fmt.Errorf("%s is the address of node %s, a member", q.Peer, m.ID)
+			return fmt.Errorf("%s is already the address of member %s", q.Peer, m.ID)
 		}
 	}
 	h, err := ms.checkNewcomer(ctx, q)
@@ -115,19 +116,21 @@ func (ms *Membership) checkNewcomer(ctx context.Context, q *membersRequest) (*ro
 	defer cancel()
 	h, err := rpc.CallAddress[roster.Hello](ctx, ms.transport, q.Peer, rpc.CallHello, ms.prober.buildHello())
 	if err != nil {
-		return nil, fmt.Errorf("node %s can't be added: it does not answer: %v", q.Node, err) // not wrapped: callers must not act on the cause
+		return nil, fmt.Errorf("node %s can't be added: it does not respond: %v", q.Node, err) // not wrapped: callers must not act on the cause
 	}
 	ours := roster.SettingsOf(ms.cfg)
 	id := ms.dir.Identity()
 	switch d := ours.ListDifferences(&h.Settings); {
 	case h.Node != q.Node:
-		return nil, fmt.Errorf("node %s can't be added: node %s is at %s", q.Node, h.Node, q.Peer)
+		return nil, fmt.Errorf("node %s can't be added: a different node, %s, is at %s", q.Node, h.Node, q.Peer)
 	case h.ClusterID == id.ClusterID && h.Stage != string(datadir.StageNew):
 		return nil, fmt.Errorf("node %s can't be added: it was a member before and still has its data; start it with an empty directory", q.Node)
 	case h.Stage != string(datadir.StageNew):
-		return nil, fmt.Errorf("node %s can't be added: it is of another cluster, or being made a member of one; start it with an empty directory, and with the members' addresses and its own to join", q.Node)
+		return nil, fmt.Errorf("node %s can't be added: it belongs to another cluster, or is joining one; "+
+			"start it with an empty directory, and list its own and the members' addresses in cluster.join", q.Node)
 	case h.Knows < ms.replicas.HighestLevel():
-		return nil, fmt.Errorf("node %s can't be added: it knows feature level %d, the cluster is at %d", q.Node, h.Knows, ms.replicas.HighestLevel())
+		return nil, fmt.Errorf("node %s can't be added: its build supports only up to feature level %d, "+
+			"but the cluster is at %d; upgrade the node", q.Node, h.Knows, ms.replicas.HighestLevel())
 	case len(d) > 0:
 		return nil, fmt.Errorf("node %s does not fit the cluster: %s", q.Node, strings.Join(d, ", "))
 	}
@@ -145,7 +148,7 @@ func (ms *Membership) drainMember(list *core.Members, m *core.Member) error {
 	if !slices.ContainsFunc(list.List, func(o core.Member) bool {
 		return o.ID != m.ID && o.State == datadir.MemberFull && ms.isHealthyVoter(o.ID)
 	}) {
-		return fmt.Errorf("node %s can't be drained: no other member could lead", m.ID)
+		return fmt.Errorf("node %s can't be drained: no other member could take over as leader", m.ID)
 	}
 	m.State = datadir.MemberDraining
 	return nil
@@ -161,7 +164,7 @@ func (ms *Membership) removeMember(list *core.Members, m *core.Member, force boo
 	case m.State == datadir.MemberFull && answers:
 		return fmt.Errorf("node %s is not drained: run `anabranch cluster drain %s` first", m.ID, m.ID)
 	case m.State == datadir.MemberFull && !force:
-		return fmt.Errorf("node %s does not answer: if it never comes back, remove it with --force", m.ID)
+		return fmt.Errorf("node %s does not respond: if it is permanently lost, remove it with --force", m.ID)
 	}
 	if list.Layout != nil {
 		return ms.removeHolder(list, m, answers)
@@ -172,7 +175,7 @@ func (ms *Membership) removeMember(list *core.Members, m *core.Member, force boo
 		switch {
 		case o.ID == m.ID:
 		case o.State == datadir.MemberLeaving:
-			return fmt.Errorf("node %s is being removed; wait until it is out", o.ID)
+			return fmt.Errorf("node %s is being removed; wait until the removal has finished", o.ID)
 		case ms.isHealthyVoter(o.ID):
 			remain, healthy = remain+1, healthy+1
 		case o.State != datadir.MemberJoining: // one that joins does not count before it votes
@@ -181,8 +184,9 @@ func (ms *Membership) removeMember(list *core.Members, m *core.Member, force boo
 		}
 	}
 	if need := remain/2 + 1; healthy < need {
-		return fmt.Errorf("node %s can't be removed: of the %d that would remain %d answer and vote in every group, %d have to%s",
-			m.ID, remain, healthy, need, joinWithPrefix("; not so ", others))
+		return fmt.Errorf("node %s can't be removed: "+
+			"%d nodes would remain, with %d reachable and voting in every group, but a quorum needs %d%s",
+			m.ID, remain, healthy, need, joinWithPrefix("; unreachable or not voting: ", others))
 	}
 	m.State = datadir.MemberLeaving
 	return nil
@@ -202,7 +206,8 @@ func (ms *Membership) removeHolder(list *core.Members, m *core.Member, answers b
 		voters := list.Layout.ListStableHolders(id)
 		silent := slices.DeleteFunc(slices.Clone(voters), func(node string) bool { return ms.votesIn(node, id) })
 		if slices.Contains(voters, m.ID) && 2*len(silent) >= len(voters) {
-			return fmt.Errorf("node %s can't be removed: group %d needs most of %s to move a replica, and has no vote from %s",
+			return fmt.Errorf("node %s can't be removed: "+
+				"group %d needs a majority of %s to move a replica, and has no vote from %s",
 				m.ID, id, strings.Join(voters, ", "), strings.Join(silent, ", "))
 		}
 	}

@@ -108,7 +108,7 @@ func (pr *Prober) probeMember(ctx context.Context, node string) error {
 	}
 	if err != nil {
 		if pr.peers.RecordFailure(node, err) && ctx.Err() != context.Canceled {
-			pr.cfg.Log.Warn("node does not answer", "node", node, "err", err)
+			pr.cfg.Log.Warn("node does not respond", "node", node, "err", err)
 		}
 		if ctx.Err() != context.Canceled {
 			pr.absences.recordSilence(node, err)
@@ -130,10 +130,10 @@ func (pr *Prober) probeMember(ctx context.Context, node string) error {
 	}
 	before := pr.peers.RecordAnswer(node, next)
 	if before.Fault != "" {
-		pr.cfg.Log.Info("node answers again", "node", node)
+		pr.cfg.Log.Info("node responds again", "node", node)
 	}
 	if next.Differs != "" && next.Differs != before.Differs {
-		pr.cfg.Log.Error("node has other settings: whoever leads goes by its own", "node", node, "differs", next.Differs)
+		pr.cfg.Log.Error("node has different settings: each leader uses its own", "node", node, "differs", next.Differs)
 	}
 	return errors.Join(pr.peers.UpdateAddresses(h), pr.peers.AdoptMembersOf(h))
 }
@@ -156,7 +156,7 @@ func (pr *Prober) ServeHello(from string, q *roster.Hello) *roster.Hello {
 	id := pr.dir.Identity()
 	if id.Stage == datadir.StageFormed && q.Node == from && q.ClusterID == id.ClusterID {
 		if err := errors.Join(pr.peers.UpdateAddresses(q), pr.peers.AdoptMembersOf(q)); err != nil {
-			pr.cfg.Log.Warn("address of a node, or list of members, not kept", "node", from, "err", err)
+			pr.cfg.Log.Warn("cannot save a node's address or the member list", "node", from, "err", err)
 		}
 		if q.Layout() != nil {
 			pr.peers.RecordAnnouncement(q)

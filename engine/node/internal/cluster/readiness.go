@@ -79,7 +79,7 @@ func (rd *Readiness) whyReplicaNotReady(s *replica.Slot) string {
 	g := now.Group
 	switch {
 	case now.Suspended:
-		return fmt.Sprintf("group %d is suspended on this node until its disk has room", s.GroupID())
+		return fmt.Sprintf("group %d is suspended on this node until disk space is freed", s.GroupID())
 	case g == nil && now.Activity == "":
 		return fmt.Sprintf("group %d is being opened", s.GroupID())
 	case g == nil:

@@ -58,7 +58,8 @@ func (rc *Reconciler) Run(ctx context.Context) error {
 			return err
 		}
 		if id := rc.dir.Identity(); id.Stage == datadir.StageRemoved {
-			return fmt.Errorf("%w: %s is no member since change %d of it; its data is of no use any more", datadir.ErrRemoved, rc.cfg.ID, id.Version)
+			return fmt.Errorf("%w: %s is not a member as of version %d of the member list; "+
+				"its data can no longer be used", datadir.ErrRemoved, rc.cfg.ID, id.Version)
 		}
 		rc.reconcileOnce(ctx)
 		if wait.Sleep(ctx, reconcileEvery) {
@@ -91,7 +92,7 @@ func (rc *Reconciler) reconcileOnce(ctx context.Context) {
 			continue
 		}
 		if (!mayLead || !rc.dir.WantsReplica(rc.cfg.ID, id)) && rc.hasSuccessor(id) {
-			rc.cfg.Log.Info("handing over, as the node is drained or its replica moves away", "group", id)
+			rc.cfg.Log.Info("transferring leadership, because the node is drained or its replica is moving", "group", id)
 			rc.warnOnce("leadership not handed over", rc.balancer.stepDown(ctx, id, g))
 			continue
 		}
@@ -104,11 +105,11 @@ func (rc *Reconciler) reconcileOnce(ctx context.Context) {
 	for _, m := range rc.dir.Identity().Members {
 		switch {
 		case m.State == datadir.MemberJoining && rc.membership.isHealthyVoter(m.ID):
-			rc.warnOnce("member not let in", rc.completeChange(ctx, actionJoined, m.ID))
+			rc.warnOnce("cannot finish adding a member", rc.completeChange(ctx, actionJoined, m.ID))
 		case m.State == datadir.MemberJoining:
 			rc.inviteMember(ctx, m)
 		case m.State == datadir.MemberLeaving && rc.hasLeftAllGroups(m.ID):
-			rc.warnOnce("member not taken out", rc.completeChange(ctx, actionGone, m.ID))
+			rc.warnOnce("cannot finish removing a member", rc.completeChange(ctx, actionGone, m.ID))
 		}
 	}
 	rc.warnOnce("replicas not moved", rc.layoutController.takeStep(ctx))
@@ -165,7 +166,8 @@ func (rc *Reconciler) inviteMember(ctx context.Context, m datadir.Member) {
 	q := &formRequest{ClusterID: id.ClusterID, Members: id.Members, Settings: roster.SettingsOf(rc.cfg), Changes: id.Version, Gone: id.Gone,
 		Incarnation: id.Lineage().Incarnation, Snapshot: id.Lineage().Snapshot, Level: id.Level, InForce: rc.replicas.HighestLevel(), Layout: id.Layout}
 	if _, err := rpc.CallAddressAt[rpc.Empty](ctx, rc.transport, m.Peer, q.encodingLevel(), rpc.CallFormed, q); err != nil {
-		rc.warnOnce("node that is to join does not take it", fmt.Errorf("%w: node %s: %w", connectors.ErrUnavailable, m.ID, err))
+		rc.warnOnce("a new node has not accepted the request to join",
+			fmt.Errorf("%w: node %s: %w", connectors.ErrUnavailable, m.ID, err))
 	}
 }
 

@@ -82,7 +82,8 @@ func (up *Upgrader) serveRaise(ctx context.Context, q *raiseRequest) error {
 		id := up.dir.Identity()
 		for _, r := range replicas {
 			if node := peer.NodeOf(r.Replica); id.FindMember(node) == nil {
-				return fmt.Errorf("replica %s of the group is of no member: wait until it is out", r.Replica)
+				return fmt.Errorf("replica %s is on a node that is no longer a member: "+
+					"wait until the replica has been removed", r.Replica)
 			}
 		}
 		return g.RaiseLevel(ctx, q.Level)
@@ -95,18 +96,19 @@ func (up *Upgrader) checkAllKnow(level uint64) error {
 	for _, m := range up.dir.Identity().Members {
 		switch v := up.peers.ViewOf(m.ID); {
 		case m.ID == up.cfg.ID && up.cfg.MaxLevel < level:
-			faults = append(faults, fmt.Sprintf("node %s knows feature level %d", m.ID, up.cfg.MaxLevel))
+			faults = append(faults, fmt.Sprintf("node %s supports only up to level %d", m.ID, up.cfg.MaxLevel))
 		case m.ID == up.cfg.ID:
 		case !v.IsFresh():
-			faults = append(faults, fmt.Sprintf("node %s does not answer", m.ID))
+			faults = append(faults, fmt.Sprintf("node %s does not respond", m.ID))
 		case v.Hello.Knows < level:
-			faults = append(faults, fmt.Sprintf("node %s knows feature level %d", m.ID, v.Hello.Knows))
+			faults = append(faults, fmt.Sprintf("node %s supports only up to level %d", m.ID, v.Hello.Knows))
 		}
 	}
 	if len(faults) == 0 {
 		return nil
 	}
-	return fmt.Errorf("feature level %d can't be put in force: %s; every node must run a build that knows it", level, strings.Join(faults, ", "))
+	return fmt.Errorf("feature level %d can't be activated: %s; every node must run a build that supports the new level",
+		level, strings.Join(faults, ", "))
 }
 
 type raiseRequest struct {

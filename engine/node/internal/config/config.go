@@ -205,10 +205,10 @@ func setDefault[T comparable](p *T, value T) { *p = cmp.Or(*p, value) }
 
 // Defaults of a [Config] that users can run into.
 const (
-	// Limit (queues): A group's outbox, and likewise its unacknowledged messages to other groups.
+	// Limit (queues): A group's outbox and, separately, its unacknowledged messages to other groups.
 	// Beyond (steps): Events and commands wait.
 	defaultOutboxBytes = 64 << 20
-	// Limit (queues): Commands that wait in one group, and likewise requests that one node is passing on.
+	// Limit (queues): Pending commands per group and, separately, requests being forwarded per node.
 	// Beyond (refusal): Requests get 429 `overloaded`.
 	defaultRequests = 5_000
 )

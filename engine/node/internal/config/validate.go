@@ -33,7 +33,7 @@ func (c Config) Validate() error {
 		fault("data directory is not set")
 	}
 	if c.MaxLevel > core.Level {
-		fault("highest feature level is %d; this build knows %d", c.MaxLevel, core.Level)
+		fault("highest feature level is %d; this build supports only up to %d", c.MaxLevel, core.Level)
 	}
 	if c.Groups < 1 || c.Groups > 64 {
 		fault("groups is %d; want 1 to 64", c.Groups)
@@ -79,20 +79,21 @@ func (c Config) Validate() error {
 
 func (c Config) validateJoin() (faults []error) {
 	if _, _, err := net.SplitHostPort(c.Advertise); err != nil && c.Advertise != "" {
-		faults = append(faults, fmt.Errorf("address %q to advertise; want host:port", c.Advertise))
+		faults = append(faults, fmt.Errorf("node.advertise is %q; want host:port", c.Advertise))
 	}
 	seen := map[string]bool{}
 	for _, address := range c.Join {
 		if _, _, err := net.SplitHostPort(address); err != nil {
-			faults = append(faults, fmt.Errorf("address %q to join; want host:port", address))
+			faults = append(faults, fmt.Errorf("cluster.join has the address %q; want host:port", address))
 		}
 		if seen[address] {
-			faults = append(faults, fmt.Errorf("address %s is to be joined twice", address))
+			faults = append(faults, fmt.Errorf("cluster.join lists %s twice", address))
 		}
 		seen[address] = true
 	}
 	if len(c.Join) == 1 && !c.isOwnAddress(c.Join[0]) {
-		faults = append(faults, fmt.Errorf("the only address to join is %s, which is not this node's, %s; name all nodes of the cluster", c.Join[0], c.OwnPeer()))
+		faults = append(faults, fmt.Errorf("cluster.join lists only %s, which is not this node's address, %s; "+
+			"list all nodes of the cluster", c.Join[0], c.OwnPeer()))
 	}
 	return faults
 }
@@ -160,7 +161,7 @@ func CheckStarts(plan *topology.Plan, starts map[string]string) error {
 		case err != nil:
 			faults = append(faults, fmt.Errorf("start.%s: %w", t.Alias, err))
 		case starts[t.Alias] != "" && !t.Input:
-			faults = append(faults, fmt.Errorf("start.%s: that topic is not read", t.Alias))
+			faults = append(faults, fmt.Errorf("start.%s: that topic is not an input", t.Alias))
 		case start.Latest || start.Offset != 0:
 			faults = append(faults, fmt.Errorf("start.%s: give a time, or offsets by partition such as 0:120,1:98", t.Alias))
 		}

@@ -21,14 +21,14 @@ func TestValidateJoin(t *testing.T) {
 		want   string
 	}{
 		{func(c *config.Config) { c.Join = []string{"10.0.0.1"} }, "want host:port"},
-		{func(c *config.Config) { c.Join = []string{"a:1", "a:1", "b:1"} }, "a:1 is to be joined twice"},
+		{func(c *config.Config) { c.Join = []string{"a:1", "a:1", "b:1"} }, "cluster.join lists a:1 twice"},
 		{func(c *config.Config) { c.Peer, c.Join = "10.0.0.2:1", []string{"10.0.0.1:1"} }, "not this node's"},
 		{func(c *config.Config) { c.Groups, c.Join = 2, []string{"a:1", "b:1"} }, ""},
-		{func(c *config.Config) { c.Advertise, c.Join = "10.0.0.2:1", []string{"10.0.0.1:1"} }, "which is not this node's, 10.0.0.2:1"},
+		{func(c *config.Config) { c.Advertise, c.Join = "10.0.0.2:1", []string{"10.0.0.1:1"} }, "which is not this node's address, 10.0.0.2:1"},
 		{func(c *config.Config) {
 			c.Peer, c.Advertise, c.Join = "10.0.0.2:1", "10.0.0.1:9", []string{"10.0.0.1:9"}
 		}, ""},
-		{func(c *config.Config) { c.Advertise = "10.0.0.1" }, "to advertise; want host:port"},
+		{func(c *config.Config) { c.Advertise = "10.0.0.1" }, `advertise is "10.0.0.1"; want host:port`},
 		{func(c *config.Config) { c.Peer, c.Join = "0.0.0.0:1", []string{"10.0.0.1:1"} }, ""},
 		{func(c *config.Config) { c.Join = []string{"a:1", "b:1", "c:1"} }, ""},
 	} {

@@ -31,7 +31,7 @@ var (
 	// ErrInUse means that another process has the directory open.
 	ErrInUse = errors.New("data directory is in use by another process")
 	// ErrForeign means that the directory holds other files, or another node's.
-	ErrForeign = errors.New("data directory is another's")
+	ErrForeign = errors.New("data directory does not match this node")
 	// ErrRemoved means that the node is no longer a member of the cluster.
 	ErrRemoved = errors.New("node was removed from the cluster")
 )
@@ -108,7 +108,8 @@ func (d *Directory) checkEmpty() error {
 	}
 	for _, e := range entries {
 		if name := e.Name(); name != LockFile && name != IdentityFile+".partial" {
-			return fmt.Errorf("%w: %s holds %s and no %s; name an empty or new directory", ErrForeign, d.path, name, IdentityFile)
+			return fmt.Errorf("%w: %s contains %s but no %s; specify an empty or new directory",
+				ErrForeign, d.path, name, IdentityFile)
 		}
 	}
 	return nil

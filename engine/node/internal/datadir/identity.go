@@ -135,7 +135,7 @@ func (id *Identity) ListContradictions() (list []string) {
 			list = append(list, fmt.Sprintf(format, args...))
 		}
 	}
-	check(id.Cluster != "" && id.Node != "", "it names no cluster or no node")
+	check(id.Cluster != "" && id.Node != "", "the cluster name or node id is missing")
 	check(id.Shards > 0 && id.Groups > 0 && id.Groups <= id.Sharding().MaxGroups(), "%d shards in %d groups", id.Shards, id.Groups)
 	check(id.Clock == string(core.ClockWall) || id.Clock == string(core.ClockReplay), "clock %q", id.Clock)
 	_, err := time.ParseDuration(id.Lateness)
@@ -145,10 +145,11 @@ func (id *Identity) ListContradictions() (list []string) {
 	if id.Stage != StageFormed {
 		return list
 	}
-	check(id.ClusterID != "", "it is formed and names no cluster id")
-	check(id.FindMember(id.Node) != nil, "it is formed and node %s is no member", id.Node)
+	check(id.ClusterID != "", "the cluster id is missing")
+	check(id.FindMember(id.Node) != nil, "node %s is missing from its own member list", id.Node)
 	check(len(id.Replicas) == id.Groups, "%d replicas in %d groups", len(id.Replicas), id.Groups)
-	check(slices.IsSortedFunc(id.Members, func(a, b Member) int { return strings.Compare(a.ID, b.ID) }), "members are not in order")
+	check(slices.IsSortedFunc(id.Members, func(a, b Member) int { return strings.Compare(a.ID, b.ID) }),
+		"members are not sorted")
 	for g, r := range id.Replicas {
 		check(r.Generation > 0, "replica of group %d has generation 0", g)
 	}
@@ -159,7 +160,8 @@ func (id *Identity) ListContradictions() (list []string) {
 // error names path as the directory.
 func (id *Identity) CheckFixed(path string, want Identity) error {
 	if id.Stage == StageRemoved {
-		return fmt.Errorf("%w: %s: node %s may not come back with what it held; empty the directory and have it added as a new node", ErrRemoved, path, id.Node)
+		return fmt.Errorf("%w: %s: node %s cannot rejoin with its old data; "+
+			"empty the directory and add the node again with 'anabranch cluster add'", ErrRemoved, path, id.Node)
 	}
 	var differs []string
 	check := func(what string, has, asked any) {

@@ -33,9 +33,9 @@ func (l Lineage) String() string {
 	case l.Incarnation == 0:
 		return "new"
 	case l.Snapshot == "":
-		return fmt.Sprintf("of incarnation %d", l.Incarnation)
+		return fmt.Sprintf("in incarnation %d", l.Incarnation)
 	}
-	return fmt.Sprintf("of incarnation %d, restored from snapshot %.12s", l.Incarnation, l.Snapshot)
+	return fmt.Sprintf("in incarnation %d, restored from snapshot %.12s", l.Incarnation, l.Snapshot)
 }
 
 // Each incarnation has a new cluster id. From feature.ClusterOrigin on the id has the form ORIGIN-SUFFIX.

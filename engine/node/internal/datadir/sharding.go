@@ -40,9 +40,11 @@ func FoundClusterID(c *config.Config, id *Identity, level uint64) string {
 func CheckSharding(c *config.Config, clusterID string) error {
 	switch s := ShardingOf(clusterID, c.Shards); {
 	case s.Reserved > 0 && !c.Plan.HasTogether():
-		return fmt.Errorf("%d shards are reserved for stages that decide together, and this build's topology %s names none", s.Reserved, c.Plan.Name)
+		return fmt.Errorf("%d shards are reserved, but this build's topology %s passes no stages to topology.Together",
+			s.Reserved, c.Plan.Name)
 	case s.Reserved < 0 || c.Groups > s.MaxGroups():
-		return fmt.Errorf("%d of %d shards are reserved, which leaves none for some of %d groups", s.Reserved, s.Shards, c.Groups)
+		return fmt.Errorf("%d of %d shards are reserved, which leaves too few shards for %d groups",
+			s.Reserved, s.Shards, c.Groups)
 	}
 	return nil
 }

@@ -109,7 +109,7 @@ func (g *Gauge) measureLocked(isAfterRefusal bool) {
 
 // RecordRefusal takes the error of a write that has failed for lack of space.
 func (g *Gauge) RecordRefusal(err error) {
-	g.cfg.Log.Warn("the disk has refused a write", "err", err)
+	g.cfg.Log.Warn("the disk has rejected a write", "err", err)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.refusedAt = time.Now()

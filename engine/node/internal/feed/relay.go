@@ -174,7 +174,7 @@ func (rl *Relay) fetchRecords(ctx context.Context, node string, q *recordsReques
 	}
 	for i, r := range a.Records {
 		if err := rl.decodePayload(r); err != nil {
-			rl.cfg.Log.Warn("live feed loses a record", "group", q.Group, "node", node, "err", err)
+			rl.cfg.Log.Warn("live feed dropped a record", "group", q.Group, "node", node, "err", err)
 			a.Records = a.Records[:i]
 			if i == 0 {
 				a.From++

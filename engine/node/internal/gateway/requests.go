@@ -103,7 +103,7 @@ func (rq *Requests) askReplica(ctx context.Context, stage, query, key string, qu
 	if answer == nil {
 		answer = port.NewAnswer()
 		if err := rq.cfg.Codec.Decode(a.Answer.Raw, answer); err != nil {
-			return nil, 0, fmt.Errorf("answer of %s/%s: %w", stage, query, err)
+			return nil, 0, fmt.Errorf("response to query %s/%s: %w", stage, query, err)
 		}
 	}
 	return answer, a.Index, nil
@@ -145,7 +145,7 @@ func (rq *Requests) queryReplica(ctx context.Context, q *askRequest, withReplica
 		}
 		question = port.NewQuestion()
 		if err := rq.cfg.Codec.Decode(q.Question.Raw, question); err != nil {
-			return nil, fmt.Errorf("question to %s/%s: %w", q.Stage, q.Query, err)
+			return nil, fmt.Errorf("arguments of query %s/%s: %w", q.Stage, q.Query, err)
 		}
 	}
 	a := &askAnswer{}

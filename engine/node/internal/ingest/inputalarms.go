@@ -17,14 +17,13 @@ const outageLimit = 15 * time.Second
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (critical): An input has a gap. See docs/operate/on-call.md#gaps.
+	// Alarm (critical): Kafka deleted input records before they were read. See docs/operate/on-call.md#gaps.
 	codeInputStopped = "input_stopped"
-	// Alarm (critical): Kafka has not served a partition for 10 seconds, denies reading it, or has been unreachable for
-	// 15 seconds. The other partitions are then read without waiting for it, unless it has reference data and the
-	// cluster is starting for the first time. The alarm is also raised while a record waits for its schema. See
-	// docs/guides/schema-registry.md#while-a-schema-is-missing.
+	// Alarm (critical): Kafka has not served a partition for 10 seconds, denies access to it, or has been unreachable
+	// for 15 seconds. Other partitions continue, except that a new cluster waits for master data. Also raised while a
+	// record waits for its schema. See docs/guides/schema-registry.md#while-a-schema-is-missing.
 	codeInputStalled = "input_stalled"
-	// Alarm (not critical): The node has no right on an input topic. See docs/operate/kafka.md#rights.
+	// Alarm (not critical): Kafka's ACLs deny access to an input topic. See docs/operate/kafka.md#rights.
 	codeInputDenied = "input_denied"
 )
 
@@ -33,7 +32,7 @@ func (in *Inputs) ListAlarms(sources []group.SourceStatus) []connectors.Alarm {
 	list := in.listSourceAlarms(sources)
 	if denied := in.deniedTopics(); len(denied) > 0 {
 		list = append(list, connectors.Alarm{Code: codeInputDenied, Message: describeDenial(strings.Join(denied, ", ")),
-			Action: "grant it, and reading goes on by itself: see docs/operate/kafka.md, Rights"})
+			Action: "grant the Read ACL, and reading resumes automatically: see docs/operate/kafka.md, Rights"})
 	}
 	return list
 }
@@ -48,11 +47,14 @@ func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connect
 		a := connectors.Alarm{Critical: true}
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(in.cfg.OnGap == config.GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
-			a.Code, a.Action = codeInputStopped, "records are gone from Kafka: see docs/operate/on-call.md, Gaps"
+			a.Code, a.Action = codeInputStopped,
+				"Kafka deleted records before they were read: see docs/operate/on-call.md, Gaps"
 		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
-			a.Code, a.Action = codeInputStalled, "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
+			a.Code, a.Action = codeInputStalled,
+				"check the schema registry and the nodes' registry settings; reading then resumes automatically"
 		case state == "waiting":
-			a.Code, a.Action = codeInputStalled, "look at the brokers, their ACLs and the way to them; reading goes on when Kafka is back, do not restart nodes"
+			a.Code, a.Action = codeInputStalled, "check the brokers, their ACLs and the network; "+
+				"reading resumes when Kafka is back, so do not restart nodes"
 		default:
 			continue
 		}

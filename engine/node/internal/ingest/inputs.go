@@ -275,7 +275,7 @@ func (in *Inputs) WhyNotReady() string {
 	case in.groupsFault != "":
 		return "inputs: " + in.groupsFault
 	case in.findBlockingDenial() != "":
-		return "inputs: " + describeDenial(in.findBlockingDenial()) + ", which the others wait for"
+		return "inputs: " + describeDenial(in.findBlockingDenial()) + ", which must be read before the other topics"
 	case !in.described:
 		return "inputs: topics are being looked up"
 	case in.cfg.Clock == config.ClockReplay && len(in.missing) > 0:

@@ -71,7 +71,7 @@ func (in *Inputs) describeUnread(open map[core.Partition]int) (list []connectors
 			switch _, read := open[core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(p)}]; {
 			case read:
 			case in.startFaults[alias] != nil:
-				add(p, "waiting: its start was not found: "+in.startFaults[alias].Error())
+				add(p, "waiting: cannot find the start offset: "+in.startFaults[alias].Error())
 			case start == connectors.UnknownStart:
 				add(p, "waiting: the partition has no leader in Kafka")
 			case start == startAhead:
@@ -80,7 +80,7 @@ func (in *Inputs) describeUnread(open map[core.Partition]int) (list []connectors
 		}
 		switch {
 		case in.recreated[alias]:
-			add(wholeTopic, "stopped: the topic was made anew; on_gap: skip reads on in the new one")
+			add(wholeTopic, "stopped: the topic was re-created; set kafka.on_gap: skip to read the new topic")
 		case slices.Contains(in.denied, name):
 			add(wholeTopic, "waiting: "+describeDenial(name))
 		case slices.Contains(in.missing, name):

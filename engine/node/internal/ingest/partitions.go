@@ -101,7 +101,7 @@ func (in *Inputs) setGroupsFault(err error) {
 	in.groupsFault = text
 	in.mu.Unlock()
 	if changed && err != nil {
-		in.cfg.Log.Info("new topics wait", "err", err)
+		in.cfg.Log.Info("new topics cannot be read yet", "err", err)
 	}
 }
 

@@ -78,9 +78,11 @@ func (te *TopicEditor) PutTopic(ctx context.Context, asked connectors.Topic) (co
 			}
 			return &t, te.fixStart(ctx, &t)
 		case old.Input != t.Input:
-			return nil, refuseTopic("it feeds the input %s: remove it first", old.Input)
+			return nil, refuseTopic("the topic already feeds the input %s: to change its input, remove the topic first",
+				old.Input)
 		case t.Start != "" && t.Start != old.Start:
-			return nil, refuseTopic("it has the start %q: to skip ahead, remove it first; reading never goes back", old.Start)
+			return nil, refuseTopic("the topic already has the start %q: "+
+				"to skip ahead, remove the topic and add it again; a topic cannot be rewound", old.Start)
 		}
 		t = *old
 		if t.Mapping != asked.Mapping {
@@ -103,16 +105,17 @@ func (te *TopicEditor) checkTopic(t core.Topic) error {
 		switch {
 		case te.cfg.Topics[own.Alias] != t.Name:
 		case own.Alias != t.Input:
-			return refuseTopic("the nodes' configuration has it as topics.%s", own.Alias)
+			return refuseTopic("the topic is already configured on the nodes as topics.%s", own.Alias)
 		case t.Start != "":
-			return refuseTopic("leave start out: a topic of the nodes' configuration starts as their key start.%s says", own.Alias)
+			return refuseTopic("omit start: the topic is in the nodes' configuration, so the key start.%s sets its start",
+				own.Alias)
 		}
 	}
 	if !slices.Contains(inputs, t.Input) {
 		return refuseTopic("input: %q is not one of %s", t.Input, strings.Join(inputs, ", "))
 	}
 	if len(t.Mapping) > maxTopicListBytes { // it could never be stored, so it is not compiled
-		return refuseTopic("all topics and mappings together may have %d KiB", maxTopicListBytes>>10)
+		return refuseTopic("all topics and mappings together must not exceed %d KiB", maxTopicListBytes>>10)
 	}
 	if _, err := newDecoder(te.cfg, t); err != nil {
 		return refuseTopic("%w", err)
@@ -146,7 +149,7 @@ func (te *TopicEditor) fixStart(ctx context.Context, t *core.Topic) error {
 	case err != nil:
 		return refuseTopic("start: %w", err)
 	case t.Start == "" && !te.cfg.IsReadFirst(t.Input):
-		return refuseTopic("start is missing: say latest, a time or offsets, or earliest to have all its old records decided")
+		return refuseTopic("start is missing: specify latest, a time, offsets, or earliest to process all existing records")
 	}
 	t.Start = cmp.Or(t.Start, "earliest")
 	t.From = t.Start
@@ -159,7 +162,7 @@ func (te *TopicEditor) fixStart(ctx context.Context, t *core.Topic) error {
 			return err
 		}
 		if len(infos) == 0 {
-			return refuseTopic("it does not exist in Kafka; only with the start earliest or a time can it be created later")
+			return refuseTopic("the topic does not exist in Kafka: create it first, or set start to earliest or a time")
 		}
 		offsets, err := fixOffsets(ctx, f, infos[0], start)
 		t.From, t.TopicID = connectors.FormatOffsets(offsets), infos[0].TopicID
@@ -181,7 +184,7 @@ func (te *TopicEditor) RemoveTopic(ctx context.Context, name string) error {
 		return err
 	}
 	if err := te.awaitClosed(ctx, alias); err != nil {
-		return fmt.Errorf("it is removed, but %w", err)
+		return fmt.Errorf("the topic was removed, but %w", err)
 	}
 	return nil
 }
@@ -192,7 +195,7 @@ func (te *TopicEditor) awaitClosed(ctx context.Context, alias string) error {
 			return nil
 		}
 		if !wait.Sleep(ctx, kafkaRetryEvery) {
-			return fmt.Errorf("not all groups have confirmed that its partitions are closed: %w", ctx.Err())
+			return fmt.Errorf("not all groups have confirmed that they stopped reading the topic: %w", ctx.Err())
 		}
 	}
 }
@@ -218,7 +221,7 @@ func (te *TopicEditor) editList(ctx context.Context, name string, edit func(old 
 			return te.tellLeaders(ctx, list)
 		}
 		if te.cfg.Codec.Size(core.Level, next) > maxTopicListBytes {
-			return refuseTopic("all topics and mappings together may have %d KiB", maxTopicListBytes>>10)
+			return refuseTopic("all topics and mappings together must not exceed %d KiB", maxTopicListBytes>>10)
 		}
 		switch reply, err := rpc.RouteToGroup(ctx, te.router, 0, callSetTopics, rpc.AtMostOnce, next, te.serveSetList); {
 		case err != nil:

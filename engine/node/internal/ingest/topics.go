@@ -161,7 +161,7 @@ func newDecoder(c *config.Config, t core.Topic) (connectors.Decoder, error) {
 	case t.Mapping == "":
 		return c.Decoder, nil
 	case c.NewDecoder == nil:
-		return nil, errors.New("this program takes no mappings")
+		return nil, errors.New("this program does not support mappings")
 	}
 	return c.NewDecoder(showTopic(t))
 }

@@ -24,7 +24,8 @@ func (m *Mover) MoveShard(ctx context.Context, shard, to int) error {
 	}
 	s := state.Shard(shard)
 	if sharding := m.placements.Sharding(); sharding.IsReserved(s) && to != 0 {
-		return fmt.Errorf("shard %d can't move: %s: shards 0 to %d hold the stages that decide together, and stay in group 0", shard, core.CodeShardReserved, sharding.Reserved-1)
+		return fmt.Errorf("shard %d can't move: %s: shards 0 to %d are reserved shards, which always stay in group 0",
+			shard, core.CodeShardReserved, sharding.Reserved-1)
 	}
 	before, err := m.currentPlacement(ctx, s)
 	if err != nil || before.Group == to {
@@ -59,7 +60,7 @@ func (m *Mover) currentPlacement(ctx context.Context, s state.Shard) (core.Place
 			return at, err
 		}
 		if !m.changes.WaitBriefly(ctx) {
-			return at, fmt.Errorf("%w: this node has not heard yet where shard %d is", connectors.ErrUnavailable, s)
+			return at, fmt.Errorf("%w: this node does not know yet which group owns shard %d", connectors.ErrUnavailable, s)
 		}
 	}
 }
@@ -100,10 +101,11 @@ func (m *Mover) awaitMoved(ctx context.Context, s state.Shard, before core.Place
 		case version > before.Version:
 			return nil // this node will hear of it
 		default:
-			return fmt.Errorf("%w: the move of shard %d did not begin, or was called off: see the log of the node that leads group %d", connectors.ErrUnavailable, s, before.Group)
+			return fmt.Errorf("%w: the move of shard %d did not begin, or was cancelled: "+
+				"see the log of the node that leads group %d", connectors.ErrUnavailable, s, before.Group)
 		}
 		if !wait.SleepOrWake(ctx, moveRetryEvery, change) {
-			return fmt.Errorf("%w: shard %d is still on the move: %w", connectors.ErrUnknown, s, ctx.Err())
+			return fmt.Errorf("%w: shard %d is still moving: %w", connectors.ErrUnknown, s, ctx.Err())
 		}
 	}
 }

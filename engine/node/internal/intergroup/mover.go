@@ -126,7 +126,8 @@ func (m *Mover) driveMove(ctx context.Context, g *group.Group, mv core.Move) {
 		if !wait.Sleep(ctx, moveRetryEvery) {
 			return
 		}
-		m.cfg.Log.Warn("move does not get on", "shard", mv.Shard, "phase", mv.Phase, "from", mv.From, "to", mv.To, "err", err)
+		m.cfg.Log.Warn("shard move has stalled",
+			"shard", mv.Shard, "phase", mv.Phase, "from", mv.From, "to", mv.To, "err", err)
 	}
 }
 
@@ -140,7 +141,7 @@ func (m *Mover) copyOrCancel(ctx context.Context, g *group.Group, mv core.Move, 
 	case ctx.Err() != nil, !g.Leading():
 		return err
 	}
-	m.cfg.Log.Warn("move is called off", "shard", mv.Shard, "from", mv.From, "to", mv.To, "err", err)
+	m.cfg.Log.Warn("shard move was cancelled", "shard", mv.Shard, "from", mv.From, "to", mv.To, "err", err)
 	code, cancelErr := m.sendImport(ctx, mv, &core.Import{Shard: uint64(mv.Shard), From: uint64(mv.From), Move: mv.Move, Version: mv.Version, Cancel: true})
 	switch {
 	case cancelErr != nil:
@@ -148,7 +149,7 @@ func (m *Mover) copyOrCancel(ctx context.Context, g *group.Group, mv core.Move, 
 	case code == core.CodeImportOver:
 		return m.awaitGone(ctx, g, mv) // the new group has it after all
 	case code != "" && code != core.CodeImportBarred:
-		return fmt.Errorf("%w: call off: %s", err, code)
+		return fmt.Errorf("%w: cancel the move: %s", err, code)
 	}
 	_, err = g.SubmitControl(ctx, core.Control{Kind: core.ControlThaw, Shard: uint64(mv.Shard), Move: mv.Move})
 	return err
@@ -198,10 +199,11 @@ func (m *Mover) awaitDrained(ctx context.Context, g *group.Group, mv core.Move) 
 			return nil
 		case now.Records+now.Messages == 0:
 			// Waiting would pause the shard's keys for nothing: the new group refuses its letters so soon after an erasure.
-			return errors.New("an erasure is searching its dead letters")
+			return errors.New("an erasure is searching the shard's dead letters")
 		case wait.Sleep(ctx, movePollEvery):
 		default:
-			return fmt.Errorf("%d records and %d messages of it are not acknowledged: %w", now.Records, now.Messages, ctx.Err())
+			return fmt.Errorf("the shard has %d records and %d messages that are not acknowledged: %w",
+				now.Records, now.Messages, ctx.Err())
 		}
 	}
 }
@@ -220,7 +222,7 @@ func (m *Mover) awaitGone(ctx context.Context, g *group.Group, mv core.Move) err
 		}
 	}
 	if err := ctx.Err(); err != nil {
-		return fmt.Errorf("group %d has it, and group %d has not heard: %w", mv.To, mv.From, err)
+		return fmt.Errorf("group %d now owns the shard, but group %d has not recorded the move: %w", mv.To, mv.From, err)
 	}
 	_, err := g.SubmitControl(ctx, core.Control{Kind: core.ControlPlaced, Shard: uint64(mv.Shard), Move: mv.Move})
 	return err

@@ -25,10 +25,10 @@ func (s *shardCopy) sendAll(ctx context.Context, deadline *moveDeadline) error {
 			return nil
 		case code == core.CodeImportNumber: // accepted before, from this or an earlier leader
 			if at == len(s.pieces)-1 {
-				return fmt.Errorf("group %d takes no piece of it", s.to)
+				return fmt.Errorf("group %d is not accepting the shard's data", s.to)
 			}
 		case code != "":
-			return fmt.Errorf("group %d refuses it: %s", s.to, code)
+			return fmt.Errorf("group %d rejected the shard: %s", s.to, code)
 		default:
 			deadline.extend()
 		}
@@ -50,7 +50,7 @@ func (s *shardCopy) sendPiece(ctx context.Context, deadline *moveDeadline, im *c
 		case err == nil && code != core.CodeNotYet:
 			return code, nil
 		case err == nil:
-			why, pause = fmt.Errorf("group %d does not catch up", s.to), movePollEvery
+			why, pause = fmt.Errorf("group %d is not catching up", s.to), movePollEvery
 		case why == nil || bounded.Err() == nil:
 			why = err
 		}

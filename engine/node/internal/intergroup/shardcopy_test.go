@@ -36,7 +36,7 @@ func TestPatienceBeginsAnew(t *testing.T) {
 				return core.CodeNotYet, nil
 			}
 			return "", nil
-		}, "group 1 does not catch up", 10*each + moveStallTimeout},
+		}, "group 1 is not catching up", 10*each + moveStallTimeout},
 		{"without a leader", func(n int) (string, error) {
 			if n >= 10 {
 				return "", errLost
@@ -48,7 +48,7 @@ func TestPatienceBeginsAnew(t *testing.T) {
 				return core.CodeImportDamaged, nil
 			}
 			return "", nil
-		}, "group 1 refuses it: import_damaged", 4 * each},
+		}, "group 1 rejected the shard: import_damaged", 4 * each},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -84,8 +84,9 @@ func quarantineAlarms(s replica.SlotState) []connectors.Alarm {
 		return nil
 	}
 	return []connectors.Alarm{{Code: codeQuarantinedRepeatedly, Critical: true,
-		Message: fmt.Sprintf("its replica is quarantined again and again, %d times since the start", s.Quarantines),
-		Action:  "read reason.txt in the node's quarantine folder; look at its disk and memory, and report digests that differ"}}
+		Message: fmt.Sprintf("the replica keeps being quarantined: %d times since the node started", s.Quarantines),
+		Action: "read reason.txt in the node's quarantine directory; " +
+			"check the node's disk and memory, and report a digest mismatch as a bug"}}
 }
 
 // LogChanges logs when each kind of alarm begins and ends, until ctx ends.
@@ -113,7 +114,7 @@ func (al *Alarms) LogChanges(ctx context.Context) {
 		}
 		for _, code := range before {
 			if !slices.ContainsFunc(list, func(a connectors.Alarm) bool { return a.Code == code }) {
-				al.cfg.Log.Info("alarm is over", "code", code)
+				al.cfg.Log.Info("alarm cleared", "code", code)
 			}
 		}
 		before = raised

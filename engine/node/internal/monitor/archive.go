@@ -21,12 +21,13 @@ const (
 	// Alarm (not critical): For ten seconds the node has failed to read, write or prune the archive. See
 	// docs/operate/runbooks.md#anabrancharchivefailing.
 	codeArchiveFailing = "archive_failing"
-	// Alarm (not critical): A log entry has waited 30 seconds for the archive. See docs/operate/runbooks.md#anabrancharchivebehind.
+	// Alarm (not critical): A log entry has waited 30 seconds to be archived. See
+	// docs/operate/runbooks.md#anabrancharchivebehind.
 	codeArchiveBehind = "archive_behind"
 	// Alarm (not critical): The archive has no snapshot yet, or none after a gap in its log. See
 	// docs/operate/runbooks.md#anabrancharchiveincomplete.
 	codeArchiveIncomplete = "archive_incomplete"
-	// Alarm (not critical): Another node has no archive, another store or other settings for it. See
+	// Alarm (not critical): Another node has no archive, a different object store or different archive settings. See
 	// docs/operate/runbooks.md#anabrancharchivefailing.
 	codeArchiveDiffers = "archive_differs"
 )
@@ -46,29 +47,37 @@ func listArchiveAlarms(h *archiver.Health) (list []connectors.Alarm) {
 	}
 	if h.IsLate {
 		raise(codeArchiveBehind, fmt.Sprintf("archive %s is %s behind; %s", h.URL, h.Lag.Round(time.Second), spool),
-			"wait if the lag falls; else the store, or the way to it, is too slow or does not answer. Decisions go on")
+			"wait if the lag is falling; otherwise check whether the object store or the network is slow or down. "+
+				"Event processing continues")
 	}
 	switch {
 	case h.HasLostLog:
-		raise(codeArchiveIncomplete, "log that the archive lacks has been given up, so the archive gets a gap",
-			"a new snapshot follows by itself once the store answers; until then back up with 'anabranch snapshot save'")
+		raise(codeArchiveIncomplete, "log entries were discarded before they were archived, so the archive will have a gap",
+			"a new snapshot is uploaded automatically once the object store responds; "+
+				"until then back up with 'anabranch snapshot save'")
 	case h.LacksSnapshot && h.IsUploading:
-		raise(codeArchiveIncomplete, "the archive can't restore the present yet", "wait: a snapshot is being uploaded")
+		raise(codeArchiveIncomplete, "the archive can't restore the current state yet",
+			"wait: a snapshot is being uploaded")
 	case h.LacksSnapshot && h.Fault == nil && h.OtherStore == "":
-		raise(codeArchiveIncomplete, "the archive has no snapshot from which to restore the present",
-			"mend the other problems: a snapshot needs a leader for every group, room on the disks, and every group's log in the archive")
+		raise(codeArchiveIncomplete, "the archive has no snapshot from which to restore the current state",
+			"fix the other problems: a snapshot needs a leader for every group, free disk space, "+
+				"and every group's log in the archive")
 	}
 	if h.OtherStore != "" {
-		raise(codeArchiveDiffers, fmt.Sprintf("the nodes write to different archives: %s lacks the snapshot that %s", h.URL, h.OtherStore),
-			"give all nodes one bucket, or one folder that is mounted on every machine; until then rely on none of these archives")
+		raise(codeArchiveDiffers, fmt.Sprintf("the nodes write to different archives: %s is missing the snapshot that %s",
+			h.URL, h.OtherStore),
+			"give all nodes one bucket, or one directory that is mounted on every machine; "+
+				"until then do not rely on any of these archives")
 	}
 	if len(h.Without) > 0 {
-		raise(codeArchiveDiffers, "there is no archive on "+strings.Join(h.Without, ", ")+", so what is led there is archived late or not at all",
-			"upgrade such a node if its build is older, give it the same archive settings, and restart it")
+		raise(codeArchiveDiffers, "there is no archive on "+strings.Join(h.Without,
+			", ")+", so groups with a leader there are archived late or not at all",
+			"give each listed node the same archive settings, upgrade it if its build is older, and restart it")
 	}
 	if len(h.Differences) > 0 {
 		raise(codeArchiveDiffers, strings.Join(h.Differences, "; "),
-			"make the settings equal and restart the node that is wrong; a restore needs an identity for what each node has encrypted")
+			"use the same settings on all nodes, and restart the node that you change; "+
+				"a restore needs an age identity for each node's encrypted objects")
 	}
 	return list
 }
@@ -83,18 +92,23 @@ func adviseOnArchiveFault(task string, err error) string {
 	}
 	switch {
 	case isAny(archive.ErrOtherCluster, archive.ErrWrongKey, archive.ErrForked):
-		return "keep that archive, set archive.url to an empty folder or prefix on all nodes, and restart them one by one"
+		return "keep that archive, set archive.url to an empty directory or prefix on all nodes, " +
+			"and restart the nodes one by one"
 	case isAny(archive.ErrVanished):
-		return "mount it or put it back, and it catches up by itself; " +
-			"if it was deleted, as by a lifecycle rule, stop that, restart one node, and run 'anabranch archive verify'"
+		return "mount the archive or put it back, and archiving catches up automatically; " +
+			"if the archive was deleted, remove the cause (such as a lifecycle rule), restart one node, " +
+			"and run 'anabranch archive verify'"
 	case isAny(archive.ErrNewerVersion):
 		return "run the newer release on this node too"
 	case isAny(archive.ErrDamaged, archive.ErrMissing):
-		return "run 'anabranch archive verify', and stop whatever changes the store, such as a lifecycle rule; if this lasts, set archive.url to an empty place"
+		return "run 'anabranch archive verify', and stop anything else that changes the object store, " +
+			"such as a lifecycle rule; if the alarm persists, set archive.url to an empty directory or prefix"
 	case isAny(fs.ErrPermission, syscall.EROFS, syscall.ENOTDIR):
-		return "make it a folder that the node's user can write; under systemd, also add it to ReadWritePaths= with 'systemctl edit anabranch'"
+		return "make the archive path a directory that the node's user can write to; " +
+			"under systemd, also add the path to ReadWritePaths= with 'systemctl edit anabranch'"
 	case isAny(syscall.ENOSPC, syscall.EDQUOT), mentions("StorageFull", "QuotaExceeded"):
-		return "make room in the store, but delete none of the archive's files; a lower archive.retention_days keeps it smaller"
+		return "free up space in the object store, but do not delete archive files; " +
+			"a lower archive.retention_days keeps the archive smaller"
 	case mentions("NoSuchBucket"):
 		return "create the bucket, or correct archive.url"
 	case mentions("KMS", "kms:"):
@@ -102,17 +116,18 @@ func adviseOnArchiveFault(task string, err error) string {
 	case task == archiver.TaskPrune && mentions("ObjectLocked", "RetentionPolicyNotMet", "FileImmutable"):
 		return "make the bucket's lock period shorter than archive.retention_days; expired data stays until its lock ends"
 	case mentions("AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken", "aws_access_key_id"):
-		return "correct the node's credentials, or let them get, put, list and delete: see docs/operate/archive.md, Permissions"
+		return "correct the node's credentials, or grant them permission to get, put, list and delete: " +
+			"see docs/operate/archive.md, Permissions"
 	case mentions("AuthorizationHeaderMalformed", "PermanentRedirect", "InvalidRegion"):
 		return "correct archive.s3.region"
 	case mentions("RequestTimeTooSkewed"):
-		return "mend time synchronisation on this machine or on the store's"
+		return "fix time synchronisation on this machine or on the object store"
 	case mentions("x509: "):
-		return "renew the store's certificate, or name its authority in archive.s3.ca_file"
+		return "renew the object store's certificate, or specify its CA in archive.s3.ca_file"
 	case task == archiver.TaskSnapshot && isAny(connectors.ErrUnavailable, connectors.ErrOverloaded, connectors.ErrNotFound):
-		return "mend the other problems: the cluster could not make the snapshot, and tries again within five minutes"
+		return "fix the other problems: the cluster could not take the snapshot, and retries within five minutes"
 	}
-	return "bring the store back, or mend the way to it. Decisions go on, and the archive catches up by itself"
+	return "check the object store and the network. Event processing continues, and archiving catches up automatically"
 }
 
 func emitArchiveMetrics(emit metrics.Emit, h *archiver.Health) {
@@ -121,16 +136,18 @@ func emitArchiveMetrics(emit metrics.Emit, h *archiver.Health) {
 	}
 	for _, g := range h.Groups {
 		// Every node with an archive reports it for all groups. See docs/operate/archive.md#watch-it.
-		emit("anabranch_archive_lag_seconds", "How long the oldest entry that is not archived has waited.", metrics.Gauge,
+		emit("anabranch_archive_lag_seconds", "Age of the oldest unarchived log entry.", metrics.Gauge,
 			g.Lag.Seconds(), "group", strconv.Itoa(g.Group))
 	}
 	if !h.Snapshot.IsZero() {
 		emit("anabranch_archive_snapshot_age_seconds", "Time since the archive's newest snapshot was taken.", metrics.Gauge, time.Since(h.Snapshot).Seconds())
 	}
-	emit("anabranch_archive_spool_bytes", "Log on this node that waits for the archive.", metrics.Gauge, float64(h.SpoolBytes))
-	// It is `archive.spool`, or less if the disk is short of room.
-	emit("anabranch_archive_spool_limit_bytes", "Size beyond which this node gives up log that waits.", metrics.Gauge, float64(h.SpoolLimitBytes))
+	emit("anabranch_archive_spool_bytes", "Size of this node's unarchived log.", metrics.Gauge, float64(h.SpoolBytes))
+	// It equals `archive.spool`, or less if disk space is low.
+	emit("anabranch_archive_spool_limit_bytes", "Size above which this node discards unarchived log entries.",
+		metrics.Gauge, float64(h.SpoolLimitBytes))
 	emit("anabranch_archive_erasures_waiting", "Entries with erasures that this node has yet to archive.", metrics.Gauge, float64(h.WaitingErasures))
 	emit("anabranch_archive_uploaded_bytes_total", "Bytes that this node has written to the archive.", metrics.Counter, float64(h.UploadedBytes))
-	emit("anabranch_archive_gaps_total", "Gaps that this node has declared in a group's archived log.", metrics.Counter, float64(h.Gaps))
+	emit("anabranch_archive_gaps_total", "Gaps that this node has recorded in archived logs.",
+		metrics.Counter, float64(h.Gaps))
 }

@@ -15,7 +15,7 @@ import (
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (not critical): A certificate or authority of the configuration expires within 28 days, or has expired. See
+	// Alarm (not critical): A configured certificate or CA certificate expires within 28 days, or has expired. See
 	// docs/operate/runbooks.md#anabranchcertificateexpiring.
 	codeCertificateExpiring = "certificate_expiring"
 )
@@ -85,7 +85,7 @@ func readCertificates(file string) (list []*x509.Certificate, err error) {
 		}
 	}
 	if len(list) == 0 {
-		return nil, fmt.Errorf("%s holds no certificate", file)
+		return nil, fmt.Errorf("%s contains no certificate", file)
 	}
 	return list, nil
 }

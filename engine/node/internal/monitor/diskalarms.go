@@ -10,11 +10,11 @@ import (
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (not critical): The disk of the data directory has little room left, or loses it steadily. See
+	// Alarm (not critical): Free space on the data directory's disk is low or falling steadily. See
 	// docs/operate/failures.md#a-disk-is-full.
 	codeDiskFilling = "disk_filling"
-	// Alarm (critical if a group cannot go on without the node): The node takes no entries until its disk has room. See
-	// docs/operate/failures.md#a-disk-is-full.
+	// Alarm (critical if a group cannot continue without the node): The node accepts no writes until disk space is
+	// freed. See docs/operate/failures.md#a-disk-is-full.
 	codeDiskFull = "disk_full"
 )
 
@@ -28,10 +28,10 @@ func (al *Alarms) listDiskAlarms() []connectors.Alarm {
 	if u.FreeBytes >= u.AlarmBytes() && u.FullIn == 0 {
 		return nil
 	}
-	message := fmt.Sprintf("its disk is filling: %s has %s of %s free, and the node takes no entries below %s",
+	message := fmt.Sprintf("its disk is filling: %s has %s of %s free, and the node stops accepting writes below %s",
 		al.cfg.Dir, formatBytes(u.FreeBytes), formatBytes(u.SizeBytes), formatBytes(u.FloorBytes()))
 	if u.FullIn > 0 {
-		message += ", at this rate in " + formatSpan(u.FullIn)
+		message += ", which at this rate will happen in " + formatSpan(u.FullIn)
 	}
 	return []connectors.Alarm{{Code: codeDiskFilling, Message: message, Action: makeRoomAdvice}}
 }
@@ -57,14 +57,14 @@ func describeFullDisk(u diskspace.Usage, dir string, stopsGroup bool) connectors
 	case u.NoInodes:
 		cause, action = "has no inodes left", makeRoomAdvice
 	case u.FreeBytes >= u.ResumeBytes():
-		cause, action = cause+", but has refused a write", "raise its quota, or "+makeRoomAdvice
+		cause, action = cause+", but has rejected a write", "raise the disk quota, or "+makeRoomAdvice
 	}
-	effect := "it takes no entries"
+	effect := "the node accepts no writes"
 	if stopsGroup {
-		effect = "nothing is decided"
+		effect = "no events are processed"
 	}
 	return connectors.Alarm{Code: codeDiskFull, Critical: stopsGroup, Message: fmt.Sprintf("its disk is full, and %s: %s %s", effect, dir, cause),
-		Action: action + "; the node goes on by itself, and nothing is lost"}
+		Action: action + "; the node resumes automatically, and nothing is lost"}
 }
 
 func formatBytes(n int64) string {

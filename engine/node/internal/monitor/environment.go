@@ -48,7 +48,7 @@ func (e *Environment) Refresh() {
 		if err == nil {
 			e.storeExpiries(i, list)
 		} else if !e.unreadable[i] {
-			e.cfg.Log.Info("expiry of certificates not read", "section", files.Section, "err", err)
+			e.cfg.Log.Info("cannot read certificate expiry dates", "section", files.Section, "err", err)
 		}
 		e.unreadable[i] = err != nil
 	}

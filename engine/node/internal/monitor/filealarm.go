@@ -8,8 +8,8 @@ import (
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (not critical): A file of tokens, certificates or secrets has become faulty or is missing, so its old content stays in use. See
-	// docs/operate/runbooks.md#anabranchreloadfailed.
+	// Alarm (not critical): A token, certificate or secret file has become invalid or is missing, so its previous
+	// content stays in use. See docs/operate/runbooks.md#anabranchreloadfailed.
 	codeReloadFailed = "reload_failed"
 )
 
@@ -30,8 +30,9 @@ func (e *Environment) listFileAlarms() (list []connectors.Alarm) {
 	defer e.mu.Unlock()
 	for _, fault := range e.fileFaults {
 		list = append(list, connectors.Alarm{Code: codeReloadFailed,
-			Message: fmt.Sprintf("a changed file is refused, so nothing in it is renewed or withdrawn: %v", fault),
-			Action:  "mend the file, and it is read within seconds; do not restart the node before, since it may not start with it"})
+			Message: fmt.Sprintf("a changed file cannot be reloaded, so its previous content stays in use: %v", fault),
+			Action: "fix the file, and the node reloads it within seconds; " +
+				"do not restart the node first, because it may fail to start"})
 	}
 	return list
 }

@@ -9,8 +9,8 @@ import (
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (not critical): With its `limits.hot_memory` the node may take more memory than its control group allows.
-	// See docs/operate/runbooks.md#anabranchmemoryabovelimit.
+	// Alarm (not critical): `limits.hot_memory` lets the node use more memory than its cgroup allows. See
+	// docs/operate/runbooks.md#anabranchmemoryabovelimit.
 	codeMemoryAboveLimit = "memory_above_limit"
 )
 
@@ -25,11 +25,12 @@ func listMemoryAlarms(hotBytes, heldBytes, limitBytes int64) []connectors.Alarm 
 		return nil
 	}
 	const mib = 1 << 20
-	action := fmt.Sprintf("raise the memory limit of its container or unit to %d MiB", (needed+mib-1)/mib)
+	action := fmt.Sprintf("raise the memory limit of the node's container or systemd unit to %d MiB", (needed+mib-1)/mib)
 	if fitting := config.HotMemoryWithin(limitBytes); fitting >= 16*mib {
-		action += fmt.Sprintf(", or restart it with limits.hot_memory: %dMiB", fitting/mib)
+		action += fmt.Sprintf(", or restart the node with limits.hot_memory: %dMiB", fitting/mib)
 	}
 	return []connectors.Alarm{{Code: codeMemoryAboveLimit, Action: action,
-		Message: fmt.Sprintf("it may be killed as its state grows: with limits.hot_memory of %s it takes up to %s, and its cgroup allows %s",
+		Message: fmt.Sprintf("the node may be OOM-killed as its state grows: "+
+			"with limits.hot_memory of %s it uses up to %s, but its cgroup allows %s",
 			formatBytes(hotBytes), formatBytes(needed), formatBytes(limitBytes))}}
 }

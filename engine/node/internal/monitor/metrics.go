@@ -16,7 +16,8 @@ import (
 func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
-	emit("anabranch_node_ready", "1 when this node can decide.", metrics.Gauge, boolToFloat(rp.readiness.WhyNotReady() == ""))
+	emit("anabranch_node_ready", "1 when this node is ready to process events.",
+		metrics.Gauge, boolToFloat(rp.readiness.WhyNotReady() == ""))
 	if alarms, err := rp.alarms.listAlarms(ctx); err == nil { // else missing in this scrape
 		counts := map[bool]float64{}
 		for _, a := range alarms {
@@ -24,7 +25,8 @@ func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
 		}
 		emitLevel := func(level string, count float64) {
 			// The `level` is `critical` or `warning`. See docs/operate/on-call.md#alarms.
-			emit("anabranch_node_alarms", "Alarms that 'cluster status' shows of this node.", metrics.Gauge, count, "level", level)
+			emit("anabranch_node_alarms", "This node's active alarms, as in 'cluster status'.",
+				metrics.Gauge, count, "level", level)
 		}
 		emitLevel("critical", counts[true])
 		emitLevel("warning", counts[false])
@@ -32,7 +34,7 @@ func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
 	rp.alarms.emitWarningMetrics(emit)
 	rp.emitPeerMetrics(emit)
 	// This is the sum over the node's groups. See docs/reference/features/lists.md#the-index.
-	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
+	emit("anabranch_index_bytes", "Memory used by the list index.", metrics.Gauge, float64(rp.index.Bytes()))
 	for slot := range rp.replicas.ListHeldSlots() {
 		rp.emitSlotMetrics(slot, emit)
 		if g := slot.Group(); g != nil {
@@ -53,61 +55,69 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 	// **Page someone.**
 	gauge("anabranch_group_halted", "1 when a broken invariant has halted the group.", boolToFloat(s.Halted != ""))
 	gauge("anabranch_group_apply_lag_entries", "Committed entries not yet applied.", indexLag(s.Commit, s.Applied))
-	gauge("anabranch_state_write_lag_entries", "Applied entries whose rows are not yet handed to the disk.", indexLag(s.Applied, s.Written))
-	gauge("anabranch_log_since_snapshot_bytes", "Log since the last snapshot.", float64(s.LogBytes))
+	gauge("anabranch_state_write_lag_entries", "Applied log entries whose rows are not yet written to disk.",
+		indexLag(s.Applied, s.Written))
+	gauge("anabranch_log_since_snapshot_bytes", "Log written since the last snapshot.", float64(s.LogBytes))
 	// **Page if it stays above 0 for a minute.**
-	gauge("anabranch_outbox_depth_records", "Records not yet known to be in Kafka.", float64(s.OutboxRecords))
-	gauge("anabranch_outbox_depth_bytes", "Size of the records not yet known to be in Kafka.", float64(s.OutboxBytes))
-	// It grows while the group that is to apply them has no leader, or a shard is frozen.
-	gauge("anabranch_lane_depth_messages", "Messages to other shards not yet known to be applied there.", float64(s.LaneMessages))
+	gauge("anabranch_outbox_depth_records", "Output records that Kafka has not yet confirmed.", float64(s.OutboxRecords))
+	gauge("anabranch_outbox_depth_bytes", "Size of the output records that Kafka has not yet confirmed.",
+		float64(s.OutboxBytes))
+	// It grows while the receiving group has no leader, or a shard is moving.
+	gauge("anabranch_lane_depth_messages", "Unacknowledged messages to other shards.", float64(s.LaneMessages))
 	age := float64(s.OutboxAge) / float64(state.Second)
-	// While the cluster catches up, it is measured from the last delivery.
-	gauge("anabranch_outbox_age_seconds", "Time since the oldest record not yet in Kafka was decided; under the replay clock, since the time of its event.", age)
+	// During a backlog, age counts from the last delivery.
+	gauge("anabranch_outbox_age_seconds",
+		"Age of the oldest output record not yet in Kafka. Under the replay clock, age counts from event time.", age)
 	gauge("anabranch_core_dead_letters_kept", "Dead letters kept.", float64(s.DeadLettered))
-	gauge("anabranch_core_shards_frozen", "Shards on their way to another group: nothing is decided for their keys.", float64(s.ShardsFrozen))
+	gauge("anabranch_core_shards_frozen", "Shards moving to another group. Events for their keys wait.",
+		float64(s.ShardsFrozen))
 	behind := 0.0
 	if s.CatchUp != nil {
 		behind = max(0, time.Since(s.CatchUp.Reached.Wall()).Seconds())
 	}
 	// See docs/operate/on-call.md#catching-up.
-	gauge("anabranch_source_behind_seconds", "While the cluster catches up, how long ago the records came that the leader has reached; else 0.", behind)
+	gauge("anabranch_source_behind_seconds",
+		"During a backlog, the age of the Kafka records that the leader is processing. Otherwise 0.", behind)
 	for _, src := range s.Sources {
 		if src.End >= 0 {
-			// The `topic` is its alias.
-			emit("anabranch_source_lag_records", "Offsets between what is applied and the end of the partition.", metrics.Gauge,
-				float64(max(0, src.End-src.Next)), "group", label[1], "topic", src.Partition.Topic, "partition", strconv.FormatInt(src.Partition.Partition, 10))
+			// `topic` is the topic's alias.
+			emit("anabranch_source_lag_records", "Consumer lag: the partition's offsets that are not yet applied.",
+				metrics.Gauge, float64(max(0, src.End-src.Next)), "group", label[1], "topic", src.Partition.Topic, "partition", strconv.FormatInt(src.Partition.Partition, 10))
 		}
 	}
 }
 
 func (rp *Reporter) emitPeerMetrics(emit metrics.Emit) {
 	id := rp.dir.Identity()
-	emit("anabranch_node_members", "Nodes of the cluster.", metrics.Gauge, float64(len(id.Members)))
+	emit("anabranch_node_members", "Nodes in the cluster.", metrics.Gauge, float64(len(id.Members)))
 	// See docs/operate/growing.md#how-replicas-move.
-	emit("anabranch_node_replica_moves", "Replicas that are still to move to other nodes, the one under way included.", metrics.Gauge,
+	emit("anabranch_node_replica_moves", "Pending replica moves, including the move in progress.", metrics.Gauge,
 		float64(rp.layoutController.CountMoves()))
 	// See docs/operate/growing.md#healing. **Page if it stays above 0.**
-	emit("anabranch_node_replicas_lost", "Replicas of lost nodes that are not made anew yet.", metrics.Gauge,
+	emit("anabranch_node_replicas_lost", "Replicas of lost nodes that are not yet rebuilt.", metrics.Gauge,
 		float64(rp.layoutController.CountLostReplicas()))
 	reached := 0.0
 	for _, m := range id.Members {
 		reached += boolToFloat(m.ID == rp.cfg.ID || rp.peers.ViewOf(m.ID).IsFresh())
 	}
-	// **Page if some are missing for minutes.**
-	emit("anabranch_node_members_reached", "Nodes of the cluster that answer this one, itself included.", metrics.Gauge, reached)
+	// **Page if nodes are missing for minutes.**
+	emit("anabranch_node_members_reached", "Nodes that this node can reach, including itself.", metrics.Gauge, reached)
 	if off, ok := rp.peers.ClockOffset(); ok {
-		// It needs three nodes. Beyond ±1 the node steps down. **Page beyond ±0.5.**
-		emit("anabranch_node_clock_offset_seconds", "How far this node's clock is ahead of the median of all.", metrics.Gauge, off.Seconds())
+		// Reported with three or more nodes. Beyond ±1 the node steps down as leader. **Page beyond ±0.5.**
+		emit("anabranch_node_clock_offset_seconds", "How far this node's clock is ahead of the cluster's median.",
+			metrics.Gauge, off.Seconds())
 	}
 	stats := rp.transport.Port().Stats()
 	emit("anabranch_peer_streams", "Open Raft streams from and to other nodes.", metrics.Gauge, float64(stats.Streams))
 	for reason, count := range stats.Refused {
-		emit("anabranch_peer_refused_total", "Connections to the peer port that were refused.", metrics.Counter, float64(count), "reason", string(reason))
+		emit("anabranch_peer_refused_total", "Rejected connections to the peer port.",
+			metrics.Counter, float64(count), "reason", string(reason))
 	}
 	rp.router.ForEachForwarded(func(method, outcome string, calls int) {
 		// The outcomes are `ok`, `error` (including not found), `not_leader` and `unreachable` (both retried), and
 		// `broken` (the outcome is unknown).
-		emit("anabranch_node_forwarded_calls_total", "Requests that another node was asked to answer.", metrics.Counter, float64(calls), "call", method, "outcome", outcome)
+		emit("anabranch_node_forwarded_calls_total",
+			"Requests forwarded to another node.", metrics.Counter, float64(calls), "call", method, "outcome", outcome)
 	})
 }
 
@@ -115,14 +125,15 @@ func (rp *Reporter) emitSlotMetrics(s *replica.Slot, emit metrics.Emit) {
 	now := s.LoadState()
 	g := now.Group
 	label := []string{"group", strconv.Itoa(s.GroupID())}
-	// They are in `quarantine`, and the replicas were replaced. **Look at the disk.**
-	emit("anabranch_group_quarantines_total", "Directories of damaged replicas that were put aside since the start.", metrics.Counter, float64(now.Quarantines), label...)
+	// Their files are in `quarantine`. **Check the disk.**
+	emit("anabranch_group_quarantines_total", "Damaged replicas that were replaced since the node started.",
+		metrics.Counter, float64(now.Quarantines), label...)
 	// It is 0 again once the replica is replaced. **Page if it stays 1 for minutes.**
 	emit("anabranch_group_damaged", "1 while the replica on this node is damaged.", metrics.Gauge, boolToFloat(now.Damage != "" && g == nil), label...)
 	if g == nil {
 		return
 	}
-	// It is 0 while a new replica joins, and does not yet count for majorities.
+	// It is 0 while a new replica is joining and does not count towards the quorum.
 	emit("anabranch_group_votes", "1 when the replica on this node votes.", metrics.Gauge, boolToFloat(g.IsVoter()), label...)
 	if !g.Leading() {
 		return
@@ -130,9 +141,9 @@ func (rp *Reporter) emitSlotMetrics(s *replica.Slot, emit metrics.Emit) {
 	for _, m := range rp.dir.Identity().Members {
 		v := rp.peers.ViewOf(m.ID)
 		if behind, ok := v.LagOf(s.GroupID()); ok {
-			// Only committed entries count. The leader alone reports this, and asks about once a second.
-			emit("anabranch_group_follower_lag_entries", "Entries that a follower had not applied, when it last said how far it is.", metrics.Gauge,
-				float64(behind), append(label, "node", m.ID)...)
+			// Only the leader reports this metric, polling about once a second.
+			emit("anabranch_group_follower_lag_entries", "Committed log entries that a follower has not yet applied.",
+				metrics.Gauge, float64(behind), append(label, "node", m.ID)...)
 		}
 	}
 }

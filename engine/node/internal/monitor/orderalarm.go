@@ -10,8 +10,9 @@ import (
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (not critical): In the last five minutes, at least 20 orders could not be allocated. They are half of all, or
-	// a tenth and twice their share in the rest of the hour. See docs/operate/runbooks.md#anabranchordersfailing.
+	// Alarm (not critical): At least 20 orders could not be allocated in the last five minutes, and the failure rate is
+	// high. High means at least 50%, or at least 10% and twice the rate in the rest of the last hour. See
+	// docs/operate/runbooks.md#anabranchordersfailing.
 	codeOrdersFailing = "orders_failing"
 )
 
@@ -61,5 +62,6 @@ func listOrderAlarms(recent, earlier orderCount) []connectors.Alarm {
 		message += fmt.Sprintf(", against %.0f%% before", 100*earlier.failedShare())
 	}
 	return []connectors.Alarm{{Code: codeOrdersFailing, Message: message,
-		Action: "read why in the failed orders; look for goods that are sold out, a stock feed that has stopped, or a change of policy or locations"}}
+		Action: "check the reasons in the failed orders; " +
+			"look for sold-out products, a stopped stock feed, or a change of policy or locations"}}
 }

@@ -102,7 +102,7 @@ func TestAuthorityInUseCounts(t *testing.T) {
 func TestMemoryAlarm(t *testing.T) {
 	const gib = 1 << 30
 	expectAlarm(t, "no limit", listMemoryAlarms(gib, gib, 0), "")
-	expectAlarm(t, "too little", listMemoryAlarms(gib, gib, 2*gib), "to 2560 MiB, or restart it with limits.hot_memory: 768MiB")
+	expectAlarm(t, "too little", listMemoryAlarms(gib, gib, 2*gib), "to 2560 MiB, or restart the node with limits.hot_memory: 768MiB")
 	expectAlarm(t, "limit as advised", listMemoryAlarms(gib, gib, 2560<<20), "")
 	expectAlarm(t, "setting as advised", listMemoryAlarms(768<<20, 768<<20, 2*gib), "")
 	expectAlarm(t, "half of the groups", listMemoryAlarms(2*gib, gib, 3*gib), "")

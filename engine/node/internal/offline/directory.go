@@ -58,7 +58,8 @@ func Open(path string, fault func(place string, err error)) (*Directory, error) 
 	}
 	o := &Directory{Path: path}
 	if !slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == datadir.IdentityFile || isGroupDir(e.Name()) }) {
-		return nil, fmt.Errorf("%w: %s holds neither %s nor a group", datadir.ErrForeign, path, datadir.IdentityFile)
+		return nil, fmt.Errorf("%w: %s contains neither %s nor a group directory",
+			datadir.ErrForeign, path, datadir.IdentityFile)
 	}
 	if err := o.lockDirectory(); err != nil {
 		return nil, err
@@ -164,7 +165,7 @@ func (o *Directory) inspectEntry(name string, fault func(place string, err error
 	switch {
 	case slices.Contains([]string{datadir.LockFile, datadir.IdentityFile, datadir.IdentityFile + ".partial", datadir.QuarantineDir}, name):
 	case !isGroupDir(name):
-		fault(name, errors.New("it does not belong here"))
+		fault(name, errors.New("unexpected file or directory"))
 	default:
 		g, _ := strconv.Atoi(strings.TrimPrefix(name, groupPrefix)) // isGroupDir has parsed it
 		if slices.ContainsFunc(o.Replicas, func(r Replica) bool { return r.Group == g }) || slices.Contains(o.Elsewhere, g) {

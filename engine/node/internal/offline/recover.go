@@ -116,7 +116,7 @@ type RecoveredGroup struct {
 
 func checkSurvivors(id *datadir.Identity, nodes []string) error {
 	if id.Stage != datadir.StageFormed {
-		return fmt.Errorf("node %s is a member of no cluster: there is nothing to recover", id.Node)
+		return fmt.Errorf("node %s is not a member of a cluster: there is nothing to recover", id.Node)
 	}
 	var unknown []string
 	for _, n := range nodes {
@@ -129,13 +129,14 @@ func checkSurvivors(id *datadir.Identity, nodes []string) error {
 	case len(unknown) > 0:
 		return fmt.Errorf("%s: not a member; the members are %s", strings.Join(unknown, ", "), list)
 	case !slices.Contains(nodes, id.Node):
-		return fmt.Errorf("node %s, whose directory this is, is not among the survivors", id.Node)
+		return fmt.Errorf("this data directory belongs to node %s, which is not among the survivors", id.Node)
 	case len(slices.Compact(slices.Sorted(slices.Values(nodes)))) != len(nodes):
-		return errors.New("a survivor is named twice")
+		return errors.New("a survivor is listed twice")
 	case id.Layout != nil:
 		return checkSurvivingHolders(id, nodes)
 	case len(nodes) > len(id.Members)/2 && len(id.Members) > 1:
-		return fmt.Errorf("%s are a majority of %s: start them, and nothing is lost", strings.Join(nodes, ", "), list)
+		return fmt.Errorf("%s are a majority of %s, so no recovery is needed: start them, and nothing is lost",
+			strings.Join(nodes, ", "), list)
 	}
 	return nil
 }
@@ -147,12 +148,14 @@ func checkSurvivingHolders(id *datadir.Identity, nodes []string) error {
 	for g := range left.Groups {
 		voters := id.Layout.ListStableHolders(g)
 		if len(left.Groups[g].Holders) == 0 {
-			return fmt.Errorf("group %d lives on %s, and none of them has survived: restore a backup", g, strings.Join(voters, ", "))
+			return fmt.Errorf("group %d had its replicas on %s, and none of these nodes has survived: restore a backup",
+				g, strings.Join(voters, ", "))
 		}
 		needed = needed || !isMajority(nodes, voters) || !isMajority(nodes, id.Layout.Groups[g].Holders)
 	}
 	if !needed {
-		return fmt.Errorf("%s have a majority of every group: start them, and nothing is lost", strings.Join(nodes, ", "))
+		return fmt.Errorf("%s have a majority of every group, so no recovery is needed: start them, and nothing is lost",
+			strings.Join(nodes, ", "))
 	}
 	return nil
 }
@@ -184,19 +187,23 @@ func listDisputedShards(groups []RecoveredGroup) (list []string) {
 			if elsewhere {
 				continue
 			}
-			list = append(list, fmt.Sprintf("shard %d: no group has it, since the one that it moved to has lost that it arrived. "+
-				"What it held is lost, and its keys get no answer: try another survivor, or restore a backup", shard))
+			list = append(list, fmt.Sprintf("shard %d: "+
+				"no group owns the shard, because the group that it moved to was recovered to a point before the move. "+
+				"The shard's data is lost, and requests for its keys fail: try another survivor, or restore a backup",
+				shard))
 		case 1:
 		default:
 			slices.SortFunc(owners, func(a, b core.Placement) int { return cmp.Compare(b.Version, a.Version) })
-			list = append(list, fmt.Sprintf("shard %d: group %d has it by its latest move, and group %d has lost that it let it go: "+
-				"that one gives it up when it hears so", shard, owners[0].Group, owners[1].Group))
+			list = append(list, fmt.Sprintf("shard %d: the shard moved to group %d, but its previous owner, group %d, "+
+				"was recovered to a point before the move: "+
+				"the previous owner releases the shard when it learns of the move",
+				shard, owners[0].Group, owners[1].Group))
 		}
 	}
 	return list
 }
 
-var errStateTooOld = errors.New("state is older than the snapshot beside it")
+var errStateTooOld = errors.New("state is older than the replica's snapshot")
 
 // recoverGroup builds a group's seed by replaying the log onto the first usable base: the
 // replica's state, its newest snapshot, or nothing. id is the identity that the log was
@@ -246,5 +253,6 @@ func recoverGroup(ctx context.Context, c *config.Config, partial string, r *Repl
 		}
 		return out, nil
 	}
-	return nil, fmt.Errorf("group %d: nothing of it can be used; restore a backup: %w", r.Group, errors.Join(faults...))
+	return nil, fmt.Errorf("group %d has no usable state or snapshot; restore a backup: %w",
+		r.Group, errors.Join(faults...))
 }

@@ -34,7 +34,8 @@ func (r *restorer) regroup(ctx context.Context, groups []int) error {
 		term = max(term, p.Term)
 	}
 	if !paused && old.cfg.Clock == config.ClockWall {
-		r.cfg.Log.Warn("the cluster was not paused when it was saved; what it has decided since will be decided again")
+		r.cfg.Log.Warn("the cluster was not paused when it was saved; " +
+			"input that it has processed since will be processed again")
 	}
 	fill := func(c *core.Core, _ uint64) (uint64, uint64, error) {
 		index, err := regrouping.FillGroup(c, old)

@@ -35,7 +35,8 @@ func Restore(ctx context.Context, cfg config.Config, r RestoreOptions) error {
 		return fmt.Errorf("%d groups in the snapshot, %d in the configuration", len(r.Parts), cfg.Groups)
 	}
 	if entries, err := os.ReadDir(cfg.Dir); err == nil && len(entries) > 0 {
-		return fmt.Errorf("%w: %s holds a node already; name an empty or new directory", datadir.ErrForeign, cfg.Dir)
+		return fmt.Errorf("%w: %s already contains a node's data; specify an empty or new directory",
+			datadir.ErrForeign, cfg.Dir)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("data directory %w", err)
 	}
@@ -48,7 +49,7 @@ func Restore(ctx context.Context, cfg config.Config, r RestoreOptions) error {
 	id.Incarnation, id.Snapshot = r.Incarnation, r.Snapshot
 	id.RestoreOrigin(r.Origin)
 	if err := datadir.CheckSharding(&cfg, id.ClusterID); err != nil {
-		return fmt.Errorf("the snapshot does not fit: %w", err)
+		return fmt.Errorf("the snapshot is incompatible with this node: %w", err)
 	}
 	id.Unseeded = maskUnseededGroups(&cfg)
 	if err := (&restorer{r, cfg, id.Sharding(), partial}).makeSeeds(ctx, foundingGroups(&cfg)); err != nil {
@@ -91,9 +92,12 @@ func (r *restorer) makeSeed(ctx context.Context, g int, copyState func(to string
 	switch {
 	case err != nil || seed.OutboxRecords == 0:
 	case r.GoLive:
-		r.cfg.Log.Warn("the live cluster will deliver records from before the snapshot; to avoid that, save another when the outbox is empty", "group", g, "records", seed.OutboxRecords)
+		r.cfg.Log.Warn("the live cluster will deliver records from before the snapshot; "+
+			"to avoid that, save another snapshot when the outbox is empty", "group", g, "records", seed.OutboxRecords)
 	case len(r.Parts) != r.cfg.Groups:
-		r.cfg.Log.Warn("the snapshot has undelivered records; those that the old cluster delivered later will come again, with the same ids", "group", g, "records", seed.OutboxRecords)
+		r.cfg.Log.Warn("the snapshot has undelivered records; "+
+			"any that the old cluster delivered later will be delivered again, with the same ids",
+			"group", g, "records", seed.OutboxRecords)
 	}
 	return err
 }

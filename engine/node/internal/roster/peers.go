@@ -251,7 +251,7 @@ func (p *Peers) UpdateAddresses(h *Hello) error {
 	if m == nil || (h.Peer == "" || m.Peer == h.Peer) && m.HTTP == h.HTTP {
 		return nil
 	}
-	p.cfg.Log.Info("node has other addresses", "node", h.Node, "peer", h.Peer, "http", h.HTTP)
+	p.cfg.Log.Info("node's addresses changed", "node", h.Node, "peer", h.Peer, "http", h.HTTP)
 	return p.dir.UpdateIdentity(func(id *datadir.Identity) error {
 		if m := id.FindMember(h.Node); m != nil {
 			m.HTTP = h.HTTP

@@ -14,7 +14,7 @@ import (
 )
 
 // ErrForming means that a node has promised to join another cluster.
-var ErrForming = errors.New("another cluster is being formed")
+var ErrForming = errors.New("another 'cluster init' is in progress")
 
 // errorCodes lists the errors that keep their identity between nodes. The first match counts.
 var errorCodes = []struct {

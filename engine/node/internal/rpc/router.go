@@ -213,7 +213,8 @@ func (rt *Router) explainNoLeader(id int) error {
 		}
 	}
 	if len(silent) > 0 {
-		return fmt.Errorf("%w: it takes a majority of the nodes, and there is no answer from %s", err, strings.Join(silent, ", "))
+		return fmt.Errorf("%w: an election needs a majority of the nodes, and there is no response from %s",
+			err, strings.Join(silent, ", "))
 	}
 	return err
 }
@@ -240,7 +241,7 @@ func (rt *Router) LeaderOf(id int) string {
 func (rt *Router) WithShardLeader(s state.Shard, fn func(g *group.Group) error) error {
 	return rt.replicas.WithLeader(rt.placements.GroupOf(s), func(g *group.Group) error {
 		if !g.Serves(s) {
-			return fmt.Errorf("shard %d is on the move, or has moved: %w", s, core.ErrElsewhere)
+			return fmt.Errorf("shard %d is moving or has moved: %w", s, core.ErrElsewhere)
 		}
 		return fn(g)
 	})

@@ -142,7 +142,8 @@ func CallWhileFresh[A any, P Visitable[A]](ctx context.Context, sp *Suppliers, n
 	watchdog.Go(func() {
 		for wait.Sleep(ctx, roster.ProbeEvery) {
 			if !sp.peers.ViewOf(node).IsFresh() {
-				cancel(fmt.Errorf("call %s of node %s: %w: it answers no probe", method, node, peer.ErrBroken))
+				cancel(fmt.Errorf("call %s of node %s: %w: the node does not respond to health checks",
+					method, node, peer.ErrBroken))
 			}
 		}
 	})

@@ -82,10 +82,10 @@ func (dc *DigestChecker) compareReplica(ctx context.Context, s *replica.Slot, g 
 			return
 		}
 	}
-	why := "the majority of voters has another one"
+	why := "the majority of voters has a different digest"
 	if v.kind != minority {
 		s.MarkDisputed()
-		why = fmt.Sprintf("no majority of the %d voters agrees on one", voters)
+		why = fmt.Sprintf("no majority of the %d voters agrees on a digest", voters)
 	}
 	g.MarkDamaged(fmt.Errorf("digest at entry %d differs from that of %s%s: %s", v.index, strings.Join(v.others, ", "), dc.describeDifference(ctx, s, g, v), why))
 }

@@ -70,7 +70,7 @@ func (sv *Supervisor) watchRoom(ctx context.Context, s *replica.Slot, g *group.G
 		if isFull && count.canDecide() {
 			// A closed replica deletes nothing, so its spool would keep the disk full for good.
 			if err := g.DropSpool(); err != nil {
-				sv.cfg.Log.Warn("log that waits for the archive stays on the full disk", "group", s.GroupID(), "err", err)
+				sv.cfg.Log.Warn("cannot delete the unarchived log from the full disk", "group", s.GroupID(), "err", err)
 			}
 			sv.balancer.HandOver(ctx, s.GroupID(), g)
 			return errSuspended

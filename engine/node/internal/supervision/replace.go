@@ -46,7 +46,7 @@ func (sv *Supervisor) tryReplace(ctx context.Context, s *replica.Slot) (why stri
 		return "", err
 	}
 	if sv.disk.Usage().Full {
-		return "the disk has no room for a new one", nil
+		return "the disk has no space for a new replica", nil
 	}
 	leader, why := sv.checkReplaceable(s)
 	if why != "" {
@@ -96,7 +96,7 @@ func (sv *Supervisor) checkReplaceable(s *replica.Slot) (leader, why string) {
 		members++
 		switch {
 		case !v.IsFresh():
-			others = append(others, m.ID+" does not answer")
+			others = append(others, m.ID+" does not respond")
 		case r == nil:
 			others = append(others, m.ID+" has no replica")
 		case r.Damaged != "":
@@ -112,19 +112,22 @@ func (sv *Supervisor) checkReplaceable(s *replica.Slot) (leader, why string) {
 	leader = sv.peers.ReportedLeader(s.GroupID())
 	switch {
 	case s.LoadState().Disputed:
-		return "", "nobody can tell which replica is right: the files stay as they are, and " + recoverAdvice
+		return "", "the correct replica cannot be determined: the files stay as they are, and " + recoverAdvice
 	case id.Layout.IsArriving(sv.cfg.ID, s.GroupID()) && leader != "": // the group has all its earlier replicas
 	case members < 3:
-		return "", fmt.Sprintf("%s, but of two members one alone can't let a new replica in: the files stay as they are, and "+recoverAdvice, strings.Join(others, ", "))
+		return "", fmt.Sprintf("%s, but one of two members is not a quorum and can't add a new replica: "+
+			"the files stay as they are, and "+recoverAdvice, strings.Join(others, ", "))
 	case healthy < need:
-		return "", fmt.Sprintf("%s: %d of %d members would have to be healthy. The files stay as they are; if it stays so, "+recoverAdvice, strings.Join(others, ", "), need, members)
+		return "", fmt.Sprintf("%s: replacing the replica needs %d of %d members to be healthy. The files stay as they are; "+
+			"if the problem persists, "+recoverAdvice, strings.Join(others, ", "), need, members)
 	case leader == "":
-		return "", "the others have no leader now"
+		return "", "the other replicas have no leader"
 	}
 	return leader, ""
 }
 
-const recoverAdvice = "'anabranch cluster recover' makes a cluster of the nodes that are left, with what was lost acknowledged"
+const recoverAdvice = "'anabranch cluster recover' can rebuild the cluster from the surviving nodes, " +
+	"if you accept possible data loss"
 
 // nextGeneration returns a generation above any that this node has had in the group, as far as
 // any member knows.

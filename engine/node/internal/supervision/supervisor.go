@@ -181,7 +181,7 @@ func (sv *Supervisor) maintainAdmission(ctx context.Context, s *replica.Slot, g 
 			if by := sv.droppedBy(s, members, index); by != "" && !sv.dir.WantsReplica(sv.cfg.ID, s.GroupID()) {
 				sv.reportActivity(s, "removed from the group: "+sv.explainUnwanted())
 			} else if by != "" {
-				g.MarkDamaged(fmt.Errorf("replica %s is not in the group any more, says node %s", s.ReplicaID(), by))
+				g.MarkDamaged(fmt.Errorf("replica %s is no longer in the group, according to node %s", s.ReplicaID(), by))
 			}
 		case len(members) > 0 || !added:
 			// Once added, it waits for the group's configuration before asking again, so that
@@ -216,10 +216,10 @@ func (sv *Supervisor) requestAdmission(ctx context.Context, s *replica.Slot, g *
 		return false
 	}
 	if first := sv.earlierGroupToJoin(s.GroupID()); first >= 0 {
-		sv.reportActivity(s, fmt.Sprintf("waiting for group %d to let this node in", first))
+		sv.reportActivity(s, fmt.Sprintf("waiting for group %d to add this node", first))
 		return false
 	}
-	activity := "waiting for a leader to let it in"
+	activity := "waiting for a leader to add the replica"
 	if leader := sv.remoteLeader(s.GroupID(), g); leader != "" {
 		ctx, cancel := context.WithTimeout(ctx, replaceTimeout)
 		defer cancel()
@@ -230,7 +230,7 @@ func (sv *Supervisor) requestAdmission(ctx context.Context, s *replica.Slot, g *
 			g.MarkDamaged(err) // its successor gets a newer id
 			return false
 		case err != nil:
-			activity = "waiting to be let in: " + err.Error()
+			activity = "waiting to be added to the group: " + err.Error()
 		default:
 			activity, taken = a.Admission, true
 		}
@@ -256,7 +256,7 @@ func (sv *Supervisor) earlierGroupToJoin(id int) int {
 
 func (sv *Supervisor) reportActivity(s *replica.Slot, activity string) {
 	if s.SetActivity(activity) && activity != "" {
-		sv.cfg.Log.Info("replica is on its way into the group", "group", s.GroupID(), "replica", s.ReplicaID(), "state", activity)
+		sv.cfg.Log.Info("replica is joining the group", "group", s.GroupID(), "replica", s.ReplicaID(), "state", activity)
 	}
 }
 
