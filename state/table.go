@@ -39,7 +39,7 @@ const (
 	// Limit (operators): A stored row.
 	// Beyond (refusal): The message fails with `row_too_large`.
 	MaxRowBytes = 64 << 10
-	// Limit (operators): An output record, including 4 KiB that are set aside for its envelope.
+	// Limit (operators): An output record, including 4 KiB reserved for its envelope.
 	// Beyond (refusal): The message fails with `record_too_large`.
 	MaxOutboxBytes = 1 << 20 // stored bytes of an outbox row: one record or message
 	MaxRowKeyBytes = 1 << 10 // bytes of a row key below feature.CompositeKeys
@@ -110,7 +110,7 @@ func (t *Table) String() string { return t.Stage + "/" + t.Name }
 
 // ErrDamaged means that stored bytes are corrupt or that the disk failed; a full disk is
 // not damage. The replica's files can't be trusted, and it must be replaced.
-var ErrDamaged = errors.New("state is damaged")
+var ErrDamaged = errors.New("state is corrupt")
 
 // ErrClosed means that the store was closed during a read, at shutdown or because another
 // state replaces it.

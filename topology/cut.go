@@ -19,7 +19,7 @@ func Cut(p *Plan, stages ...string) *Builder {
 	b.open = slices.Clone(stages)
 	for _, name := range stages {
 		if p.stages[name] == nil {
-			b.faultf("stage %q: cannot be kept, as the plan has none of that name", name)
+			b.faultf("stage %q: cannot be kept, because the plan has no such stage", name)
 		}
 	}
 	for _, s := range p.Stages {

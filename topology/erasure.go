@@ -57,7 +57,8 @@ func (b *Builder) addErasurePorts(s *Stage, outs map[string][]*operators.OutPort
 		case slices.ContainsFunc(s.Decl.Ins, func(in *operators.InPort) bool { return in.Erases == t.Erase }):
 		case len(outs[t.Erase]) == 0 && slices.Contains(b.open, s.Name): // the stage that erases was left out
 		case len(outs[t.Erase]) == 0:
-			b.faultf("table %s: no output erases %q; check the spelling, or add the stage that does", t, t.Erase)
+			b.faultf("table %s: no output erases %q; check the spelling, or add the stage that emits these erasures",
+				t, t.Erase)
 		case slices.Contains(b.released, s.Name) && !slices.Contains(b.released, s.Name+"<"+outs[t.Erase][0].Name):
 			b.faultf("table %s: its stage was released without erasure of %q; give it an input with the tags erases and since", t, t.Erase)
 		case len(s.Decl.Ins) > 0:

@@ -57,7 +57,7 @@ func (b *Builder) sortStages() {
 	}
 	for _, name := range b.released {
 		if b.plan.stages[name] != nil && !slices.Contains(b.stageOrder, name) {
-			b.faultf("stage %q: was released, but its place is not fixed; name it to topology.FixStageOrder", name)
+			b.faultf("stage %q: was released, but its position is not fixed; pass it to topology.FixStageOrder", name)
 		}
 	}
 	rankOf := func(stage string) int {

@@ -79,7 +79,7 @@ func TestFixedOrderOfStages(t *testing.T) {
 		{"", "a", "a b c d"},
 		{"d c b a", "a", "d c b a"},
 		{"c absent a", "c c/rows", "c a b d"},
-		{"c", "a", `stage "a": was released, but its place is not fixed`},
+		{"c", "a", `stage "a": was released, but its position is not fixed`},
 	} {
 		b := topology.New("order")
 		topology.FixStageOrder(b, strings.Fields(test.fixed)...)

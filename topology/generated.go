@@ -61,7 +61,8 @@ func findUnvisited(t reflect.Type, seen map[reflect.Type]bool) (faults []string)
 	}
 	for f := range t.Fields() {
 		if name := f.Tag.Get("v"); name != "" && !visited.names[name] && (f.Tag.Get("since") == "" || f.Tag.Get("until") == "") {
-			faults = append(faults, fmt.Sprintf("%s: its Visit method lacks the field %q; run go generate ./...", t, name))
+			faults = append(faults, fmt.Sprintf("%s: its Visit method is missing the field %q; run go generate ./...",
+				t, name))
 		}
 		faults = append(faults, findUnvisited(f.Type, seen)...)
 	}

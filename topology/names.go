@@ -53,7 +53,7 @@ func (b *Builder) checkNames() {
 	for _, name := range b.released {
 		stage, _, _ := strings.Cut(name, "/")
 		if !strings.Contains(name, "<") && !slices.Contains(names, name) && !slices.Contains(retired, name) && !slices.Contains(retired, stage) {
-			b.faultf("%q: was released and is missing: keep its name, or give its rows up with topology.Retired", name)
+			b.faultf("%q: was released and is missing: keep its name, or abandon its rows with topology.Retired", name)
 		}
 	}
 	for _, name := range retired {

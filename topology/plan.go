@@ -113,7 +113,7 @@ const ConflateEvery = 100 * state.Millisecond
 // IndexLifetime is how long a decision can be found by its id.
 //
 // Limit (retention): The index of decisions.
-// Beyond: A decision is not found by its id.
+// Beyond: The decision can't be looked up by id.
 const IndexLifetime = 7 * state.Day
 
 // DeadLetterTopic is the alias of the topic that every plan has: what could not

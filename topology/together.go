@@ -20,15 +20,15 @@ func (b *Builder) markTogether() {
 		if s := b.plan.stages[name]; s != nil {
 			s.Together = true
 		} else {
-			b.faultf("stage %q: is named to topology.Together, but the plan has none of that name", name)
+			b.faultf("stage %q: is passed to topology.Together, but the plan has no such stage", name)
 		}
 	}
 	for _, alias := range b.togetherTopics {
 		switch t := b.topics[alias]; {
 		case t == nil || !t.Input:
-			b.faultf("topic %q: is named to topology.TogetherTopics, but is no input of the plan", alias)
+			b.faultf("topic %q: is passed to topology.TogetherTopics, but is not an input of the plan", alias)
 		case !b.plan.HasTogether():
-			b.faultf("topic %q: is named to topology.TogetherTopics, but no stage to topology.Together", alias)
+			b.faultf("topic %q: is passed to topology.TogetherTopics, but no stage is passed to topology.Together", alias)
 		default:
 			t.Together = true
 		}

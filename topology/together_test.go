@@ -13,9 +13,9 @@ func TestTogetherNamesWhatThePlanHas(t *testing.T) {
 		stages, topics []string
 		want           string
 	}{
-		{[]string{"b"}, nil, `stage "b": is named to topology.Together, but the plan has none`},
-		{[]string{"a"}, []string{"own-out"}, `topic "own-out": is named to topology.TogetherTopics, but is no input`},
-		{nil, []string{"own-in"}, "but no stage to topology.Together"},
+		{[]string{"b"}, nil, `stage "b": is passed to topology.Together, but the plan has no such stage`},
+		{[]string{"a"}, []string{"own-out"}, `topic "own-out": is passed to topology.TogetherTopics, but is not an input`},
+		{nil, []string{"own-in"}, "but no stage is passed to topology.Together"},
 		{[]string{"a"}, []string{"own-in"}, "<nil>"},
 	} {
 		b := topology.New("attached")

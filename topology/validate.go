@@ -172,10 +172,11 @@ func (b *Builder) checkTables() {
 			}
 			hasMain = hasMain || t.Main
 			if t.MaxRows == 0 && t.Lifetime == 0 {
-				b.faultf("table %s: has neither a bound nor a lifetime; pass operators.MaxRows or operators.Lifetime to Keeps", t)
+				b.faultf("table %s: has neither a row limit nor a lifetime; "+
+					"pass operators.MaxRows or operators.Lifetime to Keeps", t)
 			}
 			if t.MaxBytes > state.MaxRowBytes {
-				b.faultf("table %s: rows above %d bytes", t, state.MaxRowBytes)
+				b.faultf("table %s: its row size limit exceeds %d bytes", t, state.MaxRowBytes)
 			}
 		}
 	}

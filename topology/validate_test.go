@@ -75,7 +75,7 @@ func TestBuildReportsEveryFault(t *testing.T) {
 		"port a>passed: connected twice to b<told",
 		"port c<told: nothing feeds it",
 		"port c>passed: leads nowhere",
-		"table a/loose: has neither a bound nor a lifetime",
+		"table a/loose: has neither a row limit nor a lifetime",
 		"timer a@settle: event timers on a cycle never fire",
 		"connection with an undeclared port",
 	} {

@@ -104,7 +104,7 @@ func (s *Store) BeginCheckpoint(dir string) (wait func(ctx context.Context) (ind
 		return s.writeCheckpoint(dir)
 	}, func() {
 		if err := s.opts.FS.RemoveAll(dir); err != nil {
-			s.opts.Log.Error("checkpoint that nobody waits for is left", "dir", dir, "error", err)
+			s.opts.Log.Error("cannot delete an unused checkpoint", "dir", dir, "error", err)
 		}
 	})
 	if err != nil {

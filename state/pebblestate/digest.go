@@ -73,7 +73,7 @@ type DigestError struct {
 
 // Error implements error.
 func (e *DigestError) Error() string {
-	return fmt.Sprintf("index %d: shard %d: digest is %s, its rows make %s", e.Index, e.Shard, e.Stored, e.Rows)
+	return fmt.Sprintf("index %d: shard %d: digest is %s, but its rows hash to %s", e.Index, e.Shard, e.Stored, e.Rows)
 }
 
 // verifyDigests recomputes all digests, compares them with the stored ones and returns them. It adds

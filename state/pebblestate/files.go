@@ -29,7 +29,7 @@ func checkDirectory(fs vfs.FS, dir string) (*pebble.DBDesc, error) {
 	}
 	for _, name := range names {
 		if !storeFile.MatchString(name) {
-			return nil, fmt.Errorf("%w: it holds %s", ErrForeign, name)
+			return nil, fmt.Errorf("%w: it contains %s", ErrForeign, name)
 		}
 	}
 	return desc, nil

@@ -83,7 +83,7 @@ func TestInspect(t *testing.T) {
 			break
 		}
 	}
-	if n, faults = look(); !strings.HasPrefix(faults, "state: state is damaged") || n.Reader != nil {
+	if n, faults = look(); !strings.HasPrefix(faults, "state: state is corrupt") || n.Reader != nil {
 		t.Errorf("a table is missing: reader %v, faults %q; want it damaged", n.Reader, faults)
 	}
 	if err := n.Close(); err != nil {

@@ -187,7 +187,7 @@ func (m *manifestMarks) verifyManifest(path string) error {
 		case int64(len(b)) < k.length:
 			return fmt.Errorf("%w: %s has %d bytes, %d were synced", state.ErrDamaged, name, len(b), k.length)
 		case xxh3.Hash(b) != k.hash:
-			return fmt.Errorf("%w: %s is not what was synced", state.ErrDamaged, name)
+			return fmt.Errorf("%w: %s has changed since it was synced", state.ErrDamaged, name)
 		}
 		return nil
 	}
@@ -203,7 +203,8 @@ func checkManifest(fs vfs.FS, dir string, desc *pebble.DBDesc) (*manifestMarks, 
 	if !desc.Exists {
 		// Only the first MANIFEST is synced before any marker exists.
 		if m.sequence > 1 {
-			return nil, fmt.Errorf("%w: what points to %s is missing", state.ErrDamaged, manifestName(m.marks[0].number))
+			return nil, fmt.Errorf("%w: the marker file that points to %s is missing",
+				state.ErrDamaged, manifestName(m.marks[0].number))
 		}
 		return &manifestMarks{fs: fs, dir: dir}, nil
 	}
@@ -230,7 +231,7 @@ func explainMissingMark(fs vfs.FS, desc *pebble.DBDesc) error {
 	if strings.Contains(string(options), comparer.Name) {
 		return fmt.Errorf("%w: %s is missing", state.ErrDamaged, markName)
 	}
-	return fmt.Errorf("%w: it is another program's", ErrForeign)
+	return fmt.Errorf("%w: it belongs to another program", ErrForeign)
 }
 
 const manifestPrefix = "MANIFEST-"

@@ -184,13 +184,13 @@ func (s *Store) readMeta() error {
 		return err
 	}
 	if version > format {
-		return fmt.Errorf("%w: format %d, this build knows %d", ErrFormat, version, format)
+		return fmt.Errorf("%w: format %d, but this build supports only up to %d", ErrFormat, version, format)
 	}
 	if s.applied, err = readNumber(s.db, appliedKey); err != nil {
 		return err
 	}
 	if version == 0 && s.applied != 0 {
-		return fmt.Errorf("%w: it has no format", ErrForeign)
+		return fmt.Errorf("%w: it has no format version", ErrForeign)
 	}
 	s.writer.needsFormat = version == 0
 	if s.cold = s.applied != 0; !s.cold {

@@ -50,7 +50,7 @@ func (readOnlyFS) MkdirAll(string, os.FileMode) error { return errReadOnly }
 
 func (readOnlyFS) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 
-var errReadOnly = fmt.Errorf("the store is only looked at: %w", os.ErrPermission)
+var errReadOnly = fmt.Errorf("the state store is open read-only: %w", os.ErrPermission)
 
 // silentLogger is the logger of a read-only Pebble, whose errors are returned.
 type silentLogger struct{}

@@ -68,7 +68,7 @@ func (s *Store) scrubCheckpoint(ctx context.Context, bytesPerSecond int64) (err 
 		return s.writeCheckpoint(dir)
 	}, func() {
 		if err := remove(); err != nil {
-			s.opts.Log.Error("copy for a scrub is left", "dir", dir, "error", err)
+			s.opts.Log.Error("cannot delete the temporary copy made for a state check", "dir", dir, "error", err)
 		}
 	})
 	if err != nil {

@@ -15,7 +15,7 @@ type JoinWindow struct {
 // pairsPerCall keeps a call within its bound of effects. A timer continues with the rest.
 //
 // Limit (operators): Pairs that a join makes in one call.
-// Beyond (steps): A timer makes the others.
+// Beyond (steps): A timer emits the remaining pairs.
 const pairsPerCall = 256
 
 // Join emits a result, unless it is nil, for each pair of events with one key within the window.

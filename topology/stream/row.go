@@ -10,7 +10,7 @@ import (
 
 // maxRows bounds the open windows or waiting events of one key.
 //
-// Limit (operators): Open windows, or waiting events, of one key of a stream.
+// Limit (operators): Open windows or buffered events per stream key.
 // Beyond (refusal): The message fails with `too_many_rows`.
 const maxRows = 1 << 20
 

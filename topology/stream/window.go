@@ -18,7 +18,7 @@ type Windows struct {
 // maxOverlap bounds the windows that one event is added to.
 //
 // Limit (operators): Windows that one event belongs to.
-// Beyond (refusal): The topology is refused when it is built.
+// Beyond (refusal): Building the topology fails.
 const maxOverlap = 1024
 
 // Windowed is the final aggregate of a key's events from Start until before End. For a session,
