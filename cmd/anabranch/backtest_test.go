@@ -16,12 +16,12 @@ func TestBacktestGuide(t *testing.T) {
 	d.AwaitOutput(`A-000003 +allocated`)
 	sh := newShell(t, d)
 	process.WaitUntil(t, process.Timeout, "a parcel in the archive", func() bool {
-		return strings.Contains(sh.runScript(t, "anabranch policy get allocation -o yaml | anabranch backtest -f - || true"), "PARCELS BY PLACE")
+		return strings.Contains(sh.runScript(t, "anabranch policy get allocation -o yaml | anabranch backtest -f - || true"), "PARCELS BY LOCATION")
 	})
 	var out string
 	for _, s := range readSnippets(t, "docs/guides/backtest.md") {
 		out += sh.runScript(t, s.text)
 	}
 	checkShownLines(t, out, "history same change near change\nMONEY IN CNY\nsame: 0 of … decisions differ\nwith 1 further event …\nwhat-if: … decisions differ\n")
-	sh.runScript(t, "grep -q '<h2>Parcels by place' result.html\ngrep -q '<h2>Actions' quiet.html")
+	sh.runScript(t, "grep -q '<h2>Parcels by location' result.html\ngrep -q '<h2>Actions' quiet.html")
 }

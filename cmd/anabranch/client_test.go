@@ -72,7 +72,7 @@ func TestTokenGoesToNamedAddresses(t *testing.T) {
 	t.Cleanup(other.Close)
 	for _, args := range [][]string{{"get", "order", "7"}, {"cluster", "status"}, {"verify"}} {
 		_, out, errs := run(t, append(args, "--addr", named.URL, "--token-file", file)...)
-		if shown.Load() > 0 || !strings.Contains(out+errs, "shown only to addresses that --addr names") {
+		if shown.Load() > 0 || !strings.Contains(out+errs, "sent only to addresses in --addr") {
 			t.Errorf("%v: shown to another address %d times: %s%s", args, shown.Swap(0), out, errs)
 		}
 		_, out, errs = run(t, append(args, "--addr", named.URL+","+other.URL, "--token-file", file)...)
@@ -107,7 +107,7 @@ func TestProblemsAreShown(t *testing.T) {
 		t.Errorf("get order = %d: %s", code, stderr)
 	}
 	other := clitest.ServeAnswer(t, 200, `<html>`, nil)
-	if code, _, stderr := run(t, "get", "order", "7", "--addr", other); code != ui.ExitFailed || !strings.Contains(stderr, "not understood") {
+	if code, _, stderr := run(t, "get", "order", "7", "--addr", other); code != ui.ExitFailed || !strings.Contains(stderr, "cannot decode the response") {
 		t.Errorf("get order from another server = %d: %s", code, stderr)
 	}
 }

@@ -134,7 +134,7 @@ func TestDevRefuses(t *testing.T) {
 		args []string
 		want string
 	}{
-		{"foreign directory", []string{"--data", foreign}, "not an Anabranch data directory: it holds holiday.jpg"},
+		{"foreign directory", []string{"--data", foreign}, "not an Anabranch data directory: it contains holiday.jpg"},
 		{"directory is a file", []string{"--data", file}, "not a directory"},
 		{"broker away", []string{"--kafka", closed}, "broker " + closed + ": not reachable"},
 		{"address of another machine", []string{"--http", "192.0.2.1:8470"}, "cannot assign requested address"},
@@ -272,7 +272,7 @@ func TestDevThree(t *testing.T) {
 		t.Errorf("Ctrl-C: exit code %d:\n%s", code, d.Output())
 	}
 	one := process.Start(t, "dev", "--data", dir, "--http", "127.0.0.1:0")
-	if code := one.AwaitExit(); code != ui.ExitFailed || !oneLine(one.Output(), "holds a cluster of 3 nodes, not of 1: start it with --nodes 3") {
+	if code := one.AwaitExit(); code != ui.ExitFailed || !oneLine(one.Output(), "contains a cluster of 3 nodes, not 1: start it with --nodes 3") {
 		t.Errorf("one node on the directory of three = %d: %s", code, one.Output())
 	}
 }

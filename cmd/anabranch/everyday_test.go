@@ -61,7 +61,7 @@ func TestBannerCommandsRun(t *testing.T) {
 		})
 	}
 	second := process.Start(t, "dev", "--http", "127.0.0.1:0", "--kafka-port", port)
-	if code := second.AwaitExit(); code != ui.ExitFailed || !oneLine(second.Output(), "--kafka-port "+port+" is taken") {
+	if code := second.AwaitExit(); code != ui.ExitFailed || !oneLine(second.Output(), "--kafka-port "+port+" is in use") {
 		t.Errorf("the same port again = %d: %s", code, second.Output())
 	}
 	if code := d.Interrupt(); code != ui.ExitOK || strings.Contains(d.Stderr(), "error: ") {
@@ -139,7 +139,7 @@ func TestRollingRestart(t *testing.T) {
 		if code := nodes[i].Terminate(); code != ui.ExitOK {
 			t.Errorf("SIGTERM = %d: %s", code, nodes[i].Output())
 		}
-		tail.AwaitOutput(`(?s)is gone.*following`)
+		tail.AwaitOutput(`(?s)is unreachable.*following`)
 		place(t, nodes[(i+1)%3], order(t, number, "cup"))
 		if step < 2 { // restarted nodes have other ports
 			tail.AwaitOutput(`allocation.decided .*order=` + number)
@@ -154,7 +154,7 @@ func TestRollingRestart(t *testing.T) {
 	restartAll(t, nodes, configs)
 	nodes[2].Terminate()
 	nodes[1].Terminate()
-	expectCommand(t, nodes[0], ui.ExitFailed, "group 0 has no leader.*no answer from n2, n3", "get", "stock", "cup")
+	expectCommand(t, nodes[0], ui.ExitFailed, "group 0 has no leader.*no response from n2, n3", "get", "stock", "cup")
 	all = append(all, nodes...)
 	nodes[1] = process.StartServe(t, configs[1])
 	nodes[1].AwaitOutput(`"msg":"ready"`) // so it has heard n1
@@ -164,5 +164,5 @@ func TestRollingRestart(t *testing.T) {
 		}
 	}
 	nodes[0].Kill()
-	nodes[1].AwaitOutput(`"level":"ERROR","msg":"node is down or cut off".*"n1"`)
+	nodes[1].AwaitOutput(`"level":"ERROR","msg":"node is down or unreachable".*"n1"`)
 }

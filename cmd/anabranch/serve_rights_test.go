@@ -131,7 +131,7 @@ func TestServeWithLeastRights(t *testing.T) {
 
 	n := process.StartServe(t, config)
 	n.AwaitOutput(`no right to Write[^"]*","topics":\["retail.dead-letters"\]`)
-	awaitStatus(t, n, "no right to Read topic retail.reference, which the others wait for")
+	awaitStatus(t, n, "no right to Read topic retail.reference, which must be read before the other topics")
 	grantTopic("retail.reference", kadm.OpRead)
 	n.AwaitOutput(`"msg":"ready"`)
 	stock(n, "glasses-7", 9)

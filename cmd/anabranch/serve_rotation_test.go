@@ -43,5 +43,5 @@ func TestRefusedTokensRaiseAnAlarm(t *testing.T) {
 		t.Errorf("cluster status = %s; want the number of the faulty line, and not its text", out)
 	}
 	clitest.WriteFile(t, dir, "tokens", token)
-	n.AwaitOutput(`"alarm is over",.*"code":"reload_failed"`)
+	n.AwaitOutput(`"alarm cleared",.*"code":"reload_failed"`)
 }

@@ -273,7 +273,7 @@ func TestServeRefuses(t *testing.T) {
 		{"password for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], sasl: {mechanism: PLAIN, user: u, password_file: " + dir + "/open}}", "kafka.sasl.password_file: " + dir + "/open has mode 0644"},
 		{"registry's token for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "]}\nschema_registry: {urls: ['http://" + clitest.ClosedAddr(t) + "'], token_file: " + dir + "/open}", "schema_registry.token_file: " + dir},
 		{"no token for the registry", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "]}\nschema_registry: {urls: ['http://" + clitest.ClosedAddr(t) + "'], token_file: none}", "schema_registry.token_file: open none"},
-		{"short token", "", "http: {auth: {tokens_file: " + dir + "/short}}", "short:2: a token has 16 or more characters"},
+		{"short token", "", "http: {auth: {tokens_file: " + dir + "/short}}", "short:2: a token must have 16 or more characters"},
 		{"no key", "", "privacy: {pseudonym_key_file: none.key}", "none.key: no such file"},
 		{"directory of another node", "data: " + other, "", "node is other, not n1"},
 		{"directory of something else", "data: " + dir, "", "not an Anabranch data directory"},
@@ -401,7 +401,7 @@ func TestFailedStartSaysOnlyWhy(t *testing.T) {
 	settings := fmt.Sprintf("limits: {connections: 1000000}\npeer: {tls: {ca_file: %s, cert_file: %[1]s, key_file: %[1]s}}", faulty)
 	p := process.Start(t, "serve", "--config", serveConfig(t, dir, "n1", startKafka(t), settings))
 	code := p.AwaitExit()
-	if first, _, _ := strings.Cut(p.Stderr(), "\n"); code != ui.ExitFailed || !strings.Contains(first, "no PEM certificate in it") {
+	if first, _, _ := strings.Cut(p.Stderr(), "\n"); code != ui.ExitFailed || !strings.Contains(first, "contains no PEM certificate") {
 		t.Errorf("serve = %d: %s; want the reason first", code, p.Stderr())
 	}
 }

@@ -43,7 +43,7 @@ func TestVerify(t *testing.T) {
 	}
 	turnBit(t, filepath.Join(dir, "n2", "group-0", "log"))
 	code, out, errs := run(t, "verify", dir)
-	if code != ui.ExitFindings || !strings.Contains(out, "n2        0  record  log record ") || !strings.Contains(out, "\nrecord: Entries can't be read any more.") || errs != "anabranch: 1 finding\n" {
+	if code != ui.ExitFindings || !strings.Contains(out, "n2        0  record  log record ") || !strings.Contains(out, "\nrecord: Log entries are unreadable.") || errs != "anabranch: 1 finding\n" {
 		t.Errorf("verify with a bad record = %d:\n%s%s", code, out, errs)
 	}
 }

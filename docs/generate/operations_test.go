@@ -30,7 +30,7 @@ func TestOperationsPagesHaveKnownRows(t *testing.T) {
 			"Usage: `anabranch get stock SKU`", "Exit codes: 0 done", "| `-o`, `--output format` | `table` | ",
 		}},
 		{renderMetrics, "metrics.md", []string{
-			"| `anabranch_index_bytes` | gauge | | Memory of the index of lists. ",
+			"| `anabranch_index_bytes` | gauge | | Memory used by the list index. ",
 			"| `anabranch_group_follower_lag_entries` | gauge | `group`, `node` | ",
 			"| `anabranch_api_request_seconds` | histogram | `method`, `code` | ",
 			"| `anabranch_state_hits_total` | counter | `group` | Keys found in memory |",

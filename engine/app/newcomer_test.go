@@ -78,7 +78,7 @@ func expectOutput(t *testing.T, p app.Program, wantCode int, want string, args .
 }
 
 func TestPlanFaultsSayWhatToDo(t *testing.T) {
-	expectOutput(t, newFreezers(true, deviceOf), 3, `lacks the field "count"; run go generate`, "topology", "check")
+	expectOutput(t, newFreezers(true, deviceOf), 3, `is missing the field "count"; run go generate`, "topology", "check")
 	expectOutput(t, newFreezers(false, nil), 3, "has no key; pass a function", "topology", "check")
 }
 

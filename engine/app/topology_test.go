@@ -97,18 +97,18 @@ func TestChangedTopology(t *testing.T) {
 			t.Errorf("Open with stage %s, tables %q, %q retired = %v; want %s", stage, tables, retired, err, want)
 		}
 	}
-	open("diary", "pages", "", `lacks stage "book"`)
-	open("book", "sheets", "", `lacks table "book/pages"`)
+	open("diary", "pages", "", `is missing stage "book"`)
+	open("book", "sheets", "", `is missing table "book/pages"`)
 	open("book", "pages", "", accepted) // without a table that is empty
 	open("book", "sheets", "book/pages", accepted)
 	open("diary", "pages", "book", accepted)
-	open("diary", "pages", "", `lacks stage "book"`)
+	open("diary", "pages", "", `is missing stage "book"`)
 
 	// The first release wrote no names down.
 	if err := os.RemoveAll(filepath.Join(cfg.Dir, "node", "group-0", "topology.json")); err != nil {
 		t.Fatal(err)
 	}
-	open("diary", "pages", "", fmt.Sprintf("lacks stage %#08x", state.IDOf("book")))
+	open("diary", "pages", "", fmt.Sprintf("is missing stage %#08x", state.IDOf("book")))
 	open("book", "sheets", "", `of stage "book"`)
 	open("book", "pages", "", accepted)
 

@@ -167,8 +167,8 @@ func (c *backtestClient) checkRefusals() {
 	for body, want := range map[string]string{
 		`{}`:                                "neither a policy nor an event",
 		`{"policy":{}}`:                     "unknown field",
-		`{"policies":[{"name":"a"}]}`:       "a is no object",
-		`{"policies":[{"name":"history"}]}`: "a name of its own",
+		`{"policies":[{"name":"a"}]}`:       "a is not a JSON object",
+		`{"policies":[{"name":"history"}]}`: "a unique name",
 		`{"events":[{"type":"nothing"}]}`:   "event 1 has the unknown type",
 		`{"events":[{"type":"location"}]}`:  "event 1: ",
 		`{"warm_up":"-1h",` + tested + `}`:  "want a duration",

@@ -27,7 +27,7 @@ func TestSampleChain(t *testing.T) {
 		code, out = dev.RunCommand("get", "decision", "far", "--why-not", "sanlitun")
 		return code == 0
 	})
-	for _, want := range []string{"other places have stock: alone each would cost", "why not sanlitun, by today's reference data: alone it would cost at least"} {
+	for _, want := range []string{"other places have stock: alone each would cost", "why not sanlitun, based on current master data: alone it would cost at least"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the decision does not say %q:\n%s", want, out)
 		}

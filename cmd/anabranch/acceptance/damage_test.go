@@ -216,7 +216,7 @@ func (r *trial) snapshotHarmed(t *testing.T) {
 	// The state lies in the same blocks, which may be linked and not copied. While the
 	// follower starts, both may come to do without the table: then it harms nobody.
 	process.WaitUntil(t, process.Timeout, "the bad snapshot found, or the leader's state, or the table in use no more", func() bool {
-		return strings.Contains(r.nodes[lead].Output(), "snapshot is damaged and made anew") || r.replica(lead) != old[lead] ||
+		return strings.Contains(r.nodes[lead].Output(), "snapshot is corrupt; taking a new snapshot") || r.replica(lead) != old[lead] ||
 			len(files(t, r.group(lead), "*/"+filepath.Base(table))) == 0 && len(files(t, r.group(lead), "snapshots/*/state/"+filepath.Base(table))) == 0
 	})
 	t.Logf("%s is %s, the leader's %s is %s, after %v; longest time without a decision %v", old[away], r.replica(away), old[lead], r.replica(lead),

@@ -165,7 +165,7 @@ type view struct {
 // serves reports whether a node is ready, but for the alarm that a test raises by damaging
 // its replica twice.
 func (v view) serves() bool {
-	return v.Ready || strings.Contains(v.NotReady, "quarantined again and again")
+	return v.Ready || strings.Contains(v.NotReady, "keeps being quarantined")
 }
 
 // tend starts nodes again that have ended because their disk hung, if that is

@@ -133,7 +133,7 @@ func (d *diskTrial) expectReads(i int, order string) {
 // expectReadOnly waits until a node says that nothing is decided, and checks that it answers reads and refuses events.
 func (d *diskTrial) expectReadOnly(i int) {
 	d.t.Helper()
-	d.awaitAnswer(i, "/readyz", http.StatusServiceUnavailable, "its disk is full, and nothing is decided")
+	d.awaitAnswer(i, "/readyz", http.StatusServiceUnavailable, "its disk is full, and no events are processed")
 	d.expectReads(i, "o-00039")
 	process.WaitUntil(d.t, process.Timeout, "an event is refused for the full disk", func() bool {
 		event := strings.NewReader(location("kiosk", false))

@@ -125,7 +125,7 @@ func (g *growth) shrinkToThree() {
 	for _, lost := range []string{"n3", "n6"} {
 		process.WaitUntil(g.t, process.Timeout, "the removal of "+lost+" is decided", func() bool {
 			code, out := g.nodes[0].RunCommand("cluster", "remove", lost, "--force", "--wait", "500ms") // too short for its replicas
-			return code == 0 || strings.Contains(out, "it is decided")
+			return code == 0 || strings.Contains(out, "the change is committed")
 		})
 	}
 	g.crashDuringMove()

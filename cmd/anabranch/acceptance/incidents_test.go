@@ -169,7 +169,7 @@ var incidents = []incident{
 			s.sendOrder("meanwhile")
 			s.awaitCommand(`"catching_up"`, "cluster", "status", "-o", "json")
 		},
-		line:   `1\. nothing is decided: the cluster is paused`,
+		line:   `1\. no events are processed: the cluster is paused`,
 		advice: `run: anabranch (cluster pause --undo)`,
 	}, {
 		name: "the cluster starts paused",
@@ -180,7 +180,7 @@ var incidents = []incident{
 			s.startStopped()
 			s.awaitCommand(`"catching_up"`, "cluster", "status", "-o", "json")
 		},
-		line:   `1\. nothing is decided: the cluster is paused`,
+		line:   `1\. no events are processed: the cluster is paused`,
 		advice: `run: anabranch (cluster pause --undo)`,
 	}, {
 		name:   "the cluster is not formed",

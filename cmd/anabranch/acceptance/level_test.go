@@ -46,7 +46,7 @@ func upgradeNodeByNode(t *testing.T, r *rolling) {
 	r.eraseCustomer(0)
 	r.compareDigests()
 	r.replace(1, thisBuild)
-	if code, out := r.nodes[0].RunCommand("cluster", "upgrade"); code != 1 || !strings.Contains(out, fmt.Sprint("node n3 knows feature level ", old)) {
+	if code, out := r.nodes[0].RunCommand("cluster", "upgrade"); code != 1 || !strings.Contains(out, fmt.Sprint("node n3 supports only up to level ", old)) {
 		t.Errorf("upgrade beside a node of the release = %d: %s", code, out)
 	}
 	if _, out := r.nodes[2].RunCommand("cluster", "status"); !strings.Contains(out, fmt.Sprintf("feature level %d in force", old)) ||

@@ -50,7 +50,7 @@ func TestMembers(t *testing.T) {
 		t.Errorf("n1, removed: exit code %d\n%s", code, tailOf(gone.Output()))
 	}
 	again := process.Start(t, "serve", "--config", r.configs[0])
-	if code := again.AwaitExit(); code != 4 || !strings.Contains(again.Output(), "n1 may not come back with what it held") {
+	if code := again.AwaitExit(); code != 4 || !strings.Contains(again.Output(), "n1 cannot rejoin with its old data") {
 		t.Errorf("n1 with its old data: exit code %d\n%s", code, tailOf(again.Output()))
 	}
 	if err := os.RemoveAll(r.data(0)); err != nil {

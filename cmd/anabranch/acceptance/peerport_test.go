@@ -61,11 +61,11 @@ func TestPeerPort(t *testing.T) {
 		foreign, unknown, nobody := ca.certificate(t, "anabranch://other/n1"), other.certificate(t, "anabranch://dev/n1"), ca.certificate(t, "https://example.org/n1")
 		call := hello{calls: true, cluster: "dev", from: "n1"}.bytes()
 		r.intruded(t, &own, []intruder{
-			{what: "no TLS", say: call, answer: "this port wants TLS", reason: "tls"},
-			{what: "certificate of another cluster", cert: &foreign, say: call, answer: "not of a node of cluster dev", reason: "certificate"},
-			{what: "certificate that names no node", cert: &nobody, say: call, answer: "certificate names no node", reason: "certificate"},
+			{what: "no TLS", say: call, answer: "this port requires TLS", reason: "tls"},
+			{what: "certificate of another cluster", cert: &foreign, say: call, answer: "not to a node of cluster dev", reason: "certificate"},
+			{what: "certificate that names no node", cert: &nobody, say: call, answer: "certificate does not identify a node", reason: "certificate"},
 			{what: "certificate of another authority", cert: &unknown, say: call, reason: "tls"},
-			{what: "another node's name", cert: &own, say: hello{calls: true, cluster: "dev", from: "n2"}.bytes(), answer: "certificate is that of node n1, not n2", reason: "node"},
+			{what: "another node's name", cert: &own, say: hello{calls: true, cluster: "dev", from: "n2"}.bytes(), answer: "certificate belongs to node n1, not n2", reason: "node"},
 		})
 	})
 }
@@ -86,7 +86,7 @@ func (r *trial) intruded(t *testing.T, cert *tls.Certificate, list []intruder) {
 		intruder{what: "another cluster", cert: cert, say: hello{cluster: "other", from: "n1", target: "n1.1"}.bytes(), answer: "cluster is dev, not other", reason: "cluster"},
 		intruder{what: "a replica that never was", cert: cert, say: hello{cluster: "dev", from: "n1", target: "n1.99"}.bytes(), answer: ", not n1.99", reason: "target"},
 		intruder{what: "a replica that was replaced", cert: cert, say: hello{cluster: "dev", from: "n1", target: old}.bytes(), answer: ", not " + old, reason: "target"},
-		intruder{what: "garbage", cert: cert, say: bytes.Repeat([]byte("GET / HTTP/1.1\r\n"), 200), answer: "not a node of anabranch", reason: "garbage"},
+		intruder{what: "garbage", cert: cert, say: bytes.Repeat([]byte("GET / HTTP/1.1\r\n"), 200), answer: "not an Anabranch node", reason: "garbage"},
 	)
 	if cert == nil { // else its certificate is asked first
 		list = append(list, intruder{what: "a stranger", say: hello{calls: true, cluster: "dev", from: "n9"}.bytes(), answer: "node n9 is not a member of cluster dev", reason: "node"})
@@ -97,7 +97,7 @@ func (r *trial) intruded(t *testing.T, cert *tls.Certificate, list []intruder) {
 	for node, peer := range r.peers {
 		for _, i := range list {
 			i.try(t, peer)
-			r.nodes[node].AwaitOutput(`"peer connection refused","reason":"` + i.reason + `"`)
+			r.nodes[node].AwaitOutput(`"peer connection rejected","reason":"` + i.reason + `"`)
 		}
 	}
 	for node, conns := range idle {
@@ -106,7 +106,7 @@ func (r *trial) intruded(t *testing.T, cert *tls.Certificate, list []intruder) {
 				t.Fatalf("n%d keeps a connection without a header: %v", node+1, err)
 			}
 		}
-		r.nodes[node].AwaitOutput(`"peer connection refused","reason":"(slow|crowd)"`)
+		r.nodes[node].AwaitOutput(`"peer connection rejected","reason":"(slow|crowd)"`)
 	}
 	took := time.Since(began)
 	r.decide(100)

@@ -200,7 +200,7 @@ func TestArchiveOfDevIsRestored(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantNoBackup(t, "the last snapshot is missing", n.config)
-	wantOutput(t, 3, "incarnation 2 has only its log", "archive", "verify", "--config", n.config)
+	wantOutput(t, 3, "incarnation 2 has a log but no snapshot", "archive", "verify", "--config", n.config)
 }
 
 // An order that a wrong count had failed gets stock once that count is left out.
@@ -217,7 +217,7 @@ func TestArchiveWarnsOfFailedOrders(t *testing.T) {
 	n.stopInOrder()
 
 	restored := restoreFromArchive(t, n.config, "--to", good, "--without", "acceptance=stock.counted")
-	restored.wantWarning(t, "told 1 allocation.failed")
+	restored.wantWarning(t, "published 1 allocation.failed")
 	n.startFrom(restored)
 	wantStockOfA(t, n.Node, 10, 2)
 }
@@ -291,8 +291,8 @@ func TestArchiveUndoesImportAndPolicy(t *testing.T) {
 	if want := []string{"by-api", "cancelled", "last", "second-api", "second-life", "unarchived"}; third.Incarnation != 4 || !slices.Equal(third.Told.Orders, want) {
 		t.Errorf("third restore = %+v; want incarnation 4 and the orders %q", third, want)
 	}
-	third.wantWarning(t, "Kafka knows incarnation 3")
-	third.wantWarning(t, "what that left out is back")
+	third.wantWarning(t, "incarnation 3 has written to Kafka")
+	third.wantWarning(t, "events excluded by that restore are applied again")
 	n.startFrom(third)
 	n.awaitDelivery(s.sent())
 	wantStockOfA(t, n.Node, 100, 61)

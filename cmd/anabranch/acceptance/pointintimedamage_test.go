@@ -65,15 +65,15 @@ func TestArchiveRefusals(t *testing.T) {
 			if err := store.Put(t.Context(), name, object); err != nil {
 				t.Fatal(err)
 			}
-			wantNoBackup(t, name+": the archive is damaged", n.config, "--identity", identity)
-			wantNoBackup(t, name+": the archive is damaged", n.config, "--identity", identity, "--skip-damage")
+			wantNoBackup(t, name+": the archive is corrupt", n.config, "--identity", identity)
+			wantNoBackup(t, name+": the archive is corrupt", n.config, "--identity", identity, "--skip-damage")
 			wantOutput(t, 3, name, verify...)
 		})
 		t.Run("missing "+kind, func(t *testing.T) {
 			removeObject(t, store, name)
 			want, code := "a part of the archive is missing", 3
 			if kind == "manifest" {
-				want, code = "no range to restore", 1
+				want, code = "no recovery window", 1
 			}
 			wantNoBackup(t, want, n.config, "--identity", identity)
 			wantOutput(t, code, want, verify...)
@@ -87,9 +87,9 @@ func TestArchiveRefusals(t *testing.T) {
 		wantNoBackup(t, "--skip-damage", n.config, flags...)
 		removeObject(t, store, erasure)
 		rest := restoreFromArchive(t, n.config, append(flags, "--skip-damage")...)
-		rest.wantWarning(t, "no piece has entries")
-		rest.wantWarning(t, "their API commands are lost")
-		rest.wantWarning(t, "objects with erasures")
+		rest.wantWarning(t, "no log segment has entries")
+		rest.wantWarning(t, "resend the API commands of that period")
+		rest.wantWarning(t, "erasure objects")
 		if rest.Later["commands"] == 0 || rest.Later["erasures"] < whole.Later["erasures"]-1 {
 			t.Errorf("restore with damage = %v; want the rest of %v", rest.Later, whole.Later)
 		}
@@ -105,20 +105,20 @@ func TestArchiveRefusals(t *testing.T) {
 	t.Run("another cluster", func(t *testing.T) {
 		renamed := *n
 		renamed.name = "staging"
-		wantNoBackup(t, `another cluster's: it is of "dev"`, renamed.writeConfig(), "--identity", identity)
+		wantNoBackup(t, `another cluster: its cluster name is "dev"`, renamed.writeConfig(), "--identity", identity)
 
 		// This one has the same name and key, and a Kafka of its own.
 		twin := startArchivingNode(t, n.key, describeBucket(server, "twin", recipient))
 		twin.archive = n.archive
-		wantNoBackup(t, "another cluster's: this Kafka has none of the topics", twin.writeConfig(), "--identity", identity)
+		wantNoBackup(t, "another cluster: this Kafka has none of the topics", twin.writeConfig(), "--identity", identity)
 		twin.Submit(order("1", 1))
 		twin.stopInOrder()
-		wantNoBackup(t, "another cluster's: its cluster dev has the origin", twin.config, "--identity", identity)
-		restoreFromArchive(t, twin.config, "--identity", identity, "--no-kafka").wantWarning(t, "Kafka was not asked")
+		wantNoBackup(t, "another cluster: the archived cluster dev has the origin", twin.config, "--identity", identity)
+		restoreFromArchive(t, twin.config, "--identity", identity, "--no-kafka").wantWarning(t, "Kafka was not checked")
 	})
 	t.Run("time in no range", func(t *testing.T) {
-		wantNoBackup(t, "no range to restore at 2020-01-01T00:00:00Z, only", n.config, "--identity", identity, "--to", "2020-01-01T00:00:00Z")
-		restoreFromArchive(t, n.config, "--identity", identity, "--to", formatNow()).wantWarning(t, "a restore to its end")
+		wantNoBackup(t, "no recovery window that includes 2020-01-01T00:00:00Z; it covers only", n.config, "--identity", identity, "--to", "2020-01-01T00:00:00Z")
+		restoreFromArchive(t, n.config, "--identity", identity, "--to", formatNow()).wantWarning(t, "the restore stops at the end")
 	})
 	wantOutput(t, 0, "nothing is off", verify...)
 }

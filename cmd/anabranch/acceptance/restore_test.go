@@ -192,7 +192,7 @@ func (s *savedNode) changeManifest(t *testing.T) {
 	stripped := s.editManifest(t, map[string]string{mac: ""})
 	restore(1, "unless it was removed", stripped)
 	restore(0, "WARNING: the backup is NOT AUTHENTICATED", stripped, "--allow-unauthenticated")
-	restore(1, "than its manifest says", s.editManifest(t, map[string]string{mac: "", `"feature_level": \d+`: `"feature_level": 1`}))
+	restore(1, "than its manifest declares", s.editManifest(t, map[string]string{mac: "", `"feature_level": \d+`: `"feature_level": 1`}))
 	restore(0, "incarnation 2", s.backup, "--require-authenticated")
 }
 

@@ -152,7 +152,7 @@ func (s *soak) runFault(f soakFault) time.Duration {
 	s.awaitDecisions(1)
 	s.awaitStatus("all is well after "+f.name, func(r statusReport) bool {
 		// A single round ends with the second cluster, whose warning outlasts it by half a minute.
-		return r.allWell() || s.plan.duration == 0 && r.code == 0 && strings.Contains(s.trouble, "another cluster of this name")
+		return r.allWell() || s.plan.duration == 0 && r.code == 0 && strings.Contains(s.trouble, "another cluster with the same name")
 	})
 	took := time.Since(began).Round(100 * time.Millisecond)
 	s.t.Logf("%s round %d, %s: %s; over after %v, no decision for %v; last trouble: %.160q",

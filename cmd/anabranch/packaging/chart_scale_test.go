@@ -156,5 +156,5 @@ func scaleCluster(t *testing.T, built image, factor string) {
 
 	stopProcess(t, r.pods[1])
 	r.render(t, 3)
-	r.runJob(t, "shrink", 1, "node shop-1 is to stay and does not answer", "--wait=0s")
+	r.runJob(t, "shrink", 1, "node shop-1 must remain in the cluster but is unreachable", "--wait=0s")
 }

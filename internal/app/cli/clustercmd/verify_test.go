@@ -19,7 +19,7 @@ func TestVerifyRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tt := range []struct{ arg, want string }{
-		{foreign, "holds neither node.json nor a group"},
+		{foreign, "contains neither node.json nor a group"},
 		{filepath.Join(foreign, "holiday.jpg"), "it is a file"},
 		{snapshot, "anabranch snapshot list " + snapshot},
 		{"./nowhere", "no such file"},
