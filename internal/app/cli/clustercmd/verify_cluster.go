@@ -56,8 +56,8 @@ var clusterMeanings = map[verify.Part]string{
 	partReplica: "The node replaces the replica automatically, as long as a quorum of replicas is healthy.",
 	partLag: "Until the replica has caught up, it can't lead or help to form a quorum. " +
 		"Check the node's disk and network.",
-	partLeader: "The group processes no events until it has a quorum or, if it is halted, " +
-		"until you skip the message that halted it.",
+	partLeader: "A group needs a quorum to elect a leader. A halted group resumes when you skip the failed message. " +
+		"For a delivery problem, 'anabranch cluster status' shows the cause and the remedy.",
 	partClock: "A node with clock skew gives up leadership. Check the node's time synchronisation (NTP).",
 	verify.Replicas: "Replicas must be identical at the same log index. " +
 		"The nodes identify the divergent replica by majority and replace it. " +
