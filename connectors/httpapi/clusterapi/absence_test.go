@@ -13,7 +13,7 @@ func TestAdviceOnALostNode(t *testing.T) {
 		layout LayoutBody
 		want   string
 	}{
-		{connectors.AbsenceBlocked, LayoutBody{Blocked: "node n4 " + connectors.LacksRoom}, "start it; or, as node n4 "},
+		{connectors.AbsenceBlocked, LayoutBody{Blocked: "node n4 " + connectors.LacksRoom}, "start the node; or, because node n4 "},
 		{connectors.AbsenceHealing, LayoutBody{Move: &ReplicaMoveBody{To: "n4"}}, "wait"},
 		{connectors.AbsenceHealing, LayoutBody{Move: &ReplicaMoveBody{To: "n4", Waiting: "the copy stands still"}}, "the copy stands still"},
 	} {

@@ -21,30 +21,30 @@ type activityInput struct {
 type activityBody struct {
 	Node        string          `json:"node"`
 	StepSeconds int             `json:"step_seconds"`
-	Points      []activityPoint `json:"points" doc:"oldest first; there are none from before the node was started"`
+	Points      []activityPoint `json:"points" doc:"data points since the node started, oldest first"`
 
-	Resources []resourcePoint `json:"resources,omitempty" doc:"what this node has used, oldest first; only for a token that may read /v1/cluster"`
+	Resources []resourcePoint `json:"resources,omitempty" doc:"this node's resource usage, oldest first; returned only if the token may read /v1/cluster"`
 }
 
 type resourcePoint struct {
 	Time              time.Time `json:"time"`
-	BusyCores         float64   `json:"busy_cores" doc:"processor seconds of the process per second"`
-	Cores             float64   `json:"cores" doc:"that the process may use"`
-	MemoryBytes       int64     `json:"memory_bytes,omitempty" doc:"resident; absent if the system does not tell"`
-	MemoryLimitBytes  int64     `json:"memory_limit_bytes,omitempty" doc:"of its control group; absent if there is none"`
-	DiskFreeBytes     int64     `json:"disk_free_bytes" doc:"on the file system of the data directory"`
-	DiskSizeBytes     int64     `json:"disk_size_bytes,omitempty" doc:"absent if the system does not tell"`
-	ArchiveLagSeconds *float64  `json:"archive_lag_seconds,omitempty" doc:"the longest of any group; absent without an archive"`
+	BusyCores         float64   `json:"busy_cores" doc:"CPU time of the process, in seconds per second"`
+	Cores             float64   `json:"cores" doc:"CPU cores that the process may use"`
+	MemoryBytes       int64     `json:"memory_bytes,omitempty" doc:"resident memory; absent if the operating system does not report it"`
+	MemoryLimitBytes  int64     `json:"memory_limit_bytes,omitempty" doc:"memory limit of the cgroup; absent if there is no limit"`
+	DiskFreeBytes     int64     `json:"disk_free_bytes" doc:"free space on the file system of the data directory"`
+	DiskSizeBytes     int64     `json:"disk_size_bytes,omitempty" doc:"size of that file system; absent if the operating system does not report it"`
+	ArchiveLagSeconds *float64  `json:"archive_lag_seconds,omitempty" doc:"the longest archive lag of any group; absent without an archive"`
 }
 
 type activityPoint struct {
-	Time        time.Time `json:"time" doc:"end of the step"`
+	Time        time.Time `json:"time" doc:"end of the interval"`
 	Events      float64   `json:"events" doc:"input events per second, in the whole cluster"`
-	Decisions   float64   `json:"decisions" doc:"records that decide an order, per second"`
+	Decisions   float64   `json:"decisions" doc:"order decisions per second"`
 	Records     float64   `json:"records" doc:"output records of all types per second"`
-	DeadLetters float64   `json:"dead_letters" doc:"per second"`
-	ApplyP50US  int64     `json:"apply_p50_us,omitempty" doc:"median time from the arrival of a Kafka fetch or an API event until it is replicated and applied, in the groups that this node leads; absent if there was none"`
-	ApplyP99US  int64     `json:"apply_p99_us,omitempty" doc:"99th percentile of the same"`
+	DeadLetters float64   `json:"dead_letters" doc:"dead letters per second"`
+	ApplyP50US  int64     `json:"apply_p50_us,omitempty" doc:"median time from the arrival of a Kafka fetch or an API event until it is replicated and applied, in the groups that this node leads; absent if there was no input"`
+	ApplyP99US  int64     `json:"apply_p99_us,omitempty" doc:"99th percentile of the latency that apply_p50_us measures"`
 }
 
 func (a *adminAPI) getActivity(ctx context.Context, in *activityInput) (*route.Response[activityBody], error) {

@@ -10,15 +10,15 @@ import (
 type ArchiveBody struct {
 	// The queried node's `archive.url`.
 	URL string `json:"url"`
-	// Whether that node encrypts what it uploads.
+	// Whether the queried node encrypts its uploads.
 	Encrypted bool `json:"encrypted"`
-	// Its `archive.retention_days`.
+	// The queried node's `archive.retention_days`.
 	RetentionDays int `json:"retention_days"`
-	// When the newest snapshot was taken. It is absent if the node has found none. Healthy: within `archive.snapshot_every`.
+	// When the newest snapshot was taken. Absent if no snapshot was found. Healthy: within `archive.snapshot_every`.
 	Snapshot *time.Time `json:"snapshot,omitempty"`
-	// Whether there is a snapshot that no gap follows. Healthy: true.
+	// Whether the archive has a snapshot with no gap in the logs after it. Healthy: true.
 	Restorable bool `json:"restorable"`
-	// The longest lag of any group. Healthy: below 5.
+	// The longest archive lag of any group. Healthy: below 5.
 	LagSeconds float64 `json:"lag_seconds"`
 	// How far each group's log is archived.
 	Logs []ArchivedGroupBody `json:"logs"`
@@ -28,11 +28,11 @@ type ArchiveBody struct {
 type ArchivedGroupBody struct {
 	// The group's number.
 	Group int `json:"group"`
-	// The last entry in the archive, or 0 if none is known.
+	// The index of the last archived entry, or 0 if unknown.
 	Archived uint64 `json:"archived"`
-	// How long the oldest entry that is not archived has waited. Healthy: below 5.
+	// The age of the oldest unarchived entry. Healthy: below 5.
 	LagSeconds float64 `json:"lag_seconds"`
-	// The size of the entries that wait.
+	// The size of the unarchived entries.
 	SpoolBytes int64 `json:"spool_bytes"`
 }
 

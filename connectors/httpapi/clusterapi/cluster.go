@@ -16,11 +16,12 @@ func (a *adminAPI) addPlacementRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/move", Rule: access.OperatorsOnly,
 		ID: "move-shard", Summary: "Move a shard to another group"}, a.moveShard)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/init", Rule: access.OperatorsOnly,
-		ID: "init-cluster", Summary: "Form a new cluster of the nodes that this one was told to join"}, a.initCluster)
+		ID: "init-cluster", Summary: "Create a cluster from the nodes in this node's join list"}, a.initCluster)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/transfer", Rule: access.OperatorsOnly,
-		ID: "transfer", Summary: "Hand the leadership of a group to another node"}, a.transferLeadership)
+		ID: "transfer", Summary: "Transfer a group's leadership to another node"}, a.transferLeadership)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/upgrade", Rule: access.OperatorsOnly,
-		ID: "upgrade-cluster", Summary: "Put the feature level in force that all nodes know now; there is no way back"}, a.upgradeCluster)
+		ID: "upgrade-cluster", Summary: "Activate the highest feature level that all nodes support; " +
+			"this cannot be undone"}, a.upgradeCluster)
 }
 
 type initAnswerBody struct {
@@ -30,37 +31,38 @@ type initAnswerBody struct {
 type transferInput struct {
 	Body struct {
 		Group int    `json:"group" minimum:"0"`
-		To    string `json:"to,omitempty" doc:"node id; without it any other that is caught up"`
+		To    string `json:"to,omitempty" doc:"id of the new leader; default: any other node that has caught up"`
 	}
 }
 
 // TransferAnswerBody is the response of POST /v1/cluster/transfer.
 type TransferAnswerBody struct {
 	Group  int    `json:"group"`
-	From   string `json:"from" doc:"node that led before"`
-	Leader string `json:"leader" doc:"node that leads now"`
-	TookUS int64  `json:"took_us" doc:"until the old leader had handed over, in microseconds"`
+	From   string `json:"from" doc:"the previous leader"`
+	Leader string `json:"leader" doc:"the new leader"`
+	TookUS int64  `json:"took_us" doc:"duration of the transfer, in microseconds"`
 }
 
 type moveInput struct {
 	Body struct {
 		Shard int `json:"shard" minimum:"0"`
-		Group int `json:"group" minimum:"0" doc:"group that the shard shall belong to"`
+		Group int `json:"group" minimum:"0" doc:"the destination group"`
 	}
 }
 
 // MoveAnswerBody is the response of POST /v1/cluster/move.
 type MoveAnswerBody struct {
 	Shard  int   `json:"shard"`
-	Group  int   `json:"group" doc:"group that it belongs to now"`
-	TookUS int64 `json:"took_us" doc:"until it was there, in microseconds"`
+	Group  int   `json:"group" doc:"the group that now owns the shard"`
+	TookUS int64 `json:"took_us" doc:"duration of the move, in microseconds"`
 }
 
 func (a *adminAPI) initCluster(ctx context.Context, _ *struct{}) (*route.Response[initAnswerBody], error) {
 	if err := a.cluster.Init(ctx); err != nil {
-		return nil, problemOfAdmin("form cluster", err)
+		return nil, problemOfAdmin("create cluster", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "the cluster is formed; status", initAnswerBody{Formed: true})
+	return backend.RespondWithIndex(ctx, a.cluster,
+		"the cluster was created, but its status can't be read", initAnswerBody{Formed: true})
 }
 
 func (a *adminAPI) transferLeadership(ctx context.Context, in *transferInput) (*route.Response[TransferAnswerBody], error) {
@@ -84,7 +86,7 @@ func (a *adminAPI) transferLeadership(ctx context.Context, in *transferInput) (*
 			return out, nil
 		}
 		if !wait.Sleep(ctx, 5*time.Millisecond) {
-			return nil, problem.OfCommand("transfer is done; new leader", ctx.Err())
+			return nil, problem.OfCommand("leadership was transferred, but the new leader is not known yet", ctx.Err())
 		}
 	}
 }
@@ -94,7 +96,7 @@ func (a *adminAPI) moveShard(ctx context.Context, in *moveInput) (*route.Respons
 	if err := a.cluster.Move(ctx, in.Body.Shard, in.Body.Group); err != nil {
 		return nil, problemOfAdmin("move", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "the shard has moved; status",
+	return backend.RespondWithIndex(ctx, a.cluster, "the shard has moved, but the cluster status can't be read",
 		MoveAnswerBody{Shard: in.Body.Shard, Group: in.Body.Group, TookUS: time.Since(start).Microseconds()})
 }
 
@@ -108,8 +110,8 @@ func (a *adminAPI) leaderOf(ctx context.Context, group int) (leader string, appl
 }
 
 type upgradeAnswerBody struct {
-	Before int `json:"before" doc:"lowest feature level that was in force in a group"`
-	Level  int `json:"level" doc:"feature level that is in force now"`
+	Before int `json:"before" doc:"the lowest active feature level of any group before the upgrade"`
+	Level  int `json:"level" doc:"the active feature level"`
 }
 
 func (a *adminAPI) upgradeCluster(ctx context.Context, _ *struct{}) (*route.Response[upgradeAnswerBody], error) {
@@ -117,5 +119,6 @@ func (a *adminAPI) upgradeCluster(ctx context.Context, _ *struct{}) (*route.Resp
 	if err != nil {
 		return nil, problemOfAdmin("upgrade", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "upgrade is done; status", upgradeAnswerBody(u))
+	return backend.RespondWithIndex(ctx, a.cluster,
+		"the upgrade is done, but the cluster status can't be read", upgradeAnswerBody(u))
 }

@@ -12,11 +12,11 @@ import (
 type Finding struct {
 	// The problem's stable name, such as `node_unreachable`, `no_leader` or `backlog`, or the code of an alarm.
 	Code string `json:"code" doc:"such as node_unreachable, no_leader or backlog, or the code of an alarm"`
-	// How bad it is.
+	// How serious the problem is.
 	Severity string `json:"severity" enum:"stopped,late,unsafe,notice"`
 	// What is wrong.
 	Message string `json:"message"`
-	Action  string `json:"action" doc:"what to do about it"`
+	Action  string `json:"action" doc:"the recommended action"`
 }
 
 const (
@@ -57,7 +57,8 @@ func (s *ClusterBody) FindProblems(now time.Time) []Finding {
 		list = slices.Concat(list, s.diagnoseUpgrade(), s.diagnoseLayout())
 	}
 	if s.NodesUnknown != "" {
-		list = append(list, Finding{codeNodesUnknown, severityNotice, "the other nodes are not known: " + s.NodesUnknown, "ask another node, with --addr"})
+		list = append(list, Finding{codeNodesUnknown, severityNotice,
+			"the status of the other nodes is unknown: " + s.NodesUnknown, "query another node with --addr"})
 	}
 	slices.SortStableFunc(list, func(a, b Finding) int { return compareSeverity(a.Severity, b.Severity) })
 	return s.dropDiskSymptoms(list)
@@ -86,8 +87,9 @@ func (s *ClusterBody) diagnoseNode(n *NodeBody) (list []Finding) {
 	}
 	list = append(list, s.diagnoseReplicas(n)...)
 	if off := s.measureClockOffset(n); off.Abs() > maxClockOffset {
-		list = append(list, Finding{codeClockOffset, severityUnsafe, fmt.Sprintf("node %s: its clock is %s off that of %s", name, off, s.referenceClock().Node),
-			"mend time synchronisation there; beyond a second a leader gives leadership up"})
+		list = append(list, Finding{codeClockOffset, severityUnsafe,
+			fmt.Sprintf("node %s: its clock is %s off the clock of %s", name, off, s.referenceClock().Node),
+			"fix time synchronisation on that node; a leader steps down if its clock is more than a second off"})
 	}
 	return list
 }
@@ -105,12 +107,13 @@ func (s *ClusterBody) diagnoseSettings() (list []Finding) {
 		if differs == "" {
 			continue
 		}
-		message := fmt.Sprintf("%s other settings than %s: %s", formatSubject("node", listNames(alike), "has", "have"), s.Node, differs)
+		message := fmt.Sprintf("%s settings that differ from %s: %s",
+			formatSubject("node", listNames(alike), "has", "have"), s.Node, differs)
 		if len(alike) > 1 && len(alike) == len(others) {
-			message = fmt.Sprintf("node %s has other settings than the rest, where %s", s.Node, differs)
+			message = fmt.Sprintf("node %s has settings that differ from the other nodes, where %s", s.Node, differs)
 		}
 		list = append(list, Finding{codeSettingsDiffer, severityUnsafe, message,
-			"make the configurations equal and restart the node that is wrong; until then whoever leads goes by its own"})
+			"make the configurations match and restart the misconfigured node; until then each leader uses its own settings"})
 	}
 	return list
 }
@@ -136,18 +139,20 @@ func (s *ClusterBody) referenceClock() NodeBody {
 func diagnoseMembership(n *NodeBody) []Finding {
 	switch n.State {
 	case "joining":
-		return []Finding{{codeNodeJoining, severityNotice, fmt.Sprintf("node %s is joining: it is let into one group after the other", n.Node),
-			fmt.Sprintf("wait; if it is not wanted or never answers: anabranch cluster remove %s", n.Node)}}
+		return []Finding{{codeNodeJoining, severityNotice,
+			fmt.Sprintf("node %s is joining: it is being added to one group at a time", n.Node),
+			fmt.Sprintf("wait; if the node is not wanted or stays unreachable, run: anabranch cluster remove %s", n.Node)}}
 	case "draining":
-		role := "it follows, and leads nothing"
+		role := "it still replicates, but leads no group"
 		if slices.ContainsFunc(n.Groups, func(g GroupBody) bool { return g.Role == "leader" }) {
 			role = "it leads only until another node can take over"
 		}
 		return []Finding{{codeNodeDrained, severityNotice, fmt.Sprintf("node %s is drained: %s", n.Node, role),
-			fmt.Sprintf("anabranch cluster remove %s, or bring it back: anabranch cluster drain %s --undo", n.Node, n.Node)}}
+			fmt.Sprintf("anabranch cluster remove %s, or return the node to service: anabranch cluster drain %s --undo",
+				n.Node, n.Node)}}
 	case "leaving":
 		return []Finding{{codeNodeLeaving, severityNotice, fmt.Sprintf("node %s is being removed", n.Node),
-			"wait; if it lasts, the logs of the nodes that lead say what keeps its replicas"}}
+			"wait; if the removal stalls, the leaders' logs say why the node's replicas have not moved"}}
 	}
 	return nil
 }
@@ -173,15 +178,18 @@ func (s *ClusterBody) diagnoseReplicas(n *NodeBody) (list []Finding) {
 
 // diagnoseDamage says whether a damaged replica is being replaced, or what prevents that.
 func (s *ClusterBody) diagnoseDamage(node string, g *GroupBody) Finding {
-	t := Finding{Code: codeReplicaDamaged, Severity: severityUnsafe, Message: fmt.Sprintf("group %d on node %s is damaged: %s", g.Group, node, g.Damaged)}
+	t := Finding{Code: codeReplicaDamaged, Severity: severityUnsafe,
+		Message: fmt.Sprintf("the replica of group %d on node %s is corrupt: %s", g.Group, node, g.Damaged)}
 	switch {
 	case g.Role == "joining":
 		t.Message = fmt.Sprintf("group %d on node %s has a new replica that does not vote yet: %s", g.Group, node, g.Damaged)
-		t.Action = fmt.Sprintf("wait: it is filled from the leader by itself; %s. Then look at that node's disk, and into its quarantine folder", s.describeMargin())
+		t.Action = fmt.Sprintf("wait: the replica is copied from the leader automatically; %s. "+
+			"Then check that node's disk and its quarantine directory", s.describeMargin())
 	case strings.Contains(g.Damaged, "stay as they are"):
-		t.Action = "start the nodes that are away, if there are any, and delete nothing: these files may be the only ones that have what was promised"
+		t.Action = "start any nodes that are down, and delete nothing: these files may be the only copy of acknowledged writes"
 	default:
-		t.Action = fmt.Sprintf("wait: it is replaced from the leader by itself; %s. Then look at that node's disk", s.describeMargin())
+		t.Action = fmt.Sprintf("wait: the replica is rebuilt from the leader automatically; %s. "+
+			"Then check that node's disk", s.describeMargin())
 	}
 	return t
 }
@@ -190,11 +198,11 @@ func (s *ClusterBody) diagnoseDamage(node string, g *GroupBody) Finding {
 func (s *ClusterBody) describeMargin() string {
 	switch spare := s.countSpareNodes(); {
 	case spare < 0:
-		return "fewer nodes are sound than a majority: stop none"
+		return "too few nodes are healthy for a quorum: do not stop any node"
 	case spare == 0:
-		return "until then stop no other node: the cluster would stand still"
+		return "until then do not stop another node: the cluster would lose its quorum"
 	default:
-		return fmt.Sprintf("the cluster goes on, and %d more may be lost", spare)
+		return fmt.Sprintf("the cluster keeps running, and can tolerate losing %d more of its nodes", spare)
 	}
 }
 
@@ -213,18 +221,23 @@ func (s *ClusterBody) diagnoseUpgrade() (list []Finding) {
 	}
 	for _, g := range s.Groups {
 		if int(g.Level) > inForce && inForce > 0 {
-			return []Finding{{codeUpgradeUnfinished, severityNotice, fmt.Sprintf("group %d is at feature level %d, not all groups are", g.Group, g.Level), "anabranch cluster upgrade"}}
+			return []Finding{{codeUpgradeUnfinished, severityNotice,
+				fmt.Sprintf("group %d is at feature level %d, but some groups are at a lower level", g.Group, g.Level),
+				"anabranch cluster upgrade"}}
 		}
 	}
 	switch {
 	case highest == inForce || inForce == 0:
 		return nil
 	case len(older) > 0:
-		return []Finding{{codeUpgradeUnfinished, severityNotice, fmt.Sprintf("some nodes know feature level %d; %d is in force, as %s may not know it", highest, inForce, strings.Join(older, ", ")),
+		return []Finding{{codeUpgradeUnfinished, severityNotice,
+			fmt.Sprintf("some nodes support feature level %d; level %d is active, "+
+				"because %s may not support the higher level", highest, inForce, strings.Join(older, ", ")),
 			"run the same build on every node, then: anabranch cluster upgrade"}}
 	}
-	return []Finding{{codeUpgradeUnfinished, severityNotice, fmt.Sprintf("all nodes know feature level %d; %d is in force", highest, inForce),
-		"when no node is to go back to the build before: anabranch cluster upgrade"}}
+	return []Finding{{codeUpgradeUnfinished, severityNotice,
+		fmt.Sprintf("all nodes support feature level %d; level %d is active", highest, inForce),
+		"once you no longer need to roll back to the previous build, run: anabranch cluster upgrade"}}
 }
 
 // diagnoseCatchUp sums up what the leaders say of a backlog.
@@ -253,16 +266,17 @@ func (s *ClusterBody) diagnoseCatchUp(now time.Time) []Finding {
 		return nil
 	}
 	t := Finding{codeBacklog, severityLate, "the cluster is catching up",
-		"wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/operate/on-call.md, Catching up"}
+		"wait: the backlog is processed in arrival order, and orders sent by HTTP get 503 meanwhile; " +
+			"if the backlog does not shrink, see docs/operate/on-call.md, Catching up"}
 	if !all.Reached.IsZero() {
 		t.Message += fmt.Sprintf(": it has reached %s, %s ago", all.Reached.UTC().Format(time.RFC3339), max(0, now.Sub(all.Reached)).Round(time.Second))
 	}
 	t.Message += fmt.Sprintf("; %d records are left", all.Records)
 	switch {
 	case all.WaitsForGroups:
-		t.Message += ", and none is read until every group has a leader that answers"
+		t.Message += ", and reading is suspended until every group has a reachable leader"
 	case estimated && all.EstimateSeconds > 0:
-		t.Message += fmt.Sprintf(", for about %s", time.Duration(all.EstimateSeconds)*time.Second)
+		t.Message += fmt.Sprintf(", which will take about %s", time.Duration(all.EstimateSeconds)*time.Second)
 	default:
 		t.Message += ", no estimate yet"
 	}

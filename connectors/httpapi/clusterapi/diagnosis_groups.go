@@ -99,21 +99,25 @@ func (s *ClusterBody) diagnoseLeaders() (list []Finding, missed []string) {
 		t := Finding{Code: codeNoLeader, Severity: severityStopped, Message: formatSubject("group", numbers, "has", "have") + " no leader: nothing is decided"}
 		switch alike[0].classifyVacancy() {
 		case vacancyElection:
-			t.Action = "wait for some seconds and ask again; if it stays, look at the nodes' logs for elections and at the network between the peer ports"
+			t.Action = "wait a few seconds and check again; if there is still no leader, " +
+				"check the nodes' logs for elections and the network between the peer ports"
 		case vacancyStart:
 			t.Message = formatSubject("node", listNames(starting), "is", "are") + " starting, so " + t.Message
-			t.Action = "wait, and restart nothing: a node reads its log before it votes"
+			t.Action = "wait, and do not restart any node: a node must read its log before it can vote"
 		case vacancySilence:
 			missed = listNames(silent)
-			t.Message = fmt.Sprintf("%s not answer, so %s (%s)", formatSubject("node", missed, "does", "do"), t.Message, silent[0].Unreachable)
-			t.Action = fmt.Sprintf("start %s, and nothing is lost; if already running, look at the way from %s to %s; if gone for good, see docs/operate/backup.md, Recover",
+			t.Message = fmt.Sprintf("%s unreachable, so %s (%s)", formatSubject("node", missed, "is", "are"), t.Message,
+				silent[0].Unreachable)
+			t.Action = fmt.Sprintf("start %s, and no data is lost; if already running, "+
+				"check the network path from %s to %s; if permanently lost, see docs/operate/backup.md, Recover",
 				strings.Join(missed, ", "), s.Node, strings.Join(listDistinct(silent, func(n NodeBody) string { return n.Peer }), ", "))
 			if isCertificateFault(silent[0].Unreachable) {
 				t.Action = adviceCertificates
 			}
 		case vacancyDamage:
-			t.Message = "too few replicas are sound, so " + t.Message
-			t.Action = "delete nothing: damaged files may be the only ones that have what was promised; see docs/operate/failures.md, Data are damaged"
+			t.Message = "too few replicas are healthy, so " + t.Message
+			t.Action = "delete nothing: the corrupt files may be the only copy of acknowledged writes; " +
+				"see docs/operate/failures.md, Data are damaged"
 		}
 		list = append(list, t)
 	}
@@ -143,10 +147,11 @@ func diagnoseHalt(group int, halted string) Finding {
 	var code string
 	var message, entry uint64
 	if n, err := fmt.Sscanf(halted, "%s at message %d of entry %d", &code, &message, &entry); err != nil || n != 3 {
-		t.Action = "'anabranch cluster skip' steps over the message"
+		t.Action = "skip the message with 'anabranch cluster skip'"
 		return t
 	}
-	t.Action = fmt.Sprintf("copy one node's data directory for the report, then step over that message alone: anabranch cluster skip --group %d --entry %d --message %d",
+	t.Action = fmt.Sprintf("copy one node's data directory for a bug report, then skip only that message: "+
+		"anabranch cluster skip --group %d --entry %d --message %d",
 		group, entry, message)
 	return t
 }

@@ -139,32 +139,36 @@ func (s *ClusterBody) diagnoseKafka(now time.Time) (list []Finding) {
 			t.Message, t.Action = s.explainOutage(alike)
 		case causeProgressLost:
 			t.Message = joinClauses(": ", describeUndelivered(alike), first.why)
-			t.Action = "decisions are kept and wait; run: anabranch cluster repair-progress"
+			t.Action = "decisions are kept until delivery resumes; run: anabranch cluster repair-progress"
 		case causeDeliveryStopped:
 			group := "GROUP"
 			if first.leader != nil {
 				group = fmt.Sprint(first.leader.Group)
 			}
-			t.Message = joinClauses(", and it is not tried again: ", describeUndelivered(alike), first.why)
-			t.Action = "mend that, then have it begin anew: anabranch cluster transfer " + group + ", or restart the leading node"
+			t.Message = joinClauses(", and delivery is not retried: ", describeUndelivered(alike), first.why)
+			t.Action = "fix the cause, then restart delivery: anabranch cluster transfer " + group +
+				", or restart the leading node"
 		case causeGap:
 			t.Message = cmp.Or(describeGaps(alike), t.Message)
-			t.Action = "records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps"
+			t.Action = "records were deleted from Kafka before they were read: identify the records, " +
+				"then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps"
 		case causeTopicMissing:
-			t.Action = "make the topic; it is looked for every 3 seconds"
+			t.Action = "create the topic; the cluster checks for it every 3 seconds"
 		case causeReadDenied:
-			t.Action = "grant the right, and reading goes on by itself: see docs/operate/kafka.md, Rights"
+			t.Action = "grant the Read ACL, and reading resumes automatically: see docs/operate/kafka.md, Rights"
 		case causeSchemaMissing:
-			t.Action = "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
+			t.Action = "check the schema registry and the nodes' registry settings; reading resumes automatically after the fix"
 		case causeStartAhead:
-			t.Severity, t.Action = severityNotice, "nothing, if that start is meant; reading then begins by itself"
+			t.Severity, t.Action = severityNotice,
+				"no action is needed if the topic's start position is intended; "+
+					"reading begins automatically when that position is reached"
 		}
 		list = append(list, t)
 	}
 	return list
 }
 
-const kafkaSilent = "Kafka does not answer: "
+const kafkaSilent = "Kafka is unreachable: "
 
 // explainOutage goes by the symptom that tells most: the others only say that something waits.
 func (s *ClusterBody) explainOutage(symptoms []kafkaSymptom) (message, action string) {
@@ -175,20 +179,21 @@ func (s *ClusterBody) explainOutage(symptoms []kafkaSymptom) (message, action st
 	effects := joinClauses("; ", describeUndelivered(symptoms), unread)
 	nodes := listDistinct(symptoms, func(k kafkaSymptom) string { return k.node })
 	from := cmp.Or(joinClauses(", ", nodes...), "the nodes")
-	action = fmt.Sprintf("look at %s, and at the way from %s to them; decisions are kept, and all goes on by itself when Kafka is back: do not restart nodes",
+	action = fmt.Sprintf("check %s, and the network path from %s to them; decisions are kept, "+
+		"and processing resumes automatically when Kafka is back: do not restart nodes",
 		joinClauses(" ", "the brokers", strings.Join(s.Brokers, ", ")), from)
 
 	if why := findReason(symptoms, isSignInFault); why != "" {
-		return joinClauses("; ", "signing in to Kafka fails: "+why, effects),
+		return joinClauses("; ", "authentication to Kafka fails: "+why, effects),
 			"check kafka.sasl and kafka.tls on " + from + " against the brokers; a renewed password file or client certificate needs no restart"
 	}
 	if why := findReason(symptoms, isNetworkFault); why != "" {
 		return joinClauses("; ", kafkaSilent+why, effects), action
 	}
 	if why := findReason(symptoms, func(why string) bool { return why != "" }); why != "" {
-		return joinClauses("; ", "Kafka does not serve the cluster: "+why, effects), action
+		return joinClauses("; ", "requests to Kafka fail: "+why, effects), action
 	}
-	return effects, "look at the brokers: transactions are open or slow; the log of the leading node says what it tries"
+	return effects, "check the brokers for open or slow transactions; the leader's log shows its delivery attempts"
 }
 
 // findReason returns the first reason that fits, without the steps that led to it, or "".
@@ -248,7 +253,7 @@ func describeUndelivered(symptoms []kafkaSymptom) string {
 		}
 	}
 	groups := listDistinct(waiting, func(k kafkaSymptom) int { return k.leader.Group })
-	text := fmt.Sprintf("%s: %d decided records wait for Kafka", formatNames("group", groups), records)
+	text := fmt.Sprintf("%s: %d output records are waiting for delivery to Kafka", formatNames("group", groups), records)
 	if len(times) > 0 {
 		text += ", the oldest from " + slices.MinFunc(times, time.Time.Compare).UTC().Format(time.RFC3339)
 	}

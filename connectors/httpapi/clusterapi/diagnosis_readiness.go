@@ -23,21 +23,22 @@ func (s *ClusterBody) diagnoseFormation() []Finding {
 		if i := slices.IndexFunc(s.Nodes, func(n NodeBody) bool { return n.Node == s.Node }); i >= 0 {
 			peer = s.Nodes[i].Peer
 		}
-		t.Message = fmt.Sprintf("node %s is not a member of cluster %s, which runs already", s.Node, s.Cluster)
-		t.Action = fmt.Sprintf("let it in, with a member's address in --addr: anabranch cluster add %s %s", s.Node, peer)
+		t.Message = fmt.Sprintf("node %s is not a member of cluster %s, which is already running", s.Node, s.Cluster)
+		t.Action = fmt.Sprintf("add the node, with a member's address in --addr: anabranch cluster add %s %s", s.Node, peer)
 	case strings.HasPrefix(s.NotReady, notJoined):
 		t.Message = fmt.Sprintf("node %s is not ready: %s", s.Node, s.NotReady)
-		t.Action = "mend what that names; the node keeps trying to join"
+		t.Action = "fix the reported cause; the node keeps trying to join"
 		if containsAny(s.NotReady, "does not fit", "feature level") {
-			t.Action = "give it the members' settings and build, and restart it"
+			t.Action = "give the node the same settings and build as the members, and restart it"
 		}
 	default:
-		t.Message = "the cluster is not formed: its nodes are " + waitingForInit
-		t.Action = "form the cluster once, when all nodes run: anabranch cluster init"
+		t.Message = "the cluster has not been created: its nodes are " + waitingForInit
+		t.Action = "create the cluster once, when all nodes are running: anabranch cluster init"
 		silent := slices.DeleteFunc(slices.Clone(s.Nodes), func(n NodeBody) bool { return n.Unreachable == "" })
 		if len(silent) > 0 { // they may have a cluster, which this node then joins
-			t.Message = fmt.Sprintf("node %s is %s, and %s not answer: %s", s.Node, waitingForInit, formatSubject("node", listNames(silent), "does", "do"), silent[0].Unreachable)
-			t.Action = "start all nodes; then, if the cluster is a new one: anabranch cluster init"
+			t.Message = fmt.Sprintf("node %s is %s, and %s unreachable: %s", s.Node, waitingForInit,
+				formatSubject("node", listNames(silent), "is", "are"), silent[0].Unreachable)
+			t.Action = "start all nodes; then, if the cluster is new: anabranch cluster init"
 		}
 	}
 	return []Finding{t}
@@ -56,7 +57,7 @@ func (s *ClusterBody) diagnoseReadiness(listed []Finding) (list []Finding) {
 	})
 	for _, alike := range groupBy(unexplained, func(n NodeBody) string { return n.NotReady }) {
 		list = append(list, Finding{codeNodeNotReady, severityNotice, formatSubject("node", listNames(alike), "is", "are") + " not ready: " + alike[0].NotReady,
-			"wait while it makes progress; docs/operate/on-call.md explains each reason"})
+			"wait while the node makes progress; docs/operate/on-call.md explains each reason"})
 	}
 	return list
 }

@@ -15,12 +15,14 @@ import (
 func AddErasureRoutes(r *route.Router, cluster connectors.Cluster) {
 	a := &adminAPI{cluster: cluster}
 	route.Add(r, route.Route{Pattern: "GET /v1/erasures", Rule: access.OperatorsOnly,
-		ID: "list-erasures", Summary: "How far every replica is with the last erasure: rows go at once, this is about the files they stood in"},
+		ID: "list-erasures", Summary: "Get each replica's progress in purging erased data from its files; " +
+			"the rows themselves are deleted immediately"},
 		func(ctx context.Context, _ *struct{}) (*route.Response[ErasuresBody], error) {
 			return a.listErasures(ctx, false)
 		})
 	route.Add(r, route.Route{Pattern: "POST /v1/erasures", Rule: access.OperatorsOnly,
-		ID: "finish-erasures", Summary: "Have every replica sweep its files now if an erasure asks for it, and say how far it is; asking again changes nothing"},
+		ID: "finish-erasures", Summary: "Make every replica purge erased data from its files now, " +
+			"and get the progress; safe to retry"},
 		func(ctx context.Context, _ *struct{}) (*route.Response[ErasuresBody], error) {
 			return a.listErasures(ctx, true)
 		})
@@ -28,7 +30,7 @@ func AddErasureRoutes(r *route.Router, cluster connectors.Cluster) {
 
 // ErasuresBody is each replica's progress with the latest erasure.
 type ErasuresBody struct {
-	Done     bool          `json:"done" doc:"whether every replica has swept its files since the last erasure, and all answer"`
+	Done     bool          `json:"done" doc:"whether every replica is reachable and has purged its files since the last erasure"`
 	Replicas []erasureBody `json:"replicas"`
 }
 
@@ -36,11 +38,11 @@ type erasureBody struct {
 	Node    string `json:"node"`
 	Group   int    `json:"group"`
 	Replica string `json:"replica,omitempty" doc:"id of the node's replica"`
-	State   string `json:"state" enum:"none,pending,undelivered,sweeping,done,unknown" doc:"undelivered: records or messages from before it are not acknowledged yet, or it has steps left"`
-	Entry   uint64 `json:"entry,omitempty" doc:"of the group's log, that the last erasure came with"`
-	Erased  string `json:"erased,omitempty" format:"date-time" doc:"log time of that entry"`
-	Done    string `json:"done,omitempty" format:"date-time" doc:"when the files were swept"`
-	Why     string `json:"why,omitempty" doc:"why nothing is known of the replica, or what its sweep waits for"`
+	State   string `json:"state" enum:"none,pending,undelivered,sweeping,done,unknown" doc:"undelivered: records or messages from before the erasure are not acknowledged yet, or the erasure has steps left"`
+	Entry   uint64 `json:"entry,omitempty" doc:"index of the last erasure in the group's log"`
+	Erased  string `json:"erased,omitempty" format:"date-time" doc:"log time of the last erasure"`
+	Done    string `json:"done,omitempty" format:"date-time" doc:"when the files were purged"`
+	Why     string `json:"why,omitempty" doc:"why the replica's state is unknown, or what is blocking the purge"`
 }
 
 func (a *adminAPI) listErasures(ctx context.Context, now bool) (*route.Response[ErasuresBody], error) {

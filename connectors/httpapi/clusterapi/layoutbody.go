@@ -10,36 +10,36 @@ import (
 
 // LayoutBody says on which nodes the groups live, and how far their replicas are in following the nodes.
 type LayoutBody struct {
-	// The replication factor in force; 0 puts every group on every node.
-	Factor int `json:"replication_factor" doc:"in force; 0 puts every group on every node"`
+	// The active replication factor; 0 puts every group on every node.
+	Factor int `json:"replication_factor" doc:"the active replication factor; 0 puts every group on every node"`
 	// Healthy: absent.
-	Waiting string `json:"waiting,omitempty" doc:"why the configured factor is not in force"`
+	Waiting string `json:"waiting,omitempty" doc:"why the configured replication factor is not active"`
 	// Healthy: absent.
-	Blocked string     `json:"blocked,omitempty" doc:"why a replica that should move does not, such as that of a node that is being removed"`
-	Holders [][]string `json:"holders,omitempty" doc:"by group, the nodes that have or are getting a replica"`
+	Blocked string     `json:"blocked,omitempty" doc:"why a required replica move cannot start, for example during a node removal"`
+	Holders [][]string `json:"holders,omitempty" doc:"for each group, the nodes that have or are receiving a replica"`
 	// Healthy: 0.
-	MovesLeft int `json:"moves_left" doc:"replicas that are still to move, with the one under way"`
-	// The move that is under way.
+	MovesLeft int `json:"moves_left" doc:"remaining replica moves, including the current move"`
+	// The current replica move.
 	Move *ReplicaMoveBody `json:"move,omitempty"`
 	// Healthy: absent.
-	Absences []AbsenceBody `json:"absences,omitempty" doc:"the members that no other hears"`
+	Absences []AbsenceBody `json:"absences,omitempty" doc:"the nodes that no other node can reach"`
 }
 
 // ReplicaMoveBody is the one replica that is moving.
 type ReplicaMoveBody struct {
 	// The group whose replica moves.
 	Group int `json:"group"`
-	// The node that gives up a replica. It is absent if the group only gains one.
-	From string `json:"from,omitempty" doc:"missing if the group gains a replica"`
-	// The node that gets a replica. It is absent if the group only loses one.
-	To string `json:"to,omitempty" doc:"missing if the group loses one"`
-	// How far the move is.
+	// The source node. Absent if the group only gains a replica.
+	From string `json:"from,omitempty" doc:"the source node; absent if the group only gains a replica"`
+	// The destination node. Absent if the group only loses a replica.
+	To string `json:"to,omitempty" doc:"the destination node; absent if the group only loses a replica"`
+	// The stage of the move.
 	Stage string `json:"stage" enum:"copying,retiring"`
 	// How much of the group's snapshot is copied.
 	CopiedBytes int64 `json:"copied_bytes,omitempty"`
-	// The size of that snapshot. It is absent if the group's log is enough.
-	TotalBytes int64  `json:"total_bytes,omitempty" doc:"of the group's snapshot; missing if its log is enough"`
-	Waiting    string `json:"waiting,omitempty" doc:"what holds the move up"`
+	// The size of the snapshot to copy. Absent if the replica can catch up from the log.
+	TotalBytes int64  `json:"total_bytes,omitempty" doc:"size of the snapshot to copy; absent if the replica can catch up from the log"`
+	Waiting    string `json:"waiting,omitempty" doc:"what is blocking the move"`
 }
 
 // layoutOf adds to a layout what only the leader of the moving group knows.
@@ -97,26 +97,33 @@ func (s *ClusterBody) diagnoseLayout() (list []Finding) {
 		return nil
 	}
 	if l.Waiting != "" {
-		list = append(list, Finding{codeFactorWaits, severityNotice, l.Waiting, "it takes effect once all nodes answer, have the same cluster.replication_factor, and no upgrade or move is under way"})
+		list = append(list, Finding{codeFactorWaits, severityNotice, l.Waiting,
+			"the replication factor takes effect once all nodes are reachable and have the same " +
+				"cluster.replication_factor, and no upgrade or move is in progress"})
 	}
 	switch {
 	case l.Blocked == "":
 	case !l.lacksRoom():
-		list = append(list, Finding{codeRemovalWaits, severityNotice, l.Blocked, "start the nodes that do not answer, or remove them with --force"})
+		list = append(list, Finding{codeRemovalWaits, severityNotice, l.Blocked,
+			"start the unreachable nodes, or remove them with 'anabranch cluster remove NODE --force'"})
 	case !slices.ContainsFunc(l.Absences, AbsenceBody.LacksReplicas): // or else the lost node's line says it
 		list = append(list, Finding{codeRemovalWaits, severityNotice, l.Blocked, "enlarge that disk, or add a node"})
 	}
 	if m := l.Move; m != nil && m.Waiting != "" {
-		list = append(list, Finding{codeMoveWaits, severityNotice, fmt.Sprintf("no replica moves, since group %d is on its way to node %s", m.Group, m.To), m.Waiting})
+		list = append(list, Finding{codeMoveWaits, severityNotice,
+			fmt.Sprintf("no other replica can move until the move of group %d to node %s finishes", m.Group, m.To), m.Waiting})
 	}
 	reported := s.CommitIndexes()
 	for g, holders := range l.Holders {
 		if _, ok := reported[g]; !ok && len(s.Nodes) > 0 {
-			list = append(list, Finding{codeNoLeader, severityStopped, fmt.Sprintf("group %d has no leader: nothing is decided; it lives on %s, and none answers", g, strings.Join(holders, ", ")),
-				"start those nodes: nothing else brings it back, and nothing is lost meanwhile"})
+			list = append(list, Finding{codeNoLeader, severityStopped,
+				fmt.Sprintf("group %d has no leader: nothing is decided; its replicas are on %s, and none is reachable",
+					g, strings.Join(holders, ", ")),
+				"start those nodes: the group can't resume without them, and no data is lost meanwhile"})
 		}
 		if zone := s.findVitalZone(holders); zone != "" && l.MovesLeft == 0 {
-			list = append(list, Finding{codeZoneCrowded, severityNotice, fmt.Sprintf("group %d would stand still without zone %s", g, zone),
+			list = append(list, Finding{codeZoneCrowded, severityNotice,
+				fmt.Sprintf("group %d would lose its quorum without zone %s", g, zone),
 				"use three replicas or more, and nodes in three zones"})
 		}
 	}

@@ -12,26 +12,26 @@ import (
 
 type pauseInput struct {
 	Body struct {
-		Undo bool `json:"undo,omitempty" doc:"end the pause"`
+		Undo bool `json:"undo,omitempty" doc:"resume processing"`
 	}
 }
 
 // PauseAnswerBody is the response of POST /v1/cluster/pause.
 type PauseAnswerBody struct {
-	Groups []pauseProgressBody `json:"groups" doc:"the cluster is at rest once two answers in a row are equal and count nothing"`
+	Groups []pauseProgressBody `json:"groups" doc:"progress by group; the pause is complete when two consecutive responses are equal and have no outbox records or lane messages"`
 }
 
 type pauseProgressBody struct {
 	Group         int    `json:"group"`
 	Applied       uint64 `json:"applied" doc:"index of the leader's last entry"`
-	OutboxRecords int    `json:"outbox_records" doc:"not known to be in Kafka"`
-	LaneMessages  int    `json:"lane_messages" doc:"not known to be applied by other groups"`
+	OutboxRecords int    `json:"outbox_records" doc:"output records that Kafka has not confirmed"`
+	LaneMessages  int    `json:"lane_messages" doc:"messages that other groups have not confirmed"`
 }
 
 func (a *adminAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Response[PauseAnswerBody], error) {
 	p, ok := a.cluster.(connectors.Pauser)
 	if !ok {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "a pause is not offered by this cluster")
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this cluster does not support pausing")
 	}
 	groups, err := p.SetPaused(ctx, !in.Body.Undo)
 	if err != nil {
@@ -41,5 +41,5 @@ func (a *adminAPI) pauseCluster(ctx context.Context, in *pauseInput) (*route.Res
 	for _, g := range groups {
 		body.Groups = append(body.Groups, pauseProgressBody(g))
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "pause is done; status", body)
+	return backend.RespondWithIndex(ctx, a.cluster, "the request was applied, but the cluster status can't be read", body)
 }

@@ -14,17 +14,17 @@ import (
 // addRepairRoutes adds the routes that resolve a halt, lost progress or a wrong clock, and pause the cluster.
 func (a *adminAPI) addRepairRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/repair-progress", Rule: access.OperatorsOnly,
-		ID: "repair-progress", Summary: "Begin the progress in Kafka anew where it is lost"}, a.repairProgress)
+		ID: "repair-progress", Summary: "Re-create lost delivery progress records in Kafka"}, a.repairProgress)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/accept-clock", Rule: access.OperatorsOnly,
-		ID: "accept-clock", Summary: "Have log time follow the leaders' wall clocks, forward or back"}, a.acceptClock)
+		ID: "accept-clock", Summary: "Move log time forward or back to the leaders' wall clocks"}, a.acceptClock)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/pause", Rule: access.OperatorsOnly,
-		ID: "pause", Summary: "Stop deciding and deliver what was decided, or go on"}, a.pauseCluster)
+		ID: "pause", Summary: "Pause processing and deliver pending output, or resume processing"}, a.pauseCluster)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/skip", Rule: access.OperatorsOnly,
-		ID: "skip", Summary: "Step over the message that halts a group"}, a.skipMessage)
+		ID: "skip", Summary: "Skip the message that has halted a group"}, a.skipMessage)
 }
 
 type repairAnswerBody struct {
-	Repaired []int `json:"repaired" doc:"groups whose progress was lost and is begun anew"`
+	Repaired []int `json:"repaired" doc:"groups whose lost delivery progress was re-created"`
 }
 
 type clockAnswerBody struct {
@@ -33,7 +33,7 @@ type clockAnswerBody struct {
 
 type clockChangeBody struct {
 	Group int    `json:"group"`
-	From  string `json:"from" format:"date-time" doc:"log time before"`
+	From  string `json:"from" format:"date-time" doc:"log time before the change"`
 	To    string `json:"to" format:"date-time" doc:"the leader's wall clock"`
 }
 
@@ -58,20 +58,20 @@ func (a *adminAPI) acceptClock(ctx context.Context, _ *struct{}) (*route.Respons
 func runRepair[B any](ctx context.Context, a *adminAPI, what string, repair func(connectors.Repairer) (B, error)) (*route.Response[B], error) {
 	r, ok := a.cluster.(connectors.Repairer)
 	if !ok {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, what+" is not offered by this cluster")
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, what+" is not supported by this cluster")
 	}
 	body, err := repair(r)
 	if err != nil {
 		return nil, problemOfAdmin(what, err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, what+" is done; status", body)
+	return backend.RespondWithIndex(ctx, a.cluster, what+" is done, but the cluster status can't be read", body)
 }
 
 type skipInput struct {
 	Body struct {
 		Group   int    `json:"group" minimum:"0"`
-		Index   uint64 `json:"index" minimum:"1" doc:"entry that halts the group"`
-		Message uint64 `json:"message" doc:"message in the entry, from 0"`
+		Index   uint64 `json:"index" minimum:"1" doc:"index of the entry that has halted the group"`
+		Message uint64 `json:"message" doc:"position of the message in the entry, starting at 0"`
 	}
 }
 
@@ -83,5 +83,6 @@ func (a *adminAPI) skipMessage(ctx context.Context, in *skipInput) (*route.Respo
 	if err := a.cluster.Skip(ctx, in.Body.Group, in.Body.Index, in.Body.Message); err != nil {
 		return nil, problem.OfCommand("skip", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "skip is done; status", skipAnswerBody{Skipped: true})
+	return backend.RespondWithIndex(ctx, a.cluster,
+		"the message was skipped, but the cluster status can't be read", skipAnswerBody{Skipped: true})
 }

@@ -14,13 +14,16 @@ import (
 // addSnapshotRoutes adds the routes that let a backup take, download and drop a snapshot.
 func (a *adminAPI) addSnapshotRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/snapshots", Rule: access.AllRightsOnly,
-		ID: "take-snapshot", Summary: "Take one consistent cut of all groups, beside their work; its files are fetched afterwards"}, a.takeSnapshot)
+		ID: "take-snapshot", Summary: "Take a consistent online snapshot of all groups; download its files afterwards"},
+		a.takeSnapshot)
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster/snapshots/{id}", Rule: access.AllRightsOnly,
 		ID: "get-snapshot", Summary: "Wait until a snapshot's files are written, and list them"}, a.getSnapshot)
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster/snapshots/{id}/file", Rule: access.AllRightsOnly, Verbatim: true,
-		ID: "read-snapshot", Summary: "Bytes of a snapshot's file, from an offset on; none at its end"}, a.readSnapshot)
+		ID: "read-snapshot", Summary: "Read a snapshot file from an offset; " +
+			"the response is empty at the end of the file"}, a.readSnapshot)
 	route.Add(r, route.Route{Pattern: "POST /v1/cluster/snapshots/{id}/drop", Rule: access.AllRightsOnly,
-		ID: "drop-snapshot", Summary: "Delete a snapshot's files on the nodes; what nobody reads for five minutes is deleted anyway"}, a.dropSnapshot)
+		ID: "drop-snapshot", Summary: "Delete a snapshot's files from the nodes; " +
+			"a snapshot also expires after five minutes without a read"}, a.dropSnapshot)
 }
 
 // SnapshotBody is the JSON form of [connectors.Snapshot].
@@ -33,20 +36,20 @@ type SnapshotBody struct {
 	Version      string             `json:"version"`
 	Shards       int                `json:"shards"`
 	Clock        string             `json:"clock" enum:"wall,replay"`
-	LatenessUS   int64              `json:"lateness_us" doc:"of watermarks, in microseconds"`
-	Fingerprint  string             `json:"fingerprint" doc:"of the pseudonym key"`
-	Origin       string             `json:"origin,omitempty" doc:"tells the cluster from others of its name"`
-	ManifestKey  []byte             `json:"manifest_key,omitempty" doc:"secret that authenticates a backup of this snapshot; told once, when it is taken"`
+	LatenessUS   int64              `json:"lateness_us" doc:"allowed lateness of watermarks, in microseconds"`
+	Fingerprint  string             `json:"fingerprint" doc:"fingerprint of the pseudonym key"`
+	Origin       string             `json:"origin,omitempty" doc:"distinguishes the cluster from other clusters with the same name"`
+	ManifestKey  []byte             `json:"manifest_key,omitempty" doc:"secret that authenticates a backup of this snapshot; returned only when the snapshot is taken"`
 	Groups       []snapshotPartBody `json:"groups"`
 }
 
 type snapshotPartBody struct {
 	Group   int                `json:"group"`
-	Node    string             `json:"node" doc:"that has the files"`
-	Index   uint64             `json:"index" doc:"last entry that is in it"`
+	Node    string             `json:"node" doc:"the node that has the files"`
+	Index   uint64             `json:"index" doc:"index of the last entry in the snapshot"`
 	Term    uint64             `json:"term"`
 	LogTime time.Time          `json:"log_time,omitzero"`
-	Files   []snapshotFileBody `json:"files" doc:"none while they are being written"`
+	Files   []snapshotFileBody `json:"files" doc:"empty while the files are being written"`
 }
 
 type snapshotFileBody struct {
@@ -111,5 +114,6 @@ func (a *adminAPI) dropSnapshot(ctx context.Context, in *snapshotInput) (*route.
 	if err := a.cluster.DropSnapshot(ctx, in.ID); err != nil {
 		return nil, problem.OfCommand("drop snapshot", err)
 	}
-	return backend.RespondWithIndex(ctx, a.cluster, "the snapshot is dropped; status", droppedAnswerBody{Dropped: true})
+	return backend.RespondWithIndex(ctx, a.cluster,
+		"the snapshot was deleted, but the cluster status can't be read", droppedAnswerBody{Dropped: true})
 }

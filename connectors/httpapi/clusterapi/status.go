@@ -17,7 +17,7 @@ import (
 // addStatusRoutes adds the routes that show the cluster, and change nothing.
 func (a *adminAPI) addStatusRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster", Rule: access.OperatorsOnly,
-		ID: "get-cluster", Summary: "The cluster as this node sees it, and what every node says of itself"}, a.getCluster)
+		ID: "get-cluster", Summary: "Get the cluster status from this node, including each node's own status"}, a.getCluster)
 	route.Add(r, route.Route{Pattern: "GET /v1/activity", Rule: access.AnyToken,
 		ID: "get-activity", Summary: "Rates, latency and resources over the last hour"}, a.getActivity)
 	route.Add(r, route.Route{Pattern: "GET /v1/groups/{g}", Rule: access.OperatorsOnly,
@@ -30,9 +30,10 @@ func (a *adminAPI) addStatusRoutes(r *route.Router) {
 			return &healthAnswer{Status: http.StatusOK, Body: healthBody{Status: "alive"}}, nil
 		})
 	responses := route.Add(r, route.Route{Pattern: "GET /readyz", Rule: access.Public,
-		ID: "readyz", Summary: "Caught up, able to decide, and without a critical alarm"}, a.getReadiness).Responses
+		ID: "readyz", Summary: "Check that the node has caught up, can process events and has no critical alarm"},
+		a.getReadiness).Responses
 	notReady := *responses[strconv.Itoa(http.StatusOK)]
-	notReady.Description = "Not able to decide now, with the reason."
+	notReady.Description = "The node is not ready. The body gives the reason."
 	responses[strconv.Itoa(http.StatusServiceUnavailable)] = &notReady
 }
 
@@ -45,12 +46,12 @@ type shardsAnswerBody struct {
 }
 
 type readyInput struct {
-	Alarms string `query:"alarms" doc:"ignore: ask only whether the node can decide, as a load balancer would"`
+	Alarms string `query:"alarms" doc:"set to ignore to disregard alarms and check only whether the node can process events, as for a load balancer"`
 }
 
 type healthAnswer struct {
 	Status int
-	Index  uint64 `header:"Anabranch-Index" doc:"log index that the answer is good for"`
+	Index  uint64 `header:"Anabranch-Index" doc:"the log index that the response reflects"`
 	Body   healthBody
 }
 
@@ -105,7 +106,8 @@ func (a *adminAPI) getRemoteGroup(ctx context.Context, id int) (*route.Response[
 		}
 	}
 	if best == nil {
-		return nil, problem.Of("status", fmt.Errorf("%w: no node that holds group %d answers", connectors.ErrUnavailable, id))
+		return nil, problem.Of("status",
+			fmt.Errorf("%w: no node with a replica of group %d is reachable", connectors.ErrUnavailable, id))
 	}
 	return best, nil
 }

@@ -19,7 +19,7 @@ func (a *adminAPI) addTopicRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/topics", Rule: access.OperatorsOnly,
 		ID: "list-topics", Summary: "The topics that were added or given a mapping"}, a.listTopics)
 	route.Add(r, route.Route{Pattern: "PUT /v1/topics/{topic}", Rule: access.AllRightsOnly,
-		ID: "put-topic", Summary: "Read a further topic, or replace a topic's mapping"}, a.putTopic)
+		ID: "put-topic", Summary: "Add an input topic, or replace a topic's mapping"}, a.putTopic)
 	route.Add(r, route.Route{Pattern: "DELETE /v1/topics/{topic}", Rule: access.AllRightsOnly,
 		ID: "remove-topic", Summary: "Stop reading a topic that was added"}, a.removeTopic)
 }
@@ -28,14 +28,14 @@ func (a *adminAPI) addTopicRoutes(r *route.Router) {
 type TopicSettings struct {
 	Input   string          `json:"input" doc:"alias of the input that the topic feeds"`
 	Start   string          `json:"start,omitempty" doc:"earliest, latest, a time, an offset, or offsets by partition such as 0:120,1:98"`
-	Mapping json.RawMessage `json:"mapping,omitempty" doc:"turns its records into events"`
+	Mapping json.RawMessage `json:"mapping,omitempty" doc:"converts the topic's records into events"`
 }
 
 // TopicBody is a topic as it is stored.
 type TopicBody struct {
-	Topic string `json:"topic" doc:"its name in Kafka"`
+	Topic string `json:"topic" doc:"the topic's name in Kafka"`
 	TopicSettings
-	Version uint64 `json:"version" doc:"counts its mappings"`
+	Version uint64 `json:"version" doc:"version number of the topic's mapping"`
 }
 
 // TopicsBody lists topics by name.
@@ -97,6 +97,6 @@ func callTopicKeeper[B any](ctx context.Context, a *adminAPI, what string, call 
 	case err != nil:
 		return nil, problemOfAdmin(what, err)
 	default:
-		return backend.RespondWithIndex(ctx, a.cluster, what+": done; status", body)
+		return backend.RespondWithIndex(ctx, a.cluster, what+": done, but the cluster status can't be read", body)
 	}
 }
