@@ -42,9 +42,15 @@ func addOrderRoutes(r *route.Router, parts backend.Parts) {
 		return
 	}
 	a := &orderAPI{Parts: parts, decisions: &decisionAPI{parts}}
-	route.Add(r, route.Route{Pattern: "POST /v1/orders", Rule: allowOwn(access.RoleOrders),
+	op := route.Add(r, route.Route{Pattern: "POST /v1/orders", Rule: allowOwn(access.RoleOrders),
 		ID: "place-order", Summary: "Place an order and get its decision",
 		Request: r.Schemas.DescribeEvent("order.placed"), Response: r.Schemas.DescribeAnswer(q, "Decision")}, a.placeOrder)
+	// This changes only the document. With a required tag, huma would return its own 422 instead of codeKeyMissing.
+	for _, p := range op.Parameters {
+		if p.Name == "Idempotency-Key" {
+			p.Required = true
+		}
+	}
 }
 
 // placeOrder responds with the decision once it is replicated. Repeating an order with the same
@@ -52,7 +58,8 @@ func addOrderRoutes(r *route.Router, parts backend.Parts) {
 func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawResponse, error) {
 	if in.Key == "" || len(in.Key) > maxKeyBytes || !utf8.ValidString(in.Key) || strings.ContainsFunc(in.Key, unicode.IsControl) {
 		return nil, problem.New(http.StatusBadRequest, codeKeyMissing,
-			"the header Idempotency-Key must have 1 to "+strconv.Itoa(maxKeyBytes)+" bytes of UTF-8 text, so that asking again is safe")
+			"the header Idempotency-Key is required and must have 1 to "+strconv.Itoa(maxKeyBytes)+
+				" bytes of UTF-8 text, so that retries are safe")
 	}
 	e, variants, err := a.Intake.DecodeEvent(in.RawBody, in.headers, backend.EnvelopeDefaults{ID: in.Key, Type: "order.placed"})
 	if err != nil {
@@ -61,7 +68,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 	placed, isOrder := e.Payload.Value.(*event.OrderPlaced)
 	if !isOrder || e.Type != "order.placed" {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType,
-			"the body's type is "+e.Type+"; orders are order.placed, anything else goes to /v1/events")
+			"the body's type is "+e.Type+"; this endpoint accepts only order.placed, so send other events to /v1/events")
 	}
 	// The key is bound to the order as it was sent, since the check may drop other values from a retry.
 	c, err := claimOf(qualifyKey(ctx, in.Key), &e)
@@ -107,7 +114,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 }
 
 type orderBody struct {
-	Key     string `header:"Idempotency-Key" maxLength:"255" doc:"makes asking again safe: the same key answers the same"`
+	Key     string `header:"Idempotency-Key" maxLength:"255" doc:"makes retries safe: a retry with the same key and body returns the same result. Required for an order, and for a redemption that has no event id"`
 	RawBody []byte `contentType:"application/json"`
 	headers backend.BodyHeaders
 }
@@ -119,5 +126,5 @@ func (b *orderBody) Resolve(ctx huma.Context) []error {
 }
 
 // Limit (api): The `Idempotency-Key` of an order.
-// Beyond (refusal): The request gets 400 `idempotency_key_missing`.
+// Beyond (refusal): The request gets 422 `bad_parameter` for too many characters, otherwise 400 `idempotency_key_missing`.
 const maxKeyBytes = 255
