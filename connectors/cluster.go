@@ -74,7 +74,7 @@ var (
 	// ErrCatchingUp is the ErrUnavailable of an event that must not overtake unread input.
 	ErrCatchingUp = fmt.Errorf("%w: the cluster is catching up with its input topics", ErrUnavailable)
 	// ErrUnknown: the outcome is not known; ask again with the same id.
-	ErrUnknown = errors.New("outcome unknown, ask again with the same id")
+	ErrUnknown = errors.New("outcome unknown, retry with the same id")
 	// ErrNotFound: there is nothing under this key.
 	ErrNotFound = errors.New("not found")
 	// ErrOverloaded: the node is above its request or memory limit.

@@ -35,6 +35,6 @@ type Page struct {
 
 // Errors of a [Lister].
 var (
-	ErrBadCursor = errors.New("after is not the next of a page of this list")
-	ErrNoIndex   = errors.New("this node keeps no index, because its limits.index_memory is 0B")
+	ErrBadCursor = errors.New("invalid cursor: set after to the value of next from the previous page of this list")
+	ErrNoIndex   = errors.New("lists are disabled on this node, because its limits.index_memory is 0B")
 )

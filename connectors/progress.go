@@ -39,7 +39,7 @@ func (l Life) ReadProgress(through map[uint16]uint64, key, value []byte) (foreig
 	if l.Origin != "" {
 		origin, own, ok := strings.Cut(rest, "/")
 		if !ok || !strings.Contains(own, "/") {
-			return false, fmt.Errorf("progress key %q", key)
+			return false, fmt.Errorf("malformed progress key %q", key)
 		}
 		if origin != l.Origin && !planted.Is("connectors: progress of another cluster taken for our own") {
 			return true, nil
@@ -48,7 +48,7 @@ func (l Life) ReadProgress(through map[uint16]uint64, key, value []byte) (foreig
 	}
 	before, after, ok := strings.Cut(rest, "/")
 	if !ok {
-		return false, fmt.Errorf("progress key %q", key)
+		return false, fmt.Errorf("malformed progress key %q", key)
 	}
 	incarnation, err := strconv.ParseUint(before, 10, 64)
 	if err != nil {
@@ -64,7 +64,8 @@ func (l Life) ReadProgress(through map[uint16]uint64, key, value []byte) (foreig
 	}
 	switch {
 	case incarnation > l.Incarnation:
-		return false, fmt.Errorf("incarnation %d writes already, this one is %d and is over", incarnation, l.Incarnation)
+		return false, fmt.Errorf("incarnation %d of the cluster already writes to Kafka, "+
+			"so this incarnation (%d) is obsolete and must not write", incarnation, l.Incarnation)
 	case incarnation == l.Incarnation:
 		through[uint16(shard)] = max(through[uint16(shard)], number)
 	}

@@ -27,7 +27,7 @@ type TopicKeeper interface {
 }
 
 // ErrTopicInvalid means that a [Topic] is refused as it is.
-var ErrTopicInvalid = errors.New("not taken")
+var ErrTopicInvalid = errors.New("topic change rejected")
 
 // Preparer is a [Decoder] that must fetch something, such as a schema, before it can decode a record.
 // It is safe for concurrent use.

@@ -35,8 +35,9 @@ func AsyncAPI(p *topology.Plan, topics map[string]string, version string) ([]byt
 	return MarshalDocument(object{
 		"asyncapi": "3.0.0",
 		"info": object{"title": "Anabranch topics", "version": version,
-			"description": "Events that a cluster reads from Kafka and writes to it, in the topology " + p.Name + ". Consumers read committed and ignore fields that they do not know.",
-			"license":     object{"name": "Apache-2.0"}},
+			"description": "Events that a cluster reads from Kafka and writes to it, in the topology " + p.Name +
+				". Consumers must use read_committed and ignore unknown fields.",
+			"license": object{"name": "Apache-2.0"}},
 		"defaultContentType": "application/json",
 		"channels":           d.channels,
 		"operations":         d.operations,

@@ -49,16 +49,18 @@ func describeTagBatch(eventType string) *huma.Schema {
 	read := newObject()
 	addField(read, "epc", epc)
 	read.Properties["antenna"], read.Properties["count"] = number, number
-	read.Properties["gone"] = &huma.Schema{Type: huma.TypeBoolean, Description: "the tag has left the antenna"}
-	read.Properties["time"] = &huma.Schema{Type: huma.TypeString, Format: "date-time", Description: "on the reader's clock"}
+	read.Properties["gone"] = &huma.Schema{Type: huma.TypeBoolean, Description: "the tag has left the antenna's range"}
+	read.Properties["time"] = &huma.Schema{Type: huma.TypeString, Format: "date-time",
+		Description: "time of the read, by the reader's clock"}
 	read.Properties["rssi_dbm"] = &huma.Schema{Type: huma.TypeNumber, Minimum: new(-float64(wire.MaxSignal))}
 
 	o := addInputEnvelope(newObject(), eventType)
 	o.Required = nil
-	o.Description = "An RFID reader's batch. Vendors' formats are taken too, but not described here."
-	o.Properties["reader"] = describeText(state.MaxKeyBytes, "required, unless a header or the record's key names it")
+	o.Description = "A batch of reads from an RFID reader. Vendor formats are also accepted, but are not described here."
+	o.Properties["reader"] = describeText(state.MaxKeyBytes,
+		"reader id; required unless a header or the record key specifies the reader")
 	o.Properties["session"] = describeText(state.MaxKeyBytes, "the count session")
-	o.Properties["zone"] = describeText(state.MaxKeyBytes, "where a handheld is")
+	o.Properties["zone"] = describeText(state.MaxKeyBytes, "the zone in which a handheld reader is used")
 	addField(o, "reads", &huma.Schema{Type: huma.TypeArray, Items: &huma.Schema{AnyOf: []*huma.Schema{epc, read}}})
 	return o
 }
@@ -94,10 +96,10 @@ func addInputEnvelope(o *huma.Schema, eventType string) *huma.Schema {
 	text := func(doc string) *huma.Schema {
 		return &huma.Schema{Type: huma.TypeString, MinLength: new(1), MaxLength: new(wire.MaxStringBytes), Description: doc}
 	}
-	addField(o, "id", text("unique per source"))
-	addField(o, "source", text("who says it"))
+	addField(o, "id", text("event id, unique per source"))
+	addField(o, "source", text("the system that sent the event"))
 	addField(o, "type", &huma.Schema{Type: huma.TypeString, Enum: []any{eventType}})
-	addField(o, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Description: "when it happened"})
+	addField(o, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Description: "when the event happened"})
 	return o
 }
 
@@ -139,7 +141,7 @@ func (r inputRules) describeString(path []string, name string) *huma.Schema {
 	case f.Has(eventtag.Currency):
 		s.Pattern, s.Description = anchorPattern("[A-Z]{3}", needed), "ISO 4217"
 	case f.Has(eventtag.GTIN):
-		s.Pattern, s.Description = anchorPattern("[0-9]{8}|[0-9]{12,14}", needed), "with its check digit"
+		s.Pattern, s.Description = anchorPattern("[0-9]{8}|[0-9]{12,14}", needed), "GTIN, including the check digit"
 	case needed:
 		s.MinLength = new(1)
 	}

@@ -40,7 +40,8 @@ func addOutputEnvelope(o *huma.Schema, eventType string) *huma.Schema {
 	addField(o, "type", &huma.Schema{Type: huma.TypeString, Enum: []any{eventType}})
 	addField(o, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Description: "log time"})
 	addField(o, "key", &huma.Schema{Type: huma.TypeString})
-	addField(o, "number", &huma.Schema{Type: huma.TypeInteger, Format: "int64", Minimum: new(0.0), Description: "per key, from 1, without gaps"})
+	addField(o, "number", &huma.Schema{Type: huma.TypeInteger, Format: "int64", Minimum: new(0.0),
+		Description: "sequence number per key; starts at 1 and has no gaps"})
 	return o
 }
 
@@ -63,13 +64,14 @@ func sourceSchema() *huma.Schema {
 
 func causeSchema() *huma.Schema {
 	return &huma.Schema{AnyOf: []*huma.Schema{positionSchema(), sourceSchema()},
-		Description: "the event that led to this: a position in a topic, or the source of an event of the API"}
+		Description: "the event that caused this record: its position in a topic, or its source if it was sent to the API"}
 }
 
 // deadLetterRecordSchema is what wire writes of an [operators.DeadLetter].
 func deadLetterRecordSchema() *huma.Schema {
 	o := newObject()
-	for name, doc := range map[string]string{"reason": "stable code", "stage": "where it failed", "failed": "type of what failed", "failed_key": "what it was addressed to"} {
+	for name, doc := range map[string]string{"reason": "stable code", "stage": "the stage that failed",
+		"failed": "type of the failed event or message", "failed_key": "key of the failed event or message"} {
 		addField(o, name, &huma.Schema{Type: huma.TypeString, Description: doc})
 	}
 	position := positionSchema()
@@ -83,7 +85,7 @@ func deadLetterRecordSchema() *huma.Schema {
 	}
 	addField(o, "origin", origin)
 	addField(o, "hash", outputRules{}.describeBytes(nil, ""))
-	addField(o, "fields", &huma.Schema{Type: huma.TypeObject, Description: "what may be shown of the event",
+	addField(o, "fields", &huma.Schema{Type: huma.TypeObject, Description: "the fields of the event that may be disclosed",
 		AdditionalProperties: &huma.Schema{Type: huma.TypeString}})
 	versions := newObject()
 	addField(versions, "wire", &huma.Schema{Type: huma.TypeInteger})

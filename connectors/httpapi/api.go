@@ -161,7 +161,7 @@ func introducePlan(plan *topology.Plan, domain *Domain) (title, description, liv
 		return domain.Title, domain.Description, domain.LiveExample
 	}
 	return plan.Name, "Events, queries and administration of an Anabranch cluster. " +
-		"A key that can't stand in a path ('.', '..', '/') is given as '-' there and as key in the query.", ""
+		"If a key can't appear in a path ('.', '..', '/'), put '-' in the path and pass the key in the query parameter key.", ""
 }
 
 // unknownPathHandler answers unrouted requests: 405 if the path has another method, else 404.
@@ -181,10 +181,11 @@ func unknownPathHandler(mux *http.ServeMux) http.HandlerFunc {
 		}
 		if len(allowed) > 0 {
 			w.Header()["Allow"] = allowed
-			problem.Write(w, problem.New(http.StatusMethodNotAllowed, problem.CodeMethod, r.Method+" is not served at "+path))
+			problem.Write(w, problem.New(http.StatusMethodNotAllowed, problem.CodeMethod, r.Method+" is not allowed for "+path))
 			return
 		}
-		problem.Write(w, problem.New(http.StatusNotFound, problem.CodeUnknownPath, "nothing is served at "+path+"; see /openapi.json"))
+		problem.Write(w, problem.New(http.StatusNotFound, problem.CodeUnknownPath,
+			"no endpoint has the path "+path+"; see /openapi.json"))
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 // maxBatchEvents is lower than on a topic: to keep their order, events are replicated one by one,
 // within the request's time.
 //
-// Limit (api): Events in one request to `/v1/events`. Up to 64 single tag reads in a row count as one.
+// Limit (api): Events in one request to `/v1/events`. Up to 64 single tag reads in sequence count as one.
 // Beyond (refusal): The request gets 413 `too_large`, and no event is applied.
 const maxBatchEvents = 1_000
 
@@ -38,7 +38,8 @@ func (a *eventAPI) submitBatch(ctx context.Context, members [][]operators.Event)
 	runs := cutRuns(members)
 	if len(runs) > maxBatchEvents {
 		return nil, problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge,
-			fmt.Sprintf("a batch of %d events, want at most %d; none was applied", len(members), maxBatchEvents))
+			fmt.Sprintf("the batch has %d events, but the limit is %d; no event was applied, "+
+				"so split the batch and resend it", len(members), maxBatchEvents))
 	}
 	all := &route.Response[outcomeBody]{}
 	for _, run := range runs {
@@ -49,7 +50,8 @@ func (a *eventAPI) submitBatch(ctx context.Context, members [][]operators.Event)
 			return nil, err
 		case err != nil:
 			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
-				fmt.Sprintf("the first %d of %d events are taken; send the rest, or all, again: %v", taken, len(members), err))
+				fmt.Sprintf("only the first %d of %d events are confirmed; "+
+					"resend the remaining events or the whole batch: %v", taken, len(members), err))
 		}
 		for _, one := range answers {
 			addOutcome(all, one)

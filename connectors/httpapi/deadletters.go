@@ -27,18 +27,19 @@ func (a *deadLetterAPI) addRoutes(r *route.Router) {
 	letter := r.Schemas.RegisterSchema("DeadLetter", contract.DeadLetter())
 	page := &huma.Schema{Type: huma.TypeObject, Required: []string{"dead_letters"}, Properties: map[string]*huma.Schema{
 		"dead_letters": {Type: huma.TypeArray, Items: letter},
-		"next":         {Type: huma.TypeString, Description: "where to go on after, if there may be more"}}}
+		"next": {Type: huma.TypeString,
+			Description: "cursor to pass as after; present if there may be more dead letters"}}}
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters", Rule: access.OperatorsOnly,
-		ID: "list-dead-letters", Summary: "What could not be applied, oldest first", Response: page}, a.listDeadLetters)
+		ID: "list-dead-letters", Summary: "List dead letters, oldest first", Response: page}, a.listDeadLetters)
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters/{id}", Rule: access.OperatorsOnly,
 		ID: "get-dead-letter", Summary: "One dead letter", Response: letter}, a.getDeadLetter)
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letter-counts", Rule: access.OperatorsOnly,
-		ID: "count-dead-letters", Summary: "How many dead letters are kept of each code"}, a.countDeadLetters)
+		ID: "count-dead-letters", Summary: "Count the stored dead letters by code"}, a.countDeadLetters)
 	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/{id}/redrive", Rule: access.OperatorsOnly,
-		ID: "redrive-dead-letter", Summary: "Try a dead letter again, after its cause is mended"}, a.redriveDeadLetter)
+		ID: "redrive-dead-letter", Summary: "Retry a dead letter after its cause is fixed"}, a.redriveDeadLetter)
 	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/redrive", Rule: access.OperatorsOnly,
-		ID: "redrive-dead-letters", Summary: "Try the dead letters of one code again, a page at a time",
-		Description: "Repeat the request with its next as after, until there is none. " +
+		ID: "redrive-dead-letters", Summary: "Retry the dead letters with one code, a page at a time",
+		Description: "Repeat the request with after set to the value of next, until the response has no next. " +
 			"Each dead letter that existed at the first request is tried once, oldest first."}, a.redrivePage)
 }
 
@@ -51,9 +52,9 @@ func (a *deadLetterAPI) redriveDeadLetter(ctx context.Context, in *deadLetterInp
 }
 
 type deadLettersInput struct {
-	Code  string `query:"code" doc:"only this reason"`
+	Code  string `query:"code" doc:"only dead letters with this code"`
 	Type  string `query:"type" doc:"only this event type"`
-	After string `query:"after" doc:"go on after this: next of the list before, or the id of a dead letter"`
+	After string `query:"after" doc:"cursor: the value of next from the previous page, or a dead letter id"`
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100"`
 }
 
@@ -106,7 +107,7 @@ type deadLetterCount struct {
 // maxCountedLetters bounds the dead letters that a count holds in memory.
 //
 // Limit (api): Dead letters that are counted by code.
-// Beyond (refusal): Further ones are not counted, and the answer has `complete` false.
+// Beyond (refusal): Newer dead letters are not counted, and `complete` is false.
 const maxCountedLetters = 10_000
 
 func (a *deadLetterAPI) countDeadLetters(ctx context.Context, _ *struct{}) (*route.Response[deadLetterCountsBody], error) {

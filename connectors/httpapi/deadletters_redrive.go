@@ -19,22 +19,22 @@ import (
 
 type redriveInput struct {
 	Body struct {
-		Code  string `json:"code" minLength:"1" doc:"the reason of the dead letters"`
-		After string `json:"after,omitempty" doc:"next of the answer before; without it, a new run begins"`
-		Limit int    `json:"limit,omitempty" minimum:"1" maximum:"1000" default:"200" doc:"of this page, which also ends after about two seconds"`
+		Code  string `json:"code" minLength:"1" doc:"the code of the dead letters to retry"`
+		After string `json:"after,omitempty" doc:"cursor: the value of next from the previous response; omit it to start a new run"`
+		Limit int    `json:"limit,omitempty" minimum:"1" maximum:"1000" default:"200" doc:"maximum page size; a page also ends after about two seconds"`
 	}
 }
 
 type redrivePageBody struct {
-	Outcomes []redriveCount `json:"outcomes" doc:"of this page"`
-	Total    int            `json:"total" doc:"dead letters of the whole run; those that have gone before their turn get no outcome"`
-	Complete bool           `json:"complete" doc:"false if there were too many to count in time, so that the run has only the oldest"`
-	Next     string         `json:"next,omitempty" doc:"absent when the run has ended"`
+	Outcomes []redriveCount `json:"outcomes" doc:"outcome counts for this page"`
+	Total    int            `json:"total" doc:"dead letters in the whole run; a dead letter that is deleted before its retry gets no outcome"`
+	Complete bool           `json:"complete" doc:"false if there were too many dead letters to count in time; the run then covers only the oldest"`
+	Next     string         `json:"next,omitempty" doc:"cursor to pass as after; absent when the run has ended"`
 }
 
 type redriveCount struct {
-	Outcome string `json:"outcome" enum:"applied,duplicate,ignored,dead_letter,refused,unknown" doc:"as for one dead letter; unknown: the cluster did not confirm it"`
-	Code    string `json:"code,omitempty" doc:"why it failed again, or was refused"`
+	Outcome string `json:"outcome" enum:"applied,duplicate,ignored,dead_letter,refused,unknown" doc:"as for a single redrive; unknown means that the cluster did not confirm the retry"`
+	Code    string `json:"code,omitempty" doc:"why the retry failed or was rejected"`
 	Count   int    `json:"count"`
 }
 
@@ -78,7 +78,8 @@ func decodeRun(cursor string) (*redriveRun, error) {
 	run := new(redriveRun)
 	text, err := base64.RawURLEncoding.DecodeString(cursor)
 	if err != nil || json.Unmarshal(text, run) != nil || run.Total == 0 {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "after is not the next of an earlier redrive")
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			"invalid cursor: set after to the value of next from an earlier redrive response")
 	}
 	return run, nil
 }

@@ -28,7 +28,7 @@ type eventAPI struct {
 func (a *eventAPI) addRoute(r *route.Router, plan *topology.Plan, policy access.Policy) {
 	senders := access.Allow(access.ScopeOwn, access.RoleOrders, access.RoleAct, access.RoleOperate, access.RoleGuide, access.RoleMarketer)
 	op := route.Add(r, route.Route{Pattern: "POST /v1/events", Rule: senders.ForBrands(access.ScopeOwn),
-		ID: "submit-event", Summary: "Bring any event or a batch of them in, idempotent by (source, id)",
+		ID: "submit-event", Summary: "Submit an event or a batch of events, idempotent by (source, id)",
 		Request: r.Schemas.DescribeAnyEvent(), TakesParameter: backend.IsReaderParameter,
 		BodyFactor: wire.ReportFactor, // the intake refuses all but tag reads of such a size
 	}, a.submitEvent)
@@ -93,7 +93,8 @@ func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Ev
 	for _, e := range events[1:] {
 		next, err := a.Cluster.Submit(ctx, e, false)
 		if err != nil {
-			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, what+" has not reached all pseudonyms of the person; send it again: "+err.Error())
+			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
+				what+" may not have been applied to all of the person's pseudonyms; send it again: "+err.Error())
 		}
 		if backend.IsAccepted(reply) && !backend.IsAccepted(next) {
 			reply = next
@@ -122,19 +123,19 @@ func (a *eventAPI) noteOff(ctx context.Context, answer *outcomeBody, e *operator
 // outcomeBody is the JSON form of a Reply.
 type outcomeBody struct {
 	Outcome    string `json:"outcome" enum:"applied,duplicate,dead_letter,answer,refused,ignored"`
-	Code       string `json:"code,omitempty" doc:"why it was dead-lettered or refused; if ignored, what it is counted as"`
+	Code       string `json:"code,omitempty" doc:"why the event was dead-lettered or rejected; for an ignored event, the type under which it is counted"`
 	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter"`
 	Decision   string `json:"decision,omitempty" doc:"id of the decision"`
-	Detail     string `json:"detail,omitempty" doc:"the code explained, or that a feature is off, for people"`
+	Detail     string `json:"detail,omitempty" doc:"human-readable explanation of the code, or a note that a feature is disabled"`
 
-	Off []route.FeatureOff `json:"off,omitempty" doc:"the features that the event is for, and that are switched off"`
+	Off []route.FeatureOff `json:"off,omitempty" doc:"disabled features that the event needs"`
 
 	// Handlers set these only for members of a batch: the router adds those of the whole.
-	UnknownFields     []string `json:"unknown_fields,omitempty" doc:"that were ignored, such as lines[].colour"`
-	UnknownParameters []string `json:"unknown_parameters,omitempty" doc:"of the query, which were ignored"`
-	DroppedFields     []string `json:"dropped_fields,omitempty" doc:"from which a value was dropped, because a token that is limited to locations or brands may not name it"`
+	UnknownFields     []string `json:"unknown_fields,omitempty" doc:"unknown fields that were ignored, such as lines[].colour"`
+	UnknownParameters []string `json:"unknown_parameters,omitempty" doc:"unknown query parameters that were ignored"`
+	DroppedFields     []string `json:"dropped_fields,omitempty" doc:"fields from which a value was dropped, because the token's location or brand limits do not permit that value"`
 
-	Events []outcomeBody `json:"events,omitempty" doc:"of a batch of several: the outcome of each, in order"`
+	Events []outcomeBody `json:"events,omitempty" doc:"for a batch: the outcome of each event, in request order"`
 }
 
 func outcomeOf(r connectors.Reply) *route.Response[outcomeBody] {

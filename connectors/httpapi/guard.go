@@ -36,7 +36,8 @@ func guardAccess(cfg *Config, callers access.Authenticator, next http.Handler) h
 		case c.IsTenant():
 			tenants.serve(c, w, r, next)
 		case isProtected(path) && route.IsRateLimited(path) && !limiter.Allow():
-			problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, "this node takes no more requests in this second"))
+			problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded,
+				"this node's request rate limit is exceeded; retry later"))
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -79,12 +80,13 @@ func requireSameOrigin(cfg *Config, isOpen bool, next http.Handler) http.Handler
 	foreign := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := foreign.Check(r); err != nil {
-			problem.Write(w, problem.New(http.StatusForbidden, problem.CodeOriginForeign, "a web page of another origin has sent this: "+err.Error()))
+			problem.Write(w, problem.New(http.StatusForbidden, problem.CodeOriginForeign,
+				"request from a web page of another origin denied: "+err.Error()))
 			return
 		}
 		if isOpen && needsHostCheck(r) && !cfg.answersTo(r.Host) {
 			problem.Write(w, problem.New(http.StatusForbidden, problem.CodeOriginForeign,
-				"a node without tokens is asked as localhost, by its IP address or by a name in its configuration, not as "+
+				"a node without tokens accepts only localhost, its IP address or a configured name as the Host header, not "+
 					strconv.Quote(r.Host)+"; if that name is yours, add it to http.hosts"))
 			return
 		}

@@ -45,9 +45,9 @@ func (q *quota) acquire(address string) error {
 	defer q.mu.Unlock()
 	switch {
 	case q.byHost[host] >= q.limit.PerHost:
-		return fmt.Errorf("%s has %d open, the limit per host", host, q.limit.PerHost)
+		return fmt.Errorf("%s already has %d open, which is the limit per host", host, q.limit.PerHost)
 	case q.total >= q.limit.Total:
-		return fmt.Errorf("%d are open, the limit of this node", q.limit.Total)
+		return fmt.Errorf("%d are already open, which is the limit of this node", q.limit.Total)
 	}
 	q.total++
 	q.byHost[host]++
@@ -86,7 +86,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		}
 		_ = c.Close() // nothing was written that could be lost
 		l.refused++
-		l.logRate.Do(func() { l.log.Warn("http: connections refused", "cause", err, "since_start", l.refused) })
+		l.logRate.Do(func() { l.log.Warn("http: connections rejected", "cause", err, "since_start", l.refused) })
 	}
 }
 
@@ -105,7 +105,8 @@ func limitLiveFeeds(limit Limit, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == livePath {
 			if err := feeds.acquire(r.RemoteAddr); err != nil {
-				problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, "live feeds: "+err.Error()))
+				problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded,
+					"too many live feeds: "+err.Error()))
 				return
 			}
 			defer feeds.release(r.RemoteAddr)

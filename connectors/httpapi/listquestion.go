@@ -21,11 +21,11 @@ import (
 // pageInput has the parameters that all lists share.
 type pageInput struct {
 	route.ReadInput
-	Prefix string `query:"prefix" doc:"only items whose id begins with this, in upper or lower case"`
-	From   string `query:"from" doc:"only items of this time or later: RFC 3339, or a date for its start in UTC" example:"2026-11-20"`
+	Prefix string `query:"prefix" doc:"only items whose id has this prefix, ignoring case"`
+	From   string `query:"from" doc:"only items at or after this time: RFC 3339, or a date, which means 00:00 UTC" example:"2026-11-20"`
 	Until  string `query:"until" doc:"only items before this time"`
-	After  string `query:"after" doc:"the next of the page before"`
-	Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"50" doc:"items on a page"`
+	After  string `query:"after" doc:"cursor: the value of next from the previous page"`
+	Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"50" doc:"maximum page size"`
 
 	query string
 }
@@ -38,7 +38,7 @@ func (in *pageInput) Resolve(ctx huma.Context) []error {
 
 // maxFilterValues bounds how often a request may repeat a filter.
 //
-// Limit (api): Values of one filter of a list.
+// Limit (api): Values per filter in a list request.
 // Beyond (refusal): The request gets 422 `bad_parameter`.
 const maxFilterValues = 100
 
@@ -49,7 +49,8 @@ func (a *listAPI) readPageQuestion(ctx context.Context, l *operators.List, s acc
 		return q, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
 	if q.Until != 0 && q.Until <= q.From {
-		return q, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "until must be after from; it is the first time that is left out")
+		return q, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			"until must be after from, because until is exclusive")
 	}
 	if s == access.ScopeOwn {
 		if err := narrowToLocations(access.CallerOf(ctx), l, q.Filters); err != nil {
@@ -67,7 +68,7 @@ func (a *listAPI) readPageQuestion(ctx context.Context, l *operators.List, s acc
 func readFilters(l *operators.List, query string, filters map[string][]string) error {
 	given, err := url.ParseQuery(query)
 	if err != nil {
-		return fmt.Errorf("the query is not escaped as that of a URL: %w", err)
+		return fmt.Errorf("the query string is not correctly URL-encoded: %w", err)
 	}
 	for _, f := range l.Filters {
 		if len(given[f.Name]) > maxFilterValues {
@@ -97,7 +98,7 @@ func readFilters(l *operators.List, query string, filters map[string][]string) e
 func addTerms(f *operators.Filter, search string, filters map[string][]string) error {
 	terms := f.SplitTerms(search)
 	if len(terms) == 0 || len(terms) > maxFilterValues {
-		return fmt.Errorf("%s has %d words or pairs of characters to search for; want 1 to %d", f.Name, len(terms), maxFilterValues)
+		return fmt.Errorf("%s has %d search terms (words or character pairs); use 1 to %d", f.Name, len(terms), maxFilterValues)
 	}
 	for _, term := range terms {
 		filters[operators.NameTerm(f.Name, term)] = []string{operators.FilterOn}

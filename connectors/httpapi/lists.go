@@ -32,7 +32,7 @@ func FindLists(plan *topology.Plan) (lists []operators.List, err error) {
 			first := slices.IndexFunc(lists, func(other operators.List) bool { return other.Name == l.Name })
 			fault := checkList(&l)
 			if fault == "" && first >= 0 && describeList(&l) != describeList(&lists[first]) {
-				fault = "another stage has a list of this name with other items, filters or order"
+				fault = "another stage has a list of this name with different items, filters or order"
 			}
 			if fault != "" {
 				faults = append(faults, fmt.Sprintf("stage %s: list %s: %s", s.Name, l.Name, fault))
@@ -58,7 +58,8 @@ func checkList(l *operators.List) (fault string) {
 	taken := append([]string{"prefix", "from", "until", "after", "limit", "all"}, reservedParameters...)
 	for _, f := range l.Filters {
 		if !parameterName.MatchString(f.Name) || slices.Contains(taken, f.Name) {
-			return fmt.Sprintf("filter %q: its name must be in lower case with underscores, and none of %v", f.Name, taken)
+			return fmt.Sprintf("filter %q: its name must be in lower case with underscores, and must not be one of %v",
+				f.Name, taken)
 		}
 		taken = append(taken, f.Name)
 	}
@@ -77,7 +78,8 @@ func (a *listAPI) addRoutes(r *route.Router, plan *topology.Plan, domain *Domain
 	for _, l := range lists {
 		path := "/v1/" + l.Name
 		if other := r.Document().Paths[path]; other != nil && other.Get != nil {
-			return &topology.Invalid{Name: plan.Name, Faults: []string{"list " + l.Name + " collides with the built-in route " + path}}
+			return &topology.Invalid{Name: plan.Name,
+				Faults: []string{"list " + l.Name + " collides with the built-in endpoint " + path}}
 		}
 		rule, stated := r.FindListRule(l.Name)
 		if !stated || !domain.Declares(l.NewItem()) { // a user's list may have the name of a feature's
@@ -99,7 +101,7 @@ func describeFilters(l *operators.List) (parameters []*huma.Param) {
 			value.Enum = append(value.Enum, v)
 		}
 		if f.SplitTerms == nil {
-			f.Help += "; repeat it for any of several"
+			f.Help += "; repeat the parameter to match any of several values"
 		}
 		parameters = append(parameters, &huma.Param{Name: f.Name, In: "query", Description: f.Help,
 			Explode: new(true), Schema: &huma.Schema{Type: huma.TypeArray, Items: value}})
@@ -114,8 +116,10 @@ func describePage(l *operators.List) *huma.Schema {
 	}
 	return &huma.Schema{Type: huma.TypeObject, Required: []string{"items"}, AdditionalProperties: false, Properties: map[string]*huma.Schema{
 		"items": {Type: huma.TypeArray, Items: contract.OutputSchema(l.NewItem()), Description: order},
-		"next":  {Type: huma.TypeString, Description: "the value of after for the next page; absent on the last"},
-		"since": {Type: huma.TypeString, Format: "date-time", Description: "older items are left out, because limits.index_memory is used up; absent if none is"},
+		"next":  {Type: huma.TypeString, Description: "cursor to pass as after; absent on the last page"},
+		"since": {Type: huma.TypeString, Format: "date-time",
+			Description: "items before this time are omitted, because limits.index_memory is exhausted; " +
+				"absent if the list is complete"},
 	}}
 }
 

@@ -32,9 +32,10 @@ type liveAPI struct {
 // example is a value of the parameter types, or empty.
 func (a *liveAPI) addRoute(r *route.Router, plan *topology.Plan, example string) {
 	op := route.Add(r, route.Route{Pattern: "GET " + livePath, Rule: access.Allow(access.ScopeOwn, access.ListRoles()...).ForBrands(access.ScopeOwn), Streams: true,
-		ID: "live", Summary: "Decisions as they are replicated, as server-sent events",
-		Description: "The event name is the record's type, the id its decision id, the data what goes to Kafka. " +
-			"A reader that is too slow gets an event \"lost\" with {\"records\":N} in place of what it missed."},
+		ID: "live", Summary: "Stream decisions as server-sent events once they are replicated",
+		Description: "The event name is the record's type, the id is its decision id, " +
+			"and the data is the record as published to Kafka. " +
+			"A client that reads too slowly gets an event \"lost\" with {\"records\":N} instead of the missed records."},
 		func(ctx context.Context, in *liveInput) (*huma.StreamResponse, error) {
 			types, err := a.chooseTypes(access.CallerOf(ctx), parseTypes(in.Types))
 			if err != nil {
@@ -74,7 +75,7 @@ const (
 )
 
 type liveInput struct {
-	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all that the token may read, but none about persons while those are audited"`
+	Types string `query:"types" maxLength:"1024" doc:"comma-separated event types; default: all types that the token may read, except types with personal data if auditing is enabled"`
 }
 
 // streamFeed copies the feed to the client until one of them ends. The feed, not this
@@ -194,7 +195,8 @@ func (a *liveAPI) chooseTypes(c *access.Caller, asked []string) ([]string, error
 	known := slices.Sorted(maps.Keys(a.recordRules))
 	for _, t := range asked {
 		if !slices.Contains(known, t) {
-			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "types: "+strconv.Quote(t)+" is none of "+strings.Join(known, ", "))
+			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+				"types: "+strconv.Quote(t)+" is not one of "+strings.Join(known, ", "))
 		}
 		if err := c.CheckRule(t, a.recordRules[t]); err != nil {
 			return nil, err

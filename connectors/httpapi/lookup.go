@@ -77,19 +77,20 @@ func describeLookup(q *operators.QueryPort) (Lookup, error) {
 	}
 	switch {
 	case !lookupName.MatchString(q.Name):
-		return Lookup{}, errors.New("the name is also a command's: write it in lower case, such as late-parcels")
+		return Lookup{}, errors.New("the name is also used as a command name: write it in lower case, such as late-parcels")
 	case match == nil:
 		return Lookup{}, fmt.Errorf("route %q is malformed: want /v1/, one or more words and one parameter for the key, such as /v1/depots/{depot}", path)
 	case !route.IsRateLimited(path) || strings.HasPrefix(path, epcisPath):
-		return Lookup{}, fmt.Errorf("route %s is among the built-in routes of administration or EPCIS: begin it with another word", path)
+		return Lookup{}, fmt.Errorf("route %s is reserved for the built-in administration or EPCIS endpoints: "+
+			"begin it with another word", path)
 	case q.Lookup.Help == "":
-		return Lookup{}, errors.New("help is missing: say what the answer shows")
+		return Lookup{}, errors.New("help is missing: describe what the lookup returns")
 	}
 	parameters, err := describeParameters(q.NewQuestion())
 	if err == nil && q.Lookup.Key != "" && match[1] != "" {
 		i := slices.IndexFunc(parameters, func(p *huma.Param) bool { return p.Name == match[1] && p.Schema.Type == huma.TypeString })
 		if i < 0 {
-			return Lookup{}, fmt.Errorf("the question needs a string %s for the route's parameter", match[1])
+			return Lookup{}, fmt.Errorf("the question struct needs a string field %s for the route's path parameter", match[1])
 		}
 		parameters = slices.Delete(parameters, i, i+1)
 	}
@@ -109,10 +110,10 @@ func findCollision(q *operators.QueryPort, others []Lookup, builtIn map[string]*
 	}
 	for _, path := range slices.Sorted(maps.Keys(builtIn)) {
 		if routesOverlap(path, route) && builtIn[path].Put == nil { // a PUT changes what its lookup shows
-			return fmt.Errorf("route %s collides with the built-in route %s", route, path)
+			return fmt.Errorf("route %s collides with the built-in endpoint %s", route, path)
 		}
 		if get := builtIn[path].Get; get != nil && get.OperationID == "get-"+q.Name {
-			return fmt.Errorf("the built-in route %s has the same name", path)
+			return fmt.Errorf("the built-in endpoint %s has the same name", path)
 		}
 	}
 	return nil

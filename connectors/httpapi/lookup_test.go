@@ -101,10 +101,10 @@ func TestFaultyLookups(t *testing.T) {
 	}{
 		{"depot", "/v1/hubs/{hub}", nil, "has a lookup of the same name"},
 		{"hub", "/v1/depots/{hub}", nil, "collides with /v1/depots/{depot} of lookup depot"},
-		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in route /v1/dead-letters/redrive"},
-		{"hub", "/v1/epcis/hubs/{hub}", nil, "among the built-in routes"},
-		{"hub", "/v1/cluster/hubs/{hub}", nil, "among the built-in routes"}, // which no rate limit covers
-		{"dead-letter", "/v1/hubs/{hub}", nil, "the built-in route /v1/dead-letters/{id} has the same name"},
+		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in endpoint /v1/dead-letters/redrive"},
+		{"hub", "/v1/epcis/hubs/{hub}", nil, "reserved for the built-in"},
+		{"hub", "/v1/cluster/hubs/{hub}", nil, "reserved for the built-in"}, // which no rate limit covers
+		{"dead-letter", "/v1/hubs/{hub}", nil, "the built-in endpoint /v1/dead-letters/{id} has the same name"},
 		{"Late parcels", "/v1/hubs/{hub}", nil, "write it in lower case"},
 		{"hub", "/hubs/{hub}", nil, "malformed"}, // which no token covers
 		{"hub", "/v1/hubs", nil, "malformed"},
@@ -116,7 +116,7 @@ func TestFaultyLookups(t *testing.T) {
 		{"hub", "/v1/hubs/{hub}", &untaggedQuestion{}, `needs the tag v:"limit"`},
 		{"hub", "/v1/hubs/{hub}", &unreadableTag{}, "field limit of the question: invalid float tag 'maximum'"},
 		{"hub", "/v1/hubs/{hub}", &defaultOutOfBounds{}, `default "0": expected number >= 1`},
-		{"hub", "/v1/hubs/{hub}", &flagQuestion{}, "field output of the question: a parameter's name"},
+		{"hub", "/v1/hubs/{hub}", &flagQuestion{}, "field output of the question: a parameter name"},
 	} {
 		plan := apitest.NewPlan(t)
 		declareLookup(plan, "depot", "depot", "/v1/depots/{depot}", newDepotQuestion)

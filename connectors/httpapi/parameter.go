@@ -52,13 +52,14 @@ func describeParameters(question state.Visitable) (parameters []*huma.Param, err
 func describeParameter(field reflect.StructField, written *huma.Schema) (schema *huma.Schema, err error) {
 	switch name := field.Tag.Get("v"); {
 	case !parameterName.MatchString(name) || slices.Contains(reservedParameters, name):
-		return nil, fmt.Errorf("a parameter's name is in lower case with underscores, and none of %v", reservedParameters)
+		return nil, fmt.Errorf("a parameter name must be in lower case with underscores, and must not be one of %v",
+			reservedParameters)
 	case field.Type == reflect.TypeFor[state.Decimal]():
 		field.Type = reflect.TypeFor[float64]()
 	case written.Type == huma.TypeString: // also instants and bytes
 		field.Type = reflect.TypeFor[string]()
 	case written.Type != huma.TypeInteger && written.Type != huma.TypeBoolean:
-		return nil, errors.New(`a list or a struct can't be a parameter; leave it out with the tag hidden:"true"`)
+		return nil, errors.New(`a list or a struct can't be a parameter; omit the field with the tag hidden:"true"`)
 	}
 	defer func() {
 		if fault := recover(); fault != nil { // huma panics on a tag that it can't read
@@ -79,7 +80,7 @@ func describeParameter(field reflect.StructField, written *huma.Schema) (schema 
 
 // ExplainParameter returns a parameter's description with its bounds, for the help of a flag.
 func ExplainParameter(p *huma.Param) string {
-	parts := []string{cmp.Or(p.Description, "the question's field "+p.Name)}
+	parts := []string{cmp.Or(p.Description, "the query field "+p.Name)}
 	if least := p.Schema.Minimum; least != nil {
 		parts = append(parts, "at least "+strconv.FormatFloat(*least, 'f', -1, 64))
 	}

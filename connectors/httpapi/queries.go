@@ -40,14 +40,14 @@ func ListQueries(plan *topology.Plan, features ...Feature) (list []*operators.Qu
 type questionInput struct {
 	route.ReadInput
 	Key      string `path:"key"`
-	Question string `query:"question" doc:"the question's fields, as a JSON object"`
+	Question string `query:"question" doc:"the query's fields, as a JSON object"`
 }
 
 // addQueryRoute adds the route of one of [ListQueries].
 func addQueryRoute(r *route.Router, answers *backend.Answers, q *operators.QueryPort) {
 	name := url.PathEscape(q.Stage) + "/" + url.PathEscape(q.Name)
 	fields := slices.Sorted(maps.Keys(contract.OutputSchema(q.NewQuestion()).Properties))
-	known := "the question's fields: " + cmp.Or(strings.Join(fields, ", "), "none")
+	known := "the query's fields: " + cmp.Or(strings.Join(fields, ", "), "none")
 	route.Add(r, route.Route{Pattern: "GET /v1/queries/" + name + "/{key}", Rule: access.AllRightsOnly,
 		ID: "query/" + name, Summary: "Query " + q.Name + " of stage " + q.Stage + "; " + known, Response: contract.OutputSchema(q.NewAnswer())},
 		func(ctx context.Context, in *questionInput) (*route.RawResponse, error) {

@@ -14,15 +14,15 @@ import (
 
 // rightsBody spares a client the OpenAPI document, which is some hundred times as large, and a copy of how rules are checked.
 type rightsBody struct {
-	Title      string          `json:"title" doc:"of the API"`
-	Operations map[string]bool `json:"operations" doc:"all that this node has, such as GET /v1/token, and whether each admits the token"`
+	Title      string          `json:"title" doc:"title of the API"`
+	Operations map[string]bool `json:"operations" doc:"every operation of this node, such as GET /v1/token, and whether the token may call it"`
 	Events     map[string]bool `json:"events" doc:"all event types, and whether the token may send each"`
 }
 
 func addRightsRoute(r *route.Router, cluster connectors.Cluster) {
 	route.Add(r, route.Route{Pattern: "GET /v1/token/rights", Rule: access.AnyToken.ForBrands(access.ScopeAny),
-		ID: "list-token-rights", Summary: "The operations and event types that admit the caller's token",
-		Description: "A request can still be refused for what it names, such as another store's order."},
+		ID: "list-token-rights", Summary: "List the operations and event types that the caller's token may use",
+		Description: "A permitted operation can still be denied for a specific resource, such as another store's order."},
 		func(ctx context.Context, _ *struct{}) (*route.Response[rightsBody], error) {
 			return backend.RespondWithIndex(ctx, cluster, "status", listRights(r.Document(), access.CallerOf(ctx)))
 		})

@@ -16,17 +16,17 @@ type signInOffer struct {
 
 type signInStart struct {
 	RedirectURI string `json:"redirect_uri" minLength:"1" maxLength:"2048" doc:"the console's address, as registered at the provider"`
-	AskAgain    bool   `json:"ask_again,omitempty" doc:"has the provider ask who is there, even if it has a session"`
+	AskAgain    bool   `json:"ask_again,omitempty" doc:"make the provider prompt the user even if the user already has a session"`
 }
 
 type signInFinish struct {
-	RedirectURI string `json:"redirect_uri" minLength:"1" maxLength:"2048" doc:"as at the start"`
-	Code        string `json:"code" minLength:"1" maxLength:"16384" doc:"from the provider"`
-	Verifier    string `json:"verifier" minLength:"43" maxLength:"128" doc:"from the start"`
+	RedirectURI string `json:"redirect_uri" minLength:"1" maxLength:"2048" doc:"the redirect_uri that was sent to /sign-in/start"`
+	Code        string `json:"code" minLength:"1" maxLength:"16384" doc:"the authorisation code from the provider"`
+	Verifier    string `json:"verifier" minLength:"43" maxLength:"128" doc:"the verifier that /sign-in/start returned"`
 }
 
 type signInRenewal struct {
-	RefreshToken string `json:"refresh_token" minLength:"1" maxLength:"16384" doc:"the latest one"`
+	RefreshToken string `json:"refresh_token" minLength:"1" maxLength:"16384" doc:"the most recent refresh token"`
 }
 
 // grantInput is a request that the node passes on to the provider.
@@ -61,7 +61,8 @@ func answerUncached[T any](body T, err error) (*uncached[T], error) {
 
 // addSignInRoutes lets the console take a person through a sign-in. The routes lie outside /v1, where everything needs a token.
 func addSignInRoutes(r *route.Router, provider access.Provider) {
-	route.Add(r, route.Route{Pattern: "GET /sign-in", Rule: access.Public, ID: "describe-sign-in", Summary: "Where people sign in"},
+	route.Add(r, route.Route{Pattern: "GET /sign-in", Rule: access.Public, ID: "describe-sign-in",
+		Summary: "Get the identity provider for SSO"},
 		func(context.Context, *struct{}) (*uncached[signInOffer], error) {
 			return answerUncached(signInOffer{provider.Issuer()}, nil)
 		})

@@ -16,10 +16,10 @@ import (
 
 // Limits of one tenant on one node.
 const (
-	// Limit (api): Requests of one brand's tokens that a node works on at a time.
+	// Limit (api): Concurrent requests per node from one brand's tokens.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxTenantRequests = 64
-	// Limit (api): Live feeds of one brand's tokens on a node.
+	// Limit (api): Open live feeds per node for one brand's tokens.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxTenantFeeds = 8
 )
@@ -63,7 +63,8 @@ func (g *tenantGuard) serve(c *access.Caller, w http.ResponseWriter, r *http.Req
 	brand := c.Brands[0]
 	room := g.findRoom(brand)
 	if !room.limiter.Allow() {
-		problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, "this node takes no more requests of the brand "+brand+" in this second"))
+		problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded,
+			"the brand "+brand+" has exceeded its request rate limit on this node; retry later"))
 		return
 	}
 	open, what := room.requests, "requests"
@@ -75,6 +76,7 @@ func (g *tenantGuard) serve(c *access.Caller, w http.ResponseWriter, r *http.Req
 		defer func() { <-open }()
 		next.ServeHTTP(w, r)
 	default:
-		problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, fmt.Sprintf("the brand %s has %d %s open, its limit on this node", brand, cap(open), what)))
+		problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded,
+			fmt.Sprintf("the brand %s has %d %s open, which is its limit on this node", brand, cap(open), what)))
 	}
 }

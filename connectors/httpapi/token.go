@@ -33,7 +33,7 @@ func (c *Config) checkTokens() (faults []error) {
 	for i, t := range c.NamedTokens {
 		err := t.Validate()
 		if slices.Contains(c.Tokens, t.Secret) || slices.ContainsFunc(c.NamedTokens[:i], func(u access.Token) bool { return u.Secret == t.Secret }) {
-			err = errors.New("the token is listed twice, so its rights are unclear")
+			err = errors.New("the token is listed twice, so its permissions are ambiguous; remove one entry")
 		}
 		if err != nil {
 			faults = append(faults, fmt.Errorf("httpapi: NamedTokens[%d]: %w", i, err))
@@ -44,13 +44,13 @@ func (c *Config) checkTokens() (faults []error) {
 
 // TokenBody tells a caller its rights.
 type TokenBody struct {
-	Name         string        `json:"name" doc:"anonymous on a node without tokens"`
-	Roles        []access.Role `json:"roles" doc:"as in the x-access of each operation"`
-	ImpliedRoles []access.Role `json:"implied_roles,omitempty" doc:"the job roles that follow from roles"`
+	Name         string        `json:"name" doc:"the token's name; anonymous on a node without tokens"`
+	Roles        []access.Role `json:"roles" doc:"the token's roles, as used in each operation's x-access"`
+	ImpliedRoles []access.Role `json:"implied_roles,omitempty" doc:"the job roles that the token's roles imply"`
 	Staff        string        `json:"staff,omitempty" doc:"the id of the employee who holds the token"`
-	Locations    []string      `json:"locations,omitempty" doc:"to which the token is limited; absent: all"`
-	Brands       []string      `json:"brands,omitempty" doc:"to which the token is limited; absent: all"`
-	Audited      bool          `json:"audited" doc:"whether this node records who reads about a person"`
+	Locations    []string      `json:"locations,omitempty" doc:"the locations to which the token is limited; absent if unlimited"`
+	Brands       []string      `json:"brands,omitempty" doc:"the brands to which the token is limited; absent if unlimited"`
+	Audited      bool          `json:"audited" doc:"whether this node audits reads of personal data"`
 }
 
 // addTokenRoute adds the route by which a client learns what it may offer to its user.

@@ -34,7 +34,8 @@ func (record AuditFunc) RecordCustomers(ctx context.Context, customers ...string
 	}
 	route, _ := ctx.Value(routeKey{}).(string)
 	if err := record(ctx, CallerOf(ctx).Name, route, customers); err != nil {
-		return problem.New(http.StatusServiceUnavailable, problem.CodeAuditFailed, "customers are not shown while the audit can't be written: "+err.Error())
+		return problem.New(http.StatusServiceUnavailable, problem.CodeAuditFailed,
+			"customer data is not returned while the audit log can't be written: "+err.Error())
 	}
 	return nil
 }

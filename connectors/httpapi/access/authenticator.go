@@ -31,7 +31,7 @@ func (a Authenticator) FindCaller(r *http.Request) (*Caller, error) {
 	}
 	refusal := RefuseMissingToken()
 	if a.Provider != nil {
-		refusal.Detail += ", or with a JWT of its identity provider; an opaque access token does not work"
+		refusal.Detail += ", or with a JWT from its identity provider; opaque access tokens are not supported"
 	}
 	return nil, refusal
 }
@@ -50,7 +50,8 @@ func ReadBearer(r *http.Request) string {
 
 // RefuseMissingToken returns the refusal of a request without a known token.
 func RefuseMissingToken() *problem.Problem {
-	return problem.New(http.StatusUnauthorized, problem.CodeTokenMissing, "this node wants the header Authorization: Bearer with one of its tokens")
+	return problem.New(http.StatusUnauthorized, problem.CodeTokenMissing,
+		"the token is missing or unknown: send the header Authorization: Bearer with one of this node's tokens")
 }
 
 // Provider is a company's identity provider. Its errors are problems. It needs no state between the
@@ -76,14 +77,14 @@ type Origin struct {
 
 // SignInAttempt is what a browser keeps while it visits the provider.
 type SignInAttempt struct {
-	URL      string `json:"url" doc:"of the provider's page"`
-	State    string `json:"state" doc:"the browser must ignore a code that comes back without it"`
-	Verifier string `json:"verifier" doc:"the secret of PKCE, which redeems the code"`
+	URL      string `json:"url" doc:"URL of the identity provider's sign-in page"`
+	State    string `json:"state" doc:"OAuth state; the browser must ignore a code that is returned without this value"`
+	Verifier string `json:"verifier" doc:"PKCE code verifier, needed to redeem the code"`
 }
 
 // SignInTokens are what a browser keeps while a person is signed in.
 type SignInTokens struct {
 	Token        string `json:"token" doc:"a bearer token for any node"`
-	ExpiresIn    int    `json:"expires_in" doc:"seconds"`
-	RefreshToken string `json:"refresh_token,omitempty" doc:"absent if the provider gives none"`
+	ExpiresIn    int    `json:"expires_in" doc:"seconds until the token expires"`
+	RefreshToken string `json:"refresh_token,omitempty" doc:"absent if the provider issues no refresh token"`
 }

@@ -31,7 +31,7 @@ func (c *Caller) RequireBrand(what, brand string) error {
 	if c.HasBrand(brand) {
 		return nil
 	}
-	return c.RefuseBrand(what + " needs the brand " + strconv.Quote(brand))
+	return c.RefuseBrand(what + " needs access to the brand " + strconv.Quote(brand))
 }
 
 // RequireAllBrands refuses a tenant.

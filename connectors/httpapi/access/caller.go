@@ -73,7 +73,8 @@ func (c *Caller) RequireRole(what string, roles ...Role) error {
 	}
 	if at := slices.IndexFunc(roles, c.lacksStoreFor); at >= 0 {
 		return problem.New(http.StatusForbidden, problem.CodeLocationForbidden,
-			what+" is refused, because the role "+string(roles[at])+" counts only for a token that is limited to locations; give token "+c.Name+" its stores")
+			what+" is denied, because the role "+string(roles[at])+
+				" is valid only for a token that is limited to locations; set the locations of token "+c.Name)
 	}
 	return problem.New(http.StatusForbidden, problem.CodeRoleMissing,
 		what+" needs the role "+joinRoles(roles, " or ")+"; token "+c.Name+" has "+joinRoles(c.Roles, ", "))
@@ -85,9 +86,9 @@ func (c *Caller) RequireLocation(what, location string) error {
 	case c.HasLocation(location):
 		return nil
 	case location == "":
-		return c.RefuseLocation(what + " names no location")
+		return c.RefuseLocation(what + " specifies no location")
 	}
-	return c.RefuseLocation(what + " needs the location " + strconv.Quote(location))
+	return c.RefuseLocation(what + " needs access to the location " + strconv.Quote(location))
 }
 
 // RequireOwner refuses a caller that has none of the locations of something stored. It does not reveal them.

@@ -91,7 +91,8 @@ func (c *Caller) CheckRule(what string, r Rule) error {
 		return nil
 	}
 	if r.Roles == nil {
-		return problem.New(http.StatusForbidden, problem.CodeRoleMissing, what+" has no access rule, so nobody may use it")
+		return problem.New(http.StatusForbidden, problem.CodeRoleMissing,
+			what+" has no access rule, so all requests are denied")
 	}
 	if c.IsTenant() && !r.AdmitsTenants() {
 		return c.RequireAllBrands(what)
@@ -117,7 +118,7 @@ func (c *Caller) CheckRule(what string, r Rule) error {
 // Describe puts the rule into words, for the OpenAPI document.
 func (r Rule) Describe() string {
 	if r.AllRights {
-		return "Needs a token with all rights."
+		return "Needs a token with all permissions."
 	}
 	if r.Open {
 		return "Needs no token."
@@ -129,8 +130,10 @@ func (r Rule) Describe() string {
 	if r.Also != nil {
 		text += ", and also " + joinRoles(r.Also, ", ")
 	}
-	gets := map[Scope]string{ScopeAny: "gets the same answer.", ScopeOwn: "reaches only what belongs to them.", ScopeNone: "is refused."}
-	return text + ". A token that is limited to locations " + gets[r.Scope] + " One that is limited to brands " + gets[cmp.Or(r.Brands, ScopeNone)]
+	gets := map[Scope]string{ScopeAny: "gets the same response.", ScopeOwn: "can access only their data.",
+		ScopeNone: "is denied."}
+	return text + ". A token that is limited to locations " + gets[r.Scope] +
+		" A token that is limited to brands " + gets[cmp.Or(r.Brands, ScopeNone)]
 }
 
 // FitRule adapts a rule to a plan without shipped events, where a token either operates or has all rights.

@@ -33,21 +33,22 @@ func (t *Token) Validate() error {
 	case t.Secret == "":
 		return errors.New("the token is empty")
 	case !tokenName.MatchString(t.Name):
-		return errors.New("a name has at most 64 letters, digits and characters of _.@/-")
+		return errors.New("the name must have at most 64 characters, which are letters, digits or any of _.@/-")
 	case strings.Contains(t.Name, t.Secret):
-		return errors.New("the name contains the token, and names are not kept secret")
+		return errors.New("the name contains the token; choose another name, because names are not kept secret")
 	case strings.Contains(t.Staff, t.Secret):
-		return errors.New("staff contains the token, and is not kept secret")
+		return errors.New("staff contains the token; use another value, because staff is not kept secret")
 	case len(t.Roles) == 0:
-		return errors.New("roles are missing: name one or more of " + joinRoles(knownRoles, ", "))
+		return errors.New("roles are missing: list one or more of " + joinRoles(knownRoles, ", "))
 	case unknown >= 0:
-		return fmt.Errorf("role %d in the list is none of %s", unknown+1, joinRoles(knownRoles, ", "))
+		return fmt.Errorf("role %d in the list is unknown; use one of %s", unknown+1, joinRoles(knownRoles, ", "))
 	case t.Locations != nil && (len(t.Locations) == 0 || slices.Contains(t.Locations, "")):
-		return errors.New("a location is empty: name one or more, or leave locations out to allow all")
+		return errors.New("a location is empty: list one or more locations, or omit locations to allow all")
 	case t.Brands != nil && (len(t.Brands) == 0 || slices.Contains(t.Brands, "")):
-		return errors.New("a brand is empty: name one or more, or leave brands out to allow all")
+		return errors.New("a brand is empty: list one or more brands, or omit brands to allow all")
 	case slices.ContainsFunc(t.Brands, func(brand string) bool { return !IsTenantName(brand) }):
-		return fmt.Errorf("a brand has at most %d bytes and no colon or control character, and is not a word for all brands, such as all or *", maxBrandBytes)
+		return fmt.Errorf("a brand must have at most %d bytes and no colon or control character, "+
+			"and must not be a wildcard such as all or *", maxBrandBytes)
 	}
 	return nil
 }

@@ -58,7 +58,8 @@ func (h *BodyHeaders) ListDroppedFields(member int) []string { return h.unknown.
 // CheckEncoding refuses a body that the decoder can't unpack.
 func (h *BodyHeaders) CheckEncoding() error {
 	if !slices.Contains([]string{"", "identity", "gzip", "x-gzip", "utf-8"}, strings.ToLower(h.encoding)) { // some clients put the charset there
-		return problem.New(http.StatusUnsupportedMediaType, problem.CodeMediaType, "Content-Encoding "+strconv.Quote(h.encoding)+": only gzip is unpacked")
+		return problem.New(http.StatusUnsupportedMediaType, problem.CodeMediaType,
+			"Content-Encoding "+strconv.Quote(h.encoding)+": only gzip is supported")
 	}
 	return nil
 }

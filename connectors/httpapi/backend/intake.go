@@ -75,7 +75,7 @@ func (i *Intake) DecodeEvents(body []byte, sent BodyHeaders, defaults EnvelopeDe
 	}
 	if int64(len(body)) > i.maxBodyBytes && !slices.ContainsFunc(members, isReport) {
 		return nil, problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge,
-			fmt.Sprintf("a body of %d bytes, want at most %d; only tag reads may have more", len(body), i.maxBodyBytes))
+			fmt.Sprintf("the body has %d bytes, but the limit is %d; only tag reads may be larger", len(body), i.maxBodyBytes))
 	}
 	if len(members) == 0 {
 		return nil, notOneEvent(0)
@@ -105,7 +105,8 @@ func (i *Intake) DecodeEvent(body []byte, sent BodyHeaders, defaults EnvelopeDef
 }
 
 func notOneEvent(n int) *problem.Problem {
-	return problem.New(http.StatusUnprocessableEntity, problem.CodeManyEvents, "the body holds "+strconv.Itoa(n)+" events, want 1")
+	return problem.New(http.StatusUnprocessableEntity, problem.CodeManyEvents,
+		"the body contains "+strconv.Itoa(n)+" events, but this endpoint accepts exactly 1")
 }
 
 // topicOf returns the input topic of the body's event type.

@@ -28,9 +28,9 @@ func (i *Intake) CheckRights(ctx context.Context, sent BodyHeaders, members ...[
 			}
 			dropped, err := i.checkEvent(ctx, c, checkOwner, &events[j])
 			if err != nil {
-				p := problem.Of("check the rights to "+events[j].Type, err)
+				p := problem.Of("check the permission to send "+events[j].Type, err)
 				if len(members) > 1 {
-					p.Detail = fmt.Sprintf("event %d of %d: %s; none was applied", member+1, len(members), p.Detail)
+					p.Detail = fmt.Sprintf("event %d of %d: %s; no event was applied", member+1, len(members), p.Detail)
 				}
 				return p
 			}
@@ -70,7 +70,7 @@ func qualifySources(c *access.Caller, events []operators.Event) error {
 		if !c.HasMade(events[i].Source) {
 			events[i].Source = tenant.Qualify(c.Brands[0], cmp.Or(events[i].Source, APISource))
 		}
-		if err := CheckKey("the source, with the brand before it", events[i].Source); err != nil {
+		if err := CheckKey("the source, including its brand prefix", events[i].Source); err != nil {
 			return err
 		}
 	}

@@ -119,7 +119,8 @@ func SetFields(question state.Visitable, fields map[string]any) error {
 // CheckKey refuses an invalid key.
 func CheckKey(what, key string) error {
 	if key == "" || len(key) > state.MaxKeyBytes || strings.IndexByte(key, 0) >= 0 {
-		return problem.New(http.StatusBadRequest, operators.CodeKeyInvalid, what+": a key has 1 to "+strconv.Itoa(state.MaxKeyBytes)+" bytes and no NUL")
+		return problem.New(http.StatusBadRequest, operators.CodeKeyInvalid,
+			what+": a key must have 1 to "+strconv.Itoa(state.MaxKeyBytes)+" bytes and no NUL")
 	}
 	return nil
 }

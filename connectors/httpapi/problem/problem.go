@@ -25,12 +25,12 @@ import (
 // Problem is an RFC 9457 problem document. Code is stable; Detail is for
 // people.
 type Problem struct {
-	Type       string `json:"type,omitempty" doc:"below /v1/epcis: the exception of that standard"`
+	Type       string `json:"type,omitempty" doc:"for /v1/epcis endpoints: the EPCIS exception type"`
 	Title      string `json:"title"`
 	Status     int    `json:"status"`
 	Detail     string `json:"detail"`
-	Code       string `json:"code" doc:"stable reason"`
-	Field      string `json:"field,omitempty" doc:"of the body that is at fault, such as lines[2].quantity"`
+	Code       string `json:"code" doc:"stable error code"`
+	Field      string `json:"field,omitempty" doc:"the invalid field of the request body, such as lines[2].quantity"`
 	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter, if the event became one"`
 }
 
@@ -39,54 +39,53 @@ const (
 	// API error (503): The cluster cannot serve the request at the moment, for example because a group has no leader,
 	// the cluster is paused or catching up, or the customer is being merged. Try again after `Retry-After`.
 	CodeUnavailable = "unavailable"
-	// API error (504): A write was not confirmed, or only a part of a batch was, so it may or may not have been
-	// applied. Send it again with the same id or `Idempotency-Key`.
+	// API error (504): A write, or part of a batch, was not confirmed, so it may or may not have been applied. Retry
+	// with the same id or `Idempotency-Key`.
 	CodeUnknown = "outcome_unknown"
-	// API error (404): The path is valid, but what it names is not known.
+	// API error (404): The endpoint exists, but the requested resource does not.
 	CodeNotFound = "not_found"
-	// API error (429): The node has too many requests, waiting commands or readers of the live feed. Try again after
-	// `Retry-After`.
+	// API error (429): The node has too many requests, pending writes or live feed clients. Retry after `Retry-After`.
 	CodeOverloaded = "overloaded"
-	// API error (504, 408): A read was not answered in time. With 408, the body of the request did not arrive in time.
+	// API error (504, 408): A read timed out (504), or the request body did not arrive in time (408).
 	CodeTimeout = "timeout"
-	// API error (500): The node met an error that has no other code. The field `detail` describes it.
+	// API error (500): An unexpected error occurred. The field `detail` describes it.
 	CodeInternal = "internal"
-	// API error (422, 400): A parameter, a cursor or a field of a question is invalid. The field `detail` says which.
+	// API error (422, 400): A parameter, cursor or request field is invalid. The field `detail` says which.
 	CodeBadParameter = "bad_parameter"
-	// API error (422, 400): The route, or a row of an import, takes exactly one event, and got several or none.
+	// API error (422, 400): The request or import row must contain exactly one event, but has several or none.
 	CodeManyEvents = "not_one_event"
-	// API error (422): The body has another event type or form than the route takes, or it names the source that is
+	// API error (422): The endpoint does not accept the body's event type or structure, or the event uses the `source`
 	// reserved for imports.
 	CodeWrongType = "wrong_type"
 	// API error (400): The body cannot be read.
 	CodeBadRequest = "bad_request"
 	// API error (413): The body has too many bytes, or a batch has too many events.
 	CodeTooLarge = "too_large"
-	// API error (401): The node requires a token, and the header `Authorization: Bearer` has none that it knows.
-	// If an identity provider's token or a sign-in is refused, the detail says why.
+	// API error (401): The header `Authorization: Bearer` is missing or has an invalid token. For a rejected SSO token
+	// or sign-in, `detail` says why.
 	CodeTokenMissing = "token_missing"
-	// API error (403): A web page of another origin has sent a write. Or a node without tokens does not know the name
-	// in the `Host` header; if it is yours, add it to `http.hosts`.
+	// API error (403): A web page sent a cross-origin write, or a node without tokens received an unknown `Host`
+	// header. If the host name is yours, add it to `http.hosts`.
 	CodeOriginForeign = "origin_foreign"
-	// API error (409, 422): The cluster's present state or configuration does not allow this change to the cluster.
+	// API error (409, 422): The cluster's current state or configuration does not allow the requested change.
 	// The field `detail` says why.
 	CodeRefused = "refused"
-	// API error (415): The route cannot read this `Content-Type`, or the `Content-Encoding` is not gzip.
+	// API error (415): The endpoint does not support this `Content-Type`, or the `Content-Encoding` is not gzip.
 	CodeMediaType = "media_type_unsupported"
-	// API error (404): No route has this path. `/openapi.json` lists the routes.
+	// API error (404): No endpoint has this path. `/openapi.json` lists the endpoints.
 	CodeUnknownPath = "unknown_path"
-	// API error (405): The path is not served with this method.
+	// API error (405): The endpoint does not support this HTTP method.
 	CodeMethod = "method_not_allowed"
-	// API error (404): The node serves no lists, because its `limits.index_memory` is `0B`.
+	// API error (404): List endpoints are disabled, because the node's `limits.index_memory` is `0B`.
 	CodeIndexOff = "index_off"
 
-	// API error (403): The token lacks the role that the request needs. The field `detail` names the role.
+	// API error (403): The token is missing a required role, which `detail` specifies.
 	CodeRoleMissing = "role_missing"
-	// API error (403): The token is limited to some locations, and the request is not limited to those.
+	// API error (403): The token is limited to certain locations, and the request goes beyond those locations.
 	CodeLocationForbidden = "location_forbidden"
-	// API error (403): The token is limited to some brands, and the request is not limited to those.
+	// API error (403): The token is limited to certain brands, and the request goes beyond those brands.
 	CodeBrandForbidden = "brand_forbidden"
-	// API error (503): The audit record of this read could not be written, so no customer is shown.
+	// API error (503): The audit record of this read could not be written, so no customer data is returned.
 	CodeAuditFailed = "audit_failed"
 )
 

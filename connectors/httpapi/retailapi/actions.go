@@ -29,7 +29,7 @@ func addActionRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "POST /v1/actions", Rule: access.Allow(access.ScopeNone, access.RoleCustomers), ReadsOnly: true,
-		ID: "next-actions", Summary: "What is best done for a customer now, ranked, with what speaks against it; nothing is told to anybody",
+		ID: "next-actions", Summary: "Rank a customer's next best actions, with the reasons against each; nobody is notified",
 		Request: r.Schemas.DescribeType(reflect.TypeFor[actionsBody]()), Response: r.Schemas.RegisterSchema("Actions", contract.OutputSchema(&Actions{}))}, a.postActions)
 }
 
@@ -60,20 +60,20 @@ type Ranked struct {
 // actionsBody asks for the actions of a customer.
 type actionsBody struct {
 	Customer struct {
-		Type  string `json:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
-		Value string `json:"value" doc:"as the person types it; the node keeps its pseudonym only"`
+		Type  string `json:"type" doc:"identifier type, such as phone or loyalty; use customer to look up a customer id"`
+		Value string `json:"value" doc:"the identifier in plain text; the node stores only its pseudonym"`
 	} `json:"customer"`
 	Context *occasion `json:"context,omitempty"`
 }
 
 // occasion is the real or assumed trigger of a request for actions.
 type occasion struct {
-	Trigger  string `json:"trigger,omitempty" doc:"kind of fact, such as visit.started; empty: what the rest suggests"`
+	Trigger  string `json:"trigger,omitempty" doc:"profile event type, such as visit.started; default: inferred from the other fields"`
 	Channel  string `json:"channel,omitempty"`
 	Location string `json:"location,omitempty" doc:"where the customer is"`
 	Zone     string `json:"zone,omitempty"`
 	District string `json:"district,omitempty"`
-	SKU      string `json:"sku,omitempty" doc:"that it is about"`
+	SKU      string `json:"sku,omitempty" doc:"the SKU that the trigger concerns"`
 	Case     string `json:"case,omitempty"`
 	Order    string `json:"order,omitempty"`
 	Reason   string `json:"reason,omitempty"`
@@ -88,7 +88,8 @@ func (a *customerAPI) postActions(ctx context.Context, in *backend.EventBody) (*
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, describeJSONError(err))
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body can't be read: there is more behind its end")
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			"the body can't be read: unexpected data after the JSON object")
 	}
 	if q.Context != nil {
 		if err := q.Context.respellTrigger(); err != nil {
@@ -114,7 +115,7 @@ func (a *customerAPI) postActions(ctx context.Context, in *backend.EventBody) (*
 func describeJSONError(err error) string {
 	var typ *json.UnmarshalTypeError
 	if errors.As(err, &typ) && typ.Field != "" {
-		return "the body can't be read: " + typ.Field + " is no " + typ.Type.Kind().String()
+		return "the body can't be read: " + typ.Field + " must be of type " + typ.Type.Kind().String()
 	}
 	return `the body can't be read: want {"customer":{"type":…,"value":…},"context":{…}} with the fields of /openapi.json`
 }

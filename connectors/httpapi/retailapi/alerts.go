@@ -84,7 +84,7 @@ func narrowAlerts(c *access.Caller, filters map[string][]string) error {
 
 type alertInput struct {
 	route.ReadInput
-	ID string `path:"id" doc:"decision id of the alert, of any who was told"`
+	ID string `path:"id" doc:"decision id of the alert, as sent to any of its recipients"`
 }
 
 func (a *alertAPI) getAlert(ctx context.Context, in *alertInput) (*route.RawResponse, error) {
@@ -108,7 +108,7 @@ func findAlert(ctx context.Context, stages *backend.Stages, id string, consisten
 		return nil, 0, err
 	}
 	if !stages.HasQuery(stage, "alert") {
-		return nil, 0, problem.New(http.StatusNotFound, problem.CodeNotFound, id+" is no alert: see /v1/decisions/"+id)
+		return nil, 0, problem.New(http.StatusNotFound, problem.CodeNotFound, id+" is not an alert: see /v1/decisions/"+id)
 	}
 	answer, index, err := stages.AskByID(ctx, stage, "alert", key, id, consistency)
 	if errors.Is(err, connectors.ErrNotFound) {

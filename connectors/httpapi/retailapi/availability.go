@@ -24,22 +24,24 @@ func addAvailabilityRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := &stockAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
-		ID: "get-availability", Summary: "What up to 100 SKUs can promise in a location group, or at up to 100 locations",
+		ID: "get-availability", Summary: "Get the available-to-promise quantities of up to 100 SKUs in a location " +
+			"group, or at up to 100 locations",
 		Response: r.Schemas.RegisterSchema("Availability", contract.OutputSchema(new(inventory.AvailabilityList)))}, a.getAvailability)
 }
 
 type availabilityInput struct {
 	route.ReadInput
-	SKUs          []string `query:"sku,explode" required:"true" doc:"an SKU; give it once for each"`
+	SKUs          []string `query:"sku,explode" required:"true" doc:"an SKU; repeat the parameter for each SKU"`
 	LocationGroup string   `query:"location_group" doc:"sum the locations of this group; default: all locations"`
-	Locations     []string `query:"location,explode" doc:"a location, instead of a group; give it once for each"`
+	Locations     []string `query:"location,explode" doc:"a location, instead of location_group; repeat the parameter for each location"`
 }
 
 func (in *availabilityInput) check() error {
 	switch {
 	case len(in.SKUs) > inventory.MaxAskedLocations || len(in.Locations) > inventory.MaxAskedLocations:
 		return problem.New(http.StatusBadRequest, problem.CodeBadParameter,
-			fmt.Sprintf("%d SKUs and %d locations; want at most %d of each", len(in.SKUs), len(in.Locations), inventory.MaxAskedLocations))
+			fmt.Sprintf("the request has %d SKUs and %d locations; send at most %d of each", len(in.SKUs),
+				len(in.Locations), inventory.MaxAskedLocations))
 	case in.LocationGroup != "" && len(in.Locations) > 0:
 		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "give location_group or location, not both")
 	}

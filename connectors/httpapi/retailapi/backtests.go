@@ -60,14 +60,16 @@ func (prepare Backtester) addRoutes(r *route.Router, parts backend.Parts) {
 	rule := access.OperatorsOnly
 	rule.Also = []access.Role{access.RoleStock, access.RoleOrders, access.RoleCustomers}
 	route.Add(r, route.Route{Pattern: "POST /v1/backtests", Rule: rule, Status: http.StatusAccepted,
-		ID: "start-backtest", Summary: "Live a period of the archive again under other policies",
-		Description: "It runs on this node, which takes one at a time, and changes nothing.",
-		Request:     r.Schemas.DescribeType(reflect.TypeFor[BacktestRequest]())}, a.startBacktest)
+		ID: "start-backtest", Summary: "Replay an archived period with different policies",
+		Description: "The backtest runs on this node and does not change the cluster's state. " +
+			"A node runs one backtest at a time.",
+		Request: r.Schemas.DescribeType(reflect.TypeFor[BacktestRequest]())}, a.startBacktest)
 	route.Add(r, route.Route{Pattern: "GET /v1/backtests", Rule: rule,
-		ID: "list-backtests", Summary: "The last backtests of this node"}, a.listBacktests)
+		ID: "list-backtests", Summary: "List this node's recent backtests"}, a.listBacktests)
 	op := route.Add(r, route.Route{Pattern: "GET /v1/backtests/{id}", Rule: rule,
-		ID: "get-backtest", Summary: "A backtest's progress, or its result as JSON or HTML", Description: "It waits up to a second for the end.",
-		Response: r.Schemas.DescribeType(reflect.TypeFor[BacktestBody]())}, a.getBacktest)
+		ID: "get-backtest", Summary: "A backtest's progress, or its result as JSON or HTML",
+		Description: "The request waits up to a second for the backtest to finish.",
+		Response:    r.Schemas.DescribeType(reflect.TypeFor[BacktestBody]())}, a.getBacktest)
 	op.Responses["200"].Content["text/html"] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
 	route.Add(r, route.Route{Pattern: "DELETE /v1/backtests/{id}", Rule: rule,
 		ID: "cancel-backtest", Summary: "Cancel a backtest, unless it has ended"}, a.cancelBacktest)
@@ -109,7 +111,8 @@ func (a *backtestAPI) startBacktest(ctx context.Context, in *backend.EventBody) 
 		return nil, err
 	}
 	if a.prepare == nil {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this program has a topology of its own, for which there are no backtests")
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused,
+			"backtests are not supported, because this program has a custom topology")
 	}
 	node, job, err := a.prepare(a.Cluster, request)
 	if errors.Is(err, comparison.ErrRequest) {
@@ -140,7 +143,7 @@ func (a *backtestAPI) listBacktests(ctx context.Context, _ *struct{}) (*route.Re
 
 type backtestLookup struct {
 	ID     string `path:"id"`
-	Format string `query:"format" enum:"json,html" default:"json" doc:"of a result; without one the answer is JSON"`
+	Format string `query:"format" enum:"json,html" default:"json" doc:"format of the result; the response is JSON while there is no result"`
 }
 
 func (a *backtestAPI) getBacktest(ctx context.Context, in *backtestLookup) (*route.RawResponse, error) {

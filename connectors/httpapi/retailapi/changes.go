@@ -39,16 +39,17 @@ func addChangeRoutes(r *route.Router, parts backend.Parts) {
 		}})
 	if q := findShipped(parts.Plan, "allocation", "order"); q != nil {
 		route.Add(r, route.Route{Pattern: "PUT /v1/orders/{order}", Rule: rule,
-			ID: "edit-order", Summary: "Edit an order and get it as it is then",
+			ID: "edit-order", Summary: "Edit an order and get the updated order",
 			Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.editOrder)
 		route.Add(r, route.Route{Pattern: "POST /v1/orders/{order}/interventions", Rule: rule,
-			ID: "intervene-in-order", Summary: "Move, hold or release an order, or source it again, and get it as it is then",
+			ID:      "intervene-in-order",
+			Summary: "Move an order, put it on hold, release it or re-source it, and get the updated order",
 			Request: describeBody(r.Schemas, parts.Plan, "order.intervened", "InterventionBody", "order", "author"), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.intervene)
 		a.addPreviewRoute(r, r.Schemas.DescribeAnswer(q, "Order"))
 	}
 	if q := findShipped(parts.Plan, "allocation", "reservation"); q != nil {
 		route.Add(r, route.Route{Pattern: "POST /v1/reservations", Rule: rule,
-			ID: "place-reservation", Summary: "Place or change a reservation and get what it holds",
+			ID: "place-reservation", Summary: "Place or change a reservation and get the reserved stock",
 			Request: r.Schemas.DescribeEvent("reservation.placed"), Response: r.Schemas.DescribeAnswer(q, "Reservation")}, a.placeReservation)
 	}
 }
@@ -112,7 +113,8 @@ func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawRes
 		return nil, err
 	}
 	if placed.Order != in.Order {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+placed.Order+", the path of order "+in.Order)
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			"the body specifies order "+placed.Order+", but the path specifies order "+in.Order)
 	}
 	placed.Edit = true
 	return a.changeOrder(ctx, in, "edit", e, isAtRest)

@@ -23,7 +23,8 @@ func decodeCommand[E any](intake *backend.Intake, body []byte, sent backend.Body
 	}
 	payload, isOfType := any(e.Payload.Value).(*E)
 	if !isOfType || e.Type != eventType {
-		return e, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "the body's type is "+e.Type+", want "+eventType)
+		return e, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType,
+			"the body's type is "+e.Type+", but this endpoint accepts only "+eventType)
 	}
 	return e, payload, nil
 }
@@ -53,7 +54,8 @@ func submitAndRead(ctx context.Context, cluster connectors.Cluster, what string,
 func answerAfterApply(what string, answer *route.RawResponse, err error) (*route.RawResponse, error) {
 	var p *problem.Problem
 	if errors.As(err, &p) && (p.Status == http.StatusServiceUnavailable || p.Status == http.StatusTooManyRequests || p.Status == http.StatusGatewayTimeout) {
-		return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, what+" is taken, but what came of it can't be shown now: "+p.Detail)
+		return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
+			what+" was accepted, but the result can't be read now: "+p.Detail)
 	}
 	return answer, err
 }

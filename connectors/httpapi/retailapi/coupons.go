@@ -28,10 +28,10 @@ func addCouponRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := &couponAPI{parts}
 	route.Add(r, route.Route{Pattern: "POST /v1/redemptions", Rule: access.Allow(access.ScopeOwn, access.RoleOrders).OrJob(access.RoleGuide),
-		ID: "redeem-coupon", Summary: "Redeem a coupon's code and learn whether it is accepted",
+		ID: "redeem-coupon", Summary: "Redeem a coupon code; the response says whether the code is accepted",
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.DescribeAnswer(q, "Redemption")}, a.redeemCoupon)
 	route.Add(r, route.Route{Pattern: "POST /v1/coupon-checks", Rule: access.Allow(access.ScopeAny, access.RoleOrders).OrJob(access.RoleGuide), ReadsOnly: true,
-		ID: "check-coupon", Summary: "Learn whether a coupon's code would be accepted, without spending it",
+		ID: "check-coupon", Summary: "Check whether a coupon code would be accepted, without redeeming it",
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.RegisterSchema("CouponCheck", contract.OutputSchema(new(coupon.Check)))}, a.checkCoupon)
 }
 
@@ -110,7 +110,8 @@ func (a *couponAPI) redeemCoupon(ctx context.Context, in *orderBody) (*route.Raw
 	}
 	redeemed, ok := e.Payload.Value.(*event.CouponRedeemed)
 	if !ok {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "the body's type is "+e.Type+", want "+eventType)
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType,
+			"the body's type is "+e.Type+", but this endpoint accepts only "+eventType)
 	}
 	if err := a.Intake.CheckRights(ctx, in.headers, append([]operators.Event{e}, variants...)); err != nil {
 		return nil, err

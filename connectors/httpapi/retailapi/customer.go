@@ -35,7 +35,8 @@ func addCustomerRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}", Rule: rule,
-		ID: "get-customer", Summary: "A person, by any of his identifiers: who he is, what he is worth, what he did, and what is best done now",
+		ID: "get-customer", Summary: "Get a customer by any identifier: identity, customer value, " +
+			"activity and next best actions",
 		Response: r.Schemas.RegisterSchema("Customer", contract.OutputSchema(&Customer{}))}, a.getCustomer)
 	clusterapi.AddErasureRoutes(r, parts.Cluster)
 }
@@ -79,9 +80,9 @@ type Customer struct {
 
 type customerInput struct {
 	route.ReadInput
-	Type  string `path:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
-	Value string `path:"value" doc:"as the person types it; the node keeps its pseudonym only"`
-	Brand string `query:"brand" doc:"show only what the person did with this brand, under its id for them; default for a token that is limited to brands: its first"`
+	Type  string `path:"type" doc:"identifier type, such as phone or loyalty; use customer to look up a customer id"`
+	Value string `path:"value" doc:"the identifier in plain text; the node stores only its pseudonym"`
+	Brand string `query:"brand" doc:"return only the customer's activity with this brand, under the brand's own customer id; a token that is limited to brands defaults to its first brand"`
 }
 
 func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*route.RawResponse, error) {

@@ -23,7 +23,7 @@ import (
 // refuseStranger is the one answer about everybody whom a brand does not know. Any difference would tell it that
 // a person deals with other brands, is an employee, or was erased.
 func refuseStranger() error {
-	return problem.New(http.StatusNotFound, problem.CodeNotFound, "the brand knows no such customer")
+	return problem.New(http.StatusNotFound, problem.CodeNotFound, "the brand has no such customer")
 }
 
 // hideIdentifier replaces the errors of a lookup that tell why an identifier is unknown, or show a part of its pseudonym.
@@ -35,7 +35,7 @@ func hideIdentifier(err error) error {
 	case p.Status == http.StatusNotFound:
 		return refuseStranger()
 	}
-	return problem.New(p.Status, p.Code, "the customer can't be read now; ask again")
+	return problem.New(p.Status, p.Code, "the customer can't be read now; retry the request")
 }
 
 func isBrandID(id string) bool { return strings.HasPrefix(id, brandrecord.IDPrefix) }

@@ -61,7 +61,7 @@ var decisionEntries = []accessEntry{
 type decisionInput struct {
 	route.ReadInput
 	ID     string `path:"id" doc:"decision id"`
-	WhyNot string `query:"why_not" doc:"a location: the answer also says why it did not serve"`
+	WhyNot string `query:"why_not" doc:"a location; the response also explains why that location was not chosen"`
 }
 
 // queryDecision finds the key that made a decision, and queries the decision there.
@@ -113,7 +113,8 @@ func (a *decisionAPI) explainLoss(ctx context.Context, in *decisionInput) (*rout
 		return nil, problem.Of(what, err)
 	}
 	if stage != "allocation" {
-		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter, "why_not is for decisions about orders and reservations, and "+in.ID+" is none")
+		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter,
+			"why_not applies only to decisions about orders and reservations, and "+in.ID+" is a different kind of decision")
 	}
 	answer, index, err := backend.Query[order.DecisionState](ctx, a.Stages, stage, "decision", key, &order.DecisionQuestion{ID: in.ID, WhyNot: in.WhyNot}, in.Consistency)
 	return a.Answers.Reveal(ctx, what, answer, index, err)

@@ -45,7 +45,8 @@ func addEPCISRoutes(r *route.Router, parts backend.Parts) {
 	queries := &epcisQueryAPI{parts}
 	readers := access.Allow(access.ScopeNone, access.RoleStock)
 	addEPCISRoute(r, route.Route{Pattern: "GET /v1/epcis/events", Rule: readers,
-		ID: "query-epcis-events", Summary: "EPCIS events that meet all conditions; alternatives are joined by |. A Link header names the next page",
+		ID: "query-epcis-events", Summary: "Query EPCIS events that meet all conditions; " +
+			"separate alternative values with |. The Link header points to the next page",
 		Parameters: conditions, TakesParameter: func(string) bool { return true }, // it refuses what it does not know
 	}, queries.queryEvents)
 	addEPCISRoute(r, route.Route{Pattern: "GET /v1/epcis/events/{id}", Rule: readers,
@@ -54,10 +55,10 @@ func addEPCISRoutes(r *route.Router, parts backend.Parts) {
 
 // epcisResponse is a body with the headers of the binding.
 type epcisResponse[B any] struct {
-	Index      uint64 `header:"Anabranch-Index" doc:"log index that the answer is good for"`
+	Index      uint64 `header:"Anabranch-Index" doc:"the log index that the response reflects"`
 	Version    string `header:"GS1-EPCIS-Version"`
 	CBVVersion string `header:"GS1-CBV-Version"`
-	Location   string `header:"Location" doc:"of what was captured"`
+	Location   string `header:"Location" doc:"URL of the capture job or the captured event"`
 	Link       string `header:"Link"`
 	Body       B
 }
@@ -94,5 +95,5 @@ type idInput struct {
 
 // EPCFormatInput is the notation in which events are asked for. Huma reads only exported embedded fields.
 type EPCFormatInput struct {
-	Format string `header:"GS1-EPC-Format" enum:"No_Preference,Always_GS1_Digital_Link,Always_EPC_URN,Never_Translates" doc:"by default as they were sent"`
+	Format string `header:"GS1-EPC-Format" enum:"No_Preference,Always_GS1_Digital_Link,Always_EPC_URN,Never_Translates" doc:"EPC notation in the response; default: as captured"`
 }

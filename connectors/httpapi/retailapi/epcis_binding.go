@@ -28,7 +28,8 @@ func followEPCISBinding(maxBodyBytes int64, next http.Handler) http.Handler {
 		out := &epcisWriter{ResponseWriter: w, mediaType: chooseMediaType(r.Header.Values("Accept"))}
 		// A sender of XML often asks for it too, and its events must not be lost for that.
 		if out.mediaType == "" && r.Method != http.MethodPost {
-			problem.Write(out, problem.New(http.StatusNotAcceptable, codeNotAcceptable, "answers are application/json or application/ld+json"))
+			problem.Write(out, problem.New(http.StatusNotAcceptable, codeNotAcceptable,
+				"the Accept header must allow application/json or application/ld+json"))
 		} else {
 			next.ServeHTTP(out, r)
 		}

@@ -33,7 +33,7 @@ import (
 type captureAPI struct{ backend.Parts }
 
 type captureInput struct {
-	Behaviour string `header:"GS1-Capture-Error-Behaviour" enum:"rollback,proceed" default:"rollback" doc:"whether a faulty event keeps the others out"`
+	Behaviour string `header:"GS1-Capture-Error-Behaviour" enum:"rollback,proceed" default:"rollback" doc:"rollback: an invalid event rejects the whole document; proceed: the valid events are captured"`
 	RawBody   []byte `contentType:"application/json"`
 	headers   backend.BodyHeaders
 }
@@ -52,12 +52,12 @@ type captureJob struct {
 	Running   bool               `json:"running"`
 	Success   bool               `json:"success"`
 	Behaviour string             `json:"captureErrorBehaviour"`
-	Errors    []*problem.Problem `json:"errors" doc:"the first 100"`
+	Errors    []*problem.Problem `json:"errors" doc:"the first 100 errors"`
 }
 
 const (
 	// Limit (api): Errors that an EPCIS capture job lists.
-	// Beyond (refusal): The last one says how many further events were refused.
+	// Beyond (refusal): The last error says how many more events were rejected.
 	maxJobErrors       = 100
 	concurrentCaptures = 64
 )
@@ -90,7 +90,8 @@ func (a *captureAPI) captureDocument(ctx context.Context, in *captureInput) (*ep
 }
 
 func problemOfCapture(err error) *problem.Problem {
-	return problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, "some events may be captured; send the document again: "+err.Error())
+	return problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
+		"some events may have been captured; send the document again: "+err.Error())
 }
 
 // decodeCapture returns a body's events, and for each nil or why the cluster would refuse it.
@@ -105,7 +106,8 @@ func (a *captureAPI) decodeCapture(ctx context.Context, body []byte, sent backen
 	}
 	input, now := a.Plan.Input(event.TypeEPCIS), state.TimeOf(time.Now())
 	if status.LevelInForce > 0 && uint64(status.LevelInForce) < input.Since {
-		return nil, nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, "run cluster upgrade first")
+		return nil, nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded,
+			"EPCIS capture needs a newer feature level: run cluster upgrade first")
 	}
 	var events []operators.Event
 	a.Decoder.Decode(input.Topic, &connectors.RawRecord{Value: body, Time: now, Headers: sent.List()}, func(e operators.Event) {
@@ -123,7 +125,8 @@ func (a *captureAPI) decodeCapture(ctx context.Context, body []byte, sent backen
 		case e.Source == operators.ImportSource:
 			return nil, nil, backend.RefuseImportSource()
 		case status.Clock != "replay" && e.Time > now+core.MaxClockAhead:
-			faults[i] = problem.New(http.StatusBadRequest, operators.CodeClockAhead, "eventTime is more than 5 minutes ahead")
+			faults[i] = problem.New(http.StatusBadRequest, operators.CodeClockAhead,
+				"eventTime is more than 5 minutes in the future")
 		}
 	}
 	if err := a.checkDoubts(ctx, events, faults); err != nil {
@@ -187,7 +190,8 @@ func (a *captureAPI) checkEventIDs(ctx context.Context, events []operators.Event
 			owners = []string{first[e.EventID]}
 		}
 		if !slices.Contains(owners, e.Hash) {
-			faults[i] = problem.New(http.StatusConflict, trace.CodeIDTaken, "an event with other content has the eventID "+e.EventID)
+			faults[i] = problem.New(http.StatusConflict, trace.CodeIDTaken,
+				"an event with different content already has the eventID "+e.EventID)
 			faults[i].Field = "eventID"
 		}
 	}
@@ -203,7 +207,8 @@ func problemOfEPCIS(r *operators.Reject) *problem.Problem {
 	case wire.CodeTooLarge, wire.CodeBatchSize:
 		return problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge, why)
 	case wire.CodeContentType:
-		return problem.New(http.StatusUnsupportedMediaType, problem.CodeMediaType, "the body is not EPCIS in JSON or XML, or its Content-Type says otherwise")
+		return problem.New(http.StatusUnsupportedMediaType, problem.CodeMediaType,
+			"the body is not EPCIS in JSON or XML, or its Content-Type does not match the body")
 	}
 	p := problem.New(http.StatusBadRequest, r.Code, why)
 	p.Field = field
@@ -228,7 +233,8 @@ func (a *captureAPI) captureEvent(ctx context.Context, in *backend.EventBody) (*
 	case err != nil:
 		return nil, err
 	case len(events) != 1:
-		return nil, problem.New(http.StatusBadRequest, problem.CodeManyEvents, "send one event here, and documents to "+epcisPath+"/capture")
+		return nil, problem.New(http.StatusBadRequest, problem.CodeManyEvents,
+			"this endpoint accepts exactly one event; send documents to "+epcisPath+"/capture")
 	case faults[0] != nil:
 		return nil, faults[0]
 	}

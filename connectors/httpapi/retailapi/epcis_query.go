@@ -24,11 +24,11 @@ import (
 type epcisQueryAPI struct{ backend.Parts }
 
 type eventsInput struct {
-	PerPage   int    `query:"perPage" minimum:"1" default:"30" doc:"a page has at most 1,000"`
+	PerPage   int    `query:"perPage" minimum:"1" default:"30" doc:"page size; values above 1,000 are treated as 1,000"`
 	Token     string `query:"nextPageToken" doc:"from the Link header"`
-	OrderBy   string `query:"orderBy" doc:"only eventTime"`
+	OrderBy   string `query:"orderBy" doc:"only eventTime is supported"`
 	Direction string `query:"orderDirection" enum:"ASC,DESC" doc:"by default DESC with orderBy, else ASC"`
-	Limit     int    `query:"eventCountLimit" minimum:"1" doc:"of all pages together"`
+	Limit     int    `query:"eventCountLimit" minimum:"1" doc:"maximum number of events across all pages"`
 	query     string
 	EPCFormatInput
 }
@@ -61,9 +61,9 @@ type queryDocument struct {
 
 const (
 	// Limit (api): EPCIS events on a page.
-	// Beyond (steps): A larger `perPage` is lowered to this, and the next page has the rest.
+	// Beyond (steps): A larger `perPage` is lowered to the limit, and the next page has the rest.
 	maxPageEvents = 1_000
-	// Limit (api): A page of EPCIS events.
+	// Limit (api): Size of a page of EPCIS events.
 	// Beyond (steps): The next page has the rest.
 	maxPageBytes = 8 << 20
 )

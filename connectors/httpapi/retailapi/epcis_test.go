@@ -183,7 +183,7 @@ func TestEPCISEventIDs(t *testing.T) {
 		}
 	}
 	job := call(t, h, "POST", "/v1/epcis/capture", makeEPCISDocument(makeEPCISEvent(2, ""), makeEPCISEvent(2, other))).Body.String()
-	if got := listEventIDs(t, h, "/v1/epcis/events"); len(got) != 2 || !strings.Contains(job, "eventList[1]: an event with other content") {
+	if got := listEventIDs(t, h, "/v1/epcis/events"); len(got) != 2 || !strings.Contains(job, "eventList[1]: an event with different content") {
 		t.Errorf("one eventID twice in a document: job %s, stored %v; want the second refused and nothing new", job, got)
 	}
 }

@@ -26,7 +26,8 @@ func (k *eventCheck) trimComplaint(ctx context.Context, kind string, number *str
 		case err != nil:
 			return nil, err
 		case !k.caller.HasLocation(listOrderOwners(s)...):
-			return nil, k.caller.RefuseLocation("a complaint about order " + *number + " may count against another location; without the order, it counts against its own")
+			return nil, k.caller.RefuseLocation("a complaint about order " + *number + " could lower another " +
+				"location's score; omit the order, so that the complaint counts against the event's location")
 		case k.mayBlameServers(s):
 			return nil, nil
 		}

@@ -59,7 +59,8 @@ func (k *eventCheck) checkCase(ctx context.Context, e *event.ServiceContacted) e
 			return err
 		}
 	}
-	return k.caller.RefuseLocation("case " + e.Case + " is going on elsewhere, and the event does not name its customer")
+	return k.caller.RefuseLocation("case " + e.Case + " is open at another location, " +
+		"and the event does not identify the case's customer")
 }
 
 // trimSale drops from a sale what would harm another location. The sale has happened, so it is not refused.

@@ -59,7 +59,8 @@ func (k *eventCheck) checkPlacing(ctx context.Context, number, reservation strin
 			return err
 		}
 		if shared != nil && slices.ContainsFunc(shared.Lines, k.isHeldElsewhere) {
-			return k.caller.RefuseLocation("reservation " + reservation + " was placed at another location, and holds goods of others")
+			return k.caller.RefuseLocation("reservation " + reservation +
+				" was placed at another location, and reserves stock outside the token's locations")
 		}
 	}
 	return k.checkOrigin(ctx, number, true)
@@ -113,7 +114,7 @@ func (k *eventCheck) checkShipment(ctx context.Context, e *event.OrderShipped, i
 	for _, l := range shared.Lines {
 		isOfOthers := k.isHeldElsewhere(l) || given[l.SKU] == 0 && l.Shipped > 0 && !l.WithoutStock
 		if isOfOthers && sent[l.SKU] > given[l.SKU] {
-			return k.caller.RefuseLocation("another location serves some of these goods of order " + e.Order)
+			return k.caller.RefuseLocation("another location fulfils some of these goods of order " + e.Order)
 		}
 	}
 	return nil
@@ -125,7 +126,8 @@ func (k *eventCheck) checkVoid(ctx context.Context, void *event.ShipmentVoided) 
 	if err != nil || shared == nil || !slices.ContainsFunc(listServers(shared), k.isForeign) {
 		return err
 	}
-	refusal := k.caller.RefuseLocation("shipment " + void.Document + " may have goods of another location; name the lines of one of your own")
+	refusal := k.caller.RefuseLocation("shipment " + void.Document +
+		" may include goods of another location; specify the lines of a shipment from your own location")
 	if senders := listSenders(shared, void.Document); senders != nil {
 		if slices.ContainsFunc(senders, k.isForeign) {
 			return refusal

@@ -66,25 +66,26 @@ func newDomain() *httpapi.Domain {
 		Matches: hasStockAndOrders,
 		Title:   "Anabranch",
 		Description: "Live stock, orders, customers and decisions of an Anabranch cluster. " +
-			"A key that can't stand in a path ('.', '..', '/') is given as '-' there and as key in the query: /v1/stock/-?key=..",
+			"If a key can't appear in a path ('.', '..', '/'), " +
+			"put '-' in the path and pass the key in the query parameter key: /v1/stock/-?key=..",
 		LiveExample: "allocation.decided,allocation.failed",
 	}
 }
 
 // The problem codes that only retail's routes have.
 const (
-	// API error (400): An order has no `Idempotency-Key` header, or one that is too long or is not plain UTF-8 text.
+	// API error (400): An order's `Idempotency-Key` header is missing or invalid. Send 1 to 255 bytes of plain UTF-8 text.
 	codeKeyMissing = "idempotency_key_missing"
-	// API error (422): This `Idempotency-Key` was used with another body.
+	// API error (422): This `Idempotency-Key` was already used with a different request body.
 	codeKeyReused = "idempotency_key_reused"
-	// API error (409): An order with this number was placed before with other content, or was imported.
+	// API error (409): An order with this number was already placed with different content, or was imported.
 	codeOrderExists = "order_exists"
-	// API error (406): An EPCIS route cannot answer in a form that the request accepts.
+	// API error (406): An EPCIS endpoint supports none of the media types in the `Accept` header.
 	codeNotAcceptable = "not_acceptable"
-	// API error (404): So many people use the identifier that it stands for none of them.
+	// API error (404): The identifier is shared by too many people to identify a customer.
 	codeShared = "identifier_shared"
-	// API error (404): The identifier is an employee's own, and no profile is kept of employees.
+	// API error (404): The identifier belongs to an employee, and employees have no profiles.
 	codeStaff = "identifier_of_staff"
-	// API error (404): The person was erased.
+	// API error (404): The person's data was erased.
 	codeErased = "person_erased"
 )

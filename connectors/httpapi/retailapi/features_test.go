@@ -68,9 +68,9 @@ func TestOpenAPI(t *testing.T) {
 
 func TestLookupsCollideWithRetailRoutes(t *testing.T) {
 	for _, c := range []struct{ name, route, want string }{
-		{"hub", "/v1/stock/{hub}", "collides with the built-in route /v1/stock/{sku}"},
-		{"hub", "/v1/customers/hubs/{hub}", "collides with the built-in route /v1/customers/{type}/{value}"},
-		{"tag", "/v1/hubs/{hub}", "the built-in route /v1/tags/{epc} has the same name"},
+		{"hub", "/v1/stock/{hub}", "collides with the built-in endpoint /v1/stock/{sku}"},
+		{"hub", "/v1/customers/hubs/{hub}", "collides with the built-in endpoint /v1/customers/{type}/{value}"},
+		{"tag", "/v1/hubs/{hub}", "the built-in endpoint /v1/tags/{epc} has the same name"},
 	} {
 		plan := newPlan(t)
 		declareLookup(plan, "totals", c.name, c.route, newDepotQuestion)

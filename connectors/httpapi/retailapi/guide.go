@@ -37,20 +37,24 @@ func addGuideRoutes(r *route.Router, parts backend.Parts) {
 	if q := findShipped(parts.Plan, "account", "staff"); q != nil {
 		a.credit = q
 		route.Add(r, route.Route{Pattern: "GET /v1/guide/credit", Rule: guidesOnly,
-			ID: "get-own-credit", Summary: "The credit and the points of the employee who holds the token",
+			ID: "get-own-credit", Summary: "Get the attributed sales and the points of the token's employee",
 			Response: r.Schemas.DescribeAnswer(q, "Staff")}, a.getCredit)
 	}
 	if !hasActions(parts.Plan) {
 		return
 	}
-	const onlyServed = "The customer must be in one of the token's stores now, or be its employee's own. Everybody else gets the same 404."
+	const onlyServed = "The customer must be in one of the token's stores now, " +
+		"or be one of the token holder's own customers. For any other customer, the response is the same 404."
 	route.Add(r, route.Route{Pattern: "GET /v1/guide/alerts", Rule: guidesOnly,
-		ID: "list-guide-alerts", Summary: "The alerts that wait for a store's guides, the most urgent first"}, a.listAlerts)
+		ID: "list-guide-alerts", Summary: "List the pending alerts for a store's associates, the most urgent first"},
+		a.listAlerts)
 	route.Add(r, route.Route{Pattern: "POST /v1/guide/cards", Rule: guidesOnly, ReadsOnly: true,
-		ID: "open-customer-card", Summary: "What a customer has looked at, what is in stock for them, and their consent", Description: onlyServed,
+		ID: "open-customer-card", Summary: "Get a customer card: viewed items, " +
+			"suggestions that are in stock, and consents", Description: onlyServed,
 		Request: r.Schemas.DescribeType(reflect.TypeFor[guideCardRequest]())}, a.openCard)
 	route.Add(r, route.Route{Pattern: "POST /v1/guide/consents", Rule: guidesOnly,
-		ID: "record-consent", Summary: "Record what a customer has told a guide that they allow or refuse", Description: onlyServed}, a.recordConsent)
+		ID: "record-consent", Summary: "Record a consent or opt-out that a customer has given to a store associate",
+		Description: onlyServed}, a.recordConsent)
 }
 
 // The rest of this file says where a guide gets less of a shared route or event than the basic roles do.
@@ -70,7 +74,7 @@ func (s sending) requireOwnName(staff string, basic access.Role) error {
 		return nil
 	}
 	return problem.New(http.StatusForbidden, problem.CodeRoleMissing,
-		s.eventType+" needs the role "+string(basic)+" to name another employee than the staff of token "+s.caller.Name)
+		s.eventType+" needs the role "+string(basic)+" to specify an employee other than the staff id of token "+s.caller.Name)
 }
 
 // isGuideOnly reports whether the caller reads alerts about customers only as a guide. An alert is kept for days,

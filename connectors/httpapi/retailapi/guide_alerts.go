@@ -21,7 +21,7 @@ import (
 // GuideAlerts are the most urgent alerts of a store.
 type GuideAlerts struct {
 	Items []GuideAlert `json:"items" nullable:"false"`
-	Total int          `json:"total" doc:"how many were ranked"`
+	Total int          `json:"total" doc:"number of alerts that were ranked"`
 }
 
 // GuideAlert has the fields from which a client makes an alert's sentence.
@@ -30,16 +30,16 @@ type GuideAlert struct {
 	Time  time.Time `json:"time"`
 	State string    `json:"state" enum:"open,acknowledged" doc:"an alert about a customer is listed until it has an outcome"`
 	About string    `json:"about" enum:"customer,stock,store"`
-	Kind  string    `json:"kind" doc:"of a stock alert, or the action"`
-	Staff string    `json:"staff,omitempty" doc:"who has taken care of it, or else was last told"`
+	Kind  string    `json:"kind" doc:"the kind of stock alert, or the action of a customer alert"`
+	Staff string    `json:"staff,omitempty" doc:"the employee who handled the alert, or else the last employee notified"`
 
-	Customer  string       `json:"customer,omitempty" doc:"only while their card is open to the token; otherwise nothing is said of them"`
+	Customer  string       `json:"customer,omitempty" doc:"present only while the token may open the customer's card; otherwise all customer details are omitted"`
 	SKU       string       `json:"sku,omitempty"`
-	IsHere    bool         `json:"in_stock,omitempty" doc:"of an alert about a customer: the store could promise the SKU"`
-	Elsewhere []GuidePlace `json:"elsewhere,omitempty" nullable:"false" doc:"some other places that could"`
-	Document  string       `json:"document,omitempty" doc:"of a stock alert; for a missed deadline, the order"`
-	Zone      string       `json:"zone,omitempty" doc:"of an alert about tags: where to look"`
-	Home      string       `json:"home,omitempty" doc:"of misplaced goods: where they belong"`
+	IsHere    bool         `json:"in_stock,omitempty" doc:"for a customer alert: whether the SKU was available to promise in the store"`
+	Elsewhere []GuidePlace `json:"elsewhere,omitempty" nullable:"false" doc:"some other locations where the SKU was available to promise"`
+	Document  string       `json:"document,omitempty" doc:"the document of a stock alert; for a missed deadline, the order"`
+	Zone      string       `json:"zone,omitempty" doc:"for an RFID alert: the zone to search"`
+	Home      string       `json:"home,omitempty" doc:"for misplaced goods: the zone where they belong"`
 }
 
 const (

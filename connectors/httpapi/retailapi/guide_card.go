@@ -19,31 +19,31 @@ import (
 
 // guideCardRequest is a body so that the identifier stays out of URLs, which proxies log.
 type guideCardRequest struct {
-	Type     string `json:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
-	Value    string `json:"value" doc:"as the person types it; the node keeps its pseudonym only"`
-	Location string `json:"location,omitempty" doc:"the store whose stock is meant; default: the token's, if it has only one"`
+	Type     string `json:"type" doc:"identifier type, such as phone or loyalty; use customer to look up a customer id"`
+	Value    string `json:"value" doc:"the identifier in plain text; the node stores only its pseudonym"`
+	Location string `json:"location,omitempty" doc:"the store whose stock is checked; defaults to the token's location if the token has only one"`
 }
 
 // GuideCard is what a guide may know of a customer.
 type GuideCard struct {
 	Customer string    `json:"customer" doc:"the customer's id"`
-	InStore  string    `json:"in_store,omitempty" doc:"the store of the token's in which they are now"`
+	InStore  string    `json:"in_store,omitempty" doc:"the store that the customer is in now, if it is one of the token's stores"`
 	Zone     string    `json:"zone,omitempty"`
-	Since    time.Time `json:"since,omitzero" doc:"when they came in"`
-	IsOwn    bool      `json:"own" doc:"the token's employee is dedicated to them, or has served them last"`
+	Since    time.Time `json:"since,omitzero" doc:"when the customer entered the store"`
+	IsOwn    bool      `json:"own" doc:"whether the token's employee is the customer's dedicated associate, or was the last to serve the customer"`
 
-	AllowsAdvice bool           `json:"allows_advice" doc:"they allow some marketing, and have not refused profiling or automated decisions; otherwise no items are shown"`
+	AllowsAdvice bool           `json:"allows_advice" doc:"whether the customer consents to some marketing and has not opted out of profiling or automated decisions; if false, no items are returned"`
 	Consents     []GuideConsent `json:"consents" nullable:"false"`
 
-	Interests   []GuideInterest   `json:"interests" nullable:"false" doc:"what they have looked at and not bought, the strongest interest first"`
-	Suggestions []GuideSuggestion `json:"suggestions" nullable:"false" doc:"other items that suit them and are in stock at the location, the best first"`
+	Interests   []GuideInterest   `json:"interests" nullable:"false" doc:"items that the customer has viewed but not bought, the strongest interest first"`
+	Suggestions []GuideSuggestion `json:"suggestions" nullable:"false" doc:"other recommended items that are in stock at the location, the best first"`
 }
 
 // GuideConsent is a consent or a refusal.
 type GuideConsent struct {
 	Purpose string    `json:"purpose"`
-	Medium  string    `json:"medium,omitempty" doc:"absent: all"`
-	Brand   string    `json:"brand,omitempty" doc:"absent: all"`
+	Medium  string    `json:"medium,omitempty" doc:"absent if the consent covers all media"`
+	Brand   string    `json:"brand,omitempty" doc:"absent if the consent covers all brands"`
 	Granted bool      `json:"granted"`
 	Time    time.Time `json:"time"`
 }
@@ -52,14 +52,14 @@ type GuideConsent struct {
 type GuideInterest struct {
 	SKU       string       `json:"sku"`
 	Reason    string       `json:"reason" enum:"in_cart,tried,favourite,viewed"`
-	IsHere    bool         `json:"in_stock" doc:"the location can promise it"`
-	Elsewhere []GuidePlace `json:"elsewhere" nullable:"false" doc:"otherwise some places that can, the nearest first"`
+	IsHere    bool         `json:"in_stock" doc:"whether the item is available to promise at the location"`
+	Elsewhere []GuidePlace `json:"elsewhere" nullable:"false" doc:"if in_stock is false: some locations where the item is available, the nearest first"`
 }
 
 // GuidePlace is another place that has an item.
 type GuidePlace struct {
 	Location string `json:"location"`
-	Metres   int64  `json:"distance_m,omitempty" doc:"absent if a position is not known"`
+	Metres   int64  `json:"distance_m,omitempty" doc:"absent if the coordinates of either location are unknown"`
 }
 
 // GuideSuggestion is an item to offer.

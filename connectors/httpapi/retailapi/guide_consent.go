@@ -20,14 +20,14 @@ import (
 
 // GuideConsentChange is what a customer has told a guide.
 type GuideConsentChange struct {
-	Customer string `json:"customer" minLength:"1" doc:"the id on their card"`
+	Customer string `json:"customer" minLength:"1" doc:"the customer id from the customer card"`
 	Purpose  string `json:"purpose" enum:"marketing,profiling,automated_decision"`
-	Medium   string `json:"medium,omitempty" enum:"push,email,phone,wechat,weibo" doc:"the only medium that it applies to; default: all"`
+	Medium   string `json:"medium,omitempty" enum:"push,email,phone,wechat,weibo" doc:"the medium that the consent applies to; default: all media"`
 	Granted  bool   `json:"granted" doc:"false withdraws the consent"`
 }
 
 type consentInput struct {
-	Key  string `header:"Idempotency-Key" required:"true" maxLength:"255" doc:"makes asking again safe: the same key and body are recorded once"`
+	Key  string `header:"Idempotency-Key" required:"true" maxLength:"255" doc:"makes retries safe: requests with the same key and body are recorded once"`
 	Body GuideConsentChange
 }
 
@@ -68,7 +68,8 @@ func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.
 func (a *guideAPI) findStrongestIdentifier(ctx context.Context, served *servedCustomer) (event.Identifier, error) {
 	members, _, err := backend.Query[customer.Members](ctx, a.Stages, "customer", "members", served.home, &customer.Question{Identifier: served.key}, connectors.Linearizable)
 	if err != nil || len(members.Keys) == 0 { // the cause would name a pseudonym
-		return event.Identifier{}, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the consent is not recorded, because the customer can't be read now; ask again")
+		return event.Identifier{}, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
+			"the consent was not recorded, because the customer can't be read now; retry the request")
 	}
 	return identity.StrongestFirst(route.MapBodies(members.Keys, event.IdentifierOf))[0], nil
 }

@@ -34,7 +34,8 @@ func (a *guideAPI) findServedCustomer(ctx context.Context, identifierType, value
 			return nil, err
 		}
 		// The cause may show a part of a pseudonym, or that a customer is being moved.
-		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "customers can't be read now; ask again")
+		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
+			"customers can't be read now; retry the request")
 	}
 	c := access.CallerOf(ctx)
 	served := &servedCustomer{person: found, isOwn: isOwnCustomer(c, found.Timeline, state.TimeOf(time.Now()))}
@@ -58,7 +59,8 @@ func (a *guideAPI) requireServedCustomer(ctx context.Context, identifierType, va
 		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound,
 			"no such customer is in the token's stores now, and token "+c.Name+" has no customers of its own, because it has no staff id")
 	}
-	return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "no such customer is in the token's stores now, or is this guide's own")
+	return nil, problem.New(http.StatusNotFound, problem.CodeNotFound,
+		"no such customer is in the token's stores now, or among this store associate's own customers")
 }
 
 // ownedFor is how long a customer stays the own of the guide who has served them last.

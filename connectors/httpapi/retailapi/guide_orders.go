@@ -21,23 +21,23 @@ import (
 
 type guideOrdersInput struct {
 	WorkInput
-	Prefix string `query:"prefix" doc:"only orders whose number begins with this, in upper or lower case"`
+	Prefix string `query:"prefix" doc:"only orders whose number has this prefix, ignoring case"`
 }
 
 // GuideOrders are the most urgent of a store's open orders.
 type GuideOrders struct {
 	Items     []GuideOrder `json:"items" nullable:"false"`
-	Total     int          `json:"total" doc:"how many were ranked"`
-	IsPartial bool         `json:"partial" doc:"the store has more orders than are ranked, so older ones that are not at risk are missing; prefix finds them"`
+	Total     int          `json:"total" doc:"number of orders that were ranked"`
+	IsPartial bool         `json:"partial" doc:"true if the store has too many orders to rank, so older orders that are not at risk are omitted; use prefix to find them"`
 }
 
 // GuideOrder is a store's part of an order.
 type GuideOrder struct {
 	Order    string      `json:"order"`
 	Placed   time.Time   `json:"placed"`
-	IsPickup bool        `json:"pickup" doc:"the customer collects it here; otherwise it is to be shipped"`
-	State    string      `json:"state" enum:"new,picking,ready,awaited,sent_to_store,held" doc:"awaited: another place has yet to send some of a pickup's goods"`
-	Step     string      `json:"step,omitempty" doc:"of the next deadline: accept, ship, ready or collect"`
+	IsPickup bool        `json:"pickup" doc:"true if the customer collects the order at this store; false if the order is shipped"`
+	State    string      `json:"state" enum:"new,picking,ready,awaited,sent_to_store,held" doc:"awaited: another location has yet to send some of a pickup's goods"`
+	Step     string      `json:"step,omitempty" doc:"the step that is due next: accept, ship, ready or collect"`
 	Due      time.Time   `json:"due,omitzero" doc:"the next deadline, or else the order's promise"`
 	Lines    []GuideLine `json:"lines" nullable:"false" doc:"the units that are reserved here"`
 }

@@ -62,7 +62,7 @@ func TestAllThatAGuideMayDo(t *testing.T) {
 	maps.DeleteFunc(rules, func(_ string, r documentedRule) bool { return !slices.Contains(r.Roles, access.RoleGuide) })
 	wantSame("the events of a guide", slices.Collect(maps.Keys(rules)), guideEvents)
 
-	if w := callAs(t, h, "guide", "GET /v1/orders", ""); !strings.Contains(w.Body.String(), "counts only for a token that is limited to locations") {
+	if w := callAs(t, h, "guide", "GET /v1/orders", ""); !strings.Contains(w.Body.String(), "is valid only for a token that is limited to locations") {
 		t.Errorf("a guide without locations is told %s; want the reason", w.Body)
 	}
 }

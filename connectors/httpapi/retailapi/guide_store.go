@@ -14,8 +14,8 @@ var guidesOnly = access.Allow(access.ScopeOwn, access.RoleGuide)
 // WorkInput has the parameters of a list of a store's work. It is exported because huma reads only such embedded fields.
 type WorkInput struct {
 	route.ReadInput
-	Location string `query:"location" doc:"the store; default: the token's, if it has only one"`
-	Limit    int    `query:"limit" minimum:"1" maximum:"100" default:"20" doc:"the most items"`
+	Location string `query:"location" doc:"the store; defaults to the token's location if the token has only one"`
+	Limit    int    `query:"limit" minimum:"1" maximum:"100" default:"20" doc:"maximum number of items"`
 }
 
 // chooseStore returns the store that a request is about, if its caller has it.
@@ -24,9 +24,10 @@ func chooseStore(c *access.Caller, named string) (string, error) {
 		return c.Locations[0], nil
 	}
 	if named == "" {
-		return "", problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "location is missing, and the token has more than one")
+		return "", problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			"location is required, because the token has access to more than one location")
 	}
-	if err := c.RequireLocation("a store's work", named); err != nil {
+	if err := c.RequireLocation("this request", named); err != nil {
 		return "", err
 	}
 	return named, backend.CheckKey("location", named)

@@ -53,7 +53,8 @@ func (h *homeFinder) findByKey(ctx context.Context, key string, d detail, consis
 			return nil, problem.Of(shown, ctx.Err())
 		}
 	}
-	return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, shown+": all that is known is just being moved; ask again")
+	return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
+		shown+": the customer's data is being moved; retry the request")
 }
 
 // maxMoves is how many moves are followed before the identifier is queried again.
@@ -78,13 +79,13 @@ func (h *homeFinder) queryHome(ctx context.Context, home, key string, d detail, 
 
 // problemOfIdentifier explains why an identifier belongs to no customer.
 func problemOfIdentifier(shown string, place *identity.Status) *problem.Problem {
-	code, text := problem.CodeNotFound, "nothing is known of who that is"
+	code, text := problem.CodeNotFound, "no customer has this identifier"
 	if place != nil {
 		switch place.Excluded {
 		case identity.Shared:
-			code, text = codeShared, "many persons use it, so it stands for none of them"
+			code, text = codeShared, "the identifier is shared by too many people to identify a customer"
 		case identity.Staff:
-			code, text = codeStaff, "it is an employee's own, and nothing is kept of employees"
+			code, text = codeStaff, "the identifier belongs to an employee, and employees have no profiles"
 		case identity.Erased:
 			code, text = codeErased, "this person was erased"
 		}
@@ -121,7 +122,7 @@ func (h *homeFinder) listCustomerNames(ctx context.Context, id string, consisten
 	}
 	members, _, err := backend.Query[customer.Members](ctx, h.stages, "customer", "members", p.home, &customer.Question{Identifier: key}, consistency)
 	if errors.Is(err, connectors.ErrNotFound) {
-		err = fmt.Errorf("%w: the customer is just being moved; ask again", connectors.ErrUnavailable)
+		err = fmt.Errorf("%w: the customer's data is being moved; retry the request", connectors.ErrUnavailable)
 	}
 	if err != nil {
 		return nil, problem.Of("customer", err)

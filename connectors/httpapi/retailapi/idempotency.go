@@ -29,11 +29,12 @@ func (a *orderAPI) claimKey(ctx context.Context, c *event.RequestMade) error {
 	reply, err := a.submitRequest(ctx, c, true)
 	switch {
 	case err != nil:
-		return problem.OfCommand("remember the Idempotency-Key", err)
+		return problem.OfCommand("record the Idempotency-Key", err)
 	case reply.Decision == "":
 		return problem.OfReply(reply)
 	case reply.Decision != c.Content:
-		return problem.New(http.StatusUnprocessableEntity, codeKeyReused, "this Idempotency-Key was used with another body")
+		return problem.New(http.StatusUnprocessableEntity, codeKeyReused,
+			"this Idempotency-Key was already used with a different body; use a new key for a new order")
 	}
 	return nil
 }
@@ -93,7 +94,7 @@ func (a *orderAPI) releaseKey(ctx context.Context, c *event.RequestMade) error {
 	withdrawn := *c
 	withdrawn.Withdrawn = true
 	if _, err := a.submitRequest(ctx, &withdrawn, false); err != nil {
-		return problem.OfCommand("forget the Idempotency-Key", err)
+		return problem.OfCommand("release the Idempotency-Key", err)
 	}
 	return nil
 }

@@ -37,12 +37,12 @@ func addImportRoutes(r *route.Router, parts backend.Parts) {
 	rule := access.Rule{Roles: []access.Role{access.RoleOperate}, Also: []access.Role{access.RoleOrders, access.RoleAct}, Scope: access.ScopeNone}
 	batch := r.Schemas.DescribeType(reflect.TypeFor[importbody.ImportBatch]())
 	route.Add(r, route.Route{Pattern: "POST /v1/imports", Rule: rule,
-		ID: "import-rows", Summary: "Take in history, stock and open orders of any age; a repeat changes nothing", Request: batch},
+		ID: "import-rows", Summary: "Import history, stock and open orders of any age; safe to retry", Request: batch},
 		func(ctx context.Context, in *backend.EventBody) (*route.Response[importbody.ImportAnswer], error) {
 			return a.importRows(ctx, in, true)
 		})
 	route.Add(r, route.Route{Pattern: "POST /v1/imports/check", Rule: rule,
-		ID: "check-import", Summary: "Check rows to be imported, or rehearse their import, and change nothing", Request: batch},
+		ID: "check-import", Summary: "Validate rows or dry-run their import, without changing anything", Request: batch},
 		func(ctx context.Context, in *backend.EventBody) (*route.Response[importbody.ImportAnswer], error) {
 			return a.importRows(ctx, in, false)
 		})
@@ -60,7 +60,8 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 	body.DisallowUnknownFields() // such as dry_run
 	// The error is not shown, since it may quote a person's data.
 	if err := body.Decode(&batch); err != nil || body.More() || len(batch.Rows) > importbody.MaxImportRows {
-		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, fmt.Sprintf("want an ImportBatch of /openapi.json, with at most %d rows", importbody.MaxImportRows))
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType,
+			fmt.Sprintf("the body must be an ImportBatch (see /openapi.json) with at most %d rows", importbody.MaxImportRows))
 	}
 	if batch.Rehearse {
 		if submits { // its sender expects that nothing is written
@@ -100,7 +101,7 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 
 // maxSurplusEvents bounds the work for rows that are batches themselves. Such a row is decoded before it is rejected.
 //
-// Limit (api): Events in one request of an import beyond the one that each row may hold.
+// Limit (api): Surplus events per import request. Every event after the first in a row is surplus.
 // Beyond (refusal): The request gets 422 `not_one_event`, and no row is imported.
 const maxSurplusEvents = 10_000
 
@@ -115,7 +116,7 @@ func (a *importAPI) decodeRows(sent []importbody.ImportRow) ([]*pastRow, error) 
 		}
 		if surplus > maxSurplusEvents {
 			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeManyEvents,
-				fmt.Sprintf("the first %d rows hold %d events too many; want one event in each row", i+1, surplus))
+				fmt.Sprintf("the first %d rows contain %d events too many; put exactly one event in each row", i+1, surplus))
 		}
 	}
 	return rows, nil
@@ -218,7 +219,7 @@ func (a *importAPI) awaitHolds(ctx context.Context, key string, row *pastRow) er
 			return nil
 		}
 		if !wait.Sleep(ctx, pause) {
-			return errors.Join(errors.New("the order's SKUs have not answered yet"), ctx.Err())
+			return errors.Join(errors.New("the order's stock reservations are not confirmed yet"), ctx.Err())
 		}
 	}
 }

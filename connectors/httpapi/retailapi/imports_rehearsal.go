@@ -36,7 +36,8 @@ type batchFacts map[rehearsal.Name]rehearsal.Fact
 // requireRehearsals refuses a request while some node may not know its questions.
 func (a *importAPI) requireRehearsals() error {
 	if !a.Stages.HasLevel(feature.ImportRehearsal) {
-		return problem.New(http.StatusConflict, operators.CodeLevelNeeded, "run cluster upgrade first")
+		return problem.New(http.StatusConflict, operators.CodeLevelNeeded,
+			"a dry run of an import needs a newer feature level: run cluster upgrade first")
 	}
 	return nil
 }

@@ -35,18 +35,17 @@ type pastRow struct {
 
 // Codes of refused rows.
 const (
-	// API error (of one row): A row of an import holds no event, or one of a type that cannot be imported. Send that
-	// as a live event.
+	// API error (of one row): An import row has no event, or its event type cannot be imported. Send such types as live
+	// events.
 	codeNotImportable = "not_importable"
-	// API error (of one row): In a row of an import, what is reserved, shipped or cancelled does not fit the lines of
-	// the order.
+	// API error (of one row): An import row's reserved, shipped or cancelled quantities do not match the order lines.
 	codeOpenInvalid = "open_line_invalid"
 )
 
 // maxOpenParts bounds the places of one line, so that it fits into its row.
 //
-// Limit (api): Places at which one line of an imported order is reserved or shipped.
-// Beyond (refusal): The row is refused with `open_line_invalid`.
+// Limit (api): Locations at which one line of an imported order is reserved or shipped.
+// Beyond (refusal): The row is rejected with `open_line_invalid`.
 const maxOpenParts = 32
 
 func (r *pastRow) refuse(code, detail string) *pastRow {
@@ -65,7 +64,7 @@ func (a *importAPI) decodeRow(in *importbody.ImportRow) *pastRow {
 		a.Decoder.Decode("", &record, func(e operators.Event) { row.events = append(row.events, e) })
 	}
 	if len(row.events) == 0 {
-		return row.refuse(codeNotImportable, "the row holds no event")
+		return row.refuse(codeNotImportable, "the row contains no event")
 	}
 	for i := range row.events {
 		e := &row.events[i]
@@ -74,7 +73,7 @@ func (a *importAPI) decodeRow(in *importbody.ImportRow) *pastRow {
 			_, why := wire.ExplainReject(e.Reject)
 			return row.refuse(e.Reject.Code, why)
 		case i > 0 && !connectors.IsVariant(e):
-			return row.refuse(problem.CodeManyEvents, "the row holds several events")
+			return row.refuse(problem.CodeManyEvents, "the row contains several events; put exactly one event in each row")
 		case e.Time > state.TimeOf(time.Now())+core.MaxClockAhead:
 			return row.refuse(operators.CodeClockAhead, fmt.Sprintf("time %s is in the future", e.Time))
 		case !a.convertToImport(e, row):
@@ -150,7 +149,7 @@ func (a *importAPI) convertToImport(e *operators.Event, row *pastRow) bool {
 func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 	e, _ := r.events[0].Payload.Value.(*event.OrderImported)
 	if e == nil || e.Placed == nil || len(lines) != len(e.Placed.Lines) {
-		return fmt.Errorf("the event is no order.placed of %d lines", len(lines))
+		return fmt.Errorf("open lists %d lines, so the event must be an order.placed with that many lines", len(lines))
 	}
 	for i, l := range lines {
 		ordered, units := &e.Placed.Lines[i], l.Cancelled
@@ -162,14 +161,16 @@ func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 		}
 		open := event.OpenLine{Reserved: route.MapBodies(l.Reserved, convert), Shipped: route.MapBodies(l.Shipped, convert), Cancelled: l.Cancelled}
 		if units > ordered.Quantity {
-			return fmt.Errorf("line %d: %d are reserved, shipped or cancelled, but %d ordered", ordered.Line, units, ordered.Quantity)
+			return fmt.Errorf("line %d: %d units are reserved, shipped or cancelled, but %d were ordered", ordered.Line,
+				units, ordered.Quantity)
 		}
 		if !valid {
-			return fmt.Errorf("line %d: want at most %d places, each with a valid name and a quantity above 0", ordered.Line, maxOpenParts)
+			return fmt.Errorf("line %d: specify at most %d locations, each with a valid name and a quantity above 0",
+				ordered.Line, maxOpenParts)
 		}
 		for _, p := range open.Reserved {
 			if p.Location == "" {
-				return fmt.Errorf("line %d: the location at which it is reserved is missing", ordered.Line)
+				return fmt.Errorf("line %d: the location of the reserved units is missing", ordered.Line)
 			}
 			r.subjects = append(r.subjects, operators.RowKey("inventory", ordered.SKU, p.Location))
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 type weighedInput struct {
-	After string `query:"after" doc:"the next of the page before"`
+	After string `query:"after" doc:"cursor: the value of next from the previous page"`
 }
 
 // listWeighed reads the products themselves. The index behind /v1/products may have left some out, and an import

@@ -32,7 +32,7 @@ func (a *changeAPI) intervene(ctx context.Context, in *editInput) (*route.RawRes
 		return nil, err
 	}
 	if obstacle := findObstacle(history, e.ID); obstacle != "" {
-		return nil, problem.New(http.StatusConflict, order.CodeInterventionRefused, "the order stays as it was: "+obstacle)
+		return nil, problem.New(http.StatusConflict, order.CodeInterventionRefused, "the order was not changed: "+obstacle)
 	}
 	return answer, nil
 }
@@ -44,7 +44,8 @@ func (a *changeAPI) decodeIntervention(in *editInput, body []byte) (operators.Ev
 		return e, nil, err
 	}
 	if wish.Order != in.Order {
-		return e, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+wish.Order+", the path of order "+in.Order)
+		return e, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			"the body specifies order "+wish.Order+", but the path specifies order "+in.Order)
 	}
 	if fault := wish.FindFault(); fault != "" {
 		return e, nil, problem.New(http.StatusUnprocessableEntity, order.CodeInterventionRefused, fault)
@@ -63,5 +64,5 @@ func findObstacle(history []event.OrderChanged, id string) string {
 			return ""
 		}
 	}
-	return "another event came first, and a dead letter says why this one no longer fits"
+	return "another event changed the order first; a dead letter says why the intervention no longer applies"
 }

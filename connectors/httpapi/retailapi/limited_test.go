@@ -199,7 +199,7 @@ func (s twoStores) checkEditedPickup() {
 	const edit = "{'pickup':{'location':'A'}," + inStore + ",'lines':[" + oneLamp + "]}"
 	edited := s.Call(http.MethodPut, "orders/edited", strings.ReplaceAll(edit, "'", `"`))
 	wantPatterns(s, "the edit", edited.Body.String(), "'pickup'", "!'ship_to_store':true")
-	s.sendAsB("order.shipped", "'order':'edited','cumulative':true,'lines':["+oneLamp+"]", isForbidden, "another location serves")
+	s.sendAsB("order.shipped", "'order':'edited','cumulative':true,'lines':["+oneLamp+"]", isForbidden, "another location fulfils")
 }
 
 func TestLateParcelOutlivesItsDecision(t *testing.T) {

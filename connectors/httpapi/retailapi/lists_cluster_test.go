@@ -44,7 +44,7 @@ func TestListsOfAShop(t *testing.T) {
 	s.WantList("campaigns?", "campaign budget", "spring 5")
 	s.WantProblem("orders?state=lost", http.StatusUnprocessableEntity, "want one of deciding")
 	s.WantProblem("orders?from=yesterday", http.StatusUnprocessableEntity, "from must be a date")
-	s.WantProblem("orders?after=AAAAAAAAAAAAAAAAAAAAAAAA", http.StatusUnprocessableEntity, "not the next of a page")
+	s.WantProblem("orders?after=AAAAAAAAAAAAAAAAAAAAAAAA", http.StatusUnprocessableEntity, "invalid cursor")
 
 	s.Token = "of-B"
 	s.WantList("locations?", "location", "A", "B")

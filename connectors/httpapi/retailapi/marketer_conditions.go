@@ -33,17 +33,19 @@ func addConditionRoutes(r *route.Router, parts backend.Parts) {
 	a := &conditionAPI{Parts: parts, turns: make(chan struct{}, samplesAtOnce)}
 	rule := access.Allow(access.ScopeNone, access.RoleMarketer)
 	route.Add(r, route.Route{Pattern: "GET /v1/condition-terms", Rule: rule,
-		ID: "list-condition-terms", Summary: "The variables, triggers and consents that segments and action rules can name"}, a.listTerms)
+		ID: "list-condition-terms", Summary: "The variables, " +
+			"triggers and consents that segments and action rules can reference"}, a.listTerms)
 	route.Add(r, route.Route{Pattern: "POST /v1/condition-checks", Rule: rule, ReadsOnly: true,
-		ID: "check-condition", Summary: "Find the fault of a condition, or estimate from a sample how many customers it matches"}, a.checkCondition)
+		ID: "check-condition", Summary: "Validate a condition, " +
+			"and estimate from a sample how many customers it matches"}, a.checkCondition)
 }
 
 // ConditionTerms lists what segments and action rules can name.
 type ConditionTerms struct {
-	Variables map[policy.Use][]ConditionVariable `json:"variables" doc:"by the use of a condition: segment, rule or item"`
+	Variables map[policy.Use][]ConditionVariable `json:"variables" doc:"the available variables for each use of a condition: segment, rule or item"`
 	Triggers  []string                           `json:"triggers"`
-	Purposes  []string                           `json:"purposes" doc:"of consents"`
-	Media     []string                           `json:"media" doc:"of consents"`
+	Purposes  []string                           `json:"purposes" doc:"consent purposes"`
+	Media     []string                           `json:"media" doc:"consent media"`
 }
 
 // ConditionVariable is something that a condition can read.
@@ -65,17 +67,17 @@ func (a *conditionAPI) listTerms(ctx context.Context, _ *struct{}) (*route.Respo
 
 // ConditionDraft is a condition that somebody is writing.
 type ConditionDraft struct {
-	Use     policy.Use `json:"use" enum:"segment,rule,item" doc:"a segment's when, a marketing rule's when, or a rule's suits"`
-	When    string     `json:"when" doc:"the condition; that of a rule may be empty, and then always holds"`
-	Purpose string     `json:"purpose,omitempty" doc:"of the consent that a segment's members must have given"`
-	Medium  string     `json:"medium,omitempty" doc:"that this consent must cover"`
-	Brand   string     `json:"brand,omitempty" doc:"that this consent must cover"`
+	Use     policy.Use `json:"use" enum:"segment,rule,item" doc:"where the condition is used: a segment's when field, a marketing rule's when field, or a rule's suits field"`
+	When    string     `json:"when" doc:"the condition; a rule's condition may be empty, and is then always true"`
+	Purpose string     `json:"purpose,omitempty" doc:"the consent purpose that a segment's members must have granted"`
+	Medium  string     `json:"medium,omitempty" doc:"the medium that the consent must cover"`
+	Brand   string     `json:"brand,omitempty" doc:"the brand that the consent must cover"`
 }
 
 // ConditionCheck has one of its fields, or none for a good condition on items.
 type ConditionCheck struct {
-	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be refused, such as: name at 1:9: customer.age is not in the vocabulary"`
-	DependsOn []string           `json:"depends_on,omitempty" doc:"variables that have a value only once a trigger comes, so that nobody can be counted"`
+	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be rejected, such as: name at 1:9: customer.age is not in the vocabulary"`
+	DependsOn []string           `json:"depends_on,omitempty" doc:"variables that have a value only when a trigger occurs, so matching customers can't be counted"`
 	Audience  *audience.Audience `json:"audience,omitempty"`
 }
 
@@ -101,9 +103,9 @@ func (d *ConditionDraft) findConsentFault() string {
 	switch {
 	case d.Purpose+d.Medium+d.Brand == "":
 	case d.Use != policy.UseSegment:
-		return "only a segment has purpose, medium and brand"
+		return "purpose, medium and brand are allowed only for a segment"
 	case !slices.Contains(event.ConsentPurposes, d.Purpose):
-		return fmt.Sprintf("purpose: %q is none of %q", d.Purpose, event.ConsentPurposes)
+		return fmt.Sprintf("purpose: %q is not one of %q", d.Purpose, event.ConsentPurposes)
 	}
 	return ""
 }

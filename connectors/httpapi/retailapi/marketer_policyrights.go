@@ -38,7 +38,7 @@ func admitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPub
 		return nil
 	}
 	if !stages.HasLevel(feature.ExpectedVersions) {
-		return c.RequireRole("until the cluster is upgraded, a change of the policy actions", access.RoleOperate)
+		return c.RequireRole("until the cluster is upgraded, changing the actions policy", access.RoleOperate)
 	}
 	answer, _, err := backend.Query[policy.Answer](ctx, stages, "policy", "policy", p.Name, &policy.Question{}, connectors.Linearizable)
 	if err != nil {
@@ -52,7 +52,7 @@ func admitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPub
 		return nil // it can never be applied, and only the cluster can tell a repeated request from a late one
 	case p.ExpectedVersion > next:
 		return problem.New(http.StatusConflict, policy.CodeChanged,
-			fmt.Sprintf("nothing was published, because the policy actions has no version %d yet", p.ExpectedVersion-1))
+			fmt.Sprintf("nothing was published, because the actions policy has no version %d yet", p.ExpectedVersion-1))
 	}
 	before, errBefore := encodeProtected(*answer.Current.Actions)
 	after, errAfter := encodeProtected(*p.Actions)
@@ -60,7 +60,8 @@ func admitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPub
 		return problem.Of("policy "+p.Name, err)
 	}
 	if !bytes.Equal(before, after) {
-		return c.RequireRole("a change of more than marketing rules and hold_outs, or of a rule with the action of a service rule,", access.RoleOperate)
+		return c.RequireRole("changing anything but marketing rules and hold_outs, "+
+			"or changing a rule that has the same action as a service rule,", access.RoleOperate)
 	}
 	return nil
 }

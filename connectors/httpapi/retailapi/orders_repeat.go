@@ -39,7 +39,7 @@ func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, plac
 		}
 		if !retry {
 			return nil, problem.New(http.StatusConflict, codeOrderExists,
-				"order "+key+" was placed before with another content; see GET /v1/orders/"+key)
+				"order "+key+" was already placed with different content; see GET /v1/orders/"+key)
 		}
 		if decision == "" && len(before.Decisions) > 0 {
 			decision = before.Decisions[0].ID

@@ -109,5 +109,5 @@ func (f *personFinder) identifierKeys(ctx context.Context, typ, value string) (k
 
 func refuseNobody() error {
 	return problem.New(http.StatusBadRequest, problem.CodeBadParameter,
-		"the identifier names nobody: its type is a word such as phone, its value what the person is known by there")
+		"the identifier is invalid: specify a type, such as phone, and a valid value of that type, such as the phone number")
 }

@@ -41,10 +41,10 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 		ID: "publish-policy", Summary: "Publish the next version of a policy",
 		Request: r.Schemas.DescribeEvent("policy.published"), Response: r.Schemas.DescribeAnswer(q, "Policy")}, a.publishPolicy)
 	route.Add(r, route.Route{Pattern: "POST /v1/policy-checks", Rule: rule, ReadsOnly: true,
-		ID: "check-policy", Summary: "List the faults of a policy, and publish nothing",
+		ID: "check-policy", Summary: "Validate a policy without publishing it",
 		Request: r.Schemas.DescribeEvent("policy.published")}, a.checkPolicy)
 	route.Add(r, route.Route{Pattern: "GET /v1/policies", Rule: rule,
-		ID: "list-policies", Summary: "All policies, each with its version in force"}, a.listPolicies)
+		ID: "list-policies", Summary: "List all policies with their active versions"}, a.listPolicies)
 	if hasActions(parts.Plan) {
 		addConditionRoutes(r, parts)
 	}
@@ -95,10 +95,10 @@ func problemOfPolicy(p *event.PolicyPublished, r connectors.Reply) *problem.Prob
 }
 
 type policyCheckBody struct {
-	Faults []string        `json:"faults" doc:"none if the policy is good; a value that can't be read is the only one"`
-	Policy json.RawMessage `json:"policy,omitempty" doc:"the document as the node has read it, with defaults for what it leaves out"`
+	Faults []string        `json:"faults" doc:"validation errors; empty if the policy is valid. If a value can't be parsed, only that error is listed"`
+	Policy json.RawMessage `json:"policy,omitempty" doc:"the parsed document, with defaults for omitted fields"`
 
-	TakesExpectedVersion bool `json:"takes_expected_version" doc:"whether the cluster's feature level has expected_version"`
+	TakesExpectedVersion bool `json:"takes_expected_version" doc:"whether the cluster's feature level supports expected_version"`
 }
 
 // checkPolicy answers 200 whatever is wrong with a document, since finding that is its job.
@@ -168,12 +168,12 @@ type policiesBody struct {
 
 type policySummary struct {
 	Name          string    `json:"name"`
-	Version       int64     `json:"version" doc:"in force; 0 is the built-in default"`
+	Version       int64     `json:"version" doc:"the active version; 0 is the built-in default"`
 	Published     time.Time `json:"published,omitzero"`
 	Author        string    `json:"author,omitempty"`
 	Comment       string    `json:"comment,omitempty"`
-	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"that is being compared with it"`
-	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release has accepted, but that cost too much to be published again; those of too many steps can fail with too_many_steps. Those of the shadow policy begin with shadow:"`
+	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"version of the shadow policy that is compared with the active policy"`
+	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release accepted, but that are too expensive to be published again. A condition over the step limit can fail with too_many_steps. Entries for the shadow policy begin with shadow:"`
 }
 
 func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*route.Response[policiesBody], error) {

@@ -58,7 +58,7 @@ func TestProductsAreNamedAndFound(t *testing.T) {
 	s.WantList("products?words="+url.QueryEscape("衬衫")+"&words=blu&limit=1", "sku", "s4")
 	s.WantList("products?style=shirt&brand=other", "sku", "s0")
 	s.WantList("products?words=oxford+dress", "sku")
-	s.WantProblem("products?words=%21%3F", http.StatusUnprocessableEntity, "words has 0 words")
+	s.WantProblem("products?words=%21%3F", http.StatusUnprocessableEntity, "words has 0 search terms")
 
 	s.SendEvent("order.placed", "'order':'O','channel':'own_online','currency':'EUR','lines':[{'line':1,'sku':'s2','quantity':1,'unit_price':'2'},"+
 		"{'line':2,'sku':'mug','quantity':1,'unit_price':'2'}]")

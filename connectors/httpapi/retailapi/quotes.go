@@ -27,7 +27,7 @@ func addQuoteRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := &quoteAPI{parts}
 	route.Add(r, route.Route{Pattern: "POST /v1/quotes", Rule: access.Allow(access.ScopeAny, access.RoleOrders).ForBrands(access.ScopeOwn), ReadsOnly: true,
-		ID: "quote-order", Summary: "Get the decision that an order would get now, without holding anything",
+		ID: "quote-order", Summary: "Get the decision that an order would get now, without reserving stock",
 		Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.RegisterSchema("Quote", contract.OutputSchema(new(order.Quote)))}, a.quoteOrder)
 }
 
@@ -70,7 +70,7 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 		case answer.Quote != nil:
 			return route.EncodeAnswer("quote", answer.Quote, index, nil)
 		case len(answer.Stock)+len(answer.Capacities) == 0:
-			return nil, problem.Of("quote", errors.New("the order has come to no decision"))
+			return nil, problem.Of("quote", errors.New("the order produced no decision"))
 		}
 		if answer.State != nil {
 			q.State, q.Stock, q.Capacities = answer.State, nil, nil

@@ -20,7 +20,8 @@ func addRecommendationRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}/recommendations", Rule: access.Allow(access.ScopeNone, access.RoleCustomers),
-		ID: "get-recommendations", Summary: "The best items for a customer that are in stock at a place, each with its reason; reading them is no offer",
+		ID: "get-recommendations", Summary: "Recommend in-stock items for a customer, each with a reason; " +
+			"the request does not count as an offer",
 		Response: r.Schemas.RegisterSchema("Recommendations", contract.OutputSchema(&Recommendations{}))}, a.getRecommendations)
 }
 
@@ -38,12 +39,12 @@ type Recommendations struct {
 
 type recommendationsInput struct {
 	route.ReadInput
-	Type       string `path:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
-	Value      string `path:"value" doc:"as the person types it; the node keeps its pseudonym only"`
-	Location   string `query:"location" doc:"where the items must be in stock; default: the store that the customer is in, or else any place"`
-	Limit      int    `query:"limit" default:"10" minimum:"1" maximum:"50" doc:"the most items"`
-	OnlyNew    bool   `query:"only_new" doc:"leave out what the customer has bought, looked at or been offered"`
-	IgnoreRest bool   `query:"ignore_rest" doc:"also list what was recently bought or offered"`
+	Type       string `path:"type" doc:"identifier type, such as phone or loyalty; use customer to look up a customer id"`
+	Value      string `path:"value" doc:"the identifier in plain text; the node stores only its pseudonym"`
+	Location   string `query:"location" doc:"where the items must be in stock; default: the store that the customer is in, or else any location"`
+	Limit      int    `query:"limit" default:"10" minimum:"1" maximum:"50" doc:"maximum number of items"`
+	OnlyNew    bool   `query:"only_new" doc:"omit items that the customer has bought, viewed or been offered"`
+	IgnoreRest bool   `query:"ignore_rest" doc:"ignore the cooldown: include items that were recently bought or offered"`
 }
 
 func (a *customerAPI) getRecommendations(ctx context.Context, in *recommendationsInput) (*route.RawResponse, error) {
@@ -74,7 +75,8 @@ func (a *customerAPI) getRecommendations(ctx context.Context, in *recommendation
 		return found, err
 	})
 	if err == nil && in.Location != "" && !list.LocationKnown && len(answer.Items) == 0 { // a place can have stock without being described
-		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "location "+in.Location+" is not in the reference data, and has none of the items")
+		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound,
+			"location "+in.Location+" is missing from master data, and has none of the recommended items in stock")
 	}
 	return route.EncodeAnswer("recommendations", answer, p.index, err)
 }
@@ -92,5 +94,6 @@ func findShortlist(ctx context.Context, stages *backend.Stages, q *action.Shortl
 		}
 		customer = list.SurvivorID
 	}
-	return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the customer is being merged; ask again")
+	return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
+		"the customer is being merged; retry the request")
 }

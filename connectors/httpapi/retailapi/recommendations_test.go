@@ -21,7 +21,7 @@ func TestRecommendations(t *testing.T) {
 		{"?location=empty", known, 200, `"items":[]`},
 		{"?location=typo", known, 404, "location typo"},
 		{"?limit=51", known, 422, "limit"},
-		{"", identity.Status{}, 404, "nothing is known"},
+		{"", identity.Status{}, 404, "no customer has this identifier"},
 		{"", identity.Status{Excluded: identity.Erased}, 404, "erased"},
 	} {
 		c := newTown()

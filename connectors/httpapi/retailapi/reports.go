@@ -38,10 +38,12 @@ func addReportRoutes(r *route.Router, parts backend.Parts) {
 	}
 	op := route.Add(r, route.Route{Pattern: "GET /v1/reports/{measure}",
 		Rule: allowOwn(access.RoleStock, access.RoleOrders, access.RoleCustomers, access.RoleAct).OrJob(access.RoleMarketer),
-		ID:   "get-report", Summary: "A measure by some dimensions, as JSON or CSV", Description: "Each measure needs the one role that /v1/reports names for it, or one of its jobs.",
-		Parameters: filters, Response: r.Schemas.DescribeType(reflect.TypeFor[ReportBody]())}, a.getReport)
+		ID:   "get-report", Summary: "Get a measure grouped by dimensions, as JSON or CSV",
+		Description: "Each measure needs the role, or one of the job roles, that /v1/reports lists for it.",
+		Parameters:  filters, Response: r.Schemas.DescribeType(reflect.TypeFor[ReportBody]())}, a.getReport)
 	op.Responses["200"].Content["text/csv"] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
-	op.Responses["202"] = &huma.Response{Description: "The report is still being computed. Ask the same node the same question, with this run, within a minute.",
+	op.Responses["202"] = &huma.Response{Description: "The report is still being computed. Within a minute, " +
+		"repeat the request on the same node with the returned run parameter.",
 		Content: map[string]*huma.MediaType{"application/json": {Schema: r.Schemas.DescribeType(reflect.TypeFor[ReportProgress]())}}}
 	r.Schemas.AllowUnknownNames(op)
 }
@@ -58,14 +60,14 @@ type ReportsBody struct {
 // ReportProgress names the run of a report, and says how far it is.
 type ReportProgress struct {
 	Run     string `json:"run"`
-	Percent int64  `json:"percent" doc:"of the state that has been read; 0 while it waits for other reports"`
+	Percent int64  `json:"percent" doc:"percentage of the state that has been read; 0 while the report is queued"`
 }
 
 // ReportBody is a finished report.
 type ReportBody struct {
 	ReportProgress
 	report.Answer
-	RowCount int  `json:"row_count" doc:"of all pages"`
+	RowCount int  `json:"row_count" doc:"number of rows across all pages"`
 	HasMore  bool `json:"more_rows,omitempty" doc:"a further page follows"`
 }
 
@@ -93,7 +95,8 @@ func (a *reportAPI) findMeasure(name string) (report.Measure, error) {
 		}
 		names = append(names, m.Name)
 	}
-	return report.Measure{}, problem.New(http.StatusNotFound, problem.CodeNotFound, "report "+name+": there is no such measure; there are "+strings.Join(names, ", "))
+	return report.Measure{}, problem.New(http.StatusNotFound, problem.CodeNotFound,
+		"report "+name+": there is no such measure; the measures are "+strings.Join(names, ", "))
 }
 
 type reportInput struct {
@@ -103,13 +106,13 @@ type reportInput struct {
 	From      string `query:"from" doc:"the first day, such as 2026-11-01"`
 	To        string `query:"to" doc:"the last day"`
 	Compare   string `query:"compare" enum:"previous,year" doc:"adds the figures of the period before from, or of the same period a year before"`
-	LocalDays bool   `query:"local_days" doc:"a measure that has the days of UTC takes those of each place"`
+	LocalDays bool   `query:"local_days" doc:"use each location's local dates for a measure that otherwise uses UTC dates"`
 	Format    string `query:"format" enum:"json,csv" default:"json"`
-	Run       string `query:"run" doc:"of an earlier answer to the same question: continues that report, or gives it again in any format"`
+	Run       string `query:"run" doc:"run id from an earlier response to the same request; continues that report, or returns it again in any format"`
 
-	Sort   string `query:"sort" doc:"a column, with a leading minus for descending order. By an amount, each currency is ranked by itself, and offset and limit count within each"`
+	Sort   string `query:"sort" doc:"the column to sort by, with a leading minus for descending order. Amounts are sorted per currency, and offset and limit then apply per currency"`
 	Offset int    `query:"offset" minimum:"0" doc:"rows to skip"`
-	Limit  int    `query:"limit" minimum:"1" doc:"rows of the page; default: all"`
+	Limit  int    `query:"limit" minimum:"1" doc:"maximum number of rows; default: all"`
 
 	filters map[string]string
 }
@@ -134,7 +137,7 @@ func (in *reportInput) Resolve(ctx huma.Context) (faults []error) {
 
 type reportResponse struct {
 	Status      int
-	Index       uint64 `header:"Anabranch-Index" doc:"log index of the first group that the report is true at"`
+	Index       uint64 `header:"Anabranch-Index" doc:"the log index of the first group that the report reflects"`
 	ContentType string `header:"Content-Type"`
 	Body        []byte
 }

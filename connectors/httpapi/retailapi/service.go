@@ -30,7 +30,7 @@ func addServiceRoutes(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, "contact", "contact") == nil {
 		return
 	}
-	const onlyOwn = "Without the role supervisor, the contact must be that of the token's employee."
+	const onlyOwn = "Without the role supervisor, the contact must be assigned to the token's employee."
 	rule = access.Allow(access.ScopeNone, access.RoleAgent, access.RoleSupervisor)
 	a := &serviceAPI{Parts: parts, homes: &homeFinder{stages: parts.Stages}, hasAlerts: hasActions(parts.Plan)}
 	route.Add(r, route.Route{Pattern: "GET /v1/service/work", Rule: rule,
@@ -38,16 +38,20 @@ func addServiceRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/service/targets", Rule: rule,
 		ID: "list-transfer-targets", Summary: "The agents and skill groups to which a contact can be transferred"}, a.listTargets)
 	route.Add(r, route.Route{Pattern: "POST /v1/agents/{id}/status", Rule: rule,
-		ID: "change-agent-status", Summary: "Change a part of an agent's status, and keep the rest",
-		Description: "Without the role supervisor, a token sets only whether its own employee is available."}, a.changeStatus)
+		ID: "change-agent-status", Summary: "Update the specified fields of an agent's status",
+		Description: "Without the role supervisor, a token can set only whether its own employee is available."},
+		a.changeStatus)
 	route.Add(r, route.Route{Pattern: "GET /v1/contacts/{contact}", Rule: rule,
-		ID: "get-contact", Summary: "A service contact, with its customer while it is going on", Description: onlyOwn}, a.getContact)
+		ID: "get-contact", Summary: "Get a service contact, including its customer while the contact is open",
+		Description: onlyOwn}, a.getContact)
 	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/resolve", Rule: rule,
 		ID: "resolve-contact", Summary: "End a contact, and close its case", Description: onlyOwn}, a.resolveContact)
 	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/transfer", Rule: rule,
-		ID: "transfer-contact", Summary: "Pass a contact on to an agent or a skill group", Description: onlyOwn}, a.transferContact)
+		ID: "transfer-contact", Summary: "Transfer a contact to an agent or a skill group",
+		Description: onlyOwn}, a.transferContact)
 	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/acknowledge", Rule: rule,
-		ID: "acknowledge-contact-alert", Summary: "Take on an alert of a contact, so that it does not escalate", Description: onlyOwn}, a.acknowledgeAlert)
+		ID: "acknowledge-contact-alert", Summary: "Acknowledge a contact's alert, so that the alert does not escalate",
+		Description: onlyOwn}, a.acknowledgeAlert)
 }
 
 var serviceEntries = []accessEntry{

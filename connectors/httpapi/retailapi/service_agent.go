@@ -21,14 +21,14 @@ import (
 type AgentWork struct {
 	Agent     string           `json:"agent"`
 	Status    string           `json:"status" enum:"available,suspended,away"`
-	Suspended bool             `json:"suspended" doc:"also while they are away"`
+	Suspended bool             `json:"suspended" doc:"whether the agent is suspended; also reported while the agent is unavailable"`
 	Skills    []string         `json:"skills" nullable:"false"`
 	Load      int64            `json:"load"`
-	Capacity  int64            `json:"capacity" doc:"0 before their first status"`
+	Capacity  int64            `json:"capacity" doc:"maximum concurrent contacts; 0 before the agent's first status event"`
 	Handled   int64            `json:"handled"`
 	Resolved  int64            `json:"resolved"`
 	LedSales  int64            `json:"led_sales"`
-	Contacts  []ServiceContact `json:"contacts" nullable:"false" doc:"in the order in which they got them"`
+	Contacts  []ServiceContact `json:"contacts" nullable:"false" doc:"the agent's contacts, in order of assignment"`
 }
 
 // readAgent describes an agent who has never signed in as away.
@@ -92,10 +92,10 @@ func (a *serviceAPI) listHeldContacts(ctx context.Context, agent *service.AgentV
 
 // AgentChange has the fields of a status that are to change.
 type AgentChange struct {
-	Available *bool    `json:"available,omitempty" doc:"false: their contacts are routed again"`
-	Suspended *bool    `json:"suspended,omitempty" doc:"they get only customers whom they have served lately"`
+	Available *bool    `json:"available,omitempty" doc:"if false, the agent's contacts are rerouted"`
+	Suspended *bool    `json:"suspended,omitempty" doc:"if true, the agent gets only customers whom the agent has served recently"`
 	Capacity  *int64   `json:"capacity,omitempty" minimum:"1" maximum:"200"`
-	Skills    []string `json:"skills,omitzero" required:"false" nullable:"false" maxItems:"32" doc:"all of them; an empty list removes them"`
+	Skills    []string `json:"skills,omitzero" required:"false" nullable:"false" maxItems:"32" doc:"replaces all of the agent's skills; an empty list removes them"`
 }
 
 type agentStatusInput struct {
@@ -108,7 +108,7 @@ func (a *serviceAPI) changeStatus(ctx context.Context, in *agentStatusInput) (*o
 	c, change := access.CallerOf(ctx), &in.Body
 	setsTerms := change.Suspended != nil || change.Capacity != nil || change.Skills != nil
 	if setsTerms || !mayActFor(c, in.ID) {
-		if err := c.RequireRole("setting more than one's own availability", access.RoleSupervisor); err != nil {
+		if err := c.RequireRole("changing anything but your own availability", access.RoleSupervisor); err != nil {
 			return nil, err
 		}
 	}

@@ -22,14 +22,14 @@ type ContactAlert struct {
 	State   string         `json:"state" enum:"open,acknowledged"`
 	Action  string         `json:"action"`
 	Message string         `json:"message"`
-	SKU     string         `json:"sku,omitempty" doc:"the product to offer, as for an exchange"`
-	Places  []ContactPlace `json:"places" nullable:"false" doc:"where it was in stock, the best first"`
+	SKU     string         `json:"sku,omitempty" doc:"the product to offer, for example for an exchange"`
+	Places  []ContactPlace `json:"places" nullable:"false" doc:"locations where the product was in stock, the best first"`
 }
 
 // ContactPlace is a place that has a product.
 type ContactPlace struct {
 	Location string `json:"location"`
-	Metres   int64  `json:"distance_m,omitempty" doc:"absent if a position is not known"`
+	Metres   int64  `json:"distance_m,omitempty" doc:"absent if coordinates are unknown"`
 }
 
 // searchedAlerts is how many of the newest alerts of one agent about one customer are searched.

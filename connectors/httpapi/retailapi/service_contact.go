@@ -18,11 +18,11 @@ import (
 // ServiceContact describes a contact without its customer.
 type ServiceContact struct {
 	Contact string    `json:"contact"`
-	Source  string    `json:"source,omitempty" doc:"of its event, if it has no case"`
+	Source  string    `json:"source,omitempty" doc:"source of the contact's event, if the contact has no case"`
 	State   string    `json:"state" enum:"waiting,robot,assigned,resolved,unresolved"`
-	Agent   string    `json:"agent,omitempty" doc:"who has it, or with whom it has ended"`
-	Heard   time.Time `json:"heard,omitzero" doc:"the time of its newest event"`
-	Expires time.Time `json:"expires,omitzero" doc:"absent once it has ended"`
+	Agent   string    `json:"agent,omitempty" doc:"the assigned agent, or the last agent if the contact has ended"`
+	Heard   time.Time `json:"heard,omitzero" doc:"time of the contact's latest event"`
+	Expires time.Time `json:"expires,omitzero" doc:"when the contact expires; absent once it has ended"`
 	Kind    string    `json:"kind,omitempty"`
 	Medium  string    `json:"medium,omitempty"`
 	Skill   string    `json:"skill,omitempty"`
@@ -33,10 +33,10 @@ type ServiceContact struct {
 // ContactCard is what an agent needs to serve a contact.
 type ContactCard struct {
 	ServiceContact
-	OtherSources []string         `json:"other_sources,omitempty" nullable:"false" doc:"of further contacts with this name"`
+	OtherSources []string         `json:"other_sources,omitempty" nullable:"false" doc:"sources of other contacts with the same id"`
 	Customer     *ContactCustomer `json:"customer,omitempty" doc:"absent if the contact is anonymous or has ended"`
-	Alerts       []ContactAlert   `json:"alerts" nullable:"false" doc:"what the action rules have told its agent about it"`
-	AlertsError  string           `json:"alerts_error,omitempty" doc:"why alerts could not be read; the rest of the answer is whole"`
+	Alerts       []ContactAlert   `json:"alerts" nullable:"false" doc:"alerts that action rules have sent to the agent about this contact"`
+	AlertsError  string           `json:"alerts_error,omitempty" doc:"why alerts could not be read; the rest of the response is complete"`
 }
 
 // ContactCustomer is what an agent may know of a customer.
@@ -44,9 +44,9 @@ type ContactCustomer struct {
 	Customer  string        `json:"customer" doc:"the customer's id"`
 	Tier      string        `json:"tier,omitempty"`
 	Purchases int64         `json:"purchases"`
-	Cases     []string      `json:"cases" nullable:"false" doc:"the open ones"`
-	Orders    []ContactFact `json:"orders" nullable:"false" doc:"the 5 newest orders and receipts among their last 100 facts"`
-	Timeline  []ContactFact `json:"timeline" nullable:"false" doc:"their 20 newest facts, the newest first"`
+	Cases     []string      `json:"cases" nullable:"false" doc:"the customer's open cases"`
+	Orders    []ContactFact `json:"orders" nullable:"false" doc:"the 5 newest orders and receipts among the customer's last 100 profile events"`
+	Timeline  []ContactFact `json:"timeline" nullable:"false" doc:"the customer's last 20 profile events, the newest first"`
 }
 
 // ContactFact is something that a customer has done.
@@ -115,7 +115,8 @@ func (a *serviceAPI) findCustomer(ctx context.Context, served *servedContact) (*
 		return nil, nil
 	}
 	if err != nil { // the cause would show a part of a pseudonym
-		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the contact's customer can't be read now; ask again")
+		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
+			"the contact's customer can't be read now; retry the request")
 	}
 	return person.View, nil
 }

@@ -16,8 +16,8 @@ import (
 
 // ContactInput names a contact. It is exported because huma reads only such embedded fields.
 type ContactInput struct {
-	Contact string `path:"contact" doc:"its case, or else the id of its event"`
-	Source  string `query:"source" doc:"of that event; a resolution needs it, and other requests only if two sources have used the id at one time"`
+	Contact string `path:"contact" doc:"the contact's case id, or its event id if it has no case"`
+	Source  string `query:"source" doc:"source of the contact's event. Required to resolve a contact without a case; otherwise needed only if two sources use the same id at the same time"`
 }
 
 // servedContact is a contact on which the caller may work.
@@ -81,7 +81,8 @@ func (a *serviceAPI) findServedContact(ctx context.Context, in ContactInput) (*s
 func (a *serviceAPI) requireServedContact(ctx context.Context, in ContactInput) (*servedContact, error) {
 	served, err := a.findServedContact(ctx, in)
 	if served == nil && err == nil {
-		err = problem.New(http.StatusNotFound, problem.CodeNotFound, "the contact is not known, has ended, or is not this agent's now")
+		err = problem.New(http.StatusNotFound, problem.CodeNotFound,
+			"the contact is unknown, has ended, or is not assigned to this agent")
 	}
 	return served, err
 }

@@ -66,7 +66,7 @@ func TestRepeatedResolutionSaysThatTheContactGoesOn(t *testing.T) {
 		s.await(ann, "GET contacts/K", "", "'medium':'phone'")
 	}
 	s.ask(ann, "POST contacts/K/resolve", solved, "'status':409", "written again")
-	s.ask(ann, "POST contacts/K/resolve", solved, "'status':409", "taken before")
+	s.ask(ann, "POST contacts/K/resolve", solved, "'status':409", "already processed")
 	s.ask(ann, "POST contacts/K/resolve", "{'outcome':'refunded'}", isApplied)
 }
 

@@ -31,13 +31,15 @@ func (a *serviceAPI) resolveContact(ctx context.Context, in *resolveInput) (*out
 	}
 	// Without a source only a case is resolved. Otherwise a repeat could find a namesake, and end that too.
 	if in.Source != served.Source {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "no case of this name is going on, so give the source of the contact that is meant")
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused,
+			"no open case has this id; to resolve a contact without a case, specify its source")
 	}
 	if served.State == service.EndResolved {
 		return &outcomeResponse{Index: served.index, Body: ServiceOutcome{Outcome: core.OutcomeDuplicate}}, nil
 	}
 	if served.isShadowed() {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "another contact of this name is going on, and must end first")
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused,
+			"another contact with this id is open, and must end first")
 	}
 	resolved := &event.ServiceResolved{Case: served.name, Order: served.Order, Outcome: in.Body.Outcome}
 	if !served.IsLive { // a live one counts for whoever has it when it ends, and a transfer may come first
@@ -68,9 +70,10 @@ func (a *serviceAPI) confirmResolution(ctx context.Context, served *servedContac
 		return err
 	case isRepeat:
 		return problem.New(http.StatusConflict, problem.CodeRefused,
-			"this request was taken before, but the contact is not resolved now; look at it again, and resolve it with a new request")
+			"this request was already processed, but the contact is not resolved now; review the contact, "+
+				"then resolve it with a new request")
 	}
-	return problem.New(http.StatusConflict, problem.CodeRefused, "the customer has written again, so the contact goes on")
+	return problem.New(http.StatusConflict, problem.CodeRefused, "the customer has written again, so the contact stays open")
 }
 
 // isShadowed reports whether a resolution would end a namesake instead. It ends what is going on: the case,

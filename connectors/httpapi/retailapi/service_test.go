@@ -102,7 +102,7 @@ func TestContactsWithoutACaseAreToldApartBySource(t *testing.T) {
 	}
 	s.ask(ann, "POST contacts/same/transfer", "{'to_skill':'claims'}", "'status':409", "2 sources")
 	s.ask(bob, "POST contacts/same/transfer", "{'to_skill':'claims'}", "'status':409", "not with bob")
-	s.ask(ann, "POST contacts/same/resolve", solved, "'status':409", "give the source")
+	s.ask(ann, "POST contacts/same/resolve", solved, "'status':409", "specify its source")
 	s.await(boss, "GET contacts", "", "'source':'web'")
 	s.ask(ann, "POST contacts/same/transfer?source=app", "{'to_skill':'claims'}", isApplied)
 	s.ask(boss, "GET contacts/same", "", "'state':'waiting'", `'other_sources':\['web'\]`)
@@ -114,7 +114,7 @@ func TestContactsWithoutACaseAreToldApartBySource(t *testing.T) {
 
 	s.ask(ann, "POST contacts/same/resolve?source=web", solved, isApplied)
 	s.ask(boss, "POST contacts/same/resolve?source=web", solved, isClosed)
-	s.ask(boss, "POST contacts/same/resolve", solved, "'status':409", "give the source")
+	s.ask(boss, "POST contacts/same/resolve", solved, "'status':409", "specify its source")
 	s.awaitResolution("of-web")
 	s.ask(boss, "GET contacts/same", "", "'source':'app'", "!other_sources")
 	s.ask(boss, "POST contacts/same/resolve?source=app", solved, isApplied)

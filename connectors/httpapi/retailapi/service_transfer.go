@@ -18,9 +18,9 @@ import (
 
 // ContactTransfer says where a contact is, and where it is to go.
 type ContactTransfer struct {
-	FromStaff string `json:"from_staff,omitempty" maxLength:"256" doc:"the agent who has it. A supervisor leaves it out for one that waits or is with the robot, and an agent may always"`
-	ToStaff   string `json:"to_staff,omitempty" maxLength:"256" doc:"the agent who is to get it; give either this or to_skill"`
-	ToSkill   string `json:"to_skill,omitempty" maxLength:"100" doc:"the skill group that is to get it"`
+	FromStaff string `json:"from_staff,omitempty" maxLength:"256" doc:"the contact's current agent. An agent may omit the field. A supervisor omits it if the contact is queued or with the bot"`
+	ToStaff   string `json:"to_staff,omitempty" maxLength:"256" doc:"the receiving agent; specify either to_staff or to_skill"`
+	ToSkill   string `json:"to_skill,omitempty" maxLength:"100" doc:"the receiving skill group"`
 }
 
 type transferInput struct {
@@ -79,7 +79,7 @@ func buildTransfer(c *access.Caller, in *transferInput) (*event.ServiceTransferr
 		wish.FromStaff = cmp.Or(wish.FromStaff, c.Staff)
 	}
 	if !mayActFor(c, wish.FromStaff) {
-		return nil, c.RequireRole("transferring a contact that is not one's own", access.RoleSupervisor)
+		return nil, c.RequireRole("transferring a contact that is not assigned to you", access.RoleSupervisor)
 	}
 	return &event.ServiceTransferred{Contact: in.Contact, ContactSource: in.Source,
 		FromStaff: wish.FromStaff, ToStaff: wish.ToStaff, ToSkill: wish.ToSkill}, nil
@@ -87,9 +87,9 @@ func buildTransfer(c *access.Caller, in *transferInput) (*event.ServiceTransferr
 
 // TransferTargets are those to whom a contact can go, in the order of their names.
 type TransferTargets struct {
-	Agents  []TargetAgent `json:"agents" nullable:"false" doc:"those who can take a further contact"`
+	Agents  []TargetAgent `json:"agents" nullable:"false" doc:"agents with capacity for another contact"`
 	Skills  []TargetSkill `json:"skills" nullable:"false"`
-	HasMore bool          `json:"more" doc:"some are left out, so ask with a longer prefix"`
+	HasMore bool          `json:"more" doc:"true if results were omitted; use a longer prefix"`
 }
 
 // TargetAgent is an agent who has room.
@@ -102,14 +102,14 @@ type TargetAgent struct {
 // TargetSkill is a skill group.
 type TargetSkill struct {
 	Skill     string `json:"skill"`
-	Available int64  `json:"available" doc:"its agents who are signed in"`
-	Waiting   int64  `json:"waiting" doc:"the contacts in its queue"`
+	Available int64  `json:"available" doc:"number of signed-in agents with the skill"`
+	Waiting   int64  `json:"waiting" doc:"number of contacts in the skill's queue"`
 }
 
 type targetsInput struct {
 	route.ReadInput
-	Prefix string `query:"prefix" maxLength:"256" doc:"how their names begin"`
-	Limit  int    `query:"limit" minimum:"1" maximum:"100" default:"6" doc:"the most agents, and the most skills"`
+	Prefix string `query:"prefix" maxLength:"256" doc:"only agents and skills whose name has this prefix"`
+	Limit  int    `query:"limit" minimum:"1" maximum:"100" default:"6" doc:"maximum number of agents, and of skills"`
 }
 
 func (a *serviceAPI) listTargets(ctx context.Context, in *targetsInput) (*route.Response[TransferTargets], error) {

@@ -27,12 +27,12 @@ import (
 
 // WriteInput has the header of every write. It is exported because huma reads only such embedded fields.
 type WriteInput struct {
-	Key string `header:"Idempotency-Key" required:"true" maxLength:"255" doc:"makes asking again safe: the same key and request are applied once"`
+	Key string `header:"Idempotency-Key" required:"true" maxLength:"255" doc:"makes retries safe: identical requests with the same key are applied once"`
 }
 
 // ServiceOutcome says that a write has taken effect.
 type ServiceOutcome struct {
-	Outcome string `json:"outcome" enum:"applied,duplicate" doc:"duplicate: it had been done before"`
+	Outcome string `json:"outcome" enum:"applied,duplicate" doc:"duplicate: the request was already applied"`
 }
 
 type outcomeResponse = route.Response[ServiceOutcome]
@@ -109,5 +109,6 @@ func (a *serviceAPI) awaitContact(ctx context.Context, name, source string, isRe
 }
 
 func explainUnknownOutcome(cause error) error {
-	return problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, "the request is taken, but what came of it can't be shown now: "+cause.Error())
+	return problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
+		"the request was accepted, but the result can't be read now: "+cause.Error())
 }

@@ -50,14 +50,14 @@ func addStockRoutes(r *route.Router, parts backend.Parts) {
 type stockInput struct {
 	route.ReadInput
 	SKU  string `path:"sku"`
-	Near string `query:"near" doc:"LAT,LON in degrees: places sorted by distance" example:"39.93,116.45"`
+	Near string `query:"near" doc:"LAT,LON in degrees; sorts locations by distance from that point" example:"39.93,116.45"`
 
-	Open     bool   `query:"open" doc:"only stores that are open and can promise something"`
-	Quantity int64  `query:"quantity" minimum:"1" doc:"only places that can promise this many units; of weighed goods, thousandths"`
-	At       string `query:"at" doc:"the time for which opening hours are told, in RFC 3339; default: now. The stock is always that of now" example:"2026-11-20T18:30:00Z"`
+	Open     bool   `query:"open" doc:"only open stores with stock available to promise"`
+	Quantity int64  `query:"quantity" minimum:"1" doc:"only locations with at least this many units available to promise; in thousandths for weighed goods"`
+	At       string `query:"at" doc:"the time at which opening hours are evaluated, in RFC 3339; default: now. Stock figures are always current" example:"2026-11-20T18:30:00Z"`
 
 	LocationGroup string `query:"location_group" doc:"only the locations of this group"`
-	Limit         int64  `query:"limit" minimum:"1" maximum:"100" doc:"only so many places that can promise something; with near, the nearest"`
+	Limit         int64  `query:"limit" minimum:"1" maximum:"100" doc:"maximum number of locations; returns only locations with stock available to promise, and the nearest if near is set"`
 }
 
 func (a *stockAPI) getStock(ctx context.Context, in *stockInput) (*route.RawResponse, error) {

@@ -18,8 +18,9 @@ import (
 	"anabranch.dev/operators/inventory/journal"
 )
 
-// Limit (api): Shelves in the history of an SKU's stock.
-// Beyond (refusal): The answer has the first by name, and says `more_shelves`. Name a location to see another.
+// Limit (api): Inventory positions in an SKU's stock history.
+// Beyond (refusal): The response has the first positions by name, and sets `more_shelves`. Specify `location` to see
+// others.
 const maxHistoryShelves = 50
 
 func addStockHistoryRoutes(r *route.Router, parts backend.Parts) {
@@ -28,17 +29,18 @@ func addStockHistoryRoutes(r *route.Router, parts backend.Parts) {
 	}
 	a := &stockAPI{parts}
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/history", Rule: allowOwn(access.RoleStock),
-		ID: "get-stock-history", Summary: "The recent movements of an SKU's shelves, each with its cause, document and source",
+		ID: "get-stock-history", Summary: "List an SKU's recent stock movements per inventory position, " +
+			"each with its cause, document and source",
 		Response: r.Schemas.RegisterSchema("StockHistory", contract.OutputSchema(new(journal.Statements)))}, a.getHistory)
 }
 
 type stockHistoryInput struct {
 	route.ReadInput
 	SKU      string `path:"sku"`
-	Location string `query:"location" doc:"only the shelves of this location"`
+	Location string `query:"location" doc:"only inventory positions at this location"`
 	Pool     string `query:"pool" doc:"only this pool of the location"`
-	Limit    int64  `query:"limit" minimum:"1" maximum:"100" default:"20" doc:"so many movements of each shelf, the newest first"`
-	After    string `query:"after" doc:"the next of a shelf's history, for its older movements; it needs location and pool"`
+	Limit    int64  `query:"limit" minimum:"1" maximum:"100" default:"20" doc:"maximum number of movements per inventory position, the newest first"`
+	After    string `query:"after" doc:"cursor for older movements: the value of next from an inventory position's history; requires location and pool"`
 }
 
 func (in *stockHistoryInput) check() error {
@@ -46,7 +48,8 @@ func (in *stockHistoryInput) check() error {
 	case in.Pool != "" && in.Location == "":
 		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "pool needs a location")
 	case in.After != "" && in.Pool == "":
-		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "after needs the location and the pool of its shelf")
+		return problem.New(http.StatusBadRequest, problem.CodeBadParameter,
+			"after needs the location and the pool for which the cursor was returned")
 	}
 	return backend.CheckKey("stock", in.SKU)
 }
@@ -55,7 +58,7 @@ func (in *stockHistoryInput) check() error {
 func (in *stockHistoryInput) listPrefixes(caller *access.Caller) (prefixes []string, err error) {
 	switch {
 	case in.Location != "" && !caller.HasLocation(in.Location):
-		return nil, caller.RequireLocation("the history of a shelf", in.Location)
+		return nil, caller.RequireLocation("this stock history", in.Location)
 	case in.Pool != "":
 		return []string{hold.Place{Location: in.Location, Pool: in.Pool}.Key()}, nil
 	case in.Location != "":
@@ -81,7 +84,7 @@ func (a *stockAPI) getHistory(ctx context.Context, in *stockHistoryInput) (*rout
 	if err != nil {
 		return nil, err
 	}
-	if err := requireLevel(a.Stages, feature.ShelfHistory, "the history of stock needs"); err != nil {
+	if err := requireLevel(a.Stages, feature.ShelfHistory, "stock history needs"); err != nil {
 		return nil, err
 	}
 	all, index, err := a.askStatements(ctx, in, prefixes)
@@ -104,7 +107,8 @@ func (a *stockAPI) askStatements(ctx context.Context, in *stockHistoryInput, pre
 		case err != nil:
 			return nil, 0, problem.Of("stock "+in.SKU, err)
 		case answer.IsBadCursor:
-			return nil, 0, problem.New(http.StatusBadRequest, problem.CodeBadParameter, "after is not the next of this shelf's history")
+			return nil, 0, problem.New(http.StatusBadRequest, problem.CodeBadParameter,
+				"invalid cursor: set after to the value of next from the history of the same SKU, location and pool")
 		case answer.Shelf == nil:
 		case len(all.Shelves) == maxHistoryShelves:
 			all.HasMore = true

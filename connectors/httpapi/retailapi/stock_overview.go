@@ -15,16 +15,17 @@ import (
 
 func (a *stockAPI) addOverviewRoute(r *route.Router, rule access.Rule) {
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/overview", Rule: rule,
-		ID: "get-stock-overview", Summary: "The sums of an SKU's stock, and a page of its places, those that can promise most first",
+		ID: "get-stock-overview", Summary: "Get an SKU's stock totals and a page of its stock pools, " +
+			"the highest available-to-promise quantity first",
 		Response: r.Schemas.RegisterSchema("StockOverview", contract.OutputSchema(new(StockOverview)))}, a.getOverview)
 }
 
 type stockOverviewInput struct {
 	route.ReadInput
 	SKU      string `path:"sku"`
-	Location string `query:"location" doc:"the lists have only this location; the sums are still those of all"`
-	Offset   int    `query:"offset" minimum:"0" doc:"places to skip"`
-	Limit    int    `query:"limit" minimum:"1" maximum:"1000" default:"25" doc:"items of each list"`
+	Location string `query:"location" doc:"limit the lists to this location; the totals still cover all locations"`
+	Offset   int    `query:"offset" minimum:"0" doc:"number of stock pools to skip"`
+	Limit    int    `query:"limit" minimum:"1" maximum:"1000" default:"25" doc:"maximum number of items in each list"`
 }
 
 // StockOverview is as much of an SKU's stock as a person reads at once.

@@ -53,7 +53,7 @@ var tagEntries = []accessEntry{
 
 type tagInput struct {
 	route.ReadInput
-	EPC string `path:"epc" doc:"in any notation that a read may have" example:"3034257BF7194E4000001A85"`
+	EPC string `path:"epc" doc:"the EPC, in any notation that is accepted for tag reads" example:"3034257BF7194E4000001A85"`
 }
 
 func (a *tagAPI) getTag(ctx context.Context, in *tagInput) (*route.RawResponse, error) {

@@ -12,7 +12,7 @@ import (
 
 // ReadInput has the parameter of every route that runs a query.
 type ReadInput struct {
-	Consistency connectors.Consistency `query:"consistency" enum:"linearizable,stale" default:"linearizable" doc:"linearizable: after everything acknowledged; stale: this node's replica, which may be behind"`
+	Consistency connectors.Consistency `query:"consistency" enum:"linearizable,stale" default:"linearizable" doc:"linearizable: includes every acknowledged write; stale: reads this node's replica, which may lag"`
 }
 
 // ReadTimeBound reads a parameter that is a date or a time into bound, which an empty text leaves as it is.

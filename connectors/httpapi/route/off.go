@@ -21,10 +21,10 @@ type Switch struct {
 
 // FeatureOff says that a feature is switched off.
 type FeatureOff struct {
-	Feature string `json:"feature" doc:"its name"`
-	Effect  string `json:"effect" doc:"what does not happen while it is off"`
-	Command string `json:"command" doc:"that switches it on"`
-	Detail  string `json:"detail" doc:"all of that in sentences"`
+	Feature string `json:"feature" doc:"name of the feature"`
+	Effect  string `json:"effect" doc:"what does not happen while the feature is disabled"`
+	Command string `json:"command" doc:"the command that enables the feature"`
+	Detail  string `json:"detail" doc:"the feature, effect and command as human-readable text"`
 }
 
 // Switches knows which of a server's features are off. Its zero value has none.
@@ -90,5 +90,6 @@ func (s *Switches) noteOff(ctx huma.Context, next func(huma.Context)) {
 // allowOff adds the member off to an operation's answers.
 func (s *Schemas) allowOff(op *huma.Operation) {
 	item := s.DescribeType(reflect.TypeFor[FeatureOff]())
-	s.allowMember(op, "off", &huma.Schema{Type: huma.TypeArray, Items: item, Description: "the features that the route needs, and that are switched off"})
+	s.allowMember(op, "off", &huma.Schema{Type: huma.TypeArray, Items: item,
+		Description: "disabled features that the endpoint needs"})
 }

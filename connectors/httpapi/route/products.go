@@ -59,8 +59,10 @@ func (n *ProductNames) admitRoute(s *Schemas, op *huma.Operation, route *Route) 
 		return false // the answer is no object, or a user's own that has such a member
 	}
 	members["products"] = &huma.Schema{Type: huma.TypeObject, AdditionalProperties: s.DescribeType(reflect.TypeFor[ProductName]()),
-		Description: "of a read: what the products in this answer are called now, by SKU; absent if none has a name, a style or a variant"}
-	members["products_error"] = &huma.Schema{Type: huma.TypeString, Description: "why products could not be read; the rest of the answer is whole"}
+		Description: "for reads: the current names of the products in this response, by SKU; " +
+			"absent if no product has a name, style or variant"}
+	members["products_error"] = &huma.Schema{Type: huma.TypeString,
+		Description: "why product names could not be read; the rest of the response is complete"}
 	return true
 }
 

@@ -14,13 +14,13 @@ import (
 
 // Response is a JSON body and the log index that it reflects.
 type Response[B any] struct {
-	Index uint64 `header:"Anabranch-Index" doc:"log index that the answer is good for"`
+	Index uint64 `header:"Anabranch-Index" doc:"the log index that the response reflects"`
 	Body  B
 }
 
 // RawResponse is a response whose body is already encoded.
 type RawResponse struct {
-	Index       uint64 `header:"Anabranch-Index" doc:"log index that the answer is good for"`
+	Index       uint64 `header:"Anabranch-Index" doc:"the log index that the response reflects"`
 	ContentType string `header:"Content-Type"`
 	Body        []byte
 }

@@ -65,9 +65,11 @@ func NewRouter(mux *http.ServeMux, cfg Config) *Router {
 
 func newHumaConfig(cfg *Config) huma.Config {
 	hc := huma.DefaultConfig(cfg.Title, cfg.Version)
-	hc.Info.Description = cfg.Description + " Fields and parameters that were ignored are named in the headers Anabranch-Unknown-Fields and " +
-		"Anabranch-Unknown-Parameters and, except for EPCIS, in the answer's unknown_fields and unknown_parameters."
-	hc.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer", Description: "where the node has tokens; x-access of each operation says which rights it needs"}}
+	hc.Info.Description = cfg.Description + " Fields and parameters that were ignored are listed in the headers " +
+		"Anabranch-Unknown-Fields and " +
+		"Anabranch-Unknown-Parameters and, except for EPCIS, in the response's unknown_fields and unknown_parameters."
+	hc.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer",
+		Description: "required if the node has tokens; each operation's x-access lists the permissions that it needs"}}
 	hc.Security = []map[string][]string{{}, {"token": {}}}
 	hc.DocsPath = ""     // huma's own page loads third-party scripts
 	hc.CreateHooks = nil // no $schema fields in bodies

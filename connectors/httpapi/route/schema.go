@@ -69,7 +69,8 @@ func (s *Schemas) DescribeEvent(eventType string) *huma.Schema {
 
 // DescribeAnyEvent returns the schema of any input event of the plan, with type and id required.
 func (s *Schemas) DescribeAnyEvent() *huma.Schema {
-	union := &huma.Schema{Description: "one event with its envelope; source and time may be left out. An array or lines of up to 1,000 such events are taken too"}
+	union := &huma.Schema{Description: "one event with its envelope; source and time are optional. " +
+		"A JSON array or JSON Lines with up to 1,000 events is also accepted"}
 	for _, in := range s.plan.Inputs {
 		if contract.RequestSchema(in) == nil && access.IsShippedEvent(in.Port.New()) {
 			continue // internal to the API
@@ -137,10 +138,11 @@ var codesByStatus = map[int][]string{
 	http.StatusConflict:              {featureCodes, problem.CodeRefused},
 	http.StatusRequestEntityTooLarge: {problem.CodeTooLarge},
 	http.StatusUnsupportedMediaType:  {problem.CodeMediaType},
-	http.StatusUnprocessableEntity:   {problem.CodeBadParameter, featureCodes, problem.CodeManyEvents, problem.CodeWrongType, "and those of dead letters"},
-	http.StatusTooManyRequests:       {problem.CodeOverloaded},
-	http.StatusServiceUnavailable:    {problem.CodeUnavailable, problem.CodeAuditFailed},
-	http.StatusGatewayTimeout:        {problem.CodeUnknown, problem.CodeTimeout},
+	http.StatusUnprocessableEntity: {problem.CodeBadParameter, featureCodes, problem.CodeManyEvents,
+		problem.CodeWrongType, "and the dead letter codes"},
+	http.StatusTooManyRequests:    {problem.CodeOverloaded},
+	http.StatusServiceUnavailable: {problem.CodeUnavailable, problem.CodeAuditFailed},
+	http.StatusGatewayTimeout:     {problem.CodeUnknown, problem.CodeTimeout},
 }
 
 // featureCodes marks where the features' codes stand in a list. Without the mark they come last.

@@ -72,7 +72,8 @@ func (u *UnknownNames) setHeaders(ctx huma.Context) {
 
 // AllowUnknownNames adds the members of [UnknownNames] to an operation's answers that allow no others.
 func (s *Schemas) AllowUnknownNames(op *huma.Operation) {
-	names := &huma.Schema{Type: huma.TypeArray, Items: &huma.Schema{Type: huma.TypeString}, Description: "of the request, which were ignored"}
+	names := &huma.Schema{Type: huma.TypeArray, Items: &huma.Schema{Type: huma.TypeString},
+		Description: "unknown names in the request, which were ignored"}
 	s.allowMember(op, "unknown_fields", names)
 	s.allowMember(op, "unknown_parameters", names)
 }

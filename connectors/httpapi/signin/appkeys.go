@@ -55,9 +55,9 @@ func (p *Provider) fetchAppKeys(ctx context.Context, app, commonKeysURL string) 
 	case document.KeysURL == commonKeysURL:
 		return nil, nil
 	case document.Issuer != p.cfg.Issuer:
-		return nil, fmt.Errorf("its discovery document names the issuer %q", document.Issuer)
+		return nil, fmt.Errorf("the discovery document specifies a different issuer, %q", document.Issuer)
 	case !isProtectedURL(document.KeysURL):
-		return nil, fmt.Errorf("its discovery document names %q, which is not https", document.KeysURL)
+		return nil, fmt.Errorf("the discovery document specifies %q, which is not https", document.KeysURL)
 	}
 	return p.fetchKeys(ctx, document.KeysURL)
 }

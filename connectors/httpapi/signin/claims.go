@@ -100,7 +100,7 @@ func parseCondition(text string) (c condition, err error) {
 	case c.claim == "" || value == "":
 		return c, errors.New("want CLAIM=VALUE, such as groups=staff")
 	case strings.Contains(c.suffix, "*"):
-		return c, errors.New("a value has at most one *")
+		return c, errors.New("a value may contain at most one *")
 	case hasArrow && c.name == "":
 		return c, errors.New("no name follows ->")
 	}

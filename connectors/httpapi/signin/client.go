@@ -14,7 +14,7 @@ const maxAnswerBytes = 1 << 20
 
 // newClient returns the client for the provider. It follows no redirect, which could carry a secret elsewhere.
 func newClient(authorities *reload.Value[*x509.CertPool]) *http.Client {
-	refuseRedirect := func(*http.Request, []*http.Request) error { return errors.New("a redirect is not followed") }
+	refuseRedirect := func(*http.Request, []*http.Request) error { return errors.New("redirects are not followed") }
 	return &http.Client{Transport: transport{authorities}, CheckRedirect: refuseRedirect}
 }
 
@@ -51,5 +51,5 @@ func screenResponse(r *http.Request, answer *http.Response) (*http.Response, err
 type statusError int
 
 func (s statusError) Error() string {
-	return fmt.Sprintf("the answer is %d %s", int(s), http.StatusText(int(s)))
+	return fmt.Sprintf("the response is %d %s", int(s), http.StatusText(int(s)))
 }

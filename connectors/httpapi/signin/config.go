@@ -33,13 +33,13 @@ type Config struct {
 func (c Config) Validate() error {
 	var faults []error
 	if !isProtectedURL(c.Issuer) {
-		faults = append(faults, errors.New("http.oidc.issuer: want https://HOST/PATH; only a loopback address may have http"))
+		faults = append(faults, errors.New("http.oidc.issuer: want https://HOST/PATH; only a loopback address may use http"))
 	}
 	if c.ClientID == "" {
 		faults = append(faults, errors.New("http.oidc.client_id is missing"))
 	}
 	if slices.Contains(c.Audiences, "") {
-		faults = append(faults, errors.New("http.oidc.audiences: one is empty"))
+		faults = append(faults, errors.New("http.oidc.audiences: an audience is empty"))
 	}
 	_, err := parseMapping(c)
 	return errors.Join(append(faults, err)...)

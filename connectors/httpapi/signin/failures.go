@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// Limit (api): Failed token renewals of one client in a burst, and likewise failed sign-ins. One more is allowed
-	// each second. See [failed sign-ins](../operate/sign-in.md#failed-sign-ins-and-renewals).
+	// Limit (api): Burst of failed sign-ins per client. The allowance refills by one per second. Failed token renewals
+	// have the same limit. See [failed sign-ins](../operate/sign-in.md#failed-sign-ins-and-renewals).
 	// Beyond (refusal): The request gets 429 `overloaded`, and does not reach the identity provider.
 	clientBurst = 32
 	// A client can forge X-Forwarded-For, so all clients behind one peer address also share a budget.

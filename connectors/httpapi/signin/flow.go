@@ -115,7 +115,7 @@ func (p *Provider) limitGrant(
 		defer func() { <-p.redemptions }()
 	default:
 		failures.refund(budgets)
-		return access.SignInTokens{}, reportOverload("too many sign-ins wait for the identity provider")
+		return access.SignInTokens{}, reportOverload("too many sign-ins are waiting for the identity provider; retry later")
 	}
 	tokens, err := redeem()
 	if err == nil {
@@ -154,10 +154,11 @@ func (p *Provider) chooseBearer(ctx context.Context, issued *oauth2.Token) (acce
 	}
 	refusal := problem.Of("check the ID token", err)
 	if refusal.Status == http.StatusForbidden { // a provider may keep claims to UserInfo: OpenID Connect Core, 5.4
-		refusal.Detail += "; if one is missing, have the provider put it into the token, because UserInfo is not asked"
+		refusal.Detail += "; if a claim is missing, configure the provider to include it in the token, " +
+			"because the UserInfo endpoint is not queried"
 	}
 	if access.IsJWT(issued.AccessToken) { // the rights may be in there, behind a wrong audience
-		refusal.Detail += "; as for the access token, " + problem.Of("check it", accessErr).Detail
+		refusal.Detail += "; the access token also failed: " + problem.Of("check the access token", accessErr).Detail
 	}
 	return access.SignInTokens{}, refusal
 }
@@ -187,10 +188,11 @@ func (p *Provider) redeemGrant(ctx context.Context, ask func(context.Context, *o
 	case !hasAnswered:
 		return nil, reportOutage(err)
 	case answer.ErrorCode == "" || answer.Response.StatusCode >= http.StatusTooManyRequests:
-		return nil, reportOutage(fmt.Errorf("the answer is %s", answer.Response.Status))
+		return nil, reportOutage(fmt.Errorf("the response is %s", answer.Response.Status))
 	}
 	// Only the code is repeated, because the rest may echo a secret.
-	return nil, problem.New(http.StatusUnauthorized, problem.CodeTokenMissing, fmt.Sprintf("the identity provider refuses the sign-in: %.100q", answer.ErrorCode))
+	return nil, problem.New(http.StatusUnauthorized, problem.CodeTokenMissing,
+		fmt.Sprintf("the identity provider rejected the sign-in: %.100q", answer.ErrorCode))
 }
 
 // describeClient returns the console as the provider knows it.

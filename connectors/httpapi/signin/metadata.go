@@ -45,7 +45,7 @@ func (p *Provider) fetchMetadata(ctx context.Context) (*metadata, error) {
 	m := &metadata{endpoint: discovered.Endpoint()}
 	for _, address := range []string{document.KeysURL, m.endpoint.AuthURL, m.endpoint.TokenURL} {
 		if address != "" && !isProtectedURL(address) {
-			return nil, fmt.Errorf("its discovery document names %q, which is not https", address)
+			return nil, fmt.Errorf("the discovery document specifies %q, which is not https", address)
 		}
 	}
 	m.keys, err = p.fetchKeys(ctx, document.KeysURL)
@@ -87,7 +87,7 @@ func (p *Provider) fetchKeys(ctx context.Context, address string) (map[keyName]s
 		keys[keyName{key.KeyID, string(thumbprint)}] = signingKey{key.Key, make(chan struct{})}
 	}
 	if len(keys) == 0 {
-		return nil, fmt.Errorf("none of %d is a public key for signatures", len(set.Keys))
+		return nil, fmt.Errorf("none of the %d keys is a public signing key", len(set.Keys))
 	}
 	return keys, nil
 }

@@ -107,7 +107,7 @@ func (p *Provider) recordFetch(fetched *metadata, err error) {
 	case err != nil && p.outage == nil:
 		p.log.Warn("the identity provider can't be used: nobody can sign in, but static tokens work", "issuer", p.cfg.Issuer, "err", err)
 	case err == nil && (p.outage != nil || p.metadata == nil):
-		p.log.Info("the identity provider answers", "issuer", p.cfg.Issuer, "keys", len(fetched.keys))
+		p.log.Info("the identity provider is reachable", "issuer", p.cfg.Issuer, "keys", len(fetched.keys))
 	}
 	if err == nil {
 		fetched.takeOverKeys(p.metadata)

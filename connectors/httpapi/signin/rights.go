@@ -69,7 +69,8 @@ func parseMapping(cfg Config) (*mapping, error) {
 		faults = append(faults, errors.New("http.oidc.roles is missing, so nobody could sign in"))
 	}
 	if len(cfg.Locations)+len(cfg.AllLocations) == 0 {
-		faults = append(faults, errors.New("http.oidc needs locations or all_locations; 'all_locations: [sub=*]' limits nobody"))
+		faults = append(faults, errors.New("http.oidc needs locations or all_locations; 'all_locations: "+
+			"[sub=*]' gives every account all locations"))
 	}
 	return m, errors.Join(faults...)
 }
@@ -79,9 +80,9 @@ func checkName(c condition, key string) error {
 	what, givesName := map[string]string{"locations": "location", "brands": "brand"}[key]
 	switch {
 	case givesName && c.name == "" && !c.hasWildcard:
-		return fmt.Errorf("want a * that stands for the %s, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
+		return fmt.Errorf("want a * that matches the %s, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
 	case !givesName && c.name != "":
-		return errors.New("only http.oidc.locations and http.oidc.brands take ->")
+		return errors.New("only http.oidc.locations and http.oidc.brands accept ->")
 	}
 	return nil
 }
@@ -99,19 +100,23 @@ func (m *mapping) mapClaims(all claims) (*access.Caller, error) {
 		}
 	}
 	if len(caller.Roles) == 0 {
-		return nil, refuseAccount(problem.CodeRoleMissing, caller.Name+" has no role here: nothing in http.oidc.roles fits", all)
+		return nil, refuseAccount(problem.CodeRoleMissing,
+			caller.Name+" has no role here: nothing in http.oidc.roles matches", all)
 	}
 	var hasAny bool
 	caller.Locations, hasAny = m.locations.listNames(all)
 	if !hasAny {
-		return nil, refuseAccount(problem.CodeLocationForbidden, caller.Name+" has no location here: nothing in http.oidc.locations or all_locations fits", all)
+		return nil, refuseAccount(problem.CodeLocationForbidden,
+			caller.Name+" has no location here: nothing in http.oidc.locations or all_locations matches", all)
 	}
 	caller.Brands, hasAny = m.brands.listNames(all)
 	if !hasAny {
-		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" has no brand here: nothing in http.oidc.brands or all_brands fits", all)
+		return nil, refuseAccount(problem.CodeBrandForbidden,
+			caller.Name+" has no brand here: nothing in http.oidc.brands or all_brands matches", all)
 	}
 	if slices.ContainsFunc(caller.Brands, func(brand string) bool { return !access.IsTenantName(brand) }) {
-		return nil, refuseAccount(problem.CodeBrandForbidden, caller.Name+" gets a brand that is too long, has a colon or stands for all, from", all)
+		return nil, refuseAccount(problem.CodeBrandForbidden,
+			caller.Name+" gets an invalid brand (too long, with a colon, or a wildcard) from", all)
 	}
 	return caller, nil
 }

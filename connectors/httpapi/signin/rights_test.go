@@ -62,7 +62,7 @@ func TestMapClaimsToBrands(t *testing.T) {
 		`"/brands/north","/brands/east"`: "[east north]",
 		`"/brands/north","Mall"`:         "[]",
 		`"/brands/"`:                     "has no brand here",
-		`"/brands/north:east"`:           "has a colon",
+		`"/brands/north:east"`:           "with a colon",
 	} {
 		all, _ := decodeAs[claims]([]byte(`{"roles":["Stock.Read","HeadOffice"],"groups":[` + groups + `]}`))
 		caller, err := m.mapClaims(all)
@@ -84,7 +84,7 @@ func TestFaultyConfig(t *testing.T) {
 		"want CLAIM=VALUE": func(c *Config) { c.Roles["act"] = []string{"staff"} },
 		"at most one *":    func(c *Config) { c.Locations = []string{"groups=*/*"} },
 		"want a *":         func(c *Config) { c.Locations = []string{"groups=harbour"} },
-		"brands take ->":   func(c *Config) { c.AllLocations = []string{"groups=a -> harbour"} },
+		"brands accept ->": func(c *Config) { c.AllLocations = []string{"groups=a -> harbour"} },
 	} {
 		cfg := newConfig()
 		spoil(&cfg)

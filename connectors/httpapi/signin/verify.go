@@ -37,7 +37,7 @@ func (p *Provider) VerifyToken(ctx context.Context, raw string) (*access.Caller,
 		return nil, refuseToken(err.Error())
 	}
 	if all.find("events") != nil { // a logout token has the same issuer, audience and key
-		return nil, refuseToken("it reports an event, and grants nothing")
+		return nil, refuseToken("it has an events claim, as a logout token does, and grants no access")
 	}
 	caller, err := p.mapping.mapClaims(all)
 	if err != nil {
@@ -52,7 +52,7 @@ func (p *Provider) VerifyToken(ctx context.Context, raw string) (*access.Caller,
 func (p *Provider) verifyJWT(ctx context.Context, raw string) (*oidc.IDToken, <-chan struct{}, error) {
 	signed, err := jose.ParseSignedCompact(raw, algorithms)
 	if err != nil {
-		return nil, nil, refuseToken("it is no JWT that is signed with RSA, ECDSA or EdDSA")
+		return nil, nil, refuseToken("it is not a JWT signed with RSA, ECDSA or EdDSA")
 	}
 	if err := p.screenClaims(ctx, raw); err != nil {
 		return nil, nil, err
@@ -86,7 +86,7 @@ func (p *Provider) screenClaims(ctx context.Context, raw string) error {
 	case !slices.ContainsFunc(token.Audience, p.isOwnAudience):
 		return refuseToken(fmt.Sprintf("its audience %q is neither http.oidc.client_id nor in http.oidc.audiences", token.Audience))
 	case token.Subject == "":
-		return refuseToken("it names no subject")
+		return refuseToken("it has no subject (sub) claim")
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func (p *Provider) isOwnAudience(audience string) bool {
 }
 
 func refuseToken(why string) error {
-	return problem.New(http.StatusUnauthorized, problem.CodeTokenMissing, "the token is refused: "+why)
+	return problem.New(http.StatusUnauthorized, problem.CodeTokenMissing, "the token is rejected: "+why)
 }
 
 // maxCachedCallers bounds a [callerCache]. A full one starts anew, which also drops what has expired.

@@ -15,22 +15,22 @@ import (
 
 // MaxImportRows bounds a batch.
 //
-// Limit (api): Rows in one request of an import.
+// Limit (api): Rows per import request.
 // Beyond (refusal): The request gets 422 `wrong_type`.
 const MaxImportRows = 5_000
 
 // ImportBatch is the body of an import's request.
 type ImportBatch struct {
-	LogTime  time.Time   `json:"log_time,omitzero" required:"false" doc:"to which a replay clock moves first; not after the present"`
-	Rows     []ImportRow `json:"rows,omitempty" maxItems:"5000" doc:"those of one order, shelf or person take effect in this order"`
-	Rehearse bool        `json:"rehearse,omitempty" doc:"of a check: answer as an import would, after the earlier rows of this batch"`
+	LogTime  time.Time   `json:"log_time,omitzero" required:"false" doc:"the time to which a replay clock advances before the import; must not be in the future"`
+	Rows     []ImportRow `json:"rows,omitempty" maxItems:"5000" doc:"rows for the same order, inventory position or person are applied in sequence"`
+	Rehearse bool        `json:"rehearse,omitempty" doc:"only for /v1/imports/check: return the result that an import would give, taking earlier rows of this batch into account"`
 }
 
 // ImportRow is one event of the past.
 type ImportRow struct {
-	Event json.RawMessage `json:"event" doc:"as on a topic; id and source are not used"`
-	Open  []ImportLine    `json:"open,omitempty" doc:"of an order.placed that is still open: one for each of its lines"`
-	Buyer int             `json:"buyer,omitempty" doc:"any number; rows with the same one take effect in order too"`
+	Event json.RawMessage `json:"event" doc:"the event, in the same format as on a topic; id and source are ignored"`
+	Open  []ImportLine    `json:"open,omitempty" doc:"for an order.placed that is still open: one item per order line"`
+	Buyer int             `json:"buyer,omitempty" doc:"an arbitrary number; rows with the same number are also applied in sequence"`
 }
 
 // ImportLine says what has become of a line of an open order.
@@ -54,10 +54,10 @@ type ImportAnswer struct {
 
 // ImportOutcome is what became of a row.
 type ImportOutcome struct {
-	Outcome   string           `json:"outcome" enum:"applied,duplicate,refused,valid,again" doc:"valid: of a check; again: the row must be sent again"`
+	Outcome   string           `json:"outcome" enum:"applied,duplicate,refused,valid,again" doc:"valid: the row passed a check; again: the row must be resent"`
 	Code      string           `json:"code,omitempty"`
 	Detail    string           `json:"detail,omitempty"`
-	Unknown   []string         `json:"unknown_fields,omitempty" doc:"that were ignored"`
+	Unknown   []string         `json:"unknown_fields,omitempty" doc:"unknown fields that were ignored"`
 	Shortages []ImportShortage `json:"shortages,omitempty" doc:"reservations that the stock did not cover"`
 }
 
@@ -73,8 +73,8 @@ type ImportShortage struct {
 
 // WeighedProducts is a page of the products whose quantities have decimals.
 type WeighedProducts struct {
-	Decimals map[string]int64 `json:"decimals" doc:"by SKU; may be empty although there is a next page"`
-	Next     string           `json:"next,omitempty" doc:"the next page's after; missing on the last page"`
+	Decimals map[string]int64 `json:"decimals" doc:"decimal places by SKU; may be empty even if there is a next page"`
+	Next     string           `json:"next,omitempty" doc:"cursor to pass as after; absent on the last page"`
 }
 
 // Outcomes of a row.

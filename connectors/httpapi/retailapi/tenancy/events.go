@@ -33,7 +33,7 @@ func NewSender(c *access.Caller, stages *backend.Stages) *Sender {
 // adopt calls the sender's method for the event's type. TestEveryFieldHasARule lists what becomes of each field.
 func (s *Sender) AdoptEvent(e *operators.Event, adopt func() error) (dropped []string, err error) {
 	if e.Change != nil { // its table and key would order it among the rows of others
-		return nil, s.caller.RequireAllBrands("a change record of a database")
+		return nil, s.caller.RequireAllBrands("a change data capture record")
 	}
 	s.dropped, s.prefixes = nil, nil
 	if err := adopt(); err != nil {
@@ -57,7 +57,7 @@ func (t *Tenant) QualifyAll(names ...*string) error {
 	for _, name := range names {
 		*name = t.Qualify(*name)
 		if len(*name) > state.MaxKeyBytes {
-			return backend.CheckKey("with the brand before it, a name of this event is too long", *name)
+			return backend.CheckKey("an id in this event is too long once the brand prefix is added", *name)
 		}
 	}
 	return nil
@@ -79,7 +79,7 @@ func (s *Sender) limitToOwner(what, brand, name string) (*Tenant, error) {
 		return nil, err
 	}
 	if s.hasMade(name) && !s.limitTo(brand).hasMade(name) {
-		return nil, s.caller.RefuseBrand(fmt.Sprintf("%s has the prefix of another brand than %q", what, brand))
+		return nil, s.caller.RefuseBrand(fmt.Sprintf("%s has the prefix of a brand other than %q", what, brand))
 	}
 	return s.limitTo(brand), nil
 }
@@ -101,7 +101,7 @@ func (s *Sender) AdoptProduct(ctx context.Context, e *event.Product) error {
 		return err
 	}
 	if e.Deleted && !owner.hasMade(e.SKU) { // without its product, its stock and its open lines would be nobody's
-		return s.caller.RefuseBrand(what + " is one that the retailer has given the brand, so only the retailer can delete it")
+		return s.caller.RefuseBrand(what + " was assigned to the brand by the retailer, so only the retailer can delete it")
 	}
 	if err := s.products.load(ctx, []string{e.SKU}); err != nil {
 		return err
@@ -147,7 +147,7 @@ func (t *Tenant) adoptRelatives(ctx context.Context, e *event.Product) (err erro
 func (s *Sender) AdoptCampaign(ctx context.Context, e *event.Campaign) error {
 	what := "campaign " + e.Campaign
 	if len(e.Brands) > 1 {
-		return s.caller.RefuseBrand(what + " is for several brands, so it would be the retailer's")
+		return s.caller.RefuseBrand(what + " is for several brands, so only the retailer can run it")
 	}
 	owner, err := s.limitToOwner(what, cmp.Or(e.Brands...), e.Campaign)
 	if err != nil {
@@ -157,7 +157,7 @@ func (s *Sender) AdoptCampaign(ctx context.Context, e *event.Campaign) error {
 		return err
 	}
 	if !owner.hasMade(e.Campaign) {
-		return s.caller.RefuseBrand(what + " is one that the retailer runs for the brand, so only the retailer can change it")
+		return s.caller.RefuseBrand(what + " is run by the retailer for the brand, so only the retailer can change it")
 	}
 	e.Brands = owner.caller.Brands
 	return nil
@@ -224,7 +224,7 @@ func (s *Sender) AdoptClick(ctx context.Context, e *event.Click) error {
 // AdoptFeedback names only an order of the tenant's own, since a complaint counts against all who have served it.
 func (s *Sender) AdoptFeedback(ctx context.Context, e *event.FeedbackGiven) error {
 	if e.SKU == "" {
-		return s.caller.RefuseBrand("feedback without an SKU is about no brand")
+		return s.caller.RefuseBrand("feedback without an SKU can't be assigned to a brand")
 	}
 	s.drop("staff", &e.Staff)
 	s.drop("case", &e.Case)
@@ -238,9 +238,11 @@ func (s *Sender) AdoptFeedback(ctx context.Context, e *event.FeedbackGiven) erro
 func (s *Sender) AdoptConsent(e *event.ConsentChanged) error {
 	switch {
 	case len(e.Identifiers) > 1:
-		return s.caller.RefuseBrand(fmt.Sprintf("a consent has %d identifiers; send one for each", len(e.Identifiers)))
+		return s.caller.RefuseBrand(fmt.Sprintf("the consent has %d identifiers; "+
+			"send a separate event for each identifier", len(e.Identifiers)))
 	case !vocabulary.Equal(e.Purpose, "marketing"):
-		return s.caller.RefuseBrand("only a consent to marketing can hold for one brand, so the retailer must send one to " + e.Purpose)
+		return s.caller.RefuseBrand("only marketing consent can be limited to one brand, " +
+			"so the retailer must send consent to " + e.Purpose)
 	}
 	e.Brand = cmp.Or(e.Brand, s.caller.Brands[0])
 	return s.caller.RequireBrand("the consent", e.Brand)

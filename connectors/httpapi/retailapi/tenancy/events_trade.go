@@ -62,7 +62,7 @@ func (t *Tenant) checkParts(ctx context.Context, lines []event.Line) error {
 			return err
 		}
 		if slices.ContainsFunc(parts, func(sku string) bool { return !t.hasSKU(sku) }) {
-			return t.caller.RefuseBrand("bundle " + l.SKU + " has a part that is no product of the token's brands")
+			return t.caller.RefuseBrand("bundle " + l.SKU + " has a component that is not a product of the token's brands")
 		}
 	}
 	return nil
@@ -93,7 +93,8 @@ func (s *Sender) AdoptDocument(ctx context.Context, orderKey, number *string, li
 		skus = append(skus, &lines[i].SKU)
 	}
 	if len(skus) == 0 {
-		return s.caller.RefuseBrand("order " + *orderKey + " is the retailer's, so the event must name its lines")
+		return s.caller.RefuseBrand("order " + *orderKey + " belongs to the retailer, " +
+			"so the event must list the lines that it applies to")
 	}
 	if err := s.ResolveSKUs(ctx, skus...); err != nil {
 		return err
@@ -106,7 +107,7 @@ func (s *Sender) AdoptHandover(ctx context.Context, e *event.OrderCollected) err
 	if err := s.AdoptDocument(ctx, &e.Order, &e.Document, e.Lines, e.Substitutes...); err != nil || s.hasMade(e.Order) {
 		return err
 	}
-	return s.caller.RefuseBrand("order " + e.Order + " is the retailer's, who hands it over")
+	return s.caller.RefuseBrand("order " + e.Order + " belongs to the retailer, so only the retailer can report its collection")
 }
 
 // AdoptProgress lets a tenant accept an order of the retailer's at a place that holds goods of its lines.
@@ -116,7 +117,8 @@ func (s *Sender) AdoptProgress(ctx context.Context, eventType string, e *event.O
 		return err
 	}
 	if eventType != "order.picking" {
-		return s.caller.RefuseBrand("order " + e.Order + " is the retailer's, who says when it is ready")
+		return s.caller.RefuseBrand("order " + e.Order + " belongs to the retailer, " +
+			"so only the retailer can report that it is ready")
 	}
 	known, err := s.readOrder(ctx, e.Order)
 	if err != nil {
@@ -126,7 +128,8 @@ func (s *Sender) AdoptProgress(ctx context.Context, eventType string, e *event.O
 		return s.hasSKU(l.SKU) && slices.ContainsFunc(l.Parts, func(p orderrow.ReservedPart) bool { return p.Location == e.Location })
 	}
 	if known == nil || !slices.ContainsFunc(known.Lines, isOwnThere) {
-		return s.caller.RefuseBrand("order " + e.Order + " is the retailer's, so the event must name a location that holds the token's goods")
+		return s.caller.RefuseBrand("order " + e.Order + " belongs to the retailer, " +
+			"so the event must specify a location where the brand's goods are reserved for the order")
 	}
 	return nil
 }

@@ -71,7 +71,8 @@ func (t *Tenant) listGivenSKUs(ctx context.Context, consistency connectors.Consi
 		}
 		if page.Since != 0 {
 			return nil, problem.New(http.StatusNotFound, problem.CodeIndexOff,
-				"the list of products is incomplete, so what is the token's can't be told; raise limits.index_memory")
+				"the product index is incomplete, so the products of the token's brands can't be determined; "+
+					"raise limits.index_memory")
 		}
 		for _, item := range page.Items {
 			skus = append(skus, item.(*event.Product).SKU)

@@ -99,12 +99,13 @@ func (t *Tenant) findSKU(name string) (sku string, isFound bool, err error) {
 }
 
 func (t *Tenant) refuseSKU(name string) error {
-	return t.caller.RefuseBrand(fmt.Sprintf("SKU %q is no product of the token's brands", name))
+	return t.caller.RefuseBrand(fmt.Sprintf("SKU %q is not a product of the token's brands", name))
 }
 
 // CodeAmbiguous refuses a name that would stand for two things.
 //
-// API error (409): A brand has made an order or a product with this name, and has a part in one of the retailer's with the same. The field `detail` says how to name each.
+// API error (409): An order number or SKU matches both the brand's own record and a retailer's record that involves the
+// brand. The field `detail` says how to specify each.
 const CodeAmbiguous = "name_ambiguous"
 
 func refuseAmbiguous(what, name, made string) error {
