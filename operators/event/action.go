@@ -85,101 +85,110 @@ type Reminder struct {
 	Owned   bool       `v:"owned"`  // dropped if the purchase is returned
 }
 
-// ActionOffered ("action.offered") asks somebody to do something for a customer.
+// ActionOffered ("action.offered") proposes a next best action for a customer, to an employee or directly to the
+// customer.
 type ActionOffered struct {
 	Customer string      `v:"customer"`    // the customer id
-	Action   string      `v:"action"`      // what is to be done, such as `tell_guide`, `ship_or_hold` or `service_recovery`
+	Action   string      `v:"action"`      // the proposed action, such as `tell_guide`, `ship_or_hold` or `service_recovery`
 	To       Addressee   `v:"to"`          // the recipient: an employee, or the customer
-	Trigger  string      `v:"trigger"`     // the kind of event that set off the action
-	Message  string      `v:"message"`     // the figures of `facts` as a sentence
-	Facts    ActionFacts `v:"facts"`       // what was true when the action was offered
+	Trigger  string      `v:"trigger"`     // the type of event that triggered the action
+	Message  string      `v:"message"`     // `facts` as a human-readable sentence
+	Facts    ActionFacts `v:"facts"`       // the customer and stock data at the time of the offer
 	Score    ActionScore `v:"score"`       // how the action was ranked; see docs/reference/features/actions.md
 	Rule     string      `v:"rule"`        // the rule that chose the action
 	Policy   PolicyRef   `v:"policy"`      // the policy version that was used
 	Valid    state.Time  `v:"valid_until"` // when the offer expires
 	Causes   []string    `v:"causes"`      // the ids of up to 16 input events that led to the offer
-	Level    int64       `v:"level"`       // how often the unanswered offer has escalated to a superior, each time in a new record; 0 in the first record
-	Alert    string      `v:"alert"`       // the `id` of the first record if this one is an escalation, and otherwise empty
+	// How many times the offer has escalated for lack of a response, from 0. Each escalation is a new record.
+	Level int64  `v:"level"`
+	Alert string `v:"alert"` // in an escalation, the `id` of the offer's first record; otherwise empty
 }
 
 // Addressee is who should act: an employee, a role at a location, or the customer over a medium.
 type Addressee struct {
 	Role     string `v:"role"`     // the role of the employee who should act
-	Location string `v:"location"` // that employee's location
-	Staff    string `v:"staff"`    // the employee
-	Medium   string `v:"medium"`   // the medium by which to reach the customer, if they are the recipient
+	Location string `v:"location"` // the location of the employee who should act
+	Staff    string `v:"staff"`    // the employee who should act
+	Medium   string `v:"medium"`   // the contact medium, if the recipient is the customer
 }
 
 // ActionFacts are the facts that an action rests on, true when it was offered.
 type ActionFacts struct {
-	Viewed    []string     `v:"viewed"`     // up to 8 SKUs that the customer has looked at
-	Tried     []string     `v:"tried"`      // up to 8 SKUs that the customer has tried on
-	SKU       string       `v:"sku"`        // the product that the action is about
-	StockHere int64        `v:"stock_here"` // the units of it that the customer's location can promise
-	Nearest   *StockNear   `v:"nearest"`    // the first of `elsewhere`, or null
-	Elsewhere []StockNear  `v:"elsewhere"`  // up to 8 places at other locations that can promise it, the nearest first. With `open_stores_first` in the actions policy, open stores come before the rest
-	Reason    string       `v:"reason"`     // the trigger's reason
-	Others    []ActionItem `v:"others"`     // other products that can be offered
-	Order     string       `v:"order"`      // the order that the trigger is about
-	Case      string       `v:"case"`       // the service case that the trigger is about
-	Promise   *Promise     `v:"promise"`    // what the customer can rely on if they order now; null unless the customer is the recipient and the product is in stock
+	Viewed    []string   `v:"viewed"`     // up to 8 SKUs that the customer has viewed
+	Tried     []string   `v:"tried"`      // up to 8 SKUs that the customer has tried on
+	SKU       string     `v:"sku"`        // the product that the action is about
+	StockHere int64      `v:"stock_here"` // the product's available units at the customer's location
+	Nearest   *StockNear `v:"nearest"`    // the first entry of `elsewhere`, or null
+	// Up to 8 stock pools at other locations where the product is available, nearest first. If the `actions` policy
+	// sets `open_stores_first`, open stores come first.
+	Elsewhere []StockNear  `v:"elsewhere"`
+	Reason    string       `v:"reason"` // the trigger's reason
+	Others    []ActionItem `v:"others"` // other products that can be offered
+	Order     string       `v:"order"`  // the order that the trigger is about
+	Case      string       `v:"case"`   // the service case that the trigger is about
+	// The delivery and return terms if the customer orders now. Set only if the recipient is the customer and the
+	// product is in stock.
+	Promise *Promise `v:"promise"`
 }
 
 // ActionItem is an SKU beside the one that an action is about.
 type ActionItem struct {
 	SKU       string     `v:"sku"`        // the product
-	New       bool       `v:"new"`        // true if the customer has neither bought nor viewed it
-	StockHere int64      `v:"stock_here"` // the units of it that the customer's location can promise
-	Nearest   *StockNear `v:"nearest"`    // the best place at another location, chosen like `facts.nearest`
+	New       bool       `v:"new"`        // true if the customer has neither bought nor viewed the product
+	StockHere int64      `v:"stock_here"` // the product's available units at the customer's location
+	Nearest   *StockNear `v:"nearest"`    // the nearest stock at another location, chosen like `facts.nearest`
 }
 
 // StockNear is a place that has an SKU.
 type StockNear struct {
 	Location string `v:"location"`   // the location
-	Pool     string `v:"pool"`       // the pool
-	ATP      int64  `v:"atp"`        // the units that are available to promise there
-	Metres   int64  `v:"distance_m"` // the distance in metres, or 0 if a position is not known
+	Pool     string `v:"pool"`       // the stock pool
+	ATP      int64  `v:"atp"`        // the units available to promise
+	Metres   int64  `v:"distance_m"` // the distance in metres, or 0 if coordinates are missing
 }
 
 // Promise is what a customer can rely on if they order now.
 type Promise struct {
 	By           state.Time `v:"by"`            // when the goods would be delivered
-	Returns      string     `v:"returns"`       // the first location in `elsewhere` that takes returns, if any does
+	Returns      string     `v:"returns"`       // the first location in `elsewhere` that accepts returns, if any
 	ReturnDays   int64      `v:"return_days"`   // the return period in days
 	WarrantyDays int64      `v:"warranty_days"` // the warranty in days
 }
 
 // ActionScore ranks an action. Priority is the product of the other terms.
 type ActionScore struct {
-	Priority   state.Decimal `v:"priority"`   // the product of the four other terms
-	Propensity state.Decimal `v:"propensity"` // how likely the customer is to take up the action
-	Context    state.Decimal `v:"context"`    // how well the action fits the moment
-	Value      state.Decimal `v:"value"`      // from 1 to almost 2, rising with the customer's value
-	Lever      state.Decimal `v:"lever"`      // how much the action changes what the customer does
+	Priority   state.Decimal `v:"priority"`   // `propensity` × `context` × `value` × `lever`
+	Propensity state.Decimal `v:"propensity"` // the probability that the customer accepts the offer
+	Context    state.Decimal `v:"context"`    // how relevant the action is to the current situation
+	Value      state.Decimal `v:"value"`      // a factor from 1 to almost 2 that rises with customer value
+	Lever      state.Decimal `v:"lever"`      // how strongly the action influences the customer's behaviour
 }
 
-// ActionSuppressed ("action.suppressed") reports an action that applied but was not allowed.
+// ActionSuppressed ("action.suppressed") reports that a rule matched, but its action was not allowed.
 type ActionSuppressed struct {
-	Customer string    `v:"customer"` // the customer id
-	Action   string    `v:"action"`   // the action that was not allowed
-	Trigger  string    `v:"trigger"`  // the kind of event that set it off
-	Reason   string    `v:"reason"`   // why it was not allowed; see docs/reference/topics/alerts.md#actionsuppressed-actionwithdrawn
-	Cap      string    `v:"cap"`      // the cap that was reached, if the reason is `frequency_cap`
-	Rule     string    `v:"rule"`     // the rule that matched
-	Policy   PolicyRef `v:"policy"`   // the policy version that was used
-	Causes   []string  `v:"causes"`   // the ids of up to 16 input events that led to the action
+	Customer string `v:"customer"` // the customer id
+	Action   string `v:"action"`   // the suppressed action
+	Trigger  string `v:"trigger"`  // the type of event that triggered the action
+	// Why the action was suppressed; see docs/reference/topics/alerts.md#actionsuppressed-actionwithdrawn.
+	Reason string    `v:"reason"`
+	Cap    string    `v:"cap"`    // for the reason `frequency_cap`, the cap that was reached
+	Rule   string    `v:"rule"`   // the rule that matched
+	Policy PolicyRef `v:"policy"` // the policy version that was used
+	Causes []string  `v:"causes"` // the ids of up to 16 input events that led to the action
 
-	HoldOut string `v:"hold_out" since:"feature.HoldOuts" rare:"true"` // the hold-out that has selected the customer, if the reason is `held_out`
+	// For the reason `held_out`, the customer's hold-out (control group).
+	HoldOut string `v:"hold_out" since:"feature.HoldOuts" rare:"true"`
 }
 
-// ActionWithdrawn ("action.withdrawn") takes an offer back that has not been
-// answered.
+// ActionWithdrawn ("action.withdrawn") withdraws an offer that has had no response.
 type ActionWithdrawn struct {
-	Customer string   `v:"customer"` // the customer id
-	Action   string   `v:"action"`   // the action that was offered
-	Alert    string   `v:"alert"`    // the `id` of the offer
-	Reason   string   `v:"reason"`   // the customer has `bought`, their service case is `resolved` or `reassigned` to another agent, or they no longer want to be contacted (`no_consent`, `opted_out`)
-	Causes   []string `v:"causes"`   // the ids of the input events that led to the withdrawal
+	Customer string `v:"customer"` // the customer id
+	Action   string `v:"action"`   // the action that was offered
+	Alert    string `v:"alert"`    // the `id` of the offer
+	// Why the offer is withdrawn: the customer has `bought`, the service case is `resolved` or `reassigned` to another
+	// agent, or the customer has withdrawn consent (`no_consent`, `opted_out`).
+	Reason string   `v:"reason"`
+	Causes []string `v:"causes"` // the ids of the input events that led to the withdrawal
 }
 
 // AlertRegistered ("alert.told", sender → alert) registers an alert's owner, since responses carry only

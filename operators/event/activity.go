@@ -5,28 +5,33 @@ import (
 	"anabranch.dev/state"
 )
 
-// TagRead ("tag.read") sums up one antenna's sightings of an RFID tag over an interval, as an LLRP
-// tag report does.
+// TagRead ("tag.read") summarises one antenna's reads of an RFID tag over an interval, like an LLRP tag report.
 type TagRead struct {
 	_ operators.Input `type:"tag.read"`
 
-	EPC       string        `v:"epc" privacy:"shown" rules:"required,epc"`    // hexadecimal, a URI or another spelling; see docs/reference/topics/formats.md#spellings
-	Reader    string        `v:"reader" privacy:"shown" rules:"required,key"` // the reader, as in the `reader` event
-	Antenna   int64         `v:"antenna" privacy:"shown" rules:"required"`    // the number of its antenna
-	RSSI      state.Decimal `v:"rssi_dbm"`                                    // the strongest reading
-	FirstSeen state.Time    `v:"first_seen"`                                  // the start of the interval. A try-on uses `time` instead if the interval is longer than an hour, or starts after `time` or over a day before it
-	LastSeen  state.Time    `v:"last_seen"`                                   // the end of the interval
-	Count     int64         `v:"count"`                                       // the readings between `first_seen` and `last_seen`
+	// The tag's EPC, as hexadecimal, a URI or another notation; see docs/reference/topics/formats.md#spellings.
+	EPC     string        `v:"epc" privacy:"shown" rules:"required,epc"`
+	Reader  string        `v:"reader" privacy:"shown" rules:"required,key"` // the reader, as in the `reader` event
+	Antenna int64         `v:"antenna" privacy:"shown" rules:"required"`    // the antenna number
+	RSSI    state.Decimal `v:"rssi_dbm"`                                    // the peak signal strength
+	// The start of the read interval. Try-on detection uses `time` instead if the interval exceeds an hour, starts
+	// after `time`, or starts over a day before `time`.
+	FirstSeen state.Time `v:"first_seen"`
+	LastSeen  state.Time `v:"last_seen"` // the end of the read interval
+	Count     int64      `v:"count"`     // the number of reads between `first_seen` and `last_seen`
 }
 
-// BeaconPing ("beacon.ping") says how strongly a person's device hears a beacon.
+// BeaconPing ("beacon.ping") reports the signal strength at which a person's device receives a beacon.
 type BeaconPing struct {
 	_ operators.Input `type:"beacon.ping"`
 
-	Device  string        `v:"device" privacy:"pseudonym" rules:"required"` // an identifier of type `device`
-	Beacon  BeaconSignal  `v:"beacon" rules:"required"`                     // give `uuid`, `major` and `minor`, or `namespace` and `instance`
-	RSSI    state.Decimal `v:"rssi_dbm" rules:"required,negative"`          // below 0. Devices report an unknown strength as 0 or 127, which is refused as `signal_invalid`
-	TxPower state.Decimal `v:"tx_power_dbm"`                                // the strength at one metre
+	Device string `v:"device" privacy:"pseudonym" rules:"required"` // an identifier of type `device`
+	// The beacon: either `uuid`, `major` and `minor`, or `namespace` and `instance`.
+	Beacon BeaconSignal `v:"beacon" rules:"required"`
+	// The signal strength, below 0. The values 0 and 127, which devices use for unknown, are rejected with
+	// `signal_invalid`.
+	RSSI    state.Decimal `v:"rssi_dbm" rules:"required,negative"`
+	TxPower state.Decimal `v:"tx_power_dbm"` // the signal strength at one metre
 }
 
 // BeaconSignal identifies a beacon: UUID, major and minor (iBeacon), or namespace and instance
@@ -39,8 +44,8 @@ type BeaconSignal struct {
 	Instance  string `v:"instance" privacy:"kept" rules:"beacon"`  // an Eddystone beacon's instance
 }
 
-// Click is one step that a person takes in a web shop or app. All types of clicks have the same
-// fields, as far as these have a meaning for the type; see docs/reference/topics/clicks.md#types.
+// Click is one user action in a web shop or app. All click types share these fields, but not every field applies to
+// every type; see docs/reference/topics/clicks.md#types.
 type Click struct {
 	_ operators.Input `type:"product.searched"`
 	_ operators.Input `type:"product.listed"`
@@ -57,23 +62,26 @@ type Click struct {
 	_ operators.Input `type:"promotion.viewed" requires:"campaign"`
 	_ operators.Input `type:"promotion.clicked" requires:"campaign"`
 
-	Session  string        `v:"session" privacy:"pseudonym"`               // an identifier of type `session`. A click without `customer` belongs to the session, and to the customer once `identity.linked` joins the two
-	Customer []Identifier  `v:"customer"`                                  // a cookie is enough; send it with every click
+	// The session id, an identifier of type `session`. A click without `customer` counts for a customer once
+	// `identity.linked` links the session to that customer.
+	Session  string        `v:"session" privacy:"pseudonym"`
+	Customer []Identifier  `v:"customer"`                                  // the customer. Send at least a cookie with every click
 	Channel  string        `v:"channel" privacy:"shown" rules:"channel"`   // the sales channel
 	Location string        `v:"location" privacy:"shown" rules:"key"`      // the location
 	SKU      string        `v:"sku" privacy:"shown" rules:"key"`           // the product
 	Category string        `v:"category" privacy:"kept"`                   // the category of the product, list or search
 	Brand    string        `v:"brand" privacy:"kept"`                      // the brand
 	Campaign string        `v:"campaign" privacy:"shown"`                  // the campaign
-	Price    state.Decimal `v:"price" privacy:"shown"`                     // as it was shown
+	Price    state.Decimal `v:"price" privacy:"shown"`                     // the displayed price
 	Currency string        `v:"currency" privacy:"shown" rules:"currency"` // the currency of `price`
-	Quantity int64         `v:"quantity" privacy:"shown" rules:"quantity"` // above 0
+	Quantity int64         `v:"quantity" privacy:"shown" rules:"quantity"` // the units, above 0
 	Query    string        `v:"query" privacy:"query"`                     // the search text
-	Found    int64         `v:"found" rules:"signed"`                      // how many products the search found; -1 if that is not known
-	Score    int64         `v:"score"`                                     // the rating of a review, on the shop's scale from 1 to at most 100; 0 if it has none
-	URL      string        `v:"url" privacy:"url"`                         // stored without its query and fragment
+	Found    int64         `v:"found" rules:"signed"`                      // the number of search results; -1 if unknown
+	Score    int64         `v:"score"`                                     // a review's rating, on your scale from 1 to at most 100; 0 if unrated
+	URL      string        `v:"url" privacy:"url"`                         // the URL, stored without query and fragment
 
-	UTM *UTM `v:"utm" since:"feature.CampaignReports" rare:"true"` // default: the `utm` parameters of `url`; see docs/reference/features/campaigns.md#utm-parameters
+	// The UTM campaign parameters; default: taken from `url`. See docs/reference/features/campaigns.md#utm-parameters.
+	UTM *UTM `v:"utm" since:"feature.CampaignReports" rare:"true"`
 }
 
 // StaffAssisted ("staff.assisted"): an employee has served a person.
@@ -89,18 +97,18 @@ type StaffAssisted struct {
 	Reason   string       `v:"reason" privacy:"reason"`                           // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// CodeScanned ("code.scanned"): a person has scanned a QR code in a store or of
-// a campaign.
+// CodeScanned ("code.scanned"): a person has scanned a store's or a campaign's QR code.
 type CodeScanned struct {
 	_ operators.Input `type:"code.scanned"`
 
-	Code     string       `v:"code" privacy:"kept" rules:"required"`    // what the QR code stands for; never a personal code
-	Customer []Identifier `v:"customer"`                                // the customer
-	Referrer []Identifier `v:"referrer"`                                // who passed it on; see docs/reference/features/credit.md#referrals
+	Code     string       `v:"code" privacy:"kept" rules:"required"` // identifies the QR code. It must not identify a person
+	Customer []Identifier `v:"customer"`                             // the customer
+	// The customer who shared the QR code; see docs/reference/features/credit.md#referrals.
+	Referrer []Identifier `v:"referrer"`
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
 	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location
 	Zone     string       `v:"zone" privacy:"kept"`                     // the zone of the location
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"`        // whose code it is
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`        // the employee to whom the QR code belongs
 	Campaign string       `v:"campaign" privacy:"shown"`                // the campaign
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`         // the product
 }
@@ -111,19 +119,20 @@ type AdShown struct {
 
 	Customer []Identifier `v:"customer"`                                // the customer
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
-	Medium   string       `v:"medium" privacy:"kept"`                   // such as `video`, `banner` or `letter`
-	Platform string       `v:"platform" privacy:"kept"`                 // the platform that showed it
+	Medium   string       `v:"medium" privacy:"kept"`                   // the advertising medium, such as `video`, `banner` or `letter`
+	Platform string       `v:"platform" privacy:"kept"`                 // the advertising platform
 	Campaign string       `v:"campaign" privacy:"shown"`                // the campaign
 	Brand    string       `v:"brand" privacy:"kept"`                    // the brand
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`         // the product
 	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location
-	Clicked  bool         `v:"clicked"`                                 // true if the person followed the advertisement
+	Clicked  bool         `v:"clicked"`                                 // true if the person clicked the advertisement
 
-	Cost     state.Decimal `v:"cost" privacy:"shown" since:"feature.CampaignReports" rare:"true"`                      // what this impression or click has cost; it needs `campaign` and `currency`
+	// The cost of this impression or click; requires `campaign` and `currency`.
+	Cost     state.Decimal `v:"cost" privacy:"shown" since:"feature.CampaignReports" rare:"true"`
 	Currency string        `v:"currency" privacy:"shown" rules:"currency" since:"feature.CampaignReports" rare:"true"` // the currency of `cost`
 }
 
-// FeedbackGiven ("feedback.given"): a person has given feedback. Its text is not taken in.
+// FeedbackGiven ("feedback.given"): a person has given feedback. The feedback text is not ingested.
 type FeedbackGiven struct {
 	_ operators.Input `type:"feedback.given"`
 
@@ -131,17 +140,17 @@ type FeedbackGiven struct {
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`         // the sales channel
 	Location string       `v:"location" privacy:"shown" rules:"key"`            // the location
 	Region   string       `v:"region" privacy:"kept"`                           // the region that the feedback is about
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"`                // the employee that it is about
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`                // the employee that the feedback is about
 	Order    string       `v:"order" privacy:"shown" rules:"key"`               // the order number
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                 // the product
-	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // what the feedback is
+	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // the type of feedback
 	Reason   string       `v:"reason" privacy:"reason"`                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
-	Score    int64        `v:"score"`                                           // on the sender's scale
+	Score    int64        `v:"score"`                                           // the rating, on your own scale
 
 	Case string `v:"case" privacy:"shown" rules:"key" since:"feature.ServiceReports" rare:"true"` // the service case that `score` rates; see docs/reference/features/service.md#reports
 }
 
-// CouponClaimed ("coupon.claimed"): a person wants a coupon of a campaign.
+// CouponClaimed ("coupon.claimed"): a person requests a campaign's coupon.
 type CouponClaimed struct {
 	_ operators.Input `type:"coupon.claimed"`
 
@@ -151,26 +160,31 @@ type CouponClaimed struct {
 	Location string       `v:"location" privacy:"shown" rules:"key"`      // the location
 	District string       `v:"district" privacy:"kept" rules:"key"`       // the district in which the coupon is claimed
 
-	Brand string `v:"brand" privacy:"kept" since:"feature.Coupons" rare:"true"` // which of the campaign's brands the coupon is for; default: its only one
+	// The coupon's brand; default: the campaign's brand, if it has exactly one.
+	Brand string `v:"brand" privacy:"kept" since:"feature.Coupons" rare:"true"`
 }
 
-// CouponRedeemed ("coupon.redeemed"): a coupon is to be used.
+// CouponRedeemed ("coupon.redeemed") requests the redemption of a coupon.
 type CouponRedeemed struct {
 	_ operators.Input `type:"coupon.redeemed"`
 
-	Code     string       `v:"code" privacy:"pseudonym=coupon_code" rules:"required"` // a code that Anabranch has granted is stored as its coupon's id; see docs/reference/features/coupons.md#codes
-	Campaign string       `v:"campaign" privacy:"shown"`                              // the campaign
-	Customer []Identifier `v:"customer"`                                              // the customer
-	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`               // the sales channel
-	Location string       `v:"location" privacy:"shown" rules:"key"`                  // the location
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"`                      // the employee
-	Order    string       `v:"order" privacy:"shown" rules:"key"`                     // the order that it is used for
-	Receipt  string       `v:"receipt" privacy:"shown" rules:"key"`                   // the sale that it is used for, instead of an order
+	// The coupon code. A code that Anabranch issued is stored as the coupon's id; see
+	// docs/reference/features/coupons.md#codes.
+	Code     string       `v:"code" privacy:"pseudonym=coupon_code" rules:"required"`
+	Campaign string       `v:"campaign" privacy:"shown"`                // the campaign
+	Customer []Identifier `v:"customer"`                                // the customer
+	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
+	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`        // the employee
+	Order    string       `v:"order" privacy:"shown" rules:"key"`       // the order that the coupon is used for
+	// The receipt that the coupon is used for, instead of `order`.
+	Receipt string `v:"receipt" privacy:"shown" rules:"key"`
 
-	Offline bool `v:"offline" since:"feature.Coupons" rare:"true"` // true says that the till has given the discount without asking; see docs/reference/policies.md#coupons
+	// True if the POS already gave the discount without validating the code; see docs/reference/policies.md#coupons.
+	Offline bool `v:"offline" since:"feature.Coupons" rare:"true"`
 }
 
-// AlertAcknowledged ("alert.acknowledged"): somebody takes care of an alert.
+// AlertAcknowledged ("alert.acknowledged"): an employee is handling an alert.
 type AlertAcknowledged struct {
 	_ operators.Input `type:"alert.acknowledged"`
 
@@ -179,40 +193,41 @@ type AlertAcknowledged struct {
 	Reason string `v:"reason" privacy:"reason"`                // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// AlertOutcome ("alert.outcome") says what came of an alert or offer.
+// AlertOutcome ("alert.outcome") reports the result of an alert or offer.
 type AlertOutcome struct {
 	_ operators.Input `type:"alert.outcome"`
 
 	Alert   string `v:"alert" privacy:"shown" rules:"required"`                      // the `id` of a `stock.alert` or an `action.offered`. If no such alert becomes known within an hour, the event becomes a dead letter
 	Staff   string `v:"staff" privacy:"kept" rules:"key"`                            // the employee
-	Outcome string `v:"outcome" privacy:"kept" rules:"required,words=alert_outcome"` // what came of the alert
+	Outcome string `v:"outcome" privacy:"kept" rules:"required,words=alert_outcome"` // the result of the alert or offer
 	Order   string `v:"order" privacy:"shown" rules:"key"`                           // the order number
 	Receipt string `v:"receipt" privacy:"shown" rules:"key"`                         // the receipt number
 	SKU     string `v:"sku" privacy:"shown" rules:"key"`                             // the product
 	Reason  string `v:"reason" privacy:"reason"`                                     // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// ServiceContacted ("service.contacted"): a person asks for service.
+// ServiceContacted ("service.contacted"): a person contacts customer service.
 type ServiceContacted struct {
 	_ operators.Input `type:"service.contacted"`
 
 	Customer []Identifier `v:"customer"`                                                    // the customer
-	Medium   string       `v:"medium" privacy:"kept" rules:"required,words=service_medium"` // how the customer gets in touch
-	Kind     string       `v:"kind" privacy:"kept"`                                         // what it is about
+	Medium   string       `v:"medium" privacy:"kept" rules:"required,words=service_medium"` // the contact medium
+	Kind     string       `v:"kind" privacy:"kept"`                                         // the type of request
 	Case     string       `v:"case" privacy:"shown" rules:"key"`                            // the service case. While it is open, the customer is offered no marketing actions
 	Order    string       `v:"order" privacy:"shown" rules:"key"`                           // the order number
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                             // the product
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`                     // the sales channel
 	Location string       `v:"location" privacy:"shown" rules:"key"`                        // the location
-	Skill    string       `v:"skill" privacy:"kept"`                                        // the skill that an agent needs for it
-	Person   bool         `v:"person"`                                                      // the customer asks for a human agent
+	Skill    string       `v:"skill" privacy:"kept"`                                        // the required agent skill
+	Person   bool         `v:"person"`                                                      // true if the customer requests a human agent
 }
 
-// ServiceResolved ("service.resolved"): a case is closed.
+// ServiceResolved ("service.resolved"): a service case is closed.
 type ServiceResolved struct {
 	_ operators.Input `type:"service.resolved"`
 
-	Case     string       `v:"case" privacy:"shown" rules:"required,key"`            // the service case. To end a routed contact that has no case, give the `id` of the contact's event
+	// The service case. To end a routed contact without a case, use the `id` of its `service.contacted` event.
+	Case     string       `v:"case" privacy:"shown" rules:"required,key"`
 	Customer []Identifier `v:"customer"`                                             // the customer
 	Staff    string       `v:"staff" privacy:"kept" rules:"key"`                     // the employee
 	Order    string       `v:"order" privacy:"shown" rules:"key"`                    // the order number
@@ -220,31 +235,33 @@ type ServiceResolved struct {
 	Reason   string       `v:"reason" privacy:"reason"`                              // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// AgentStatus ("agent.status") says whether a service agent is available, and what they can take on.
+// AgentStatus ("agent.status") sets a service agent's availability, capacity and skills.
 type AgentStatus struct {
 	_ operators.Input `type:"agent.status"`
 
-	Staff     string   `v:"staff" privacy:"kept" rules:"required,key"` // the employee
-	Available bool     `v:"available" rules:"required"`                // false: the agent gets no further contacts, and those that they have are routed again
-	Suspended bool     `v:"suspended"`                                 // the agent is winding down, and gets only customers whom they served in the last 24 hours
-	Capacity  int64    `v:"capacity"`                                  // how many contacts the agent takes at a time, at most 200; default: `capacity` of the policy `service`
-	Skills    []string `v:"skills" privacy:"kept"`                     // at most 32
-	Reason    string   `v:"reason" privacy:"reason"`                   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Staff string `v:"staff" privacy:"kept" rules:"required,key"` // the employee
+	// False signs the agent out: the agent gets no new contacts, and current contacts are rerouted.
+	Available bool `v:"available" rules:"required"`
+	// If true, the agent gets contacts only from customers whom they served in the last 24 hours.
+	Suspended bool `v:"suspended"`
+	// The agent's maximum concurrent contacts, up to 200; default: the `service` policy's `capacity`.
+	Capacity int64    `v:"capacity"`
+	Skills   []string `v:"skills" privacy:"kept"`   // the agent's skills, at most 32
+	Reason   string   `v:"reason" privacy:"reason"` // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 
-	// The fields that stay as they are, whatever this event says of them: any of `available`, `suspended`, `capacity` and `skills`.
-	// `reason` stays with `available`.
+	// The fields that this event leaves unchanged: any of `available`, `suspended`, `capacity` and `skills`. Keeping
+	// `available` also keeps `reason`.
 	Keep []string `v:"keep" privacy:"kept" since:"feature.ContactTransfers" rare:"true"`
 }
 
-// SocialPosted ("social.posted"): a person has posted about the retailer. The text is not taken
-// in.
+// SocialPosted ("social.posted"): a person has posted about the retailer. The post's text is not ingested.
 type SocialPosted struct {
 	_ operators.Input `type:"social.posted"`
 
 	Customer []Identifier `v:"customer"`                                        // the customer
 	Platform string       `v:"platform" privacy:"kept" rules:"required"`        // the social platform
-	Post     string       `v:"post" privacy:"kept"`                             // the post's id on that platform
-	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // what the post is
+	Post     string       `v:"post" privacy:"kept"`                             // the post's id on the platform
+	Kind     string       `v:"kind" privacy:"kept" rules:"words=feedback_kind"` // the type of post
 	Reason   string       `v:"reason" privacy:"reason"`                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 	Brand    string       `v:"brand" privacy:"kept"`                            // the brand
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`                 // the product
@@ -259,7 +276,7 @@ type SocialFollowed struct {
 	Customer []Identifier `v:"customer"`                                 // the customer
 	Platform string       `v:"platform" privacy:"kept" rules:"required"` // the social platform
 	Brand    string       `v:"brand" privacy:"kept"`                     // the brand
-	Ended    bool         `v:"ended"`                                    // the customer has ceased to follow
+	Ended    bool         `v:"ended"`                                    // true if the customer has unfollowed the brand
 }
 
 // SocialShared ("social.shared"): a person has shared the retailer's content.
@@ -268,11 +285,11 @@ type SocialShared struct {
 
 	Customer []Identifier `v:"customer"`                                 // the customer
 	Platform string       `v:"platform" privacy:"kept" rules:"required"` // the social platform
-	Post     string       `v:"post" privacy:"kept"`                      // the post's id on that platform
+	Post     string       `v:"post" privacy:"kept"`                      // the post's id on the platform
 	Brand    string       `v:"brand" privacy:"kept"`                     // the brand
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`          // the product
 	Campaign string       `v:"campaign" privacy:"shown"`                 // the campaign
-	URL      string       `v:"url" privacy:"url"`                        // stored without its query and fragment
+	URL      string       `v:"url" privacy:"url"`                        // the URL, stored without query and fragment
 }
 
 // VisitorErased ("visitor.erased", identifier → location) requests the erasure of what a location

@@ -17,23 +17,23 @@ type ResolvedLine struct {
 
 // Bundle says of which bundle a line is a part.
 type Bundle struct {
-	Line      int64         `v:"line"`       // the number of the line that was ordered
+	Line      int64         `v:"line"`       // the bundle's line number in the order
 	SKU       string        `v:"sku"`        // the bundle's SKU
 	UnitPrice state.Decimal `v:"unit_price"` // the price of one bundle
-	Each      int64         `v:"each"`       // the units of this part in one bundle
+	Each      int64         `v:"each"`       // this component's units per bundle
 }
 
 // CodeBundleInvalid refuses a line whose bundle can't be taken apart, and stock of a bundle.
 //
-// Dead letter: A line's bundle contains itself or a weighed product, is nested more than four deep, or has too
-// many parts. Or a stock event names a bundle, which has no stock of its own.
-// Remedy: Correct the product and redrive, or send the stock of the parts.
+// Dead letter: A line's bundle contains itself or a weighed product, is nested more than four deep, or has too many
+// components. Or a stock event references a bundle, which has no stock of its own.
+// Remedy: Correct the product and redrive, or send stock events for the components.
 const CodeBundleInvalid = "bundle_invalid"
 
 // maxBundleDepth is how deep bundles may be nested.
 //
 // Limit (orders): Levels of bundles within bundles.
-// Beyond (refusal): The event is refused with `bundle_invalid`.
+// Beyond (refusal): The event is rejected with `bundle_invalid`.
 const maxBundleDepth = 4
 
 // ResolveLines replaces each bundle by its parts. The first part keeps the

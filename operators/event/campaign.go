@@ -14,7 +14,8 @@ type UTM struct {
 	Campaign string `v:"campaign" privacy:"kept"` // `utm_campaign`, or else `utm_id`, or else `(not set)`
 	Source   string `v:"source" privacy:"kept"`   // `utm_source`, such as `google`
 	Medium   string `v:"medium" privacy:"kept"`   // `utm_medium`, such as `cpc`
-	PageView bool   `v:"page_view"`               // the event is an analytics tool's plain page view, which a cluster ignores until it is upgraded
+	// True for a plain page view from an analytics tool. A cluster below feature level 7 ignores such events.
+	PageView bool `v:"page_view"`
 }
 
 // TrimToLevel lets clicks pass during an upgrade, whatever their URLs say.
@@ -49,17 +50,17 @@ func (e *FeedbackGiven) TrimToLevel(level uint64) state.Visitable {
 	return &trimmed
 }
 
-// CampaignSpent ("campaign.spent") says what a campaign has cost on one day. It replaces an earlier one that
-// differs only in `cost`; see docs/reference/features/campaigns.md#cost.
+// CampaignSpent ("campaign.spent") reports a campaign's spend on one day. It replaces an earlier event that differs
+// only in `cost`; see docs/reference/features/campaigns.md#cost.
 type CampaignSpent struct {
 	_ operators.Input `type:"campaign.spent"`
 
 	Campaign string        `v:"campaign" privacy:"shown" rules:"required"`          // the campaign
-	Day      string        `v:"day" privacy:"shown" rules:"required"`               // the day that it was spent on, such as `2026-11-20`
-	Platform string        `v:"platform" privacy:"kept"`                            // who was paid, spelled as in `utm_source`
-	Medium   string        `v:"medium" privacy:"kept"`                              // spelled as in `utm_medium`
+	Day      string        `v:"day" privacy:"shown" rules:"required"`               // the date of the spend, such as `2026-11-20`
+	Platform string        `v:"platform" privacy:"kept"`                            // the advertising platform, as in `utm_source`
+	Medium   string        `v:"medium" privacy:"kept"`                              // the advertising medium, as in `utm_medium`
 	Channel  string        `v:"channel" privacy:"shown" rules:"channel"`            // the sales channel
-	Cost     state.Decimal `v:"cost" privacy:"shown" rules:"required"`              // all of that day; 0 takes an earlier figure back
+	Cost     state.Decimal `v:"cost" privacy:"shown" rules:"required"`              // the day's total spend; 0 clears an earlier figure
 	Currency string        `v:"currency" privacy:"shown" rules:"required,currency"` // the currency of `cost`
 }
 

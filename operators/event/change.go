@@ -7,58 +7,70 @@ import (
 
 // Substitute is a product that was shipped instead of one that was ordered.
 type Substitute struct {
-	SKU              string        `v:"sku" privacy:"shown" rules:"required,key"`           // what has left
-	Quantity         int64         `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0
-	Decimals         int64         `v:"decimals"`                                           // as in its product
-	UnitPrice        state.Decimal `v:"unit_price" privacy:"shown"`                         // default: what the replaced units cost together, divided by `quantity`
-	Replaces         string        `v:"replaces" privacy:"shown" rules:"required,key"`      // the SKU that was ordered
-	ReplacesQuantity int64         `v:"replaces_quantity" privacy:"shown" rules:"quantity"` // how many of it are no longer to be shipped; default: `quantity`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the substitute product
+	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // the units, above 0
+	Decimals int64  `v:"decimals"`                                           // the substitute product's `decimals`
+	// The substitute's unit price; default: the total price of the replaced units ÷ `quantity`.
+	UnitPrice state.Decimal `v:"unit_price" privacy:"shown"`
+	Replaces  string        `v:"replaces" privacy:"shown" rules:"required,key"` // the SKU that was ordered
+	// How many ordered units the substitute replaces; default: `quantity`.
+	ReplacesQuantity int64 `v:"replaces_quantity" privacy:"shown" rules:"quantity"`
 }
 
-// ShipmentVoided ("shipment.voided") takes a shipment back: its goods have not left after all.
+// ShipmentVoided ("shipment.voided") reverses a shipment whose goods did not actually leave.
 type ShipmentVoided struct {
 	_ operators.Input `type:"shipment.voided"`
 
 	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
-	Document string `v:"document" privacy:"shown" rules:"key"`       // that of the shipment
-	Location string `v:"location" privacy:"shown" rules:"key"`       // where the shipment was booked; needed if a line was allocated to several places, or more than 7 days ago
-	Lines    []Line `v:"lines" rules:"discounts"`                    // those of the shipment; needed if the order has had another one
+	Document string `v:"document" privacy:"shown" rules:"key"`       // the voided shipment's `document`
+	// The shipping location. Required if a line was allocated to several stock pools, or more than 7 days ago.
+	Location string `v:"location" privacy:"shown" rules:"key"`
+	// The voided shipment's lines; required if the order has had several shipments.
+	Lines []Line `v:"lines" rules:"discounts"`
 }
 
-// OrderProgress ("order.picking", "order.ready") says that a location has begun to pick what is reserved there, or has finished.
+// OrderProgress ("order.picking", "order.ready") reports that a location has started (`order.picking`) or finished
+// (`order.ready`) picking an order.
 type OrderProgress struct {
 	_ operators.Input `type:"order.picking"`
 	_ operators.Input `type:"order.ready"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
-	Location string `v:"location" privacy:"shown" rules:"key"`       // default: every location at which the order has a reservation
+	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	// The picking location; default: every location where the order has reserved stock.
+	Location string `v:"location" privacy:"shown" rules:"key"`
 }
 
 // OrderCollected ("order.collected") says that the customer has collected an order at its store.
 type OrderCollected struct {
 	_ operators.Input `type:"order.collected"`
 
-	Order       string       `v:"order" privacy:"shown" rules:"required,key"` // the order number
-	Document    string       `v:"document" privacy:"shown" rules:"key"`       // the handover's own number, which tells it from an equal one
-	Location    string       `v:"location" privacy:"shown" rules:"key"`       // where it was handed over; default: the order's store
-	Lines       []Line       `v:"lines" rules:"discounts"`                    // default: everything that is reserved
-	Substitutes []Substitute `v:"substitutes"`                                // products that were handed over instead of ordered ones
+	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	// The handover number, which distinguishes otherwise identical handovers.
+	Document string `v:"document" privacy:"shown" rules:"key"`
+	// The handover location; default: the order's pickup store.
+	Location    string       `v:"location" privacy:"shown" rules:"key"`
+	Lines       []Line       `v:"lines" rules:"discounts"` // the collected goods; default: all reserved units
+	Substitutes []Substitute `v:"substitutes"`             // products that were handed over instead of ordered ones
 }
 
-// OrderChanged ("order.changed") says what has happened to an order besides its decisions.
+// OrderChanged ("order.changed") reports a change to an order other than a sourcing decision.
 type OrderChanged struct {
 	Order    string        `v:"order"`    // the order number
-	Change   string        `v:"change"`   // what has happened; see docs/reference/topics/allocations.md#orderchanged
-	At       state.Time    `v:"at"`       // when it happened, in event time
-	Document string        `v:"document"` // the shipment or reservation, if the change has one
-	Location string        `v:"location"` // the location, if the change has one
-	Because  string        `v:"because"`  // a short explanation for people to read
-	Until    state.Time    `v:"until"`    // for `ready`, how long the store keeps the goods
-	Lines    []ChangedLine `v:"lines"`    // the lines that the change is about
+	Change   string        `v:"change"`   // the type of change; see docs/reference/topics/allocations.md#orderchanged
+	At       state.Time    `v:"at"`       // the event time of the change
+	Document string        `v:"document"` // the related shipment or reservation number, if any
+	Location string        `v:"location"` // the affected location, if any
+	Because  string        `v:"because"`  // a human-readable explanation
+	Until    state.Time    `v:"until"`    // for the change `ready`, the pickup deadline
+	Lines    []ChangedLine `v:"lines"`    // the affected lines
 
-	Author   string `v:"author" since:"feature.Interventions" rare:"true"` // the person who has stepped in. `document` is then the id of their event
-	Reason   string `v:"reason" since:"feature.Interventions" rare:"true"` // why the order was to be moved, held or released
-	Transfer string `v:"transfer" since:"feature.ShipToStore" rare:"true"` // for `sent_to_store`, the number of the transfer in which the goods travel
+	// For a manual intervention, the person who intervened. `document` is then the `id` of the `order.intervened`
+	// event.
+	Author string `v:"author" since:"feature.Interventions" rare:"true"`
+	// The reason given for moving the order, putting it on hold or releasing it.
+	Reason string `v:"reason" since:"feature.Interventions" rare:"true"`
+	// For `sent_to_store`, the number of the transfer to the pickup store.
+	Transfer string `v:"transfer" since:"feature.ShipToStore" rare:"true"`
 }
 
 // Outcome is the kind of change, by which metrics count the record.
@@ -68,10 +80,10 @@ func (e *OrderChanged) Outcome() string { return e.Change }
 type ChangedLine struct {
 	Line      int64  `v:"line"`      // the line's number
 	SKU       string `v:"sku"`       // the product
-	Quantity  int64  `v:"quantity"`  // the units that the change is about
-	Parts     []Part `v:"parts"`     // those units by place
-	Excess    int64  `v:"excess"`    // of shipped units, those that were never ordered
-	Cancelled int64  `v:"cancelled"` // of shipped units, those that had been cancelled
+	Quantity  int64  `v:"quantity"`  // the affected units
+	Parts     []Part `v:"parts"`     // the affected units by stock pool
+	Excess    int64  `v:"excess"`    // shipped units that were never ordered
+	Cancelled int64  `v:"cancelled"` // shipped units that had been cancelled
 }
 
 // Changes in an order's history.

@@ -114,26 +114,28 @@ type CouponGranted struct {
 	Code       string     `v:"code"`        // the secret code, which only this record carries; see docs/reference/features/coupons.md#codes
 	Customer   string     `v:"customer"`    // the customer id
 	Campaign   string     `v:"campaign"`    // the campaign
-	Brand      string     `v:"brand"`       // the brand that the claim names, or else the campaign's only one
+	Brand      string     `v:"brand"`       // the claim's brand, or else the campaign's only brand
 	Channel    string     `v:"channel"`     // the claim's channel
 	Location   string     `v:"location"`    // the claim's location
-	District   string     `v:"district"`    // the claim's district, or the one that the customer entered to get a coupon set
+	District   string     `v:"district"`    // the claim's district or, for a coupon set, the district that the customer entered
 	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
-	Claim      *EventRef  `v:"claim"`       // the `coupon.claimed` that is answered, or null for a coupon of a coupon set
+	Claim      *EventRef  `v:"claim"`       // the `coupon.claimed` event that requested the coupon; null in a coupon set
 }
 
-// CouponRefused ("coupon.refused") says why a claim got no coupon.
+// CouponRefused ("coupon.refused") reports that a coupon claim was rejected.
 type CouponRefused struct {
-	Reason   string   `v:"reason"`   // why no coupon was granted; see docs/reference/features/coupons.md#claims
-	Customer string   `v:"customer"` // the customer id, if there is a customer
-	Campaign string   `v:"campaign"` // the campaign
-	Brand    string   `v:"brand"`    // the brand that the claim names, or else the campaign's only one
-	Channel  string   `v:"channel"`  // the claim's channel
-	Location string   `v:"location"` // the claim's location
-	District string   `v:"district"` // the claim's district
-	Claim    EventRef `v:"claim"`    // the `coupon.claimed` that is answered. Match by this field, because the `cause` of a claim that has waited is another event
+	Reason   string `v:"reason"`   // why no coupon was granted; see docs/reference/features/coupons.md#claims
+	Customer string `v:"customer"` // the customer id, if any
+	Campaign string `v:"campaign"` // the campaign
+	Brand    string `v:"brand"`    // the claim's brand, or else the campaign's only brand
+	Channel  string `v:"channel"`  // the claim's channel
+	Location string `v:"location"` // the claim's location
+	District string `v:"district"` // the claim's district
+	// The rejected `coupon.claimed` event. Correlate by this field, because `cause` references another event if the
+	// claim was delayed.
+	Claim EventRef `v:"claim"`
 
-	Detail string `v:"detail" since:"feature.OffAnswers" rare:"true"` // for `feature_off`: how to switch coupons on
+	Detail string `v:"detail" since:"feature.OffAnswers" rare:"true"` // for the reason `feature_off`, how to enable coupons
 }
 
 // ReasonFeatureOff refuses a claim while coupons are switched off.
@@ -154,30 +156,30 @@ type BundledCoupon struct {
 	Medium   string `v:"medium"`   // the medium by which the coupon may be sent
 }
 
-// CouponFlagged ("coupon.flagged") says that a merge has left a customer with more coupons of a
-// campaign than one person may have. The coupon stays valid.
+// CouponFlagged ("coupon.flagged") reports that a customer exceeds a campaign's per-person coupon limit after a
+// customer merge. The coupon stays valid.
 type CouponFlagged struct {
 	Coupon   string `v:"coupon"`   // the coupon's id
 	Customer string `v:"customer"` // the customer id
 	Campaign string `v:"campaign"` // the campaign
 }
 
-// Redemption ("coupon.accepted", "coupon.declined") is the answer to an attempt to use a code.
+// Redemption ("coupon.accepted", "coupon.declined") is the response to a `coupon.redeemed` event.
 type Redemption struct {
 	Accepted bool `v:"accepted"` // true if the code is accepted
-	// Why the code is declined, or would have been if the redemption were not `offline`; see
+	// Why the code was declined. For an accepted `offline` redemption, why it would otherwise have been declined; see
 	// docs/reference/features/coupons.md#redemptions.
 	Reason   string     `v:"reason"`
 	Coupon   string     `v:"coupon"`   // the coupon's id
 	Campaign string     `v:"campaign"` // the campaign, or empty if the code is unknown
 	Brand    string     `v:"brand"`    // the brand
 	Channel  string     `v:"channel"`  // the channel in which the code was used
-	Location string     `v:"location"` // the location at which it was used
-	Order    string     `v:"order"`    // the order that it was used for
-	Receipt  string     `v:"receipt"`  // the receipt that it was used for
-	Offline  bool       `v:"offline"`  // the redemption's `offline`
+	Location string     `v:"location"` // the location where the code was used
+	Order    string     `v:"order"`    // the order that the code was used for
+	Receipt  string     `v:"receipt"`  // the receipt that the code was used for
+	Offline  bool       `v:"offline"`  // true if the POS gave the discount without validating the code
 	Used     state.Time `v:"used"`     // the redemption's event time
-	Request  EventRef   `v:"request"`  // the redemption that is answered
+	Request  EventRef   `v:"request"`  // the `coupon.redeemed` event that requested the redemption
 }
 
 // DistrictCampaign is a row of the broadcast table that lists a district's campaigns, for bundles.
@@ -194,14 +196,16 @@ type CouponUse struct {
 	Void   bool   `v:"void"`
 }
 
-// CouponMoved ("coupon.returned", "coupon.retaken") says that an order has given its coupon back, or needs it after all.
+// CouponMoved ("coupon.returned", "coupon.retaken") reports that an order no longer uses its redeemed coupon
+// (`coupon.returned`), or uses it again (`coupon.retaken`).
 type CouponMoved struct {
-	Coupon     string     `v:"coupon"`      // the coupon's id
-	Campaign   string     `v:"campaign"`    // the campaign
-	Order      string     `v:"order"`       // the order that it was redeemed for
-	Uses       int64      `v:"uses"`        // how many of its redemptions count now: with 0 it is free, and with more than 1 the discount was given too often
+	Coupon   string `v:"coupon"`   // the coupon's id
+	Campaign string `v:"campaign"` // the campaign
+	Order    string `v:"order"`    // the order that the coupon was redeemed for
+	// The coupon's active redemptions. With 0 it can be redeemed again; above 1, the discount was given too often.
+	Uses       int64      `v:"uses"`
 	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
-	Request    EventRef   `v:"request"`     // the redemption that no longer counts, or counts again
+	Request    EventRef   `v:"request"`     // the `coupon.redeemed` event that was reversed or reinstated
 }
 
 // DeletedCampaign is a row of the broadcast table that ends the coupons of deleted campaigns.

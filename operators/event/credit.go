@@ -100,55 +100,62 @@ type Referral struct {
 	Chain      []string `v:"chain"`
 }
 
-// CreditBooked ("credit.booked") is one booking in the ledger of a sale. Its amounts are changes.
+// CreditBooked ("credit.booked") is one transaction in a sale's attribution ledger. Its amounts are deltas, not
+// balances.
 type CreditBooked struct {
-	Sale string `v:"sale"` // `order:ORDER`, or `receipt:LOCATION/RECEIPT/DAY` with the day by UTC. In the location's name, `~` is written as `~0` and `/` as `~1`
-	// `sold` at first, and when a cancelled order is placed again. Then `returned`, `cancelled` if the amount falls
-	// for another cause, `reattributed` if the helpers change, and otherwise `changed`.
+	// The sale: `order:ORDER`, or `receipt:LOCATION/RECEIPT/DAY` with the UTC date. In the location, `~` is escaped as
+	// `~0` and `/` as `~1`.
+	Sale string `v:"sale"`
+	// `sold` for a new sale or reopened order, `returned` for a return, `cancelled` for any other decrease,
+	// `reattributed` if the contributors change, and otherwise `changed`.
 	Reason   string        `v:"reason"`
-	Day      string        `v:"day"`      // the day on which the booking counts, at the sale's location
-	Currency string        `v:"currency"` // the currency of all amounts, which are not rounded to its smallest coin
-	Amount   state.Decimal `v:"amount"`   // the change of total sales
-	Online   state.Decimal `v:"online"`   // the change of the online target; see docs/reference/features/credit.md#accounts
-	Offline  state.Decimal `v:"offline"`  // the change of the offline target
-	Entries  []CreditEntry `v:"entries"`  // the change of each account. They sum to 0, since `sales` is debited with what the others are credited. Add them up to get balances
-	Shares   []CreditShare `v:"shares"`   // how the sale is divided after this booking. The list is empty once nothing is left of the sale
-	Policy   PolicyRef     `v:"policy"`   // the version whose split applies to the sale
+	Day      string        `v:"day"`      // the accounting date, in the time zone of the sale's location
+	Currency string        `v:"currency"` // the currency of all amounts. Amounts are not rounded to its minor unit
+	Amount   state.Decimal `v:"amount"`   // the change in total sales
+	// The change in sales that count towards the online target; see docs/reference/features/credit.md#accounts.
+	Online  state.Decimal `v:"online"`
+	Offline state.Decimal `v:"offline"` // the change in sales that count towards the offline target
+	// The change in each account. A record's entries sum to 0, because the `sales` account offsets the others. Sum an
+	// account's entries to get its balance.
+	Entries []CreditEntry `v:"entries"`
+	// The sale's attribution after this transaction; empty once the sale is fully reversed.
+	Shares []CreditShare `v:"shares"`
+	Policy PolicyRef     `v:"policy"` // the policy version whose `split` applies to the sale
 }
 
 // CreditEntry changes the balance of one account in one role.
 type CreditEntry struct {
 	Account    string        `v:"account"`    // the account, such as `staff:s-204`
-	Role       string        `v:"role"`       // the role in which it is credited; see docs/reference/features/credit.md#roles
+	Role       string        `v:"role"`       // the account's role in the sale; see docs/reference/features/credit.md#roles
 	Department string        `v:"department"` // the account's department
-	Amount     state.Decimal `v:"amount"`     // the change of its balance
+	Amount     state.Decimal `v:"amount"`     // the change in the account's balance
 }
 
 // CreditShare is one account's part of a sale in one role. The shares of a sale sum to 1.
 type CreditShare struct {
 	Account    string        `v:"account"`    // the account, such as `staff:s-204`
-	Role       string        `v:"role"`       // the role in which it is credited
+	Role       string        `v:"role"`       // the account's role in the sale
 	Department string        `v:"department"` // the account's department
-	Share      state.Decimal `v:"share"`      // its part of the sale; the shares sum to 1
-	Amount     state.Decimal `v:"amount"`     // that part as money
+	Share      state.Decimal `v:"share"`      // the account's share of the sale; all shares sum to 1
+	Amount     state.Decimal `v:"amount"`     // the amount attributed to the account
 	Because    string        `v:"because"`    // the type of the event that earned the share
 }
 
-// PointsBooked ("points.booked") gives points to an employee, or takes them back.
+// PointsBooked ("points.booked") awards or revokes an employee's points.
 type PointsBooked struct {
 	Staff      string `v:"staff"`      // the employee
 	Department string `v:"department"` // the employee's department
 	Kind       string `v:"kind"`       // `contact_captured` or `sale_saved`
-	Points     int64  `v:"points"`     // the points, which are taken back if they are negative
-	Day        string `v:"day"`        // the day on which they count
-	Sale       string `v:"sale"`       // the sale that was saved
-	Because    string `v:"because"`    // the reason in words; the wording may change
+	Points     int64  `v:"points"`     // the points awarded; negative if revoked
+	Day        string `v:"day"`        // the date on which the points count
+	Sale       string `v:"sale"`       // for `sale_saved`, the in-store order that another location fulfils
+	Because    string `v:"because"`    // a human-readable explanation; its wording may change
 }
 
 // ReferrerNamed ("referrer.named") says which customer a referrer's account belongs to.
 type ReferrerNamed struct {
 	Account  string `v:"account"`  // the referrer's account in the ledger
-	Customer string `v:"customer"` // the id of the customer to whom it belongs
+	Customer string `v:"customer"` // the referrer's customer id
 }
 
 // TrimToLevel lets employees be described during an upgrade, while nothing is credited to a department.

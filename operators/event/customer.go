@@ -139,15 +139,16 @@ func IdentifierOf(key string) Identifier {
 	return Identifier{Type: typ, Value: value}
 }
 
-// CustomerMerged ("customer.merged") says that two customers are one.
+// CustomerMerged ("customer.merged") reports that two customer ids were merged into one customer.
 type CustomerMerged struct {
-	Customer string        `v:"customer"` // the customer id that stays
-	Loser    string        `v:"loser"`    // the id that becomes an alias of it
-	Link     *LinkEvidence `v:"link"`     // the link between identifiers that joined them, or null if an earlier event changed the id
+	Customer string `v:"customer"` // the surviving customer id
+	Loser    string `v:"loser"`    // the id that becomes an alias of `customer`
+	// The identifier link that caused the merge; null if the id changed because an event with an earlier `time`
+	// arrived.
+	Link *LinkEvidence `v:"link"`
 }
 
-// CustomerSplit ("customer.split") says that what was taken for one customer is
-// two.
+// CustomerSplit ("customer.split") reports that one customer was split into two.
 type CustomerSplit struct {
 	Customer string        `v:"customer"` // the customer id
 	Other    string        `v:"other"`    // the id of the separate customer that some of the identifiers now form
@@ -158,40 +159,43 @@ type CustomerSplit struct {
 // them.
 type LinkEvidence struct {
 	Source        string     `v:"source"`        // the source of the event that made the link
-	ID            string     `v:"id"`            // that event's id
+	ID            string     `v:"id"`            // the id of the event that made the link
 	Rule          string     `v:"rule"`          // the kind of evidence
 	Time          state.Time `v:"time"`          // the link's event time
-	Authenticated bool       `v:"authenticated"` // true if the person had proved the link
+	Authenticated bool       `v:"authenticated"` // true if the person proved the link, for example by logging in
 }
 
-// CustomerValue ("customer.value") reports a customer's value and treatment. It is written when
-// `tier`, `stage` or `strategy` changes, which inactivity can cause too, and after a merge or a split.
+// CustomerValue ("customer.value") reports a customer's value and marketing strategy. It is published after a merge or
+// split, and when `tier`, `stage` or `strategy` changes, including through inactivity.
 type CustomerValue struct {
 	Customer string        `v:"customer"` // the customer id
 	Index    state.Decimal `v:"index"`    // the value index, a measure of customer lifetime value; see docs/reference/features/customer-value.md
-	Terms    ValueTerms    `v:"terms"`    // what the index is calculated from: `channel_factor` × (`behaviour` + `expected`)
+	Terms    ValueTerms    `v:"terms"`    // the components of `index`, which is `channel_factor` × (`behaviour` + `expected`)
 	Tier     string        `v:"tier"`     // the customer's tier, such as `silver`
-	// The highest lifecycle phase over all brands: `aware`, `interested`, `purchased` or `loyal`. It is empty if the
-	// customer has been inactive for so long that none applies.
+	// The customer's highest lifecycle phase with any brand: `aware`, `interested`, `purchased` or `loyal`. Empty if
+	// all phases have expired through inactivity.
 	Stage        string    `v:"stage"`
 	Strategy     string    `v:"strategy"`     // how to treat the customer, such as `welcome`
-	Entitlements []string  `v:"entitlements"` // what the tier entitles the customer to
+	Entitlements []string  `v:"entitlements"` // the tier's benefits
 	Policy       PolicyRef `v:"policy"`       // the policy version that was used
-	Trend        string    `v:"trend"`        // `new`, `growing`, `steady`, `fading` or `silent`
+	Trend        string    `v:"trend"`        // the activity trend: `new`, `growing`, `steady`, `fading` or `silent`
 
-	Currency string `v:"currency" since:"feature.HomeCurrency" rare:"true"` // the currency of `index` and its terms, if the value policy names one; see docs/reference/features/customer-value.md#home-currency
+	// The currency of `index` and `terms`, if the `value` policy sets a currency; see
+	// docs/reference/features/customer-value.md#home-currency.
+	Currency string `v:"currency" since:"feature.HomeCurrency" rare:"true"`
 }
 
 // ValueTerms are what a value is made of: index = channel_factor × (behaviour +
 // expected).
 type ValueTerms struct {
-	Channels      []string      `v:"channels"`           // the channels that the customer has used recently
-	ChannelFactor state.Decimal `v:"channel_factor"`     // a factor that rises with their number
-	Behaviour     state.Decimal `v:"behaviour"`          // what the customer's engagements are worth, after their decay
-	Expected      state.Decimal `v:"expected"`           // `expected_purchases` × `expected_spend`
-	Purchases     state.Decimal `v:"expected_purchases"` // the forecast number of days with a purchase
-	Spend         state.Decimal `v:"expected_spend"`     // the forecast amount for one such day
-	Alive         state.Decimal `v:"alive"`              // the probability that the customer is still active, from 0 to 1
+	Channels      []string      `v:"channels"`       // the channels that the customer has used recently
+	ChannelFactor state.Decimal `v:"channel_factor"` // a multiplier that rises with the number of channels used
+	// The time-decayed value of the customer's engagements, such as views and visits.
+	Behaviour state.Decimal `v:"behaviour"`
+	Expected  state.Decimal `v:"expected"`           // `expected_purchases` × `expected_spend`
+	Purchases state.Decimal `v:"expected_purchases"` // the forecast number of days with a purchase
+	Spend     state.Decimal `v:"expected_spend"`     // the forecast spend per day with a purchase
+	Alive     state.Decimal `v:"alive"`              // the probability that the customer is still active, from 0 to 1
 }
 
 // MaxInterests bounds a portrait's Bought. Its Interests can have so many SKUs that were bought, as many that

@@ -2,20 +2,26 @@ package event
 
 import "anabranch.dev/state"
 
-// DeadlinesPolicy says how long a location may take over an order, and what follows if it takes longer. All its times
-// count only the location's opening hours, and are at most 30 days. See docs/reference/features/deadlines.md.
+// DeadlinesPolicy sets fulfilment deadlines, and what happens when a location misses a deadline. All durations count
+// only the location's opening hours, and are at most 30 days. See docs/reference/features/deadlines.md.
 type DeadlinesPolicy struct {
 	Enabled bool `v:"enabled"` // whether orders have deadlines
 
-	AcceptWithin  state.Time `v:"accept_within_us"`  // from the decision until the location reports picking, ready or shipped; 0 for no limit
-	ShipWithin    state.Time `v:"ship_within_us"`    // from the decision until the parcel leaves; 0 for no limit but the promise
-	ReadyWithin   state.Time `v:"ready_within_us"`   // from the decision until a pickup is ready; 0 for no limit but the promise
-	CollectWithin state.Time `v:"collect_within_us"` // from when a pickup is ready until it is collected; 0 for no limit but the pickup window
+	// The time allowed from the sourcing decision until the location reports picking, ready or shipped; 0 means no
+	// limit.
+	AcceptWithin state.Time `v:"accept_within_us"`
+	// The time allowed from the sourcing decision to shipment. With 0, only the promised date applies.
+	ShipWithin state.Time `v:"ship_within_us"`
+	// The time allowed from the sourcing decision until a pickup is ready. With 0, only the promised date applies.
+	ReadyWithin state.Time `v:"ready_within_us"`
+	// The time allowed to collect a ready pickup order. With 0, only the pickup window applies.
+	CollectWithin state.Time `v:"collect_within_us"`
 
-	Grace state.Time `v:"grace_us"` // from the alert until the order is sourced again
-	Lead  state.Time `v:"lead_us"`  // the most time that is kept back, so that another place can still keep the promise
-	// When a location loses an order: `never`, before the `promise` is missed, or `always` after a missed deadline. If
-	// it is empty, it is `promise` in a new cluster and `never` in an upgraded one.
+	Grace state.Time `v:"grace_us"` // the delay between an overdue alert and re-sourcing the order
+	// The maximum time set aside for re-sourcing, so that another location can still meet the promised date.
+	Lead state.Time `v:"lead_us"`
+	// When an overdue order is re-sourced: `never`, only to meet the promised date (`promise`), or after every missed
+	// deadline (`always`). Empty means `promise` in a new cluster and `never` in an upgraded cluster.
 	SourceAgain string `v:"source_again" privacy:"kept" rules:"words=source_again"`
 }
 

@@ -106,7 +106,7 @@ type CaptureJob struct {
 // Sublocation is a part of a location that has a GLN, a GLN extension or another id of its own.
 type Sublocation struct {
 	GLN  string `v:"gln" privacy:"kept"`  // the GLN of a part of the location
-	Zone string `v:"zone" privacy:"kept"` // the zone that it stands for
+	Zone string `v:"zone" privacy:"kept"` // the zone that the GLN maps to
 }
 
 var (

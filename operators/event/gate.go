@@ -86,36 +86,41 @@ const (
 
 // GateReport is what an exit or a dock door adds to a [StockAlert].
 type GateReport struct {
-	Tags        []Tag                `v:"tags"`        // for `unsold_exit`, up to 500 tags
-	Movement    string               `v:"movement"`    // for `delivery_mismatch`: `receipt`, `transfer_out` or `transfer_in`, or empty if there is no document
-	Differences []DeliveryDifference `v:"differences"` // for `delivery_mismatch`, up to 500 SKUs that differ
+	Tags []Tag `v:"tags"` // for `unsold_exit`, up to 500 tags
+	// For `delivery_mismatch`, the document type: `receipt`, `transfer_out` or `transfer_in`; empty if there is no
+	// document.
+	Movement string `v:"movement"`
+	// For `delivery_mismatch`, up to 500 SKUs whose quantity differs from the document.
+	Differences []DeliveryDifference `v:"differences"`
 }
 
 // DeliveryDifference is an SKU of which a dock door saw less or more than a document says.
 type DeliveryDifference struct {
 	SKU      string `v:"sku"`      // the product
 	Expected int64  `v:"expected"` // the units that the document lists
-	Found    int64  `v:"found"`    // the units that the door saw
-	Missing  int64  `v:"missing"`  // the units that are lacking
-	Surplus  int64  `v:"surplus"`  // the units that are too many
+	Found    int64  `v:"found"`    // the units read at the dock door
+	Missing  int64  `v:"missing"`  // the units listed but not read
+	Surplus  int64  `v:"surplus"`  // the units read but not listed
 }
 
-// AlertRevised revises a stock alert. Its type is "alert.extended" when tags join the incident, and
-// "alert.withdrawn" when the alert no longer holds, wholly or for some tags.
+// AlertRevised updates a stock alert. "alert.extended" adds RFID tags to the alert. "alert.withdrawn" withdraws the
+// alert, entirely or for some tags.
 type AlertRevised struct {
-	Alert     string `v:"alert"`     // the `id` of the `stock.alert` that is revised
-	Kind      string `v:"kind"`      // that alert's kind: `unsold_exit` or `delivery_mismatch`
-	Location  string `v:"location"`  // the location
-	Document  string `v:"document"`  // the number of the delivery, if the alert is about one
-	Tags      []Tag  `v:"tags"`      // in `alert.extended`, further unsold tags that have joined the incident; in `alert.withdrawn`, tags that have turned out to be sold
-	Remaining int64  `v:"remaining"` // the number of tags that are still unsold; if it is 0, the whole alert is withdrawn
+	Alert    string `v:"alert"`    // the `id` of the `stock.alert` that is revised
+	Kind     string `v:"kind"`     // the alert's kind: `unsold_exit` or `delivery_mismatch`
+	Location string `v:"location"` // the location
+	Document string `v:"document"` // the delivery number, if any
+	// In `alert.extended`, additional unsold tags; in `alert.withdrawn`, tags that turned out to be sold.
+	Tags      []Tag `v:"tags"`
+	Remaining int64 `v:"remaining"` // the number of tags that are still unsold; if it is 0, the whole alert is withdrawn
 }
 
-// DeliveryConfirmed ("delivery.confirmed") says that a dock door saw just what a document says.
+// DeliveryConfirmed ("delivery.confirmed") reports that the RFID tags read at a dock door exactly match a delivery or
+// transfer document.
 type DeliveryConfirmed struct {
 	Location string `v:"location"` // the location
 	Zone     string `v:"zone"`     // the zone of the dock door
-	Movement string `v:"movement"` // `receipt`, `transfer_out` or `transfer_in`
+	Movement string `v:"movement"` // the document type: `receipt`, `transfer_out` or `transfer_in`
 	Document string `v:"document"` // the number of the delivery or transfer
 	Units    int64  `v:"units"`    // the number of units
 }

@@ -5,9 +5,11 @@ import "anabranch.dev/state"
 // HoldOut keeps marketing from a stable share of the customers, so that the report `lift` can show what it earns.
 // See docs/reference/features/hold-outs.md.
 type HoldOut struct {
-	HoldOut string        `v:"hold_out" privacy:"kept"` // its name of 1 to 40 bytes; another name selects other customers
-	Share   state.Decimal `v:"share"`                   // the share of customers who are held out; above 0 and below 1
-	Actions []string      `v:"actions" privacy:"kept"`  // the marketing actions that they do not get; if empty, all of them, and no coupon bundles
+	// The hold-out's name, 1 to 40 bytes. Renaming a hold-out selects different customers.
+	HoldOut string        `v:"hold_out" privacy:"kept"`
+	Share   state.Decimal `v:"share"` // the share of customers who are held out; above 0 and below 1
+	// The marketing actions that held-out customers do not get. Empty means all marketing actions and coupon sets.
+	Actions []string `v:"actions" privacy:"kept"`
 }
 
 // HoldOutPeriod is the time in which a hold-out has had one share and one set of actions.

@@ -21,26 +21,26 @@ type IdentityLinked struct {
 // The decoder makes such links, and package identity applies them.
 const RuleRespelled = "respelled"
 
-// IdentitySplit ("identity.split") withdraws the links between identifiers, all or those of one
-// rule.
+// IdentitySplit ("identity.split") removes the links between identifiers.
 type IdentitySplit struct {
 	_ operators.Input `type:"identity.split"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"min=2"` // the identifiers that are no longer to be linked
-	Rule        string       `v:"rule" privacy:"kept"`       // withdraws only the links of this rule; default: all
+	Identifiers []Identifier `v:"identifiers" rules:"min=2"` // the identifiers to unlink
+	Rule        string       `v:"rule" privacy:"kept"`       // removes only links with this `rule`; default: all links
 	Reason      string       `v:"reason" privacy:"reason"`   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// ConsentChanged ("consent.changed") says what a person allows from now on.
+// ConsentChanged ("consent.changed") grants or withdraws a person's consent.
 type ConsentChanged struct {
 	_ operators.Input `type:"consent.changed"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"required"`                                  // the person's identifiers
-	Purpose     string       `v:"purpose" privacy:"kept" rules:"required,words=consent_purpose"` // what is allowed or refused
-	Medium      string       `v:"medium" privacy:"kept" rules:"words=contact_medium"`            // the only medium that the change applies to; default: all
-	Brand       string       `v:"brand" privacy:"kept"`                                          // the only brand that the change applies to; default: all
-	Granted     bool         `v:"granted" rules:"required"`                                      // false withdraws the consent
-	Reason      string       `v:"reason" privacy:"reason"`                                       // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Identifiers []Identifier `v:"identifiers" rules:"required"` // the person's identifiers
+	// The purpose that the consent covers.
+	Purpose string `v:"purpose" privacy:"kept" rules:"required,words=consent_purpose"`
+	Medium  string `v:"medium" privacy:"kept" rules:"words=contact_medium"` // the only medium that the change applies to; default: all
+	Brand   string `v:"brand" privacy:"kept"`                               // the only brand that the change applies to; default: all
+	Granted bool   `v:"granted" rules:"required"`                           // false withdraws the consent
+	Reason  string `v:"reason" privacy:"reason"`                            // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // SubjectErased ("subject.erased") requests the erasure of all data about a person.
@@ -48,23 +48,26 @@ type SubjectErased struct {
 	_ operators.Input `type:"subject.erased"`
 
 	Identifiers []Identifier `v:"identifiers" rules:"required,mangled"` // the person's identifiers
-	Document    string       `v:"document" privacy:"shown" rules:"key"` // the request's own number
+	Document    string       `v:"document" privacy:"shown" rules:"key"` // the erasure request's number
 	Reason      string       `v:"reason" privacy:"reason"`              // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// IdentityDescribed ("identity.described") supplies a person's name, address or date of birth.
-// Similar descriptions may be of the same person.
+// IdentityDescribed ("identity.described") supplies a person's name, address or date of birth for record matching,
+// which detects duplicate customers.
 type IdentityDescribed struct {
 	_ operators.Input `type:"identity.described"`
 
-	Identifiers []Identifier     `v:"identifiers" rules:"required"` // the strongest one is described, and several are linked with each other
-	Fields      []DescribedField `v:"fields"`                       // the parts of the description, such as the surname and the date of birth
+	// The person's identifiers, which this event links. The description is attached to the most reliable identifier.
+	Identifiers []Identifier     `v:"identifiers" rules:"required"`
+	Fields      []DescribedField `v:"fields"` // the parts of the description, such as the surname and the date of birth
 }
 
 // DescribedField is one field of a description.
 type DescribedField struct {
-	Field string `v:"field" privacy:"reason"`     // its name, as in the matching model. It is stored as it is, so never put personal data here. An entry whose name is not a code is dropped; see docs/reference/topics/formats.md#codes-in-reason
-	Text  string `v:"text" privacy:"description"` // its value
+	// The field name, as in the matching model. It is stored unhashed, so never put PII here. An entry is dropped if
+	// this name is not a valid code; see docs/reference/topics/formats.md#codes-in-reason.
+	Field string `v:"field" privacy:"reason"`
+	Text  string `v:"text" privacy:"description"` // the field's value
 }
 
 // CandidateUpdated ("candidate.told", identifier → block) adds a description to a matching block.
@@ -186,9 +189,11 @@ type CustomerValued struct {
 	Value      *CustomerValue `v:"value"`
 }
 
-// IdentityAlert ("identity.alert") reports identifiers that somebody should look at.
+// IdentityAlert ("identity.alert") reports identifiers that need manual review.
 type IdentityAlert struct {
-	Kind       string `v:"kind"`       // `shared`, `large` or `alike`
+	// `shared`: many people use the identifier. `large`: too many identifiers or links. `alike`: a probable duplicate
+	// customer.
+	Kind       string `v:"kind"`
 	Identifier string `v:"identifier"` // the identifier's type and the first six digits of its pseudonym
 	Customer   string `v:"customer"`   // the customer id
 	Other      string `v:"other"`      // for `alike`, the customer who is probably the same person

@@ -7,24 +7,28 @@ import (
 	"anabranch.dev/operators"
 )
 
-// OrderIntervened ("order.intervened") says that a person wants an order moved, held, released or sourced again.
+// OrderIntervened ("order.intervened") is a manual intervention: it moves an order, puts it on hold, releases it or
+// re-sources it.
 type OrderIntervened struct {
 	_ operators.Input `type:"order.intervened"`
 
-	Order  string `v:"order" privacy:"shown" rules:"required,key"`                 // the order number
-	Action string `v:"action" privacy:"shown" rules:"required,words=intervention"` // what is to be done; see docs/reference/features/deadlines.md#step-in
-	Author string `v:"author" privacy:"remark" rules:"required"`                   // who has decided it, at most 512 bytes
-	Reason string `v:"reason" privacy:"remark" rules:"required"`                   // why, at most 512 bytes. It stays with the order, so it must not name the customer
+	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	// The intervention; see docs/reference/features/deadlines.md#step-in.
+	Action string `v:"action" privacy:"shown" rules:"required,words=intervention"`
+	Author string `v:"author" privacy:"remark" rules:"required"` // the person who intervenes, at most 512 bytes
+	// The reason, at most 512 bytes. It is stored with the order, so it must not identify the customer.
+	Reason string `v:"reason" privacy:"remark" rules:"required"`
 
-	To    string      `v:"to" privacy:"shown" rules:"key"`   // for `move`, the location that is to serve the units
-	From  string      `v:"from" privacy:"shown" rules:"key"` // for `move` and `source`, only the units that are reserved at this location
-	Lines []MovedLine `v:"lines"`                            // for `move` and `source`, only these lines
+	To string `v:"to" privacy:"shown" rules:"key"` // for `move`, the new fulfilling location
+	// Restricts `move` or `source` to the units reserved at this location.
+	From  string      `v:"from" privacy:"shown" rules:"key"`
+	Lines []MovedLine `v:"lines"` // restricts `move` or `source` to these lines
 }
 
 // MovedLine names units of an order that are to be served from elsewhere.
 type MovedLine struct {
-	Line     int64 `v:"line" privacy:"shown" rules:"required"` // its number, as the order's lookup shows it
-	Quantity int64 `v:"quantity" privacy:"shown"`              // default: all that can be moved
+	Line     int64 `v:"line" privacy:"shown" rules:"required"` // the line number, as shown by the order lookup
+	Quantity int64 `v:"quantity" privacy:"shown"`              // the units to move; default: all movable units
 }
 
 // What a person can do with an order.

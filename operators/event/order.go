@@ -20,41 +20,52 @@ type Identifier struct {
 type Destination struct {
 	Lat    state.Decimal `v:"lat"`                   // degrees north
 	Lon    state.Decimal `v:"lon"`                   // degrees east
-	Region string        `v:"region" privacy:"kept"` // delivery services and the conditions of allocation rules can test it
+	Region string        `v:"region" privacy:"kept"` // the destination region, used by delivery services and allocation rules
 }
 
 // Line is one line of an order, sale or return.
 type Line struct {
-	Line      int64         `v:"line" privacy:"shown" rules:"required"`              // its number, from 1, unique within the event
-	SKU       string        `v:"sku" privacy:"shown" rules:"required,key"`           // the product
-	Quantity  int64         `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0, except for goods that come back or are cancelled
-	UnitPrice state.Decimal `v:"unit_price" privacy:"shown" rules:"unit_price"`      // 0 for free goods, and below 0 for a discount; see docs/reference/topics/sales.md#lines
-	Decimals  int64         `v:"decimals" since:"feature.Decimals"`                  // as in the product: 0, or 3 for weighed goods, whose quantity is in thousandths
+	Line int64  `v:"line" privacy:"shown" rules:"required"`    // the line number, from 1, unique within the event
+	SKU  string `v:"sku" privacy:"shown" rules:"required,key"` // the product
+	// The units, above 0. Returned or cancelled units may be negative.
+	Quantity int64 `v:"quantity" privacy:"shown" rules:"required,quantity"`
+	// The unit price: 0 for free goods, negative for a discount; see docs/reference/topics/sales.md#lines.
+	UnitPrice state.Decimal `v:"unit_price" privacy:"shown" rules:"unit_price"`
+	// The product's `decimals`: 0, or 3 for weighed goods, whose quantity is in thousandths.
+	Decimals int64 `v:"decimals" since:"feature.Decimals"`
 }
 
-// OrderPlaced ("order.placed") asks for an allocation, or edits the order of its number.
+// OrderPlaced ("order.placed") places an order, or edits the existing order with the same number.
 type OrderPlaced struct {
 	_ operators.Input `type:"order.placed"`
 
-	Order        string       `v:"order" privacy:"shown" rules:"required,key"`         // the order's number
-	Channel      string       `v:"channel" privacy:"shown" rules:"required,channel"`   // the sales channel
-	Location     string       `v:"location" privacy:"shown" rules:"key"`               // where it was taken; the policy's owner rules look at that location's owner
-	Staff        string       `v:"staff" privacy:"kept" rules:"key"`                   // who took it; decisions repeat it
+	Order   string `v:"order" privacy:"shown" rules:"required,key"`       // the order's number
+	Channel string `v:"channel" privacy:"shown" rules:"required,channel"` // the sales channel
+	// The location that took the order. The `allocation` policy's `franchises` rules use its `owner`.
+	Location     string       `v:"location" privacy:"shown" rules:"key"`
+	Staff        string       `v:"staff" privacy:"kept" rules:"key"`                   // the employee who took the order; copied to decisions
 	Currency     string       `v:"currency" privacy:"shown" rules:"required,currency"` // the currency of the lines' prices
 	Customer     []Identifier `v:"customer"`                                           // the buyer
-	PaymentToken string       `v:"payment_token" privacy:"pseudonym"`                  // stands for the means of payment
-	Destination  *Destination `v:"destination"`                                        // without it, all distances count as 0
-	PromisedBy   state.Time   `v:"promised_by"`                                        // a backorder does not wait for supply that arrives later. It also binds a delivery service and a pickup; see docs/reference/features/orders.md#promises
-	Backorder    bool         `v:"backorder"`                                          // lines may wait for goods that have a date of arrival
-	Lines        []Line       `v:"lines" rules:"required,priced,discounts"`            // the goods; see docs/reference/topics/sales.md#lines
+	PaymentToken string       `v:"payment_token" privacy:"pseudonym"`                  // the tokenised payment method
+	Destination  *Destination `v:"destination"`                                        // the delivery destination. If omitted, all distances count as 0
+	// The promised delivery or pickup time. A backorder does not wait for supply that arrives later; see
+	// docs/reference/features/orders.md#promises.
+	PromisedBy state.Time `v:"promised_by"`
+	Backorder  bool       `v:"backorder"`                               // true lets out-of-stock lines wait for supply that has an arrival date
+	Lines      []Line     `v:"lines" rules:"required,priced,discounts"` // the goods; see docs/reference/topics/sales.md#lines
 
-	Pickup      *Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`                                  // the customer collects the goods; see docs/reference/features/orders.md#pickup
-	Service     string  `v:"service" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"`     // the delivery service that the customer has chosen; default: the cheapest that keeps the promise
-	Reservation string  `v:"reservation" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"` // the reservation whose units it takes over; see docs/reference/features/orders.md#reservations
-	Reopen      bool    `v:"reopen" since:"feature.OrderOptions" rare:"true"`                                  // true places a cancelled order again
-	Edit        bool    `v:"edit" since:"feature.OrderOptions" rare:"true"`                                    // true says that it edits a known order, which any source may then do
+	// Requests store pickup; see docs/reference/features/orders.md#pickup.
+	Pickup *Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`
+	// The customer's chosen delivery service; default: the cheapest service that meets `promised_by`.
+	Service string `v:"service" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"`
+	// The reservation whose units the order takes over; see docs/reference/features/orders.md#reservations.
+	Reservation string `v:"reservation" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"`
+	Reopen      bool   `v:"reopen" since:"feature.OrderOptions" rare:"true"` // true places a cancelled order again
+	// True marks the event as an edit of an existing order, which is then accepted from any `source`.
+	Edit bool `v:"edit" since:"feature.OrderOptions" rare:"true"`
 
-	LocationGroup string `v:"location_group" privacy:"shown" rules:"key" since:"feature.LocationGroups" rare:"true"` // only the locations of this group may serve it
+	// Restricts sourcing to this location group.
+	LocationGroup string `v:"location_group" privacy:"shown" rules:"key" since:"feature.LocationGroups" rare:"true"`
 }
 
 // OrderDecided ("order.told", order → buyer) reports an order's first decision. Time, Source and ID
@@ -91,59 +102,72 @@ func (e *BuyerForgotten) Erases(string) (name string, erases bool) { return "", 
 type OrderCancelled struct {
 	_ operators.Input `type:"order.cancelled"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
-	Document string `v:"document" privacy:"shown" rules:"key"`       // the cancellation's own number, which tells it from an equal one
-	Currency string `v:"currency" privacy:"shown" rules:"currency"`  // it has no effect: the order's currency counts
-	Lines    []Line `v:"lines" rules:"discounts,refund"`             // default: all remaining units
+	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	// The cancellation number, which distinguishes otherwise identical cancellations.
+	Document string `v:"document" privacy:"shown" rules:"key"`
+	Currency string `v:"currency" privacy:"shown" rules:"currency"` // ignored: the order's currency applies
+	Lines    []Line `v:"lines" rules:"discounts,refund"`            // the goods to cancel; default: all remaining units
 
-	IfOpen bool `v:"if_open" since:"feature.TableChanges" rare:"true"` // true cancels whatever is still open, which may be nothing; see docs/reference/topics/sales.md#ordercancelled
+	// True cancels only units that are still open, without an error if none are; see
+	// docs/reference/topics/sales.md#ordercancelled.
+	IfOpen bool `v:"if_open" since:"feature.TableChanges" rare:"true"`
 }
 
-// OrderShipped ("order.shipped") says that goods of an order have left.
+// OrderShipped ("order.shipped") reports a shipment for an order.
 type OrderShipped struct {
 	_ operators.Input `type:"order.shipped"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
-	Document string `v:"document" privacy:"shown" rules:"key"`       // the shipment's own number, which tells it from an equal one
-	Location string `v:"location" privacy:"shown" rules:"key"`       // default: wherever the goods are reserved. If it is given, goods that are not reserved there are booked too
-	Lines    []Line `v:"lines" rules:"discounts"`                    // default: everything that is reserved there, unless there are `substitutes`
+	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	// The shipment number, which distinguishes otherwise identical shipments.
+	Document string `v:"document" privacy:"shown" rules:"key"`
+	// The shipping location; default: wherever the goods are reserved. If set, the shipment is recorded even for goods
+	// not reserved there.
+	Location string `v:"location" privacy:"shown" rules:"key"`
+	// The shipped goods. If `lines` and `substitutes` are both omitted, all units reserved at `location` are shipped.
+	Lines []Line `v:"lines" rules:"discounts"`
 
-	Pool        string       `v:"pool" privacy:"shown" rules:"key" since:"feature.ShipmentsAsSent" rare:"true"` // of goods that were not reserved there; default: the line's pool there, or the location's first
-	Substitutes []Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`                      // products that were shipped instead of ordered ones
+	// The stock pool for shipped goods that were not reserved at `location`; default: the line's pool there, or else
+	// the location's first pool.
+	Pool        string       `v:"pool" privacy:"shown" rules:"key" since:"feature.ShipmentsAsSent" rare:"true"`
+	Substitutes []Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"` // products that were shipped instead of ordered ones
 
-	Cumulative bool `v:"cumulative" since:"feature.TableChanges" rare:"true"` // true says that `lines` has all that has left so far; see docs/reference/topics/sales.md#ordershipped
+	// True if `lines` lists the totals shipped so far, not just this shipment; see
+	// docs/reference/topics/sales.md#ordershipped.
+	Cumulative bool `v:"cumulative" since:"feature.TableChanges" rare:"true"`
 }
 
-// OrderRejected ("order.rejected") says that a location can't serve what was
-// allocated to it.
+// OrderRejected ("order.rejected") reports that a location cannot fulfil the units allocated to it.
 type OrderRejected struct {
 	_ operators.Input `type:"order.rejected"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"`    // the order number
-	Document string `v:"document" privacy:"shown" rules:"key"`          // the rejection's own number, which tells it from an equal one
-	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location that can't serve the order
-	Reason   string `v:"reason" privacy:"reason"`                       // a code, not free text. It decides whether the units are promised again; see docs/reference/topics/sales.md#orderrejected
-	Lines    []Line `v:"lines" rules:"discounts"`                       // default: everything that is reserved there
+	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	// The rejection number, which distinguishes otherwise identical rejections.
+	Document string `v:"document" privacy:"shown" rules:"key"`
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the rejecting location
+	// A reason code, not free text. It determines whether the units stay available to other orders; see
+	// docs/reference/topics/sales.md#orderrejected.
+	Reason string `v:"reason" privacy:"reason"`
+	Lines  []Line `v:"lines" rules:"discounts"` // the rejected goods; default: all units reserved at `location`
 }
 
 // AllocationDecided reports one attempt to allocate units of an order. Its type is
 // "allocation.failed" if nothing could be allocated or backordered, and otherwise "allocation.decided".
 type AllocationDecided struct {
 	Order     string        `v:"order"`      // the order number
-	Attempt   int64         `v:"attempt"`    // the attempt's number, from 1
-	Lines     []DecidedLine `v:"lines"`      // the lines that this attempt is about
+	Attempt   int64         `v:"attempt"`    // the sourcing attempt, from 1
+	Lines     []DecidedLine `v:"lines"`      // the lines sourced in this attempt
 	Origin    Origin        `v:"origin"`     // where the order was taken
-	Cost      Cost          `v:"cost"`       // what it costs to serve the order this way
-	Because   string        `v:"because"`    // a short explanation for people to read
-	Candidate int64         `v:"candidates"` // how many plans were compared; a plan is one way to serve the order
+	Cost      Cost          `v:"cost"`       // the fulfilment cost of the chosen plan
+	Because   string        `v:"because"`    // a human-readable explanation
+	Candidate int64         `v:"candidates"` // how many fulfilment plans were compared
 	Policy    PolicyRef     `v:"policy"`     // the policy version that was used
 
 	// How and when each location's goods reach the customer. Only for a pickup, or if delivery services apply; see
 	// docs/reference/features/orders.md#promises.
 	Deliveries []Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"`
-	// True if the attempt is too large for one record, and the next record has further lines or deliveries.
+	// True if the attempt is too large for one record, and its lines or deliveries continue in the next record.
 	More bool `v:"more" since:"feature.LargeShipments" rare:"true"`
-	// How many records of the attempt come before this one. Only the first has a cost.
+	// The record's page number within the attempt, from 0. Only page 0 has the cost.
 	Page int64 `v:"page" since:"feature.LargeShipments" rare:"true"`
 }
 
@@ -155,10 +179,12 @@ type DecidedLine struct {
 	Quantity int64  `v:"quantity"` // the units that were to be allocated
 	Outcome  string `v:"outcome"`  // `backordered` if any of the units wait for supply. Otherwise `allocated` if some or all were reserved, and `failed` if none were
 	Reason   string `v:"reason"`   // why not all units were allocated; see docs/reference/topics/allocations.md#reasons-for-unallocated-units
-	Parts    []Part `v:"parts"`    // what is reserved where
+	Parts    []Part `v:"parts"`    // the reserved units by stock pool
 
-	WithoutStock bool    `v:"without_stock" since:"feature.Bundles" rare:"true"` // true if the line needs no stock, and so has no parts
-	Bundle       *Bundle `v:"bundle" since:"feature.Bundles" rare:"true"`        // the bundle that the line is a part of; see docs/reference/features/orders.md#bundles
+	// True for a non-stock line, such as a fee, which has no `parts`.
+	WithoutStock bool `v:"without_stock" since:"feature.Bundles" rare:"true"`
+	// The bundle, if the line is a bundle component; see docs/reference/features/orders.md#bundles.
+	Bundle *Bundle `v:"bundle" since:"feature.Bundles" rare:"true"`
 }
 
 // Outcomes of a line.
@@ -171,56 +197,57 @@ const (
 // Part is a quantity from one place.
 type Part struct {
 	Location string `v:"location"` // the location
-	Pool     string `v:"pool"`     // the pool
-	Quantity int64  `v:"quantity"` // the units at this place
+	Pool     string `v:"pool"`     // the stock pool
+	Quantity int64  `v:"quantity"` // the units in this stock pool
 }
 
 // Origin is where an order was taken.
 type Origin struct {
 	Channel  string `v:"channel"`  // the order's channel
 	Location string `v:"location"` // the location that took the order
-	Staff    string `v:"staff"`    // the employee who took it
+	Staff    string `v:"staff"`    // the employee who took the order
 }
 
 // Cost is a plan's cost by term.
 type Cost struct {
 	Currency string        `v:"currency"` // the currency of the total and its terms
 	Total    state.Decimal `v:"total"`    // the sum of the terms
-	Terms    CostTerms     `v:"terms"`    // the cost by cause
+	Terms    CostTerms     `v:"terms"`    // the cost breakdown
 }
 
 // CostTerms are the terms of a plan's cost; markdown is subtracted.
 type CostTerms struct {
-	Shipping    state.Decimal `v:"shipping"`    // the cost of sending the parcels, including the price of the distance
-	Handling    state.Decimal `v:"handling"`    // the cost of handling the goods
-	Split       state.Decimal `v:"split"`       // the policy's price for each parcel after the first
-	Capacity    state.Decimal `v:"capacity"`    // the policy's price for the capacity that the order uses
-	Opportunity state.Decimal `v:"opportunity"` // the bid prices of the units, or 0 unless the policy uses them; see docs/reference/features/bid-prices.md
-	Markdown    state.Decimal `v:"markdown"`    // always 0
-	Acceptance  state.Decimal `v:"acceptance"`  // the expected cost of rejections by the chosen places
-	Rules       state.Decimal `v:"rules"`       // what the policy's rules add
+	Shipping state.Decimal `v:"shipping"` // the shipping cost, including the distance charge
+	Handling state.Decimal `v:"handling"` // the cost of handling the goods
+	Split    state.Decimal `v:"split"`    // the policy's penalty for each parcel after the first
+	Capacity state.Decimal `v:"capacity"` // the policy's charge for using the locations' daily capacity
+	// The bid prices of the units; 0 if bid prices are disabled. See docs/reference/features/bid-prices.md.
+	Opportunity state.Decimal `v:"opportunity"`
+	Markdown    state.Decimal `v:"markdown"`   // always 0
+	Acceptance  state.Decimal `v:"acceptance"` // the expected cost of the chosen locations rejecting the order
+	Rules       state.Decimal `v:"rules"`      // the cost added by the policy's `rules`
 }
 
 // PolicyRef names the version of a policy that shaped a decision.
 type PolicyRef struct {
 	Name    string `v:"name"`    // the policy's name
-	Version int64  `v:"version"` // its version; 0 is the built-in default
+	Version int64  `v:"version"` // the policy's version; 0 is the built-in default
 }
 
-// AllocationReleased ("allocation.released") releases all or part of what an earlier
-// attempt reserved.
+// AllocationReleased ("allocation.released") releases some or all of the units that an earlier sourcing attempt
+// reserved.
 type AllocationReleased struct {
 	Order   string         `v:"order"`   // the order number
 	Attempt int64          `v:"attempt"` // the attempt that had reserved the units
 	Reason  string         `v:"reason"`  // why the units are released; see docs/reference/topics/allocations.md#allocationreleased
-	Lines   []ReleasedLine `v:"lines"`   // the lines that lose units
+	Lines   []ReleasedLine `v:"lines"`   // the lines with released units
 }
 
 // ReleasedLine is what is released of one line.
 type ReleasedLine struct {
 	Line  int64  `v:"line"`  // the line's number
 	SKU   string `v:"sku"`   // the product
-	Parts []Part `v:"parts"` // what is released where
+	Parts []Part `v:"parts"` // the released units by stock pool
 }
 
 // ShadowCompared ("shadow.compared") reports what the shadow policy would have chosen for an

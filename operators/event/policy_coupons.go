@@ -4,10 +4,11 @@ import "anabranch.dev/state"
 
 // CouponsPolicy says how coupons are granted and redeemed. See docs/reference/features/coupons.md.
 type CouponsPolicy struct {
-	Enabled    bool       `v:"enabled"`                                              // whether coupons are granted; those that were granted before can be redeemed either way
-	ValidFor   state.Time `v:"valid_for_us"`                                         // how long after its grant a coupon can be redeemed, from 1 minute to 90 days; a change applies to later grants
-	BundleSize int64      `v:"bundle_size"`                                          // the most coupons in the set that a customer gets on entering a district, up to 8; with 0 there are no sets
-	Offline    string     `v:"offline" privacy:"kept" rules:"words=coupons_offline"` // `decline` or `accept` an offline redemption of a used or expired coupon; see docs/reference/features/coupons.md#offline-tills
+	Enabled  bool       `v:"enabled"`      // whether new coupons are granted. Existing coupons stay redeemable either way
+	ValidFor state.Time `v:"valid_for_us"` // how long after its grant a coupon can be redeemed, from 1 minute to 90 days; a change applies to later grants
+	// The maximum coupons in the set that a customer gets on entering a district, up to 8; 0 disables coupon sets.
+	BundleSize int64  `v:"bundle_size"`
+	Offline    string `v:"offline" privacy:"kept" rules:"words=coupons_offline"` // `decline` or `accept` an offline redemption of a used or expired coupon; see docs/reference/features/coupons.md#offline-tills
 }
 
 // What becomes of an offline redemption of a coupon that is used or has expired.

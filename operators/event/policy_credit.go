@@ -5,33 +5,43 @@ import "anabranch.dev/state"
 // CreditPolicy says how each sale is attributed to staff, locations, media and referrers. See
 // docs/reference/features/credit.md.
 type CreditPolicy struct {
-	Enabled     bool        `v:"enabled"`      // whether new sales are credited; earlier ones are corrected either way, so keep the topic
-	Split       CreditSplit `v:"split"`        // each role's share of a sale; the shares must sum to 1. See docs/reference/features/credit.md#roles
-	BothTargets bool        `v:"both_targets"` // a sale also counts for the other target, online or offline, if that side had a part in it
+	// Whether new sales are attributed. Corrections to earlier sales are published either way, so keep the
+	// `retail.credits` topic.
+	Enabled bool        `v:"enabled"`
+	Split   CreditSplit `v:"split"` // each role's share of a sale; the shares must sum to 1. See docs/reference/features/credit.md#roles
+	// If true, a sale to which both online and offline channels contributed counts towards both sales targets.
+	BothTargets bool `v:"both_targets"`
 
-	StaffWindow state.Time `v:"staff_window_us"` // how long before a sale the help of a store associate or an agent counts; up to 90 days
-	MediaWindow state.Time `v:"media_window_us"` // the same for media and referrals
+	// The attribution window before a sale for store associates and service agents; up to 90 days.
+	StaffWindow state.Time `v:"staff_window_us"`
+	// The attribution window before a sale for media and referrals; up to 90 days.
+	MediaWindow state.Time `v:"media_window_us"`
 
-	MediaBy      string        `v:"media_by" privacy:"kept" rules:"words=media_by"`       // what names a step of the buyer's path, and so has an account: `medium` or `campaign`
-	MediaModel   string        `v:"media_model" privacy:"kept" rules:"words=media_model"` // `last`, `linear`, `position` or `weights`; see docs/reference/features/credit.md#media
-	MediaWeights []MediaWeight `v:"media_weights"`                                        // from 1 to 200 weights for the model `weights`, and none for the other models
+	// Whether marketing touchpoints are attributed by medium or by campaign.
+	MediaBy string `v:"media_by" privacy:"kept" rules:"words=media_by"`
+	// The attribution model that divides the media share; see docs/reference/features/credit.md#media.
+	MediaModel string `v:"media_model" privacy:"kept" rules:"words=media_model"`
+	// From 1 to 200 weights if `media_model` is `weights`; otherwise the list must be empty.
+	MediaWeights []MediaWeight `v:"media_weights"`
 
-	ContactPoints int64 `v:"contact_points"` // the points for a contact that is captured without a sale; 0 to 1,000,000
-	SavedPoints   int64 `v:"saved_points"`   // the points for an order that is taken in a store and served from elsewhere; 0 to 1,000,000
+	// An employee's points for capturing a customer's contact details without a sale; 0 to 1,000,000.
+	ContactPoints int64 `v:"contact_points"`
+	// An employee's points for an in-store order that another location fulfils; 0 to 1,000,000.
+	SavedPoints int64 `v:"saved_points"`
 
-	// How many impressions a click is worth, from 1 to 1,000; see docs/reference/features/credit.md#media. With 0 it stays
-	// as it is in force, which at first is 10.
+	// The weight of a click relative to an impression, from 1 to 1,000; see docs/reference/features/credit.md#media. 0
+	// keeps the active value, initially 10.
 	ClickWeight int64 `v:"click_weight" since:"feature.CampaignReports" rare:"true"`
 }
 
 // CreditSplit gives each role a number: its share of a sale, or an amount.
 type CreditSplit struct {
-	Originator state.Decimal `v:"originator"` // for whoever made the sale
-	Assister   state.Decimal `v:"assister"`   // for the employees who helped the buyer
-	Fulfiller  state.Decimal `v:"fulfiller"`  // for the locations that serve the sale
-	Service    state.Decimal `v:"service"`    // for the service agents who served the buyer
-	Media      state.Decimal `v:"media"`      // for the media that the buyer met
-	Referrer   state.Decimal `v:"referrer"`   // for the customers who referred the buyer
+	Originator state.Decimal `v:"originator"` // the share of the employee, location or channel that made the sale
+	Assister   state.Decimal `v:"assister"`   // the share of employees who helped the buyer
+	Fulfiller  state.Decimal `v:"fulfiller"`  // the share of the fulfilling locations
+	Service    state.Decimal `v:"service"`    // the share of service agents who served the buyer
+	Media      state.Decimal `v:"media"`      // the share of marketing media that reached the buyer
+	Referrer   state.Decimal `v:"referrer"`   // the share of customers who referred the buyer
 }
 
 // ByRole returns the numbers in the order of [CreditRoles].
@@ -42,7 +52,7 @@ func (s *CreditSplit) ByRole() [len(CreditRoles)]*state.Decimal {
 // MediaWeight is the weight of one medium or campaign, usually its removal effect.
 type MediaWeight struct {
 	Name   string        `v:"name" privacy:"kept"` // the medium or campaign
-	Weight state.Decimal `v:"weight"`              // its weight, from 0 to 1
+	Weight state.Decimal `v:"weight"`              // the attribution weight, from 0 to 1
 }
 
 // Models by which media share their part of a sale.

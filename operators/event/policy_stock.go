@@ -2,24 +2,23 @@ package event
 
 import "anabranch.dev/state"
 
-// StockPolicy says what is made of RFID tags, EPCIS events and stock levels. See docs/reference/features/rfid.md,
+// StockPolicy configures RFID processing, EPCIS events and stock proposals. See docs/reference/features/rfid.md,
 // docs/reference/features/epcis.md and docs/reference/features/proposals.md.
 type StockPolicy struct {
-	Presence PresencePolicy `v:"presence"` // when a tag counts as present
-	// What happens when the tags differ from the book, which is the stock according to the events that were sent. A
-	// new version applies to an SKU when its tags or its stock next change. See
-	// docs/reference/features/rfid.md#compare-with-the-book.
+	Presence PresencePolicy `v:"presence"` // settings for when an RFID tag counts as stock
+	// How discrepancies between RFID tags and system inventory are handled. A new policy version applies to an SKU when
+	// its tags or stock next change. See docs/reference/features/rfid.md#compare-with-the-book.
 	Shelves ShelvesPolicy `v:"shelves"`
-	Gates   GatesPolicy   `v:"gates"` // how tags at tills, exits and dock doors are judged
-	EPCIS   EPCISPolicy   `v:"epcis"` // which EPCIS events book stock
-	// What is proposed about stock, prices and assortment. Quantities are whole units, from 1. Durations are from 1
-	// minute to 400 days, unless their row says otherwise. See docs/reference/features/proposals.md.
+	Gates   GatesPolicy   `v:"gates"` // how RFID reads at the POS, exits and dock doors are evaluated
+	EPCIS   EPCISPolicy   `v:"epcis"` // which EPCIS events update system inventory
+	// Settings for stock, price and assortment proposals. Quantities are whole units, from 1. Durations are from 1
+	// minute to 400 days, unless stated otherwise. See docs/reference/features/proposals.md.
 	Proposals ProposalsPolicy `v:"proposals"`
 
 	// Up to 64 location groups for which `availability.changed` is published. A new group, or a change of its locations, applies to
 	// an SKU when its stock in the group next changes.
 	FollowedGroups []string `v:"followed_groups" privacy:"kept" since:"feature.LocationGroups" rare:"true"`
-	// Whether each movement of a shelf is published as `stock.moved`. See docs/reference/features/stock-history.md.
+	// Whether each stock movement is published as `stock.moved`. See docs/reference/features/stock-history.md.
 	PublishMovements bool `v:"publish_movements" since:"feature.ShelfHistory" rare:"true"`
 }
 
@@ -59,27 +58,35 @@ type PresencePolicy struct {
 
 // ShelvesPolicy says what follows from counts that differ from the book.
 type ShelvesPolicy struct {
-	MissingAfter   state.Time `v:"missing_after_us"`   // how long fixed readers must miss units before that is alerted; 1 second to 7 days
-	SurplusAfter   state.Time `v:"surplus_after_us"`   // the same for units that the book does not have
-	MisplacedAfter state.Time `v:"misplaced_after_us"` // the same for misplaced units
+	// How long fixed RFID readers must see fewer units than system inventory before an alert; 1 second to 7 days.
+	MissingAfter state.Time `v:"missing_after_us"`
+	// How long fixed RFID readers must see more units than system inventory before an alert; 1 second to 7 days.
+	SurplusAfter state.Time `v:"surplus_after_us"`
+	// How long units must be in the wrong zone before an alert; 1 second to 7 days.
+	MisplacedAfter state.Time `v:"misplaced_after_us"`
 
 	// If true, units whose tags are missing are still promised to orders. The allocation policy's confidence floor and
 	// weight still apply.
 	PromiseMissing bool `v:"promise_missing"`
-	// Which differences correct the book. `never`: none. `full_counts`: those that a count of a whole location or pool
-	// finds. `counts`: those that any count finds. `always`: also lasting differences that fixed readers see.
-	Book          string   `v:"book" privacy:"kept" rules:"words=shelves_book"`
-	BookLocations []string `v:"book_locations" privacy:"kept"` // the locations where `book` applies; if empty, all
+	// Which RFID discrepancies correct system inventory. `never`: none. `full_counts`: discrepancies from counting a
+	// whole location or stock pool. `counts`: from any count. `always`: also persistent discrepancies that fixed
+	// readers detect.
+	Book string `v:"book" privacy:"kept" rules:"words=shelves_book"`
+	// The locations where RFID discrepancies may correct system inventory (see `book`); if empty, all.
+	BookLocations []string `v:"book_locations" privacy:"kept"`
 
-	// Which SKUs are assumed to carry tags, and so count as zero if a count does not see them. `seen`: those of which
-	// a tag was ever seen. `category`: also those that have a GTIN, if tags of their category were seen at the
-	// location. `gtin`: all that have a GTIN.
-	Tagged             string   `v:"tagged" privacy:"kept" rules:"words=shelves_tagged"`
-	UntaggedCategories []string `v:"untagged_categories" privacy:"kept"` // categories whose products are never compared with tags; nor are goods that are sold by weight
-	StorageZones       []string `v:"storage_zones" privacy:"kept"`       // zones in which nothing counts as misplaced; if empty, `backroom` and `stockroom`
+	// Which SKUs are assumed to be tagged, and so count as zero if a count reads no tag. `seen`: SKUs for which a tag
+	// was ever read. `category`: also SKUs with a GTIN, if tags of their category were read at the location. `gtin`:
+	// all SKUs with a GTIN.
+	Tagged string `v:"tagged" privacy:"kept" rules:"words=shelves_tagged"`
+	// Categories whose stock is never compared with RFID tags. Weighed goods are always excluded.
+	UntaggedCategories []string `v:"untagged_categories" privacy:"kept"`
+	StorageZones       []string `v:"storage_zones" privacy:"kept"` // zones in which nothing counts as misplaced; if empty, `backroom` and `stockroom`
 
-	CountGrace   state.Time `v:"count_grace_us"`   // how long a count session that has ended waits for a further tag; 1 second to 1 hour
-	CountTimeout state.Time `v:"count_timeout_us"` // after how long a count session without an end is abandoned; 1 second to 1 day
+	// How long an ended count session waits for late tag reads; 1 second to 1 hour.
+	CountGrace state.Time `v:"count_grace_us"`
+	// The timeout after which a count session without `count.ended` is abandoned; 1 second to 1 day.
+	CountTimeout state.Time `v:"count_timeout_us"`
 }
 
 // Which differences change the book. Each value includes those before it.
@@ -99,49 +106,65 @@ const (
 
 // GatesPolicy says how tags at tills, exits and dock doors are judged.
 type GatesPolicy struct {
-	SaleWindow  state.Time `v:"sale_window_us"`  // for how long after a sale without EPCs a tag of its SKU may leave; 1 second to 1 day
-	IncidentGap state.Time `v:"incident_gap_us"` // the longest pause between unsold tags that share one alert; 1 second to 1 hour
-	DockQuiet   state.Time `v:"dock_quiet_us"`   // after such a pause, a load of tags or the lines of a document count as complete; 1 second to 1 hour
-	DockWait    state.Time `v:"dock_wait_us"`    // how long goods wait for their document, or the reverse, before an alert; 1 second to 2 days
-	DockWindow  state.Time `v:"dock_window_us"`  // how far apart in time goods and their document can be and still match; 1 second to 2 days
-	// If true, the units of an inbound transfer that a dock door sees are booked as received, up to the quantity that
-	// was sent. A `stock.received` that names the transfer then books only the rest.
+	// How long after a sale without EPCs a tag of the sold SKU may exit without an alert; 1 second to 1 day.
+	SaleWindow state.Time `v:"sale_window_us"`
+	// The maximum gap between unsold tags at an exit that are grouped into one alert; 1 second to 1 hour.
+	IncidentGap state.Time `v:"incident_gap_us"`
+	// The idle time after which a dock door's batch of tags, or a delivery document, is considered complete; 1 second
+	// to 1 hour.
+	DockQuiet state.Time `v:"dock_quiet_us"`
+	// How long dock door reads or a delivery document may stay unmatched before an alert; 1 second to 2 days.
+	DockWait state.Time `v:"dock_wait_us"`
+	// The maximum time difference at which dock door reads and a delivery document still match; 1 second to 2 days.
+	DockWindow state.Time `v:"dock_window_us"`
+	// If true, inbound transfer units read at a dock door are recorded as received, up to the quantity sent. A later
+	// `stock.received` for the transfer records only the remainder.
 	BookTransfers bool `v:"book_transfers"`
 }
 
 // EPCISPolicy says which EPCIS events book stock.
 type EPCISPolicy struct {
-	// The sources of records, or senders of documents, whose events are booked. Events that were captured earlier are
-	// not booked afterwards. See docs/reference/features/epcis.md.
+	// The record sources or document senders whose EPCIS events update system inventory. Adding a source is not
+	// retroactive. See docs/reference/features/epcis.md.
 	Sources []string `v:"sources" privacy:"kept"`
 }
 
 // ProposalsPolicy shapes suggestions about stock, prices and assortment. Quantities are whole units.
 type ProposalsPolicy struct {
-	Enabled     bool          `v:"enabled"`        // whether proposals are made
-	MinPause    state.Time    `v:"min_pause_us"`   // the shortest pause between two regular reviews of an SKU; from 1 second
-	MaxPause    state.Time    `v:"max_pause_us"`   // the longest such pause; at least `min_pause_us`
-	PaceWindow  state.Time    `v:"pace_window_us"` // the time over which sales are averaged
-	MinSold     int64         `v:"min_sold"`       // how many units a place must have sold in that time before it can be reported as short
-	LeadTime    state.Time    `v:"lead_time_us"`   // how long the supplier takes to deliver
-	ShortBelow  state.Decimal `v:"short_below"`    // a place is short if its stock, at the service level, lasts for less than this many lead times; 0.1 to 20
-	Cover       state.Time    `v:"cover_us"`       // a full refill is the stock that lasts for `short_below` lead times plus this time
-	DonorKeeps  state.Decimal `v:"donor_keeps"`    // how many full refills a place keeps for itself before it gives stock to another; 1 to 20
-	MinTransfer int64         `v:"min_transfer"`   // the smallest transfer that is suggested
-	SlowAfter   state.Time    `v:"slow_after_us"`  // stock is slow after this long without a sale
-	SlowCover   state.Time    `v:"slow_cover_us"`  // stock is also slow if it would last longer than this
+	Enabled  bool       `v:"enabled"`      // whether proposals are made
+	MinPause state.Time `v:"min_pause_us"` // the minimum interval between an SKU's regular stock reviews; from 1 second
+	// The maximum interval between an SKU's regular stock reviews; at least `min_pause_us`.
+	MaxPause   state.Time `v:"max_pause_us"`
+	PaceWindow state.Time `v:"pace_window_us"` // the averaging window of the sales rate
+	// The units that a location must have sold within `pace_window_us` before a shortage is reported.
+	MinSold  int64      `v:"min_sold"`
+	LeadTime state.Time `v:"lead_time_us"` // how long the supplier takes to deliver
+	// The reorder point: a location is short if its stock covers fewer than this many lead times at `service_level`;
+	// 0.1 to 20.
+	ShortBelow state.Decimal `v:"short_below"`
+	// The extra stock cover when replenishing: the target stock lasts for `short_below` lead times plus this duration.
+	Cover state.Time `v:"cover_us"`
+	// The multiple of its own target stock that a location keeps when transferring stock to another location; 1 to 20.
+	DonorKeeps  state.Decimal `v:"donor_keeps"`
+	MinTransfer int64         `v:"min_transfer"`  // the smallest transfer that is suggested
+	SlowAfter   state.Time    `v:"slow_after_us"` // stock is slow-moving after this long without a sale
+	SlowCover   state.Time    `v:"slow_cover_us"` // stock is slow-moving if it would take longer than this to sell
 	// After this long without a sale, a product is suggested for removal from a store's range, if there is evidence
 	// that it is unwanted there.
 	RemoveAfter state.Time    `v:"remove_after_us"`
-	PriceStep   state.Decimal `v:"price_step"`   // the share by which a suggestion raises or lowers a price; 0.01 to 0.9
-	PriceSpread state.Decimal `v:"price_spread"` // the share of the lowest price by which channels may differ without an alert; 0 to 1
-	MinDemand   int64         `v:"min_demand"`   // the demand of a store's catchment in 28 days from which a product is suggested for its range
+	PriceStep   state.Decimal `v:"price_step"` // the share by which a suggestion raises or lowers a price; 0.01 to 0.9
+	// The price difference between channels that is allowed without an alert, as a share of the lowest price; 0 to 1.
+	PriceSpread state.Decimal `v:"price_spread"`
+	// The minimum 28-day demand in a store's catchment for suggesting that the store carry a product.
+	MinDemand int64 `v:"min_demand"`
 
-	// The chance that stock lasts as long as it should, from 0.5 to 0.999; 0 means 0.9. A higher one orders earlier
-	// and more.
+	// The target probability of avoiding a stockout, from 0.5 to 0.999; 0 means 0.9. A higher value proposes earlier
+	// and larger orders.
 	ServiceLevel state.Decimal `v:"service_level" since:"feature.DemandPosterior" rare:"true"`
 	// How many separate orders and sales a proposal needs as evidence; 0 means 8. A lower number gives more proposals,
 	// and earlier ones. See docs/reference/features/proposals.md#evidence-and-confidence.
-	MinEvidence  int64 `v:"min_evidence" since:"feature.DemandPosterior" rare:"true"`
-	PlainAverage bool  `v:"plain_average" since:"feature.DemandPosterior" rare:"true"` // true takes average sales for certain, however few they are, and ignores `service_level` and `min_evidence`
+	MinEvidence int64 `v:"min_evidence" since:"feature.DemandPosterior" rare:"true"`
+	// True uses average sales as the forecast, with no allowance for uncertainty, and ignores `service_level` and
+	// `min_evidence`.
+	PlainAverage bool `v:"plain_average" since:"feature.DemandPosterior" rare:"true"`
 }

@@ -11,8 +11,8 @@ type TraitsPolicy struct {
 
 // DeclaredTrait is a trait with all values that it may have.
 type DeclaredTrait struct {
-	Trait  string   `v:"trait" privacy:"kept"`  // its name: 1 to 40 of `a-z`, `0-9`, `-` and `_`
-	Values []string `v:"values" privacy:"kept"` // its 1 to 32 values, which are spelt in the same way
+	Trait  string   `v:"trait" privacy:"kept"`  // the trait's name: 1 to 40 characters from `a-z`, `0-9`, `-` and `_`
+	Values []string `v:"values" privacy:"kept"` // the trait's 1 to 32 allowed values, in the same format as `trait`
 }
 
 // DefaultTraitsPolicy returns the built-in policy, which is switched off. Its lists must be empty,

@@ -13,11 +13,11 @@ import (
 
 // Limits of what names a product. An alert names a dozen, and must fit into a row.
 const (
-	// Limit (reference, bytes): The name of a product, and all options of its variant together.
-	// Beyond (refusal): The product is applied without that field, which is listed among the unknown fields.
+	// Limit (reference, bytes): A product's `name`, or all its `variant` options together.
+	// Beyond (refusal): The product is stored without the oversized field, which is reported as an unknown field.
 	MaxProductNameBytes = 1 << 10
 	// Limit (reference): Options of a product's variant.
-	// Beyond (refusal): The product is applied without its variant, which is listed among the unknown fields.
+	// Beyond (refusal): The product is stored without `variant`, which is reported as an unknown field.
 	maxOptions = 8
 )
 

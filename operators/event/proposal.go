@@ -16,28 +16,32 @@ const (
 // Outlook compares stock and its pace of sales with the time left.
 type Outlook struct {
 	Free      int64         `v:"free"`       // the units that can be promised
-	InTransit int64         `v:"in_transit"` // the units that are on their way
+	InTransit int64         `v:"in_transit"` // the inbound units in transit
 	PerDay    state.Decimal `v:"per_day"`    // the units expected to sell per day
-	RunsOut   state.Time    `v:"runs_out"`   // when the stock will be gone, or null if it does not sell
-	Until     state.Time    `v:"until"`      // the end of the campaign, or else the end of the supplier's lead time
+	RunsOut   state.Time    `v:"runs_out"`   // the forecast stockout time, or null if the product does not sell
+	Until     state.Time    `v:"until"`      // the forecast horizon: the end of the campaign, or else of the supplier's lead time
 	Campaign  string        `v:"campaign"`   // the campaign that is running, if any
-	AtRisk    int64         `v:"at_risk"`    // the units that will be missing at `until`
-	Surplus   int64         `v:"surplus"`    // the units that will be left over at `until`
+	AtRisk    int64         `v:"at_risk"`    // the forecast shortage at `until`, in units
+	Surplus   int64         `v:"surplus"`    // the forecast units left at `until`
 
-	// The units that suppliers will deliver to the place in time, which the other fields do not count; see
+	// The units on supplier orders that are due in time. The other forecast fields exclude these units; see
 	// docs/reference/features/proposals.md#pace-and-refills.
 	OnOrder int64 `v:"on_order" since:"feature.SupplierOrders" rare:"true"`
 
-	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // `low`, `medium` or `high`; see docs/reference/features/proposals.md#evidence-and-confidence
-	Demands    int64  `v:"demands" since:"feature.DemandPosterior" rare:"true"`    // the separate orders and sales that `per_day` rests on
+	// The strength of the evidence: `low`, `medium` or `high`; see
+	// docs/reference/features/proposals.md#evidence-and-confidence.
+	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"`
+	// How many orders and sales `per_day` is based on.
+	Demands int64 `v:"demands" since:"feature.DemandPosterior" rare:"true"`
 
-	// The factor for the SKU's trend that `per_day` includes, such as 1.2 for a fifth more. It is not set where
-	// no trend applies; see docs/reference/features/proposals.md#the-trend.
-	Trend     state.Decimal `v:"trend" since:"feature.ShopTrend" rare:"true"`
-	ShopTrend state.Decimal `v:"shop_trend" since:"feature.ShopTrend" rare:"true"` // the trend of the whole shop, towards which `trend` was drawn
+	// The SKU's trend factor, included in `per_day`: 1.2 means 20 % more. Omitted if no trend applies; see
+	// docs/reference/features/proposals.md#the-trend.
+	Trend state.Decimal `v:"trend" since:"feature.ShopTrend" rare:"true"`
+	// The trend factor across all SKUs, towards which `trend` is smoothed.
+	ShopTrend state.Decimal `v:"shop_trend" since:"feature.ShopTrend" rare:"true"`
 }
 
-// TransferSuggested ("transfer.suggested") proposes to move goods to a place that runs short.
+// TransferSuggested ("transfer.suggested") proposes a stock transfer to a location that is running short.
 type TransferSuggested struct {
 	SKU      string  `v:"sku"`      // the product
 	Location string  `v:"location"` // the sending location
@@ -45,37 +49,40 @@ type TransferSuggested struct {
 	To       string  `v:"to"`       // the receiving location
 	ToPool   string  `v:"to_pool"`  // the receiving pool
 	Quantity int64   `v:"quantity"` // the units to send
-	Outlook  Outlook `v:"outlook"`  // the forecast for the receiving place
-	Donor    Outlook `v:"donor"`    // the forecast for the sending place
+	Outlook  Outlook `v:"outlook"`  // the forecast for the receiving stock pool
+	Donor    Outlook `v:"donor"`    // the forecast for the sending stock pool
 }
 
 // PriceSuggested ("price.suggested") proposes to raise or lower an SKU's price.
 type PriceSuggested struct {
 	SKU     string `v:"sku"`     // the product
-	Kind    string `v:"kind"`    // `up` or `down`
-	Channel string `v:"channel"` // the channel that has `price`, or empty if that is not a channel's price
-	// The present price: the lowest among the channels for `up`, and the highest for `down`. If no channel has a
-	// price, it is the product's price, or else 0.
+	Kind    string `v:"kind"`    // the direction of the price change: `up` or `down`
+	Channel string `v:"channel"` // the channel that charges `price`; empty if `price` is not channel-specific
+	// The current price: the lowest channel price for `up`, the highest for `down`. Without channel prices, it is the
+	// product's price, or else 0.
 	Price     state.Decimal `v:"price"`
 	Suggested state.Decimal `v:"suggested"` // the new price
-	Currency  string        `v:"currency"`  // the currency of both prices
-	Outlook   Outlook       `v:"outlook"`   // the forecast for all places together, or for the places that a campaign covers
+	Currency  string        `v:"currency"`  // the currency of `price` and `suggested`
+	Outlook   Outlook       `v:"outlook"`   // the combined forecast for all locations, or for a campaign's locations
 }
 
-// AssortmentSuggested ("assortment.suggested") proposes a change to what a store carries. Demand is
-// that of its catchment in 28 days.
+// AssortmentSuggested ("assortment.suggested") proposes a change to a store's assortment. Demand figures cover the
+// store's catchment over 28 days.
 type AssortmentSuggested struct {
 	Kind     string `v:"kind"`     // `add` the product to the store's range, `deepen` its stock there, or `remove` it
 	Location string `v:"location"` // the store
 	SKU      string `v:"sku"`      // the product
 	Query    string `v:"query"`    // instead of an SKU, the text of searches that found nothing
-	Here     int64  `v:"here"`     // the store's stock, free and in transit
-	Online   int64  `v:"online"`   // the demand of online orders near the store; see docs/reference/features/proposals.md#catchments
-	Asked    int64  `v:"asked"`    // the demand of requests that could not be met
-	Searched int64  `v:"searched"` // the demand of searches that found nothing
-	Expected int64  `v:"expected"` // the sum of `online`, `asked` and `searched`
+	Here     int64  `v:"here"`     // the store's available and in-transit units
+	// The demand from online orders near the store; see docs/reference/features/proposals.md#catchments.
+	Online   int64 `v:"online"`
+	Asked    int64 `v:"asked"`    // the demand from unmet stock enquiries
+	Searched int64 `v:"searched"` // the demand from searches without results
+	Expected int64 `v:"expected"` // the sum of `online`, `asked` and `searched`
 
-	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // `low`, `medium` or `high`; see docs/reference/features/proposals.md#evidence-and-confidence
+	// The strength of the evidence: `low`, `medium` or `high`; see
+	// docs/reference/features/proposals.md#evidence-and-confidence.
+	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"`
 }
 
 // Kinds of price and assortment suggestions.
@@ -90,7 +97,7 @@ const (
 // ChannelPrice is a price in force.
 type ChannelPrice struct {
 	Channel  string        `v:"channel"`  // the sales channel
-	Price    state.Decimal `v:"price"`    // the price in that channel
+	Price    state.Decimal `v:"price"`    // the channel's price
 	Currency string        `v:"currency"` // the price's currency
 }
 

@@ -5,39 +5,45 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReservationPlaced ("reservation.placed") holds stock without a sale, or changes the reservation of its number.
+// ReservationPlaced ("reservation.placed") reserves stock without an order, or edits the existing reservation with the
+// same number.
 type ReservationPlaced struct {
 	_ operators.Input `type:"reservation.placed"`
 
-	Reservation string       `v:"reservation" privacy:"shown" rules:"required,key"` // its number, such as that of a cart, of at most 500 bytes
-	Owner       string       `v:"owner" privacy:"kept" rules:"required"`            // the shop, marketplace or partner that holds it, never a person; only it may change or cancel the reservation
-	Expires     state.Time   `v:"expires" rules:"required"`                         // when what no order has taken over is released; within 365 days
+	// The reservation number, such as a cart id; at most 500 bytes.
+	Reservation string `v:"reservation" privacy:"shown" rules:"required,key"`
+	// The shop, marketplace or partner that owns the reservation, never a person. Only the owner may edit or cancel it.
+	Owner string `v:"owner" privacy:"kept" rules:"required"`
+	// When the units are released unless an order has taken them over; within 365 days.
+	Expires     state.Time   `v:"expires" rules:"required"`
 	Channel     string       `v:"channel" privacy:"shown" rules:"required,channel"` // the sales channel
-	Location    string       `v:"location" privacy:"shown" rules:"key"`             // where it was taken, as for an order
-	Destination *Destination `v:"destination"`                                      // as for an order
-	Pickup      *Pickup      `v:"pickup"`                                           // as for an order
-	Lines       []Line       `v:"lines" rules:"required"`                           // the goods to hold
+	Location    string       `v:"location" privacy:"shown" rules:"key"`             // the location that took the reservation
+	Destination *Destination `v:"destination"`                                      // the delivery destination, as in `order.placed`
+	Pickup      *Pickup      `v:"pickup"`                                           // requests store pickup, as in `order.placed`
+	Lines       []Line       `v:"lines" rules:"required"`                           // the goods to reserve
 }
 
-// ReservationCancelled ("reservation.cancelled") gives up a reservation before it expires.
+// ReservationCancelled ("reservation.cancelled") cancels a reservation before it expires.
 type ReservationCancelled struct {
 	_ operators.Input `type:"reservation.cancelled"`
 
 	Reservation string `v:"reservation" privacy:"shown" rules:"required,key"` // the reservation's number
-	Owner       string `v:"owner" privacy:"kept" rules:"required"`            // the one that holds it
+	Owner       string `v:"owner" privacy:"kept" rules:"required"`            // the reservation's `owner`
 }
 
-// ReservationDecided ("reservation.decided") says what an attempt holds for a reservation, which may be nothing.
+// ReservationDecided ("reservation.decided") reports which units, if any, a sourcing attempt has reserved for a
+// reservation.
 type ReservationDecided struct {
 	Reservation string        `v:"reservation"` // the reservation's number
 	Owner       string        `v:"owner"`       // the reservation's `owner`
 	Expires     state.Time    `v:"expires"`     // when the reservation expires
-	Attempt     int64         `v:"attempt"`     // the attempt's number, from 1
-	Lines       []DecidedLine `v:"lines"`       // the lines that this attempt is about
-	Because     string        `v:"because"`     // a short explanation for people to read
+	Attempt     int64         `v:"attempt"`     // the sourcing attempt, from 1
+	Lines       []DecidedLine `v:"lines"`       // the lines sourced in this attempt
+	Because     string        `v:"because"`     // a human-readable explanation
 
-	More bool  `v:"more" since:"feature.LargeShipments" rare:"true"` // true if the attempt is too large for one record, and the next record has further lines
-	Page int64 `v:"page" since:"feature.LargeShipments" rare:"true"` // how many records of the attempt come before this one
+	// True if the attempt is too large for one record, and its lines continue in the next record.
+	More bool  `v:"more" since:"feature.LargeShipments" rare:"true"`
+	Page int64 `v:"page" since:"feature.LargeShipments" rare:"true"` // the record's page number within the attempt, from 0
 }
 
 // Outcome is what became of the reservation; see [AllocationDecided.Outcome].
@@ -45,14 +51,16 @@ func (e *ReservationDecided) Outcome() string {
 	return (&AllocationDecided{Lines: e.Lines, Page: e.Page}).Outcome()
 }
 
-// ReservationReleased ("reservation.released") says that a reservation no longer holds some units.
+// ReservationReleased ("reservation.released") reports that units were released from a reservation.
 type ReservationReleased struct {
-	Reservation string         `v:"reservation"` // the reservation's number
-	Owner       string         `v:"owner"`       // the reservation's `owner`
-	Attempt     int64          `v:"attempt"`     // the attempt that had reserved the units
-	Reason      string         `v:"reason"`      // `taken_over` by an order, or a reason of docs/reference/topics/allocations.md#allocationreleased
-	Order       string         `v:"order"`       // the order that has taken the units over
-	Lines       []ReleasedLine `v:"lines"`       // the lines that lose units
+	Reservation string `v:"reservation"` // the reservation's number
+	Owner       string `v:"owner"`       // the reservation's `owner`
+	Attempt     int64  `v:"attempt"`     // the attempt that had reserved the units
+	// Why the units are released: `taken_over` by an order, or a reason listed under
+	// docs/reference/topics/allocations.md#allocationreleased.
+	Reason string         `v:"reason"`
+	Order  string         `v:"order"` // the order that has taken the units over
+	Lines  []ReleasedLine `v:"lines"` // the lines with released units
 }
 
 // HandoverRequested ("handover.asked", order → reservation) asks for up to so many units of each SKU.

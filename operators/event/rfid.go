@@ -50,9 +50,10 @@ type EpochRead struct {
 
 // Tag names a tag and what it is attached to, as far as that is known.
 type Tag struct {
-	EPC  string `v:"epc"`  // the tag's code, in a form that is the same for every encoding and is accepted wherever an EPC is
-	GTIN string `v:"gtin"` // the GTIN in the code, if it has one
-	SKU  string `v:"sku"`  // the product, as far as it is known
+	// The tag's EPC in canonical form, which is independent of the encoding and is also accepted as input.
+	EPC  string `v:"epc"`
+	GTIN string `v:"gtin"` // the GTIN encoded in the EPC, if any
+	SKU  string `v:"sku"`  // the product, if known
 }
 
 // TagPassed ("tag.passed", tag → gate) is a sighting by a till, exit or dock antenna.
@@ -96,14 +97,14 @@ type ReaderAssigned struct {
 	Grace    state.Time `v:"grace_us"` // on both sides, for batches that only have the time of their upload
 }
 
-// TagDescribed ("tag") says which SKU a tag is attached to. It is needed for a code without a GTIN,
-// and overrules the GTIN of any other.
+// TagDescribed ("tag") maps an RFID tag to an SKU. It is required if the EPC contains no GTIN, and otherwise overrides
+// the GTIN.
 type TagDescribed struct {
 	_ operators.Input `type:"tag"`
 
 	EPC     string `v:"epc" privacy:"shown" rules:"id,epc"` // the code, as in `tag.read`, or a label of up to 64 bytes such as `TAG-17`: letters, then a digit, `-` or `_`
-	SKU     string `v:"sku" privacy:"shown" rules:"key"`    // required unless `deleted` is true
-	Deleted bool   `v:"deleted"`                            // true deletes the reference record
+	SKU     string `v:"sku" privacy:"shown" rules:"key"`    // the tagged product; required unless `deleted` is true
+	Deleted bool   `v:"deleted"`                            // true deletes the record
 }
 
 // TagCounted ("tag.counted", tag → count session) is a sighting by a handheld.

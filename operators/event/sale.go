@@ -8,24 +8,32 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReturnReceived ("return.received") says that goods came back, to any location.
+// ReturnReceived ("return.received") records a customer return, at any location.
 type ReturnReceived struct {
 	_ operators.Input `type:"return.received"`
 
-	Order    string   `wire:"order" privacy:"shown" rules:"key"`             // empty for a return without an order
-	Document string   `wire:"document" privacy:"shown" rules:"required,key"` // the return's own number
-	Channel  string   `wire:"channel" privacy:"shown" rules:"channel"`       // the sales channel
-	Location string   `wire:"location" privacy:"shown" rules:"required,key"` // where it was received; a known location without `takes_returns` raises an alert
-	Pool     string   `wire:"pool" privacy:"shown" rules:"key"`              // default: the location's first pool, or `store`
-	Currency string   `wire:"currency" privacy:"shown" rules:"currency"`     // a return without an order or a known receipt counts in the totals only if it has one
-	Lines    []Line   `wire:"lines" rules:"required,discounts,refund"`       // the goods that came back; see docs/reference/topics/sales.md#lines
-	EPCs     LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"`         // up to 1,000 RFID tags of the units
+	Order    string `wire:"order" privacy:"shown" rules:"key"`             // the original order number, if any
+	Document string `wire:"document" privacy:"shown" rules:"required,key"` // the return number
+	Channel  string `wire:"channel" privacy:"shown" rules:"channel"`       // the sales channel
+	// The receiving location. A location whose master data does not set `takes_returns` raises an alert.
+	Location string `wire:"location" privacy:"shown" rules:"required,key"`
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool string `wire:"pool" privacy:"shown" rules:"key"`
+	// The currency. If omitted, a return without an order or known receipt is excluded from the totals.
+	Currency string `wire:"currency" privacy:"shown" rules:"currency"`
+	// The returned goods; see docs/reference/topics/sales.md#lines.
+	Lines []Line   `wire:"lines" rules:"required,discounts,refund"`
+	EPCs  LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"` // up to 1,000 RFID tags of the units
 
-	Receipt         string `wire:"receipt" privacy:"shown" rules:"key"`          // the sale that the goods are from, instead of an `order`; see docs/reference/topics/sales.md#return-against-a-receipt
-	ReceiptLocation string `wire:"receipt_location" privacy:"shown" rules:"key"` // the `location` of that sale; required with `receipt`
-	ReceiptDay      string `wire:"receipt_day" privacy:"shown"`                  // its day in that location's time zone, such as `2026-11-20`; required with `receipt`
+	// The original receipt number, instead of `order`; see docs/reference/topics/sales.md#return-against-a-receipt.
+	Receipt string `wire:"receipt" privacy:"shown" rules:"key"`
+	// The original sale's `location`; required with `receipt`.
+	ReceiptLocation string `wire:"receipt_location" privacy:"shown" rules:"key"`
+	// The original sale's local date, such as `2026-11-20`; required with `receipt`.
+	ReceiptDay string `wire:"receipt_day" privacy:"shown"`
 
-	Reason string `wire:"reason" privacy:"reason"` // a code for why the goods came back, such as `too_small`; see docs/reference/features/reports.md#returns
+	// The return reason code, such as `too_small`; see docs/reference/features/reports.md#returns.
+	Reason string `wire:"reason" privacy:"reason"`
 }
 
 // NamesReceipt reports whether the return says anything about a receipt.
@@ -59,20 +67,23 @@ func (e *ReturnReceived) Visit(v state.Visitor) {
 	}
 }
 
-// SaleCompleted ("sale.completed") records a sale at a till or on the web whose goods have already left.
+// SaleCompleted ("sale.completed") records a POS or web sale whose goods have already left the location.
 type SaleCompleted struct {
 	_ operators.Input `type:"sale.completed"`
 
-	Receipt      string       `wire:"receipt" privacy:"shown" rules:"required,key"`       // unique at the location for 31 days; see docs/reference/topics.md#keys-order-duplicates
-	Channel      string       `wire:"channel" privacy:"shown" rules:"required,channel"`   // the sales channel
-	Location     string       `wire:"location" privacy:"shown" rules:"required,key"`      // where the goods were
-	Pool         string       `wire:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
+	// The receipt number, unique at the location for 31 days; see docs/reference/topics.md#keys-order-duplicates.
+	Receipt  string `wire:"receipt" privacy:"shown" rules:"required,key"`
+	Channel  string `wire:"channel" privacy:"shown" rules:"required,channel"` // the sales channel
+	Location string `wire:"location" privacy:"shown" rules:"required,key"`    // the location whose stock was sold
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool         string       `wire:"pool" privacy:"shown" rules:"key"`
 	Staff        string       `wire:"staff" privacy:"kept" rules:"key"`                   // the employee
 	Currency     string       `wire:"currency" privacy:"shown" rules:"required,currency"` // the currency of the lines' prices
 	Customer     []Identifier `wire:"customer"`                                           // the buyer
-	PaymentToken string       `wire:"payment_token" privacy:"pseudonym"`                  // stands for the means of payment
-	Lines        []Line       `wire:"lines" rules:"required,priced,discounts,till"`       // a discount needs no `sku`, but every other line does
-	EPCs         LineEPCs     `wire:"lines.epcs" privacy:"kept" rules:"epc"`              // up to 1,000 RFID tags of the units; see docs/reference/features/rfid.md#exits
+	PaymentToken string       `wire:"payment_token" privacy:"pseudonym"`                  // the tokenised payment method
+	// The receipt's lines. Every line except a discount requires `sku`.
+	Lines []Line   `wire:"lines" rules:"required,priced,discounts,till"`
+	EPCs  LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"` // up to 1,000 RFID tags of the units; see docs/reference/features/rfid.md#exits
 }
 
 // Visit is not generated, because of [LineEPCs].

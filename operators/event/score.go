@@ -51,22 +51,22 @@ type LowScore struct {
 	Since state.Time `v:"since"` // log time
 }
 
-// ExecutionAlert ("execution.alert") says that a store's execution score has fallen below the bar.
+// ExecutionAlert ("execution.alert") reports that a store's execution score has fallen below the policy's threshold.
 type ExecutionAlert struct {
 	Location string        `v:"location"` // the store
-	Score    state.Decimal `v:"score"`    // its execution score, which is the product of the terms' factors
+	Score    state.Decimal `v:"score"`    // the execution score: all `terms[].factor` values multiplied
 	Bar      state.Decimal `v:"bar"`      // the score below which the policy raises this alert
-	Weakest  string        `v:"weakest"`  // the term that lowers the score most
-	Terms    []ScoreTerm   `v:"terms"`    // the terms; see docs/reference/features/scores.md#terms-of-a-score
+	Weakest  string        `v:"weakest"`  // the component that lowers the score most
+	Terms    []ScoreTerm   `v:"terms"`    // the score's components; see docs/reference/features/scores.md#terms-of-a-score
 	Policy   PolicyRef     `v:"policy"`   // the policy version that was used
 }
 
 // ScoreTerm is one factor of a score.
 type ScoreTerm struct {
-	Term   string        `v:"term"`   // the term's name
-	Cases  state.Decimal `v:"cases"`  // the number of cases, in which older ones weigh less
-	Faults state.Decimal `v:"faults"` // the number of those that went wrong
-	Share  state.Decimal `v:"share"`  // the share of cases without a fault, drawn towards the target while they are few
-	Target state.Decimal `v:"target"` // the share that the policy asks for
+	Term   string        `v:"term"`   // the component's name
+	Cases  state.Decimal `v:"cases"`  // the time-decayed number of observations, such as sales or shipments
+	Faults state.Decimal `v:"faults"` // the time-decayed number of failures among `cases`
+	Share  state.Decimal `v:"share"`  // the success rate, smoothed towards `target` while there are few observations
+	Target state.Decimal `v:"target"` // the policy's target success rate
 	Factor state.Decimal `v:"factor"` // `share` ÷ `target`, and at most 1
 }

@@ -8,18 +8,23 @@ import (
 
 // SegmentsPolicy defines the segments of customers. See docs/reference/features/segments.md.
 type SegmentsPolicy struct {
-	Declared    []Segment  `v:"declared"`        // up to 32 segments
-	ReviewEvery state.Time `v:"review_every_us"` // how often live segments are checked for a customer who does nothing; 1 minute to 7 days
+	Declared []Segment `v:"declared"` // up to 32 segments
+	// How often an inactive customer's membership of live segments is re-evaluated; 1 minute to 7 days.
+	ReviewEvery state.Time `v:"review_every_us"`
 }
 
 // Segment is the customers who meet a condition and have given the consent that it needs.
 type Segment struct {
-	Segment string `v:"segment" privacy:"kept"`                               // its name: 1 to 40 of `a-z`, `0-9`, `-` and `_`
-	When    string `v:"when" privacy:"kept"`                                  // a condition in CEL; see docs/reference/features/segments.md#conditions
-	Purpose string `v:"purpose" privacy:"kept" rules:"words=segment_purpose"` // the consent that members must have given: `marketing`, `profiling` or `automated_decision`; required with `live`, `medium` or `brand`
-	Medium  string `v:"medium" privacy:"kept" rules:"words=contact_medium"`   // the medium that the consent must cover; if empty, the consent must name none
-	Brand   string `v:"brand" privacy:"kept"`                                 // the brand that the consent must cover; if empty, the consent must name none
-	Live    bool   `v:"live"`                                                 // who enters and leaves it is written to `retail.segments`
+	Segment string `v:"segment" privacy:"kept"` // the segment's name: 1 to 40 characters from `a-z`, `0-9`, `-` and `_`
+	// The membership condition, in CEL; see docs/reference/features/segments.md#conditions.
+	When string `v:"when" privacy:"kept"`
+	// The consent that members must have given; required with `live`, `medium` or `brand`.
+	Purpose string `v:"purpose" privacy:"kept" rules:"words=segment_purpose"`
+	// The medium that members' consent must cover; if empty, the consent must cover all media.
+	Medium string `v:"medium" privacy:"kept" rules:"words=contact_medium"`
+	// The brand that members' consent must cover; if empty, the consent must cover all brands.
+	Brand string `v:"brand" privacy:"kept"`
+	Live  bool   `v:"live"` // if true, membership changes are published to `retail.segments`
 }
 
 // DefaultSegmentsPolicy returns the built-in policy, which has no segments.
@@ -32,10 +37,11 @@ func (p *SegmentsPolicy) HasLive() bool {
 
 // SegmentChanged ("segment.entered", "segment.left") says that a customer id has entered or left a live segment.
 type SegmentChanged struct {
-	Customer string    `v:"customer"` // the customer id
-	Segment  string    `v:"segment"`  // the segment's name
-	Reason   string    `v:"reason"`   // what made Anabranch judge the customer; see docs/reference/topics/segments.md#reasons
-	Policy   PolicyRef `v:"policy"`   // the version by which the customer was judged
+	Customer string `v:"customer"` // the customer id
+	Segment  string `v:"segment"`  // the segment's name
+	// Why the customer's membership was re-evaluated; see docs/reference/topics/segments.md#reasons.
+	Reason string    `v:"reason"`
+	Policy PolicyRef `v:"policy"` // the policy version that was used
 }
 
 // Reasons of a [SegmentChanged].

@@ -7,24 +7,27 @@ import (
 	"anabranch.dev/state"
 )
 
-// AgentDedicated ("agent.dedicated"): a customer has an exclusive service agent from now on.
+// AgentDedicated ("agent.dedicated") assigns an exclusive service agent to a customer.
 type AgentDedicated struct {
 	_ operators.Input `type:"agent.dedicated"`
 
 	Customer []Identifier `v:"customer" rules:"required"`        // the customer
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"` // the agent; without one, the customer no longer has an exclusive agent
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"` // the exclusive agent. Omit it to remove the assignment
 }
 
-// ServiceTransferred ("service.transferred") passes a routed contact on to an agent, or to a skill group.
-// See docs/reference/features/service.md#transfers.
+// ServiceTransferred ("service.transferred") transfers a routed service contact to an agent or skill group. See
+// docs/reference/features/service.md#transfers.
 type ServiceTransferred struct {
 	_ operators.Input `type:"service.transferred"`
 
-	Contact       string `v:"contact" privacy:"shown" rules:"required,key"` // the contact's name: its case, or else the id of its event
-	ContactSource string `v:"contact_source" privacy:"kept"`                // the source of that event; needed only if two sources have used the id at one time
-	FromStaff     string `v:"from_staff" privacy:"kept" rules:"key"`        // the agent who has the contact; leave it out for one that waits or is with the robot
-	ToStaff       string `v:"to_staff" privacy:"kept" rules:"key"`          // the agent who is to get it; give either this or `to_skill`
-	ToSkill       string `v:"to_skill" privacy:"kept" rules:"key"`          // the skill group that is to get it
+	// The contact's id: its `case`, or else its `service.contacted` event's `id`.
+	Contact string `v:"contact" privacy:"shown" rules:"required,key"`
+	// The `source` of the `service.contacted` event; needed only if two sources use the same id concurrently.
+	ContactSource string `v:"contact_source" privacy:"kept"`
+	// The contact's current agent. Omit it if the contact is queued or with the bot.
+	FromStaff string `v:"from_staff" privacy:"kept" rules:"key"`
+	ToStaff   string `v:"to_staff" privacy:"kept" rules:"key"` // the target agent; set either `to_staff` or `to_skill`
+	ToSkill   string `v:"to_skill" privacy:"kept" rules:"key"` // the target skill group
 }
 
 // Kinds of facts that routing reads.
@@ -105,45 +108,52 @@ type ContactSubject struct {
 	Order  string `v:"order"`  // the order number
 }
 
-// ContactAssigned ("contact.assigned") gives a contact to an agent or to the robot.
+// ContactAssigned ("contact.assigned") assigns a service contact to an agent or the bot.
 type ContactAssigned struct {
-	Contact string `v:"contact"` // the contact's name: its case, or else the id of its event
+	Contact string `v:"contact"` // the contact's id: its `case`, or else its `service.contacted` event's `id`
 	// The customer id, or empty if the contact is anonymous or its identifier is shared or erased. If the contact
 	// itself links two identifiers, the id may become an alias at once.
 	Customer string         `v:"customer"`
 	About    ContactSubject `v:"about"`     // the contact's latest `service.contacted`
-	Agent    string         `v:"agent"`     // the agent, or empty if the robot takes the contact
-	Skill    string         `v:"skill"`     // the group that the agent was chosen from
-	Load     int64          `v:"load"`      // the agent's contacts, with this one; never above `capacity`
-	Capacity int64          `v:"capacity"`  // the most contacts that the agent takes
+	Agent    string         `v:"agent"`     // the agent, or empty if the bot handles the contact
+	Skill    string         `v:"skill"`     // the skill group that the agent was chosen from
+	Load     int64          `v:"load"`      // the agent's current contacts, including this contact; at most `capacity`
+	Capacity int64          `v:"capacity"`  // the agent's maximum concurrent contacts
 	Waited   state.Time     `v:"waited_us"` // the time spent in the queue
-	// The step that took the contact: `own_agent`, `former_agent`, `exclusive_agent`, `robot`, `skill_group` or
-	// `queue`; see docs/reference/features/service.md#who-gets-a-contact. It is `transfer` if a `service.transferred` has named the agent.
+	// The routing step that assigned the contact: `own_agent`, `former_agent`, `exclusive_agent`, `robot`,
+	// `skill_group` or `queue`; see docs/reference/features/service.md#who-gets-a-contact. `transfer` means that a
+	// `service.transferred` specified the agent.
 	Reason  string    `v:"reason"`
-	Because string    `v:"because"` // the reason in words, with the steps that were passed over; the wording may change
+	Because string    `v:"because"` // a human-readable explanation, including skipped routing steps; its wording may change
 	Policy  PolicyRef `v:"policy"`  // the policy version that was used
 }
 
 // ContactQueued ("contact.queued") says that a contact waits for an agent.
 type ContactQueued struct {
-	Contact string `v:"contact"` // the contact's name: its case, or else the id of its event
+	Contact string `v:"contact"` // the contact's id: its `case`, or else its `service.contacted` event's `id`
 	// The customer id, or empty if the contact is anonymous or its identifier is shared or erased. If the contact
 	// itself links two identifiers, the id may become an alias at once.
 	Customer string         `v:"customer"`
-	About    ContactSubject `v:"about"`    // the contact's latest `service.contacted`
-	Skill    string         `v:"skill"`    // the group in whose queue the contact waits, which is the shortest if several groups may take it; empty if any agent may
-	Position int64          `v:"position"` // the position in that queue, from 1; it is not updated
-	Because  string         `v:"because"`  // the reason in words, with the steps that were passed over; the wording may change
-	Policy   PolicyRef      `v:"policy"`   // the policy version that was used
+	About    ContactSubject `v:"about"` // the contact's latest `service.contacted`
+	// The skill group whose queue the contact joined; empty if any agent is eligible. Among several eligible groups,
+	// the shortest queue is chosen.
+	Skill    string `v:"skill"`
+	Position int64  `v:"position"` // the initial queue position, from 1; it is not updated
+	// A human-readable explanation, including skipped routing steps; its wording may change.
+	Because string    `v:"because"`
+	Policy  PolicyRef `v:"policy"` // the policy version that was used
 }
 
-// ContactEnded ("contact.ended") says that a contact no longer takes an agent's time or a place in a queue.
+// ContactEnded ("contact.ended") reports that a service contact has ended, freeing its agent or queue slot.
 type ContactEnded struct {
-	Contact string         `v:"contact"` // the contact's name: its case, or else the id of its event
+	Contact string         `v:"contact"` // the contact's id: its `case`, or else its `service.contacted` event's `id`
 	About   ContactSubject `v:"about"`   // the contact's latest `service.contacted`
-	Agent   string         `v:"agent"`   // the agent who had the contact, if anybody did
-	Reason  string         `v:"reason"`  // `resolved` by a `service.resolved`; `expired` when its time is over; `late` if it was over before its event arrived, so that it was not routed; `queue_full` if nobody was free and `max_waiting` contacts were waiting; `erased` with its customer
-	Because string         `v:"because"` // the reason in words; the wording may change
+	Agent   string         `v:"agent"`   // the contact's agent, if any
+	// `resolved`: by a `service.resolved`. `expired`: the contact timed out. `late`: it timed out before its event
+	// arrived, and was not routed. `queue_full`: no agent was free and `max_waiting` contacts were queued. `erased`:
+	// the customer was erased.
+	Reason  string `v:"reason"`
+	Because string `v:"because"` // a human-readable explanation; its wording may change
 }
 
 // Outcome is the step of the routing order that has taken the contact.

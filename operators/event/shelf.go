@@ -8,15 +8,18 @@ import (
 	"anabranch.dev/state"
 )
 
-// CountStarted ("count.started") opens a count session. Tagged goods in its scope that no handheld
-// sees count as zero.
+// CountStarted ("count.started") starts an RFID count session. Tagged products in its scope count as zero unless a
+// handheld reads them.
 type CountStarted struct {
 	_ operators.Input `type:"count.started"`
 
-	Session  string   `v:"session" privacy:"kept" rules:"required,exact"` // unique among all locations for 31 days
+	// The session id, unique across all locations for 31 days.
+	Session  string   `v:"session" privacy:"kept" rules:"required,exact"`
 	Location string   `v:"location" privacy:"shown" rules:"required,key"` // the location
-	Zones    []string `v:"zones" privacy:"kept"`                          // default: the whole location
-	Readers  []string `v:"readers" privacy:"kept"`                        // handhelds whose batches don't name the session; together with `zones` at most 4,096 bytes
+	Zones    []string `v:"zones" privacy:"kept"`                          // the zones to count; default: the whole location
+	// Handhelds whose reads belong to this session although their batches omit `session`; at most 4,096 bytes together
+	// with `zones`.
+	Readers []string `v:"readers" privacy:"kept"`
 }
 
 // CountEnded ("count.ended") ends a count session.
@@ -24,7 +27,7 @@ type CountEnded struct {
 	_ operators.Input `type:"count.ended"`
 
 	Session   string `v:"session" privacy:"kept" rules:"required,exact"` // the count session
-	Cancelled bool   `v:"cancelled"`                                     // the session has no effect
+	Cancelled bool   `v:"cancelled"`                                     // true discards the session's results
 }
 
 // ZoneTags is the number of tags of one item in a zone.
@@ -140,7 +143,7 @@ const (
 
 // MaxItemZones is in how many zones of a location one item is told apart.
 //
-// Limit (stores): Zones of a location in which one item is told apart. Twice as many of its counts are kept.
+// Limit (stores): Zones per location in which one product is tracked separately. Twice as many count results are kept.
 // Beyond (forgets zone_counts): Tags in further zones count for the location as a whole. The oldest counts are dropped.
 const MaxItemZones = 64
 

@@ -9,12 +9,15 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReportsPolicy says whether live sales and orders are counted for reports. The reports of trade count imported history
-// either way. See docs/guides/reports.md#count-sales.
+// ReportsPolicy controls whether reports count live sales and orders. Trade reports include imported history either
+// way. See docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
-	CountSales bool `v:"count_sales"` // shipments, till sales and decisions are counted for the reports of trade, sales and fulfilment, and customers keep their older purchases; a new cluster begins with true
+	// If true, the trade, sales and fulfilment reports count shipments, POS sales and sourcing decisions, and
+	// customers' older purchases are retained. A new cluster starts with true.
+	CountSales bool `v:"count_sales"`
 
-	BrandCustomers bool `v:"brand_customers" since:"feature.BrandCustomers" rare:"true"` // what each customer does with each brand is kept apart; see docs/reference/features/brand-customers.md
+	// If true, each customer's activity is also tracked per brand; see docs/reference/features/brand-customers.md.
+	BrandCustomers bool `v:"brand_customers" since:"feature.BrandCustomers" rare:"true"`
 }
 
 // Subjects of a [Statistic].

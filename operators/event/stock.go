@@ -9,15 +9,17 @@ import (
 // that says the same within 31 days is a duplicate. An empty pool is the location's first.
 // Quantities are at most 1,000,000.
 
-// StockCounted ("stock.counted") sets what is on hand as of the event's time.
+// StockCounted ("stock.counted") sets the on-hand quantity as of the event's `time`.
 type StockCounted struct {
 	_ operators.Input `type:"stock.counted"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`                // the product
-	Location string `v:"location" privacy:"shown" rules:"required,key"`           // the location
-	Pool     string `v:"pool" privacy:"shown" rules:"key"`                        // default: the location's first pool, or `store`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool     string `v:"pool" privacy:"shown" rules:"key"`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity,zero"` // the units on hand, 0 or more
-	Document string `v:"document" privacy:"shown" rules:"key"`                    // the document's number, by which the event is recognised if it is sent again with another `id`
+	// The document number, used to detect a duplicate that has a different `id`.
+	Document string `v:"document" privacy:"shown" rules:"key"`
 }
 
 // StockReceived ("stock.received") adds goods from a supplier or, if `transfer` is set, from
@@ -25,77 +27,92 @@ type StockCounted struct {
 type StockReceived struct {
 	_ operators.Input `type:"stock.received"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the product
-	Location string `v:"location" privacy:"shown" rules:"required,key"`      // the location
-	Pool     string `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
-	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0
-	Document string `v:"document" privacy:"shown" rules:"key"`               // the document's number, by which the event is recognised if it is sent again with another `id`
-	Transfer string `v:"transfer" privacy:"shown" rules:"key"`               // the `document` of the transfer that the goods come from, if any
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool     string `v:"pool" privacy:"shown" rules:"key"`
+	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // the units, above 0
+	// The document number, used to detect a duplicate that has a different `id`.
+	Document string `v:"document" privacy:"shown" rules:"key"`
+	Transfer string `v:"transfer" privacy:"shown" rules:"key"` // the `document` of the transfer that the goods come from, if any
 
 	SupplierOrder string `v:"supplier_order" privacy:"shown" rules:"key" since:"feature.SupplierOrders" rare:"true"` // the number of the supplier order that the goods were delivered for, if any
 }
 
-// StockOrdered ("stock.ordered") says what a supplier will deliver to a place, and when. The version with
-// the latest time holds.
+// StockOrdered ("stock.ordered") creates or updates a supplier order (purchase order). The version with the latest
+// `time` wins.
 type StockOrdered struct {
 	_ operators.Input `type:"stock.ordered"`
 
-	SKU           string     `v:"sku" privacy:"shown" rules:"required,key"`                // the product
-	Location      string     `v:"location" privacy:"shown" rules:"required,key"`           // where the goods will be delivered
-	Pool          string     `v:"pool" privacy:"shown" rules:"key"`                        // default: the location's first pool, or `store`
-	SupplierOrder string     `v:"supplier_order" privacy:"shown" rules:"required,key"`     // the order's number, which its receipts name. A transfer with the same number is something else
-	Quantity      int64      `v:"quantity" privacy:"shown" rules:"required,quantity,zero"` // all that is ordered for this place, including what has been received; 0 cancels
-	Arrives       state.Time `v:"arrives"`                                                 // when the goods are expected, at most 3 years ahead; required unless `quantity` is 0
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // where the goods will be delivered
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool string `v:"pool" privacy:"shown" rules:"key"`
+	// The supplier order number, which `stock.received` references. It is independent of transfer numbers.
+	SupplierOrder string `v:"supplier_order" privacy:"shown" rules:"required,key"`
+	// The total units ordered for this stock pool, including units already received; 0 cancels the order.
+	Quantity int64      `v:"quantity" privacy:"shown" rules:"required,quantity,zero"`
+	Arrives  state.Time `v:"arrives"` // when the goods are expected, at most 3 years ahead; required unless `quantity` is 0
 }
 
-// StockTransferred ("stock.transferred") sends goods from one place to another;
-// they are in transit until received.
+// StockTransferred ("stock.transferred") sends goods to another location or stock pool. They are in transit until
+// received.
 type StockTransferred struct {
 	_ operators.Input `type:"stock.transferred"`
 
-	SKU      string     `v:"sku" privacy:"shown" rules:"required,key"`           // the product
-	Location string     `v:"location" privacy:"shown" rules:"required,key"`      // the location that the goods leave
-	Pool     string     `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
-	To       string     `v:"to" privacy:"shown" rules:"required,key"`            // the location that they go to
-	ToPool   string     `v:"to_pool" privacy:"shown" rules:"key"`                // the pool that they go to
-	Quantity int64      `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0
-	Document string     `v:"document" privacy:"shown" rules:"key"`               // receipts name it, so a transfer without one is rejected. One document can send an SKU to only one place
-	Arrives  state.Time `v:"arrives"`                                            // when the goods are expected; with it, backorders may wait for them
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location that sends the goods
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool     string `v:"pool" privacy:"shown" rules:"key"`
+	To       string `v:"to" privacy:"shown" rules:"required,key"`            // the location that receives the goods
+	ToPool   string `v:"to_pool" privacy:"shown" rules:"key"`                // the receiving stock pool
+	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // the units, above 0
+	// The transfer number, which `stock.received` references. A transfer without it is rejected. One document can send
+	// an SKU to only one stock pool.
+	Document string     `v:"document" privacy:"shown" rules:"key"`
+	Arrives  state.Time `v:"arrives"` // the expected arrival time. If set, backorders may wait for these goods
 }
 
-// StockAdjusted ("stock.adjusted") corrects what is on hand by a signed amount. The reason
-// `inspected` puts returned goods on hand that waited for inspection.
+// StockAdjusted ("stock.adjusted") corrects the on-hand quantity by a signed amount. The reason `inspected` moves
+// returned goods from inspection to on hand.
 type StockAdjusted struct {
 	_ operators.Input `type:"stock.adjusted"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`                  // the product
-	Location string `v:"location" privacy:"shown" rules:"required,key"`             // the location
-	Pool     string `v:"pool" privacy:"shown" rules:"key"`                          // default: the location's first pool, or `store`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool     string `v:"pool" privacy:"shown" rules:"key"`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity,signed"` // positive to add units, negative to remove them
-	Document string `v:"document" privacy:"shown" rules:"key"`                      // the document's number, by which the event is recognised if it is sent again with another `id`
-	Reason   string `v:"reason" privacy:"reason"`                                   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	// The document number, used to detect a duplicate that has a different `id`.
+	Document string `v:"document" privacy:"shown" rules:"key"`
+	Reason   string `v:"reason" privacy:"reason"` // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
-// StockWithheld ("stock.withheld") keeps units back from being promised.
+// StockWithheld ("stock.withheld") blocks units from being promised to orders.
 type StockWithheld struct {
 	_ operators.Input `type:"stock.withheld"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the product
-	Location string `v:"location" privacy:"shown" rules:"required,key"`      // the location
-	Pool     string `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
-	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0
-	Document string `v:"document" privacy:"shown" rules:"key"`               // the document's number, by which the event is recognised if it is sent again with another `id`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool     string `v:"pool" privacy:"shown" rules:"key"`
+	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // the units, above 0
+	// The document number, used to detect a duplicate that has a different `id`.
+	Document string `v:"document" privacy:"shown" rules:"key"`
 }
 
-// StockReleased ("stock.released") frees withheld units.
+// StockReleased ("stock.released") makes withheld units available again.
 type StockReleased struct {
 	_ operators.Input `type:"stock.released"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the product
-	Location string `v:"location" privacy:"shown" rules:"required,key"`      // the location
-	Pool     string `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
-	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0, and at most what is withheld
-	Document string `v:"document" privacy:"shown" rules:"key"`               // the document's number, by which the event is recognised if it is sent again with another `id`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location
+	// The stock pool; default: the location's first pool, or else `store`.
+	Pool string `v:"pool" privacy:"shown" rules:"key"`
+	// The units to release: above 0, at most the withheld quantity.
+	Quantity int64 `v:"quantity" privacy:"shown" rules:"required,quantity"`
+	// The document number, used to detect a duplicate that has a different `id`.
+	Document string `v:"document" privacy:"shown" rules:"key"`
 }
 
 // StockAsked ("stock.asked") reports an enquiry for an SKU at a location, by a store associate or in a
@@ -103,13 +120,14 @@ type StockReleased struct {
 type StockAsked struct {
 	_ operators.Input `type:"stock.asked"`
 
-	SKU      string       `v:"sku" privacy:"shown" rules:"required,key"`      // the product
-	Location string       `v:"location" privacy:"shown" rules:"required,key"` // where it was asked for; its `timezone` (default UTC) defines the calendar day on which the event counts
-	Pool     string       `v:"pool" privacy:"shown" rules:"key"`              // default: any of the location's pools
-	Quantity int64        `v:"quantity" privacy:"shown" rules:"quantity"`     // default: 1
-	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`       // the sales channel
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"`              // who asked; the alert repeats it
-	Customer []Identifier `v:"customer"`                                      // the customer
+	SKU string `v:"sku" privacy:"shown" rules:"required,key"` // the product
+	// The location of the enquiry. Its `timezone` (default UTC) determines the enquiry's date.
+	Location string       `v:"location" privacy:"shown" rules:"required,key"`
+	Pool     string       `v:"pool" privacy:"shown" rules:"key"`          // the stock pool; default: any pool at the location
+	Quantity int64        `v:"quantity" privacy:"shown" rules:"quantity"` // the requested units; default: 1
+	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`   // the sales channel
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`          // the enquiring employee; copied to any resulting alert
+	Customer []Identifier `v:"customer"`                                  // the customer
 }
 
 // StockAwaited ("stock.awaited", customer → SKU) subscribes to a restock notice.
@@ -150,32 +168,35 @@ type StockFound struct {
 	Places    []StockNear `v:"places"`    // some of those, nearest first, unknown distances last
 }
 
-// AvailabilityChanged ("availability.changed", key sku/location group) says that an SKU has come into stock, or gone out of it,
-// in a location group that the stock policy follows.
+// AvailabilityChanged ("availability.changed", key sku/location group) reports that an SKU has gone in or out of stock
+// in a location group listed in the `stock` policy's `followed_groups`.
 type AvailabilityChanged struct {
 	SKU           string `v:"sku"`            // the product
 	LocationGroup string `v:"location_group"` // the location group
-	InStock       bool   `v:"in_stock"`       // true if any location of the group can promise something
-	ATP           int64  `v:"atp"`            // what they can promise together at this moment; later changes are not published
+	InStock       bool   `v:"in_stock"`       // true if the SKU is available to promise anywhere in the group
+	// The group's total units available to promise at this moment. Quantity changes alone are not published.
+	ATP int64 `v:"atp"`
 }
 
-// StockMoved ("stock.moved", key sku/location/pool) is one movement of a shelf. It is published if the stock policy has
-// `publish_movements`.
+// StockMoved ("stock.moved", key sku/location/pool) is one stock movement of an SKU in a stock pool. It is published if
+// the `stock` policy sets `publish_movements`.
 type StockMoved struct {
-	SKU      string     `v:"sku"`      // the product
-	Location string     `v:"location"` // the location
-	Pool     string     `v:"pool"`     // the pool
-	Sequence uint64     `v:"sequence"` // its number in the shelf's history, from 1. Unlike `number`, it also counts movements while the topic is off
+	SKU      string `v:"sku"`      // the product
+	Location string `v:"location"` // the location
+	Pool     string `v:"pool"`     // the stock pool
+	// The movement's number for this SKU and stock pool, from 1. Unlike `number`, it also counts movements made while
+	// publishing was disabled.
+	Sequence uint64     `v:"sequence"`
 	MovedAt  state.Time `v:"moved_at"` // when the goods moved or were counted
-	Kind     string     `v:"kind"`     // what has moved them; see docs/reference/features/stock-history.md#causes
-	Document string     `v:"document"` // the number of the receipt, shipment, delivery, transfer or count, if it has one
-	Detail   string     `v:"detail"`   // depends on the kind, such as the reason of an adjustment
-	Sender   string     `v:"sender"`   // the `source` of the event that led to it
+	Kind     string     `v:"kind"`     // the cause of the movement; see docs/reference/features/stock-history.md#causes
+	Document string     `v:"document"` // the receipt, shipment, delivery, transfer or count number, if any
+	Detail   string     `v:"detail"`   // detail that depends on `kind`, such as an adjustment's reason
+	Sender   string     `v:"sender"`   // the `source` of the event that caused the movement
 	Quantity int64      `v:"quantity"` // the units that were reported as moved, counted, withheld or released; negative if they left
-	Change   int64      `v:"change"`   // by how much `on_hand` has changed
-	OnHand   int64      `v:"on_hand"`  // the units on hand afterwards
-	Deficit  int64      `v:"deficit"`  // afterwards, the units that were taken beyond the book
-	Withheld int64      `v:"withheld"` // the units that are withheld afterwards
+	Change   int64      `v:"change"`   // the change in `on_hand`
+	OnHand   int64      `v:"on_hand"`  // the units on hand after the movement
+	Deficit  int64      `v:"deficit"`  // how far system inventory would be below zero after the movement
+	Withheld int64      `v:"withheld"` // the withheld units after the movement
 }
 
 // StockLevel ("stock.level", compacted, key sku/location/pool) gives the current
@@ -183,64 +204,72 @@ type StockMoved struct {
 type StockLevel struct {
 	SKU         string `v:"sku"`          // the product
 	Location    string `v:"location"`     // the location
-	Pool        string `v:"pool"`         // the pool
-	OnHand      int64  `v:"on_hand"`      // the units that are there
-	Reserved    int64  `v:"reserved"`     // the units that are held for orders and reservations
-	Withheld    int64  `v:"withheld"`     // the units that are kept back by `stock.withheld`
-	InTransit   int64  `v:"in_transit"`   // the units that are on their way to this place
+	Pool        string `v:"pool"`         // the stock pool
+	OnHand      int64  `v:"on_hand"`      // the units physically in stock
+	Reserved    int64  `v:"reserved"`     // the units reserved for orders and reservations
+	Withheld    int64  `v:"withheld"`     // the units blocked by `stock.withheld`
+	InTransit   int64  `v:"in_transit"`   // the units in transit to this stock pool
 	SafetyStock int64  `v:"safety_stock"` // the units that are never promised to orders
 	// Available to promise: `on_hand` − `reserved` − `withheld` − `safety_stock`, and at least 0. It is 0 while
-	// `confidence` is below the allocation policy's `confidence_floor`. Units whose tags are missing are taken off
-	// too; see docs/reference/features/rfid.md#compare-with-the-book.
+	// `confidence` is below the `allocation` policy's `confidence_floor`. Units with missing RFID tags are also
+	// subtracted; see docs/reference/features/rfid.md#compare-with-the-book.
 	ATP int64 `v:"atp"`
 	// How far `on_hand` can be trusted, from 0 to 1. It falls by 0.25 with each `discrepancy` alert, and each time the
 	// location rejects an order. A count restores it.
 	Confidence state.Decimal `v:"confidence"`
 }
 
-// StockAlert ("stock.alert") says that an SKU needs attention at a place. A field that does not
-// apply to the alert's kind is 0, empty or null.
+// StockAlert ("stock.alert") reports that an SKU needs attention at a location. Fields that do not apply to the alert's
+// `kind` are 0, empty or null.
 type StockAlert struct {
-	Kind     string `v:"kind"`     // what needs attention; see docs/reference/topics/alerts.md#stockalert
+	Kind     string `v:"kind"`     // the type of alert; see docs/reference/topics/alerts.md#stockalert
 	SKU      string `v:"sku"`      // the product. In an `unsold_exit`, it is set only if all its `gate.tags` are of one SKU
 	Location string `v:"location"` // the location, for all kinds but `price_diverges`
-	Pool     string `v:"pool"`     // the pool. In alerts about tags, it is set only if the tags can belong to just one pool
-	// For `discrepancy` and `delivery_mismatch`, the quantity by the book or the document. In alerts about supply, the
-	// units that backorders wait for.
+	Pool     string `v:"pool"`     // the stock pool. RFID alerts set it only if the tags' pool is unambiguous
+	// For `discrepancy` and `delivery_mismatch`, the quantity according to system inventory or the document. For
+	// `supply_*` alerts, the backordered units.
 	Expected int64 `v:"expected"`
-	// For `discrepancy` and `delivery_mismatch`, the actual quantity. In alerts about supply, how many of the
-	// `expected` units dated supply still covers. For `misplaced` and `unsold_exit`, the number of tags;
-	// those of an `unsold_exit` beyond 500 follow in `alert.extended`.
+	// For `discrepancy` and `delivery_mismatch`, the actual quantity. For `supply_*` alerts, the backordered units that
+	// scheduled deliveries still cover. For `misplaced` and `unsold_exit`, the number of tags. If an `unsold_exit` has
+	// over 500 tags, the rest follow in `alert.extended`.
 	Found int64 `v:"found"`
-	// For `discrepancy` and `delivery_mismatch`, the number of the count, transfer or delivery, if there is one. In
-	// alerts about supply, the supplier order's number. In alerts about returns, the return's `document`, after its
-	// order and a slash if it names one, or `receipt/` and the receipt on which the goods came back.
-	Document    string       `v:"document"`
-	Here        int64        `v:"here"`                                   // for `out_of_stock`, `below_safety`, `bundle_stock`, `replenish` and `slow_seller`, the units that are free at this place
-	SafetyStock int64        `v:"safety_stock"`                           // for `below_safety`, the safety stock
-	Elsewhere   int64        `v:"elsewhere"`                              // for `out_of_stock`, the units that other places can promise
-	Places      []StockThere `v:"places"`                                 // for `out_of_stock`, the 16 places that can promise most
-	Staff       string       `v:"staff"`                                  // for `out_of_stock`, the employee who asked for the item, if one did
-	Zone        string       `v:"zone" since:"feature.ShelfObservations"` // in alerts about tags, where to look, or which exit or door the tags passed
-	Home        string       `v:"home" since:"feature.ShelfObservations"` // for `misplaced`, the zone where the units belong
+	// For `discrepancy` and `delivery_mismatch`, the count, transfer or delivery number, if any. For `supply_*` alerts,
+	// the supplier order number. For return alerts, `ORDER/DOCUMENT`, only the return's `document` if it has no order,
+	// or `receipt/RECEIPT` for goods returned on a POS receipt.
+	Document string `v:"document"`
+	// For `out_of_stock`, `below_safety`, `bundle_stock`, `replenish` and `slow_seller`, the free units in this stock
+	// pool.
+	Here        int64        `v:"here"`
+	SafetyStock int64        `v:"safety_stock"` // for `below_safety`, the safety stock
+	Elsewhere   int64        `v:"elsewhere"`    // for `out_of_stock`, the units available to promise elsewhere
+	Places      []StockThere `v:"places"`       // for `out_of_stock`, the 16 stock pools with the most available units
+	Staff       string       `v:"staff"`        // for `out_of_stock`, the employee who enquired, if any
+	// For RFID alerts, the zone to search, or the exit or dock door that the tags passed.
+	Zone string `v:"zone" since:"feature.ShelfObservations"`
+	Home string `v:"home" since:"feature.ShelfObservations"` // for `misplaced`, the zone where the units belong
 
-	Gate *GateReport `v:"gate" since:"feature.Gates"` // for `unsold_exit` and `delivery_mismatch`, what the exit or dock door saw
+	// For `unsold_exit` and `delivery_mismatch`, the RFID reads at the exit or dock door.
+	Gate *GateReport `v:"gate" since:"feature.Gates"`
 
-	Quantity int64          `v:"quantity" since:"feature.Proposals"` // for `replenish`, the units to order. In alerts about supply, the supplier order's units that were cut or are late. In alerts about returns, the units that came back
-	Outlook  *Outlook       `v:"outlook" since:"feature.Proposals"`  // for `replenish` and `slow_seller`, the forecast
-	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`   // for `price_diverges`, the channels' prices, the lowest first
+	// For `replenish`, the units to order. For `supply_*` alerts, the supplier order's cut or late units. For return
+	// alerts, the returned units.
+	Quantity int64          `v:"quantity" since:"feature.Proposals"`
+	Outlook  *Outlook       `v:"outlook" since:"feature.Proposals"` // for `replenish` and `slow_seller`, the forecast
+	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`  // for `price_diverges`, the channels' prices, the lowest first
 
-	Due state.Time `v:"due" since:"feature.Deadlines" rare:"true"` // for a missed deadline, when the step was due. `document` is then the order
+	// For a missed order deadline, the due time. `document` is then the order number.
+	Due state.Time `v:"due" since:"feature.Deadlines" rare:"true"`
 
-	Name    string      `v:"name" since:"feature.ProductNames" rare:"true"`    // the product's name
-	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"` // its options, such as its size and colour
+	Name string `v:"name" since:"feature.ProductNames" rare:"true"` // the product's name
+	// The product's options, such as size and colour.
+	Variant []Attribute `v:"variant" since:"feature.ProductNames" rare:"true"`
 }
 
 // StockThere is a place and pool that has what another one lacks.
 type StockThere struct {
 	Location string `v:"location"` // the location
-	Pool     string `v:"pool"`     // the pool
-	ATP      int64  `v:"atp"`      // the units that are available to promise there
+	Pool     string `v:"pool"`     // the stock pool
+	ATP      int64  `v:"atp"`      // the units available to promise
 
 	Closed bool `v:"closed" since:"feature.DeliveryServices" rare:"true"` // true if a `stock.asked` raised the alert and the location is closed at that moment
 }

@@ -5,19 +5,21 @@ import (
 	"anabranch.dev/state"
 )
 
-// TraitsChanged ("traits.changed") sets or withdraws some traits of a person, and leaves the others.
+// TraitsChanged ("traits.changed") sets or removes a person's traits. Unlisted traits are unchanged.
 type TraitsChanged struct {
 	_ operators.Input `type:"traits.changed"`
 
 	Identifiers []Identifier  `v:"identifiers" rules:"required"` // the person's identifiers
-	Traits      []TraitChange `v:"traits" rules:"required"`      // each at most once
+	Traits      []TraitChange `v:"traits" rules:"required"`      // the traits to change, each listed at most once
 }
 
 // TraitChange has either a value or is a withdrawal.
 type TraitChange struct {
-	Trait     string `v:"trait" privacy:"reason" rules:"lower"` // one that the policy declares, such as `age_band`; see docs/reference/features/profiles.md#traits
-	Value     string `v:"value" privacy:"reason" rules:"lower"` // one of its declared values; required unless it is `withdrawn`
-	Withdrawn bool   `v:"withdrawn"`                            // the person no longer has the trait
+	// A trait declared in the `traits` policy, such as `age_band`; see docs/reference/features/profiles.md#traits.
+	Trait string `v:"trait" privacy:"reason" rules:"lower"`
+	// One of the trait's declared values; required unless `withdrawn` is true.
+	Value     string `v:"value" privacy:"reason" rules:"lower"`
+	Withdrawn bool   `v:"withdrawn"` // true removes the trait from the person
 }
 
 // Trait is the latest word on one trait of a person.

@@ -13,7 +13,7 @@ const (
 	MaxQuantity = 1_000_000 // units of one line
 	MaxLine     = 1_000_000_000
 	// Limit (events, bytes): A name, such as an order number, an SKU or a location.
-	// Beyond (refusal): The event is refused with `string_invalid`.
+	// Beyond (refusal): The event is rejected with `string_invalid`.
 	MaxText = 512
 	// MaxAmount is what the lines of one document may cost together, each counted without its sign.
 	MaxAmount = 10_000_000_000 * state.One

@@ -25,34 +25,49 @@ const (
 	ProposalDeclined = "declined"
 )
 
-// ProposalAnswered ("proposal.answered") says that a person accepts or declines a proposal or a combined transfer.
+// ProposalAnswered ("proposal.answered") accepts or declines a proposal, or a combined transfer (all proposed transfers
+// between two locations).
 type ProposalAnswered struct {
 	_ operators.Input `type:"proposal.answered"`
 
-	Location string   `v:"location" privacy:"shown" rules:"required,key"`                   // that the proposal is made for: the destination of a transfer, and `head-office` for a price
-	Kind     string   `v:"kind" privacy:"shown" rules:"required,words=proposal_kind"`       // the proposal's kind
-	From     string   `v:"from" privacy:"shown" rules:"key"`                                // the location that a transfer takes from
-	SKU      string   `v:"sku" privacy:"shown" rules:"key"`                                 // a transfer without `sku` and `skus` means the whole combined transfer as it is now
-	SKUs     []string `v:"skus" privacy:"kept" rules:"key"`                                 // up to 100, to answer several proposals at once
-	Query    string   `v:"query" privacy:"query"`                                           // in place of an SKU: the search term that is proposed
-	Outcome  string   `v:"outcome" privacy:"shown" rules:"required,words=proposal_outcome"` // the answer
-	Staff    string   `v:"staff" privacy:"kept" rules:"key"`                                // the employee
-	Reason   string   `v:"reason" privacy:"reason"`                                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	// The proposal's location: the destination for a transfer, `head-office` for a price change.
+	Location string `v:"location" privacy:"shown" rules:"required,key"`
+	Kind     string `v:"kind" privacy:"shown" rules:"required,words=proposal_kind"` // the proposal's kind
+	From     string `v:"from" privacy:"shown" rules:"key"`                          // a transfer's source location
+	// The product. For a transfer, omit `sku` and `skus` to cover all SKUs currently proposed between the two
+	// locations.
+	SKU     string   `v:"sku" privacy:"shown" rules:"key"`
+	SKUs    []string `v:"skus" privacy:"kept" rules:"key"`                                 // up to 100 SKUs, to accept or decline several proposals at once
+	Query   string   `v:"query" privacy:"query"`                                           // the proposal's search term, if it has no SKU
+	Outcome string   `v:"outcome" privacy:"shown" rules:"required,words=proposal_outcome"` // the decision on the proposal
+	Staff   string   `v:"staff" privacy:"kept" rules:"key"`                                // the employee
+	Reason  string   `v:"reason" privacy:"reason"`                                         // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 
-	Quantity int64 `v:"quantity" since:"feature.PlannedQuantities" rare:"true"` // accepted in place of the proposed quantity, and in its unit; only with one `sku`
+	// The accepted quantity, which replaces the proposed quantity and uses the same unit. Requires exactly one SKU.
+	Quantity int64 `v:"quantity" since:"feature.PlannedQuantities" rare:"true"`
 }
 
-// WorklistsPolicy says how much each location is asked to do in a day. See docs/reference/features/worklists.md.
+// WorklistsPolicy limits each location's daily worklist of proposals. See docs/reference/features/worklists.md.
 type WorklistsPolicy struct {
-	Enabled      bool          `v:"enabled"`                                   // whether the daily records are written; lookups and answers work either way
-	MaxItems     int64         `v:"max_items"`                                 // how many items a location can do in a day, from 1 to 200; a combined transfer is one item
-	MaxSpend     state.Decimal `v:"max_spend"`                                 // how much a location may spend on goods in a day, which needs `currency`; 0 means no limit
-	Currency     string        `v:"currency" privacy:"shown" rules:"currency"` // the currency of all lists, and of `max_spend`; if empty, it depends on the location
-	CostShare    state.Decimal `v:"cost_share"`                                // what goods cost, as a share of their selling price; 0.01 to 1
-	WriteAt      string        `v:"write_at" privacy:"kept"`                   // the local time of the daily record, as HH:MM; a change does not bring forward a record that is already scheduled
-	Gather       state.Time    `v:"gather_us"`                                 // how long the first proposal of an idle location waits for others; 1 second to 12 hours
-	DeclinedRest state.Time    `v:"declined_rest_us"`                          // how long a declined proposal stays off the list, from 1 second to 400 days; a change applies to later answers
-	AcceptedRest state.Time    `v:"accepted_rest_us"`                          // the same for an accepted proposal whose condition does not end; keep it above the supplier's lead time
+	// Whether daily `worklist.suggested` records are published. Lookups and `proposal.answered` work either way.
+	Enabled bool `v:"enabled"`
+	// The maximum worklist items per location and day, from 1 to 200. All transfers from one source are one item.
+	MaxItems int64         `v:"max_items"`
+	MaxSpend state.Decimal `v:"max_spend"` // a location's daily purchasing budget; requires `currency`. 0 means no limit
+	// The currency of all worklists and `max_spend`; if empty, it depends on the location.
+	Currency  string        `v:"currency" privacy:"shown" rules:"currency"`
+	CostShare state.Decimal `v:"cost_share"` // what goods cost, as a share of their selling price; 0.01 to 1
+	// The local time, as HH:MM, at which the daily worklist is published. A change does not bring forward an already
+	// scheduled worklist.
+	WriteAt string `v:"write_at" privacy:"kept"`
+	// If a location had no open proposals, how long its worklist waits after the first proposal to collect more; 1
+	// second to 12 hours.
+	Gather state.Time `v:"gather_us"`
+	// How long a declined proposal stays off the worklist; 1 second to 400 days. A change applies to later responses.
+	DeclinedRest state.Time `v:"declined_rest_us"`
+	// How long an accepted proposal stays off the worklist if its cause persists; 1 second to 400 days. Keep it above
+	// the supplier's lead time.
+	AcceptedRest state.Time `v:"accepted_rest_us"`
 }
 
 // DefaultWorklistsPolicy returns the built-in policy.
