@@ -13,10 +13,10 @@ import (
 // Limits of an action policy.
 const (
 	// Limit (policies): Rules in the `actions` policy.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxActionRules = 64
-	// Limit (policies): Caps in the `actions` policy.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Limit (policies): Frequency caps in the `actions` policy.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxCaps    = 16
 	maxCapDays = 31 // for which contacts are kept
 	maxCapMost = 100
@@ -24,7 +24,7 @@ const (
 	maxKinds   = 16
 	maxSay     = 200
 	// Limit (policies): Steps of an escalation.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxLevels   = 5
 	maxValid    = 7 * state.Day // as long as an alert can be found by its id
 	maxCoolDown = 400 * state.Day
@@ -34,7 +34,7 @@ const (
 func (k *checker) checkActions(p *event.ActionPolicy) {
 	k.checkActionSettings(p)
 	if n := len(p.Rules); n > maxActionRules {
-		k.faultf("rules: %d, at most %d", n, maxActionRules)
+		k.faultf("rules: %d entries, but at most %d are allowed", n, maxActionRules)
 		return
 	}
 	if k.level >= feature.HoldOuts {
@@ -59,7 +59,7 @@ func (k *checker) checkActions(p *event.ActionPolicy) {
 	}
 	names = nil
 	if n := len(p.Caps); n > maxCaps {
-		k.faultf("caps: %d, at most %d", n, maxCaps)
+		k.faultf("caps: %d entries, but at most %d are allowed", n, maxCaps)
 		return
 	}
 	for i := range p.Caps {
@@ -91,17 +91,17 @@ func FindUnreachable(e *event.PolicyPublished) []string {
 func (k *checker) checkActionSettings(p *event.ActionPolicy) {
 	for _, c := range []struct{ name, clock string }{{"quiet_from", p.QuietFrom}, {"quiet_until", p.QuietUntil}} {
 		if _, ok := reference.ParseMinute(c.clock); !ok && (p.QuietFrom != "" || p.QuietUntil != "") {
-			k.faultf("%s: %q is no time of day as 21:00", c.name, c.clock)
+			k.faultf("%s: %q is not a time of day; use HH:MM, such as 21:00", c.name, c.clock)
 		}
 	}
 	var zones reference.TimeZones
 	if !zones.HasZone(p.Timezone) && (k.level < feature.ZoneNames || !zones.HasZone(reference.TranslateZone(p.Timezone))) {
-		k.faultf("timezone: %q is not known", p.Timezone)
+		k.faultf("timezone: %q is not a known time zone; use an IANA name, such as Europe/Berlin", p.Timezone)
 	}
 	k.checkShare("new_share", p.NewShare)
 	k.checkShare("nothing", p.Nothing)
 	if p.HalfValue <= 0 || p.HalfValue > maxCost {
-		k.faultf("half_value: %s is not above 0 and up to %s", p.HalfValue, maxCost)
+		k.faultf("half_value: %s must be above 0 and at most %s", p.HalfValue, maxCost)
 	}
 	k.checkDuration("cool_down_us", p.CoolDown, maxCoolDown)
 	k.checkDuration("delivery_us", p.Delivery, maxCoolDown)
@@ -109,10 +109,10 @@ func (k *checker) checkActionSettings(p *event.ActionPolicy) {
 
 func (k *checker) checkActionRule(field string, r *event.ActionRule) {
 	if r.Action == "" || len(r.Action) > maxName {
-		k.faultf("%s.action: %d bytes, want 1 to %d", field, len(r.Action), maxName)
+		k.faultf("%s.action: %d bytes, but must have 1 to %d", field, len(r.Action), maxName)
 	}
 	if n := len(r.On); n == 0 || n > maxKinds {
-		k.faultf("%s.on: %d kinds, want 1 to %d", field, n, maxKinds)
+		k.faultf("%s.on: %d triggers, but must have 1 to %d", field, n, maxKinds)
 	}
 	occasions := []string{event.OncePerVisit, event.OncePerItem, event.OncePerCase, event.OncePerOrder, event.OncePerTrigger}
 	if k.level >= feature.WelcomeOnce {
@@ -128,7 +128,7 @@ func (k *checker) checkActionRule(field string, r *event.ActionRule) {
 		{"once", r.Once, occasions},
 	} {
 		if !slices.Contains(c.of, c.value) {
-			k.faultf("%s.%s: %q is none of %q", field, c.name, c.value, c.of)
+			k.faultf("%s.%s: %q is not one of %q", field, c.name, c.value, c.of)
 		}
 	}
 	k.checkShare(field+".propensity", r.Propensity)
@@ -138,29 +138,29 @@ func (k *checker) checkActionRule(field string, r *event.ActionRule) {
 	k.checkDuration(field+".valid_us", r.Valid, maxValid)
 	k.checkDuration(field+".after_us", r.After, maxCoolDown)
 	if r.Restocked && r.After == 0 {
-		k.faultf("%s.after_us: is missing: how long a customer waits for an item to come back", field)
+		k.faultf("%s.after_us: is missing; with restocked, set it to the maximum wait for the restock", field)
 	}
 	if r.Warranty && r.After == 0 {
-		k.faultf("%s.after_us: is missing: how long before the end of a warranty a customer is told", field)
+		k.faultf("%s.after_us: is missing; set it to how long before the warranty ends the rule should run", field)
 	}
 	if r.Warranty && r.Restocked {
-		k.faultf("%s.warranty: can't go with restocked", field)
+		k.faultf("%s.warranty: cannot be combined with restocked; remove one of the two", field)
 	}
 	if r.Valid == 0 {
 		k.faultf("%s.valid_us: is missing", field)
 	}
 	if len(r.Say) > maxSay {
-		k.faultf("%s.say: above %d bytes", field, maxSay)
+		k.faultf("%s.say: longer than %d bytes", field, maxSay)
 	}
 	k.checkEscalation(field, r)
 }
 
 func (k *checker) checkEscalation(field string, r *event.ActionRule) {
 	if n := len(r.Escalation); n > maxLevels {
-		k.faultf("%s.escalation: %d steps, at most %d", field, n, maxLevels)
+		k.faultf("%s.escalation: %d steps, but at most %d are allowed", field, n, maxLevels)
 	}
 	if len(r.Escalation) > 0 && r.To == event.ToCustomer {
-		k.faultf("%s.escalation: a customer has no superior", field)
+		k.faultf("%s.escalation: offers to a customer cannot escalate; remove escalation, or address an employee", field)
 	}
 	all := state.Time(0)
 	for _, t := range r.Escalation {
@@ -171,7 +171,7 @@ func (k *checker) checkEscalation(field string, r *event.ActionRule) {
 		all += t.After
 	}
 	if all > r.Valid {
-		k.faultf("%s.escalation: takes longer in all than valid_us, after which nobody is told", field)
+		k.faultf("%s.escalation: the timeouts add up to more than valid_us; shorten them or raise valid_us", field)
 	}
 }
 
@@ -184,7 +184,7 @@ func (k *checker) checkCap(field string, c *event.ContactCap, names []string) []
 		k.faultf("%s.days: %d is not between 1 and %d", field, c.Days, maxCapDays)
 	}
 	if len(c.Actions) > maxActionRules {
-		k.faultf("%s.actions: %d, at most %d", field, len(c.Actions), maxActionRules)
+		k.faultf("%s.actions: %d entries, but at most %d are allowed", field, len(c.Actions), maxActionRules)
 	}
 	return names
 }
@@ -200,7 +200,8 @@ func (k *checker) checkActionCondition(field string, v *Vocabulary, text string,
 	}
 	for n := before; n < len(actionVariables); n++ {
 		if e.UsesVariable(n) {
-			k.faultf("%s: %s is not known yet; ask for it in suits", field, actionVariables[n].Name)
+			k.faultf("%s: %s is not available in this condition; test it in the rule's suits condition",
+				field, actionVariables[n].Name)
 		}
 	}
 }

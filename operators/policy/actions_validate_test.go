@@ -17,8 +17,8 @@ func TestIdleActions(t *testing.T) {
 	e.Actions.Rules[1].On = []string{"order.placed", "order.paid"}
 	e.Actions.Caps = []event.ContactCap{{Cap: "weekly", Actions: []string{e.Actions.Rules[0].Action, "tell_nobody"}, Most: 1, Days: 7}}
 	faults := policy.CheckInDetail(e)
-	if len(faults) != 2 || !strings.HasPrefix(faults[0], `rules[1].on: "order.paid" is none of [cart.added `) ||
-		!strings.HasPrefix(faults[1], `caps[0].actions: "tell_nobody" is none of [`) || !strings.Contains(faults[1], e.Actions.Rules[0].Action) {
+	if len(faults) != 2 || !strings.HasPrefix(faults[0], `rules[1].on: "order.paid" is not one of [cart.added `) ||
+		!strings.HasPrefix(faults[1], `caps[0].actions: "tell_nobody" is not one of [`) || !strings.Contains(faults[1], e.Actions.Rules[0].Action) {
 		t.Errorf("CheckInDetail = %q; want the trigger and the action that there are not", faults)
 	}
 	if faults := policy.Check(e); len(faults) > 0 {

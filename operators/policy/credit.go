@@ -40,7 +40,7 @@ func (k *checker) checkCredit(p *event.CreditPolicy) {
 		sum += *share
 	}
 	if sum != state.One {
-		k.faultf("split: the shares sum to %s, want 1; a role that is left out has its default", sum)
+		k.faultf("split: the shares sum to %s, but must sum to 1; an omitted role keeps its default share", sum)
 	}
 	k.checkDuration("staff_window_us", p.StaffWindow, event.MaxCreditWindow)
 	k.checkDuration("media_window_us", p.MediaWindow, event.MaxCreditWindow)
@@ -51,10 +51,10 @@ func (k *checker) checkCredit(p *event.CreditPolicy) {
 	k.checkOneOf("media_model", []string{p.MediaModel}, []string{event.MediaLast, event.MediaLinear, event.MediaPosition, event.MediaWeights})
 	switch n := len(p.MediaWeights); {
 	case n > MaxMediaWeights:
-		k.faultf("media_weights: there are %d, at most %d", n, MaxMediaWeights)
+		k.faultf("media_weights: %d entries, but at most %d are allowed", n, MaxMediaWeights)
 		return
 	case n == 0 && p.MediaModel == event.MediaWeights:
-		k.faultf("media_weights: the model weights needs some; 'anabranch fit media' computes them")
+		k.faultf("media_weights: required if media_model is weights; 'anabranch fit media' computes them")
 	case n > 0 && p.MediaModel != event.MediaWeights:
 		k.faultf("media_weights: they have no effect unless media_model is weights")
 	}
@@ -67,8 +67,8 @@ func (k *checker) checkCredit(p *event.CreditPolicy) {
 
 // Limits of a credit policy.
 const (
-	// Limit (policies): Weights of media in the `credit` policy.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Limit (policies): Media weights in the `credit` policy.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	MaxMediaWeights = 200
 	maxPoints       = 1_000_000
 	// No limit: it is the range of a field.

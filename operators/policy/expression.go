@@ -35,11 +35,11 @@ type Expression struct {
 // Bounds of an expression.
 const (
 	// Limit (policies): The text of a condition.
-	// Beyond (refusal): The policy is refused, and the fault has the code `too_long`.
+	// Beyond (refusal): The policy is rejected with the condition error `too_long`.
 	MaxExpressionBytes = 1_000
-	// Limit (policies): The estimated cost of a condition. A name, a comparison or ten bytes of text cost about one
-	// unit.
-	// Beyond (refusal): The policy is refused, and the fault has the code `cost`.
+	// Limit (policies): A condition's estimated evaluation cost. A variable, a comparison or ten bytes of text cost
+	// about 1.
+	// Beyond (refusal): The policy is rejected with the condition error `cost`.
 	MaxExpressionCost = 1_000
 	maxDepth          = 32
 )
@@ -48,7 +48,7 @@ const (
 // which may be stored; [checker.checkCondition] keeps new ones out.
 func (v *Vocabulary) Compile(text string) (*Expression, *ExpressionFault) {
 	if len(text) > MaxExpressionBytes {
-		return nil, &ExpressionFault{Code: CodeTooLong, Detail: "longer than a rule may be"}
+		return nil, &ExpressionFault{Code: CodeTooLong, Detail: "the condition is too long; shorten it"}
 	}
 	parsed, issues := v.env.Parse(text)
 	if f := firstFault(issues, CodeSyntax); f != nil {
@@ -63,11 +63,13 @@ func (v *Vocabulary) Compile(text string) (*Expression, *ExpressionFault) {
 		return nil, f
 	}
 	if !checked.OutputType().IsExactType(cel.BoolType) {
-		return nil, &ExpressionFault{Code: CodeNotBool, Line: 1, Column: 1, Detail: "is of type " + checked.OutputType().String()}
+		return nil, &ExpressionFault{Code: CodeNotBool, Line: 1, Column: 1,
+			Detail: "the condition must be true or false, but has the type " + checked.OutputType().String()}
 	}
 	estimate, err := v.env.EstimateCost(checked, sizeEstimator{})
 	if err != nil || estimate.Max > MaxExpressionCost {
-		return nil, &ExpressionFault{Code: CodeCost, Line: 1, Column: 1, Detail: "may cost more than a rule may"}
+		return nil, &ExpressionFault{Code: CodeCost, Line: 1, Column: 1,
+			Detail: "the condition's estimated cost is too high; simplify it"}
 	}
 	root, e := checked.NativeRep().Expr(), &Expression{uses: r.uses, cost: estimate.Max}
 	e.steps, _ = v.boundSteps(root, nil)
@@ -131,8 +133,8 @@ const (
 	KindTexts // a list of at most [maxListed]
 )
 
-// Limit (policies): Names in a list that a segment's condition reads, such as the categories that a customer has bought.
-// Beyond (forgets condition_lists): The weakest or oldest are left out.
+// Limit (policies): Entries in a list that a segment condition reads, such as a customer's purchased categories.
+// Beyond (forgets condition_lists): The lowest-ranked or oldest entries are omitted.
 const maxListed = max(MaxTraits, maxEntitled)
 
 func (k Kind) String() string { return [...]string{"text", "number", "flag", "texts"}[k] }

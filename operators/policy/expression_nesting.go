@@ -11,9 +11,9 @@ import (
 // maxNestingLists bounds the work of compiling. The library takes seconds for types that are hundreds of lists deep, and
 // macros build those from a short text, past the parser's own limit.
 //
-// Limit (policies): Lists in a condition that hold a list, a `?:` or a variable of `all` or `exists`. Those over which
-// `all` and `exists` run do not count.
-// Beyond (refusal): The policy is refused, and the fault has the code `cost`.
+// Limit (policies): Lists in a condition that contain a list, a `?:` or a loop variable of `all` or `exists`. Lists
+// that `all` and `exists` iterate over do not count.
+// Beyond (refusal): The policy is rejected with the condition error `cost`.
 const maxNestingLists = 8
 
 // nestsTooManyLists needs no type check, and leaves faults of syntax to [Vocabulary.Compile].

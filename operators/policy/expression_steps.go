@@ -18,9 +18,9 @@ import (
 
 // MaxExpressionSteps bounds one evaluation to some tens of microseconds.
 //
-// Limit (policies): The steps of a condition at worst. A name, a literal, an operator and each compared item of a list
-// take one step, each time that `all` or `exists` repeats them. Long texts take more.
-// Beyond (refusal): The policy is refused, and the fault has the code `cost`. A condition that an earlier release has stored
+// Limit (policies): A condition's worst-case evaluation steps. Each variable, literal, operator and compared list item
+// takes one step per iteration of `all` or `exists`. Long strings take more.
+// Beyond (refusal): The policy is rejected with the condition error `cost`. A condition stored by an earlier release
 // can fail with `too_many_steps`.
 const MaxExpressionSteps = 5_000
 

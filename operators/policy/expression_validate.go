@@ -37,7 +37,7 @@ func (r *subsetChecker) checkExpr(e ast.Expr) *ExpressionFault {
 	case ast.ComprehensionKind:
 		return r.checkMacro(e)
 	}
-	return r.faultAt(e, CodeMap, "maps and messages have no place here")
+	return r.faultAt(e, CodeMap, "maps and messages are not supported in conditions")
 }
 
 func (r *subsetChecker) checkAll(list []ast.Expr) *ExpressionFault {
@@ -54,21 +54,21 @@ func (r *subsetChecker) checkLiteral(e ast.Expr) *ExpressionFault {
 	case types.String, types.Int, types.Bool:
 		return nil
 	}
-	return r.faultAt(e, CodeLiteral, "only texts, whole numbers, true and false")
+	return r.faultAt(e, CodeLiteral, "a literal must be a string, an integer, true or false")
 }
 
 // checkName accepts a macro's variable or one of the vocabulary.
 func (r *subsetChecker) checkName(e ast.Expr) *ExpressionFault {
 	name, plain := dottedName(e)
 	if !plain {
-		return r.faultAt(e, CodeName, "nothing here has fields")
+		return r.faultAt(e, CodeName, "this value has no fields")
 	}
 	if slices.Contains(r.bound, name) {
 		return nil
 	}
 	i, known := r.v.index[name]
 	if !known {
-		return r.faultAt(e, CodeName, name+" is not in the vocabulary")
+		return r.faultAt(e, CodeName, name+" is not a known variable")
 	}
 	r.uses |= 1 << i
 	return nil
@@ -93,7 +93,7 @@ func (r *subsetChecker) checkCall(e ast.Expr) *ExpressionFault {
 		known = known || f.name == c.FunctionName()
 	}
 	if !known {
-		return r.faultAt(e, CodeFunction, c.FunctionName()+" has no place here")
+		return r.faultAt(e, CodeFunction, c.FunctionName()+" is not supported in conditions")
 	}
 	if c.IsMemberFunction() {
 		if f := r.checkExpr(c.Target()); f != nil {
@@ -108,7 +108,7 @@ func (r *subsetChecker) checkCall(e ast.Expr) *ExpressionFault {
 func (r *subsetChecker) checkMacro(e ast.Expr) *ExpressionFault {
 	c := e.AsComprehension()
 	if c.IterRange().Kind() != ast.ListKind {
-		return r.faultAt(e, CodeType, operators.Exists+" and "+operators.All+" take a list that stands in the expression")
+		return r.faultAt(e, CodeType, operators.Exists+" and "+operators.All+" require a list literal, such as [1, 2]")
 	}
 	if f := r.checkExpr(c.IterRange()); f != nil {
 		return f

@@ -13,10 +13,10 @@ import (
 
 const (
 	// Limit (policies): Hold-outs in the `actions` policy.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxHoldOuts = 8
-	// Limit (policies): Ended periods of hold-outs that the report `lift` shows.
-	// Beyond (forgets hold_out_periods): The one that ended first is dropped.
+	// Limit (policies): Ended hold-out periods in the `lift` report.
+	// Beyond (forgets hold_out_periods): The period that ended first is dropped.
 	maxEndedPeriods = 8
 )
 
@@ -72,26 +72,26 @@ func advancePeriods(c operators.Context, before []event.HoldOutPeriod, p *event.
 	return append(ended, running...)
 }
 
-// Limit (policies): Actions that one hold-out names.
-// Beyond (refusal): The policy is refused with `policy_invalid`.
+// Limit (policies): Actions in one hold-out.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
 const maxHeldActions = 8
 
 func (k *checker) checkHoldOuts(p *event.ActionPolicy) {
 	if n := len(p.HoldOuts); n > maxHoldOuts {
-		k.faultf("hold_outs: %d, at most %d", n, maxHoldOuts)
+		k.faultf("hold_outs: %d entries, but at most %d are allowed", n, maxHoldOuts)
 		return
 	}
 	var names []string
 	for i, h := range p.HoldOuts {
 		field := fmt.Sprintf("hold_outs[%d]", i)
 		if h.HoldOut == "" || len(h.HoldOut) > maxName {
-			k.faultf("%s.hold_out: %d bytes, want 1 to %d", field, len(h.HoldOut), maxName)
+			k.faultf("%s.hold_out: %d bytes, but must have 1 to %d", field, len(h.HoldOut), maxName)
 		} else if slices.Contains(names, h.HoldOut) {
-			k.faultf("%s.hold_out: %q is there twice", field, h.HoldOut)
+			k.faultf("%s.hold_out: %q is listed twice", field, h.HoldOut)
 		}
 		names = append(names, h.HoldOut)
 		if h.Share <= 0 || h.Share >= state.One {
-			k.faultf("%s.share: %s is not above 0 and below 1; a tenth is 0.10", field, h.Share)
+			k.faultf("%s.share: %s must be above 0 and below 1, such as 0.10 for a tenth", field, h.Share)
 		}
 		k.checkHeldActions(field+".actions", h.Actions, p.Rules)
 	}
@@ -99,7 +99,7 @@ func (k *checker) checkHoldOuts(p *event.ActionPolicy) {
 
 func (k *checker) checkHeldActions(field string, actions []string, rules []event.ActionRule) {
 	if n := len(actions); n > maxHeldActions {
-		k.faultf("%s: %d, at most %d", field, n, maxHeldActions)
+		k.faultf("%s: %d entries, but at most %d are allowed", field, n, maxHeldActions)
 		return
 	}
 	for _, action := range actions {
@@ -113,7 +113,7 @@ func (k *checker) checkHeldActions(field string, actions []string, rules []event
 		if !isKnown {
 			k.faultf("%s: no rule has the action %q", field, action)
 		} else if isService {
-			k.faultf("%s: %q is a service action, and service is never held back", field, action)
+			k.faultf("%s: %q is a service action; hold-outs apply only to marketing actions", field, action)
 		}
 	}
 }

@@ -23,14 +23,14 @@ func withHoldOuts(list ...event.HoldOut) *event.PolicyPublished {
 
 func TestHoldOutFaults(t *testing.T) {
 	for want, list := range map[string][]event.HoldOut{
-		"service is never held back": {{HoldOut: "a", Share: tenth, Actions: []string{"after_care"}}},
-		"no rule has the action":     {{HoldOut: "a", Share: tenth, Actions: []string{"winback"}}},
-		"share: 0.00":                {{HoldOut: "a"}},
-		"share: 1.00":                {{HoldOut: "a", Share: state.One}},
-		"hold_out: 0 bytes":          {{Share: tenth}},
-		"is there twice":             {{HoldOut: "a", Share: tenth}, {HoldOut: "a", Share: tenth, Actions: []string{"win_back"}}},
-		"actions: 9, at most 8":      {{HoldOut: "a", Share: tenth, Actions: make([]string, 9)}},
-		"hold_outs: 9, at most 8":    make([]event.HoldOut, 9),
+		"hold-outs apply only to marketing":   {{HoldOut: "a", Share: tenth, Actions: []string{"after_care"}}},
+		"no rule has the action":              {{HoldOut: "a", Share: tenth, Actions: []string{"winback"}}},
+		"share: 0.00":                         {{HoldOut: "a"}},
+		"share: 1.00":                         {{HoldOut: "a", Share: state.One}},
+		"hold_out: 0 bytes":                   {{Share: tenth}},
+		"is listed twice":                     {{HoldOut: "a", Share: tenth}, {HoldOut: "a", Share: tenth, Actions: []string{"win_back"}}},
+		"actions: 9 entries, but at most 8":   {{HoldOut: "a", Share: tenth, Actions: make([]string, 9)}},
+		"hold_outs: 9 entries, but at most 8": make([]event.HoldOut, 9),
 	} {
 		if faults := policy.Check(withHoldOuts(list...)); len(faults) != 1 || !strings.Contains(faults[0], want) {
 			t.Errorf("Check(%+v) = %q; want one fault with %q", list, faults, want)

@@ -47,7 +47,7 @@ func Identity(r operators.Reader, policies operators.Broadcast[event.Policy]) *e
 const (
 	maxTypes = 32
 	// Limit (customers): Identifiers of one customer: the highest `most_together` that the `identity` policy may set.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxTogether = 5_000
 	maxShared   = 500
 )
@@ -57,11 +57,11 @@ func (k *checker) checkIdentity(p *event.IdentityPolicy) {
 	k.checkTypes("known", p.Known)
 	k.checkTypes("persons", p.Persons)
 	if n := len(p.Limits); n > maxTypes {
-		k.faultf("limits: %d, at most %d", n, maxTypes)
+		k.faultf("limits: %d entries, but at most %d are allowed", n, maxTypes)
 	}
 	for i := range p.Limits {
 		if l := &p.Limits[i]; l.Type == "" || l.Most < 1 || l.Within <= 0 {
-			k.faultf("limits[%d]: want a type, at least 1 and a time", i)
+			k.faultf("limits[%d]: type must be set, most must be at least 1, and within_us must be above 0", i)
 		}
 	}
 	var names []string
@@ -69,19 +69,19 @@ func (k *checker) checkIdentity(p *event.IdentityPolicy) {
 		names = k.checkRuleName(fmt.Sprintf("rules[%d]", i), p.Rules[i].Rule, names)
 	}
 	if p.SharedAbove < 1 || p.SharedAbove > maxShared || p.SharedWithin <= 0 {
-		k.faultf("shared_above, shared_within_us: want 1 to %d and a time", maxShared)
+		k.faultf("shared_above, shared_within_us: shared_above must be 1 to %d, and shared_within_us above 0", maxShared)
 	}
 	if p.Matching != nil {
 		k.checkMatching(p.Matching)
 	}
 	if p.MostTogether < 2 || p.MostTogether > maxTogether || p.AlertAbove < 1 {
-		k.faultf("most_together, alert_above: want 2 to %d, and at least 1", maxTogether)
+		k.faultf("most_together, alert_above: most_together must be 2 to %d, and alert_above at least 1", maxTogether)
 	}
 }
 
 func (k *checker) checkTypes(field string, types []string) {
 	if len(types) > maxTypes {
-		k.faultf("%s: %d types, at most %d", field, len(types), maxTypes)
+		k.faultf("%s: %d types, but at most %d are allowed", field, len(types), maxTypes)
 	}
 	if slices.Contains(types, "") {
 		k.faultf("%s: a type is empty", field)
@@ -155,7 +155,7 @@ func EncodeModel(m *matching.Model, blocks []string, certain state.Decimal) *eve
 // maxBlocks is how many blocking keys a model may have.
 //
 // Limit (policies): Blocking keys in the `identity` policy.
-// Beyond (refusal): The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
 const maxBlocks = 128
 
 func (k *checker) checkMatching(p *event.MatchingModel) {
@@ -165,12 +165,13 @@ func (k *checker) checkMatching(p *event.MatchingModel) {
 	for _, f := range p.Fields {
 		for i, c := range f.Common {
 			if _, err := strconv.ParseUint(c.Hash, 16, 64); err != nil || len(c.Hash) != 16 || i > 0 && c.Hash <= f.Common[i-1].Hash {
-				k.faultf("matching.fields.%s.common[%d].hash: want 16 hexadecimal digits, in ascending order", f.Field, i)
+				k.faultf("matching.fields.%s.common[%d].hash: must be 16 hexadecimal digits, and sort after the previous hash",
+					f.Field, i)
 			}
 		}
 	}
 	if n := len(p.Blocks); n < 1 || n > maxBlocks {
-		k.faultf("matching.blocks: %d, want 1 to %d", n, maxBlocks)
+		k.faultf("matching.blocks: %d entries, but must have 1 to %d", n, maxBlocks)
 	}
 	names := fieldNames(p)
 	for _, text := range p.Blocks {

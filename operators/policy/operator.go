@@ -31,26 +31,27 @@ type Operator struct {
 	differences operators.Table[Difference]   `name:"differences" rows:"KeptDifferences"` // row: number, modulo what is kept
 	offQuotas   operators.Table[OffQuota]     `name:"off_quotas" lifetime:"state.Day"`    // row: the type of event
 
-	policyQuery operators.Query[Question, Answer]                `name:"policy" call:"queryPolicy" route:"/v1/policies/{name}" help:"The policy in force"`
+	policyQuery operators.Query[Question, Answer]                `name:"policy" call:"queryPolicy" route:"/v1/policies/{name}" help:"The active policy"`
 	offQuery    operators.Query[operators.NoQuestion, OffAnswer] `name:"off" call:"queryOff"`
 }
 
 // CodeInvalid is the code of a refused policy.
 //
-// Dead letter: A policy has faults.
-// Remedy: `anabranch policy check` names each fault.
+// Dead letter: A policy failed validation.
+// Remedy: Run `anabranch policy check` to list the errors.
 const CodeInvalid = "policy_invalid"
 
 // CodeChanged is the code of a policy that would overwrite a version which its author has not seen.
 //
-// Dead letter: A policy's `expected_version` is not the next version, since another was published meanwhile.
-// Remedy: Make the change again on the newest version.
+// Dead letter: A policy's `expected_version` is not the next version number, because another version was published
+// first.
+// Remedy: Reapply your change to the latest version.
 const CodeChanged = "policy_changed"
 
 // KeptVersions is how many published versions the history keeps, besides the one
 // in force if it is older.
 //
-// Limit (policies): Versions in the history of a policy, besides the one in force if that is older.
+// Limit (policies): Versions in a policy's history. The active version is always kept.
 // Beyond (forgets policy_versions): The oldest version is dropped.
 const KeptVersions = 100
 
@@ -133,7 +134,7 @@ func versionRow(version int64) string { return fmt.Sprintf("%012d", version) }
 
 // Question asks for a policy.
 type Question struct {
-	History bool `v:"history" doc:"with all kept versions, newest first"`
+	History bool `v:"history" doc:"include all retained versions, newest first"`
 }
 
 // Answer is the policy in force, its shadow and, if asked for, the kept versions,

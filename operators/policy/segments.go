@@ -13,7 +13,7 @@ import (
 const NameSegments = "segments"
 
 // Limit (policies): Declared segments.
-// Beyond (refusal): The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
 const maxSegments = 32
 
 var builtInSegments = Default(NameSegments)
@@ -91,7 +91,7 @@ func (k *checker) checkSegments(p *event.SegmentsPolicy) {
 		k.faultf("review_every_us: %d is not between 1 min and 7 d", int64(p.ReviewEvery))
 	}
 	if n := len(p.Declared); n > maxSegments {
-		k.faultf("declared: %d segments, at most %d", n, maxSegments)
+		k.faultf("declared: %d segments, but at most %d are allowed", n, maxSegments)
 		return
 	}
 	v, err := newSegmentVocabulary()
@@ -114,10 +114,10 @@ func (k *checker) checkSegments(p *event.SegmentsPolicy) {
 		case d.Live:
 			k.faultf("%s.purpose: is missing; a live segment needs consent for one of %v", field, event.ConsentPurposes)
 		case d.Medium+d.Brand != "":
-			k.faultf("%s.purpose: is missing; medium and brand only say what the consent for it must cover", field)
+			k.faultf("%s.purpose: is missing; medium and brand restrict a consent, so they require its purpose", field)
 		}
 		if len(d.Medium) > maxRuleName || len(d.Brand) > maxRuleName {
-			k.faultf("%s: medium or brand is above %d bytes", field, maxRuleName)
+			k.faultf("%s: medium or brand is longer than %d bytes", field, maxRuleName)
 		}
 	}
 }

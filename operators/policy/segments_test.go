@@ -14,15 +14,15 @@ import (
 
 func TestCheckSegments(t *testing.T) {
 	for want, declared := range map[string][]event.Segment{
-		`declared[0].segment: "Big Spenders" is not`:       {{Segment: "Big Spenders", When: "true"}},
-		`declared[1].segment: "a" is there twice`:          {{Segment: "a", When: "true"}, {Segment: "a", When: "true"}},
-		"declared[0].when: is missing":                     {{Segment: "a"}},
-		"customer.age is not in the vocabulary":            {{Segment: "a", When: "customer.age > 3"}},
-		"declared[0].when: not_bool":                       {{Segment: "a", When: "customer.tier"}},
-		"purpose: is missing; a live segment needs":        {{Segment: "a", When: "true", Live: true}},
-		"purpose: is missing; medium and brand":            {{Segment: "a", When: "true", Medium: "email"}},
-		`declared[0].purpose: "ads" is none of [marketing`: {{Segment: "a", When: "true", Purpose: "ads"}},
-		"33 segments, at most 32":                          make([]event.Segment, 33),
+		`declared[0].segment: "Big Spenders" is not`:          {{Segment: "Big Spenders", When: "true"}},
+		`declared[1].segment: "a" is listed twice`:            {{Segment: "a", When: "true"}, {Segment: "a", When: "true"}},
+		"declared[0].when: is missing":                        {{Segment: "a"}},
+		"customer.age is not a known variable":                {{Segment: "a", When: "customer.age > 3"}},
+		"declared[0].when: not_bool":                          {{Segment: "a", When: "customer.tier"}},
+		"purpose: is missing; a live segment needs":           {{Segment: "a", When: "true", Live: true}},
+		"purpose: is missing; medium and brand":               {{Segment: "a", When: "true", Medium: "email"}},
+		`declared[0].purpose: "ads" is not one of [marketing`: {{Segment: "a", When: "true", Purpose: "ads"}},
+		"33 segments, but at most 32":                         make([]event.Segment, 33),
 	} {
 		got := policy.CheckInDetail(&event.PolicyPublished{Name: policy.NameSegments, Segments: &event.SegmentsPolicy{Declared: declared, ReviewEvery: state.Day}})
 		if len(got) != 1 || !strings.Contains(got[0], want) {

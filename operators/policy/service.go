@@ -48,7 +48,7 @@ func (k *checker) checkService(p *event.ServicePolicy) {
 	k.checkRange("max_waiting", p.MaxWaiting, 0, event.MaxWaitingLimit)
 	k.checkContactKinds("robot_kinds", p.RobotKinds)
 	if len(p.Groups) > event.MaxSkillGroups {
-		k.faultf("groups: there are %d, at most %d", len(p.Groups), event.MaxSkillGroups)
+		k.faultf("groups: %d entries, but at most %d are allowed", len(p.Groups), event.MaxSkillGroups)
 	}
 	var skills []string
 	for i, g := range p.Groups {
@@ -66,7 +66,7 @@ const (
 
 func (k *checker) checkContactKinds(field string, kinds []string) {
 	if len(kinds) > maxContactKinds {
-		k.faultf("%s: there are %d, at most %d", field, len(kinds), maxContactKinds)
+		k.faultf("%s: %d entries, but at most %d are allowed", field, len(kinds), maxContactKinds)
 		return
 	}
 	var seen []string

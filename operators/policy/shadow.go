@@ -20,8 +20,8 @@ type Shadow struct {
 
 // KeptDifferences is how many of a shadow's latest differences are kept.
 //
-// Limit (policies): Orders that are kept as examples of how a shadow differs.
-// Beyond (forgets shadow_differences): The oldest is dropped. The totals include it.
+// Limit (policies): Example orders that the shadow policy would have sourced differently.
+// Beyond (forgets shadow_differences): The oldest example is dropped, but still counts in the totals.
 const KeptDifferences = 100
 
 // Counts compares the shadow's decisions with the real ones. Each policy computes its own

@@ -49,17 +49,17 @@ func (k *checker) checkStock(p *event.StockPolicy) {
 // MaxFollowedGroups bounds the location groups whose availability is published.
 //
 // Limit (policies): Location groups whose availability is published.
-// Beyond (refusal): The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
 const MaxFollowedGroups = 64
 
 func (k *checker) checkFollowedGroups(groups []string) {
 	if len(groups) > MaxFollowedGroups {
-		k.faultf("followed_groups: %d, at most %d", len(groups), MaxFollowedGroups)
+		k.faultf("followed_groups: %d entries, but at most %d are allowed", len(groups), MaxFollowedGroups)
 		return
 	}
 	for i, group := range groups {
 		if event.CheckName("group", group) != nil || slices.Contains(groups[:i], group) {
-			k.faultf("followed_groups[%d]: %q is no name, or there twice", i, group)
+			k.faultf("followed_groups[%d]: %q is not a valid name, or is listed twice", i, group)
 		}
 	}
 }

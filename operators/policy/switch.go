@@ -55,7 +55,8 @@ func (s *Switch) Command() string {
 	return command
 }
 
-// Explain says that the feature is off, what follows from that, and how to switch it on. The text must not be stored.
+// Explain says that the feature is off, what follows from that, and how to switch it on.
+// A rejected contact transfer stores the text for [SwitchService], so other words need a feature level.
 func (s *Switch) Explain() string {
 	return "The feature " + s.Name + " is switched off: " + s.WhileOff + ". To switch it on, run: " + s.Command()
 }

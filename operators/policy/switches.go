@@ -6,7 +6,7 @@ import (
 )
 
 // Names of the switches that a [FeatureOff] can name. It stores their WhileOff and their command, so other words
-// need a feature level.
+// need a feature level or an entry in [storedEffects].
 const (
 	SwitchCoupons   = "coupons"
 	SwitchCredit    = "credit"
@@ -25,13 +25,13 @@ var Switches = []Switch{
 	},
 	{
 		Name: SwitchBrandCustomers, Policy: NameReports, Field: "brand_customers",
-		WhileOff: "what customers do is not kept by brand",
+		WhileOff: "customer activity is not tracked per brand",
 		IsOn:     func(p *event.Policy) bool { return p.Reports.BrandCustomers },
 		Paths:    []string{"/v1/customers?brand", "/v1/customers/{type}/{value}?brand"},
 	},
 	{
 		Name: "deadlines", Policy: NameDeadlines, Field: "enabled",
-		WhileOff: "nobody is told of an overdue order",
+		WhileOff: "overdue orders raise no alerts",
 		IsOn:     func(p *event.Policy) bool { return p.Deadlines.Enabled },
 		Paths:    []string{"/v1/orders?at_risk"},
 	},
@@ -47,7 +47,7 @@ var Switches = []Switch{
 	},
 	{
 		Name: SwitchCredit, Policy: NameCredit, Field: "enabled",
-		WhileOff: "sales and referrals are credited to nobody",
+		WhileOff: "sales and referrals are not attributed",
 		IsOn:     func(p *event.Policy) bool { return p.Credit.Enabled },
 		Paths:    []string{"/v1/credits", "/v1/credits/{sale}", "/v1/accounts/{account}", "/v1/staff/{id}"},
 		Serves: func(e state.Visitable) bool {
@@ -72,7 +72,7 @@ var Switches = []Switch{
 	},
 	{
 		Name: "traits", Policy: NameTraits, Field: "enabled", Example: "age_band=18-34,35-plus",
-		WhileOff: "traits are neither taken nor shown",
+		WhileOff: "traits are neither accepted nor shown",
 		IsOn:     func(p *event.Policy) bool { return p.Traits.Enabled },
 		Serves:   isEvent[*event.TraitsChanged],
 	},
@@ -83,14 +83,14 @@ var Switches = []Switch{
 	},
 	{
 		Name: SwitchBidPrices, Policy: NameAllocation, Field: "bid_prices.enabled",
-		WhileOff: "bid prices steer no order",
+		WhileOff: "order sourcing does not use bid prices",
 		IsOn:     func(p *event.Policy) bool { return UsesBidPrices(p.Allocation) },
 		Paths:    []string{"/v1/bids/{sku}"},
 		Serves:   isEvent[*event.StockValued],
 	},
 	{
 		Name: "online-demand", Policy: NameAllocation, Field: "online_demand",
-		WhileOff: "online orders shape no store's assortment",
+		WhileOff: "assortment proposals ignore online orders",
 		IsOn:     func(p *event.Policy) bool { return p.Allocation.OnlineDemand },
 	},
 	{
@@ -107,7 +107,7 @@ var Switches = []Switch{
 	},
 	{
 		Name: "availability-topic", Policy: NameStock, Field: "followed_groups", Example: "north",
-		WhileOff: "no location group's stock goes to Kafka",
+		WhileOff: "location group availability is not written to Kafka",
 		IsOn:     func(p *event.Policy) bool { return len(p.Stock.FollowedGroups) > 0 },
 	},
 	{

@@ -22,16 +22,16 @@ func Traits(r operators.Reader, policies operators.Broadcast[event.Policy]) *eve
 // Limits that keep traits coarse.
 const (
 	// Limit (policies): Declared traits.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	MaxTraits = 16
 	// Limit (policies): Values of one trait.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxTraitValues = 32
 )
 
 func (k *checker) checkTraits(p *event.TraitsPolicy) {
 	if n := len(p.Declared); n > MaxTraits || n == 0 && p.Enabled {
-		k.faultf("declared: %d traits, want 1 to %d", n, MaxTraits)
+		k.faultf("declared: %d traits, but must have 1 to %d", n, MaxTraits)
 		return
 	}
 	var names []string
@@ -39,7 +39,7 @@ func (k *checker) checkTraits(p *event.TraitsPolicy) {
 		field := fmt.Sprintf("declared[%d]", i)
 		names = k.checkTraitWord(field+".trait", d.Trait, names)
 		if n := len(d.Values); n == 0 || n > maxTraitValues {
-			k.faultf("%s.values: %d, want 1 to %d", field, n, maxTraitValues)
+			k.faultf("%s.values: %d entries, but must have 1 to %d", field, n, maxTraitValues)
 			continue
 		}
 		var values []string
@@ -54,7 +54,7 @@ func (k *checker) checkTraits(p *event.TraitsPolicy) {
 func (k *checker) checkTraitWord(field, word string, words []string) []string {
 	isForeign := func(r rune) bool { return !strings.ContainsRune("abcdefghijklmnopqrstuvwxyz0123456789-_", r) }
 	if word == "" || len(word) > maxName || strings.ContainsFunc(word, isForeign) {
-		k.faultf("%s: %q is not 1 to %d of a-z, 0-9, - and _", field, word, maxName)
+		k.faultf("%s: %q is not 1 to %d characters from a-z, 0-9, - and _", field, word, maxName)
 		return words
 	}
 	return k.checkUniqueName(field, word, words)

@@ -22,7 +22,7 @@ func TestTraitsPolicyTakesOnlyCodes(t *testing.T) {
 		{[]event.DeclaredTrait{ages}, ""},
 		{nil, "declared: 0 traits"},
 		{make([]event.DeclaredTrait, policy.MaxTraits+1), "declared: 17 traits"},
-		{[]event.DeclaredTrait{ages, ages}, `declared[1].trait: "age_band" is there twice`},
+		{[]event.DeclaredTrait{ages, ages}, `declared[1].trait: "age_band" is listed twice`},
 		{[]event.DeclaredTrait{{Trait: "age_band"}}, "declared[0].values: 0"},
 		{[]event.DeclaredTrait{{Trait: "age:band", Values: ages.Values}}, "declared[0].trait: "},
 		{[]event.DeclaredTrait{{Trait: "stage", Values: []string{"young family"}}}, "declared[0].values: "},

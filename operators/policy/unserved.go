@@ -1,6 +1,8 @@
 package policy
 
 import (
+	"cmp"
+
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -9,8 +11,8 @@ import (
 // This file answers the events for a feature that is off. Their stages tell the feature's policy, whose one key can
 // bound the answers: a shop may send such events for their other effects alone.
 
-// Limit (policies): `feature.off` records for one type of event in an hour.
-// Beyond (forgets off_answers): Further events get none. The last record says until when.
+// Limit (policies): `feature.off` records per event type and hour.
+// Beyond (forgets off_answers): Further events get no record until the last record's `quiet_until`.
 const maxOffAnswers = 20
 
 // Unserved (any stage → policy) says that its cause was sent for a feature that is off.
@@ -19,13 +21,20 @@ type Unserved struct {
 	EventType string `v:"event_type"`
 }
 
-// FeatureOff ("feature.off") answers an event for a feature that is switched off. Its cause names the event.
+// FeatureOff ("feature.off") reports that an event was sent for a disabled feature. `cause` identifies that event.
 type FeatureOff struct {
-	Feature    string     `v:"feature"`     // the feature's name
-	EventType  string     `v:"event_type"`  // the type of the event
-	Effect     string     `v:"effect"`      // what does not happen while the feature is off
-	Command    string     `v:"command"`     // the command that switches it on
-	QuietUntil state.Time `v:"quiet_until"` // if set, further events of this type get no answer before then
+	Feature   string `v:"feature"`    // the feature's name
+	EventType string `v:"event_type"` // the type of the event that was sent
+	Effect    string `v:"effect"`     // what does not happen while the feature is off
+	Command   string `v:"command"`    // the command that enables the feature
+	// If set, no further `feature.off` is published for this event type before this time.
+	QuietUntil state.Time `v:"quiet_until"`
+}
+
+// storedEffects keeps the released wording of [FeatureOff] records where a switch's WhileOff differs from it.
+var storedEffects = map[string]string{
+	SwitchCredit:    "sales and referrals are credited to nobody",
+	SwitchBidPrices: "bid prices steer no order",
 }
 
 // OffQuota counts the answers to one type of event.
@@ -59,7 +68,8 @@ func (o *Operator) answerUnserved(c operators.Context, e *Unserved) error {
 	o.offQuotas.Set(c, e.EventType, quota)
 
 	s := FindSwitch(e.Feature)
-	answer := &FeatureOff{Feature: s.Name, EventType: e.EventType, Effect: s.WhileOff, Command: s.Command()}
+	effect := cmp.Or(storedEffects[s.Name], s.WhileOff)
+	answer := &FeatureOff{Feature: s.Name, EventType: e.EventType, Effect: effect, Command: s.Command()}
 	if quota.Used == maxOffAnswers {
 		answer.QuietUntil = quota.Until
 	}

@@ -65,10 +65,10 @@ func checkPolicy(k *checker, e *event.PolicyPublished) []string {
 	case k.level < feature.Credits:
 		k.faultf("name %q: is no policy; there are %q, %q, %q, %q and %q", named...)
 	default:
-		k.faultf("name %q: is no policy; there are %q", e.Name, names)
+		k.faultf("name %q: unknown policy; use one of %q", e.Name, names)
 	}
 	if len(e.Author) > maxText || len(e.Comment) > maxText {
-		k.faultf("author, comment: above %d bytes", maxText)
+		k.faultf("author, comment: longer than %d bytes", maxText)
 	}
 	k.checkContent(e, sections)
 	return k.faults
@@ -89,8 +89,8 @@ type checker struct {
 // maxFaultBytes keeps an invalid policy cheap, since each of its many faults may quote a long list of its own names.
 // It needs no feature level: only the field of the first fault is stored.
 //
-// Limit (policies): The text of the faults that one check of a policy lists.
-// Beyond (refusal): The list ends with `[truncated: there are more faults]`.
+// Limit (policies): The total error text of one policy check.
+// Beyond (refusal): The error list ends with `[truncated: there are more faults]`.
 const maxFaultBytes = 16 << 10
 
 // MoreFaults ends a list of faults that is incomplete.
@@ -123,10 +123,11 @@ func (k *checker) checkContent(e *event.PolicyPublished, sections []section) {
 		}
 	}
 	if e.Shadow && e.Name != NameAllocation {
-		k.faultf("shadow: only %s has one", NameAllocation)
+		k.faultf("shadow: only the %s policy can be published as a shadow", NameAllocation)
 	}
 	if !slices.ContainsFunc(sections, func(s section) bool { return s.given }) {
-		k.faultf("%s, %s, %s, %s: all are missing", NameAllocation, NameActions, NameValue, NameIdentity)
+		k.faultf("%s, %s, %s, %s: all are missing; the document must contain a policy section",
+			NameAllocation, NameActions, NameValue, NameIdentity)
 	}
 	check()
 }
@@ -165,9 +166,9 @@ func (k *checker) checkDuration(field string, t, most state.Time) {
 func (k *checker) checkUniqueName(field, name string, names []string) []string {
 	switch {
 	case name == "" || len(name) > maxRuleName:
-		k.faultf("%s: %d bytes, want 1 to %d", field, len(name), maxRuleName)
+		k.faultf("%s: %d bytes, but must have 1 to %d", field, len(name), maxRuleName)
 	case slices.Contains(names, name):
-		k.faultf("%s: %q is there twice", field, name)
+		k.faultf("%s: %q is listed twice", field, name)
 	}
 	return append(names, name)
 }
@@ -175,7 +176,7 @@ func (k *checker) checkUniqueName(field, name string, names []string) []string {
 func (k *checker) checkOneOf(field string, names, all []string) {
 	for _, n := range names {
 		if !k.isTruncated && !slices.Contains(all, n) {
-			k.faultf("%s: %q is none of %v", field, n, all)
+			k.faultf("%s: %q is not one of %v", field, n, all)
 		}
 	}
 }
@@ -185,7 +186,7 @@ const (
 	maxCost     = 1_000_000 * state.One
 	maxHandling = 500 * state.One // below feature.WideSums: times the units of an order it must not overflow
 	// Limit (policies): Rules for pools and franchises in the `allocation` policy.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxRules    = 200
 	maxText     = 1_000
 	maxSafety   = 1_000_000
@@ -247,13 +248,13 @@ func (k *checker) checkLimits(p *event.AllocationPolicy) {
 	k.checkShare("confidence_weight", p.ConfidenceWeight)
 	k.checkShare("acceptance_floor", p.AcceptanceFloor)
 	if a := p.DepletionAlerts; a != "" && !slices.Contains(depletionAlerts, a) {
-		k.faultf("depletion_alerts: %q is none of %v", a, depletionAlerts)
+		k.faultf("depletion_alerts: %q is not one of %v", a, depletionAlerts)
 	}
 }
 
 func (k *checker) checkAllocationRules(p *event.AllocationPolicy) {
 	if n := len(p.Pools) + len(p.Franchises); n > maxRules {
-		k.faultf("pools, franchises: %d rules, at most %d", n, maxRules)
+		k.faultf("pools, franchises: %d rules, but at most %d are allowed", n, maxRules)
 	}
 	var names []string
 	for i, r := range p.Pools {
@@ -281,7 +282,7 @@ func (k *checker) checkAllocationRules(p *event.AllocationPolicy) {
 func (k *checker) checkRuleName(field, name string, names []string) []string {
 	switch {
 	case name == "" || len(name) > maxRuleName:
-		k.faultf("%s.rule: %d bytes, want 1 to %d", field, len(name), maxRuleName)
+		k.faultf("%s.rule: %d bytes, but must have 1 to %d", field, len(name), maxRuleName)
 	case slices.Contains(names, name):
 		k.faultf("%s.rule: %q is used twice", field, name)
 	}
@@ -291,7 +292,7 @@ func (k *checker) checkRuleName(field, name string, names []string) []string {
 func (k *checker) checkChannels(field string, channels []string) {
 	for _, c := range channels {
 		if !slices.Contains(event.ChannelClasses, c) {
-			k.faultf("%s.channels: %q is none of %v", field, c, event.ChannelClasses)
+			k.faultf("%s.channels: %q is not one of %v", field, c, event.ChannelClasses)
 		}
 	}
 }
@@ -299,12 +300,12 @@ func (k *checker) checkChannels(field string, channels []string) {
 // maxConditions is how many rules with a condition a policy may have.
 //
 // Limit (policies): Rules with a condition in the `allocation` policy.
-// Beyond (refusal): The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
 const maxConditions = 32
 
 func (k *checker) checkConditionalRules(list []event.AllocationRule, names []string) {
 	if n := len(list); n > maxConditions {
-		k.faultf("rules: %d, at most %d", n, maxConditions)
+		k.faultf("rules: %d entries, but at most %d are allowed", n, maxConditions)
 		return
 	}
 	if len(list) == 0 {
@@ -326,11 +327,11 @@ func (k *checker) checkConditionalRules(list []event.AllocationRule, names []str
 		switch r.Effect {
 		case event.EffectForbid:
 			if r.Cost != 0 {
-				k.faultf("%s.cost: %s, but the effect is %s", field, r.Cost, event.EffectForbid)
+				k.faultf("%s.cost: %s is not allowed with the effect %s; remove cost", field, r.Cost, event.EffectForbid)
 			}
 		case event.EffectCost:
 			if r.Cost <= 0 || r.Cost > maxCost {
-				k.faultf("%s.cost: %s is not above 0 and up to %s", field, r.Cost, maxCost)
+				k.faultf("%s.cost: %s must be above 0 and at most %s", field, r.Cost, maxCost)
 			}
 		default:
 			k.faultf("%s.effect: %q is neither %q nor %q", field, r.Effect, event.EffectForbid, event.EffectCost)

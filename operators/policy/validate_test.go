@@ -70,8 +70,8 @@ func TestCheckNamesEveryFaultOfRules(t *testing.T) {
 	if len(faults) != 8 {
 		t.Errorf("%d faults; want 8: %q", len(faults), faults)
 	}
-	if detailed := policy.CheckInDetail(e); len(detailed) != 8 || !strings.Contains(strings.Join(detailed, ";"), "order.chanel is not in the vocabulary") {
-		t.Errorf("CheckInDetail = %q; want the name that is not in the vocabulary", detailed)
+	if detailed := policy.CheckInDetail(e); len(detailed) != 8 || !strings.Contains(strings.Join(detailed, ";"), "order.chanel is not a known variable") {
+		t.Errorf("CheckInDetail = %q; want the name that is not a known variable", detailed)
 	}
 	e.Allocation.Rules = nil
 	for i := range 33 {

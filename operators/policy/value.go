@@ -75,7 +75,7 @@ const (
 	maxWorth     = 90_000_000 * state.One    // times 100,000 engagements a week
 	maxDayWorth  = 1_000_000_000 * state.One // of a day of purchase, times 64 days
 	// Limit (policies): Tiers of customer value.
-	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is rejected with `policy_invalid`.
 	maxTiers      = 16
 	maxEntitled   = 32
 	maxStrategies = 64
@@ -109,20 +109,21 @@ func (k *checker) checkValue(p *event.ValuePolicy) {
 // checkChannelFactors requires factors that rise with diminishing returns.
 func (k *checker) checkChannelFactors(list []event.ChannelFactor) {
 	if n := len(list); n < 1 || n > len(event.ChannelClasses) {
-		k.faultf("channel_factors: %d, want 1 to %d", n, len(event.ChannelClasses))
+		k.faultf("channel_factors: %d entries, but must have 1 to %d", n, len(event.ChannelClasses))
 		return
 	}
 	for i, f := range list {
 		field := fmt.Sprintf("channel_factors[%d]", i)
 		if f.Channels != int64(i+1) {
-			k.faultf("%s.channels: %d, want %d", field, f.Channels, i+1)
+			k.faultf("%s.channels: is %d, but must be %d, the entry's position in the list", field, f.Channels, i+1)
 		}
 		k.checkAmount(field+".factor", f.Factor, 1, maxFactor)
 		if i > 0 && f.Factor <= list[i-1].Factor {
-			k.faultf("%s.factor: %s is not above %s, the one before", field, f.Factor, list[i-1].Factor)
+			k.faultf("%s.factor: %s must be above the previous factor, %s", field, f.Factor, list[i-1].Factor)
 		}
 		if i > 1 && f.Factor-list[i-1].Factor > list[i-1].Factor-list[i-2].Factor {
-			k.faultf("%s.factor: %s adds more than the one before did", field, f.Factor)
+			k.faultf("%s.factor: %s is too high; no increase between factors may exceed the previous increase",
+				field, f.Factor)
 		}
 	}
 }
@@ -144,7 +145,7 @@ func (k *checker) checkWorth(w *event.EngagementWorth) {
 func (k *checker) checkTiers(p *event.ValuePolicy) (names []string) {
 	k.checkAmount("tier_slack", p.TierSlack, 0, state.One-1)
 	if n := len(p.Tiers); n < 1 || n > maxTiers {
-		k.faultf("tiers: %d, want 1 to %d", n, maxTiers)
+		k.faultf("tiers: %d entries, but must have 1 to %d", n, maxTiers)
 		return nil
 	}
 	for i, t := range p.Tiers {
@@ -152,13 +153,13 @@ func (k *checker) checkTiers(p *event.ValuePolicy) (names []string) {
 		names = k.checkUniqueName(field+".tier", t.Tier, names)
 		switch {
 		case i == 0 && t.From != 0:
-			k.faultf("%s.from: %s, want 0 for the lowest tier", field, t.From)
+			k.faultf("%s.from: is %s, but must be 0 for the lowest tier", field, t.From)
 		case i > 0 && t.From <= p.Tiers[i-1].From:
-			k.faultf("%s.from: %s is not above %s, the one before", field, t.From, p.Tiers[i-1].From)
+			k.faultf("%s.from: %s must be above the previous tier's threshold, %s", field, t.From, p.Tiers[i-1].From)
 		}
 		var entitled []string
 		if len(t.Entitlements) > maxEntitled {
-			k.faultf("%s.entitlements: %d, at most %d", field, len(t.Entitlements), maxEntitled)
+			k.faultf("%s.entitlements: %d entries, but at most %d are allowed", field, len(t.Entitlements), maxEntitled)
 			continue
 		}
 		for _, e := range t.Entitlements {
@@ -170,7 +171,7 @@ func (k *checker) checkTiers(p *event.ValuePolicy) (names []string) {
 
 func (k *checker) checkStrategies(list []event.Strategy, tiers []string) {
 	if n := len(list); n > maxStrategies {
-		k.faultf("strategies: %d, at most %d", n, maxStrategies)
+		k.faultf("strategies: %d entries, but at most %d are allowed", n, maxStrategies)
 		return
 	}
 	for i, s := range list {
@@ -189,16 +190,16 @@ func (k *checker) checkPurchaseModel(m *event.PurchaseModel) {
 	k.checkAmount("purchases.b", m.B, 1, maxParameter)
 	k.checkRange("purchases.horizon_weeks", m.Horizon, 1, maxHorizon)
 	if n := len(m.Expected); n < 1 || n > maxTableRows {
-		k.faultf("purchases.expected: %d rows, want 1 to %d", n, maxTableRows)
+		k.faultf("purchases.expected: %d rows, but must have 1 to %d", n, maxTableRows)
 		return
 	}
 	for i, row := range m.Expected {
 		field := fmt.Sprintf("purchases.expected[%d]", i)
 		switch {
 		case i == 0 && row.Repeated != 0:
-			k.faultf("%s.repeated: %d, want 0 for the first row", field, row.Repeated)
+			k.faultf("%s.repeated: is %d, but must be 0 for the first row", field, row.Repeated)
 		case i > 0 && row.Repeated <= m.Expected[i-1].Repeated:
-			k.faultf("%s.repeated: %d is not above the one before", field, row.Repeated)
+			k.faultf("%s.repeated: %d must be above the previous entry's value", field, row.Repeated)
 		}
 		k.checkForecastRow(field+".since", row.Since, m.Horizon)
 	}
@@ -206,15 +207,15 @@ func (k *checker) checkPurchaseModel(m *event.PurchaseModel) {
 
 func (k *checker) checkForecastRow(field string, row []event.ExpectedSince, horizon int64) {
 	if n := len(row); n < 1 || n > maxTableWeeks {
-		k.faultf("%s: %d columns, want 1 to %d", field, n, maxTableWeeks)
+		k.faultf("%s: %d columns, but must have 1 to %d", field, n, maxTableWeeks)
 		return
 	}
 	for i, s := range row {
 		switch {
 		case i == 0 && s.Weeks != 0:
-			k.faultf("%s[0].weeks: %d, want 0", field, s.Weeks)
+			k.faultf("%s[0].weeks: is %d, but must be 0 for the first column", field, s.Weeks)
 		case i > 0 && s.Weeks <= row[i-1].Weeks:
-			k.faultf("%s[%d].weeks: %d is not above the one before", field, i, s.Weeks)
+			k.faultf("%s[%d].weeks: %d must be above the previous entry's value", field, i, s.Weeks)
 		}
 		k.checkAmount(fmt.Sprintf("%s[%d].days", field, i), s.Days, 0, state.Decimal(7*min(horizon, maxHorizon))*state.One)
 	}
@@ -228,7 +229,7 @@ func (k *checker) checkSpendModel(m *event.SpendModel) {
 
 func (k *checker) checkPrices(list []event.CategoryPricing) {
 	if n := len(list); n > maxPriced {
-		k.faultf("prices: %d categories, at most %d", n, maxPriced)
+		k.faultf("prices: %d categories, but at most %d are allowed", n, maxPriced)
 		return
 	}
 	var names []string
@@ -236,7 +237,7 @@ func (k *checker) checkPrices(list []event.CategoryPricing) {
 		field := fmt.Sprintf("prices[%d]", i)
 		names = k.checkUniqueName(field+".category", c.Category, names)
 		if c.Second < 0 || c.Third < c.Second || c.Fourth < c.Third || c.Fifth < c.Fourth {
-			k.faultf("%s: second to fifth do not rise from 0 on", field)
+			k.faultf("%s: the prices second, third, fourth and fifth must be at least 0 and must not decrease", field)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 const NameWorklists = "worklists"
 
 // Limit (policies): The highest `max_items` of a worklist.
-// Beyond (refusal): The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
 const maxWorklistItems = 200
 
 var builtInWorklists = Default(NameWorklists)
