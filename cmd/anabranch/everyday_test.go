@@ -40,7 +40,7 @@ func TestEventSend(t *testing.T) {
 	misspelt := clitest.WriteFile(t, t.TempDir(), "misspelt.json", `{"id":"p","type":"product","sku":"cup","safty_stock":2}`)
 	expectCommand(t, n, ui.ExitOK, `applied.*line 1: unknown fields were ignored: safty_stock`, "event", "send", "-f", misspelt)
 	expectCommand(t, n, ui.ExitOK, `shop .* 5 `, "get", "stock", "cup")
-	expectCommand(t, n, ui.ExitUsage, `"decided" is none of .*allocation.decided`, "tail", "decided")
+	expectCommand(t, n, ui.ExitUsage, `"decided" is not one of .*allocation.decided`, "tail", "decided")
 }
 
 func TestBannerCommandsRun(t *testing.T) {

@@ -40,11 +40,11 @@ func TestServeWithRoles(t *testing.T) {
 		{"north", "GET /v1/token", "", `{"name":"north","roles":["stock","orders","act"],"locations":["north"],"audited":true}`},
 		{"north", send, event("stock.counted", `"sku":"hat","location":"north","pool":"store","quantity":9`), applied},
 		{"north", send, "[" + event("stock.counted", `"sku":"hat","location":"north","pool":"store","quantity":1`) + "," +
-			event("stock.counted", `"sku":"hat","location":"south","quantity":1`) + "]", `event 2 of 2: stock.counted needs the location \"south\"`},
+			event("stock.counted", `"sku":"hat","location":"south","quantity":1`) + "]", `event 2 of 2: stock.counted needs access to the location \"south\"`},
 		{"south", "GET /v1/stock/hat", "", `"on_hand":9`},
 
 		{"south", send, event("order.cancelled", `"order":"W-1"`), forbidden}, // it would wait for the order
-		{"web", "POST /v1/orders", `{` + order, "names no location"},
+		{"web", "POST /v1/orders", `{` + order, "specifies no location"},
 		{"web", "POST /v1/orders", `{"location":"web",` + order, `"allocated"`},
 		{"web", "POST /v1/orders", `{"location":"web",` + order, `"allocated"`},
 		{"south", "POST /v1/orders", `{"location":"web",` + order, forbidden},

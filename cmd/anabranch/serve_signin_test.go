@@ -46,7 +46,7 @@ func TestServeAuditsAPersonByName(t *testing.T) {
 	const visit = `{"id":"e-1","type":"staff.assisted","staff":"ann","location":"north","customer":[{"type":"email","value":"bo@example.org"}]}`
 	for _, step := range []struct{ token, route, body, want string }{
 		{"", "GET /v1/token", "", "token_missing"},
-		{"an-opaque-access-token", "GET /v1/token", "", "a JWT of its identity provider"},
+		{"an-opaque-access-token", "GET /v1/token", "", "a JWT from its identity provider"},
 		{token, "GET /v1/cluster", "", "role_missing"},
 		{token, "POST /v1/events", visit, `"outcome":"applied"`},
 		{token, "GET /v1/customers/email/bo@example.org", "", `"customer":"c-`},

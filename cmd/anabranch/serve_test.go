@@ -205,7 +205,7 @@ func TestServeThree(t *testing.T) {
 	next := leader(t, nodes)
 	t.Logf("the leader ended and another led %v after SIGTERM", time.Since(ended).Round(time.Millisecond))
 	place(t, nodes[next], order(t, "W-2", "glasses-7"))
-	status(t, nodes[next], fmt.Sprintf("node n%d does not answer", lead+1))
+	status(t, nodes[next], fmt.Sprintf("node n%d is unreachable", lead+1))
 	// The address that nobody listens on is passed over.
 	if code, out := nodes[next].RunCommand("get", "order", "W-2", "--addr", fmt.Sprintf("127.0.0.1:%d,%s", process.FreePort(t), nodes[next].HTTP)); code != ui.ExitOK {
 		t.Errorf("get over two addresses = %d: %s", code, out)

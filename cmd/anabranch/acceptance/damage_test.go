@@ -248,7 +248,7 @@ func (r *trial) majorityHarmed(t *testing.T) {
 	for i, other := range map[int]int{a: b, b: a} {
 		r.nodes[i].AwaitOutput(fmt.Sprintf(`"replica is not replaced".*n%d is damaged too`, other+1))
 		code, out := r.nodes[lead].RunCommand("cluster", "status")
-		if want := fmt.Sprintf("group 0 on node n%d is damaged: ", i+1); code != 3 || !strings.Contains(out, want) {
+		if want := fmt.Sprintf("group 0 on node n%d is corrupt: ", i+1); code != 3 || !strings.Contains(out, want) {
 			t.Errorf("cluster status = %d, lacks %q:\n%s", code, want, out)
 		}
 	}

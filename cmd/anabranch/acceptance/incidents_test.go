@@ -83,8 +83,8 @@ var incidents = []incident{
 			s.awaitAlarm("delivery_stalled")
 			s.awaitCommand(`FINDING\n +cluster +Kafka does not answer.*\n\n`, "verify") // and no node is blamed
 		},
-		line:   `1\. Kafka does not answer: .*connection refused`,
-		advice: `look at the brokers 127.*do not restart nodes`,
+		line:   `1\. Kafka is unreachable: .*connection refused`,
+		advice: `check the brokers 127.*do not restart nodes`,
 		mend:   func(s *scene) { s.broker.restart(s.t) },
 	}, {
 		name: "Kafka hangs",
@@ -92,8 +92,8 @@ var incidents = []incident{
 			s.broker.(*ownKafka).Signal(syscall.SIGSTOP)
 			s.awaitAlarm("input_stalled")
 		},
-		line:   `1\. Kafka does not answer`,
-		advice: `look at the brokers`,
+		line:   `1\. Kafka is unreachable`,
+		advice: `check the brokers`,
 		mend:   func(s *scene) { s.broker.(*ownKafka).Signal(syscall.SIGCONT) },
 	}, {
 		name: "the nodes start without Kafka",
@@ -102,8 +102,8 @@ var incidents = []incident{
 			s.broker.kill(s.t)
 			s.startStopped()
 		},
-		line:   `1\. Kafka does not answer`,
-		advice: `look at the brokers`,
+		line:   `1\. Kafka is unreachable`,
+		advice: `check the brokers`,
 		mend:   func(s *scene) { s.broker.restart(s.t) },
 	}, {
 		name: "the progress topic is deleted",
@@ -128,7 +128,7 @@ var incidents = []incident{
 			s.form()
 		},
 		line:   `1\. not read: retail.sales, waiting: the topic doesn't exist`,
-		advice: `make the topic`,
+		advice: `create the topic`,
 		mend:   func(s *scene) { makeTopics(s.t, s.broker.address()) },
 	}, {
 		name: "an input topic is made anew",
@@ -186,7 +186,7 @@ var incidents = []incident{
 		name:   "the cluster is not formed",
 		tier:   tier.CI,
 		begin:  (*scene).startStopped,
-		line:   `1\. the cluster is not formed`,
+		line:   `1\. the cluster has not been created`,
 		advice: `anabranch (cluster init)`,
 	}, {
 		name:   "a new node is not added",
@@ -197,14 +197,14 @@ var incidents = []incident{
 	}, {
 		name:   "a node is down",
 		cause:  func(s *scene) { s.kill(2) },
-		line:   `1\. node n3 does not answer: `,
-		advice: `start it`,
+		line:   `1\. node n3 is unreachable: `,
+		advice: `start the node`,
 		mend:   (*scene).startStopped,
 	}, {
 		name:     "a node is lost and none is spare",
 		settings: ", replication_factor: 3, heal_after: 3s",
 		cause:    func(s *scene) { s.kill(2) },
-		line:     `1\. node n3 is lost, .* no other node can take its replicas`,
+		line:     `1\. node n3 is considered lost .* no other node can take its replicas`,
 		advice:   `start a new node .*'anabranch cluster add'`,
 		mend: func(s *scene) {
 			if code, out := s.runCommand("cluster", "status"); code != 3 {
@@ -212,7 +212,7 @@ var incidents = []incident{
 			}
 			spare := s.startStranger()
 			s.requireCommand("cluster", "add", "n4", s.peers[spare])
-			healed := s.awaitCommand(`^1\. node n3 is lost, .* no group needs it.*\n.*: anabranch (cluster remove .*)`, "cluster", "status")
+			healed := s.awaitCommand(`^1\. node n3 is considered lost .* no group needs it.*\n.*: anabranch (cluster remove .*)`, "cluster", "status")
 			s.requireCommand(strings.Fields(healed[1])...)
 		},
 	}, {
@@ -222,8 +222,8 @@ var incidents = []incident{
 			s.requireCommand("cluster", "drain", "n3")
 			s.kill(2)
 		},
-		line:   `1\. node n3 is drained and does not answer`,
-		advice: `start it .*'anabranch (cluster drain n3 --undo)'`,
+		line:   `1\. node n3 is drained and unreachable`,
+		advice: `start the node .*'anabranch (cluster drain n3 --undo)'`,
 		mend:   (*scene).startStopped,
 	}, {
 		name: "the first address hangs",
@@ -232,8 +232,8 @@ var incidents = []incident{
 			s.nodes[0].Signal(syscall.SIGSTOP)
 			s.requireCommand("cluster", "pause", "--undo") // a write goes to the next address too
 		},
-		line:   `1\. node n1 does not answer: `,
-		advice: `restart it if it hangs`,
+		line:   `1\. node n1 is unreachable: `,
+		advice: `restart the node if it hangs`,
 		mend: func(s *scene) {
 			s.kill(0)
 			s.start(0)
@@ -245,7 +245,7 @@ var incidents = []incident{
 			s.kill(1)
 			s.kill(2)
 		},
-		line:   `1\. nodes n2, n3 do not answer, so groups 0, 1, 2, 3 have no leader`,
+		line:   `1\. nodes n2, n3 are unreachable, so groups 0, 1, 2, 3 have no leader`,
 		advice: `start n2, n3`,
 		mend:   (*scene).startStopped,
 	}, {
@@ -257,9 +257,9 @@ var incidents = []incident{
 			s.start(0)
 			s.nodes[0].AwaitOutput("replica is not replaced")
 		},
-		line: `1\. nodes n2, n3 do not answer, so groups 0, 1, 2, 3 have no leader`,
+		line: `1\. nodes n2, n3 are unreachable, so groups 0, 1, 2, 3 have no leader`,
 		// The damage is a cause of its own.
-		advice: `start n2, n3.*\n2\. group 0 on node n1 is damaged.*\n   -> start the nodes that are away`,
+		advice: `start n2, n3.*\n2\. the replica of group 0 on node n1 is corrupt.*\n   -> start any nodes that are down`,
 		mend:   (*scene).startStopped,
 	}, {
 		name: "all nodes are down",
@@ -273,15 +273,15 @@ var incidents = []incident{
 		name:   "a node is left drained",
 		cause:  func(s *scene) { s.requireCommand("cluster", "drain", "n2") },
 		line:   `1\. node n2 is drained`,
-		advice: `bring it back: anabranch (cluster drain .*)`,
+		advice: `return the node to service: anabranch (cluster drain .*)`,
 	}, {
 		name: "the node that is asked has other settings",
 		cause: func(s *scene) {
 			s.editConfig(0, "kafka: {", "kafka: {on_gap: skip, ")
 			s.restartNode(0)
 		},
-		line:   `1\. node n1 has other settings than the rest, where on_gap is`,
-		advice: `make the configurations equal and restart`,
+		line:   `1\. node n1 has settings that differ from the other nodes, where on_gap is`,
+		advice: `make the configurations match and restart`,
 		mend: func(s *scene) {
 			s.editConfig(0, "on_gap: skip, ", "")
 			s.restartNode(0)
@@ -321,7 +321,7 @@ func newMixedBuilds(release process.Release, listed string) incident {
 			s.restartNode(0)
 			s.awaitCommand(listed, "list", "orders", "-o", "json")
 		},
-		line:   `1\. some nodes know feature level \d+; \d+ is in force, as n2, n3 may not know it`,
+		line:   `1\. some nodes support feature level \d+; level \d+ is active, because n2, n3 may not support the higher level`,
 		advice: `run the same build on every node, then: anabranch (cluster upgrade)`,
 		mend: func(s *scene) {
 			for i := 1; i < len(s.nodes); i++ {

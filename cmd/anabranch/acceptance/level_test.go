@@ -50,7 +50,7 @@ func upgradeNodeByNode(t *testing.T, r *rolling) {
 		t.Errorf("upgrade beside a node of the release = %d: %s", code, out)
 	}
 	if _, out := r.nodes[2].RunCommand("cluster", "status"); !strings.Contains(out, fmt.Sprintf("feature level %d in force", old)) ||
-		!strings.Contains(out, fmt.Sprint("some nodes know feature level ", core.Level)) {
+		!strings.Contains(out, fmt.Sprint("some nodes support feature level ", core.Level)) {
 		t.Errorf("status = %s", out)
 	}
 	r.replace(2, thisBuild)

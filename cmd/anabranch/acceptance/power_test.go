@@ -87,7 +87,7 @@ func TestPowerLossInMemory(t *testing.T) {
 			t.Errorf("n%d has replica %s in place of %s; want the same", i+1, now, names[i])
 		}
 		code, out := r.nodes[lead].RunCommand("cluster", "status")
-		if want := fmt.Sprintf("group 0 on node n%d is damaged: ", i+1); code != 3 || !strings.Contains(out, want) || !strings.Contains(out, "graceful shutdown") {
+		if want := fmt.Sprintf("group 0 on node n%d is corrupt: ", i+1); code != 3 || !strings.Contains(out, want) || !strings.Contains(out, "graceful shutdown") {
 			t.Errorf("cluster status = %d, lacks %q and why:\n%s", code, want, out)
 		}
 	}

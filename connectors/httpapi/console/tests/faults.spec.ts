@@ -16,11 +16,11 @@ test("a stopped node shows on the first page, also if it served the page", async
   await enterText(page, "Token", nameToken("admin"));
   await expectHealth(page);
   await killNode("n3");
-  await expectWithinFiveSeconds(page, "Node n3 does not answer");
+  await expectWithinFiveSeconds(page, "Node n3 is unreachable");
   await expect(page.getByText("What to do").first()).toBeVisible();
   await killNode("n2");
   await expect(page.getByText("The node that serves this page is not ready")).toBeVisible();
-  await expect(page.getByText("Nodes n2, n3 do not answer").first()).toBeVisible();
+  await expect(page.getByText("Nodes n2, n3 are unreachable").first()).toBeVisible();
   await checkAccessibility(page);
   await killNode("n1");
   await expectWithinFiveSeconds(page, "The node that serves this page is not responding");
@@ -35,13 +35,13 @@ test("a page whose node has stopped leads to the same page on another", async ({
   await enterText(page, "Token", nameToken("admin"));
   await expectHealth(page);
   await killNode("n3");
-  await expect(page.getByText("Node n3 does not answer").first()).toBeVisible();
+  await expect(page.getByText("Node n3 is unreachable").first()).toBeVisible();
   await killNode("n1");
   await expect(page.getByRole("link", { name: "Open this page on" })).toHaveCount(1);
   await clickLink(page, "Open this page on n2");
   await enterText(page, "Token", nameToken("admin"));
   await expectTitle(page, "Cluster");
-  await expect(page.getByText("Nodes n1, n3 do not answer").first()).toBeVisible();
+  await expect(page.getByText("Nodes n1, n3 are unreachable").first()).toBeVisible();
 });
 
 test("a refused topic and a backlog show on the first page", async ({ page, rig }) => {

@@ -141,7 +141,7 @@ const sentenceCases: [name: string, english: string, translation: string][] = [
   ["a list", "tea: 0 here, 2 at a, 1 at b (closed now)", "tea：本店库存 0，a 有 2，b 有 1（当前未营业）"],
   [
     "an obstacle",
-    "the order stays as it was: 2 × tea wanted; a has none to promise",
+    "the order was not changed: 2 × tea wanted; a has none to promise",
     "订单保持不变：需要 2 × tea；a 没有可承诺的库存",
   ],
   [

@@ -34,22 +34,22 @@ func TestVerdict(t *testing.T) {
 	}{
 		{"healthy", func(*clusterStatus) {}, `All is well: 3 of 3 nodes are ready.
 `},
-		{"a node down", func(s *clusterStatus) { s.lose(2) }, `1. node n3 does not answer: connection refused
-   -> start it if its process is gone (the end of its log says why), else look at the way to n3:8471; until then stop no other node: the cluster would stand still
+		{"a node down", func(s *clusterStatus) { s.lose(2) }, `1. node n3 is unreachable: connection refused
+   -> start the node if its process has exited (the end of its log says why), otherwise check the network path to n3:8471; until then do not stop another node: the cluster would lose its quorum
 `},
 		{"no leader", func(s *clusterStatus) {
 			s.lose(0)
 			s.lose(2)
 			s.Nodes[1].Groups[0].Role, s.Nodes[1].Groups[0].Leader = "candidate", ""
 			s.Nodes[1].Ready, s.Nodes[1].NotReady = false, "group 0 has no leader"
-		}, `1. nodes n1, n3 do not answer, so group 0 has no leader: nothing is decided (connection refused)
-   -> start n1, n3, and nothing is lost; if already running, look at the way from n2 to n1:8471, n3:8471; if gone for good, see docs/operate/backup.md, Recover
+		}, `1. nodes n1, n3 are unreachable, so group 0 has no leader: nothing is decided (connection refused)
+   -> start n1, n3, and no data is lost; if already running, check the network path from n2 to n1:8471, n3:8471; if permanently lost, see docs/operate/backup.md, Recover
 `},
 		{"an expired certificate", func(s *clusterStatus) {
 			s.lose(2)
 			s.Nodes[2].Unreachable = "x509: certificate has expired"
-		}, `1. node n3 does not answer: x509: certificate has expired
-   -> renew or correct the certificates of the peer ports: see docs/operate/security.md; until then stop no other node: the cluster would stand still
+		}, `1. node n3 is unreachable: x509: certificate has expired
+   -> renew or correct the certificates of the peer ports: see docs/operate/security.md; until then do not stop another node: the cluster would lose its quorum
 `},
 		{"all are starting", func(s *clusterStatus) {
 			for i := range s.Nodes {
@@ -58,7 +58,7 @@ func TestVerdict(t *testing.T) {
 				n.Groups = []clusterapi.GroupBody{{Role: "joining", Damaged: "being opened"}, {Group: 1, Role: "stopped"}}
 			}
 		}, `1. nodes n1, n2, n3 are starting, so groups 0, 1 have no leader: nothing is decided
-   -> wait, and restart nothing: a node reads its log before it votes
+   -> wait, and do not restart any node: a node must read its log before it can vote
 `},
 		{"one refusal in two groups, with a backlog", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].CatchingUp = &clusterapi.CatchUpBody{Records: 5}
@@ -70,18 +70,18 @@ func TestVerdict(t *testing.T) {
 		{"a wrong password for Kafka", func(s *clusterStatus) {
 			s.Nodes[0].Alarms = []clusterapi.AlarmBody{{Code: "delivery_refused", Message: "group 0: SASL_AUTHENTICATION_FAILED"}}
 			s.Inputs = []clusterapi.InputBody{{Name: "retail.sales", State: "waiting: no answer for 10s"}}
-		}, `1. signing in to Kafka fails: SASL_AUTHENTICATION_FAILED; not read: retail.sales
+		}, `1. authentication to Kafka fails: SASL_AUTHENTICATION_FAILED; not read: retail.sales
    -> check kafka.sasl and kafka.tls on n1 against the brokers; a renewed password file or client certificate needs no restart
 `},
 		{"catching up", func(s *clusterStatus) {
 			g := &s.Nodes[0].Groups[0]
 			g.CatchingUp = &clusterapi.CatchUpBody{Reached: now.Add(-time.Hour), Records: 70000, EstimateSeconds: 95}
 			g.OutboxRecords, g.OutboxOldest = 9, now.Add(-time.Hour)
-		}, `1. the cluster is catching up: it has reached 2026-06-01T02:00:00Z, 1h0m0s ago; 70000 records are left, for about 1m35s
-   -> wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/operate/on-call.md, Catching up
+		}, `1. the cluster is catching up: it has reached 2026-06-01T02:00:00Z, 1h0m0s ago; 70000 records are left, which will take about 1m35s
+   -> wait: the backlog is processed in arrival order, and orders sent by HTTP get 503 meanwhile; if the backlog does not shrink, see docs/operate/on-call.md, Catching up
 `},
 		{"election", func(s *clusterStatus) { s.Nodes[0].Groups[0].Role = "follower" }, `1. group 0 has no leader: nothing is decided
-   -> wait for some seconds and ask again; if it stays, look at the nodes' logs for elections and at the network between the peer ports
+   -> wait a few seconds and check again; if there is still no leader, check the nodes' logs for elections and the network between the peer ports
 `},
 		{"halted", func(s *clusterStatus) {
 			for i := range s.Nodes {
@@ -90,7 +90,7 @@ func TestVerdict(t *testing.T) {
 			}
 			s.Nodes[0].Groups[0].Delivery = "stopped: group is halted"
 		}, `1. group 0 is halted on all its replicas: too_many_calls at message 3 of entry 4711
-   -> copy one node's data directory for the report, then step over that message alone: anabranch cluster skip --group 0 --entry 4711 --message 3
+   -> copy one node's data directory for a bug report, then skip only that message: anabranch cluster skip --group 0 --entry 4711 --message 3
 `},
 		{"kafka away", func(s *clusterStatus) {
 			g := &s.Nodes[0].Groups[0]
@@ -98,16 +98,16 @@ func TestVerdict(t *testing.T) {
 			s.Inputs = append(s.Inputs, clusterapi.InputBody{Name: "retail.sales", State: "waiting: dial: refused"},
 				clusterapi.InputBody{Name: "retail.sales", Partition: 1, State: "waiting: dial: refused"},
 				clusterapi.InputBody{Name: "retail.stock", State: "waiting: dial: refused"})
-		}, `1. Kafka does not serve the cluster: broker not available; group 0: 41 decided records wait for Kafka, the oldest from 2026-06-01T02:59:00Z; not read: retail.sales, retail.stock
-   -> look at the brokers, and at the way from n1 to them; decisions are kept, and all goes on by itself when Kafka is back: do not restart nodes
+		}, `1. requests to Kafka fail: broker not available; group 0: 41 output records are waiting for delivery to Kafka, the oldest from 2026-06-01T02:59:00Z; not read: retail.sales, retail.stock
+   -> check the brokers, and the network path from n1 to them; decisions are kept, and processing resumes automatically when Kafka is back: do not restart nodes
 `},
 		{"delivery stopped, and a gap", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].Delivery = "stopped: topic denies access"
 			s.Inputs = append(s.Inputs, clusterapi.InputBody{Name: "retail.sales", State: "stopped: retention: offsets 100-250 are gone"})
-		}, `1. group 0: 0 decided records wait for Kafka, and it is not tried again: topic denies access
-   -> mend that, then have it begin anew: anabranch cluster transfer 0, or restart the leading node
+		}, `1. group 0: 0 output records are waiting for delivery to Kafka, and delivery is not retried: topic denies access
+   -> fix the cause, then restart delivery: anabranch cluster transfer 0, or restart the leading node
 2. not read: retail.sales, stopped: retention: offsets 100-250 are gone
-   -> records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps
+   -> records were deleted from Kafka before they were read: identify the records, then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps
 `},
 		{"delivery refused", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].Delivery = "refused: no right to Write topic x"
@@ -119,39 +119,39 @@ func TestVerdict(t *testing.T) {
 			g := &s.Nodes[0].Groups[0]
 			g.Delivery, g.OutboxRecords, g.OutboxOldest = "sending", 3, now.Add(-31*time.Second)
 			s.Nodes[2].ClockAheadUS = -700_000
-		}, `1. group 0: 3 decided records wait for Kafka, the oldest from 2026-06-01T02:59:29Z
-   -> look at the brokers: transactions are open or slow; the log of the leading node says what it tries
-2. node n3: its clock is -700ms off that of n2
-   -> mend time synchronisation there; beyond a second a leader gives leadership up
+		}, `1. group 0: 3 output records are waiting for delivery to Kafka, the oldest from 2026-06-01T02:59:29Z
+   -> check the brokers for open or slow transactions; the leader's log shows its delivery attempts
+2. node n3: its clock is -700ms off the clock of n2
+   -> fix time synchronisation on that node; a leader steps down if its clock is more than a second off
 `},
 		{"other settings", func(s *clusterStatus) { s.Nodes[0].Differs = "delivery is at_least_once, not exactly_once" },
-			`1. node n1 has other settings than n2: delivery is at_least_once, not exactly_once
-   -> make the configurations equal and restart the node that is wrong; until then whoever leads goes by its own
+			`1. node n1 has settings that differ from n2: delivery is at_least_once, not exactly_once
+   -> make the configurations match and restart the misconfigured node; until then each leader uses its own settings
 `},
 		{"changing members", func(s *clusterStatus) {
 			s.Nodes[0].State, s.Nodes[1].State, s.Nodes[2].State = "joining", "draining", "leaving"
-		}, `1. node n1 is joining: it is let into one group after the other
-   -> wait; if it is not wanted or never answers: anabranch cluster remove n1
-2. node n2 is drained: it follows, and leads nothing
-   -> anabranch cluster remove n2, or bring it back: anabranch cluster drain n2 --undo
+		}, `1. node n1 is joining: it is being added to one group at a time
+   -> wait; if the node is not wanted or stays unreachable, run: anabranch cluster remove n1
+2. node n2 is drained: it still replicates, but leads no group
+   -> anabranch cluster remove n2, or return the node to service: anabranch cluster drain n2 --undo
 3. node n3 is being removed
-   -> wait; if it lasts, the logs of the nodes that lead say what keeps its replicas
+   -> wait; if the removal stalls, the leaders' logs say why the node's replicas have not moved
 `},
 		{"damaged replica", func(s *clusterStatus) {
 			n := &s.Nodes[2]
 			n.Ready, n.NotReady = false, "group 0 has a new replica on this node: catching up"
 			n.Groups[0].Role, n.Groups[0].Replica, n.Groups[0].Damaged = "joining", "n3.2", "catching up"
 		}, `1. group 0 on node n3 has a new replica that does not vote yet: catching up
-   -> wait: it is filled from the leader by itself; until then stop no other node: the cluster would stand still. Then look at that node's disk, and into its quarantine folder
+   -> wait: the replica is copied from the leader automatically; until then do not stop another node: the cluster would lose its quorum. Then check that node's disk and its quarantine directory
 `},
 		{"damaged replica that can't be replaced yet", func(s *clusterStatus) {
 			s.lose(1)
 			g := &s.Nodes[2].Groups[0]
 			g.Role, g.Damaged = "damaged", "record 7 is bad; n2 does not answer: 2 of 3 members would have to be healthy. The files stay as they are"
-		}, `1. node n2 does not answer: connection refused
-   -> start it if its process is gone (the end of its log says why), else look at the way to n2:8471; fewer nodes are sound than a majority: stop none
-2. group 0 on node n3 is damaged: record 7 is bad; n2 does not answer: 2 of 3 members would have to be healthy. The files stay as they are
-   -> start the nodes that are away, if there are any, and delete nothing: these files may be the only ones that have what was promised
+		}, `1. node n2 is unreachable: connection refused
+   -> start the node if its process has exited (the end of its log says why), otherwise check the network path to n2:8471; too few nodes are healthy for a quorum: do not stop any node
+2. the replica of group 0 on node n3 is corrupt: record 7 is bad; n2 does not answer: 2 of 3 members would have to be healthy. The files stay as they are
+   -> start any nodes that are down, and delete nothing: these files may be the only copy of acknowledged writes
 `},
 	}
 	for _, tt := range tests {
@@ -164,7 +164,7 @@ func TestVerdict(t *testing.T) {
 	s := healthyThree()
 	s.Nodes = append(s.Nodes, s.Nodes[1], s.Nodes[2])
 	s.lose(4)
-	if got := s.formatDiagnosis(now); !strings.Contains(got, "the cluster goes on, and 1 more may be lost") {
+	if got := s.formatDiagnosis(now); !strings.Contains(got, "the cluster keeps running, and can tolerate losing 1 more of its nodes") {
 		t.Errorf("one of five lost:\n%s", got)
 	}
 }
@@ -172,7 +172,7 @@ func TestVerdict(t *testing.T) {
 func TestClockOfAskedNodeIsOff(t *testing.T) {
 	s := clusterStatus{ClusterBody: clusterapi.ClusterBody{Node: "n1", Nodes: []clusterapi.NodeBody{
 		{Node: "n1", Ready: true}, {Node: "n2", Ready: true, ClockAheadUS: -9e6}, {Node: "n3", Ready: true, ClockAheadUS: -9e6 - 1}}}}
-	if list := s.FindProblems(time.Now()); len(list) != 1 || list[0].Message != "node n1: its clock is 9s off that of n2" {
+	if list := s.FindProblems(time.Now()); len(list) != 1 || list[0].Message != "node n1: its clock is 9s off the clock of n2" {
 		t.Errorf("troubles = %v; want n1 alone blamed", list)
 	}
 }

@@ -23,9 +23,9 @@ func TestClusterStatus(t *testing.T) {
 	server := clitest.ServeAnswer(t, 200, three, nil)
 	code, out, errs := run(t, "cluster", "status", "--addr", server)
 	const want = `1. group 0 on node n2 has a new replica that does not vote yet: log record 7 is bad: set aside, n2.2 takes its place
-   -> wait: it is filled from the leader by itself; fewer nodes are sound than a majority: stop none. Then look at that node's disk, and into its quarantine folder
-2. node n3 does not answer: connection refused
-   -> start it if its process is gone (the end of its log says why), else look at the way to 10.0.0.3:8471; fewer nodes are sound than a majority: stop none
+   -> wait: the replica is copied from the leader automatically; too few nodes are healthy for a quorum: do not stop any node. Then check that node's disk and its quarantine directory
+2. node n3 is unreachable: connection refused
+   -> start the node if its process has exited (the end of its log says why), otherwise check the network path to 10.0.0.3:8471; too few nodes are healthy for a quorum: do not stop any node
 
 shop, asked n1  durability disk  clock wall  pseudonym key ab12  feature level 1 in force
 
@@ -51,7 +51,7 @@ retail.sales          2     7    9       7        6           1             0   
 func TestClusterStatusAlone(t *testing.T) {
 	server := clitest.ServeAnswer(t, 200, `{"node":"n1","cluster":"shop","not_ready":"waiting for cluster init","groups":[{"group":0,"role":"follower"}],"nodes":[],"nodes_unknown":"not formed"}`, nil)
 	code, out, _ := run(t, "cluster", "status", "--addr", server)
-	for _, want := range []string{"n1    no", "1. the cluster is not formed: its nodes are waiting for cluster init", "anabranch cluster init\n\n"} {
+	for _, want := range []string{"n1    no", "1. the cluster has not been created: its nodes are waiting for cluster init", "anabranch cluster init\n\n"} {
 		if code != ui.ExitOK || !strings.Contains(out, want) {
 			t.Errorf("cluster status = %d: %s\nwant %q", code, out, want)
 		}
@@ -85,7 +85,7 @@ func TestStatusAsksReaders(t *testing.T) {
 "nodes":[{"node":"n1","http":"`+http+`","ready":true,"groups":[{"role":"leader","leader":"n1"}]},{"node":"n2","ready":true,"groups":[{"role":"follower","leader":"n1"}]}]}`, nil)
 	}
 	for _, tt := range []struct{ http, want string }{
-		{reader, "1. Kafka does not serve the cluster: dial: refused; not read: retail.sales"},
+		{reader, "1. requests to Kafka fail: dial: refused; not read: retail.sales"},
 		{clitest.ClosedAddr(t), "1. the status of the inputs that node n1 reads is unknown"},
 	} {
 		if code, out, errs := run(t, "cluster", "status", "--addr", asked(tt.http)); code != ui.ExitOK || !strings.Contains(out, tt.want) {

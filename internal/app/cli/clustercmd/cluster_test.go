@@ -21,9 +21,9 @@ func TestClusterUpgrade(t *testing.T) {
 	}
 	for _, tt := range []struct{ answer, want string }{
 		{status(1, 1, 1), "All is well"},
-		{status(2, 1, 1), "some nodes know feature level 2; 1 is in force, as n2 may not know it\n   -> run the same build on every node, then: anabranch cluster upgrade"},
-		{status(2, 2, 1), "all nodes know feature level 2; 1 is in force\n   -> when no node is to go back to the build before: anabranch cluster upgrade"},
-		{status(2, 2, 2), "group 1 is at feature level 2, not all groups are\n   -> anabranch cluster upgrade"},
+		{status(2, 1, 1), "some nodes support feature level 2; level 1 is active, because n2 may not support the higher level\n   -> run the same build on every node, then: anabranch cluster upgrade"},
+		{status(2, 2, 1), "all nodes support feature level 2; level 1 is active\n   -> once you no longer need to roll back to the previous build, run: anabranch cluster upgrade"},
+		{status(2, 2, 2), "group 1 is at feature level 2, but some groups are at a lower level\n   -> anabranch cluster upgrade"},
 	} {
 		code, out, errs := run(t, "cluster", "status", "--addr", clitest.ServeAnswer(t, 200, tt.answer, nil))
 		if code != ui.ExitOK || !strings.Contains(out, tt.want) || !strings.Contains(out, "feature level 1 in force") {

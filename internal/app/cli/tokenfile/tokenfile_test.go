@@ -8,7 +8,7 @@ import (
 func TestFaultyTokenLines(t *testing.T) {
 	const secret = "a-token-of-the-shop"
 	for rest, want := range map[string]string{
-		" roles=stock,ordres":     ":1: role 2 in the list is none of stock, orders,",
+		" roles=stock,ordres":     ":1: role 2 in the list is unknown; use one of stock, orders,",
 		" roles=":                 "roles is empty",
 		" locations=":             "locations is empty",
 		" locations=a,":           "a location is empty",
@@ -23,7 +23,7 @@ func TestFaultyTokenLines(t *testing.T) {
 		" location=a":             "word 2 must be",
 		" roles=stock orders":     "word 3 must be",
 		" roles=stock roles=act":  "given twice",
-		" name=a,roles=stock":     "a name has at most",
+		" name=a,roles=stock":     "the name must have at most",
 		" name=" + secret:         "the name contains the token",
 		" " + secret:              "word 2 must be",
 		"\n locations=riverside":  ":2: the line starts with a setting",
