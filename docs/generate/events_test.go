@@ -121,7 +121,7 @@ func TestEventsNeedDescriptions(t *testing.T) {
 	}
 	// The empty line parts a comment from its struct.
 	text = bytes.Replace(text, []byte("type ExchangeRate struct"), []byte("\ntype ExchangeRate struct"), 1)
-	text = bytes.Replace(text, []byte("// of the purchases"), nil, 1)
+	text = bytes.Replace(text, []byte("// the currency of the purchases"), nil, 1)
 	if err := os.WriteFile(path, text, 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,7 @@ func TestPoliciesPageHasKnownRows(t *testing.T) {
 	}
 	for _, c := range []struct{ heading, want string }{
 		{"## allocation", omittedIsZero},
-		{"## allocation", "| `order_timeout_us` | duration | `30000000` (30 seconds) | After how much log time"},
+		{"## allocation", "| `order_timeout_us` | duration | `30000000` (30 seconds) | The sourcing timeout in log time"},
 		{"## allocation", "| `shipping_per_km` | decimal | `\"0.001\"` |"},
 		{"### allocation.bid_prices", "| `margin` | decimal | The share"},
 		{"### identity.limits", "- `{type: phone, most: 5, within_us: 7776000000000}`"},

@@ -76,7 +76,7 @@ type ConditionDraft struct {
 
 // ConditionCheck has one of its fields, or none for a good condition on items.
 type ConditionCheck struct {
-	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be rejected, such as: name at 1:9: customer.age is not in the vocabulary"`
+	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be rejected, such as: name at 1:9: customer.age is not a known variable"`
 	DependsOn []string           `json:"depends_on,omitempty" doc:"variables that have a value only when a trigger occurs, so matching customers can't be counted"`
 	Audience  *audience.Audience `json:"audience,omitempty"`
 }
