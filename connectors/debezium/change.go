@@ -73,7 +73,7 @@ func ReadChange(key, value []byte, headers []connectors.Header) (c Change, err e
 	value = unquoteObject(value)
 	switch record := splitObject(value); {
 	case !isObject(value):
-		err = errors.New("the value is neither an envelope nor a row")
+		err = errors.New("the value is neither a Debezium envelope nor a flattened row")
 	case isEnvelope(record):
 		err = c.readEnvelope(record)
 	case isBoundary(record):
@@ -162,13 +162,13 @@ func (c *Change) completeChange(source object, sent state.Time) error {
 		}
 	case "c", "r", "u":
 		if !isObject(c.Row) {
-			return errors.New("the envelope has no row in after")
+			return errors.New("the Debezium envelope has no row in its 'after' field")
 		}
 	default:
-		return errors.New("op is none of c, r, u, d, t and m")
+		return errors.New("op must be one of c, r, u, d, t, m")
 	}
 	if c.Row == nil {
-		return errors.New("the deletion has neither the old row nor a key")
+		return errors.New("the delete event has neither the old row nor a key")
 	}
 	c.Row = restoreUnavailable(c.Row, c.Before)
 	if c.Op == "r" {

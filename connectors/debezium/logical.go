@@ -40,7 +40,7 @@ func AppendVariableDecimal(dst, value []byte) ([]byte, error) {
 	if v := o.get("value"); err == nil && len(o) == 2 && v != nil && v[0] == '"' {
 		return AppendDecimal(dst, []byte(readText(v)), scale)
 	}
-	return dst, errors.New("a decimal of variable scale does not consist of scale and value")
+	return dst, errors.New("a variable-scale decimal must have the fields scale and value")
 }
 
 // AppendUnscaled appends unscaled / 10^scale as an exact JSON number.

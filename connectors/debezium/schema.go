@@ -63,7 +63,7 @@ func parseSchema(text []byte) (*schema, error) {
 	}
 	s := new(schema)
 	if json.Unmarshal(text, s) != nil { // its error may quote the record
-		return nil, errors.New("schema is not a schema of Kafka Connect")
+		return nil, errors.New("the schema field is not a Kafka Connect schema")
 	}
 	s.indexFields()
 	if len(text) <= maxCachedSchemaBytes {

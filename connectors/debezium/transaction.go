@@ -29,7 +29,7 @@ func readEnd(o object) (*End, error) {
 		table := splitObject(item)
 		rows, err := strconv.ParseInt(readText(table.get("event_count")), 10, 64)
 		if err != nil {
-			return nil, errors.New("the end of a transaction has a table without an event_count")
+			return nil, errors.New("the transaction's END record lists a table without an event_count")
 		}
 		end.Rows[readText(table.get("data_collection"))] = rows
 	}

@@ -44,12 +44,12 @@ const (
 	maxDepth     = 32
 	maxNameBytes = 512 // of a sender or an identifier
 	// Limit (events): Namespaces of an EPCIS event.
-	// Beyond (refusal): The document is refused.
+	// Beyond (refusal): The document is rejected.
 	maxPrefixes = 128
 	// maxExpansion bounds by what factor a document grows when its prefixes are written out.
 	//
-	// Limit (events, times): The growth of an EPCIS document when its namespaces are written out.
-	// Beyond (refusal): The document is refused.
+	// Limit (events, times): Growth of an EPCIS document when its namespace prefixes are expanded.
+	// Beyond (refusal): The document is rejected.
 	maxExpansion = 12
 )
 
@@ -95,7 +95,7 @@ func parseJSON(text []byte) (root object, fault *Fault) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	if err := d.Decode(&root); err != nil || len(bytes.TrimSpace(text[d.InputOffset():])) > 0 {
-		return nil, &Fault{Reason: "neither one JSON object nor EPCIS in XML"}
+		return nil, &Fault{Reason: "the document is neither a single JSON object nor EPCIS XML"}
 	}
 	return root, nil
 }

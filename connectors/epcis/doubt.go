@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-const unknownTerm = "is neither a term of the CBV nor a URI of your own"
+const unknownTerm = "is neither a Core Business Vocabulary (CBV) term nor a custom URI"
 
 var (
 	goodsLists = strings.Fields("epcList quantityList childEPCs childQuantityList inputEPCList inputQuantityList outputEPCList outputQuantityList")
@@ -32,13 +32,13 @@ func (e *Event) findDoubt() string {
 	}
 	for _, name := range append([]string{"bizStep", "bizLocation", "errorDeclaration"}, goodsLists...) {
 		if e.fields[name] == nil && e.hasMisnamed(name) {
-			return name + " has another name or place than the standard's"
+			return name + " is not spelled or nested as the EPCIS standard requires"
 		}
 	}
 	for _, name := range goodsLists {
 		items := listOf(e.fields[name])
 		if len(items) > 0 && !slices.Contains(subjects[kind], name) && (kind != "TransactionEvent" || !slices.Contains(goodsLists[:2], name)) {
-			return name + " is no member of this type of event"
+			return name + " is not allowed in this event type"
 		}
 		if slices.ContainsFunc(items, func(item any) bool { return joinedCodes.MatchString(textOf(item)) }) {
 			return name + " has several codes in one value"

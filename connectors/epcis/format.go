@@ -14,7 +14,8 @@ const (
 )
 
 // ErrNoURN says why [TranslateCodes] can't write a code.
-var ErrNoURN = &Fault{"GS1-EPC-Format", "an event has a code that does not tell the length of its company prefix, which an EPC URN needs"}
+var ErrNoURN = &Fault{"GS1-EPC-Format",
+	"an event has a code that cannot be written as an EPC URN, because the length of its company prefix is unknown"}
 
 // TranslateCodes returns a stored event with GS1's identifiers in a format. Any other format leaves them as they were sent.
 func TranslateCodes(body []byte, format string) ([]byte, error) {

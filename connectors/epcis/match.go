@@ -40,7 +40,7 @@ var (
 
 // checkIdentifier returns why a value that was read as an identifier names nothing, or "".
 func checkIdentifier(value string) string {
-	const fault = "has a value that is no code in a known notation, EPC pattern or other URI"
+	const fault = "has a value that is not a code in a known notation, an EPC pattern or a URI"
 	switch m := gs1Pattern.FindStringSubmatch(value); {
 	case !event.IsURI(value), strings.ContainsAny(value, ` "`), halfURN.MatchString(value):
 		return fault

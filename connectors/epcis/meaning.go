@@ -20,7 +20,7 @@ const (
 	// maxPayloadBytes leaves room for the envelope in a message between groups.
 	//
 	// Limit (events): An EPCIS event, together with the keys of its objects.
-	// Beyond (refusal): The event is refused, with the advice to split it.
+	// Beyond (refusal): The event is rejected, with the advice to split it.
 	maxPayloadBytes = state.MaxOutboxBytes - 16<<10
 	objectOverhead  = 16 // bytes, encoded
 	maxQuantity     = 1e9
@@ -53,7 +53,7 @@ func (e *Event) Translate() (operators.Event, *Fault) {
 	}
 	body, err := json.Marshal(kept.fields)
 	if err != nil {
-		return operators.Event{}, &Fault{Reason: "can't be written as JSON"}
+		return operators.Event{}, &Fault{Reason: "the event cannot be encoded as JSON"}
 	}
 	p.Body, p.EventID = body, kept.findWord("eventID")
 	size := len(body)

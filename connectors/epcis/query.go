@@ -134,15 +134,15 @@ func (q *Query) parseTest(name string, f *field, text string) (test func(string)
 	test = func(s string) bool { return s == value }
 	switch _, unknown := f.findTerm(value); {
 	case name == "EQ_action" && !slices.Contains(actions, text):
-		return nil, "is none of " + strings.Join(actions, ", ")
+		return nil, "must be one of " + strings.Join(actions, ", ")
 	case name == "eventType" && !slices.Contains(eventTypes, text):
-		return nil, "is none of " + strings.Join(eventTypes, ", ")
+		return nil, "must be one of " + strings.Join(eventTypes, ", ")
 	case unknown, f.terms != nil && !event.IsURI(value):
 		doubt = unknownTerm
 	case operator == "GE", operator == "LT":
 		t, ok := parseTime(strings.ReplaceAll(text, " ", "+")) // an offset's sign is seldom escaped
 		if !ok {
-			return nil, "is not one time with its zone"
+			return nil, "must be a single timestamp with a time zone"
 		}
 		if bound := map[string]*state.Time{"GE_eventTime": &q.From, "LT_eventTime": &q.Until}[name]; bound != nil {
 			*bound = max(1, state.TimeOf(t))
@@ -157,13 +157,13 @@ func (q *Query) parseTest(name string, f *field, text string) (test func(string)
 		if test, doubt = matchPattern(text, value); test == nil {
 			return nil, doubt
 		} else if wildcards.MatchString(text) || joinedCodes.MatchString(text) {
-			doubt = "has a value that is neither one code nor an EPC pattern"
+			doubt = "has a value that is neither a single code nor an EPC pattern"
 		}
 	case f.form == formURI && strings.HasSuffix(text, "*"):
-		return nil, "takes no pattern"
+		return nil, "does not accept a wildcard pattern"
 	case f.form == formURI:
 		if doubt = checkIdentifier(value); identifyObject(value).GTIN != "" || joinedCodes.MatchString(text) {
-			doubt = "has a value that is not one place"
+			doubt = "has a value that does not identify a single location"
 		}
 	}
 	return doubtUnlessMet(q, name, doubt, test), ""

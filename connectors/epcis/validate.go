@@ -26,7 +26,7 @@ var subjects = map[string][]string{
 func (e *Event) findFault() *Fault {
 	kind, action, id := e.findWord("type"), e.findWord("action"), e.findWord("eventID")
 	if subjects[kind] == nil {
-		return &Fault{"type", "is none of " + strings.Join(eventTypes, ", ")}
+		return &Fault{"type", "must be one of " + strings.Join(eventTypes, ", ")}
 	}
 	if fault := e.checkValue(&eventField, "", e.fields); fault != nil {
 		return fault
@@ -37,7 +37,7 @@ func (e *Event) findFault() *Fault {
 	case !offsetPattern.MatchString(e.findWord("eventTimeZoneOffset")):
 		return &Fault{"eventTimeZoneOffset", "is not an offset such as +01:00"}
 	case kind != "TransformationEvent" && !slices.Contains(actions, action):
-		return &Fault{"action", "is none of " + strings.Join(actions, ", ")}
+		return &Fault{"action", "must be one of " + strings.Join(actions, ", ")}
 	case hasChildren && action != event.EPCISObserve && e.findWord("parentID") == "":
 		return &Fault{"parentID", "is missing"}
 	case !hasSubject && !(hasChildren && action == event.EPCISDelete) && (id == "" || e.fields["errorDeclaration"] == nil):
@@ -82,7 +82,7 @@ func (e *Event) checkText(f *field, path, text string) *Fault {
 	switch f.form {
 	case formTime:
 		if t, ok := parseTime(text); !ok || t.Unix() <= 0 {
-			return &Fault{path, "is not a time after 1970 with its zone"}
+			return &Fault{path, "is not a timestamp after 1970 with a time zone"}
 		}
 	case formNumber:
 		if _, ok := canonicaliseNumber(text); !ok {

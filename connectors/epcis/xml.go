@@ -85,7 +85,7 @@ func readElements(text []byte, names *namespaces) (*element, *Fault) {
 			}
 		}
 	}
-	return nil, &Fault{Reason: "more than 32 levels"}
+	return nil, &Fault{Reason: "the XML is nested more than 32 levels deep"}
 }
 
 func (n *namespaces) beginElement(start xml.StartElement) *element {

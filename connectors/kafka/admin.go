@@ -214,7 +214,7 @@ func (a *Admin) createMissing(ctx context.Context, topics []Topic) (made []strin
 			continue
 		}
 		if err := ensureTopic(ctx, a.adm, &topics[i]); err != nil {
-			faults = append(faults, fmt.Errorf("topic %s is missing and can't be made: %w", t.Name, err))
+			faults = append(faults, fmt.Errorf("topic %s is missing and cannot be created: %w", t.Name, err))
 			continue
 		}
 		made = append(made, t.Name)

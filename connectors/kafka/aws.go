@@ -59,7 +59,7 @@ func (a *AWS) chooseSource(log *slog.Logger) (awsSource, error) {
 		return func(ctx context.Context) (aws.Auth, error) { return a.cache.getOrRenew(ctx, log, fetchContainerKeys) }, nil
 	}
 	return nil, errors.New("no credentials: set credentials_file, AWS_ACCESS_KEY_ID, AWS_WEB_IDENTITY_TOKEN_FILE or " +
-		"AWS_CONTAINER_CREDENTIALS_FULL_URI; instance metadata is never asked")
+		"AWS_CONTAINER_CREDENTIALS_FULL_URI; instance metadata is never queried")
 }
 
 // openProfile also reads the file now, so that a fault shows at the start.
@@ -80,7 +80,7 @@ func readProfile(path string) (aws.Auth, error) {
 
 func checkKeys(where, id, secret, token string) (aws.Auth, error) {
 	if id == "" || secret == "" {
-		return aws.Auth{}, fmt.Errorf("%s lacks AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY", where)
+		return aws.Auth{}, fmt.Errorf("%s is missing AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY", where)
 	}
 	return aws.Auth{AccessKey: id, SecretKey: secret, SessionToken: token}, nil
 }
@@ -119,7 +119,7 @@ func fetchKeys(ctx context.Context, q issuerRequest) (aws.Auth, time.Time, error
 	}
 	err := q.fetchAnswer(ctx, &keys)
 	if err == nil && (keys.AccessKeyID == "" || keys.SecretAccessKey == "") {
-		err = errors.New("the answer has no keys")
+		err = errors.New("the response has no keys")
 	}
 	if err != nil {
 		return aws.Auth{}, time.Time{}, fmt.Errorf("get AWS credentials: %w", err)

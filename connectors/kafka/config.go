@@ -83,7 +83,7 @@ const (
 // Defaults of a Config.
 const (
 	DefaultTransactionTimeout = 10 * time.Second
-	// Limit (queues): One response to a fetch from Kafka. A node holds up to three for each broker.
+	// Limit (queues): One Kafka fetch response. A node buffers up to three per broker.
 	// Beyond (steps): The remaining records come with later fetches.
 	DefaultFetchBytes = 8 << 20
 	DefaultFetchWait  = 100 * time.Millisecond

@@ -42,7 +42,7 @@ func (c *credentialCache[T]) getOrRenew(ctx context.Context, log *slog.Logger, f
 			return value, err
 		default:
 			if c.err == nil {
-				log.Warn("no new credentials for kafka", "err", err)
+				log.Warn("cannot renew kafka credentials", "err", err)
 			}
 			c.err, c.renewAt = err, now.Add(max(credentialRetry, c.expires.Sub(now)/10))
 		}
@@ -98,15 +98,15 @@ func (q issuerRequest) fetchAnswer(ctx context.Context, answer any) error {
 			Code string `json:"error" xml:"Error>Code"`
 		}
 		if q.unmarshal(body, &refusal) == nil && refusal.Code != "" {
-			return fmt.Errorf("%s answers %s: %.100q", req.URL.Redacted(), resp.Status, refusal.Code)
+			return fmt.Errorf("%s returned %s: %.100q", req.URL.Redacted(), resp.Status, refusal.Code)
 		}
-		return fmt.Errorf("%s answers %s", req.URL.Redacted(), resp.Status)
+		return fmt.Errorf("%s returned %s", req.URL.Redacted(), resp.Status)
 	}
 	if err == nil {
 		err = q.unmarshal(body, answer)
 	}
 	if err != nil {
-		return fmt.Errorf("answer of %s: %w", req.URL.Redacted(), err)
+		return fmt.Errorf("response from %s: %w", req.URL.Redacted(), err)
 	}
 	return nil
 }

@@ -26,7 +26,8 @@ func resolveHanging(ctx context.Context, adm *kadm.Client, id connectors.Partiti
 	}
 	for _, p := range hanging {
 		if !repair {
-			return progressLostf("%s partition %d has lost the end of the transaction at %d", id.Topic, id.Partition, p.CurrentTxnStartOffset)
+			return progressLostf("%s partition %d has lost the end marker of the transaction at offset %d",
+				id.Topic, id.Partition, p.CurrentTxnStartOffset)
 		}
 		if err := writeAbortMarker(ctx, adm, p); err != nil {
 			return err

@@ -87,7 +87,7 @@ func (f *Fetcher) setLeaders(details kadm.TopicDetails, now time.Time) {
 		case !known:
 			f.recordFailure(p, errors.New("the topic has no such partition"))
 		case part.Leader < 0:
-			f.recordFailure(p, errors.New("it has no leader"))
+			f.recordFailure(p, errors.New("the partition has no leader"))
 		default:
 			p.leader = part.Leader
 		}
@@ -105,7 +105,7 @@ func (f *Fetcher) reportOutOfRange(ctx context.Context, p *partition) {
 	f.Remove(p.id)
 	f.ready = append(f.ready, connectors.Fetch{
 		Partition: p.id, From: p.position, Position: p.position, Start: start, Stable: end,
-		Err: fmt.Errorf("%s partition %d at %d, it holds [%d, %d): %w",
+		Err: fmt.Errorf("%s partition %d at offset %d, available offsets are [%d, %d): %w",
 			p.id.Topic, p.id.Partition, p.position, start, end, connectors.ErrOutOfRange),
 	})
 }

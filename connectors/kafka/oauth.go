@@ -65,7 +65,7 @@ func (s *SASL) fetchToken(ctx context.Context) (token string, expires time.Time,
 		return "", expires, fmt.Errorf("kafka.sasl.token_url: %w", err)
 	}
 	if answer.Token == "" {
-		return "", expires, errors.New("kafka.sasl.token_url: the answer has no access_token")
+		return "", expires, errors.New("kafka.sasl.token_url: the response has no access_token")
 	}
 	lifetime, err := time.ParseDuration(answer.Seconds.String() + "s")
 	if err != nil {

@@ -50,7 +50,9 @@ func (f *Fetcher) FindOffsets(ctx context.Context, topic string, from state.Time
 			search := timeSearch{from: from - from%state.Millisecond, credible: credible, first: o.Offset, end: end}
 			offsets[partition], err = search.readToStart(ctx, f.cfg, topic, partition)
 			if err != nil {
-				return nil, fmt.Errorf("search %s partition %d behind offset %d, whose timestamp is far ahead (start at offsets instead): %w", topic, partition, o.Offset, err)
+				return nil, fmt.Errorf("search %s partition %d after offset %d, "+
+					"whose timestamp is far in the future (specify start offsets instead of a time): %w",
+					topic, partition, o.Offset, err)
 			}
 		}
 	}

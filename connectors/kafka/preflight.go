@@ -22,7 +22,7 @@ const (
 	metadataWithIDs = 10
 )
 
-var errNoTopicIDs = fmt.Errorf("%w: the brokers have no topic ids, by which a re-created topic is told from the old one; "+
+var errNoTopicIDs = fmt.Errorf("%w: the brokers do not support topic ids, which are required to detect a re-created topic; "+
 	"Kafka 3.1 or newer is needed", connectors.ErrPermanent)
 
 // CheckBrokers returns [connectors.ErrPermanent], with the reason, if the brokers can't serve a
@@ -38,7 +38,8 @@ func (a *Admin) CheckBrokers(ctx context.Context, topics []Topic) error {
 	case fetch < fetchWithIDs || metadata < metadataWithIDs:
 		return fmt.Errorf("%w (they offer Fetch v%d and Metadata v%d, want v%d and v%d)", errNoTopicIDs, fetch, metadata, fetchWithIDs, metadataWithIDs)
 	case a.delivery == ExactlyOnce && !versions.HasKey(kmsg.EndTxn.Int16()):
-		return fmt.Errorf("%w: the brokers have no transactions, which delivery %s needs; %s works without", connectors.ErrPermanent, ExactlyOnce, AtLeastOnce)
+		return fmt.Errorf("%w: the brokers do not support transactions, which delivery %s needs; "+
+			"%s works without transactions", connectors.ErrPermanent, ExactlyOnce, AtLeastOnce)
 	}
 	// New brokers that speak an old protocol among themselves give their topics no ids.
 	_, err = a.DescribeTopics(ctx, topicNames(topics))
@@ -54,7 +55,7 @@ func (a *Admin) fetchVersions(ctx context.Context) (*kversion.Versions, error) {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("ask for API versions: %w", err)
+		return nil, fmt.Errorf("request API versions: %w", err)
 	}
 	return kversion.FromApiVersionsResponse(resp), nil
 }
@@ -73,7 +74,8 @@ func (a *Admin) FindWeaknesses(ctx context.Context, topics, outputs []Topic) (fo
 		switch d, output := details[t.Name], slices.Contains(outputs, t); {
 		case errors.Is(d.Err, kerr.TopicAuthorizationFailed):
 			if output && !t.Optional { // the others are reported by what reads them
-				weaknesses = []string{"no right to Write: delivery waits at the first record for the topic"}
+				weaknesses = []string{"no right to Write: delivery will block at the first record for this topic " +
+					"until you grant the ACL"}
 			}
 		case isTopicMissing(d.Err):
 		default:
@@ -101,7 +103,7 @@ func judgeSettings(t Topic, output bool, replicas int, settings map[string]strin
 	note := func(format string, args ...any) { weaknesses = append(weaknesses, fmt.Sprintf(format, args...)) }
 	switch inSync, err := strconv.Atoi(settings[settingMinInSync]); {
 	case replicas == 1:
-		note("replication factor 1: records are lost with their broker")
+		note("replication factor 1: losing one broker loses its records")
 	case err != nil:
 	case inSync < safeInSync:
 		note("%s=%d: an acknowledged record may be on one broker only, and be lost with it", settingMinInSync, inSync)
@@ -112,10 +114,12 @@ func judgeSettings(t Topic, output bool, replicas int, settings map[string]strin
 		note("%s=true: a replica that is behind may become leader and drop acknowledged records", settingUnclean)
 	}
 	if policy := settings[settingCleanup]; !t.Compacted && strings.Contains(policy, "compact") {
-		note("%s=%s: a record may be replaced by a later one of its key before it is read", settingCleanup, policy)
+		note("%s=%s: compaction may remove a record before it is read, if a later record has the same key",
+			settingCleanup, policy)
 	}
 	if limit, err := strconv.Atoi(settings[settingMaxBytes]); output && err == nil && limit < gzipAboveBytes {
-		note("%s=%d: larger batches are split, and a larger record holds delivery back; allow %d", settingMaxBytes, limit, maxBatchBytes)
+		note("%s=%d: larger batches are split, and a larger record blocks delivery; raise the setting to %d",
+			settingMaxBytes, limit, maxBatchBytes)
 	}
 	return weaknesses
 }

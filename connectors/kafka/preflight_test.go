@@ -20,8 +20,8 @@ func TestCheckBrokers(t *testing.T) {
 		delivery Delivery
 		want     string
 	}{
-		{kversion.V3_1_0(), ExactlyOnce, ""}, {kversion.V3_0_0(), AtLeastOnce, "no topic ids"},
-		{noTransactions, AtLeastOnce, ""}, {noTransactions, ExactlyOnce, "no transactions"},
+		{kversion.V3_1_0(), ExactlyOnce, ""}, {kversion.V3_0_0(), AtLeastOnce, "do not support topic ids"},
+		{noTransactions, AtLeastOnce, ""}, {noTransactions, ExactlyOnce, "do not support transactions"},
 	} {
 		_, b := startFake(t, kfake.MaxVersions(c.versions))
 		admin, err := NewAdmin(Config{Brokers: b.addrs, Delivery: c.delivery})
@@ -40,7 +40,7 @@ func TestCheckBrokers(t *testing.T) {
 func TestTopicWithoutIDIsRefused(t *testing.T) {
 	_, b := startFake(t, kfake.MaxVersions(kversion.V2_7_0()), kfake.SeedTopics(1, "in"))
 	_, err := b.fetcher().Describe(b.ctx, []string{"in"})
-	wantErrorText(t, err, "no topic ids")
+	wantErrorText(t, err, "do not support topic ids")
 }
 
 func TestJudgeSettings(t *testing.T) {

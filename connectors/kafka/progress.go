@@ -129,7 +129,7 @@ func (s *Sink) ensureProgressTopic(ctx context.Context, f *Fetcher, create bool)
 	err := checkTopic(ctx, f.adm, wanted)
 	for began, tries := time.Now(), 1; isTopicMissing(err) && !create; tries++ { // a broker that has just started may not know of it yet
 		if time.Since(began) > s.cfg.goneAfter {
-			return progressLostf("topic %s is gone", topic)
+			return progressLostf("topic %s no longer exists", topic)
 		}
 		if !awaitRetry(ctx, tries) {
 			return ctx.Err()
@@ -165,7 +165,7 @@ func (s *Sink) awaitStableProgress(ctx context.Context, f *Fetcher, written int6
 	id = connectors.PartitionID{Topic: topic, TopicID: infos[0].TopicID, Partition: s.group}
 	start = infos[0].Starts[s.group]
 	if s.topicID != "" && s.topicID != id.TopicID {
-		return id, 0, 0, progressLostf("topic %s was made anew", topic)
+		return id, 0, 0, progressLostf("topic %s was deleted and re-created", topic)
 	}
 	// The broker ends every open transaction: ours soon, another producer's within 15 minutes by
 	// default. Until then, timing out shows what delivery is waiting for.

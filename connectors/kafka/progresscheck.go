@@ -57,19 +57,19 @@ func (s *Sink) checkOnce(ctx context.Context) (beside string, err error) {
 	detail, ok := details[topic]
 	switch {
 	case isTopicMissing(err), err == nil && !ok, isTopicMissing(detail.Err):
-		return "", progressLostf("topic %s is gone", topic)
+		return "", progressLostf("topic %s no longer exists", topic)
 	case err != nil:
 		return "", err
 	case detail.Err != nil:
 		return "", detail.Err
 	case topicIDText(detail.ID) != s.topicID:
-		return "", progressLostf("topic %s was made anew", topic)
+		return "", progressLostf("topic %s was deleted and re-created", topic)
 	}
 	id := connectors.PartitionID{Topic: topic, TopicID: s.topicID, Partition: s.group}
 	end, err := listOffset(ctx, s.checker.adm.ListEndOffsets, id)
 	switch {
 	case isTopicMissing(err): // deleted just now
-		return "", progressLostf("topic %s is gone", topic)
+		return "", progressLostf("topic %s no longer exists", topic)
 	case err != nil:
 		return "", err
 	}
@@ -83,7 +83,7 @@ func (s *Sink) checkOnce(ctx context.Context) (beside string, err error) {
 	fetch, err := s.checker.fetchOnce(ctx, p)
 	switch {
 	case isTopicMissing(err), errors.Is(err, connectors.ErrTopicChanged): // deleted since it was listed
-		return "", progressLostf("topic %s is gone", topic)
+		return "", progressLostf("topic %s no longer exists", topic)
 	case err != nil:
 		return "", err
 	}

@@ -23,11 +23,11 @@ func (c *Config) markRefused(err error) error {
 	case !isAny(err, permanentAdminErrors), errors.As(err, new(*connectors.RefusedError)):
 		return err
 	case isAny(err, deniedErrors):
-		return &connectors.RefusedError{Cause: c.nameTransactionRight(err), Remedy: "grant the right (docs/operate/kafka.md, Rights)"}
+		return &connectors.RefusedError{Cause: c.nameTransactionRight(err), Remedy: "grant the ACL (docs/operate/kafka.md)"}
 	case errors.Is(err, kerr.InvalidTransactionTimeout):
 		return &connectors.RefusedError{Cause: err, Remedy: fmt.Sprintf("raise the brokers' transaction.max.timeout.ms to %d", c.TransactionTimeout.Milliseconds())}
 	}
-	return &connectors.RefusedError{Cause: err, Remedy: "change the setting or policy in Kafka that causes this"}
+	return &connectors.RefusedError{Cause: err, Remedy: "change the Kafka setting or policy that rejects the write"}
 }
 
 // classifySendError classifies an error of a sink from before the commit. Nothing is committed, so
@@ -74,7 +74,7 @@ func nameFailedTopic(records []*kgo.Record, topic string, err error) error {
 		what = fmt.Sprintf("%d records", count)
 	}
 	return &connectors.RefusedError{
-		Cause:    fmt.Errorf("topic %s refuses %s of %d bytes: %w", topic, what, bytes, reply), // the client's own sizes would confuse
+		Cause:    fmt.Errorf("topic %s rejects %s of %d bytes: %w", topic, what, bytes, reply), // the client's own sizes would confuse
 		Remedy:   fmt.Sprintf("raise %s of topic %s to %d", setting, topic, max(maxBatchBytes, bytes+batchFraming)),
 		TooLarge: true,
 	}

@@ -20,12 +20,12 @@ func TestRefusalNamesTopicAndRemedy(t *testing.T) {
 			cause, remedy string
 			tooLarge      bool
 		}{
-			{kerr.MessageTooLarge, "refuses a record of 6 bytes", "raise max.message.bytes", true},
-			{kerr.RecordListTooLarge, "refuses a record of 6 bytes", "raise segment.bytes", true},
-			{kerr.TopicAuthorizationFailed, "no right to Write", "grant the right", false},
-			{kerr.InvalidRecord, "INVALID_RECORD", "change the setting", false},
-			{kerr.InvalidTimestamp, "INVALID_TIMESTAMP", "change the setting", false},
-			{kerr.PolicyViolation, "POLICY_VIOLATION", "change the setting", false},
+			{kerr.MessageTooLarge, "rejects a record of 6 bytes", "raise max.message.bytes", true},
+			{kerr.RecordListTooLarge, "rejects a record of 6 bytes", "raise segment.bytes", true},
+			{kerr.TopicAuthorizationFailed, "no right to Write", "grant the ACL", false},
+			{kerr.InvalidRecord, "INVALID_RECORD", "change the Kafka setting", false},
+			{kerr.InvalidTimestamp, "INVALID_TIMESTAMP", "change the Kafka setting", false},
+			{kerr.PolicyViolation, "POLICY_VIOLATION", "change the Kafka setting", false},
 		} {
 			b := newEmbedded(t, embedded.Config{})
 			good, bad := b.topic("good", 1)[0], b.topic("bad", 1)[0]

@@ -19,7 +19,7 @@ func (s *Sink) Repair(ctx context.Context, from int64, pending []connectors.OutR
 	}
 	delivered, err := s.countDelivered(ctx, pending, since)
 	if err != nil {
-		return 0, 0, fmt.Errorf("group %d: look for what was delivered: %w", s.group, s.cfg.markRefused(err))
+		return 0, 0, fmt.Errorf("group %d: search for already delivered records: %w", s.group, s.cfg.markRefused(err))
 	}
 	return progress.Offset, delivered, nil
 }

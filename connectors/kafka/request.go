@@ -37,7 +37,8 @@ func (f *Fetcher) roundTrip(ctx context.Context, l link, req *kmsg.FetchRequest)
 	}
 	resp := kresp.(*kmsg.FetchResponse)
 	if resp.Version < fetchWithIDs {
-		return nil, fmt.Errorf("fetch from broker %d: it doesn't know topic ids; Kafka 3.1 or newer is needed", l.broker)
+		return nil, fmt.Errorf("fetch from broker %d: the broker does not support topic ids; Kafka 3.1 or newer is needed",
+			l.broker)
 	}
 	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 		return nil, fmt.Errorf("fetch from broker %d: %w", l.broker, err)
@@ -210,7 +211,7 @@ func (f *Fetcher) fetchOnce(ctx context.Context, p *partition) (connectors.Fetch
 		return connectors.Fetch{}, err
 	}
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-		return connectors.Fetch{}, errors.New("the broker's answer lacks the partition")
+		return connectors.Fetch{}, errors.New("the partition is missing from the broker's response")
 	}
 	fetch, err := f.decodePartition(p, &resp.Topics[0].Partitions[0])
 	switch {

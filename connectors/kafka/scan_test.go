@@ -41,7 +41,7 @@ func TestReadSinceNamesTransactionThatNeverEnds(t *testing.T) {
 	cfg := b.config()
 	cfg.TransactionTimeout = 100 * time.Millisecond
 	err := ReadSince(b.ctx, cfg, []string{out.Topic}, 0, func(connectors.PartitionID, *connectors.RawRecord) error { return nil })
-	if err == nil || !strings.Contains(err.Error(), "transaction at offset 1 does not end") {
+	if err == nil || !strings.Contains(err.Error(), "transaction at offset 1 is still open") {
 		t.Errorf("ReadSince() = %v; want the transaction named", err)
 	}
 }

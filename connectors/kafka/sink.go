@@ -120,7 +120,7 @@ func (s *Sink) openAt(ctx context.Context, from progressMark, reset bool) (_ con
 		return connectors.Progress{}, fmt.Errorf("group %d: open producers: %w", s.group, s.cfg.markRefused(err))
 	}
 	if from.offset&connectors.LostProgress != 0 && !reset {
-		return connectors.Progress{}, progressLostf("an earlier leader found %s deleted or shortened", s.progressTopic())
+		return connectors.Progress{}, progressLostf("an earlier leader found %s deleted or truncated", s.progressTopic())
 	}
 	first := from == progressMark{} // nothing was ever acknowledged
 	if reset || first && s.cfg.Origin != "" {
@@ -273,7 +273,7 @@ func (s *Sink) recreateOutputs(ctx context.Context) error {
 	defer admin.Close()
 	made, err := admin.createMissing(ctx, s.unchecked)
 	if len(made) > 0 {
-		s.cfg.Log.Warn("output topics were missing and are made again", "topics", made)
+		s.cfg.Log.Warn("re-created missing output topics", "topics", made)
 	}
 	if err != nil {
 		return err

@@ -21,11 +21,12 @@ import (
 // This file tells the core what it needs to know of a database's changes: see [operators.Change].
 
 const (
-	// Limit (retention): How long a table's row waits before it takes reserved units, if its mapping names neither `transactions` nor `grace`.
-	// Beyond: The orders that lose units are decided again.
+	// Limit (retention): How long a captured database change waits before removing reserved units, if its mapping sets
+	// neither `transactions` nor `grace`.
+	// Beyond: Orders that lose units are re-sourced.
 	defaultGrace = 10 * state.Second
 	// Limit (stock): The `grace` of a mapping.
-	// Beyond (refusal): The mapping is refused.
+	// Beyond (refusal): The mapping is rejected.
 	maxGrace = state.Hour
 )
 
@@ -47,11 +48,11 @@ func (c *compiler) compileCapture(spec object) (db capture) {
 		switch {
 		case value == nil:
 		case c.format != formatDebezium:
-			c.addFault(at, "it needs format: debezium")
+			c.addFault(at, "this key needs format: debezium")
 		case key == "grace":
 			db.grace = c.readGrace(at, value)
 		case c.types[event.TypeTransactionEnded] == nil:
-			c.addFault(at, "this topology takes no transactions")
+			c.addFault(at, "this topology does not support database transactions")
 		case key == "transactions":
 			db.transactions = c.readWord(at, value)
 		default:
@@ -59,10 +60,10 @@ func (c *compiler) compileCapture(spec object) (db capture) {
 		}
 	}
 	if db.transactions != "" && db.grace != defaultGrace {
-		c.addFault("mapping.grace", "a table with transactions needs none")
+		c.addFault("mapping.grace", "grace cannot be combined with transactions; remove grace")
 	}
 	if db.tables != nil && (len(spec) > 0 || db.transactions != "" || db.grace != defaultGrace) {
-		c.addFault("mapping.tables", `the topic of transactions takes only "format" and "tables"`)
+		c.addFault("mapping.tables", `the mapping of the transaction topic accepts only "format" and "tables"`)
 	}
 	return db
 }
@@ -71,7 +72,7 @@ func (c *compiler) readGrace(at string, spec any) state.Time {
 	text, _ := spec.(string)
 	span, err := time.ParseDuration(text)
 	if err != nil || span < 0 || span.Microseconds() > int64(maxGrace) {
-		c.addFault(at, "write a time such as 30s or 5m, at most 1h")
+		c.addFault(at, "write a duration such as 30s or 5m, at most 1h")
 	}
 	return state.Time(span.Microseconds())
 }
@@ -94,7 +95,8 @@ const outboxHint = "or have the shop write whole orders to an outbox table; see 
 func (c *compiler) checkOrderRows(rules []*rule, db *capture) {
 	for _, r := range rules {
 		if r.target.isOrderRow() && db.transactions == "" {
-			c.addFault(r.at+".type", `without "transactions", an order's lines can't be known to be complete: name Debezium's topic of transactions, %s`, outboxHint)
+			c.addFault(r.at+".type", `without "transactions", the mapping cannot tell when all of an order's lines `+
+				`have arrived: set it to Debezium's transaction topic, %s`, outboxHint)
 		}
 	}
 }
@@ -113,7 +115,8 @@ func (d *Decoder) CheckNew(level uint64, others []connectors.Topic) error {
 	case level < feature.TableChanges && (d.transactions != "" || d.tables != nil || d.grace != defaultGrace):
 		return fmt.Errorf("mapping: transactions, tables and grace need feature level %d: run 'anabranch cluster upgrade' first", feature.TableChanges)
 	case d.transactions != "" && !hasEnds:
-		return fmt.Errorf(`mapping.transactions: no topic %q is read with "tables" in its mapping: apply that first`, d.transactions)
+		return fmt.Errorf(`mapping.transactions: no topic %q has "tables" in its mapping: `+
+			`apply the transaction topic's mapping first`, d.transactions)
 	}
 	return d.refusedIfNew
 }
@@ -135,7 +138,8 @@ func isRowPerLine(lines any) bool {
 func (tx *txn) readEnd() {
 	end, rows := tx.change.End, int64(0)
 	if tx.change.Op != "" && tx.change.Op != opTombstone {
-		tx.setFault(wire.CodeMappingFailed, `the record is a row, but a mapping with "tables" is for the topic of transactions`)
+		tx.setFault(wire.CodeMappingFailed,
+			`the record is a table row, but a mapping with "tables" is only for Debezium's transaction topic`)
 		return
 	}
 	if end == nil {
@@ -248,7 +252,8 @@ func (tx *txn) checkOldRow(r *rule, keys []string) {
 	for _, key := range keys {
 		paths := r.origins[key]
 		if isPostgreSQL && (key == "order" || key == "sku") && len(paths) == 1 && tx.isFiller(paths[0]) {
-			tx.failValue(paths[0].text, "it is 0, since the deletion holds only the row's key; "+replicaIdentityHint)
+			tx.failValue(paths[0].text,
+				"the value is 0, because the deletion contains only the row's key; "+replicaIdentityHint)
 		}
 	}
 }

@@ -14,12 +14,12 @@ func TestFaultsAboutDatabasesAreNamed(t *testing.T) {
 	const lines = "type: order.line, fields: {order: $.no, line: $.line}"
 	for text, want := range map[string]string{
 		"{format: debezium, " + lines + "}":                                `without "transactions"`,
-		"{transactions: t, " + lines + "}":                                 "it needs format: debezium",
-		"{format: debezium, grace: 30, " + products + "}":                  "write a time such as 30s",
+		"{transactions: t, " + lines + "}":                                 "this key needs format: debezium",
+		"{format: debezium, grace: 30, " + products + "}":                  "write a duration such as 30s",
 		"{format: debezium, grace: 2h, " + products + "}":                  "at most 1h",
-		"{format: debezium, grace: 1s, transactions: t, " + products + "}": "needs none",
+		"{format: debezium, grace: 1s, transactions: t, " + products + "}": "remove grace",
 		"{format: debezium, tables: []}":                                   "write a list of the tables",
-		"{format: debezium, tables: [a], " + products + "}":                `takes only "format" and "tables"`,
+		"{format: debezium, tables: [a], " + products + "}":                `accepts only "format" and "tables"`,
 	} {
 		if _, err := mapping.New(parseTopic(text), retailEvents(), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("New(%s) = %v; want %s", text, err, want)
@@ -48,7 +48,7 @@ func TestNewTableNeedsItsTransactions(t *testing.T) {
 	if err := d.CheckNew(feature.TableChanges, ends); err != nil {
 		t.Error(err)
 	}
-	for want, err := range map[string]error{"cluster upgrade": d.CheckNew(feature.TableChanges-1, ends), "apply that first": d.CheckNew(feature.TableChanges, rows)} {
+	for want, err := range map[string]error{"cluster upgrade": d.CheckNew(feature.TableChanges-1, ends), "topic's mapping first": d.CheckNew(feature.TableChanges, rows)} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("CheckNew = %v; want %s", err, want)
 		}

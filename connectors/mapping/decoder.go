@@ -66,7 +66,7 @@ func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (
 	text := json.NewDecoder(strings.NewReader(cmp.Or(t.Mapping, "{}")))
 	text.UseNumber()
 	if err := text.Decode(&spec); err != nil {
-		return nil, fmt.Errorf("mapping: write keys with their values: %w", err)
+		return nil, fmt.Errorf("mapping: expected key-value pairs: %w", err)
 	}
 	shapes, apiOnly := events.ListTopicShapes()
 	c := compiler{types: map[string]*target{}, apiOnly: apiOnly, isStored: t.Version > 0}

@@ -41,22 +41,25 @@ func (tx *txn) applyRules() {
 	}
 	switch {
 	case tx.isOverLimit():
-		tx.setFault(wire.CodeTooLarge, "the mapping makes more than 10,000 events or 4 MiB of the record, or has to search it too often")
+		tx.setFault(wire.CodeTooLarge, "the mapping produces more than 10,000 events or 4 MiB from this record, "+
+			"or needs too many lookups in the record")
 	case len(tx.events) > 0, len(tx.file.Events) > 0:
 	case tx.isDeletion() && (last == nil || last.ignores && last.when == nil) && slices.ContainsFunc(tx.decoder.rules, tx.lacksTestedColumns):
-		tx.setFault(wire.CodeMappingUnmatched, "the deletion lacks the columns that a rule tests; "+replicaIdentityHint+tx.describeTested())
+		tx.setFault(wire.CodeMappingUnmatched,
+			"the deletion is missing the columns that a rule tests; "+replicaIdentityHint+tx.describeTested())
 	case last != nil && last.ignores && tx.decoder.isFile:
 		tx.setFault(operators.CodeIgnored, last.at+" ignores it"+last.listTestedColumns())
 	case last != nil && last.ignores:
 		tx.setFault(operators.CodeIgnored, last.at+" ignores it")
 	case tx.isDeletion() && (last != nil || !slices.ContainsFunc(tx.decoder.rules, (*rule).canDelete)):
-		tx.setFault(operators.CodeIgnored, "a deletion does not undo an event")
+		tx.setFault(operators.CodeIgnored, "deleting a row does not undo its event")
 	case last != nil:
-		tx.setFault(operators.CodeIgnored, last.at+" takes no item of the list")
+		tx.setFault(operators.CodeIgnored, last.at+" matches no item of the list")
 	case tx.change.Op == "t":
-		tx.setFault(wire.CodeDeletion, "the table was truncated, which does not say what rows it had")
+		tx.setFault(wire.CodeDeletion,
+			"the table was truncated, which cannot be applied because the event does not list the deleted rows")
 	default:
-		tx.setFault(wire.CodeMappingUnmatched, "no rule takes the record"+tx.describeTested())
+		tx.setFault(wire.CodeMappingUnmatched, "no rule matches the record"+tx.describeTested())
 	}
 }
 
@@ -124,7 +127,8 @@ func (tx *txn) addEvent(r *rule, match int) {
 		return
 	}
 	if t.isOrderRow() && tx.decoder.format == formatDebezium && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.isImplied {
-		tx.setFault(wire.CodeMappingFailed, "the change names no transaction; give the connector provide.transaction.metadata=true, "+outboxHint)
+		tx.setFault(wire.CodeMappingFailed,
+			"the change has no transaction id; give the connector provide.transaction.metadata=true, "+outboxHint)
 		return
 	}
 	tx.out = append(tx.out, '{')
@@ -190,9 +194,9 @@ func (tx *txn) addOriginHint(r *rule, why *operators.Reject) {
 	}
 	switch {
 	case why.Code == wire.CodeTimeInvalid:
-		hints = append(hints, "a mapping can name a time's zone, unit or layout")
+		hints = append(hints, "a mapping can specify a time's zone, unit or layout")
 	case tx.isDeletion() && why.Code == wire.CodeMissingField:
-		hints = append(hints, "a deletion may hold only the row's key", replicaIdentityHint)
+		hints = append(hints, "the deletion may contain only the row's key", replicaIdentityHint)
 	case tx.decoder.format == "" && why.Code == wire.CodeMissingField && tx.root.UnwrapSchema().Member("op").Kind == wire.Text:
 		hints = append(hints, "if the record is Debezium's, set format: debezium")
 	case tx.decoder.format == formatDebezium && why.Code == wire.CodeMoneyInvalid:

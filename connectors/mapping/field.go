@@ -56,7 +56,8 @@ func requireLines(at string, write writer) writer {
 	return func(tx *txn) {
 		start := len(tx.out)
 		if write(tx); len(tx.out) == start {
-			tx.failValue(at, "the record gives no lines, which would mean all; if that is meant, write a rule without lines for such records")
+			tx.failValue(at, "the record gives no lines, so the event would apply to the whole order; "+
+				"if that is intended, write a rule without lines for such records")
 		}
 	}
 }

@@ -26,7 +26,7 @@ func NewFileMapper(spec map[string]any, shapes []wire.Shape, table Table) (*File
 	}
 	for _, key := range topicKeys {
 		if key != "rules" && spec[key] != nil && spec[key] != "json" {
-			c.addFault("mapping."+key, "it is for topics, and has no meaning for a file")
+			c.addFault("mapping."+key, "this key applies only to topics; remove it from a file's mapping")
 		}
 	}
 	m := new(FileMapper)
@@ -137,7 +137,7 @@ func (r *rule) listTestedColumns() string {
 	if names == nil {
 		return ""
 	}
-	return " for its " + strings.Join(names, " or ")
+	return " because of its " + strings.Join(names, " or ")
 }
 
 // dropWithoutLines makes no event of rows that are all left out, as are those of a receipt with nothing but a tip.

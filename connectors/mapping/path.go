@@ -60,7 +60,8 @@ func (c *compiler) compilePath(at, text string) *path {
 	for rest := text[len(p.rootName):]; rest != ""; {
 		m := stepPattern.FindStringSubmatch(rest)
 		if m == nil || p.rootName == "" {
-			c.addFault(at, "%q is not a path such as $.items[0].sku or $['order no']; texts are joined as in {$.shop}-{$.number}, and lists are read with each", text)
+			c.addFault(at, "%q is not a path such as $.items[0].sku or $['order no']; "+
+				"to join strings write {$.shop}-{$.number}, and to read a list use 'each'", text)
 			return p
 		}
 		s := step{name: strings.Join(m[1:6], ""), equals: m[6]}
@@ -71,7 +72,7 @@ func (c *compiler) compilePath(at, text string) *path {
 	}
 	switch p.root = roots[p.rootName]; {
 	case p.rootName == "$headers" && len(p.steps) == 0:
-		c.addFault(at, "name a header, as in $headers.event-type")
+		c.addFault(at, "specify a header, as in $headers.event-type")
 	case p.rootName == "$headers":
 		name := p.steps[0].name
 		p.root, p.steps = func(tx *txn) wire.Value { return tx.findHeader(name) }, p.steps[1:]
@@ -80,7 +81,8 @@ func (c *compiler) compilePath(at, text string) *path {
 	case p.root == nil:
 		c.addFault(at, "%q: a field of the record is written $.name, and a path begins with one of %s", text, listKeys(roots))
 	case c.depth == 0 && p.readsItem(), c.depth < 2 && p.rootName == "$parent":
-		c.addFault(at, "%s has no meaning here: $item and $position need an each around them, and $parent needs two", p.rootName)
+		c.addFault(at, "%s is not available here: $item and $position need an enclosing 'each', "+
+			"and $parent needs two nested levels of 'each'", p.rootName)
 	case c.format == "" && slices.Contains([]string{"$row", "$before", "$source"}, p.rootName):
 		c.addFault(at, "%s needs the format debezium or outbox", p.rootName)
 	case c.table != nil:

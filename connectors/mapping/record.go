@@ -59,8 +59,8 @@ type scope struct {
 
 // The limits of one record. Work is counted in bytes and members looked at.
 const (
-	// Limit (events): The events that a mapping makes of one record.
-	// Beyond (refusal): The record is refused with `too_large`.
+	// Limit (events): Total size of the events mapped from one record.
+	// Beyond (refusal): The record is rejected with `too_large`.
 	maxWrittenBytes = 4 * wire.MaxRecordBytes
 	maxWork         = 32 << 20
 	itemWork        = 16
@@ -173,7 +173,8 @@ func (tx *txn) readChange() {
 			tx.change.Time = 0 // so that rows and tombstones both have Kafka's time
 		}
 	case d.checksTombstones && d.needsTombstone.Load():
-		tx.setFault(wire.CodeDeletion, `the rows are flattened without __deleted, so only this tombstone tells of the deletion; set "tombstones: delete"`)
+		tx.setFault(wire.CodeDeletion, `the rows are flattened without __deleted, `+
+			`so this tombstone is the only sign of the deletion; set "tombstones: delete"`)
 	case d.checksTombstones && tx.canReadTombstone():
 		tx.change.Op, tx.isImplied = "d", true
 	case !d.tombstonesDelete:
@@ -181,7 +182,8 @@ func (tx *txn) readChange() {
 	}
 }
 
-const ignoredTombstone = `a tombstone; if no deletion comes before it, set "tombstones: delete"`
+const ignoredTombstone = `the record is a tombstone; if your connector sends no delete event before a tombstone, ` +
+	`set "tombstones: delete"`
 
 // isMarkedDeleted recognises a flattened deletion. It has the old row's values, which must not be taken for new ones.
 func (tx *txn) isMarkedDeleted() bool {
@@ -194,7 +196,7 @@ func (tx *txn) readDebezium() {
 	if tx.change, err = debezium.ReadChange(tx.raw.Key, tx.root.Bytes(), tx.raw.Headers); err != nil {
 		tx.setFault(wire.CodeMappingFailed, err.Error())
 	} else if tx.change.Op == "" && tx.decoder.tables == nil {
-		tx.setFault(operators.CodeIgnored, "a heartbeat or other metadata of Debezium")
+		tx.setFault(operators.CodeIgnored, "the record is a Debezium heartbeat or other metadata")
 	}
 	if tx.root = tx.parseOnce(&tx.row, tx.change.Row); tx.key.Kind == wire.Object {
 		tx.key = tx.parseLoosely(tx.change.Key)
@@ -211,7 +213,7 @@ func (tx *txn) readOutbox() {
 		tx.row = value
 	}
 	if op := tx.change.Op; op == "d" || op == "t" || op == "u" && (isEnvelope || value.Member("__op").Kind != wire.Absent) {
-		tx.setFault(operators.CodeIgnored, "only the new rows of an outbox are messages")
+		tx.setFault(operators.CodeIgnored, "only inserts into an outbox table are treated as messages")
 	}
 	tx.root, tx.id = tx.row.Member("payload"), tx.findHeader("id")
 	if tx.id.Kind == wire.Absent && tx.change.Op != "" {
@@ -256,7 +258,7 @@ func (tx *txn) parseEmbedded(v wire.Value) wire.Value {
 // checkAvailable refuses what Debezium writes for a large column that an update has left as it was.
 func (tx *txn) checkAvailable(at string, v wire.Value) {
 	if tx.isUnavailable(v) {
-		tx.failValue(at, "Debezium has left the value out; "+replicaIdentityHint)
+		tx.failValue(at, "Debezium omitted the column's value; "+replicaIdentityHint)
 	}
 }
 

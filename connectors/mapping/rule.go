@@ -59,7 +59,7 @@ var (
 
 // maxInheritedBytes keeps the work linear in a mapping's size, because each rule compiles what it inherits.
 //
-// Limit (api): The `type`, `id`, `source` and `time` beside a mapping's `rules`, multiplied by the number of rules.
+// Limit (api): Size of a mapping's top-level `type`, `id`, `source` and `time`, multiplied by the number of rules.
 // Beyond (refusal): A new mapping is rejected.
 const maxInheritedBytes = 1 << 20
 
@@ -92,7 +92,7 @@ func (c *compiler) compileRules(spec object) (rules []*rule) {
 		one := c.readObject(at, item)
 		c.checkKeys(at, one, ruleKeys...)
 		if i > 0 && rules[i-1].when == nil && !rules[i-1].continues {
-			c.addFault(at, `no record gets here, because the rule before has neither "when" nor "continue: true"`)
+			c.addFault(at, `this rule is unreachable, because the previous rule has neither "when" nor "continue: true"`)
 		}
 		rules = append(rules, c.compileRule(at, one, spec))
 	}
@@ -106,7 +106,7 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 		ignores: c.readFlag(at+".ignore", spec["ignore"]), continues: c.readFlag(at+".continue", spec["continue"])}
 	if r.tested = c.paths[first:]; r.ignores {
 		if spec["type"] != nil || spec["fields"] != nil || spec["each"] != nil || r.continues {
-			c.addFault(at, `a rule that ignores records takes only "when"`)
+			c.addFault(at, `a rule that ignores records accepts only "when"`)
 		}
 		return r
 	}
@@ -114,7 +114,7 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 	if spec["each"] != nil {
 		r.each, root = c.compileLoop(at, spec), roots["$item"]
 	} else if spec["where"] != nil {
-		c.addFault(at, `"where" picks the items of "each"; records are picked with "when"`)
+		c.addFault(at, `"where" filters the items of "each"; to filter records, use "when"`)
 	}
 	fields, envelope := c.readObject(at+".fields", spec["fields"]), object{}
 	for _, key := range envelopeKeys {
@@ -129,7 +129,8 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 	if r.copied = c.compileOptional(at+".copy", spec["copy"], newTarget("", wire.Object)); r.copied == nil && len(fields) == 0 {
 		r.copied = root
 		if c.table != nil {
-			c.addFault(at, `"fields" is missing; a table whose columns have the names of fields needs no mapping`)
+			c.addFault(at,
+				`"fields" is missing; if the column names already match the event's field names, no mapping is needed`)
 		}
 	}
 	if r.target != nil {
@@ -139,7 +140,7 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 			c.refusedIfNew = fmt.Errorf("%s.fields.lines: each row has one line, and would replace the whole order. Map the tables to order.header and order.line, %s", at, outboxHint)
 		}
 	} else if len(fields) > 0 && !isConstant(envelope["type"]) {
-		c.addFault(at, `"fields" needs a constant "type"; for several types, write "rules" with a "when" each`)
+		c.addFault(at, `"fields" needs a constant "type"; for several types, write "rules" with one "when" per type`)
 	}
 	return r
 }
@@ -193,7 +194,7 @@ func (c *compiler) compileOptional(at string, spec any, t *target) getter {
 	return c.compileWholeValue(at, spec, t)
 }
 
-// Limit (api): Faults that the error for an invalid mapping lists.
+// Limit (api): Faults listed in the error for an invalid mapping.
 // Beyond (refusal): The list ends with `[truncated: there are more faults]`.
 const maxFaults = 50
 
@@ -225,7 +226,7 @@ func (c *compiler) checkKeys(at string, spec object, known ...string) {
 func (c *compiler) readObject(at string, spec any) object {
 	o, ok := spec.(object)
 	if !ok && spec != nil {
-		c.addFault(at, "write keys with their values")
+		c.addFault(at, "expected key-value pairs")
 	}
 	return o
 }
@@ -241,7 +242,7 @@ func (c *compiler) readFlag(at string, spec any) bool {
 func (c *compiler) readWord(at string, spec any) string {
 	word, ok := spec.(string)
 	if !ok {
-		c.addFault(at, "write a text")
+		c.addFault(at, "expected a string")
 	}
 	return word
 }
@@ -249,7 +250,7 @@ func (c *compiler) readWord(at string, spec any) string {
 func readChoice[V any](c *compiler, at string, spec any, choices map[string]V) V {
 	choice, ok := choices[fmt.Sprint(spec)]
 	if !ok {
-		c.addFault(at, "%q is none of %s", fmt.Sprint(spec), listKeys(choices))
+		c.addFault(at, "%q is not one of %s", fmt.Sprint(spec), listKeys(choices))
 	}
 	return choice
 }

@@ -78,7 +78,7 @@ func (c *compiler) bindColumn(at string, p *path) {
 		return
 	}
 	if len(p.steps) == 0 {
-		c.addFault(at, "name a column, as in %s.sku; the rows of a record are read with each: $rows", p.rootName)
+		c.addFault(at, "specify a column, as in %s.sku; the rows of a record are read with each: $rows", p.rootName)
 		return
 	}
 	use := &Use{Name: p.steps[0].name, Column: c.table.FindColumn(p.steps[0].name), IsShared: p.rootName == "$"}

@@ -34,7 +34,7 @@ func (c *compiler) compileValue(at string, spec any, t *target) getter {
 		case strings.HasPrefix(spec, "$$"):
 			return c.compileConstant(at, spec[1:], t)
 		case strings.Contains(spec, "${"), strings.Contains(spec, "{{"), strings.Count(spec, "{$.") < strings.Count(spec, "$.") && spec[0] != '$':
-			c.addFault(at, "%q: a path in a text stands in braces, as in W-{$.number}", spec)
+			c.addFault(at, "%q: a path inside a string must be in braces, as in W-{$.number}", spec)
 			return nil
 		case strings.HasPrefix(spec, "$"):
 			return skipFalse(c.readAs(c.compilePath(at, spec), t).findValue, t)
@@ -126,7 +126,7 @@ func (c *compiler) compileJoin(at, text string, t *target) getter {
 	for i, piece := range pieces[1:] {
 		inside, after, closed := strings.Cut(piece, "}")
 		if !closed {
-			c.addFault(at, "%q lacks a closing brace", text)
+			c.addFault(at, "%q is missing a closing brace", text)
 		}
 		paths, pieces[i+1] = append(paths, c.readAs(c.compilePath(at, "$"+inside), t)), after
 	}
@@ -136,7 +136,7 @@ func (c *compiler) compileJoin(at, text string, t *target) getter {
 		for i, p := range paths {
 			v := p.findValue(tx)
 			if v.Kind == wire.Object || v.Kind == wire.List {
-				return tx.failValue(at, p.text+" is an object or a list")
+				return tx.failValue(at, p.text+" is an object or a list, which cannot be inserted into a string")
 			} else if v.Kind == wire.Absent || skipsFalse && isFalse(v) || tx.isOverLimit() {
 				return wire.Value{}
 			}
@@ -159,7 +159,8 @@ func (c *compiler) compileConversion(at string, spec object, t *target) getter {
 		return func(tx *txn) wire.Value { return makeBool(when.holds(tx)) }
 	}
 	if spec["from"] == nil {
-		c.addFault(at, `"from" is missing, as in {from: $.cents, divide: 100}; a constant needs no braces, and a text that begins with a brace needs quotes`)
+		c.addFault(at, `"from" is missing, as in {from: $.cents, divide: 100}; a constant needs no braces, `+
+			`and a string that begins with a brace needs quotes`)
 	}
 	steps, source := c.compileConverters(at, spec, t), t
 	switch {

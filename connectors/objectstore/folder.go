@@ -33,7 +33,7 @@ func NewFolder(dir string) *Folder { return &Folder{dir: filepath.Clean(dir)} }
 
 func (f *Folder) resolveName(ctx context.Context, name string) (string, error) {
 	if !fs.ValidPath(name) || strings.HasPrefix(name, ".") {
-		return "", fmt.Errorf("%q is no name of an object", name)
+		return "", fmt.Errorf("%q is not a valid object name", name)
 	}
 	return filepath.Join(f.dir, filepath.FromSlash(name)), ctx.Err()
 }

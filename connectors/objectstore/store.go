@@ -42,7 +42,7 @@ type Object struct {
 var ErrNotFound = errors.New("no such object")
 
 // ErrRejected means that the store has denied a write or a deletion, which therefore had no effect.
-var ErrRejected = errors.New("the store rejected the request")
+var ErrRejected = errors.New("the object store rejected the request")
 
 const (
 	// maxObjectBytes bounds the memory that a stray file can claim. It is twice the log's largest entry.

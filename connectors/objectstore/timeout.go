@@ -54,7 +54,7 @@ func (s *timedStore) Delete(ctx context.Context, names ...string) error {
 }
 
 func callInTime[T any](ctx context.Context, s *timedStore, call func(context.Context) (T, error)) (none T, _ error) {
-	late := fmt.Errorf("the store did not answer within %s: %w", s.timeout, context.DeadlineExceeded)
+	late := fmt.Errorf("the object store did not respond within %s: %w", s.timeout, context.DeadlineExceeded)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	timer := time.AfterFunc(s.timeout, func() { cancel(late) })

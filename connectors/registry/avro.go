@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors/debezium"
 )
 
-var errNotAvro = errors.New("the record is not Avro of this schema")
+var errNotAvro = errors.New("the record does not match this Avro schema")
 
 // avroReader turns one record into JSON.
 //
@@ -256,7 +256,7 @@ func appendAvroBytes(dst, b []byte, s *avroShape) ([]byte, error) {
 				return debezium.AppendUnscaled(dst, b[n:][:size], int(scale))
 			}
 		}
-		return nil, errors.New("a big-decimal is cut short")
+		return nil, errors.New("a big-decimal is truncated")
 	case logical == "uuid" && len(b) == 16:
 		return fmt.Appendf(dst, `"%x-%x-%x-%x-%x"`, b[:4], b[4:6], b[6:8], b[8:10], b[10:]), nil
 	case logical == "duration" && len(b) == 12:

@@ -23,7 +23,7 @@ func compileAvro(files []file) (decodeFunc, error) {
 		return nil, err
 	}
 	if root.kind == "bytes" {
-		return nil, errors.New("a schema of bytes does not say what they hold")
+		return nil, errors.New("a schema of type bytes is not supported, because it does not describe the record's fields")
 	}
 	return func(dst []byte, p payload) ([]byte, string, error) {
 		out, err := appendAvro(dst, p.body, root)

@@ -42,9 +42,9 @@ func (c Config) Validate() error {
 		refuseIf(err != nil || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https",
 			".urls: want http://HOST:PORT or https://HOST:PORT, without user or password")
 	}
-	refuseIf((c.User == "") != (c.PasswordFile == ""), ": user and password_file go together")
+	refuseIf((c.User == "") != (c.PasswordFile == ""), ": user and password_file must be set together")
 	refuseIf(c.User != "" && c.TokenFile != "", ": set user or token_file, not both")
-	refuseIf((c.CertFile == "") != (c.KeyFile == ""), ".tls: cert_file and key_file go together")
+	refuseIf((c.CertFile == "") != (c.KeyFile == ""), ".tls: cert_file and key_file must be set together")
 	return errors.Join(faults...)
 }
 

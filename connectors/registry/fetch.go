@@ -217,7 +217,7 @@ func (d *download) fetchOwner(ctx context.Context) (string, error) {
 
 func (d *download) addSchema(ctx context.Context, name string, s schema, format sr.SchemaType) error {
 	if s.Schema == "" {
-		return errors.New("the answer holds no schema")
+		return errors.New("the response contains no schema")
 	}
 	if d.bytes += len(s.Schema); d.bytes > maxSchemaBytes || max(len(d.seen), len(s.References)) > maxReferences {
 		return fmt.Errorf("%w: it has more than %d bytes or %d references", ErrSchemaInvalid, maxSchemaBytes, maxReferences)
@@ -245,7 +245,8 @@ func (d *download) fetchReference(ctx context.Context, ref reference, holderCont
 	// Dots alone would lead to another path.
 	if strings.Trim(ref.Subject, ".") == "" || strings.Trim(version, ".") == "" || ref.group != "" && strings.Trim(ref.group, ".") == "" ||
 		ref.artifactVersion == "" && (ref.Version == 0 || ref.Version < -1) {
-		return s, fmt.Errorf("%w: it refers to version %.20s of %.100q, which no registry has", ErrSchemaInvalid, version, ref.Subject)
+		return s, fmt.Errorf("%w: it references version %.20s of %.100q, which is not a valid reference",
+			ErrSchemaInvalid, version, ref.Subject)
 	}
 	if findContext(ref.Subject) == "" {
 		ref.Subject = holderContext + ref.Subject

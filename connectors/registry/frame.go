@@ -134,7 +134,7 @@ func (s *Subject) FindFrame(data []byte, headers []connectors.Header) Frame {
 	case h.Key == s.confluentID && len(v) >= guidBytes && v[0] == 1:
 		f.id.kind, f.id.guid, f.selector = guid, [16]byte(v[1:]), v[guidBytes:]
 	default:
-		f.err = fmt.Errorf("the header %s holds no schema's id", h.Key)
+		f.err = fmt.Errorf("the header %s does not contain a schema id", h.Key)
 	}
 	return f
 }

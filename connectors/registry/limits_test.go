@@ -106,7 +106,7 @@ func TestSchemasBeyondALimitAreRefusedEarly(t *testing.T) {
 		"public diamonds":  {protoFiles(`import "a0";`, protoDiamonds("import public", 100)...), errTooManyImports.Error()},
 		"many look-ups": {protoFiles(`import "a0"; package a`+strings.Repeat(".a", 90)+"; message M{"+repeatNumbered("M f#=#;", 1000)+"}",
 			protoDiamonds("import public", 10)...), errTooManySteps.Error()},
-		"endless comment":  {protoFiles(strings.Repeat("/* ", 100_000)), "never ends"},
+		"endless comment":  {protoFiles(strings.Repeat("/* ", 100_000)), "comment is not closed"},
 		"deep JSON Schema": {[]file{{"root", nestText(`{"items":`, "{}", "}", 60_000), sr.TypeJSON}}, "depth"},
 	} {
 		_, allocated, err := compileCounting(tt.files)

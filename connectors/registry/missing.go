@@ -24,8 +24,9 @@ import (
 // Only an unknown id may make dead letters, and only the other causes may hold up a partition.
 
 const (
-	// Limit (events): How long a record waits for a schema that the registry does not know, since a replica may lag.
-	// Beyond (refusal): The record is refused with `schema_unknown`. For a minute, the topic's other unknown ids do not wait.
+	// Limit (events): How long a record waits for an unknown schema, in case a registry replica lags.
+	// Beyond (refusal): The record is rejected with `schema_unknown`. For the next minute, the topic's records with
+	// other unknown schemas do not wait.
 	defaultMaxLag = 8 * state.Second
 	// waitEvery keeps a topic with many wrong ids moving.
 	waitEvery = time.Minute
@@ -34,7 +35,7 @@ const (
 )
 
 // errMissingReference is a fault of the schema, unless a replica lags.
-var errMissingReference = fmt.Errorf("%w: the registry lacks a schema that it refers to", ErrSchemaInvalid)
+var errMissingReference = fmt.Errorf("%w: a referenced schema is missing from the registry", ErrSchemaInvalid)
 
 // subjectHistory is what earlier downloads have shown about a subject.
 type subjectHistory struct {
@@ -73,7 +74,7 @@ func (r *Registry) awaitFiles(ctx context.Context, id schemaID, wasMissing bool)
 			return files, err
 		}
 		if !wait.Sleep(ctx, min(pause, time.Until(r.beginWait(id.subject)))) {
-			return nil, fmt.Errorf("the registry does not know it yet: %w", ctx.Err())
+			return nil, fmt.Errorf("not found in the registry yet: %w", ctx.Err())
 		}
 	}
 }
@@ -106,15 +107,16 @@ func (d *download) explainMissing(ctx context.Context, refusal error) (isInConte
 	isInContext = findContext(latest.Subject) != ""
 	switch {
 	case !mayRead && isDenied:
-		return false, fmt.Errorf("it refuses the login, or the login may not read the subject %s: status %d", d.id.subject, readStatus(refusal))
+		return false, fmt.Errorf("access denied: the credentials are wrong, or may not read the subject %s: status %d",
+			d.id.subject, readStatus(refusal))
 	case !mayRead && !isMissing:
 		return false, explainAnswer(refusal)
 	case !mayRead && d.hasLogin && isTransient(err):
-		return false, fmt.Errorf("ask whether the login may read the subject %s: %w", d.id.subject, explainAnswer(err))
+		return false, fmt.Errorf("check whether the user may read the subject %s: %w", d.id.subject, explainAnswer(err))
 	case lacksRoute:
-		return isInContext, fmt.Errorf("%w: it has no ids of this kind", ErrSchemaUnknown)
+		return isInContext, fmt.Errorf("%w: the registry does not support this kind of schema id", ErrSchemaUnknown)
 	case isForbidden || d.hasLogin:
-		return isInContext, fmt.Errorf("%w, or hides it from this login: status %d", ErrSchemaUnknown, readStatus(refusal))
+		return isInContext, fmt.Errorf("%w, or hidden from this user: status %d", ErrSchemaUnknown, readStatus(refusal))
 	}
 	return isInContext, ErrSchemaUnknown
 }
@@ -172,11 +174,11 @@ func explainAnswer(err error) error {
 	case 0:
 		return err
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("it refuses the login with status %d", status)
+		return fmt.Errorf("access denied with status %d; check the credentials and their permissions", status)
 	case http.StatusNotFound:
 		return errors.New("status 404 without a registry's error code; check the URL")
 	default:
-		return fmt.Errorf("it answers with status %d", status)
+		return fmt.Errorf("the registry returned status %d", status)
 	}
 }
 

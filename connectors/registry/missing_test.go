@@ -69,7 +69,7 @@ func TestUnknownIDIsToldFromAMissingRight(t *testing.T) {
 		"403 with the right, and no subject": {routes{"": "403", latest: "40401", "/subjects": `["a"]`}, unknown},
 		"403 while another id is served":     {routes{"": "403", "/schemas/ids/1": intAnswer}, unknown},
 		"403 for everything":                 {routes{"": "403"}, noRight},
-		"403 from a failing server":          {routes{"": "403", latest: "500"}, "refuses the login"},
+		"403 from a failing server":          {routes{"": "403", latest: "500"}, "access denied"},
 		"404 with the right":                 {routes{"": "40403", latest: intAnswer}, unknown},
 		"404 without the right":              {routes{"": "40403", latest: "403"}, noRight},
 		"404 from a failing server":          {routes{"": "40403", latest: "503"}, "waits: "},

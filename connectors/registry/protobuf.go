@@ -35,7 +35,7 @@ func appendProtobuf(dst []byte, p payload, f protoreflect.FileDescriptor) (_ []b
 	}
 	m := dynamicpb.NewMessage(chosen)
 	if (proto.UnmarshalOptions{DiscardUnknown: true, RecursionLimit: maxDepth}).Unmarshal(p.body, m) != nil {
-		return nil, "", fmt.Errorf("the record is not Protobuf of the message %s", chosen.FullName())
+		return nil, "", fmt.Errorf("the record does not match the Protobuf message %s", chosen.FullName())
 	}
 	w := protoWriter{json: dst, limit: len(dst) + maxJSONBytes}
 	w.writeMessage(m)
@@ -51,7 +51,7 @@ func findMessageByIndexes(f protoreflect.FileDescriptor, b []byte) (chosen proto
 	choices := f.Messages()
 	for _, index := range indexes {
 		if index < 0 || index >= choices.Len() || choices.Get(index).IsMapEntry() {
-			return nil, nil, errors.New("the record's indexes name no message of this schema")
+			return nil, nil, errors.New("the record's indexes match no message of this schema")
 		}
 		chosen = choices.Get(index)
 		choices = chosen.Messages()
@@ -67,7 +67,7 @@ func findMessageByName(f protoreflect.FileDescriptor, name string) (protoreflect
 	if m := f.Messages().ByName(protoreflect.Name(strings.TrimPrefix(name, string(f.Package())+"."))); m != nil {
 		return m, nil
 	}
-	return nil, errors.New("the header apicurio.protobuf.type names no message of this schema")
+	return nil, errors.New("the header apicurio.protobuf.type matches no message of this schema")
 }
 
 // protoWriter differs from protojson in that 64-bit numbers, decimals and dates become plain values.

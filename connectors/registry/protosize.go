@@ -35,7 +35,7 @@ func (s *schemaSize) addProtoSource(text string) ([]byte, error) {
 			plain = append(plain, c)
 			continue
 		case token == "/*":
-			return nil, errors.New("a comment never ends")
+			return nil, errors.New("a comment is not closed")
 		case c == '/' && len(token) > 1:
 			plain = append(append(plain, ' '), strings.Repeat("\n", strings.Count(token, "\n"))...)
 			continue

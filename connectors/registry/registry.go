@@ -26,9 +26,9 @@ import (
 
 var (
 	// ErrSchemaUnknown means that the registry has no schema with a record's id.
-	ErrSchemaUnknown = errors.New("the registry does not know it")
+	ErrSchemaUnknown = errors.New("not found in the registry")
 	// ErrSchemaInvalid means that the registry has the schema, but it can't be compiled.
-	ErrSchemaInvalid = errors.New("it can't be compiled")
+	ErrSchemaInvalid = errors.New("the schema can't be compiled")
 )
 
 // Registry is a client of a schema registry, with a cache. It is safe for concurrent use.

@@ -214,7 +214,7 @@ func TestLoginsAreReadAgain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := r.FetchSchema(t.Context(), frame(1, "")); !strings.Contains(fmt.Sprint(err), "refuses the login") {
+		if err := r.FetchSchema(t.Context(), frame(1, "")); !strings.Contains(fmt.Sprint(err), "access denied") {
 			t.Errorf("FetchSchema with the old secret = %v; want it refused", err)
 		}
 		write(secret, []byte("new\n"))

@@ -44,7 +44,7 @@ func TestAddedFieldsRefuseNothingThatWasApplied(t *testing.T) {
 			t.Errorf("Decode(%s) = %+v; want %+v", record.Value, got[0].Payload.Value, want[0].Payload.Value)
 		}
 	}
-	if got, _ := ExplainUnknown("ad.shown", "cost"); !strings.Contains(got, "can't be used") {
+	if got, _ := ExplainUnknown("ad.shown", "cost"); !strings.Contains(got, "has an unusable value") {
 		t.Errorf("ExplainUnknown() = %q; want it to say that the field is known", got)
 	}
 }

@@ -50,9 +50,11 @@ func (tx *txn) decodeBatch(members [][]byte, emit func(operators.Event)) {
 		}
 		event, mark := tx.decodeDocument()
 		if mark.Time != 0 {
-			event = tx.rejectRecord(tx.withHint(CodeUnknownType, "a mark needs a record of its own"))
+			event = tx.rejectRecord(tx.withHint(CodeUnknownType,
+				"a replay.mark cannot be part of a batch: send it as a separate record"))
 		} else if added > maxVariantBytes && event.Reject == nil {
-			event = tx.rejectRecord(tx.withHint(CodeTooLarge, "the batch names too many persons: send smaller ones"))
+			event = tx.rejectRecord(tx.withHint(CodeTooLarge,
+				"the batch has too many customer identifiers: send smaller batches"))
 		}
 		tx.emitWithVariants(&event, emitCounted)
 	}
@@ -93,7 +95,8 @@ func (tx *txn) splitBatch() (members [][]byte, code string) {
 			member = d.SourceOf(i)
 		}
 		if total += len(member); total > maxBatchBytes {
-			return nil, tx.withHint(CodeTooLarge, "the batch's context counts once for each member")
+			return nil, tx.withHint(CodeTooLarge,
+				"the batch's context counts towards the size limit once for each event: send smaller batches")
 		}
 		if n.Kind == document.KindObject {
 			objects++
@@ -109,8 +112,8 @@ func (tx *txn) splitBatch() (members [][]byte, code string) {
 
 // maxBatchBytes bounds a batch's members together with their copies of its defaults.
 //
-// Limit (events): The events of a batch, each with its copy of the batch's context.
-// Beyond (refusal): The batch is refused with `too_large`.
+// Limit (events): Total size of a batch, counting its context once per event.
+// Beyond (refusal): The batch is rejected with `too_large`.
 const maxBatchBytes = 4 * MaxRecordBytes
 
 // maxVariantBytes bounds the variants of a batch, because a record's events must fit into one entry

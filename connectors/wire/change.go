@@ -87,7 +87,8 @@ func (tx *txn) unwrapChange() bool {
 		side := map[string]string{"c": "after", "r": "after", "u": "after", "d": "before"}[op]
 		if side == "" || !row.FindMember(side).HasKind(document.KindObject) {
 			tx.in.beginVisit(nil, 0) // it is not the type that is missing
-			tx.in.failWithHint(CodeMissingField, cmp.Or(side, "after"), "a change must hold its row as an object; a truncation is not taken")
+			tx.in.failWithHint(CodeMissingField, cmp.Or(side, "after"),
+				"a change event must contain its row as an object; table truncation is not supported")
 			return false
 		}
 		row = row.FindMember(side)
@@ -203,7 +204,8 @@ func (tx *txn) decodeKeyedDeletion() operators.Event {
 	tx.root = document.None
 	tx.doc.Reset(nil)
 	tx.in.beginVisit(nil, document.None)
-	return tx.rejectRecord(tx.withHint(CodeNoValue, "a key in JSON needs the type of reference data, in it or in the header ce_type"))
+	return tx.rejectRecord(tx.withHint(CodeNoValue,
+		"a tombstone with a JSON key must specify a master data type, in the key or in the ce_type header"))
 }
 
 // decodeTombstone decodes the deletion that the document now holds. It has no envelope; its id is

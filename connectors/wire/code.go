@@ -18,14 +18,14 @@ import (
 const (
 	// CodeTooLarge: the value is longer than [MaxRecordBytes].
 	//
-	// Advice: A Kafka batch above 128 MiB when decompressed has this code too, and becomes one dead letter.
+	// Advice: A Kafka batch above 128 MiB when decompressed also becomes one dead letter with this code.
 	CodeTooLarge = document.CodeTooLarge
 	// CodeNoValue: the record has no value and is not a deletion of reference
 	// data: its key is not type/id of a type that can be deleted.
 	CodeNoValue = "no_value"
 	// CodeEmptyValue: the value is empty or white space, but not null.
 	//
-	// Advice: A deletion is a null value.
+	// Advice: To delete, send a null value.
 	CodeEmptyValue = "empty_value"
 	// CodeEncoding: the value is packed or encoded in a way that is not read, or damaged.
 	//
@@ -41,13 +41,13 @@ const (
 	// CodeMalformedJSON: the value is not exactly one JSON value. NaN and
 	// Infinity are not JSON.
 	//
-	// Advice: The field `at` says at which byte.
+	// Advice: The field `at` gives the byte offset.
 	CodeMalformedJSON = document.CodeMalformedJSON
 	// CodeMalformedMessagePack: the value is not exactly one MessagePack value,
 	// or one that JSON can't say: a member whose name is no string, NaN or
 	// Infinity.
 	//
-	// Advice: The field `at` says at which byte.
+	// Advice: The field `at` gives the byte offset.
 	CodeMalformedMessagePack = document.CodeMalformedMessagePack
 	// CodeMalformedRow: the value is text/csv, or looks so, and is not exactly one
 	// row of REES46's nine columns with a time in UTC.
@@ -56,8 +56,7 @@ const (
 	CodeEPCISInvalid = "epcis_invalid"
 	// CodeTooDeep: values are nested deeper than [MaxDepth].
 	//
-	// Advice: The levels are those of nested values. If a stage gives this code, internal messages have caused each
-	// other more than 32 times in a row, which is a bug; report it.
+	// Advice: If a stage reports this code, a chain of internal messages exceeded 32 steps. Report that as a bug.
 	CodeTooDeep = document.CodeTooDeep
 	// CodeTooManyValues: more than [MaxValues] values in one record.
 	CodeTooManyValues = document.CodeTooManyValues
@@ -67,8 +66,7 @@ const (
 	CodeIDMissing = "id_missing"
 	// CodeUnknownType: nobody knows this event type.
 	//
-	// Advice: The type is misspelled, or this build does not process it. Redrive it after an upgrade to a release that
-	// does.
+	// Advice: Check the spelling. If a later release supports the type, upgrade and then redrive.
 	CodeUnknownType = operators.CodeUnknownType
 	// CodeMissingField: a required field is absent, null or empty.
 	CodeMissingField = "missing_field"
@@ -90,7 +88,7 @@ const (
 	CodeMoneyInvalid = "money_invalid"
 	// CodePriceNotPositive: a line is priced below 0, in an event that takes no discounts.
 	//
-	// Advice: Only an event that takes discounts may have one. See docs/reference/topics/sales.md#lines.
+	// Advice: Only event types that accept discounts allow negative prices. See docs/reference/topics/sales.md#lines.
 	CodePriceNotPositive = "price_not_positive"
 	// CodeAmountAbsurd: Σ quantity × unit_price of a document is above
 	// [MaxAmount], or its order would grow to more than twice that.
@@ -146,38 +144,38 @@ const (
 const (
 	MaxRecordBytes = document.MaxRecordBytes
 	// Limit (events): Events in a batch, such as one Kafka record or EPCIS document.
-	// Beyond (refusal): The batch is refused with `batch_size_invalid`.
+	// Beyond (refusal): The batch is rejected with `batch_size_invalid`.
 	MaxBatchEvents = 10_000
 	MaxDepth       = document.MaxDepth
 	MaxValues      = document.MaxValues
 	// Limit (events): A string.
-	// Beyond (refusal): The event is refused with `string_too_long`.
+	// Beyond (refusal): The event is rejected with `string_too_long`.
 	MaxStringBytes = 1 << 10
-	// Limit (orders): Lines of an order, a sale or a return. The parts of bundles count as lines.
-	// Beyond (refusal): The event is refused with `too_many_lines`.
+	// Limit (orders): Lines of an order, sale or return. Bundle components count as lines.
+	// Beyond (refusal): The event is rejected with `too_many_lines`.
 	MaxLines = 8_000
 	// Limit (events): Fields of an event, and items of a list other than its lines.
-	// Beyond (refusal): The event is refused with `too_many_items`.
+	// Beyond (refusal): The event is rejected with `too_many_items`.
 	MaxItems = 1_000
 	// Limit (events): Identifiers in one list of an event.
-	// Beyond (refusal): The event is refused with `too_many_items`.
+	// Beyond (refusal): The event is rejected with `too_many_items`.
 	MaxIdentifiers = 64
 	// Limit (events): A quantity, positive or negative.
-	// Beyond (refusal): The event is refused with `quantity_absurd`.
+	// Beyond (refusal): The event is rejected with `quantity_absurd`.
 	MaxQuantity = 1_000_000
-	// Limit (orders): The worth of an order, a sale or a return, in units of its currency.
-	// Beyond (refusal): The event is refused with `amount_absurd`.
+	// Limit (orders): The amount of an order, sale or return, in its currency.
+	// Beyond (refusal): The event is rejected with `amount_absurd`.
 	MaxAmount = 10_000_000_000
-	// Limit (events): An integer that is no quantity.
-	// Beyond (refusal): The event is refused with `integer_invalid`.
+	// Limit (events): An integer other than a quantity.
+	// Beyond (refusal): The event is rejected with `integer_invalid`.
 	MaxInteger = 1_000_000_000
 	MaxSignal  = 200 // dBm
 )
 
 // MaxTagBytes is twice the digits of the longest EPC. A stage would refuse a whole batch for a huge one.
 //
-// Limit (events): The code of a tag.
-// Beyond (refusal): The read is refused with `tag_invalid`.
+// Limit (events): An RFID tag's code.
+// Beyond (refusal): The read is rejected with `tag_invalid`.
 const MaxTagBytes = 256
 
 // TypeEmptyEPCIS is what an EPCIS document without events is counted as.
@@ -210,51 +208,52 @@ func ExplainReject(r *operators.Reject) (field, text string) {
 }
 
 var codeDescriptions = map[string]string{
-	CodeTooLarge:             "value above 1 MiB",
-	CodeNoValue:              "no value, and the key is not type/id of reference data",
-	CodeContentType:          "the content type is none of JSON, MessagePack and CSV",
+	CodeTooLarge:             "larger than the size limit (1 MiB by default)",
+	CodeNoValue:              "a tombstone whose key is not the type/id of master data",
+	CodeContentType:          "the content type is not JSON, MessagePack or CSV",
 	CodeEmptyValue:           "the value is empty",
-	CodeEncoding:             "packed or encoded in a way that can't be read",
-	CodeBatchSize:            "a batch of no events, or of more than 10,000",
-	CodeInvalidUTF8:          "not UTF-8, or half a surrogate pair",
-	CodeMalformedJSON:        "not exactly one JSON value",
-	CodeMalformedMessagePack: "not exactly one MessagePack value, a name that is no string, NaN or an infinity",
-	CodeMalformedRow:         "not exactly one CSV row of REES46 with a time in UTC",
+	CodeEncoding:             "unsupported or corrupt compression or encoding",
+	CodeBatchSize:            "the batch is empty or has more than 10,000 events",
+	CodeInvalidUTF8:          "not UTF-8, or an unpaired surrogate",
+	CodeMalformedJSON:        "invalid JSON, or several JSON values",
+	CodeMalformedMessagePack: "not exactly one MessagePack value, or contains a non-string key, NaN or infinity",
+	CodeMalformedRow:         "not exactly one REES46 CSV row with a UTC time",
 	CodeEPCISInvalid:         "not valid EPCIS",
-	CodeTooDeep:              "more than 32 levels",
+	CodeTooDeep:              "nested more than 32 levels deep",
 	CodeTooManyValues:        "more than 262,144 values",
 	CodeNotAnObject:          "well-formed, but not an object",
-	CodeIDMissing:            "no id in value or headers",
-	CodeUnknownType:          "nobody takes this type, or nobody knows it",
+	CodeIDMissing:            "no event id in the value or headers",
+	CodeUnknownType:          "unknown or unsupported event type",
 	CodeMissingField:         "a required field is absent, null or empty",
-	CodeDuplicateField:       "a known field stands twice in one object",
-	CodeWrongType:            "a value has another type than the field",
-	CodeStringTooLong:        "above 1,024 bytes",
-	CodeStringInvalid:        "control characters, or a name above 512 bytes",
-	CodeIntegerInvalid:       "not a whole number, negative or too large",
-	CodeTimeInvalid:          "not RFC 3339 between 1970 and 9999",
-	CodeMoneyInvalid:         "not a decimal number, negative or too large",
+	CodeDuplicateField:       "a known field appears twice in one object",
+	CodeWrongType:            "wrong data type for the field",
+	CodeStringTooLong:        "longer than 1,024 bytes",
+	CodeStringInvalid:        "contains control characters, or is a name longer than 512 bytes",
+	CodeIntegerInvalid:       "negative, too large or not a whole number",
+	CodeTimeInvalid:          "not an RFC 3339 time between 1970 and 9999",
+	CodeMoneyInvalid:         "negative, too large or not a decimal number",
 	CodePriceNotPositive:     "a price below 0",
-	CodeAmountAbsurd:         "a document worth more than 10,000,000,000, or an order that would grow beyond 20,000,000,000",
-	CodeCurrencyInvalid:      "not an ISO 4217 code",
-	CodeQuantityInvalid:      "not a whole number, or a sign that has no meaning there",
-	CodeQuantityAbsurd:       "beyond ±1,000,000",
-	CodeChannelUnknown:       "none of " + strings.Join(event.ChannelClasses, ", "),
-	CodeGTINInvalid:          "wrong length or check digit",
-	CodePositionInvalid:      "lat beyond ±90 or lon beyond ±180, or not a number",
-	CodeSignalInvalid:        "a strength in dBm beyond ±200, or not a number",
-	CodeLinesMissing:         "an order, sale or return without lines",
-	CodeTooManyLines:         "more than 8,000 lines",
-	CodeTooManyItems:         "more than 64 identifiers, 1,000 items in another list, or 1,000 fields",
-	CodeLineInvalid:          "a line number below 1",
-	CodeLineDuplicate:        "two lines with one number",
-	CodeIdentifierInvalid:    "an identifier's type is not a short word",
-	CodeIdentifierMangled:    notation.ScientificHint,
-	CodeTagInvalid:           "not hexadecimal, base64, an EPC URI, a label such as TAG-17, or a GTIN and serial number as a GS1 Digital Link or element string",
-	CodeIdentifiersMissing:   "fewer identifiers than the type needs, not counting those that identify nobody",
-	CodeDryRun:               "a dry run was asked for, and there is none: nothing was applied",
-	CodeDeletion:             "marked as deleted, but only reference data can be deleted",
-	CodeMappingUnmatched:     "no rule of the topic's mapping takes the record",
-	CodeMappingFailed:        "a value cannot be converted as the topic's mapping says",
-	CodeSchemaUnknown:        "the schema registry does not know the record's schema",
+	CodeAmountAbsurd: "the document's amount exceeds 10,000,000,000, " +
+		"or the order's total would exceed 20,000,000,000",
+	CodeCurrencyInvalid:    "not an ISO 4217 code",
+	CodeQuantityInvalid:    "not a whole number, or zero or negative where that is not allowed",
+	CodeQuantityAbsurd:     "beyond ±1,000,000",
+	CodeChannelUnknown:     "not one of " + strings.Join(event.ChannelClasses, ", "),
+	CodeGTINInvalid:        "wrong length or check digit",
+	CodePositionInvalid:    "lat beyond ±90 or lon beyond ±180, or not a number",
+	CodeSignalInvalid:      "a signal strength beyond ±200 dBm, or not a number",
+	CodeLinesMissing:       "an order, sale or return without lines",
+	CodeTooManyLines:       "more than 8,000 lines",
+	CodeTooManyItems:       "more than 64 identifiers, 1,000 items in another list, or 1,000 fields",
+	CodeLineInvalid:        "a line number below 1",
+	CodeLineDuplicate:      "two lines have the same line number",
+	CodeIdentifierInvalid:  "an identifier's type is not a short word",
+	CodeIdentifierMangled:  notation.ScientificHint,
+	CodeTagInvalid:         "not hexadecimal, base64, an EPC URI, a label such as TAG-17, or a GTIN and serial number as a GS1 Digital Link or element string",
+	CodeIdentifiersMissing: "too few customer identifiers for the event type, not counting placeholders",
+	CodeDryRun:             "dry runs are not supported here: nothing was applied",
+	CodeDeletion:           "marked as deleted, but only master data can be deleted",
+	CodeMappingUnmatched:   "no rule of the topic's mapping matches the record",
+	CodeMappingFailed:      "the topic's mapping cannot convert a value",
+	CodeSchemaUnknown:      "the record's schema is not in the schema registry",
 }

@@ -96,7 +96,7 @@ func (d *Decoder) AddType(t Type) error {
 		d.inputs = map[string]bool{}
 	}
 	d.inputs[t.Name] = true
-	d.typeHint = fmt.Sprintf("this topology takes %.400s", strings.Join(slices.Sorted(maps.Keys(d.inputs)), ", "))
+	d.typeHint = fmt.Sprintf("this topology accepts %.400s", strings.Join(slices.Sorted(maps.Keys(d.inputs)), ", "))
 	if _, ok := t.New().(*event.TagsRead); ok && t.Name == TypeTagsRead {
 		d.takesReports = true
 		return nil

@@ -24,9 +24,9 @@ func (tx *txn) unwrapValue(maxBytes int) (value []byte, code string) {
 		tx.raw.Unpacked = len(value)
 		switch {
 		case len(value) > maxBytes:
-			return nil, tx.withHint(CodeTooLarge, "the limit applies after gzip is unpacked")
+			return nil, tx.withHint(CodeTooLarge, "the limit applies after gzip decompression")
 		case err != nil:
-			return nil, tx.withHint(CodeEncoding, "damaged or truncated gzip")
+			return nil, tx.withHint(CodeEncoding, "corrupt or truncated gzip")
 		}
 	}
 	if isMessagePack(tx.headers.contentType) {
@@ -34,22 +34,23 @@ func (tx *txn) unwrapValue(maxBytes int) (value []byte, code string) {
 	}
 	for _, e := range foreignEncodings {
 		if hasPrefix(value, e.magic) && tx.decoder.findXMLFormat(value) == nil {
-			return nil, tx.withHint(CodeEncoding, "it begins like "+e.name)
+			return nil, tx.withHint(CodeEncoding, "the data looks like "+e.name)
 		}
 	}
 	if order := detectUTF16(value); order != nil {
 		if value = decodeUTF16(value, order); value == nil {
-			return nil, tx.withHint(CodeEncoding, "damaged or truncated UTF-16")
+			return nil, tx.withHint(CodeEncoding, "corrupt or truncated UTF-16")
 		}
 	} else if len(value) > registryPrefixBytes && value[0] == 0 {
 		value = value[registryPrefixBytes:]
 		if c, _ := document.SkipSpace(value, 0); c != '{' && c != '[' {
-			return nil, tx.withHint(CodeEncoding, "a schema registry's magic byte, then no JSON: Avro and Protobuf need schema_registry in the node's configuration, and a topic with a mapping")
+			return nil, tx.withHint(CodeEncoding, "the value starts with a schema registry's magic byte and is not "+
+				"JSON: Avro and Protobuf need schema_registry in the node's configuration, and a topic with a mapping")
 		}
 	}
 	value = bytes.TrimPrefix(value, []byte(byteOrderMark))
 	if _, end := document.SkipSpace(value, 0); end == len(value) {
-		return nil, tx.withHint(CodeEmptyValue, "a deletion is a null value, not an empty one")
+		return nil, tx.withHint(CodeEmptyValue, "to delete, send a null value (a tombstone) instead of an empty value")
 	}
 	return value, ""
 }

@@ -31,7 +31,7 @@ func asUTF16(t *testing.T, text string, littleEndian unicode.Endianness) string 
 func TestRejectsNameTheirCause(t *testing.T) {
 	d := newDecoder(t)
 	for value, want := range map[string]string{
-		"":                      "a deletion is a null",
+		"":                      "to delete, send a null",
 		asGzip(t, counted)[:40]: "truncated gzip",
 		asGzip(t, counted+strings.Repeat(" ", MaxRecordBytes)): "after gzip",
 		asGzip(t, asGzip(t, counted)):                          "gzip inside gzip",

@@ -74,7 +74,7 @@ func (tx *txn) findData() uint32 {
 	}
 	var data document.Document
 	if !ok || !data.ParseJSON(text) || data.Nodes[0].Kind != document.KindObject {
-		in.failWithHint(CodeWrongType, field, "it must hold a JSON object")
+		in.failWithHint(CodeWrongType, field, "the field must contain a JSON object")
 		return 0
 	}
 	h := &tx.headers // a reject finds the envelope here

@@ -151,7 +151,8 @@ func (d *Decoder) CheckFormats() error {
 				!slices.ContainsFunc(d.formats.documents, func(f *DocumentFormat) bool { return f.EventType == in.Type })
 		}
 		if missing {
-			faults = append(faults, fmt.Errorf("event type %s: no format reads it: use app.Main, which has the formats of retail, or give the decoder retailwire.Formats", in.Type))
+			faults = append(faults, fmt.Errorf("event type %s: no format decodes this type: use app.Main, "+
+				"which includes the retail formats, or pass retailwire.Formats to the decoder", in.Type))
 		}
 	}
 	return errors.Join(faults...)

@@ -145,7 +145,8 @@ func (k Key) AsOf(fingerprint string) Key {
 
 func (k Key) withVersion(secret []byte, from time.Time) (Key, error) {
 	if state.TimeOf(from) <= k.from {
-		return Key{}, fmt.Errorf("%w: a version from %s can't follow one from %s", ErrKey, from.UTC().Format(time.RFC3339), k.fromText())
+		return Key{}, fmt.Errorf("%w: key versions must be in time order, "+
+			"but the version from %s follows the version from %s", ErrKey, from.UTC().Format(time.RFC3339), k.fromText())
 	}
 	return Key{secret: secret, from: state.TimeOf(from), previous: &k}, nil
 }
@@ -155,7 +156,8 @@ func (k Key) parseVersion(line string) (Key, error) {
 	when, digits, _ := strings.Cut(line, " ")
 	from, err := time.Parse(time.RFC3339, when)
 	if err != nil { // not passed on: it may quote the secret
-		return Key{}, fmt.Errorf("%w: a later version is written as: from 2030-01-31T04:00:00Z DIGITS", ErrKey)
+		return Key{}, fmt.Errorf("%w: each additional key version must have the form: from 2030-01-31T04:00:00Z DIGITS",
+			ErrKey)
 	}
 	secret, err := parseSecret(digits)
 	if err != nil {

@@ -84,7 +84,7 @@ func deriveKind(name string, newEvent func() state.Visitable, marker reflect.Str
 	k := &kind{name: name, make: newEvent, root: &Field{Type: t, Members: d.deriveMembers(t)}}
 	for name := range strings.FieldsSeq(strings.ReplaceAll(marker.Get("requires"), ",", " ")) {
 		if !k.root.requireMember(name) {
-			d.faults = append(d.faults, fmt.Errorf("%s: it requires %q, which is none of its fields", t, name))
+			d.faults = append(d.faults, fmt.Errorf("%s: it requires %q, which is not one of its fields", t, name))
 		}
 	}
 	for _, f := range k.root.Members {
@@ -92,13 +92,15 @@ func deriveKind(name string, newEvent func() state.Visitable, marker reflect.Str
 			k.id = append(k.id, f)
 		}
 		if slices.Contains(envelopeNames, f.Name) {
-			d.faults = append(d.faults, fmt.Errorf("%s: field %s: the name %q belongs to the envelope", t, f.GoName, f.Name))
+			d.faults = append(d.faults, fmt.Errorf("%s: field %s: the name %q is reserved for the event envelope",
+				t, f.GoName, f.Name))
 		}
 	}
 	k.shown = newShownRules(k.root)
 	k.unwraps = k.root.Member("payload") == nil && k.root.Member("op") == nil
 	if k.id != nil && k.root.Member("deleted") == nil {
-		d.faults = append(d.faults, fmt.Errorf(`%s: reference data, which has the rule id, needs a bool named "deleted"`, t))
+		d.faults = append(d.faults, fmt.Errorf(`%s: a master data type (a type with the rule id) needs a bool `+
+			`named "deleted"`, t))
 	}
 	if err := errors.Join(d.faults...); err != nil {
 		return nil, fmt.Errorf("event type %s: %w", name, err)

@@ -14,15 +14,15 @@ import (
 const (
 	// CodeMappingUnmatched: the record meets the condition of no rule.
 	//
-	// Advice: The field `detail` names what the rules test.
+	// Advice: The field `detail` lists the tested paths.
 	CodeMappingUnmatched = "mapping_unmatched"
 	// CodeMappingFailed: a value cannot be converted as the mapping says.
 	//
-	// Advice: The field `detail` says where in the mapping.
+	// Advice: The field `detail` gives the position in the mapping.
 	CodeMappingFailed = "mapping_failed"
 	// CodeSchemaUnknown: the schema registry does not know the record's schema.
 	//
-	// Advice: Redrive once it does.
+	// Advice: Redrive once the schema is registered.
 	CodeSchemaUnknown = "schema_unknown"
 )
 

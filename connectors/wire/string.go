@@ -92,7 +92,7 @@ func (r *reader) readUnchecked(name string) ([]byte, bool) {
 	n := &r.doc.Nodes[i]
 	if n.Kind != document.KindString {
 		if n.Kind == document.KindNumber {
-			r.failWithHint(CodeWrongType, name, "write it in quotes: a number loses leading zeros")
+			r.failWithHint(CodeWrongType, name, "write the value in quotes: a number loses leading zeros")
 		}
 		r.failField(CodeWrongType, name)
 		return nil, false

@@ -41,19 +41,21 @@ func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
 	name, value, isWord := strings.Cut(told, "=")
 	root := Field{Members: FindShippedFields(eventType)}
 	if !isWord && root.Member(name) != nil { // see leaveOutUnusable
-		return fmt.Sprintf("the field %s of %s can't be used as it was sent, and is left out; its reference says what it needs", name, eventType), false
+		return fmt.Sprintf("the field %s of %s has an unusable value and is ignored; "+
+			"see the event reference for valid values", name, eventType), false
 	}
 	if !isWord {
-		return fmt.Sprintf("%s has no field %s, which is left out", eventType, told), false
+		return fmt.Sprintf("%s has no field %s, so the field is ignored", eventType, told), false
 	}
 	if strings.HasSuffix(name, "[].value") {
-		return fmt.Sprintf("the identifier %q is a placeholder; it counts only alone, and only for what an earlier release has stored under it", value), true
+		return fmt.Sprintf("the identifier %q is a placeholder; it is used only if it is the sole identifier, "+
+			"and only for data that an earlier release stored under it", value), true
 	}
-	known := "the known words"
+	known := "the known values"
 	if f := root.Member(name); f != nil && f.Vocabulary != nil {
 		known = strings.Join(f.Vocabulary.Words, ", ")
 	}
-	return fmt.Sprintf("%s %q is none of %s; it is stored, but counts as none of them", name, value, known), true
+	return fmt.Sprintf("%s %q is not one of %s; the value is stored, but has no built-in meaning", name, value, known), true
 }
 
 // CheckWord returns what a field wants instead of a value that its vocabulary would refuse, or "".

@@ -65,7 +65,7 @@ func TestUnknownWordsAreTold(t *testing.T) {
 			t.Errorf("%s with %s tells %q; want %q", c.eventType, c.members, got, c.want)
 		}
 	}
-	if got, isWord := ExplainUnknown("consent.changed", "purpose=newsletter"); !isWord || !strings.Contains(got, "none of marketing, ") {
+	if got, isWord := ExplainUnknown("consent.changed", "purpose=newsletter"); !isWord || !strings.Contains(got, "not one of marketing, ") {
 		t.Errorf("ExplainUnknown() = %q, %t; want the purposes", got, isWord)
 	}
 }

@@ -42,7 +42,7 @@ func (c *Config) Validate() error {
 			faults = append(faults, fmt.Errorf("topic %s: %d partitions", t.Name, t.Partitions))
 		}
 		if seen[t.Name] {
-			faults = append(faults, fmt.Errorf("topic %s is named twice", t.Name))
+			faults = append(faults, fmt.Errorf("topic %s is listed twice", t.Name))
 		}
 		seen[t.Name] = true
 	}

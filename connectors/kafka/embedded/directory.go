@@ -81,7 +81,7 @@ func refuseForeign(path string) error {
 			return fmt.Errorf("%w: %s: %w", ErrForeign, metaFile, err)
 		}
 		if meta.Version == 0 || meta.Cluster == "" {
-			return fmt.Errorf("%w: %s names no version or cluster", ErrForeign, metaFile)
+			return fmt.Errorf("%w: %s specifies no version or cluster", ErrForeign, metaFile)
 		}
 		return nil
 	}
@@ -91,7 +91,7 @@ func refuseForeign(path string) error {
 	for _, e := range entries {
 		// An interrupted first start leaves at most these: meta.json is written first.
 		if e.Name() != lockFile && !strings.HasPrefix(e.Name(), metaFile) {
-			return fmt.Errorf("%w: it holds %s but no %s", ErrForeign, e.Name(), metaFile)
+			return fmt.Errorf("%w: it contains %s but no %s", ErrForeign, e.Name(), metaFile)
 		}
 	}
 	return nil

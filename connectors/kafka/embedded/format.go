@@ -66,7 +66,7 @@ type pidEntry struct {
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // errTorn: the file ends in the middle of a write.
-var errTorn = errors.New("cut short")
+var errTorn = errors.New("truncated")
 
 // batchHeader is the length of a record batch before its records.
 const batchHeader = 61

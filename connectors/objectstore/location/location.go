@@ -29,7 +29,7 @@ const defaultTimeout = 30 * time.Second
 func (c Config) Validate() error {
 	bucket, _, err := parseURL(c.URL)
 	if err == nil && bucket == "" && c.S3 != (s3.Config{}) {
-		err = errors.New("the url names a folder, which takes no S3 settings")
+		err = errors.New("the url is a directory, so S3 settings do not apply; remove them or use an s3:// url")
 	}
 	return errors.Join(err, c.S3.Validate())
 }
@@ -65,11 +65,12 @@ func parseURL(text string) (bucket, dir string, err error) {
 	switch {
 	case err != nil:
 	case u.User != nil || u.RawQuery != "" || u.Fragment != "" || u.Port() != "":
-		return "", "", errors.New("the url takes no credentials, port or parameters: endpoint and credentials are settings of their own")
+		return "", "", errors.New("the url must not contain credentials, a port or parameters: " +
+			"use the separate endpoint and credentials settings")
 	case u.Scheme == "file" && u.Host == "" && u.Path != "":
 		return "", u.Path, nil
 	case u.Scheme == "s3" && u.Host != "":
 		return u.Host, u.Path, nil
 	}
-	return "", "", errors.New("the url must be a folder's path, file:///path or s3://bucket/prefix")
+	return "", "", errors.New("the url must be a directory path, file:///path or s3://bucket/prefix")
 }

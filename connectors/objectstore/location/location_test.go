@@ -29,12 +29,12 @@ func TestFaultySettingsAreRefusedWithoutTheirSecrets(t *testing.T) {
 		s3   s3.Config
 		want string
 	}{
-		{"", s3.Config{}, "must be a folder's path"},
-		{"s3:/bucket", s3.Config{}, "must be a folder's path"},
-		{"gs://bucket", s3.Config{}, "must be a folder's path"},
-		{"file://relative/path", s3.Config{}, "must be a folder's path"},
-		{"s3://id:hush@bucket", s3.Config{Endpoint: endpoint}, "takes no credentials"},
-		{"bucket/prefix", s3.Config{Endpoint: endpoint}, "names a folder"},
+		{"", s3.Config{}, "must be a directory path"},
+		{"s3:/bucket", s3.Config{}, "must be a directory path"},
+		{"gs://bucket", s3.Config{}, "must be a directory path"},
+		{"file://relative/path", s3.Config{}, "must be a directory path"},
+		{"s3://id:hush@bucket", s3.Config{Endpoint: endpoint}, "must not contain credentials"},
+		{"bucket/prefix", s3.Config{Endpoint: endpoint}, "is a directory"},
 		{"s3://bucket", s3.Config{Endpoint: endpoint + "/bucket"}, "endpoint must be"},
 		{"s3://bucket", s3.Config{Endpoint: endpoint, CAFile: public}, "needs an endpoint with https"},
 		{"s3://bucket", s3.Config{Endpoint: endpoint}, "no credentials"},

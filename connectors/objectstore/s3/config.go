@@ -60,7 +60,7 @@ func (c Config) Validate() error {
 		faults = append(faults, errors.New("a CA file needs an endpoint with https"))
 	}
 	if c.UseRole && c.CredentialsFile != "" {
-		faults = append(faults, errors.New("credentials come from a file or from a role, not from both"))
+		faults = append(faults, errors.New("use either a credentials file or a role, not both"))
 	}
 	if _, ok := bucketLookups[c.Addressing]; !ok {
 		faults = append(faults, fmt.Errorf("the addressing style is %q; want virtual or path", c.Addressing))
@@ -149,7 +149,8 @@ func (c Config) openCredentials() (*credentials.Credentials, error) {
 	}
 	if c.CredentialsFile == "" {
 		if os.Getenv("AWS_ACCESS_KEY_ID") == "" || os.Getenv("AWS_SECRET_ACCESS_KEY") == "" {
-			return nil, errors.New("no credentials for S3: name a credentials file, use a role, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+			return nil, errors.New("no credentials for S3: specify a credentials file, use a role, " +
+				"or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 		}
 		return credentials.NewEnvAWS(), nil
 	}

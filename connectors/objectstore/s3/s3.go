@@ -158,7 +158,8 @@ func (s *Store) List(ctx context.Context, prefix, after string, limit int) ([]ob
 			continue // consoles and copying tools make these to show folders
 		}
 		if name <= after {
-			return nil, fmt.Errorf("bucket %s lists %s behind %s: it must list in the order of names", s.bucket, name, after)
+			return nil, fmt.Errorf("bucket %s lists %s after %s: the object store must list objects sorted by name",
+				s.bucket, name, after)
 		}
 		after = name
 		page = append(page, objectstore.Object{Name: name, Size: info.Size, Modified: info.LastModified})

@@ -36,13 +36,13 @@ type analyticsEvent struct {
 type rawIdentifier struct{ typ, value string }
 
 const (
-	// Limit (events): Products in one event of an analytics tool.
-	// Beyond (refusal): The event is refused with `too_many_items`.
+	// Limit (events): Products in one analytics event.
+	// Beyond (refusal): The event is rejected with `too_many_items`.
 	maxSubjects = 100
 	linkType    = "identity.linked"
 
 	// Browsers lose and repeat events, and anybody can forge them: they must not move stock.
-	whyNoOrders = "orders, cancellations and returns are taken only from the system of record"
+	whyNoOrders = "orders, cancellations and returns are accepted only from the system of record"
 )
 
 // readAsLanding makes a plain page view a click on its campaign, if it has one.
@@ -64,7 +64,7 @@ func decodeCall(r wire.Record, call *analyticsCall) operators.Event {
 	case call.sentName == "":
 		return rejectCall(r, call, wire.CodeMissingField, "event")
 	case call.eventType == "":
-		return ignoreCall(r, call, cmp.Or(call.why, "nothing here uses it"))
+		return ignoreCall(r, call, cmp.Or(call.why, "Anabranch does not use this analytics event"))
 	case len(call.subjects) > maxSubjects, r.ReservedEvents()+len(call.subjects)-1 > wire.MaxItems:
 		return rejectCall(r, call, wire.CodeTooManyItems, "products")
 	case len(call.subjects) == 0:
@@ -95,7 +95,7 @@ func decodeTranslation(r wire.Record, call *analyticsCall, body []byte) operator
 		return rejectCall(r, call, code, "")
 	case e.Reject == nil:
 	case e.Reject.Code == wire.CodeIdentifiersMissing && call.eventType == linkType:
-		return ignoreCall(r, call, "it has no two identifiers to link")
+		return ignoreCall(r, call, "linking requires at least two identifiers")
 	default:
 		e.Reject.Fields = append(e.Reject.Fields, operators.Field{Name: wire.FieldSentName, Value: call.shownName()})
 	}

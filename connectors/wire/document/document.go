@@ -4,13 +4,13 @@ package document
 const (
 	// Limit (events): One Kafka record or request body, unless `limits.record` is lower. Reports of tag reads may be
 	// larger.
-	// Beyond (refusal): It is refused with `too_large`.
+	// Beyond (refusal): The record is rejected with `too_large`.
 	MaxRecordBytes = 1 << 20
 	// Limit (events): Levels of nesting in a record.
-	// Beyond (refusal): The record is refused with `too_deep`.
+	// Beyond (refusal): The record is rejected with `too_deep`.
 	MaxDepth = 32
 	// Limit (events): Values in a record.
-	// Beyond (refusal): The record is refused with `too_many_values`.
+	// Beyond (refusal): The record is rejected with `too_many_values`.
 	MaxValues = 1 << 18
 
 	maxLargeValues = 4 * MaxValues // see Document.Large; it is half of MaxValues times wire.ReportFactor

@@ -86,7 +86,7 @@ func (f *tagFold) ignoreStatus() {
 	}
 	f.ignored = true
 	f.addReject("reader.status", &operators.Reject{Code: operators.CodeIgnored,
-		Fields: []operators.Field{{Name: operators.FieldDetail, Value: "a reader's message without tags"}}})
+		Fields: []operators.Field{{Name: operators.FieldDetail, Value: "the RFID reader's message contains no tags"}}})
 }
 
 func (f *tagFold) addReject(eventType string, why *operators.Reject) {
@@ -99,7 +99,8 @@ func (f *tagFold) flushEvents(recorded state.Time, replayed bool) []operators.Ev
 	if f.isOverfull() {
 		f.reads, f.rejects = f.reads[:0], nil
 		f.addReject(wire.TypeTagsRead, &operators.Reject{Code: wire.CodeTooManyItems, Hash: f.hash,
-			Fields: []operators.Field{{Name: wire.FieldHint, Value: "more than 1,000 readers or 10,000 bad reads in one record"}}})
+			Fields: []operators.Field{{Name: wire.FieldHint, Value: "more than 1,000 readers or 10,000 invalid reads " +
+				"in one record"}}})
 	}
 	envelope := f.completeEnvelope(max(recorded, 0), replayed)
 	events := append(f.mergeReads(envelope), f.rejects...)

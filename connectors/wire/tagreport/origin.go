@@ -77,7 +77,8 @@ func (r *valueReader) checkOrigin(names sentOrigin) (o origin) {
 		o[k] = string(name)
 	}
 	if o[0] == "" {
-		r.failWithHint(wire.CodeMissingField, "reader", "name it in the body, a header reader, the record's key or ?reader=")
+		r.failWithHint(wire.CodeMissingField, "reader",
+			"specify the reader in the body, the 'reader' header, the record's key or ?reader=")
 	}
 	return o
 }
