@@ -13,14 +13,14 @@ import (
 
 // Answer is a finished report.
 type Answer struct {
-	Question  Question   `json:"question" doc:"with the dimensions that were used"`
-	Columns   []Column   `json:"columns" doc:"the dimensions, then the figures. A report by sku ends with the texts name and variant, if any of its products has one"`
-	Rows      [][]any    `json:"rows" doc:"each has a cell for each column. Without sort they are in the order of their dimensions"`
-	Totals    [][]any    `json:"totals" doc:"the rows that by=total gives, in the same columns: one, or one for each value of the measure's always_by, such as each currency. The other dimensions are null"`
+	Question  Question   `json:"question" doc:"the report request, with the dimensions that were used"`
+	Columns   []Column   `json:"columns" doc:"the dimensions, then the figures. A report by sku ends with the columns name and variant, if any of its products has a name or variant"`
+	Rows      [][]any    `json:"rows" doc:"each row has one cell per column. Without sort, rows are ordered by their dimensions"`
+	Totals    [][]any    `json:"totals" doc:"the rows that by=total returns, in the same columns: a single row, or one row per value of the measure's always_by, such as each currency. The other dimensions are null"`
 	Compared  *Period    `json:"compared,omitempty" doc:"the earlier period of a comparison. Each figure is then followed by NAME_before, and a count or an amount also by NAME_change"`
-	Positions []Position `json:"positions" doc:"the entry of each group's log at which the report is true"`
-	Limits    []string   `json:"limits" doc:"what bounds the figures of this measure"`
-	Warnings  []string   `json:"warnings" doc:"what this answer lacks, such as counts that are switched off. Show them"`
+	Positions []Position `json:"positions" doc:"the log position of each group at which the report was computed"`
+	Limits    []string   `json:"limits" doc:"limitations of this measure's figures"`
+	Warnings  []string   `json:"warnings" doc:"notes on missing data, such as disabled counting. Show them to the user"`
 }
 
 // Position is an entry of a group's log.
@@ -120,7 +120,7 @@ func (a *Answer) ListNotes() (notes []string) {
 	}
 	addFilter("from", q.From)
 	addFilter("to", q.To)
-	addFilter("the token's places", strings.Join(q.Places, ", "))
+	addFilter("the token's locations", strings.Join(q.Places, ", "))
 	addFilter("the token's brands", strings.Join(q.Brands, ", "))
 	if filters != nil {
 		notes = append(notes, "Only "+strings.Join(filters, ", ")+".")

@@ -14,22 +14,26 @@ import (
 // because a customer's profile has limits that all brands share.
 
 const (
-	limitOfOwnRecords = "Only what was sent or first imported while the feature brand-customers was on counts. Repeating an earlier import adds nothing."
-	limitOfLapses     = "A stage lapses up to a week late."
-	limitOfDiscounts  = "In a purchase of several brands, a discount with the SKU of goods is spread over all lines, like any other."
+	limitOfOwnRecords = "Only events that were sent or first imported while the feature brand-customers was on are " +
+		"counted. Repeating an earlier import adds nothing."
+	limitOfLapses    = "A lifecycle phase may expire up to a week late."
+	limitOfDiscounts = "In a purchase of several brands, every discount is spread over all lines, " +
+		"even if the discount has a product's SKU."
 )
 
 // warnIfNoRecords says how to switch on the brands' own records, and that they do not reach back.
 func (s *scan) warnIfNoRecords(r operators.Reader) {
 	feature := policy.FindSwitch(policy.SwitchBrandCustomers)
 	s.warnIf(feature.IsOff(r, s.findPolicies()),
-		"This report is made from records that are not being kept. They can't be made afterwards, so switch them on before you import history. %s", feature.Explain())
+		"This report needs per-brand customer records, which are switched off. They cannot be backfilled, "+
+			"so switch them on before you import history. %s", feature.Explain())
 }
 
 // limitToBrands prepares such a census.
 func (c *census) limitToBrands(r operators.Reader) error {
 	if c.uses(bySegment) {
-		return refusef("segments are made from all that a customer does, so a report that is limited to brands has none")
+		return refusef("a report that is limited to brands cannot use segments, " +
+			"because segments are based on a customer's activity with all brands")
 	}
 	c.warnIfNoRecords(r)
 	if c.severalGroups {

@@ -12,9 +12,11 @@ import (
 // This file has the worth that a token which is limited to brands gets. It follows from the changes that their own records have counted.
 
 var limitsOfOwnWorth = []string{
-	"Figures are those at the end of a row's last day, or now. A customer is valued by what they did with that brand, at each of their events and then every week.",
+	"Figures are as of the end of a row's last day, or as of now. " +
+		"Customer value covers only activity with that brand, " +
+		"and is updated at each of the customer's events and then weekly.",
 	limitOfIndexCurrency,
-	"Imported history counts from the week before its import on. The worth of earlier days is not worked out.",
+	"Imported history counts from the week before the import. Customer value is not computed for earlier days.",
 	limitOfOwnRecords, limitOfDiscounts, limitOfNoPlace,
 }
 

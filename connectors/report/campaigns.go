@@ -8,24 +8,27 @@ import (
 )
 
 var campaigns = &measure{
-	name: "campaigns", help: "What campaigns have cost, and the sales that they have brought", role: "act", stage: "campaign_sums",
+	name: "campaigns", help: "Campaign costs and attributed sales", role: "act", stage: "campaign_sums",
 	jobs:       forMarketers,
 	dimensions: []dimension{byCampaign, bySource, byMedium, byBrand, byChannel, byDay, byMonth, byCurrency},
 	usual:      []dimension{byCampaign}, always: []dimension{byCurrency},
 	figures: []figure{
 		newCount("impressions", sumImpressions, "Advertisements and promotions that were shown"),
 		newCount("clicks", sumClicks, "Clicks, scanned codes, and landings with utm parameters"),
-		newAmount("cost", sumCost, "The cost of single advertisements, and the latest figure of each day's spend"),
-		newCount("orders", sumOrders, "Orders and receipts of which it has the largest share, unless nothing is left of them"),
-		newAmount("revenue", sumAmount, "Its share of sales, less what was cancelled or returned since"),
+		newAmount("cost", sumCost, "The cost of individual advertisements, plus the latest reported spend for each day"),
+		newCount("orders", sumOrders,
+			"Orders and receipts in which the campaign has the largest share, unless fully cancelled or returned"),
+		newAmount("revenue", sumAmount, "Sales attributed to the campaign, minus later cancellations and returns"),
 		newScore("return_on_spend", sumAmount, sumCost, "revenue ÷ cost"),
 	},
 	daysKept: campaign.DaysKept, forBrands: true,
 	limits: []string{
-		"Revenue counts on the day of its sale, and only for known buyers while the policy credit is on. Returns, and for 31 days late clicks and links, change that day.",
-		"Of a customer's identifiers, the 32 that were used last count.",
-		"In a sale with more than 256 brands, the goods of further ones count as goods without a brand.",
-		"The brand is the one whose campaign it is. Days follow the time zone of an event's location, or without a location that of the policy actions."},
+		"Revenue counts on the day of the sale, only for known buyers, and only while the credit policy is on. " +
+			"Returns update that day's figures. So do late clicks and identity links, for 31 days.",
+		"Only a customer's 32 most recently used identifiers count.",
+		"In a sale with more than 256 brands, goods of the remaining brands count as unbranded.",
+		"The brand is the campaign's owner. Days use the time zone of the event's location. " +
+			"Events without a location use the timezone of the actions policy."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "credit")
 		s.warnIfNotUpgraded(r, feature.CampaignReports)
@@ -85,7 +88,9 @@ func (cr *campaignReader) findCurrencies(r operators.Reader) map[string]string {
 }
 
 func (cr *campaignReader) addWarnings() {
-	cr.warnIf(cr.isShortened, "Some buyers had met more campaigns than are kept, so some, impressions first, have no share of their sales.")
-	cr.warnIf(cr.hasOverflowed, "A campaign has more than %d combinations. The sources and media of the rest read %s, and filters miss them.",
+	cr.warnIf(cr.isShortened, "Some buyers had more campaign touches than can be stored. The dropped touches, "+
+		"impressions first, get no share of those buyers' sales.")
+	cr.warnIf(cr.hasOverflowed, "A campaign has more than %d combinations of dimensions. "+
+		"Further sources and media appear as %s, and do not match filters.",
 		campaign.MaxSums, statistics.Other)
 }

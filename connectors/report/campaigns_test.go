@@ -86,7 +86,7 @@ func TestErasureDeletesTheMostPaths(t *testing.T) {
 		m.apply("ad.shown", `"campaign":"brand-%d:sale",%s`, n, mallBuyer)
 	}
 	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-1999"}}, "")
-	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-2000"}}, "more campaigns than are kept")
+	m.expectWarning(Question{Measure: "campaigns", Brands: []string{"brand-2000"}}, "more campaign touches than can be stored")
 	m.apply("subject.erased", `"identifiers":[{"type":"loyalty","value":"card-1"}]`)
 	m.expectNoPaths()
 	if got := m.Forgotten["campaign_touches"]; got != 1 {
@@ -115,7 +115,7 @@ func TestLongPathsKeepTheirClickAndWarn(t *testing.T) {
 	}
 	m.sellMug(1)
 	m.expectRows(byCampaignOnly, "[[letter EUR 0 1 0.00 1 100.00 <nil>] [video  120 0 0.00 0 0.00 <nil>]]")
-	m.expectWarning(byCampaignOnly, "more campaigns than are kept")
+	m.expectWarning(byCampaignOnly, "more campaign touches than can be stored")
 }
 
 func TestRevenueFollowsSplitsButNotErasure(t *testing.T) {

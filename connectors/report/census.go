@@ -100,7 +100,8 @@ func (c *census) compileSegments(r operators.Reader) (err error) {
 		names = append(names, declared.Segment)
 	}
 	if name := c.filters[bySegment]; name != "" && !slices.Contains(names, name) {
-		return refusef("there is no segment %q; the policy segments declares %s", name, cmp.Or(strings.Join(names, ", "), "none"))
+		return refusef("there is no segment %q; the segments policy declares %s",
+			name, cmp.Or(strings.Join(names, ", "), "none"))
 	}
 	c.warnIf(names == nil, "%s", policy.FindSwitch("segments").Explain())
 	c.segmenter, err = policy.NewSegmenter(p)
@@ -108,7 +109,8 @@ func (c *census) compileSegments(r operators.Reader) (err error) {
 		return err
 	}
 	metered := c.segmenter.ListMetered()
-	c.warnIf(metered != nil, "Customers for whom a condition takes too many steps are left out of: %s. Publish a simpler one.", strings.Join(metered, ", "))
+	c.warnIf(metered != nil, "Customers for whom a condition takes too many steps are omitted from these segments: "+
+		"%s. Publish a simpler condition.", strings.Join(metered, ", "))
 	return nil
 }
 
@@ -206,10 +208,15 @@ func (c *census) hasPlace(place string) bool {
 
 func (c *census) addWarnings() {
 	twice := len(c.seen) - len(slices.Compact(c.seen))
-	c.warnIf(c.leftOut > 0, "Identifiers that were being added, merged or split, and are left out: %d. Ask again to count them.", c.leftOut)
-	c.warnIf(twice > 0, "Identifiers that moved between groups, and are counted twice: %d. Ask again to count them once.", twice)
-	c.warnIf(len(c.seen) >= maxSeen, "There are more than %d identifiers, so those that were moving between groups are not all reported.", maxSeen)
-	c.warnIf(c.remote > 0, "Customers without a city tier, since their newest order's destination has no coordinates or is more than %d km from any location with one: %d.",
+	c.warnIf(c.leftOut > 0, "Identifiers omitted because they were being added, merged or split: %d. "+
+		"Run the report again to count them.", c.leftOut)
+	c.warnIf(twice > 0, "Identifiers that moved between groups, and are counted twice: %d. "+
+		"Run the report again to count them once.", twice)
+	c.warnIf(len(c.seen) >= maxSeen,
+		"There are more than %d identifiers, so the check for identifiers moving between groups is incomplete.", maxSeen)
+	c.warnIf(c.remote > 0, "Customers without a city tier, because their newest order's destination has no "+
+		"coordinates or is more than %d km from any location with a tier: %d.",
 		maxTierKilometres, c.remote)
-	c.warnIf(c.full > 0 && c.uses(byCategory), "Customers who have reached the limit of SKUs, and may have bought in more categories: %d.", c.full)
+	c.warnIf(c.full > 0 && c.uses(byCategory),
+		"Customers whose profile has reached the limit of SKUs, and who may have bought in more categories: %d.", c.full)
 }

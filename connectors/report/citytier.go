@@ -20,7 +20,8 @@ import (
 const maxTierKilometres = 50
 
 var limitOfOnlineTiers = fmt.Sprintf(
-	"Where a place has no tier, a customer takes that of the nearest location with a tier and coordinates, within %d km of their newest order's destination.", maxTierKilometres)
+	"If a customer's location has no city tier, the report uses the nearest location with a tier and coordinates "+
+		"within %d km of their newest order's destination.", maxTierKilometres)
 
 // tierMap is the locations that have a tier and coordinates, from south to north.
 type tierMap []tieredPlace

@@ -43,13 +43,13 @@ func (q *query) checkComparison() error {
 	case q.Compare != ComparePrevious && q.Compare != CompareYear:
 		return refusef("compare %q is neither %s nor %s", q.Compare, ComparePrevious, CompareYear)
 	case !slices.Contains(q.measure.dimensions, byDay):
-		return refusef("%s has no days, so there is no period to compare with", q.Measure)
+		return refusef("%s has no day dimension, so there is no period to compare with", q.Measure)
 	case q.From == "" || q.To == "":
-		return refusef("a comparison needs from and to")
+		return refusef("a comparison needs both 'from' and 'to'")
 	case q.filters[byDay]+q.filters[byMonth]+q.filters[byCohort] != "":
-		return refusef("a comparison takes its period from from and to, and no filter by day, month or cohort")
+		return refusef("a comparison cannot filter by day, month or cohort; set the period with 'from' and 'to'")
 	case (q.uses(byMonth) || q.uses(byCohort)) && q.measureDistance().months == 0:
-		return refusef("to compare by month, from and to must span whole months, and day must not be a dimension")
+		return refusef("to compare by month, 'from' and 'to' must span whole months, and day must not be a dimension")
 	case q.findEarlierStart().Year() < 1:
 		return refusef("there is no period before %s to %s", q.From, q.To)
 	}
@@ -98,9 +98,10 @@ func (q *query) addComparison(a *Answer, now, before *table) {
 	a.Totals = q.joinRows(side{now.totals, a.Totals}, side{before.totals, earlier.Totals})
 	a.Columns = a.Columns[:len(q.by)]
 	for _, f := range q.measure.figures {
-		a.Columns = append(a.Columns, f.Column, Column{f.Name + SuffixBefore, f.Type, "The same in the earlier period", f.Values})
+		a.Columns = append(a.Columns, f.Column, Column{f.Name + SuffixBefore, f.Type,
+			"The same figure in the earlier period", f.Values})
 		if f.hasChange() {
-			a.Columns = append(a.Columns, Column{Name: f.Name + SuffixChange, Type: TypeShare, Help: "By how much it has grown since the earlier period"})
+			a.Columns = append(a.Columns, Column{Name: f.Name + SuffixChange, Type: TypeShare, Help: "Relative change since the earlier period"})
 		}
 	}
 	for _, warning := range earlier.Warnings {

@@ -28,11 +28,11 @@ func TestEarlierPeriod(t *testing.T) {
 
 func TestComparisonIsRefused(t *testing.T) {
 	for want, q := range map[string]Question{
-		"needs from and to": {Measure: "returns", From: "2026-11-01"},
-		"has no days":       {Measure: "scores"},
-		"whole months":      {Measure: "returns", By: []string{"month"}, From: "2026-11-02", To: "2026-11-30"},
-		"no filter by day":  {Measure: "returns", Filters: map[string]string{"month": "2026-11"}, From: "2026-11-01", To: "2026-11-30"},
-		"no period before":  {Measure: "returns", From: "0001-01-01", To: "9999-12-31"},
+		"needs both 'from' and 'to'": {Measure: "returns", From: "2026-11-01"},
+		"has no day dimension":       {Measure: "scores"},
+		"whole months":               {Measure: "returns", By: []string{"month"}, From: "2026-11-02", To: "2026-11-30"},
+		"cannot filter by day":       {Measure: "returns", Filters: map[string]string{"month": "2026-11"}, From: "2026-11-01", To: "2026-11-30"},
+		"no period before":           {Measure: "returns", From: "0001-01-01", To: "9999-12-31"},
 	} {
 		q.Compare = ComparePrevious
 		if err := q.Validate(); !errors.Is(err, ErrQuestion) || !strings.Contains(err.Error(), want) {

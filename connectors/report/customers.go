@@ -20,22 +20,26 @@ func byCustomer(more ...dimension) []dimension {
 }
 
 var (
-	limitOfFirstTouch      = "A customer's place, channel, day and cohort are those of their first touch, by UTC."
-	limitOfLocalFirstTouch = "A customer's place, channel, day and cohort are those of their first touch, in the time zone of that place."
-	limitOfBrands          = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", profile.Limits.Brands)
+	limitOfFirstTouch      = "A customer's location, channel, day and cohort come from their first touch. Days are in UTC."
+	limitOfLocalFirstTouch = "A customer's location, channel, day and cohort come from their first touch. " +
+		"Days use that location's time zone."
+	limitOfBrands = fmt.Sprintf("A profile keeps its last %d brands. "+
+		"A lifecycle phase may expire up to a week late.", profile.Limits.Brands)
 	// Released answers have this wording. From feature.KeptInterests on, the number holds for each kind of SKU.
-	limitOfSKUs = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", profile.Limits.SKUs)
+	limitOfSKUs = fmt.Sprintf("The last %d SKUs are kept per identifier. Purchased SKUs have priority.", profile.Limits.SKUs)
 )
 
 var customers = &measure{
 	name: "customers", help: "How many customers are recognisable, understood, reachable and serviceable", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand), usual: []dimension{byChannel}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
-		newCount("customers", sumCustomers, "People with any activity, consent or trait, however anonymous"),
-		newCount("recognisable", sumRecognisable, "Those with an identifier other than a cookie, a session, a device or a payment token"),
-		newCount("understood", sumUnderstood, "Those who have engaged with a brand or a category"),
-		newCount("reachable", sumReachable, "Those with an address, and consent to marketing by its medium"),
-		newCount("serviceable", sumServiceable, "Recognisable ones who have visited a store or given an order a destination"),
+		newCount("customers", sumCustomers, "People with any activity, consent or trait, including anonymous visitors"),
+		newCount("recognisable", sumRecognisable,
+			"Customers with an identifier other than a cookie, session, device or payment token"),
+		newCount("understood", sumUnderstood, "Customers who have engaged with a brand or a category"),
+		newCount("reachable", sumReachable, "Customers with a contact address and marketing consent for that medium"),
+		newCount("serviceable", sumServiceable,
+			"Recognisable customers who have visited a store or placed an order with a destination"),
 	},
 	limits: []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
@@ -49,10 +53,14 @@ var customers = &measure{
 }
 
 var customerStages = &measure{
-	name: "stages", help: "Customers who are aware, interested, have purchased or are loyal", role: "customers", stage: stageOfHomes,
+	name: "stages", help: "Customers by lifecycle phase: aware, interested, purchased or loyal",
+	role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand), always: []dimension{byStage}, overlapping: ofSeveral, forBrands: true,
-	figures: []figure{newCount("customers", sumCustomers, "Customers in the stage"), newShare("share", sumCustomers, sumOfBase, "Of the customers in all stages")},
-	limits:  []string{limitOfFirstTouch, limitOfBrands},
+	figures: []figure{
+		newCount("customers", sumCustomers, "Customers in the lifecycle phase"),
+		newShare("share", sumCustomers, sumOfBase, "Share of the customers in all phases"),
+	},
+	limits: []string{limitOfFirstTouch, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
 		c.addToBase(f)
 		c.add(f, sumCustomers.plus(1))
@@ -60,15 +68,16 @@ var customerStages = &measure{
 }
 
 var revisit = &measure{
-	name: "revisit", help: "Customers who have visited a store, and who came again", role: "customers", stage: stageOfHomes,
+	name: "revisit", help: "Store visitors and repeat visitors", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(), usual: []dimension{byCohort}, overlapping: ofSeveral,
 	figures: []figure{
 		newCount("customers", sumCustomers, "All customers"),
-		newCount("visitors", sumVisitors, "Those with a completed visit to any store"),
-		newCount("repeat_visitors", sumRepeaters, "Those with at least two"),
+		newCount("visitors", sumVisitors, "Customers with a completed visit to any store"),
+		newCount("repeat_visitors", sumRepeaters, "Customers with at least two completed visits"),
 		newShare("revisit_rate", sumRepeaters, sumVisitors, "repeat_visitors ÷ visitors"),
 	},
-	limits: []string{limitOfFirstTouch, fmt.Sprintf("A visit that two identifiers show counts once if it is among the last %d.", profile.Limits.Visits)},
+	limits: []string{limitOfFirstTouch, fmt.Sprintf("A visit recorded under two identifiers counts once if it is "+
+		"among the customer's last %d visits.", profile.Limits.Visits)},
 	begin: readCustomers(func(c *census, f *fact) {
 		visits := c.customer.Facts.Visits
 		c.add(f, sumCustomers.plus(1), sumVisitors.plusOneIf(visits > 0), sumRepeaters.plusOneIf(visits > 1))
@@ -76,16 +85,17 @@ var revisit = &measure{
 }
 
 var repurchase = &measure{
-	name: "repurchase", help: "Customers who have bought, and who bought again", role: "customers", stage: stageOfHomes,
+	name: "repurchase", help: "Buyers and repeat buyers", role: "customers", stage: stageOfHomes,
 	dimensions: byCustomer(byBrand), usual: []dimension{byCohort}, overlapping: ofSeveral, forBrands: true,
 	figures: []figure{
 		newCount("customers", sumCustomers, "All customers"),
-		newCount("buyers", sumBuyers, "Those with a purchase that was not wholly cancelled or returned"),
-		newCount("repeat_buyers", sumRepeaters, "Those with such purchases on at least two days"),
+		newCount("buyers", sumBuyers, "Customers with a purchase that was not fully cancelled or returned"),
+		newCount("repeat_buyers", sumRepeaters, "Buyers with purchases on at least two days"),
 		newShare("conversion", sumBuyers, sumCustomers, "buyers ÷ customers"),
 		newShare("repurchase_rate", sumRepeaters, sumBuyers, "repeat_buyers ÷ buyers"),
 	},
-	limits: []string{limitOfFirstTouch, limitOfBrands, fmt.Sprintf("A refund undoes a purchase among the last %d combinations of day and brand.", profile.Limits.Purchases)},
+	limits: []string{limitOfFirstTouch, limitOfBrands, fmt.Sprintf("A refund reverses a purchase only if the "+
+		"purchase is among the customer's last %d combinations of day and brand.", profile.Limits.Purchases)},
 	begin: readCustomers(func(c *census, f *fact) {
 		if b := c.brand; b != nil {
 			c.add(f, sumCustomers.plus(1), sumBuyers.plusOneIf(b.Bought != 0), sumRepeaters.plusOneIf(b.BoughtBefore != 0))
@@ -123,8 +133,13 @@ var segments = &measure{
 	name: "segments", help: "Customers in each segment of the policy", role: "customers", stage: stageOfHomes,
 	jobs:       forMarketers,
 	dimensions: byCustomer(byBrand), always: []dimension{bySegment}, overlapping: ofSeveral,
-	figures: []figure{newCount("customers", sumCustomers, "Customers in the segment"), newShare("share", sumCustomers, sumOfBase, "Of all customers")},
-	limits:  []string{"A customer may be in several segments. The row without a segment has those who are in none.", limitOfFirstTouch, limitOfSKUs, limitOfBrands},
+	figures: []figure{
+		newCount("customers", sumCustomers, "Customers in the segment"),
+		newShare("share", sumCustomers, sumOfBase, "Share of all customers"),
+	},
+	limits: []string{"A customer may be in several segments. " +
+		"The row without a segment counts customers who are not in any segment.",
+		limitOfFirstTouch, limitOfSKUs, limitOfBrands},
 	begin: readCustomers(func(c *census, f *fact) {
 		if f[bySegment] == c.segments[0] {
 			c.addToBase(f)

@@ -21,9 +21,9 @@ const (
 // Column describes a dimension or a figure.
 type Column struct {
 	Name   string   `json:"name"`
-	Type   string   `json:"type" enum:"text,day,month,count,money,share,score" doc:"text, day and month are strings, empty if unknown. A count is an integer. The others are decimal strings: money is in the row's currency; a share (1 is 100 %) or a score can't be summed, and is null if nothing is behind it"`
+	Type   string   `json:"type" enum:"text,day,month,count,money,share,score" doc:"text, day and month are strings, empty if unknown. A count is an integer. The other types are decimal strings. money is in the row's currency. A share (1 is 100 %) or a score cannot be summed, and is null if there is no data"`
 	Help   string   `json:"help"`
-	Values []string `json:"values,omitempty" doc:"all that a dimension can have, in their natural order, if they are fixed"`
+	Values []string `json:"values,omitempty" doc:"the dimension's possible values in their natural order, if the set is fixed"`
 }
 
 // IsFigure reports whether the column holds numbers.
@@ -89,39 +89,39 @@ var stages = append([]string{noStage}, event.Stages...)
 
 // Dimensions lists those of all measures.
 var Dimensions = [dimensionCount]Column{
-	byPlace:       {"place", TypeText, "A location; of customers, that of their first touch", nil},
-	byCityTier:    {"city_tier", TypeText, "The tier that the place has now; of online customers, that of where their orders go", nil},
-	byStoreFormat: {"store_format", TypeText, "The format that the place has now", nil},
-	byChannel:     {"channel", TypeText, "A channel class; of customers, that of their first touch", event.ChannelClasses},
-	byDay:         {"day", TypeDay, "A day, such as 2026-11-20; of customers, that of their first touch", nil},
+	byPlace:       {"place", TypeText, "A location; for customers, the location of their first touch", nil},
+	byCityTier:    {"city_tier", TypeText, "The location's current city tier; for online customers, the tier of their order destination", nil},
+	byStoreFormat: {"store_format", TypeText, "The location's current store format", nil},
+	byChannel:     {"channel", TypeText, "A channel class; for customers, the channel of their first touch", event.ChannelClasses},
+	byDay:         {"day", TypeDay, "A day, such as 2026-11-20; for customers, the day of their first touch", nil},
 	byMonth:       {"month", TypeMonth, "A month, such as 2026-11", nil},
 	byCohort:      {"cohort", TypeMonth, "The month of a customer's first touch", nil},
-	byOrigin:      {"origin", TypeText, "The location where a sale was taken", nil},
-	byFulfiller:   {"fulfiller", TypeText, "The location that the goods left", nil},
-	byBrand:       {"brand", TypeText, "A brand; a customer counts for each that they have engaged with", nil},
+	byOrigin:      {"origin", TypeText, "The location where the sale was made", nil},
+	byFulfiller:   {"fulfiller", TypeText, "The location that supplied the goods", nil},
+	byBrand:       {"brand", TypeText, "A brand; a customer counts for every brand that they have engaged with", nil},
 	byCategory:    {"category", TypeText, "A category of products", nil},
 	bySKU:         {"sku", TypeText, "A product", nil},
 	byStyle:       {"style", TypeText, "The article of which a product is a variant", nil},
-	byStage:       {"stage", TypeText, "A customer's highest stage, or that with the brand", stages},
-	byFromStage:   {"from_stage", TypeText, "The stage before a move", stages},
-	byToStage:     {"to_stage", TypeText, "The stage after a move", stages},
-	bySegment:     {"segment", TypeText, "A segment of the policy; a customer counts for each that they are in", nil},
+	byStage:       {"stage", TypeText, "A customer's highest lifecycle phase, or their phase with the brand", stages},
+	byFromStage:   {"from_stage", TypeText, "The lifecycle phase before a transition", stages},
+	byToStage:     {"to_stage", TypeText, "The lifecycle phase after a transition", stages},
+	bySegment:     {"segment", TypeText, "A segment of the policy; a customer counts in every segment that they belong to", nil},
 	byKind:        {"kind", TypeText, "The kind of feedback, or of an account", nil},
-	byReason:      {"reason", TypeText, "The code that feedback or a return gives as its reason", nil},
+	byReason:      {"reason", TypeText, "The reason code of feedback or a return", nil},
 	byRating:      {"rating", TypeText, "The rating that a review gives, on the shop's scale", nil},
-	byTerm:        {"term", TypeText, "What was searched for", nil},
-	byAccount:     {"account", TypeText, "An account of credit, such as staff:lin", nil},
-	byRole:        {"role", TypeText, "The role in which a sale is credited", event.CreditRoles[:]},
+	byTerm:        {"term", TypeText, "The search term", nil},
+	byAccount:     {"account", TypeText, "An attribution account, such as staff:lin", nil},
+	byRole:        {"role", TypeText, "The role for which a share of a sale is attributed", event.CreditRoles[:]},
 	byCampaign:    {"campaign", TypeText, "A campaign", nil},
 	bySource:      {"source", TypeText, "The platform or utm_source of a campaign", nil},
 	byMedium:      {"medium", TypeText, "The medium of an advertisement, or of a service contact", nil},
-	byAgent:       {"agent", TypeText, "A service agent, or (robot)", nil},
+	byAgent:       {"agent", TypeText, "A service agent, or (robot) for the bot", nil},
 	bySkill:       {"skill", TypeText, "The skill group, and so the queue, of a service contact", nil},
 	byCurrency:    {"currency", TypeText, "The currency of the amounts", nil},
 	byHoldOut:     {"hold_out", TypeText, "A hold-out of the actions policy", nil},
 	byVersion:     {"version", TypeText, "The version of the actions policy that began a hold-out, or changed it", nil},
-	byMetric:      {"metric", TypeText, "What the arms of a hold-out are compared by", []string{metricBuyers, metricPurchases, metricRevenue}},
-	byArm:         {"arm", TypeText, "The side of a hold-out that a customer is on, unless they have merged during it", armNames[:]},
+	byMetric:      {"metric", TypeText, "The metric by which the arms of a hold-out are compared", []string{metricBuyers, metricPurchases, metricRevenue}},
+	byArm:         {"arm", TypeText, "Whether a customer is treated or held out, or was merged during the hold-out", armNames[:]},
 }
 
 // fact gives each dimension its value. The tier, the format and the month follow from the place and the day.

@@ -11,10 +11,13 @@ import (
 // This file has the measures of how orders are served.
 
 var (
-	fulfilmentByOrigin = newFulfilmentMeasure("fulfilment", "Fill rate, splits, cost, rejections and promises kept, by where orders were taken",
-		byOrigin, byFulfiller, "Orders, units, splits and costs are those of each order's first decision.")
-	fulfilmentByFulfiller = newFulfilmentMeasure("fulfilment-by-fulfiller", "The same for the locations that were given orders to serve",
-		byFulfiller, byOrigin, "Each decision counts, and rejected units are not filled. What no location could serve has no place, unless it is a pickup.")
+	fulfilmentByOrigin = newFulfilmentMeasure("fulfilment",
+		"Fill rate, splits, cost, rejections and promises kept, by order origin",
+		byOrigin, byFulfiller, "Orders, units, splits and costs come from each order's first decision.")
+	fulfilmentByFulfiller = newFulfilmentMeasure("fulfilment-by-fulfiller",
+		"Fill rate, splits, cost, rejections and promises kept, by fulfilling location",
+		byFulfiller, byOrigin, "Every decision counts, and rejected units count as unfilled. "+
+			"Units that could not be sourced have no location, except for pickups.")
 )
 
 func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit string) *measure {
@@ -22,23 +25,24 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 		name: name, help: help, role: "orders", stage: stageOfFulfilment,
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
 		figures: []figure{
-			newCount("orders", sumOrders, "Orders for goods that were decided"),
-			newCount("units", sumUnits, "Their units"),
-			newCount("units_filled", sumUnitsFilled, "Those that were reserved"),
+			newCount("orders", sumOrders, "Orders for goods with a sourcing decision"),
+			newCount("units", sumUnits, "Units in the decided orders"),
+			newCount("units_filled", sumUnitsFilled, "Units that were reserved"),
 			newShare("fill_rate", sumUnitsFilled, sumUnits, "units_filled ÷ units"),
-			newCount("served", sumServed, "Orders of which any unit was reserved"),
-			hideFromBrands(newCount("splits", sumSplits, "Those that were reserved at several locations")),
+			newCount("served", sumServed, "Orders with at least one reserved unit"),
+			hideFromBrands(newCount("splits", sumSplits, "Orders that were reserved at several locations")),
 			hideFromBrands(newShare("split_rate", sumSplits, sumServed, "splits ÷ served")),
-			hideFromBrands(newAmount("cost", sumCost, "Shipping and handling, as the decisions have priced them")),
+			hideFromBrands(newAmount("cost", sumCost, "Shipping and handling cost, as calculated in the decisions")),
 			hideFromBrands(newMeanAmount("cost_per_order", sumCost, sumServed, "cost ÷ served")),
 			newCount("rejections", sumRejections, "Events of the type order.rejected"),
 			newShare("rejection_rate", sumRejections, sumServed, "rejections ÷ served"),
 			newCount("promises", sumPromises, "Parcels, pickups and later failures of orders that have promised_by"),
-			newCount("promises_kept", sumPromisesKept, "Those that left, or were ready, in time"),
+			newCount("promises_kept", sumPromisesKept, "Parcels shipped and pickups ready on time"),
 			newShare("on_time", sumPromisesKept, sumPromises, "promises_kept ÷ promises"),
 		},
-		daysKept:    journal.DaysKept,
-		limits:      []string{"Orders count only while the policy reports says count_sales. Reservations, quotes and imported history never do.", limit},
+		daysKept: journal.DaysKept,
+		limits: []string{"Orders count only while count_sales is set in the reports policy. Reservations, " +
+			"quotes and imported history never count.", limit},
 		overlapping: listOverlapping(place),
 		forBrands:   true,
 		begin: func(s *scan, r operators.Reader) (readKey, error) {

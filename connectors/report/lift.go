@@ -30,25 +30,28 @@ var armNames = [...]string{holdout.HeldOut: "held_out", holdout.Treated: "treate
 var liftDimensions = []dimension{byHoldOut, byVersion, byMetric, byCurrency, byArm}
 
 var lift = &measure{
-	name: "lift", help: "What marketing earns: purchases and revenue per customer, against those who are held out", role: "customers", stage: stageOfHomes,
+	name: "lift", help: "Marketing lift: purchases and revenue per customer, compared with a hold-out group",
+	role: "customers", stage: stageOfHomes,
 	jobs:       forMarketers,
 	dimensions: liftDimensions, always: liftDimensions,
 	figures: []figure{
 		newComputed("customers", TypeCount, "All customers of the arm, whether or not they have bought or got an offer"),
-		newComputed("total", TypeScore, "Their buyers, purchases or revenue in the period"),
+		newComputed("total", TypeScore, "The arm's buyers, purchases or revenue in the period"),
 		newComputed("per_customer", TypeScore, "total ÷ customers"),
-		newComputed("difference", TypeScore, "per_customer of the treated, less that of the held out"),
+		newComputed("difference", TypeScore, "per_customer of the treated arm minus per_customer of the held-out arm"),
 		newComputed("low", TypeScore, "The lower end of the difference's 95 % confidence interval"),
-		newComputed("high", TypeScore, "Its upper end"),
-		newComputed("lift", TypeShare, "difference ÷ per_customer of the held out"),
+		newComputed("high", TypeScore, "The upper end of the difference's 95 % confidence interval"),
+		newComputed("lift", TypeShare, "difference ÷ per_customer of the held-out arm"),
 		newComputed("lift_low", TypeShare, "The lower end of the lift's 95 % confidence interval"),
-		newComputed("lift_high", TypeShare, "Its upper end"),
-		{Column: Column{"verdict", TypeText, "How the treated compare with the held out", []string{verdictHigher, verdictLower, verdictUnclear, verdictTooLittle}}},
+		newComputed("lift_high", TypeShare, "The upper end of the lift's 95 % confidence interval"),
+		{Column: Column{"verdict", TypeText,
+			"How the treated arm compares with the held-out arm", []string{verdictHigher, verdictLower, verdictUnclear, verdictTooLittle}}},
 	},
 	limits: []string{
-		"Intervals are of 95 %. Unclear means that one holds zero: there is no effect, or too little data to tell it from chance.",
-		"Choose the metric and the last day beforehand. Stopping at the first clear verdict finds effects that are not there.",
-		"Customers who merged during a hold-out are counted apart, and not compared.",
+		"Confidence intervals are 95 %. Unclear means that the interval includes zero: there is no effect, " +
+			"or too little data to detect an effect.",
+		"Choose the metric and the last day beforehand. Stopping at the first clear verdict produces false positives.",
+		"Customers who were merged during a hold-out are counted separately, and not compared.",
 	},
 	begin: beginLift,
 }
@@ -73,7 +76,7 @@ func beginLift(s *scan, r operators.Reader) (readKey, error) {
 		return nil, err
 	}
 	if len(experiments) == 0 {
-		s.warnings = append(s.warnings, "No customers are held out. Add hold_outs to the policy actions, and publish it.")
+		s.warnings = append(s.warnings, "No customers are held out. Add hold_outs to the actions policy, and publish it.")
 		return func(operators.Reader) error { return nil }, nil
 	}
 	for _, e := range experiments {
@@ -106,7 +109,7 @@ func (s *scan) selectExperiments(periods []event.HoldOutPeriod) (list []*experim
 		}
 	}
 	if list == nil && name+version != "" {
-		return nil, refusef("there is no such hold-out; the policy actions has %s", cmp.Or(strings.Join(known, ", "), "none"))
+		return nil, refusef("there is no such hold-out; the actions policy has %s", cmp.Or(strings.Join(known, ", "), "none"))
 	}
 	slices.SortFunc(list, func(a, b *experiment) int {
 		return cmp.Or(strings.Compare(a.period.HoldOut, b.period.HoldOut), cmp.Compare(a.period.Version, b.period.Version))
@@ -124,7 +127,7 @@ func (e *experiment) describePeriod() string {
 	if p.Ended != 0 {
 		end = p.Ended.Wall().Format(time.RFC3339)
 	}
-	return fmt.Sprintf("Hold-out %s: %s %% of the customers without %s, from %s until %s.",
+	return fmt.Sprintf("Hold-out %s: %s %% of the customers are excluded from %s, from %s until %s.",
 		e, strings.TrimSuffix((100*p.Share).String(), ".00"), cmp.Or(strings.Join(p.Actions, ", "), "marketing"), p.Began.Wall().Format(time.RFC3339), end)
 }
 
@@ -169,7 +172,8 @@ func (e *experiment) listRows(s *scan) (rows [][]any) {
 		if c.verdict == verdictTooLittle {
 			untold = append(untold, name)
 		}
-		s.warnIf(c.hasOutlier, "Hold-out %s: one customer's %s outweighs that of all others in the interval. Go by the buyers.", e, name)
+		s.warnIf(c.hasOutlier,
+			"Hold-out %s: one customer causes most of the variance in %s. Use the buyers metric instead.", e, name)
 		rows = append(rows, e.listArms(s, f, m, c)...)
 	}
 	addMetric(metricBuyers, "", &e.buyers)
@@ -177,11 +181,13 @@ func (e *experiment) listRows(s *scan) (rows [][]any) {
 	for _, currency := range slices.Sorted(maps.Keys(e.revenue)) {
 		addMetric(metricRevenue, currency, e.revenue[currency])
 	}
-	s.warnIf(untold != nil, "Hold-out %s: there is too little data to tell the lift in %s. The smaller arm needs about %d buyers.", e, strings.Join(untold, ", "), minBuyers)
+	s.warnIf(untold != nil, "Hold-out %s: there is too little data to estimate the lift in %s. "+
+		"The smaller arm needs about %d buyers.", e, strings.Join(untold, ", "), minBuyers)
 
 	compared := e.buyers[holdout.HeldOut].nonZero + e.buyers[holdout.Treated].nonZero
 	merged := e.buyers[holdout.MergedAcross].nonZero + e.buyers[holdout.MergedWithin].nonZero
-	s.warnIf(10*merged > merged+compared, "Hold-out %s: %d of %d buyers have merged, and the lift says nothing of them.", e, merged, merged+compared)
+	s.warnIf(10*merged > merged+compared, "Hold-out %s: %d of %d buyers were merged, and are excluded from the lift.",
+		e, merged, merged+compared)
 	return rows
 }
 

@@ -151,7 +151,7 @@ func TestLiftEqualsBatchCount(t *testing.T) {
 	}
 	text, err := a.MarshalCSV()
 	check(t, err)
-	for _, want := range []string{"merged_across", "merged_within", ",unclear,", ",,,,,,,too_little_data,", "too little data to tell the lift in GBP revenue.", "20 of 100 buyers have merged"} {
+	for _, want := range []string{"merged_across", "merged_within", ",unclear,", ",,,,,,,too_little_data,", "too little data to estimate the lift in GBP revenue.", "20 of 100 buyers were merged"} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("the CSV lacks %q:\n%s", want, text)
 		}

@@ -370,7 +370,7 @@ func TestMovesFromBeforeTheUpgradeHaveNoDay(t *testing.T) {
 	view(3)
 	m.expect(Question{Measure: "stage-flow", By: []string{"month"}}, mallFigures{"": {1}, "2024-10": {2}})
 	a := m.ask(Question{Measure: "stage-flow", From: "2024-10-01"})
-	if got := fmt.Sprint(a.Rows, a.Warnings); !strings.HasPrefix(got, "[[Alder none interested 2]] [Moves from before feature level 7 have no day") {
+	if got := fmt.Sprint(a.Rows, a.Warnings); !strings.HasPrefix(got, "[[Alder none interested 2]] [Transitions from before feature level 7 have no date") {
 		t.Errorf("rows and warnings of a period = %s", got)
 	}
 	for _, q := range []Question{{Measure: "worth", Brands: mallBrands}, {Measure: "stages", Brands: mallBrands}, {Measure: "stage-flow", Brands: mallBrands}} {

@@ -90,14 +90,14 @@ var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasure
 type Measure struct {
 	Name       string   `json:"name"`
 	Help       string   `json:"help"`
-	Role       string   `json:"role" doc:"that a token needs. One that is limited to locations also needs the dimension place"`
-	Jobs       []string `json:"jobs,omitempty" doc:"job roles, each of which will do in place of role"`
-	Dimensions []string `json:"dimensions" doc:"that it can be grouped and filtered by. With day it takes from and to"`
+	Role       string   `json:"role" doc:"the role that a token needs. A token that is limited to locations can use only measures with the dimension place"`
+	Jobs       []string `json:"jobs,omitempty" doc:"job roles that are accepted instead of role"`
+	Dimensions []string `json:"dimensions" doc:"the dimensions for grouping and filtering. A measure with day also accepts the from and to parameters"`
 	DefaultBy  []string `json:"default_by"`
-	AlwaysBy   []string `json:"always_by" doc:"added to every question, since its figures can't be summed across them"`
-	Figures    []Column `json:"figures" doc:"its columns after those of the dimensions"`
+	AlwaysBy   []string `json:"always_by" doc:"dimensions that are added to every request, because figures cannot be summed across them"`
+	Figures    []Column `json:"figures" doc:"the columns that follow the dimension columns"`
 	Limits     []string `json:"limits"`
-	ForBrands  bool     `json:"for_brands" doc:"a token that is limited to brands may ask, and gets only their figures"`
+	ForBrands  bool     `json:"for_brands" doc:"true if a token that is limited to brands may request the measure, for its own brands only"`
 }
 
 // HasPlaces reports whether the measure's rows can be limited to locations.

@@ -12,8 +12,8 @@ var productColumns = []struct {
 	Column
 	read func(*event.Product) string
 }{
-	{Column{Name: "name", Type: TypeText, Help: "The name that the product has now"}, func(p *event.Product) string { return p.Name }},
-	{Column{Name: "variant", Type: TypeText, Help: "Its options, such as its size and colour"}, func(p *event.Product) string { return event.FormatVariant(p.Variant) }},
+	{Column{Name: "name", Type: TypeText, Help: "The product's current name"}, func(p *event.Product) string { return p.Name }},
+	{Column{Name: "variant", Type: TypeText, Help: "The product's options, such as size and colour"}, func(p *event.Product) string { return event.FormatVariant(p.Variant) }},
 }
 
 // addProductNames ends the rows of a report by SKU with those columns that any of them has. They come last, and only

@@ -16,19 +16,21 @@ var netSales = &measure{
 	dimensions: byPlaceAndDay(byChannel, byFulfiller, byBrand, byCategory, byStyle, bySKU, byCurrency),
 	usual:      []dimension{byPlace}, always: []dimension{byCurrency},
 	figures: []figure{
-		newCount("units_sold", sumUnits, "Units that were shipped, collected or sold at a till"),
-		newCount("units_returned", sumUnitsReturned, "Units that came back"),
+		newCount("units_sold", sumUnits, "Units that were shipped, collected or sold at a POS"),
+		newCount("units_returned", sumUnitsReturned, "Units that were returned"),
 		newCount("net_units", sumNetUnits, "units_sold − units_returned"),
-		newAmount("gross_sales", sumGross, "The sold units at their prices"),
-		newAmount("discounts", sumDiscounts, "Their shares of the discounts"),
-		newAmount("returns", sumReturns, "What was paid back"),
+		newAmount("gross_sales", sumGross, "The amount sold, before discounts"),
+		newAmount("discounts", sumDiscounts, "Discounts on the sold units"),
+		newAmount("returns", sumReturns, "The amount refunded"),
 		newAmount("net_sales", sumNet, "gross_sales − discounts − returns"),
 	},
 	daysKept: journal.DaysKept,
 	limits: []string{
-		"Live events count only while the policy reports says count_sales. An order counts when it ships, and a return on its own day.",
-		"The place and the channel are those of the sale, for its returns too.",
-		fmt.Sprintf("What a cluster has counted before its upgrade to feature level %d is kept for only %d days.", feature.TradeJournal, statistics.DaysKept)},
+		"Live events count only while count_sales is set in the reports policy. An order counts when it ships. " +
+			"A return counts on the day of the return.",
+		"Sales and their returns both count under the location and channel of the sale.",
+		fmt.Sprintf("Figures counted before the upgrade to feature level %d are kept for only %d days.",
+			feature.TradeJournal, statistics.DaysKept)},
 	forBrands: true,
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, switchOfTrade)
@@ -62,8 +64,10 @@ func addTrade(x *row, class goodsClass, goods goodsSums) {
 func addEarlyTrade(s *scan, isBelowLevel bool) {
 	hasEarly := false
 	s.finish = func() {
-		s.warnIf(hasEarly || isBelowLevel, "What is counted below feature level %d has less detail: its sales have no SKU, style or discounts, "+
-			"and its returns count where they came back, even while sales were not counted.", feature.TradeJournal)
+		s.warnIf(hasEarly || isBelowLevel,
+			"Figures counted below feature level %d have less detail. Sales have no SKU, style or discounts. "+
+				"Returns count at the location that received them, even for periods in which sales were not counted.",
+			feature.TradeJournal)
 	}
 	read := readRowsOf(s.plan, stageOfSums, "sums", func(_ operators.Reader, sum *statistics.Sum) {
 		f := describeSum(sum)

@@ -48,7 +48,7 @@ func (a *Answer) rankRows(sort string) (rankings [][][]any, err error) {
 	name, isDescending := strings.CutPrefix(sort, "-")
 	at := slices.Index(names, name)
 	if at < 0 {
-		return nil, refusef("sort %q is no column of this report; it has %s", name, strings.Join(names, ", "))
+		return nil, refusef("sort %q is not a column of this report; the columns are %s", name, strings.Join(names, ", "))
 	}
 	column, currencyAt := &a.Columns[at], slices.Index(names, Dimensions[byCurrency].Name)
 	ranked := make([]rankedRow, len(a.Rows))

@@ -15,12 +15,13 @@ import (
 
 var performanceMeasures = []*measure{credits, points, scores, campaigns, serviceContacts, guidedSales}
 
-var limitsOfCredit = []string{"Only what happened while the policy credit was on counts. An employee's place is their present one."}
+var limitsOfCredit = []string{"Events count only while the credit policy is on. " +
+	"Employees are listed under their current location."}
 
 var credits = &measure{
-	name: "credits", help: "The shares of sales that staff, places, media and referrers have earned", role: "act", stage: "account",
+	name: "credits", help: "Sales attributed to staff, locations, media and referrers", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAccount, byKind, byRole, byCurrency), usual: []dimension{byKind, byRole}, always: []dimension{byCurrency},
-	figures: []figure{newAmount("amount", sumAmount, "Credit, after the corrections that were booked on these days")},
+	figures: []figure{newAmount("amount", sumAmount, "The attributed amount, including corrections recorded on these days")},
 	limits:  limitsOfCredit, daysKept: credit.DaysKept,
 	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		for i, amount := range p.Balance.Roles.ByRole() {
@@ -34,7 +35,7 @@ var credits = &measure{
 var points = &measure{
 	name: "points", help: "The points of staff for captured contacts and saved sales", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAccount), usual: []dimension{byAccount},
-	figures: []figure{newCount("points", sumPoints, "Points, without those that were taken back")},
+	figures: []figure{newCount("points", sumPoints, "Points, excluding revoked points")},
 	limits:  limitsOfCredit, daysKept: credit.DaysKept,
 	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		if p.Points != 0 {
@@ -66,16 +67,17 @@ func readPostings(add func(*scan, *fact, *credit.DaySum)) func(*scan, operators.
 }
 
 var scores = &measure{
-	name: "scores", help: "The service and execution scores of places", role: "act", stage: "acceptance",
+	name: "scores", help: "The service and execution scores of locations", role: "act", stage: "acceptance",
 	dimensions: []dimension{byPlace, byCityTier, byStoreFormat}, usual: []dimension{byPlace},
 	figures: []figure{
-		newCount("places", sumPlaces, "Places of which there is evidence"),
-		newMeanScore("service", sumScores, sumPlaces, "Their mean service score, from 0 to 1"),
-		newMeanScore("execution", sumExecution, sumStores, "The mean execution score of the stores among them"),
-		newCount("ranking_last", sumRankingLast, "Places whose service score is below the bar"),
+		newCount("places", sumPlaces, "Locations with data for a score"),
+		newMeanScore("service", sumScores, sumPlaces, "The locations' mean service score, from 0 to 1"),
+		newMeanScore("execution", sumExecution, sumStores, "The stores' mean execution score"),
+		newCount("ranking_last", sumRankingLast, "Locations whose service score is below the threshold"),
 		newCount("alerted", sumAlerted, "Stores that have not recovered from an execution alert"),
 	},
-	limits: []string{fmt.Sprintf("Evidence loses half its weight in %d days, and is kept for %d.", rates.HalfLife, rates.DaysKept)},
+	limits: []string{fmt.Sprintf("Observations lose half their weight in %d days, and are kept for %d days.",
+		rates.HalfLife, rates.DaysKept)},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "scores")
 		query := s.plan.Query(s.measure.stage, "scores")

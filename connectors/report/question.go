@@ -16,13 +16,13 @@ import (
 type Question struct {
 	Measure     string                 `json:"measure"`
 	By          []string               `json:"by"` // none: the measure's usual ones; see also [Total]
-	Filters     map[string]string      `json:"filters,omitempty" doc:"the value that each of some dimensions must have"`
+	Filters     map[string]string      `json:"filters,omitempty" doc:"the required value of each filtered dimension"`
 	From        string                 `json:"from,omitempty" doc:"the first day"`
 	To          string                 `json:"to,omitempty" doc:"the last day"`
 	Places      []string               `json:"places,omitempty" doc:"the locations to which the token is limited"` // nil: all
 	Brands      []string               `json:"brands,omitempty" doc:"the brands to which the token is limited"`    // nil: all
 	Compare     string                 `json:"compare,omitempty" enum:"previous,year" doc:"the earlier period that the days are compared with"`
-	LocalDays   bool                   `json:"local_days,omitempty" doc:"a measure that has the days of UTC takes those of each place"`
+	LocalDays   bool                   `json:"local_days,omitempty" doc:"true if a measure that defaults to UTC days uses each location's time zone instead"`
 	Consistency connectors.Consistency `json:"-"`
 }
 
@@ -30,7 +30,7 @@ type Question struct {
 const Total = "total"
 
 // ErrQuestion is a question that can't be answered as it is asked.
-var ErrQuestion = errors.New("invalid question")
+var ErrQuestion = errors.New("invalid report request")
 
 func refusef(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrQuestion, fmt.Sprintf(format, args...))
@@ -155,11 +155,11 @@ func checkValue(name string, d dimension, value string) error {
 	c := &Dimensions[d]
 	if layout := c.findLayout(); layout != "" {
 		if _, err := time.Parse(layout, value); err != nil {
-			return refusef("%s %q is no %s such as %s", name, value, c.Type, "2026-11-20"[:len(layout)])
+			return refusef("%s %q is not a %s such as %s", name, value, c.Type, "2026-11-20"[:len(layout)])
 		}
 	}
 	if c.Values != nil && !slices.Contains(c.Values, value) {
-		return refusef("%s %q is none of %s", name, value, strings.Join(c.Values, ", "))
+		return refusef("%s %q is not one of %s", name, value, strings.Join(c.Values, ", "))
 	}
 	return nil
 }

@@ -18,13 +18,13 @@ var reviews = &measure{
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byStyle, byRating), usual: []dimension{bySKU},
 	figures: []figure{
 		newCount("reviews", sumEvents, "Events of the type product.reviewed"),
-		newCount("rated", sumRated, "Those with a score"),
-		newScore("mean_rating", sumScores, sumRated, "The mean of their scores"),
-		newCount("rated_1", sumRated1, "Those with the score 1"),
-		newCount("rated_2", sumRated2, "Those with the score 2"),
-		newCount("rated_3", sumRated3, "Those with the score 3"),
-		newCount("rated_4", sumRated4, "Those with the score 4"),
-		newCount("rated_5", sumRated5, "Those with the score 5"),
+		newCount("rated", sumRated, "Reviews with a score"),
+		newScore("mean_rating", sumScores, sumRated, "The mean review score"),
+		newCount("rated_1", sumRated1, "Reviews with the score 1"),
+		newCount("rated_2", sumRated2, "Reviews with the score 2"),
+		newCount("rated_3", sumRated3, "Reviews with the score 3"),
+		newCount("rated_4", sumRated4, "Reviews with the score 4"),
+		newCount("rated_5", sumRated5, "Reviews with the score 5"),
 	},
 	daysKept:  statistics.ReviewDaysKept,
 	limits:    []string{"Counting begins with feature level 7."},
@@ -37,7 +37,8 @@ func readReviews(s *scan, _ operators.Reader) (readKey, error) {
 	var offScale, withoutColumn int64
 	s.finish = func() {
 		s.warnIf(offScale > 0, "Reviews whose score is negative or above %d count as not rated. There are %d.", statistics.MaxRating, offScale)
-		s.warnIf(withoutColumn > 0 && !s.uses(byRating), "Ratings above %d count in the mean, but have no column. There are %d: ask by rating to see them.", starColumns, withoutColumn)
+		s.warnIf(withoutColumn > 0 && !s.uses(byRating), "Ratings above %d count in the mean, but have no column. "+
+			"There are %d: group by rating to see them.", starColumns, withoutColumn)
 	}
 	return readRows(s, "sums", func(r operators.Reader, sum *statistics.ReviewSum) {
 		f := fact{byPlace: sum.Location, byDay: sum.Day, byChannel: sum.Channel, bySKU: sum.SKU, byBrand: sum.Brand, byCategory: sum.Category, byStyle: sum.Style}

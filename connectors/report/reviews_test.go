@@ -147,7 +147,7 @@ func TestReviewsEqualABatchCount(t *testing.T) {
 				t.Errorf("%d groups, totals by %v = %v; want %v", groups, by, a.Totals, total.Rows)
 			}
 		}
-		if warnings := fmt.Sprint(total.Warnings); !strings.Contains(warnings, "count as not rated") || !strings.Contains(warnings, "ask by rating") {
+		if warnings := fmt.Sprint(total.Warnings); !strings.Contains(warnings, "count as not rated") || !strings.Contains(warnings, "group by rating") {
 			t.Errorf("warnings = %s; want one of scores off the scale, and one of ratings without a column", warnings)
 		}
 	}

@@ -18,10 +18,11 @@ const (
 	// Limit (api): Reports that one node runs or keeps at a time.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxRuns = 24 // that wait, scan or keep their answer
-	// Limit (api): Reports that one node runs or keeps for one brand's tokens. They do not count among the retailer's.
+	// Limit (api): Reports that one node runs or keeps for one brand's tokens, in addition to the retailer's reports.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxRunsOfTenant = 4
-	// Limit (api): Reports that one node runs or keeps for all tokens that are limited to brands. A brand that has none may always begin one.
+	// Limit (api): Reports that one node runs or keeps for all brand-limited tokens. A brand with no report may always
+	// start one.
 	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxRunsOfTenants = 256
 	idleTimeout      = time.Minute // after which a run that nobody asks for is stopped and forgotten
@@ -130,7 +131,7 @@ func (rs *Runs) limitLocked(limit int, whose string, counts func(*Run) bool) err
 	}
 	oldest := slices.IndexFunc(counted, func(r *Run) bool { return r.delivered.Load() })
 	if oldest < 0 {
-		return fmt.Errorf("%w: %d reports%s are under way", connectors.ErrOverloaded, limit, whose)
+		return fmt.Errorf("%w: %d reports%s are in progress; retry later", connectors.ErrOverloaded, limit, whose)
 	}
 	rs.forgetLocked(counted[oldest])
 	return nil
@@ -176,7 +177,8 @@ func (rs *Runs) Find(id string, asked Question) (*Run, error) {
 			return r, nil
 		}
 	}
-	return nil, fmt.Errorf("%w: this node has no such run of this question, or no longer; ask again without run", connectors.ErrNotFound)
+	return nil, fmt.Errorf("%w: this node has no such run of this report, or the run has expired; "+
+		"repeat the request without the run parameter", connectors.ErrNotFound)
 }
 
 func (rs *Runs) forgetLocked(r *Run) {

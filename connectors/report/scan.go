@@ -18,7 +18,7 @@ import (
 // Bounds of a report's memory.
 const (
 	// Limit (api): Rows of a report.
-	// Beyond (refusal): The report is refused, with the advice to narrow it.
+	// Beyond (refusal): The report is rejected, with the advice to narrow it.
 	maxRows      = 50_000
 	maxNameBytes = 8 << 20 // of the dimensions of all rows
 )
@@ -81,7 +81,8 @@ func (s *scan) checkSize() error {
 	if !s.isTooLarge() {
 		return nil
 	}
-	return refusef("the answer has more than %d rows or %d MiB of names; ask for fewer dimensions or days, or add a filter", maxRows, maxNameBytes>>20)
+	return refusef("the report has more than %d rows or %d MiB of names; request fewer dimensions or days, "+
+		"or add a filter", maxRows, maxNameBytes>>20)
 }
 
 func (s *scan) isTooLarge() bool {

@@ -25,16 +25,17 @@ var segmentSales = &measure{
 	dimensions: slices.Concat(ofBuyers, []dimension{byCurrency}), usual: []dimension{bySegment}, always: []dimension{byCurrency}, overlapping: ofBuyers,
 	figures: []figure{
 		newCount("members", sumCustomers, "All customers who are in the segment now, whether or not they have bought"),
-		newCount("buyers", sumBuyers, "Those with an order or a sale in this row"),
-		newCount("units", sumUnits, "Units that they have ordered or bought at a till"),
-		newAmount("sales", sumAmount, "The price of those after discounts"),
-		newAmount("refunds", sumReturns, "What was cancelled or paid back"),
+		newCount("buyers", sumBuyers, "Members with an order or a sale in this row"),
+		newCount("units", sumUnits, "Units that members have ordered or bought at a POS"),
+		newAmount("sales", sumAmount, "The amount sold, after discounts"),
+		newAmount("refunds", sumReturns, "The amount cancelled or refunded"),
 		newAmount("net_sales", sumNet, "sales − refunds"),
 		newMeanAmount("per_buyer", sumNet, sumBuyers, "net_sales ÷ buyers"),
 	},
 	limits: []string{
-		"Past sales count for the segments that their customer is in now. Those of anonymous and erased customers are left out.",
-		"An order counts when it is placed, and a refund when it is made, each on the local day of its place. Without a place, days follow the timezone of the policy actions.",
+		"Past sales count for the customer's current segments. Sales to anonymous and erased customers are omitted.",
+		"An order counts when it is placed, and a refund when it is made. Days use the location's time zone. " +
+			"Events without a location use the timezone of the actions policy.",
 		limitOfDiscounts,
 	},
 	begin: beginSegmentSales,
@@ -68,9 +69,10 @@ func beginSegmentSales(s *scan, r operators.Reader) (readKey, error) {
 // explainLostPurchases says why a customer's purchases may be gone.
 func (s *scan) explainLostPurchases(r operators.Reader) string {
 	if feature := policy.FindSwitch("sales-reports"); feature.IsOff(r, s.findPolicies()) {
-		return "Purchases that leave a timeline are not being kept. " + feature.Explain()
+		return "Older purchases are not being kept after they drop out of a customer's timeline. " + feature.Explain()
 	}
-	return fmt.Sprintf("An identifier keeps %d KiB of the purchases that leave its timeline while sales are counted or imported. A report reads %d facts of a customer.",
+	return fmt.Sprintf("While sales are counted or imported, up to %d KiB of purchases per identifier are kept after "+
+		"they drop out of the timeline. A report reads up to %d profile events per customer.",
 		customer.MaxPurchaseLogBytes>>10, maxPastFacts)
 }
 

@@ -91,7 +91,7 @@ func TestLostRefundIsWarnedOfLongAfterItsPurchase(t *testing.T) {
 	m.send("order.cancelled", `"order":"coat"`)
 	m.browse(0, 0, 200)
 	m.expectWarning(Question{Measure: "segment-sales", From: formatUTC(m.Now())}, "may be missing: 1.")
-	m.expectWarning(Question{Measure: "worth", By: []string{"day"}}, "lost purchases of this period")
+	m.expectWarning(Question{Measure: "worth", By: []string{"day"}}, "purchases in this period may no longer be stored")
 
 	// Once its week is over, all that is lost counts as it did then. So the order is undone.
 	m.stepTo(m.Now() + 30*state.Day)
@@ -120,7 +120,7 @@ func TestSegmentSalesWarnOfLostPurchases(t *testing.T) {
 		advice     string
 	}{
 		"while counting is off": {false, 200, "policy enable sales-reports"},
-		"beyond a full log":     {true, customer.MaxPurchaseLogBytes/len(long.sku) + 150, "keeps 128 KiB"},
+		"beyond a full log":     {true, customer.MaxPurchaseLogBytes/len(long.sku) + 150, "up to 128 KiB"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := openMall(t, 1)

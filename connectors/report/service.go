@@ -13,27 +13,30 @@ import (
 // This file has the measures of service agents. They are two, since only sales have a currency.
 
 var serviceContacts = &measure{
-	name: "service", help: "The contacts of service agents, their handling time and their customers' satisfaction", role: "act", stage: "service_sums",
+	name: "service", help: "Contacts, handling time and customer satisfaction of service agents",
+	role: "act", stage: "service_sums",
 	dimensions: byPlaceAndDay(byAgent, bySkill, byMedium, byChannel), usual: []dimension{byAgent},
 	figures: []figure{
-		newCount("contacts", sumEvents, "Contacts that the agent got; without an agent, those that nobody took"),
-		newCount("resolved", sumResolved, "Those that the agent resolved"),
-		newCount("transferred", sumTransferred, "Those that went on to another agent or a queue"),
-		newCount("unresolved", sumUnresolved, "Those that ended without a resolution, and have had none since"),
-		newCount("reopened", sumReopened, "The resolved ones whose customer came back with the same case"),
-		newMeanScore("waiting_seconds", sumWaiting, sumServed, "The mean time in a queue before the agent got a contact"),
-		newMeanScore("handling_seconds", sumHandling, sumTimed, "The mean time from then to its resolution or transfer"),
-		newCount("ratings", sumRated, "Scores that customers gave"),
-		newMeanScore("satisfaction", sumScores, sumRated, "Their mean, on your own scale"),
+		newCount("contacts", sumEvents, "Contacts assigned to the agent; a row without an agent counts unassigned contacts"),
+		newCount("resolved", sumResolved, "Contacts that the agent resolved"),
+		newCount("transferred", sumTransferred, "Contacts transferred to another agent or a queue"),
+		newCount("unresolved", sumUnresolved, "Contacts that ended unresolved and are still unresolved"),
+		newCount("reopened", sumReopened, "Resolved contacts whose customer came back with the same case"),
+		newMeanScore("waiting_seconds", sumWaiting, sumServed, "The mean time in a queue before assignment to the agent"),
+		newMeanScore("handling_seconds", sumHandling, sumTimed, "The mean time from assignment to resolution or transfer"),
+		newCount("ratings", sumRated, "The number of customer ratings"),
+		newMeanScore("satisfaction", sumScores, sumRated, "The mean customer rating, on your own scale"),
 	},
 	daysKept: service.DaysKept,
-	limits:   []string{"Contacts count while the policy service is on. A resolution or rating that comes later counts on the day when the agent got the contact."},
+	limits: []string{"Contacts count only while the service policy is on. " +
+		"A later resolution or rating counts on the day when the contact was assigned to the agent."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "service")
 		s.warnIfNotUpgraded(r, feature.ServiceReports)
 		overflowed := false
 		s.finish = func() {
-			s.warnIf(overflowed, "An agent has more than %d combinations. The media and skills of the rest read %s, and filters miss them.", service.MaxSums, statistics.Other)
+			s.warnIf(overflowed, "An agent has more than %d combinations of dimensions. "+
+				"Further media and skills appear as %s, and do not match filters.", service.MaxSums, statistics.Other)
 		}
 		return readRows(s, "days", func(_ operators.Reader, d *service.DaySum) {
 			x := &d.Details
@@ -50,16 +53,17 @@ var serviceContacts = &measure{
 }
 
 var guidedSales = &measure{
-	name: "guided-sales", help: "What customers bought soon after a service agent had served them", role: "act", stage: "account",
+	name: "guided-sales", help: "Purchases made soon after a contact with a service agent", role: "act", stage: "account",
 	dimensions: byPlaceAndDay(byAgent, byCurrency), usual: []dimension{byAgent}, always: []dimension{byCurrency},
 	figures: []figure{
-		newCount("sales", sumOrders, "Orders and receipts, unless nothing is left of them"),
-		newAmount("amount", sumAmount, "Their whole amount, less what was cancelled or returned since"),
-		newAmount("returned", sumReturns, "What was paid back"),
+		newCount("sales", sumOrders, "Orders and receipts, unless fully cancelled or returned"),
+		newAmount("amount", sumAmount, "The full amount of the sales, minus later cancellations and returns"),
+		newAmount("returned", sumReturns, "The amount refunded"),
 		newMeanAmount("per_sale", sumAmount, sumOrders, "amount ÷ sales"),
 	},
 	daysKept: credit.DaysKept,
-	limits:   []string{"Only sales to known buyers count, while the policy credit is on. A return changes the day of its sale. The place is that of the sale."},
+	limits: []string{"Only sales to known buyers count, and only while the credit policy is on. " +
+		"Sales and their returns both count under the day and location of the sale."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfOff(r, "credit")
 		s.warnIfOff(r, "service")

@@ -14,14 +14,16 @@ import (
 
 const (
 	stageOfBrands  = "stages"
-	limitOfLeaving = "A customer who is merged into another, or erased, moves to none."
-	limitOfNoPlace = "These figures have no place. Their days follow the timezone that the policy actions had when they were counted, or else UTC."
+	limitOfLeaving = "A customer who is erased or merged into another customer moves to the phase called none."
+	limitOfNoPlace = "These figures have no location. Days use the timezone that the actions policy had at the time " +
+		"of counting, or UTC if it was unset."
 )
 
 var stageFlow = &measure{
-	name: "stage-flow", help: "How often customers have moved from one stage with a brand to another", role: "customers", stage: stageOfBrands,
+	name: "stage-flow", help: "Customer transitions between lifecycle phases, for each brand",
+	role: "customers", stage: stageOfBrands,
 	dimensions: []dimension{byBrand, byFromStage, byToStage, byDay, byMonth}, usual: []dimension{byBrand, byFromStage, byToStage},
-	figures:   []figure{newCount("moves", sumEvents, "Moves since the cluster was formed")},
+	figures:   []figure{newCount("moves", sumEvents, "Transitions since the cluster was created")},
 	limits:    []string{limitOfLeaving, limitOfBrands},
 	forBrands: true,
 	begin:     beginStageFlow,
@@ -48,7 +50,8 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 	}
 	undated := int64(0)
 	s.finish = func() {
-		s.warnIf(undated > 0 && s.usesDays(), "Moves from before feature level 7 have no day, and are in no period: %d.", undated)
+		s.warnIf(undated > 0 && s.usesDays(),
+			"Transitions from before feature level 7 have no date, and are excluded from every period: %d.", undated)
 	}
 	readDaily := readRows(s, "daily_flows", addDaily)
 	readUndated := readRows(s, "flows", func(r operators.Reader, f *customerstats.Flow) {
@@ -61,7 +64,7 @@ func beginStageFlow(s *scan, r operators.Reader) (readKey, error) {
 // warnIfNoDefaultZone tells who asks for local days how figures without a place get them.
 func (s *scan) warnIfNoDefaultZone(r operators.Reader) {
 	s.warnIf(s.LocalDays && policy.FindDefaultZone(r, s.findPolicies()) == "",
-		"These days are those of UTC. Set timezone in the current policy actions. Later figures then use that zone.")
+		"Days are in UTC. Set timezone in the current actions policy. Later figures then use that zone.")
 }
 
 func (q *query) usesDays() bool { return q.uses(byDay) || q.uses(byMonth) || q.From+q.To != "" }

@@ -69,7 +69,8 @@ func (t *table) buildAnswer() *Answer {
 		a.Positions = append(a.Positions, Position{p.Group, p.Index, p.LogTime.Wall()})
 	}
 	if len(a.Positions) > 1 {
-		a.Limits = append(a.Limits, "What was on its way from one group to another at these positions is not counted yet.")
+		a.Limits = append(a.Limits,
+			"Events that were in transit between Raft groups when the report was computed are not counted yet.")
 	}
 	for _, d := range s.by {
 		a.Columns = append(a.Columns, Dimensions[d])

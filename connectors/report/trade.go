@@ -27,27 +27,31 @@ const (
 	switchOfTrade = "sales-reports"
 )
 
-const limitOfOrderDays = "Orders without a location are left out. Days are those of UTC, unless the policy allocation says local_days."
+const limitOfOrderDays = "Orders without a location are omitted. Days are in UTC, " +
+	"unless local_days is set in the allocation policy."
 
 // warnOfUTC tells who asks for local days that orders and visits are not summed by them.
 func (s *scan) warnOfUTC(r operators.Reader) {
 	s.warnIf(s.LocalDays && !policy.Allocation(r, s.findPolicies()).Allocation.LocalDays,
-		"These days are those of UTC. Publish the policy allocation with local_days, and later orders and visits count by local days.")
+		"Days are in UTC. To count future orders and visits by local days, set local_days in the allocation policy.")
 }
 
 var anonymousOrders = &measure{
-	name: "anonymous-orders", help: "Orders and till sales without a customer, at order time and after later links", role: "orders", stage: "orders",
+	name: "anonymous-orders", help: "Orders and POS sales without a customer, at order time and after identity resolution",
+	role: "orders", stage: "orders",
 	dimensions: byPlaceAndDay(byChannel), usual: []dimension{byPlace},
 	figures: []figure{
-		newCount("orders", sumOrders, "Orders placed and till sales, whatever became of them"),
-		newCount("anonymous_at_order", sumAnonymous, "Those that named no customer"),
-		newCount("anonymous_now", sumStillAnonymous, "Those whose payment token has not been linked to a person since"),
+		newCount("orders", sumOrders, "Orders placed and POS sales, including failed and cancelled orders"),
+		newCount("anonymous_at_order", sumAnonymous, "Orders and sales that specified no customer"),
+		newCount("anonymous_now", sumStillAnonymous,
+			"Anonymous orders and sales whose payment token has not been linked to a person since"),
 		newShare("share_at_order", sumAnonymous, sumOrders, "anonymous_at_order ÷ orders"),
 		newShare("share_now", sumStillAnonymous, sumOrders, "anonymous_now ÷ orders"),
 	},
 	daysKept: customerstats.RetentionDays,
 	limits: []string{limitOfOrderDays,
-		fmt.Sprintf("A link reaches the last %d combinations of day, place and channel of a payment token.", profile.Limits.AnonymousDays)},
+		fmt.Sprintf("Linking a payment token to a person updates only the token's last %d combinations of day, "+
+			"location and channel.", profile.Limits.AnonymousDays)},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnOfUTC(r)
 		return readRows(s, "days", func(r operators.Reader, d *customerstats.OrderDay) {
@@ -64,12 +68,12 @@ var conversion = &measure{
 	dimensions: byPlaceAndDay(byChannel), usual: []dimension{byPlace},
 	figures: []figure{
 		newCount("visits", sumVisits, "Completed visits that beacons have detected"),
-		newCount("orders", sumOrders, "Orders and till sales of the same place, channel and day"),
+		newCount("orders", sumOrders, "Orders and POS sales with the same location, channel and day as the visits"),
 		newShare("conversion", sumOrders, sumVisits, "orders ÷ visits"),
 	},
 	daysKept: customerstats.RetentionDays,
 	limits: []string{limitOfOrderDays,
-		"Only places and days with visits count. Beacons miss buyers without a device, so conversion can exceed 100 %."},
+		"Only locations and days with visits count. Beacons miss buyers without a device, so conversion can exceed 100 %."},
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnOfUTC(r)
 		s.finish = func() {
@@ -88,15 +92,17 @@ var conversion = &measure{
 }
 
 var unmetDemand = &measure{
-	name: "unmet-demand", help: "Goods that were asked for or ordered where too few could be promised", role: "stock", stage: "inventory",
+	name: "unmet-demand", help: "Enquiries and orders for more units than were available to promise",
+	role: "stock", stage: "inventory",
 	dimensions: byPlaceAndDay(byBrand, byCategory, bySKU, byKind), usual: []dimension{bySKU},
 	figures: []figure{
 		newCount("enquiries", sumEvents, "A known customer counts once per SKU and day"),
-		newCount("anonymous", sumAnonymous, "Those that named no customer"),
+		newCount("anonymous", sumAnonymous, "Enquiries that specified no customer"),
 		newCount("units", sumUnits, "Units asked for"),
 	},
-	daysKept:  int(inventory.UnmetKept / state.Day),
-	limits:    []string{"A failed line of an order is one enquiry of the kind order. It counts only while the policy reports says count_sales."},
+	daysKept: int(inventory.UnmetKept / state.Day),
+	limits: []string{"A failed order line counts as one enquiry whose kind is order, " +
+		"but only while count_sales is set in the reports policy."},
 	forBrands: true,
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		if operators.LevelOf(r) < feature.TradeJournal {
@@ -128,8 +134,10 @@ func addFailedLines(j *journalScan, e *journal.Entry, lines []journal.Line) {
 }
 
 var (
-	salesByOrigin    = newSalesMeasure("sales-by-origin", "Goods shipped, collected or sold at a till, by where the sale was taken", byOrigin, byFulfiller)
-	salesByFulfiller = newSalesMeasure("sales-by-fulfiller", "The same sales, by where the goods left", byFulfiller, byOrigin)
+	salesByOrigin = newSalesMeasure("sales-by-origin",
+		"Goods shipped, collected or sold at a POS, by selling location", byOrigin, byFulfiller)
+	salesByFulfiller = newSalesMeasure("sales-by-fulfiller",
+		"Goods shipped, collected or sold at a POS, by fulfilling location", byFulfiller, byOrigin)
 )
 
 // newSalesMeasure returns the measure whose place is one side of a sale.
@@ -137,16 +145,21 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 	return &measure{
 		name: name, help: help, role: "orders", stage: stageOfSums,
 		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCategory, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
-		figures:  []figure{newCount("units", sumUnits, "Units that have left"), newAmount("amount", sumAmount, "Their price after discounts, before returns")},
+		figures: []figure{
+			newCount("units", sumUnits, "Units shipped, collected or sold"),
+			newAmount("amount", sumAmount, "The amount after discounts, before returns"),
+		},
 		daysKept: statistics.DaysKept,
 		limits: []string{
-			"Live sales count only while the policy reports says count_sales. An order counts when it ships. Its fees have no fulfiller."},
+			"Live sales count only while count_sales is set in the reports policy. An order counts when it ships. " +
+				"Its fees have no fulfiller."},
 		forBrands: true,
 		begin: func(s *scan, r operators.Reader) (readKey, error) {
 			s.warnIfOff(r, switchOfTrade)
 			if operators.LevelOf(r) < feature.SpreadDiscounts {
 				s.limits = []string{
-					"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."}
+					"An order counts when it ships, and only while count_sales is set in the reports policy. " +
+						"Its fees and discounts have no fulfiller."}
 			}
 			s.addUnitsAndAmountScan(journal.Sold, func(j *journalScan, e *journal.Entry, l *journal.Line) {
 				j.describePlaceAndDay(e, l, place)
@@ -168,9 +181,12 @@ func (s *scan) addUnitsAndAmountScan(kind journal.Kind, describeShared func(*jou
 const limitOfStatistics = "Counting begins with feature level 6."
 
 var returns = &measure{
-	name: "returns", help: "Goods that came back, and why", role: "orders", stage: stageOfSums,
+	name: "returns", help: "Returned goods and return reasons", role: "orders", stage: stageOfSums,
 	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byReason, byCurrency), usual: []dimension{bySKU, byReason}, always: []dimension{byCurrency},
-	figures:   []figure{newCount("units", sumUnits, "Units that came back"), newAmount("amount", sumAmount, "What was paid back for them")},
+	figures: []figure{
+		newCount("units", sumUnits, "Units that were returned"),
+		newAmount("amount", sumAmount, "The amount refunded for the units"),
+	},
 	daysKept:  statistics.DaysKept,
 	limits:    []string{limitOfStatistics},
 	forBrands: true,
@@ -207,7 +223,8 @@ func readSums(subject, table string, place dimension) func(*scan, operators.Read
 	return func(s *scan, _ operators.Reader) (readKey, error) {
 		overflowed := false
 		s.finish = func() {
-			s.warnIf(overflowed, "A place had more than %d combinations on one day. The details of the rest read %s, and filters miss them.", statistics.MaxSums, statistics.Other)
+			s.warnIf(overflowed, "A location had more than %d combinations of dimensions on one day. "+
+				"Further combinations appear as %s, and do not match filters.", statistics.MaxSums, statistics.Other)
 		}
 		read := readRows(s, table, func(_ operators.Reader, sum *statistics.Sum) {
 			f := describeSum(sum)

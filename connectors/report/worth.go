@@ -18,19 +18,20 @@ import (
 // customer's brands. So nothing is counted: the report values each customer at the end of each period that it is asked for.
 
 var worth = &measure{
-	name: "worth", help: "What each brand's customers are worth, at the end of each day or month", role: "customers", stage: stageOfHomes,
+	name: "worth", help: "Customer value by brand, at the end of each day or month", role: "customers", stage: stageOfHomes,
 	dimensions: []dimension{byBrand, byDay, byMonth, byCurrency}, usual: []dimension{byBrand}, always: []dimension{byCurrency},
 	overlapping: []dimension{byBrand, byDay, byMonth},
 	figures: []figure{
-		newCount("customers", sumCustomers, "Those who have engaged with the brand"),
-		newAmount("worth", sumAmount, "The sum of their value indexes"),
+		newCount("customers", sumCustomers, "Customers who have engaged with the brand"),
+		newAmount("worth", sumAmount, "The sum of the customers' value indexes"),
 		newMeanAmount("per_customer", sumAmount, sumCustomers, "worth ÷ customers"),
 	},
 	limits: []string{
-		"Figures are those at the end of a row's last day, or now. Days follow the timezone of the policy actions.",
+		"Figures are as of the end of a row's last day, or as of now. Days use the timezone of the actions policy.",
 		"A customer counts with their whole value for each of their brands, and once in the total.",
-		"Earlier days are worked out for today's customers, by today's value policy. Erased customers are left out.",
-		"On earlier days, an event that is no longer kept, such as an old click, counts from the end of its week, and may lack its brand and channel.",
+		"Earlier days are computed for today's customers, with today's value policy. Erased customers are omitted.",
+		"For earlier days, an event that is no longer stored, such as an old click, counts from the end of its week. " +
+			"Its brand and channel may be missing.",
 		limitOfIndexCurrency,
 		fmt.Sprintf("A customer counts for the brands in their profile, which keeps the last %d.", profile.Limits.Brands),
 	},
@@ -38,7 +39,8 @@ var worth = &measure{
 	begin: beginWorth,
 }
 
-const limitOfIndexCurrency = "The currency is that of the value policy. If it names none, the index takes all amounts at face value."
+const limitOfIndexCurrency = "Amounts are in the currency of the value policy. If the policy specifies no currency, " +
+	"amounts are added without conversion."
 
 func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	s.warnIfNoDefaultZone(r)
@@ -69,7 +71,8 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 	advice := s.explainLostPurchases(r)
 	s.finish = func() {
 		c.addWarnings()
-		s.warnIf(t.rough > 0, "Customers who may have lost purchases of this period, whose amounts count from the end of their week: %d. %s", t.rough, advice)
+		s.warnIf(t.rough > 0, "Customers whose purchases in this period may no longer be stored individually, "+
+			"and then count from the end of the purchase's week: %d. %s", t.rough, advice)
 	}
 	return c.readHome, err
 }

@@ -38,7 +38,7 @@ func TestMorningInShanghaiCountsInTheNewMonth(t *testing.T) {
 		t.Helper()
 		for _, measure := range []string{"worth", "stage-flow"} {
 			warnings := m.ask(Question{Measure: measure, LocalDays: true}).Warnings
-			if strings.Contains(fmt.Sprint(warnings), "those of UTC") != want {
+			if strings.Contains(fmt.Sprint(warnings), "Days are in UTC") != want {
 				t.Errorf("warnings of %s = %q; want one of UTC: %t", measure, warnings, want)
 			}
 		}

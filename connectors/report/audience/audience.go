@@ -26,10 +26,10 @@ type Question struct {
 
 // Audience is the answer to a [Question].
 type Audience struct {
-	Exact          bool      `json:"exact" doc:"the sample is everyone"`
-	Customers      Headcount `json:"customers" doc:"all of them, however anonymous"`
-	Matches        Headcount `json:"matches" doc:"those who meet the condition, and whose consent allows it"`
-	WithoutConsent Headcount `json:"without_consent" doc:"those who meet the condition, but whose consent does not"`
+	Exact          bool      `json:"exact" doc:"true if the sample includes every customer"`
+	Customers      Headcount `json:"customers" doc:"all customers, including anonymous customers"`
+	Matches        Headcount `json:"matches" doc:"customers who meet the condition and have the required consent"`
+	WithoutConsent Headcount `json:"without_consent" doc:"customers who meet the condition but do not have the required consent"`
 	LeftOut        int       `json:"left_out" doc:"identifiers in the sample that were being added, merged or split, and are not counted"`
 }
 

@@ -9,8 +9,8 @@ const z95 = 1.959964
 type Headcount struct {
 	Estimate int64 `json:"estimate"`
 	Low      int64 `json:"low" doc:"the lower end of the 95 % confidence interval"`
-	High     int64 `json:"high" doc:"its upper end"`
-	InSample int64 `json:"in_sample" doc:"how many were seen"`
+	High     int64 `json:"high" doc:"the upper end of the 95 % confidence interval"`
+	InSample int64 `json:"in_sample" doc:"the number of customers counted in the sample"`
 }
 
 // tally counts customers by plot. It lacks the plots that have none.
