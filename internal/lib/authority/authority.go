@@ -55,17 +55,18 @@ func Open(dir, name string) (*Authority, error) {
 		return a, a.createRoot(name)
 	}
 	if a.key, err = readKey(a.filePath(KeyFile)); errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w: bring it back from where it is kept, nothing can be signed without it", err)
+		return nil, fmt.Errorf("%w: restore the CA's private key file, which is required to sign certificates", err)
 	}
 	switch {
 	case err != nil:
 		return nil, err
 	case !a.Cert.IsCA:
-		return nil, fmt.Errorf("%s is no authority's certificate", a.filePath(CertFile))
+		return nil, fmt.Errorf("%s is not a CA certificate", a.filePath(CertFile))
 	case !keyMatches(a.key, a.Cert):
 		return nil, fmt.Errorf("%s is not the key of %s", a.filePath(KeyFile), a.filePath(CertFile))
 	case time.Now().After(a.Cert.NotAfter):
-		return nil, fmt.Errorf("%s has ended on %s: make another authority in a new folder", a.filePath(CertFile), a.Cert.NotAfter.Format(time.DateOnly))
+		return nil, fmt.Errorf("%s expired on %s: create a new CA in a new directory",
+			a.filePath(CertFile), a.Cert.NotAfter.Format(time.DateOnly))
 	}
 	return a, nil
 }

@@ -19,7 +19,7 @@ func readPEM(path, kind string) ([]byte, error) {
 	}
 	block, _ := pem.Decode(text)
 	if block == nil || block.Type != kind {
-		return nil, fmt.Errorf("%s holds no PEM block %q", path, kind)
+		return nil, fmt.Errorf("%s contains no PEM block %q", path, kind)
 	}
 	return block.Bytes, nil
 }
@@ -47,7 +47,7 @@ func readKey(path string) (crypto.Signer, error) {
 	}
 	signer, ok := key.(crypto.Signer)
 	if !ok {
-		return nil, fmt.Errorf("%s: a %T can't sign", path, key)
+		return nil, fmt.Errorf("%s: a key of type %T cannot sign certificates", path, key)
 	}
 	return signer, nil
 }

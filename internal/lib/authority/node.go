@@ -83,11 +83,11 @@ func (a *Authority) signNode(n Node, public crypto.PublicKey, validity time.Dura
 func (a *Authority) checkOwnership(n Node, cert *x509.Certificate, key crypto.Signer) error {
 	switch {
 	case cert.CheckSignatureFrom(a.Cert) != nil:
-		return fmt.Errorf("it is not signed by %s", a.filePath(CertFile))
+		return fmt.Errorf("the certificate is not signed by %s", a.filePath(CertFile))
 	case len(cert.URIs) != 1 || cert.URIs[0].String() != n.URI.String():
-		return fmt.Errorf("it is that of %v, not of %s", cert.URIs, n.URI)
+		return fmt.Errorf("the certificate was issued for %v, not for %s", cert.URIs, n.URI)
 	case !keyMatches(key, cert):
-		return fmt.Errorf("%s is not its key", a.filePath(n.Name+".key"))
+		return fmt.Errorf("%s is not the certificate's private key", a.filePath(n.Name+".key"))
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func (a *Authority) checkOwnership(n Node, cert *x509.Certificate, key crypto.Si
 func checkHosts(path string, cert *x509.Certificate, hosts []string) error {
 	for _, host := range hosts {
 		if err := cert.VerifyHostname(host); err != nil {
-			return fmt.Errorf("%s is there, and not good for %s: make it anew with --renew", path, host)
+			return fmt.Errorf("%s already exists, but is not valid for %s: reissue it with --renew", path, host)
 		}
 	}
 	return nil

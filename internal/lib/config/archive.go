@@ -40,11 +40,11 @@ func checkArchiveURL(s string) error {
 	case u.Scheme == "http" || u.Scheme == "https":
 		return errors.New("want s3://BUCKET/PREFIX; the server's address belongs in archive.s3.endpoint")
 	case u.User != nil || u.RawQuery != "" || u.Port() != "":
-		return errors.New("want no password, port or query; they belong under archive.s3")
+		return errors.New("the URL must not contain a password, port or query; use the settings under archive.s3")
 	case u.Scheme == "s3" && u.Host != "", u.Scheme == "file" && u.Host == "" && filepath.IsAbs(u.Path):
 		return nil
 	}
-	return errors.New("want s3://BUCKET/PREFIX, or the absolute path of a folder")
+	return errors.New("want s3://BUCKET/PREFIX, or the absolute path of a directory")
 }
 
 var recipientPattern = regexp.MustCompile(`^age1pq1[a-z0-9]+$`)
@@ -76,10 +76,12 @@ func (c *Config) checkArchive(f *Faults) {
 		return
 	}
 	if c.hasSection("archive.s3") {
-		f.addFault(c.nearestOrigin("archive.s3"), "archive.s3 is not used, since archive.url is a folder")
+		f.addFault(c.nearestOrigin("archive.s3"),
+			"archive.s3 is not used, since archive.url is a directory; remove archive.s3")
 	}
 	if isInside(folder, c.Node.Data) {
-		f.addFault(c.nearestOrigin("archive.url"), "archive.url: %s is inside node.data, and would be lost with it", folder)
+		f.addFault(c.nearestOrigin("archive.url"),
+			"archive.url: %s is inside node.data, so losing the data directory would lose the archive too", folder)
 	}
 }
 

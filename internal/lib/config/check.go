@@ -45,13 +45,16 @@ func (c *Config) checkCombinations(f *Faults) {
 	c.checkTopics(f)
 	c.checkArchive(f)
 	if c.Cluster.Groups > c.Cluster.Shards {
-		f.addFault(c.nearestOrigin("cluster.groups"), "cluster.groups: %d groups can't share %d shards", c.Cluster.Groups, c.Cluster.Shards)
+		f.addFault(c.nearestOrigin("cluster.groups"), "cluster.groups: %d groups can't share %d shards; "+
+			"each group needs at least one shard", c.Cluster.Groups, c.Cluster.Shards)
 	}
 	if c.Cluster.Shards+c.Cluster.Groups > maxShards {
-		f.addFault(c.nearestOrigin("cluster.shards"), "cluster.shards: %d shards and %d groups are more than %d", c.Cluster.Shards, c.Cluster.Groups, maxShards)
+		f.addFault(c.nearestOrigin("cluster.shards"), "cluster.shards: %d shards plus %d groups exceed the limit of %d",
+			c.Cluster.Shards, c.Cluster.Groups, maxShards)
 	}
 	if portsConflict(c.Node.HTTP, c.Node.Peer) {
-		f.addFault(c.nearestOrigin("node.http"), "node.http: %s is taken by node.peer %s", c.Node.HTTP, c.Node.Peer)
+		f.addFault(c.nearestOrigin("node.http"), "node.http: %s conflicts with node.peer %s; use different ports",
+			c.Node.HTTP, c.Node.Peer)
 	}
 }
 
@@ -61,33 +64,36 @@ func (c *Config) checkJoin(f *Faults) {
 		key = "node.advertise"
 	}
 	if len(join) > 0 && !slices.Contains(join, reached) {
-		f.addFault(c.nearestOrigin("cluster.join"), "cluster.join: this node's own address, %s %s, is not among them", key, reached)
+		f.addFault(c.nearestOrigin("cluster.join"),
+			"cluster.join: this node's own address, %s %s, is missing from the list", key, reached)
 	}
 	if host, _, err := net.SplitHostPort(reached); err == nil && isWildcardHost(host) {
-		f.addFault(c.nearestOrigin(key), "%s: %s is no address by which other nodes reach this one", key, reached)
+		f.addFault(c.nearestOrigin(key), "%s: %s is a wildcard address, which other nodes cannot connect to; "+
+			"set node.advertise to a reachable address", key, reached)
 	}
 	if len(join) > 1 && c.Privacy.KeyFile == "" {
-		f.addFault(c.nearestOrigin("privacy.pseudonym_key_file"), "privacy.pseudonym_key_file is missing: all %d nodes must hold the same key; "+
-			"make one with 'anabranch key create FILE' and copy it to each", len(join))
+		f.addFault(c.nearestOrigin("privacy.pseudonym_key_file"),
+			"privacy.pseudonym_key_file is missing: all %d nodes must have the same key; "+
+				"create a key with 'anabranch key create FILE' and copy the file to each node", len(join))
 	}
 }
 
 func (c *Config) checkTLS(f *Faults) {
 	if t := c.Kafka.TLS; t != nil && (t.Cert == "") != (t.Key == "") {
-		f.addFault(c.nearestOrigin("kafka.tls"), "kafka.tls: cert_file and key_file go together")
+		f.addFault(c.nearestOrigin("kafka.tls"), "kafka.tls: cert_file and key_file must be set together")
 	}
 }
 
 func (c *Config) checkSchemaRegistry(f *Faults) {
 	r, at := c.SchemaRegistry, c.nearestOrigin("schema_registry")
 	if (r.User == "") != (r.PasswordFile == "") {
-		f.addFault(at, "schema_registry: user and password_file go together")
+		f.addFault(at, "schema_registry: user and password_file must be set together")
 	}
 	if r.User != "" && r.TokenFile != "" {
 		f.addFault(at, "schema_registry: set user or token_file, not both")
 	}
 	if (r.TLS.Cert == "") != (r.TLS.Key == "") {
-		f.addFault(at, "schema_registry.tls: cert_file and key_file go together")
+		f.addFault(at, "schema_registry.tls: cert_file and key_file must be set together")
 	}
 	isPlain := func(url string) bool { return strings.HasPrefix(strings.ToLower(url), "http:") }
 	if c.hasSection("schema_registry.tls") && slices.ContainsFunc(r.URLs, isPlain) {
@@ -103,7 +109,7 @@ func (c *Config) checkTopics(f *Faults) {
 		}
 		name := k.value.String()
 		if other, taken := used[name]; taken {
-			f.addFault(c.nearestOrigin(k.path), "%s: %s is %s already", k.path, name, other)
+			f.addFault(c.nearestOrigin(k.path), "%s: %s is already used by %s", k.path, name, other)
 		}
 		used[name] = k.path
 	}
@@ -172,7 +178,7 @@ func (f *Faults) Error() string {
 		return f.List[0].String()
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s has %d faults:", f.File, len(f.List))
+	fmt.Fprintf(&b, "%s has %d errors:", f.File, len(f.List))
 	for _, one := range f.List {
 		b.WriteString("\n  " + one.String())
 	}

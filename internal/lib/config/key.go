@@ -47,7 +47,7 @@ func (c *Config) bindClusterKeys() []key {
 		{"node.advertise", textVar(&n.Advertise, "", checkAddress), false},
 		// The listen address of the API; all interfaces if it has no host.
 		{"node.http", textVar(&n.HTTP, ":8470", checkListenAddress), false},
-		// What may fail together with this node, such as a rack or a data centre. See docs/operate/growing.md.
+		// The node's failure domain, such as a rack or a data centre. See docs/operate/growing.md.
 		{"node.zone", textVar(&n.Zone, "", checkZone), false},
 		// The cluster's name, which is part of transactional ids and of the progress topic. See
 		// docs/operate/kafka.md#topics.
@@ -58,19 +58,18 @@ func (c *Config) bindClusterKeys() []key {
 		// Raft groups, each with its own shards and leader. Leaders spread over the nodes. Use one until the data or the
 		// load outgrow a machine, then regroup. See docs/operate/regrouping.md.
 		{"cluster.groups", numberVar(&cl.Groups, 1, 1, maxGroups), false},
-		// On how many nodes each group lives: a number, or `all`. It must be the same on all nodes. See
-		// docs/operate/growing.md.
+		// Replicas per group: a number, or `all`. It must be the same on all nodes. See docs/operate/growing.md.
 		{"cluster.replication_factor", textVar(&cl.ReplicationFactor, "all", checkFactor), false},
-		// With a replication factor: how long a node may stay away before its replicas are made anew elsewhere. See
-		// docs/operate/growing.md#healing.
+		// With a replication factor: how long a node may be unreachable before its replicas are rebuilt on other nodes.
+		// See docs/operate/growing.md#healing.
 		{"cluster.heal_after", durationVar(&cl.HealAfter, 5*time.Minute, time.Second, 365*24*time.Hour), false},
 		// Whether a log entry is synced to disk before it is acknowledged. It must be the same on all nodes. See
 		// docs/operate/cluster.md#durability.
 		{"cluster.durability", textVar(&cl.Durability, "disk", oneOf("disk", "memory")), false},
 		// Whether log time follows the wall clock or the events' times; cannot be changed. See docs/guides/replay.md.
 		{"cluster.clock", textVar(&cl.Clock, "wall", oneOf("wall", "replay")), false},
-		// The advertised addresses of all nodes, including this one. `cluster init` and a restore need it to be
-		// the same on all nodes. Without it, the node is a cluster of one.
+		// The advertised addresses of all nodes, including this node. `cluster init` and a restore need the same list
+		// on all nodes. If unset, the node is a single-node cluster.
 		{"cluster.join", listVar(&cl.Join, checkAddress), false},
 	}
 }
@@ -80,34 +79,34 @@ func (c *Config) bindKafkaKeys(p *optionalSections) []key {
 	return []key{
 		// The bootstrap brokers.
 		{"kafka.brokers", listVar(&k.Brokers, checkAddress), true},
-		// The guarantee with which output records are written. See docs/operate/cluster.md#delivery.
+		// The delivery guarantee for output records. See docs/operate/cluster.md#delivery.
 		{"kafka.delivery", textVar(&k.Delivery, "exactly_once", oneOf("exactly_once", "at_least_once")), false},
 		// How output records are compressed. See docs/operate/kafka.md#compression.
 		{"kafka.compression", textVar(&k.Compression, "none", oneOf("none", "gzip", "snappy", "lz4", "zstd")), false},
-		// The consumer group that positions are committed to, for lag dashboards.
+		// The consumer group that offsets are committed to, for lag dashboards.
 		{"kafka.group", textVar(&k.Group, "anabranch", checkTopicName), false},
-		// What to do when Kafka has lost records that were still to be read. See docs/operate/on-call.md#gaps.
+		// What to do when Kafka has lost unread records. See docs/operate/on-call.md#gaps.
 		{"kafka.on_gap", textVar(&k.OnGap, "stop", oneOf("stop", "skip")), false},
 		// How far an event's time may lie behind the newest event time before the event counts as late.
 		{"kafka.lateness", durationVar(&k.Lateness, 10*time.Second, time.Millisecond, 24*time.Hour), false},
-		// The authorities that sign the brokers' certificates. Without `kafka.tls` the connection is plain text, and
-		// `tls: {}` is TLS with the system's authorities. The files are read for each connection.
+		// The CAs that sign the brokers' certificates. Without `kafka.tls` the connection is plain text, and `tls: {}`
+		// enables TLS with the system's CAs. The files are read for each connection.
 		{"kafka.tls.ca_file", textVar(&p.kafkaTLS.CA, "", nil), false},
-		// The node's client certificate, if the brokers ask for one.
+		// The node's client certificate, for mTLS.
 		{"kafka.tls.cert_file", textVar(&p.kafkaTLS.Cert, "", nil), false},
-		// The private key of `cert_file`, which needs it.
+		// The private key; required with `cert_file`.
 		{"kafka.tls.key_file", textVar(&p.kafkaTLS.Key, "", nil), false},
-		// How the node logs in to Kafka. Without `kafka.sasl` it does not. See docs/operate/kafka.md#logins.
+		// The authentication mechanism. Without `kafka.sasl`, SASL is off. See docs/operate/kafka.md#logins.
 		{"kafka.sasl.mechanism", textVar(&p.sasl.Mechanism, "", oneOf("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM")), true},
 		// The user for `PLAIN` and SCRAM, or the client id for `token_url`.
 		{"kafka.sasl.user", textVar(&p.sasl.User, "", nil), false},
-		// A file with that user's password, or with the client's secret.
+		// A file with the password of `user`, or the OAuth client secret.
 		{"kafka.sasl.password_file", textVar(&p.sasl.PasswordFile, "", nil), false},
 		// For `OAUTHBEARER`: a file with the token.
 		{"kafka.sasl.token_file", textVar(&p.sasl.TokenFile, "", nil), false},
 		// For `OAUTHBEARER`, instead of `token_file`: where the node fetches tokens.
 		{"kafka.sasl.token_url", textVar(&p.sasl.TokenURL, "", checkURL), false},
-		// The scope that is asked of `token_url`.
+		// The scope requested from `token_url`.
 		{"kafka.sasl.scope", textVar(&p.sasl.Scope, "", nil), false},
 		// For `OAUTHBEARER`: SASL extensions, each as `NAME=VALUE`.
 		{"kafka.sasl.extensions", listVar(&p.sasl.Extensions, checkExtension), false},
@@ -118,33 +117,33 @@ func (c *Config) bindKafkaKeys(p *optionalSections) []key {
 
 func (c *Config) bindRegistryKeys() []key {
 	return []key{
-		// The URLs of one schema registry, which are all asked at once. All nodes must use the same registry. See
+		// The URLs of one schema registry, which are queried in parallel. All nodes must use the same registry. See
 		// docs/guides/schema-registry.md.
 		{"schema_registry.urls", listVar(&c.SchemaRegistry.URLs, checkURL), true},
-		// The user or API key of a basic login.
+		// The user or API key for basic authentication.
 		{"schema_registry.user", textVar(&c.SchemaRegistry.User, "", nil), false},
-		// A file with that user's password, read for each fetch.
+		// A file with the password of `user`, read for each fetch.
 		{"schema_registry.password_file", textVar(&c.SchemaRegistry.PasswordFile, "", nil), false},
 		// A file with a bearer token instead of a user, read for each fetch.
 		{"schema_registry.token_file", textVar(&c.SchemaRegistry.TokenFile, "", nil), false},
-		// For `https` URLs: the authorities to trust instead of the system's. The files are read for each fetch.
+		// For `https` URLs: the CAs to trust instead of the system's. The files are read for each fetch.
 		{"schema_registry.tls.ca_file", textVar(&c.SchemaRegistry.TLS.CA, "", nil), false},
-		// The node's client certificate, if the registry asks for one.
+		// The node's client certificate, for mTLS.
 		{"schema_registry.tls.cert_file", textVar(&c.SchemaRegistry.TLS.Cert, "", nil), false},
-		// The private key of `cert_file`, which needs it.
+		// The private key; required with `cert_file`.
 		{"schema_registry.tls.key_file", textVar(&c.SchemaRegistry.TLS.Key, "", nil), false},
 	}
 }
 
 func (c *Config) bindTopicKeys(topics map[string]string) (keys []key) {
 	for _, alias := range slices.Sorted(maps.Keys(topics)) {
-		// Kafka's name of a topic. For the aliases and their default names, see docs/reference/topics.md.
+		// The Kafka topic name for an alias. For the aliases and their defaults, see docs/reference/topics.md.
 		keys = append(keys, key{"topics." + alias, entryVar(c.Topics, alias, topics[alias], checkTopicName), false})
 	}
 	c.Starts = map[string]string{}
 	for _, alias := range slices.Sorted(maps.Keys(topics)) { // the node checks their values
-		// Where the reading of that input's topic starts: `earliest`, which is the default, a time, or offsets by
-		// partition. It must be the same on all nodes. See docs/guides/existing-topics.md#where-reading-starts.
+		// Where to start reading the input topic: `earliest` (the default), a time, or offsets by partition. It must be
+		// the same on all nodes. See docs/guides/existing-topics.md#where-reading-starts.
 		keys = append(keys, key{"start." + alias, entryVar(c.Starts, alias, "", func(string) error { return nil }), false})
 	}
 	return keys
@@ -156,15 +155,15 @@ func (c *Config) bindAPIKeys(p *optionalSections) []key {
 		{"http.tls.cert_file", textVar(&p.httpTLS.Cert, "", nil), true},
 		// The private key of `cert_file`.
 		{"http.tls.key_file", textVar(&p.httpTLS.Key, "", nil), true},
-		// A file with the API's tokens, reloaded when it changes. Without it and `http.oidc` there is no
-		// authentication. See docs/operate/security.md#tokens.
+		// A file with the API's tokens, reloaded when it changes. If neither this key nor `http.oidc` is set, there is
+		// no authentication. See docs/operate/security.md#tokens.
 		{"http.auth.tokens_file", textVar(&c.HTTP.TokensFile, "", nil), true},
-		// A file with tokens for `/metrics` only; API tokens work there too. Without it `/metrics` is open.
+		// A file with tokens for `/metrics` only; API tokens work there too. If unset, `/metrics` needs no token.
 		{"http.metrics.tokens_file", textVar(&c.HTTP.MetricsTokensFile, "", nil), true},
-		// Extra host names of a node without tokens, such as `shop.example.org` or `"*.example.org"`. See
-		// docs/operate/security.md#host-names.
+		// Additional `Host` names that a node without tokens accepts, such as `shop.example.org` or `"*.example.org"`.
+		// See docs/operate/security.md#host-names.
 		{"http.hosts", listVar(&c.HTTP.Hosts, checkHostName), false},
-		// The topic for the audit of reads of customers. Without it there is no audit. See
+		// The topic that logs reads of customer data. If unset, reads are not audited. See
 		// docs/operate/security.md#audit.
 		{"http.audit.topic", textVar(&c.HTTP.AuditTopic, "", checkTopicName), true},
 	}
@@ -172,48 +171,49 @@ func (c *Config) bindAPIKeys(p *optionalSections) []key {
 
 func bindOIDCKeys(o *OIDC) []key {
 	return []key{
-		// The identity provider's URL, exactly as its tokens have it in `iss`. See docs/operate/sign-in.md.
+		// The SSO provider's URL, exactly as in its tokens' `iss` claim. See docs/operate/sign-in.md.
 		{"http.oidc.issuer", textVar(&o.Issuer, "", checkURL), true},
-		// The authorities that sign the provider's certificate, instead of the system's.
+		// The CAs that sign the provider's certificate, instead of the system's.
 		{"http.oidc.ca_file", textVar(&o.CAFile, "", nil), false},
-		// The id under which the console is registered at the provider.
+		// The console's client id at the provider.
 		{"http.oidc.client_id", textVar(&o.ClientID, "", nil), true},
-		// A file with that client's secret, if it has one.
+		// A file with the client secret, if any.
 		{"http.oidc.client_secret_file", textVar(&o.ClientSecretFile, "", nil), false},
-		// What a token may have in `aud` instead of `client_id`.
+		// Accepted `aud` values besides `client_id`.
 		{"http.oidc.audiences", listVar(&o.Audiences, leaveUnchecked), false},
-		// The scopes that the console asks for besides `openid`. Without it they are `profile` and `email`.
+		// The scopes that the console requests besides `openid`. Default: `profile` and `email`.
 		{"http.oidc.scopes", listVar(&o.Scopes, leaveUnchecked), false},
-		// The claim that names a person in the audit. Without it, or if a token lacks it, that is the first of
-		// `preferred_username`, `upn`, `email`, `name` and `sub`.
+		// The claim that identifies a user in the audit log. If unset or missing from a token, the first available of
+		// `preferred_username`, `upn`, `email`, `name` and `sub` is used.
 		{"http.oidc.name_claim", textVar(&o.NameClaim, "", nil), false},
-		// The claim whose one value is a person's id as an employee, as `staff` is for a static token.
+		// The single-valued claim with the user's employee id, like `staff` for a static token.
 		{"http.oidc.staff_claim", textVar(&o.StaffClaim, "", nil), false},
-		// Who has the role `stock`, each as `CLAIM=VALUE`. See docs/operate/sign-in.md#map-claims-to-rights.
+		// Claims that grant the role `stock`, each as `CLAIM=VALUE`. See docs/operate/sign-in.md#map-claims-to-rights.
 		{"http.oidc.roles.stock", listVar(&o.Roles.Stock, leaveUnchecked), false},
-		// Who has the role `orders`.
+		// Claims that grant the role `orders`.
 		{"http.oidc.roles.orders", listVar(&o.Roles.Orders, leaveUnchecked), false},
-		// Who has the role `customers`.
+		// Claims that grant the role `customers`.
 		{"http.oidc.roles.customers", listVar(&o.Roles.Customers, leaveUnchecked), false},
-		// Who has the role `act`.
+		// Claims that grant the role `act`.
 		{"http.oidc.roles.act", listVar(&o.Roles.Act, leaveUnchecked), false},
-		// Who has the role `operate`.
+		// Claims that grant the role `operate`.
 		{"http.oidc.roles.operate", listVar(&o.Roles.Operate, leaveUnchecked), false},
-		// Who has the role `guide`.
+		// Claims that grant the store associate role, `guide`.
 		{"http.oidc.roles.guide", listVar(&o.Roles.Guide, leaveUnchecked), false},
-		// Who has the role `marketer`.
+		// Claims that grant the role `marketer`.
 		{"http.oidc.roles.marketer", listVar(&o.Roles.Marketer, leaveUnchecked), false},
-		// Who has the role `agent`.
+		// Claims that grant the role `agent`.
 		{"http.oidc.roles.agent", listVar(&o.Roles.Agent, leaveUnchecked), false},
-		// Who has the role `supervisor`.
+		// Claims that grant the role `supervisor`.
 		{"http.oidc.roles.supervisor", listVar(&o.Roles.Supervisor, leaveUnchecked), false},
-		// Who has which location, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> LOCATION`.
+		// Claims that grant access to a location, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> LOCATION`.
 		{"http.oidc.locations", listVar(&o.Locations, leaveUnchecked), false},
-		// Who has all locations, each as `CLAIM=VALUE`.
+		// Claims that grant access to all locations, each as `CLAIM=VALUE`.
 		{"http.oidc.all_locations", listVar(&o.AllLocations, leaveUnchecked), false},
-		// Who has which brand, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> BRAND`. Without this key and the next, everybody has all brands.
+		// Claims that grant access to a brand, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> BRAND`. If neither this key
+		// nor `all_brands` is set, every user can access all brands.
 		{"http.oidc.brands", listVar(&o.Brands, leaveUnchecked), false},
-		// Who has all brands, each as `CLAIM=VALUE`.
+		// Claims that grant access to all brands, each as `CLAIM=VALUE`.
 		{"http.oidc.all_brands", listVar(&o.AllBrands, leaveUnchecked), false},
 	}
 }
@@ -226,8 +226,8 @@ func (c *Config) bindSecurityKeys(p *optionalSections) []key {
 		// The country of phone numbers without a country code, such as `CN`. It must be the same on all nodes. See
 		// docs/operate/privacy.md#set-a-phone-region.
 		{"privacy.phone_region", textVar(&c.Privacy.PhoneRegion, "", nil), false},
-		// The authority that signs the nodes' certificates. Without `peer.tls` nodes talk in plain text. The files are
-		// reloaded when they change. See docs/operate/security.md#certificates-between-nodes.
+		// The CA that signs the nodes' mTLS certificates. Without `peer.tls`, traffic between nodes is plain text. The
+		// files are reloaded when they change. See docs/operate/security.md#certificates-between-nodes.
 		{"peer.tls.ca_file", textVar(&p.peerTLS.CA, "", nil), true},
 		// This node's certificate.
 		{"peer.tls.cert_file", textVar(&p.peerTLS.Cert, "", nil), true},
@@ -238,17 +238,18 @@ func (c *Config) bindSecurityKeys(p *optionalSections) []key {
 
 func bindArchiveKeys(a *Archive) []key {
 	return []key{
-		// Where the cluster uploads its snapshots and logs: `s3://BUCKET/PREFIX`, or the absolute path of a folder that all
-		// nodes share. Without it there is no archive. See docs/operate/archive.md.
+		// Where the cluster uploads its snapshots and logs: `s3://BUCKET/PREFIX`, or the absolute path of a directory
+		// that all nodes share. If unset, archiving is off. See docs/operate/archive.md.
 		{"archive.url", textVar(&a.URL, "", checkArchiveURL), true},
 		// How many days back a restore can go. It must be the same on all nodes.
 		{"archive.retention_days", numberVar(&a.RetentionDays, 7, 1, 3650), false},
 		// The time between snapshots. A restore replays up to that much log. It must be the same on all nodes.
 		{"archive.snapshot_every", durationVar(&a.SnapshotEvery, 6*time.Hour, time.Second, 7*24*time.Hour), false},
-		// How much log this node keeps, over all its groups, while the store is away. See docs/operate/archive.md#the-spool.
+		// How much log this node buffers, across its groups, while the object store is unreachable. See
+		// docs/operate/archive.md#the-spool.
 		{"archive.spool", sizeVar(&a.Spool, 4<<30, minLog, 1<<40), false},
-		// Public keys from `anabranch key create-identity`, each of whose secret keys can decrypt the archive. Without them it is not encrypted. They must
-		// be the same on all nodes.
+		// Public keys from `anabranch key create-identity`. Any matching secret key can decrypt the archive. If unset,
+		// the archive is not encrypted. All nodes need the same list.
 		{"archive.recipients", listVar(&a.Recipients, checkRecipient), false},
 		// The URL of the S3 server, or of a specific Amazon endpoint. Without it, nodes use Amazon's dual-stack endpoints.
 		{"archive.s3.endpoint", textVar(&a.S3.Endpoint, "", checkURL), false},
@@ -257,11 +258,11 @@ func bindArchiveKeys(a *Archive) []key {
 		{"archive.s3.addressing", textVar(&a.S3.Addressing, "", oneOf("virtual", "path")), false},
 		// The bucket's region.
 		{"archive.s3.region", textVar(&a.S3.Region, "", nil), false},
-		// The authorities that sign the server's certificate, instead of the system's.
+		// The CAs that sign the server's certificate, instead of the system's.
 		{"archive.s3.ca_file", textVar(&a.S3.CAFile, "", nil), false},
-		// Whether the node logs in with access keys, or with the role of its pod or machine.
+		// Whether the node authenticates with access keys, or with the role of its pod or machine.
 		{"archive.s3.login", textVar(&a.S3.Login, "keys", oneOf("keys", "role")), false},
-		// A file with the access keys, in AWS's format. Without it they come from `AWS_ACCESS_KEY_ID` and
+		// A file with the access keys, in AWS's format. If unset, the keys come from `AWS_ACCESS_KEY_ID` and
 		// `AWS_SECRET_ACCESS_KEY`.
 		{"archive.s3.credentials_file", textVar(&a.S3.CredentialsFile, "", nil), false},
 		// The server-side encryption that each upload requests: `AES256` (SSE-S3) or `aws:kms` (SSE-KMS). Without it, the
@@ -278,32 +279,32 @@ func (c *Config) bindProcessKeys() []key {
 		// A larger Kafka record becomes a dead letter, and a larger request body gets 413. Tag reads have a higher
 		// limit: see docs/reference/features/rfid.md#send-reads.
 		{"limits.record", sizeVar(&l.Record, maxRecord, minRecord, maxRecord), false},
-		// Memory for the rows of all groups, at most half of it for decoded rows. The process needs about twice as much: see
-		// docs/reference/resources.md.
+		// Memory for caching the state of all groups; decoded rows use at most half. The process needs about twice this
+		// setting: see docs/reference/resources.md.
 		{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, maxHotMemory), false},
-		// Memory for the index of lists. With `0B` the node serves no lists. See
+		// Memory for the index behind the list endpoints. `0B` disables lists on this node. See
 		// docs/reference/features/lists.md#the-index.
 		{"limits.index_memory", sizeVar(&l.IndexMemory, 256<<20, 0, maxIndexMemory), false},
 		// How much a group's log grows before the next snapshot. After a snapshot, the group keeps twice this amount of
 		// log, but at most 50,000 entries, so that followers can catch up without the snapshot. While a snapshot is
 		// being sent, the log may grow by the snapshot's size as well.
 		{"limits.log", sizeVar(&l.Log, 64<<20, minLog, 1<<40), false},
-		// Bytes a second at which this node sends a moving replica its snapshot. See
+		// Bytes per second at which this node sends a snapshot when a replica moves. See
 		// docs/operate/growing.md#how-replicas-move.
 		{"limits.copy_rate", sizeVar(&l.CopyRate, 32<<20, 1<<20, 1<<40), false},
 		// API requests per second; the excess gets 429. Exempt are `/v1/cluster`, `/v1/groups`, `/v1/shards`, `/v1/live`
 		// and paths outside `/v1`.
 		{"limits.request_rate", numberVar(&l.RequestRate, 5000, 1, 1_000_000), false},
-		// API connections; further ones are closed and logged. If this exceeds half the open-file limit, it and the next
-		// three limits are scaled down.
+		// API connections; excess connections are closed and logged. If the value exceeds half the open-file limit, all
+		// connection and live feed limits are scaled down.
 		{"limits.connections", numberVar(&l.Connections, 16384, 1, 1_000_000), false},
 		// API connections from one IP address. All clients behind a proxy count as one host.
 		{"limits.connections_per_host", numberVar(&l.ConnectionsPerHost, 2048, 1, 1_000_000), false},
-		// Readers of `/v1/live`; more get 429.
+		// Clients of `/v1/live`; further clients get 429.
 		{"limits.live_feeds", numberVar(&l.LiveFeeds, 12288, 1, 1_000_000), false},
-		// Readers of `/v1/live` from one IP address.
+		// Clients of `/v1/live` from one IP address.
 		{"limits.live_feeds_per_host", numberVar(&l.LiveFeedsPerHost, 1024, 1, 1_000_000), false},
-		// The least severe messages that are logged.
+		// The minimum severity that is logged.
 		{"log.level", textVar(&c.Log.Level, "info", oneOf("debug", "info", "warn", "error")), false},
 		// The format of the log, which goes to standard error.
 		{"log.format", textVar(&c.Log.Format, "json", oneOf("json", "text")), false},

@@ -25,7 +25,7 @@ func (c *Config) readFile(text []byte, f *Faults) bool {
 	}
 	var second yaml.Node
 	if err := loader.Load(&second); err == nil {
-		f.addFault(c.originOf(&second), "a second document; a configuration is one")
+		f.addFault(c.originOf(&second), "found a second YAML document; the configuration must be a single document")
 	} else if !errors.Is(err, io.EOF) {
 		c.reportSyntaxError(err, f)
 		return false

@@ -54,7 +54,7 @@ var extensionPattern = regexp.MustCompile(`^[a-zA-Z]+=[ -~]+$`)
 
 func checkExtension(s string) error {
 	if !extensionPattern.MatchString(s) || strings.HasPrefix(s, "auth=") {
-		return fmt.Errorf("%q is not NAME=VALUE, with a name of letters other than auth", s)
+		return fmt.Errorf("%q is not NAME=VALUE, where NAME has only letters and is not 'auth'", s)
 	}
 	return nil
 }

@@ -31,8 +31,8 @@ func TestSchemaRegistryLogins(t *testing.T) {
 	for keys, want := range map[string]string{
 		urls + "user: u, password_file: f, tls: {ca_file: f}": "",
 		urls + "token_file: f":                                "",
-		urls + "user: u":                                      "go together",
-		urls + "tls: {cert_file: f}":                          "go together",
+		urls + "user: u":                                      "must be set together",
+		urls + "tls: {cert_file: f}":                          "must be set together",
 		urls + "user: u, password_file: f, token_file: f":     "not both",
 		"token_file: f":                                       "urls is missing",
 		"urls: ['https://u:secret@r.example']":                "without user or password",

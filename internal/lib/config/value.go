@@ -91,10 +91,10 @@ func durationVar(p *time.Duration, def, least, most time.Duration) value {
 func (v durationValue) parseText(s string) error {
 	d, err := time.ParseDuration(s)
 	if err != nil {
-		return fmt.Errorf("%q is not a time with a unit, such as 500ms or 10s", s)
+		return fmt.Errorf("%q is not a duration with a unit, such as 500ms or 10s", s)
 	}
 	if d < v.min || d > v.max {
-		return fmt.Errorf("%q is not from %v to %v", s, v.min, v.max)
+		return fmt.Errorf("%q is not between %v and %v", s, v.min, v.max)
 	}
 	*v.p = d
 	return nil
@@ -132,7 +132,7 @@ func (v sizeValue) parseText(s string) error {
 		return err
 	}
 	if n < v.min || n > v.max {
-		return fmt.Errorf("%q is not from %s to %s", s, formatSize(v.min), formatSize(v.max))
+		return fmt.Errorf("%q is not between %s and %s", s, formatSize(v.min), formatSize(v.max))
 	}
 	*v.p = n
 	return nil
@@ -255,7 +255,7 @@ func checkZone(s string) error {
 
 func checkFactor(s string) error {
 	if n, err := strconv.Atoi(s); s != "all" && (err != nil || n < 1) {
-		return fmt.Errorf("%q is not all, or a whole number from 1 on", s)
+		return fmt.Errorf("%q is neither 'all' nor a whole number of at least 1", s)
 	}
 	return nil
 }

@@ -147,7 +147,7 @@ func Parse(tag reflect.StructTag, kind Kind) (Tags, error) {
 		return t, errors.New("the rule words needs the name of a vocabulary, as in words=location_kind")
 	case t.Class == Reason && !t.Has(^(Required | Lower)): // a code stays a code in lower case
 	case kind&Text != 0 && t.Has(^Required) && t.Class != Kept && t.Class != Shown:
-		return t, fmt.Errorf("a string of the privacy class %s takes no rule but required", t.Class)
+		return t, fmt.Errorf("a string of the privacy class %s accepts only the rule 'required'", t.Class)
 	case t.Has(Zero) && !t.Has(Quantity):
 		return t, errors.New("the rule zero needs the rule quantity: other numbers may be 0 anyway")
 	}
@@ -198,7 +198,7 @@ func (t *Tags) parseRule(text string) error {
 	if number, ok := strings.CutPrefix(text, "min="); ok {
 		n, err := strconv.Atoi(number)
 		if err != nil || n < 1 || t.Kind&List == 0 {
-			return fmt.Errorf("rule %q: min is the least number of items of a list, from 1", text)
+			return fmt.Errorf("rule %q: min sets the minimum length of a list, and must be at least 1", text)
 		}
 		t.MinItems = n
 		return nil

@@ -98,7 +98,7 @@ func (s *Sorter) flush() {
 		if err != nil && s.Dir != "" {
 			s.err = fmt.Errorf("sort in a temporary file: %w", err)
 		} else if err != nil {
-			s.err = fmt.Errorf("sort in a temporary file, whose folder TMPDIR names: %w", err)
+			s.err = fmt.Errorf("sort in a temporary file (set TMPDIR to use another directory): %w", err)
 		}
 	}
 	s.data, s.spans = s.data[:0], s.spans[:0]

@@ -48,33 +48,37 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 		return c
 	}
 	// One sample is taken per Kafka fetch and per API event.
-	v.decision = histogram("anabranch_group_decision_latency_seconds", "From an event's arrival in memory to its replicated and applied effect.")
-	v.commit = histogram("anabranch_group_commit_latency_seconds", "From proposing an entry to its commit.")
-	v.apply = histogram("anabranch_group_apply_seconds", "Applying one entry.")
-	v.fsync = histogram("anabranch_log_fsync_seconds", "One sync of a log file.")
+	v.decision = histogram("anabranch_group_decision_latency_seconds",
+		"Time from an event's arrival in memory until it is replicated and applied.")
+	v.commit = histogram("anabranch_group_commit_latency_seconds", "Time from proposing a log entry to its commit.")
+	v.apply = histogram("anabranch_group_apply_seconds", "Time to apply one log entry.")
+	v.fsync = histogram("anabranch_log_fsync_seconds", "Duration of a log file fsync.")
 	v.entryBytes = histogram("anabranch_group_entry_bytes", "Size of proposed entries.")
 	v.entryItems = histogram("anabranch_group_entry_events", "Events and commands in proposed entries.")
-	v.records = counter("anabranch_outbox_records_total", "Outgoing records by event type.", "type")
+	v.records = counter("anabranch_outbox_records_total", "Output records by event type.", "type")
 	// An allocation is `allocated`, `backordered`, `partial` (some lines failed) or `failed`. A stock level with more
 	// reserved than on hand is `oversold`. Other outcomes are the reason for a suppressed action, the `reason` of an
 	// assigned or ended contact, and the `change` of an `order.changed`. **Page on `oversold`.**
-	v.outcomes = counter("anabranch_outbox_outcomes_total", "Outgoing records that have an outcome, by type and outcome.", "type", "outcome")
+	v.outcomes = counter("anabranch_outbox_outcomes_total",
+		"Output records that have an outcome, by type and outcome.", "type", "outcome")
 	v.deadLetters = counter("anabranch_core_dead_letters_total", "Dead letters by reason.", "code")
 	// See docs/reference/topics/formats.md#analytics-tools.
-	v.ignored = counter("anabranch_core_ignored_events_total", "Events of analytics tools that are of no use here, by type.", "type")
+	v.ignored = counter("anabranch_core_ignored_events_total", "Ignored analytics events, by type.", "type")
 	// The [limits](limits.md) say what each `limit` means.
-	v.forgotten = counter("anabranch_core_forgotten_total", "Things that were dropped or left out because a limit was reached.", "limit")
-	// With reserved shards, orders add nothing for `allocation`, `inventory` and `capacity`, because each takes one
-	// commit. See docs/internals/architecture.md#shards.
-	v.lanes = counter("anabranch_lane_messages_total", "Messages that had to wait for a later commit, mostly of another group, by the stage that they go to.", "stage")
+	v.forgotten = counter("anabranch_core_forgotten_total", "Items dropped or omitted because a limit was reached.", "limit")
+	// With reserved shards, an order takes one commit and adds nothing for `allocation`, `inventory` and `capacity`.
+	// See docs/internals/architecture.md#shards.
+	v.lanes = counter("anabranch_lane_messages_total",
+		"Internal messages that waited for a later commit, usually in another group, by destination stage.", "stage")
 	v.elections = counter("anabranch_group_elections_total", "Times this node became leader.")
-	// The parts are `log`, `state`, `apply`, `query`, `propose`, `restore`, `sink`, `digest` (it differs from the
-	// others'), `scrub` and `stall` (a disk that hangs).
+	// The parts are `log`, `state`, `apply`, `query`, `propose`, `restore`, `sink`, `digest` (a mismatch between
+	// replicas), `scrub` and `stall` (a hung disk).
 	v.faults = counter("anabranch_group_faults_total", "Faults that stopped a replica or its delivery.", "part")
 	// The operations are `open`, `send`, `check` and `repair`. The outcomes are `ok`, `fenced`, `maybe` (unknown, and
 	// looked up afterwards), `retry`, `refused`, `too_large` and `permanent`. Writes that are `refused` or `too_large`
 	// are retried: see docs/operate/kafka.md#refused-writes. **Page on `permanent`.**
-	v.deliveries = counter("anabranch_delivery_operations_total", "Operations on the sink by outcome.", "operation", "outcome")
+	v.deliveries = counter("anabranch_delivery_operations_total",
+		"Kafka output operations by outcome.", "operation", "outcome")
 }
 
 // Group returns the instruments of a group.

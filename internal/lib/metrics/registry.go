@@ -43,10 +43,11 @@ func New() *Registry {
 	r.groups.registerAll(r.reg)
 	r.totals = prometheus.NewRegistry()
 	r.totals.MustRegister(r.groups.records, r.groups.deadLetters, r.groups.decision)
-	// It counts the events that this node has read from Kafka or the API. After 200 different names, further ones are
-	// counted under `(more)`. See docs/reference/topics/formats.md#unknown-fields.
-	r.unknownFields.register(r.reg, "anabranch_node_unknown_fields_total", "Fields of events that were ignored.", "type", "field")
-	// After 200 different names, further ones are counted under `(more)`.
+	// Covers events that this node read from Kafka or the API. After 200 distinct names, new names are counted under
+	// `(more)`. See docs/reference/topics/formats.md#unknown-fields.
+	r.unknownFields.register(r.reg, "anabranch_node_unknown_fields_total",
+		"Unknown event fields that were ignored.", "type", "field")
+	// After 200 distinct names, new names are counted under `(more)`.
 	r.unknownParameters.register(r.reg, "anabranch_api_unknown_parameters_total", "Query parameters that were ignored.", "operation", "parameter")
 	r.reg.MustRegister(watchCollector{r})
 	return r
@@ -103,7 +104,8 @@ func (s watchCollector) Collect(out chan<- prometheus.Metric) {
 // code. The live feed is left out: it lasts as long as its reader wants.
 func (r *Registry) InstrumentRequests(next http.Handler) http.Handler {
 	// It covers the requests under `/v1`, except `/v1/live`.
-	took := registerHistogram(r.reg, "anabranch_api_request_seconds", "From a request's arrival to its answer's end.", "method", "code")
+	took := registerHistogram(r.reg, "anabranch_api_request_seconds",
+		"Time from a request's arrival to the end of its response.", "method", "code")
 	measured := promhttp.InstrumentHandlerDuration(took, next)
 	return http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		if !strings.HasPrefix(q.URL.Path, "/v1/") || q.URL.Path == "/v1/live" {

@@ -59,12 +59,12 @@ func parseAuthorities(file string, text []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	hasCertificate := pool.AppendCertsFromPEM(text)
 	if !hasCertificate {
-		return nil, fmt.Errorf("%s: no certificate in it", file)
+		return nil, fmt.Errorf("%s: the file contains no certificate", file)
 	}
 	return pool, nil
 }
 
-var errCutOff = errors.New("the last PEM block is cut off")
+var errCutOff = errors.New("the last PEM block is truncated")
 
 // isCutOff finds the half block that the standard library passes over in silence.
 func isCutOff(text []byte) bool {

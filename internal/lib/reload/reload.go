@@ -59,7 +59,7 @@ func (v *Value[T]) Refresh() {
 	defer v.mu.Unlock()
 	err := v.refreshLocked()
 	if err != nil && (v.fault == nil || v.fault.Error() != err.Error()) {
-		v.log.Error("files have changed and are not good: the old ones stay in use", "setting", v.setting, "err", err)
+		v.log.Error("changed files are invalid: the previous contents stay in use", "setting", v.setting, "err", err)
 	}
 	v.fault = err
 }
@@ -96,7 +96,7 @@ func (v *Value[T]) refreshLocked() error {
 	if err := v.adoptLocked(texts); err != nil {
 		return err
 	}
-	v.log.Info("files read again", "setting", v.setting)
+	v.log.Info("files reloaded", "setting", v.setting)
 	return nil
 }
 

@@ -24,9 +24,9 @@ func Check(path string) error {
 		return err
 	}
 	if mode := info.Mode().Perm(); mode&forbiddenModes != 0 {
-		what := "others may read it"
+		what := "other users can read the file"
 		if mode&0o007 == 0 {
-			what = "its group may change it"
+			what = "group members can change the file"
 		}
 		return fmt.Errorf("%s has mode %04o: %s; run chmod 600 %s", path, mode, what, path)
 	}

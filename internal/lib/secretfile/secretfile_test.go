@@ -21,7 +21,8 @@ func TestCheck(t *testing.T) {
 	}
 	for mode, want := range map[fs.FileMode]string{
 		0o600: "", 0o400: "", 0o440: "", 0o640: "",
-		0o644: "others may read it", 0o604: "others may read it", 0o602: "others may read it", 0o660: "its group may change it",
+		0o644: "other users can read the file", 0o604: "other users can read the file",
+		0o602: "other users can read the file", 0o660: "group members can change the file",
 	} {
 		if err := os.Chmod(path, mode); err != nil {
 			t.Fatal(err)

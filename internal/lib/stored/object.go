@@ -24,7 +24,7 @@ type Member struct {
 func ParseObject(text []byte) (Object, error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	if first, err := d.Token(); err != nil || first != json.Delim('{') {
-		return nil, damagef("it is no JSON object")
+		return nil, damagef("the file is not a JSON object")
 	}
 	var o Object
 	for d.More() {
@@ -42,7 +42,7 @@ func ParseObject(text []byte) (Object, error) {
 		}
 		m.Value = compact.Bytes()
 		if o.Get(m.Name) != nil {
-			return nil, damagef("%s comes twice", m.Name)
+			return nil, damagef("%s appears twice", m.Name)
 		}
 		o = append(o, m)
 	}
@@ -50,7 +50,7 @@ func ParseObject(text []byte) (Object, error) {
 		return nil, damagef("%w", err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return nil, damagef("something follows its end")
+		return nil, damagef("unexpected data follows the JSON object")
 	}
 	return o, nil
 }
@@ -106,7 +106,7 @@ func (o Object) MarshalIndent() []byte {
 // VerifyText returns an error unless text is exactly what [Object.MarshalIndent] writes.
 func (o Object) VerifyText(text []byte) error {
 	if !bytes.Equal(o.MarshalIndent(), text) {
-		return damagef("it is not as it was written")
+		return damagef("the file was modified after it was written")
 	}
 	return nil
 }

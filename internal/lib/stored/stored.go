@@ -74,7 +74,7 @@ func (f *Format) Read(text []byte, into any) (later Object, err error) {
 	}
 	for ; version < f.Version; version++ {
 		if o, err = f.Migrations[version](o); err != nil {
-			return nil, damagef("bring version %d up to %d: %w", version, version+1, err)
+			return nil, damagef("upgrade version %d to %d: %w", version, version+1, err)
 		}
 	}
 	known, later := o.splitKnown(reflect.TypeOf(into).Elem())
@@ -84,7 +84,8 @@ func (f *Format) Read(text []byte, into any) (later Object, err error) {
 	}
 	if err := d.Decode(into); err != nil {
 		if name, unknown := strings.CutPrefix(err.Error(), "json: unknown field "); unknown {
-			return nil, fmt.Errorf("%w: it has a field %s that this one does not know: use the build that wrote it, or a later one", ErrNewer, name)
+			return nil, fmt.Errorf("%w: the file has a field %s that this build does not know: "+
+				"use the build that wrote it, or a later one", ErrNewer, name)
 		}
 		return nil, damagef("%w", err)
 	}
@@ -101,9 +102,11 @@ func (f *Format) readVersion(o Object) (int, error) {
 	}
 	switch {
 	case version > f.Version:
-		return 0, fmt.Errorf("%w: it has %s %d, this build knows %d: use the build that wrote it, or a later one", ErrNewer, f.VersionMember, version, f.Version)
+		return 0, fmt.Errorf("%w: the file has %s %d, but this build supports up to %d: use the build that wrote it, "+
+			"or a later one", ErrNewer, f.VersionMember, version, f.Version)
 	case version < f.First:
-		return 0, fmt.Errorf("it has %s %d, which was never released; the first was %d", f.VersionMember, version, f.First)
+		return 0, fmt.Errorf("the file has %s %d, which was never released; the first released version is %d",
+			f.VersionMember, version, f.First)
 	}
 	return version, nil
 }

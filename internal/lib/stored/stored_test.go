@@ -49,7 +49,7 @@ func TestOldVersionsAreBroughtUp(t *testing.T) {
 	if _, err := v2.Read(old, &got); err != nil || got.Name != "apple" || got.Trees[0].Height != 3 {
 		t.Errorf("Read = %+v, %v; want the apple", got, err)
 	}
-	if _, err := v2.Read(write(t, v1, map[string]any{"format": 1}), &got); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "bring version 1 up to 2: it has no label") {
+	if _, err := v2.Read(write(t, v1, map[string]any{"format": 1}), &got); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "upgrade version 1 to 2: it has no label") {
 		t.Errorf("Read without a label = %v; want it refused as damaged", err)
 	}
 }
@@ -87,14 +87,14 @@ func TestWhatCannotBeReadIsNamed(t *testing.T) {
 		text, want string
 		is         error
 	}{
-		"a later version":        {string(write(t, v2, fruit{Format: 3})), "format 3, this build knows 2: use the build that wrote it", ErrNewer},
-		"a member inside others": {string(write(t, v2, map[string]any{"format": 2, "trees": []tall{{3, 4}}})), `a field "Width" that this one does not know`, ErrNewer},
+		"a later version":        {string(write(t, v2, fruit{Format: 3})), "format 3, but this build supports up to 2: use the build that wrote it", ErrNewer},
+		"a member inside others": {string(write(t, v2, map[string]any{"format": 2, "trees": []tall{{3, 4}}})), `a field "Width" that this build does not know`, ErrNewer},
 		"a change":               {strings.Replace(good, "apple", "apply", 1), "checksum", ErrDamaged},
 		"no checksum":            {`{"format": 2}`, "checksum", ErrDamaged},
 		"half of it":             {good[:len(good)/2], "", ErrDamaged},
-		"two of them":            {good + good, "follows its end", ErrDamaged},
-		"a member twice":         {`{"format": 2, "format": 1}`, "comes twice", ErrDamaged},
-		"another type":           {`[1]`, "no JSON object", ErrDamaged},
+		"two of them":            {good + good, "follows the JSON object", ErrDamaged},
+		"a member twice":         {`{"format": 2, "format": 1}`, "appears twice", ErrDamaged},
+		"another type":           {`[1]`, "not a JSON object", ErrDamaged},
 		"a version in words":     {`{"format": "two"}`, "format is", ErrDamaged},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -94,9 +94,9 @@ func (t *Table) Millionths(column int) int64 {
 	n, ok := ParseMillionths(number.Plain)
 	switch {
 	case errors.Is(err, ErrMarkOpen):
-		t.Reject(column, err.Error()+"; save numbers without separators and not with three places")
+		t.Reject(column, err.Error()+"; save numbers without thousands separators, and avoid exactly three decimal places")
 	case errors.Is(err, ErrOtherMark):
-		t.Reject(column, err.Error()+" than the numbers before it")
+		t.Reject(column, err.Error()+" from the earlier numbers")
 	case !ok, number.Unit != "": // The caller could not tell grams from kilograms.
 		t.Reject(column, "is not a number within ±10¹²")
 	}

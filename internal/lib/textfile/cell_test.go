@@ -17,7 +17,7 @@ func TestNumbers(t *testing.T) {
 		"2,55|1,234|1.234|1.234,5|1\u00a0234,5|-1,5E+01": "[2.55 1.234 1234 1234.5 1234.5 -15]",
 		"0.001|1,234|1.234|1E+05":                        "[0.001 1234 1.234 100000]",
 		"1.234":                                          `:2: x "1.234" may have a decimal mark or`,
-		"1.5|1,5":                                        `:3: x "1,5" has another decimal mark`,
+		"1.5|1,5":                                        `:3: x "1,5" has a different decimal mark`,
 		"1.234.5":                                        `:2: x "1.234.5" is not a number`,
 		"NaN":                                            `:2: x "NaN" is not a number`,
 		"":                                               `:2: x "" is not a number`,
@@ -38,7 +38,7 @@ func TestIDs(t *testing.T) {
 func TestTimes(t *testing.T) {
 	checkCells(t, func(t *Table) any { return t.Time(0).Format("Jan2/15") }, map[string]string{
 		"2010-12-01 08:26:00 UTC|01.12.2010 08:26|2010-12-01T09:26:00+01:00": "[Dec1/08 Dec1/08 Dec1/08]",
-		"12/1/2010 8:26":          `:2: x "12/1/2010 8:26" is in a form that puts either`,
+		"12/1/2010 8:26":          `:2: x "12/1/2010 8:26" is ambiguous: it may have either`,
 		"2010-12-01 08:26:00 CST": `:2: x "2010-12-01 08:26:00 CST" has an abbreviation`,
 	})
 }

@@ -59,7 +59,8 @@ func findEncoding(name string) (page encoding.Encoding, err error) {
 			return page, nil
 		}
 	}
-	return nil, fmt.Errorf("%q is no known encoding; want one such as windows-1252, windows-1250, cp850, macintosh, gbk or shift_jis", name)
+	return nil, fmt.Errorf("%q is not a known encoding; use a name such as windows-1252, windows-1250, cp850, "+
+		"macintosh, gbk or shift_jis", name)
 }
 
 func keepsASCII(page encoding.Encoding) bool {
@@ -102,7 +103,7 @@ func (r *Reader) chooseEncoding() string {
 // decodePiece converts the next bytes to UTF-8. isAssumed says that neither they nor the user tell their encoding.
 func (r *Reader) decodePiece(size int) (text []byte, isAssumed bool, err error) {
 	if bytes.IndexByte(r.unread[:size], 0) >= 0 {
-		return nil, false, errors.New("holds a NUL byte, so it is not text")
+		return nil, false, errors.New("contains a NUL byte, so it is not text")
 	}
 	if isASCII(r.unread[:size]) {
 		return r.unread[:size], false, nil
@@ -121,7 +122,7 @@ func (r *Reader) decodePiece(size int) (text []byte, isAssumed bool, err error) 
 		text, err = r.decodeNamed(text, isValid)
 		return text, false, err
 	case r.refusesGuess && !isValid && !looksWestern(text):
-		return nil, false, errors.New("the encoding is none of UTF-8, UTF-16 and Windows-1252; save the file as UTF-8")
+		return nil, false, errors.New("the encoding is not UTF-8, UTF-16 or Windows-1252; save the file as UTF-8")
 	case r.refusesGuess && r.sawUTF8 && (r.saw1252 || !isValid):
 		return nil, false, errMixedEncodings
 	case !isValid:

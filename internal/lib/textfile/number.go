@@ -17,9 +17,9 @@ type Number struct {
 
 var (
 	// ErrMarkOpen is the error of a number such as 2.000 while the decimal mark is unknown.
-	ErrMarkOpen = errors.New("may have a decimal mark or a thousands separator")
+	ErrMarkOpen = errors.New("is ambiguous: it may have a decimal mark or a thousands separator")
 	// ErrOtherMark is the error of a number that contradicts the given decimal mark.
-	ErrOtherMark = errors.New("has another decimal mark")
+	ErrOtherMark = errors.New("has a different decimal mark")
 
 	errNotNumber = errors.New("is not a number")
 )

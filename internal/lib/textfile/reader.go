@@ -222,7 +222,7 @@ func (r *Reader) addNote(line int, note string) {
 		return
 	}
 	if len(r.Notes) == maxNotes {
-		note = "from here on, lines that are left out are not noted"
+		note = "further skipped lines are not reported"
 	}
 	r.Notes = append(r.Notes, fmt.Sprintf("%s:%d: %s", r.name, line, note))
 }

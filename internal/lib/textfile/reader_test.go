@@ -21,9 +21,9 @@ func TestReader(t *testing.T) {
 		want: "", "\ufeffaé\r\n\ufeffb\r\n": "", "aé\rb\r": "", "a\xe9\nb\n": "", packed.String(): "",
 		"\xff\xfea\x00\xe9\x00\r\x00\n\x00b\x00\n\x00": "",
 		"\x00a\x00\xe9\x00\n\x00b\x00\n":               "",
-		"a\n\xcc\xee\xf1\xea\xe2\xe0":                  "f:2: the encoding is none of",
+		"a\n\xcc\xee\xf1\xea\xe2\xe0":                  "f:2: the encoding is not UTF-8, UTF-16",
 		"é\n\xe9\n":                                    "f:2: UTF-8 is mixed",
-		"abcd\n\x00":                                   "f:2: holds a NUL",
+		"abcd\n\x00":                                   "f:2: contains a NUL",
 		"PK\x03\x04":                                   "f: is a workbook",
 		packed.String()[:packed.Len()-4]:               "unexpected EOF",
 	} {

@@ -28,10 +28,12 @@ const (
 const maxCells = 1 << 16
 
 var (
-	errOpenQuote    = errors.New("a quote is not closed, or the file is cut off; close it, and double the quotes within a cell")
+	errOpenQuote = errors.New("a quote is not closed, or the file is truncated; close the quote, " +
+		"and double the quotes within a cell")
 	errStrayQuote   = errors.New("a quote does not close at the end of its cell; close it, and double the quotes within a cell")
-	errSwallowedRow = errors.New("a quote swallows the rows below it; close it, and double the quotes within a cell")
-	errManyCells    = errors.New("the row has too many cells")
+	errSwallowedRow = errors.New("an open quote makes the following rows part of one cell; close the quote, " +
+		"and double the quotes within a cell")
+	errManyCells = errors.New("the row has too many cells")
 
 	backslashes = strings.NewReplacer(`\"`, `"`, `\\`, `\`)
 )

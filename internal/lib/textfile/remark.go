@@ -85,7 +85,7 @@ func (t *Table) rememberTitles(lines int) {
 		}
 	}
 	if hasTitle {
-		t.text.addNote(lines+1, "the table begins here; the lines above are left out")
+		t.text.addNote(lines+1, "the table begins here; the lines above are skipped")
 	}
 }
 

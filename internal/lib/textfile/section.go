@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-var errOtherHeader = errors.New("a header with other columns than the first; put each table into a file of its own")
+var errOtherHeader = errors.New("this header has different columns from the first header; " +
+	"put each table into a separate file")
 
 func (t *Table) setHeader(cells []string) {
 	t.header, t.names = slices.Clone(cells), map[string]bool{}

@@ -59,7 +59,7 @@ func (t *Table) fitRow(isEnded bool) error {
 	}
 	if filled > s.named && !s.isUnnamedNoted {
 		s.isUnnamedNoted = true
-		t.text.addNote(t.line, "a column without a name is left out")
+		t.text.addNote(t.line, "a column without a name is skipped")
 	}
 	s.observeRow(t.row)
 	s.previous = length
@@ -72,7 +72,7 @@ func (t *Table) fitRow(isEnded bool) error {
 func (t *Table) checkShortRow(isEnded bool) error {
 	s, length := &t.shape, len(t.row)
 	if !isEnded && length < s.shortest {
-		return fmt.Errorf("the file is cut off: its last row has %d of %d columns and no line end", length, s.named)
+		return fmt.Errorf("the file is truncated: its last row has %d of %d columns and no line end", length, s.named)
 	}
 	for _, other := range separators {
 		if length == 1 && other != t.Separator() && strings.Count(t.row[0], string(other)) >= s.named-1 {

@@ -126,7 +126,7 @@ func (t *Table) Next() bool {
 			t.failRow(err)
 		case len(trimRow(t.row)) == 0, isRuler(text), t.followHeader():
 		case t.isRemark(text, skipped > 0):
-			t.text.addNote(t.line, "a title or footer is left out")
+			t.text.addNote(t.line, "a title or footer is skipped")
 		default:
 			t.failRow(t.fitRow(isEnded))
 			return t.err == nil

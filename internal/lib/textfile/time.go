@@ -15,9 +15,9 @@ const (
 
 var (
 	// ErrOrderOpen is the error of a date such as 03/04/2026 while the order of day and month is unknown.
-	ErrOrderOpen = errors.New("is in a form that puts either the day or the month first")
+	ErrOrderOpen = errors.New("is ambiguous: it may have either the day or the month first")
 	// ErrOtherOrder is the error of a date that contradicts the given order.
-	ErrOtherOrder = errors.New("is a date only with day and month in the other order")
+	ErrOtherOrder = errors.New("is a valid date only if day and month are swapped")
 
 	errNotDate   = errors.New("is not a date")
 	errSerialDay = errors.New("is not a date, but may be a spreadsheet's serial day; format the column as dates")
