@@ -1,6 +1,6 @@
 # Alert rules for Prometheus, with native histograms switched on. Every alert has
 # a runbook in docs/operate/runbooks.md. "page" is urgent, "ticket"
-# waits for the morning. Each cluster needs its own job label.
+# can wait for working hours. Each cluster needs its own job label.
 groups:
   - name: anabranch
     rules:
@@ -10,38 +10,38 @@ groups:
         labels: {severity: page}
         annotations: {summary: "No node of any cluster is scraped"}
       - alert: AnabranchClusterDown
-        # A cluster's targets may vanish with its nodes, so it is known by what it has reported in the last week.
+        # A cluster's targets may disappear with its nodes, so clusters are identified by the last week's metrics.
         expr: group by (job) (last_over_time(anabranch_node_ready[7d])) unless on (job) anabranch_node_ready
         for: 2m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: no node of this cluster is scraped"}
       - alert: AnabranchNoLeader
-        # Only a group's own nodes report on it, so it vanishes if they are all down.
+        # Only a group's own nodes export its metrics, so the series disappear if all of those nodes are down.
         expr: |
           (sum by (job, group) (anabranch_group_leader)
             or sum by (job, group) (last_over_time(anabranch_group_leader[1h])) * 0 and on (job) anabranch_node_ready) == 0
         for: 1m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has no leader and decides nothing"}
+        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has no leader and processes no events"}
       - alert: AnabranchGroupHalted
         expr: max by (job, group) (anabranch_group_halted) == 1
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} is halted"}
-      # Counters are compared node by node, so that a replica that moves away hides no increase.
+      # Counters are compared node by node, so that moving a replica cannot hide an increase.
       - alert: AnabranchOversold
         expr: |
           sum by (job, group) (anabranch_outbox_outcomes_total{outcome="oversold"}
             - (anabranch_outbox_outcomes_total{outcome="oversold"} offset 15m
               or anabranch_outbox_outcomes_total{outcome="oversold"} * 0) > 0)
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has more reserved than on hand"}
+        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has more units reserved than on hand"}
       - alert: AnabranchDeliveryStopped
         expr: |
           sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"}
             - (anabranch_delivery_operations_total{outcome="permanent"} offset 15m
               or anabranch_delivery_operations_total{outcome="permanent"} * 0) > 0)
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has stopped delivering, and does not try again"}
+        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has stopped delivering to Kafka, and will not retry"}
       - alert: AnabranchCriticalAlarm
         expr: max by (job) (anabranch_node_alarms{level="critical"}) > 0
         for: 1m
@@ -65,7 +65,7 @@ groups:
         expr: max by (job) (anabranch_node_replicas_lost) > 0
         for: 30m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: the replicas of a lost node are not made anew"}
+        annotations: {summary: "{{ $labels.job }}: the replicas of a lost node have not been rebuilt"}
       - alert: AnabranchNodeNotReady
         expr: anabranch_node_ready == 0
         for: 10m
@@ -75,7 +75,7 @@ groups:
         expr: max by (job, instance, group) (anabranch_group_damaged) == 1
         for: 10m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} has a damaged replica of group {{ $labels.group }} that is not replaced"}
+        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} has a corrupt replica of group {{ $labels.group }} that has not been replaced"}
       - alert: AnabranchClockOff
         expr: abs(anabranch_node_clock_offset_seconds) > 0.5
         for: 1m
@@ -85,12 +85,12 @@ groups:
         expr: anabranch_node_warning{code="disk_full"} == 1
         for: 1m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: the disk of {{ $labels.instance }} is full, and it takes no entries"}
+        annotations: {summary: "{{ $labels.job }}: the disk of {{ $labels.instance }} is full, so the node accepts no log entries"}
       - alert: AnabranchDiskFilling
         expr: anabranch_node_warning{code="disk_filling"} == 1
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: the disk of {{ $labels.instance }} will be full"}
+        annotations: {summary: "{{ $labels.job }}: the disk of {{ $labels.instance }} is filling up"}
       - alert: AnabranchOrdersFailing
         expr: max by (job) (anabranch_node_warning{code="orders_failing"}) == 1
         for: 2m
@@ -105,16 +105,16 @@ groups:
         expr: anabranch_node_warning{code="reload_failed"} == 1
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} refuses a changed file, and keeps its old tokens or certificates"}
+        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} rejected a changed file, and keeps its old tokens or certificates"}
       - alert: AnabranchMemoryAboveLimit
         expr: anabranch_node_warning{code="memory_above_limit"} == 1
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} may take more memory than its cgroup allows"}
+        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} may use more memory than its cgroup allows"}
       - alert: AnabranchReplicaReplaced
         expr: increase(anabranch_group_quarantines_total[1h]) > 0
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} has quarantined a damaged replica of group {{ $labels.group }}"}
+        annotations: {summary: "{{ $labels.job }}: {{ $labels.instance }} has quarantined a corrupt replica of group {{ $labels.group }}"}
       - alert: AnabranchLeadershipUnsteady
         expr: sum by (job, group) (increase(anabranch_group_elections_total[15m])) > 5
         labels: {severity: ticket}
@@ -142,7 +142,7 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: a shard of group {{ $labels.group }} is stuck moving to another group"}
-      # A refused transfer of a contact is routine, and is not to be redriven.
+      # A rejected transfer of a service contact is routine, and should not be redriven.
       - alert: AnabranchDeadLetters
         expr: |
           sum by (job, group, code) (anabranch_core_dead_letters_total{code!="contact_not_transferred"}
