@@ -115,7 +115,7 @@ func TestServeRefusesEmulatedServices(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := process.Start(t, "serve", "--config", serveConfig(t, dir, "n1", s.startBrokers(t).ListenAddrs()[0], ""))
-			if code := p.AwaitExit(); code != ui.ExitFailed || !oneLine(p.Output(), "no topic ids") {
+			if code := p.AwaitExit(); code != ui.ExitFailed || !oneLine(p.Output(), "do not support topic ids") {
 				t.Errorf("exit code %d, output:\n%s\nwant one line about topic ids", code, p.Output())
 			}
 			if _, err := os.Stat(dir + "/n1/node"); err == nil {

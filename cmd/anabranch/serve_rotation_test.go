@@ -17,8 +17,8 @@ func TestServeFollowsTokensAndCertificate(t *testing.T) {
 	n := process.StartServe(t, serveConfig(t, dir, "n1", startKafka(t), settings))
 	secure(t, dir)
 	tokens := clitest.WriteFile(t, dir, "tokens", "a-token-of-next-year\n")
-	n.AwaitOutput(`"files read again","setting":"http.tls"`)
-	n.AwaitOutput(`"files read again","setting":"http.auth.tokens_file"`)
+	n.AwaitOutput(`"files reloaded","setting":"http.tls"`)
+	n.AwaitOutput(`"files reloaded","setting":"http.auth.tokens_file"`)
 	n.AwaitOutput(`"msg":"ready"`)
 	n.UseTLS(dir+"/http.pem", tokens)
 	if err := n.Get("/v1/token", new(any)); err != nil {

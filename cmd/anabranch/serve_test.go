@@ -266,8 +266,8 @@ func TestServeRefuses(t *testing.T) {
 		{"no authority", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], tls: {ca_file: none.pem}}", "kafka.tls.ca_file: open none.pem: no such file"},
 		{"no password", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], sasl: {mechanism: PLAIN, user: u, password_file: none}}", "password_file: open none: no such file"},
 		{"no peer certificate", "", "peer: {tls: {ca_file: none.pem, cert_file: none.pem, key_file: none.key}}", "none.pem: no such file"},
-		{"tokens for all to read", "", "http: {auth: {tokens_file: " + dir + "/open}}", "has mode 0644: others may read it; run chmod 600"},
-		{"API key for all to read", "", "http: {tls: {cert_file: " + dir + "/http.pem, key_file: " + dir + "/open.key}}", "http.tls: " + dir + "/open.key has mode 0644: others may read it; run chmod 600 " + dir + "/open.key"},
+		{"tokens for all to read", "", "http: {auth: {tokens_file: " + dir + "/open}}", "has mode 0644: other users can read the file; run chmod 600"},
+		{"API key for all to read", "", "http: {tls: {cert_file: " + dir + "/http.pem, key_file: " + dir + "/open.key}}", "http.tls: " + dir + "/open.key has mode 0644: other users can read the file; run chmod 600 " + dir + "/open.key"},
 		{"peer key for all to read", "", "peer: {tls: {ca_file: " + dir + "/http.pem, cert_file: " + dir + "/http.pem, key_file: " + dir + "/open.key}}", "peer.tls.key_file: " + dir + "/open.key has mode 0644"},
 		{"Kafka key for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], tls: {cert_file: " + dir + "/http.pem, key_file: " + dir + "/open.key}}", "kafka.tls.key_file: " + dir + "/open.key has mode 0644"},
 		{"password for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], sasl: {mechanism: PLAIN, user: u, password_file: " + dir + "/open}}", "kafka.sasl.password_file: " + dir + "/open has mode 0644"},
@@ -309,7 +309,7 @@ func TestServeConfig(t *testing.T) {
 	}
 	bad := clitest.WriteFile(t, dir, "bad.yaml", "node: {id: n1, dta: x}\ncluster: {name: shop, durability: ssd}\nkafka: {brokers: ["+clitest.ClosedAddr(t)+"]}\n")
 	code, _, errs = run(t, "serve", "--config", bad)
-	if code != ui.ExitFailed || !strings.Contains(errs, "bad.yaml has 3 faults:") || !strings.Contains(errs, bad+":2:35: cluster.durability") {
+	if code != ui.ExitFailed || !strings.Contains(errs, "bad.yaml has 3 errors:") || !strings.Contains(errs, bad+":2:35: cluster.durability") {
 		t.Errorf("bad configuration = %d: %s", code, errs)
 	}
 	if code, _, errs = run(t, "serve"); code != ui.ExitUsage || !strings.Contains(errs, "--config is missing") {

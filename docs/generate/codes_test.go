@@ -14,9 +14,9 @@ func TestCodesPage(t *testing.T) {
 	}
 	for _, want := range []string{
 		"| `gtin_invalid` | Wrong length or check digit |\n",
-		"| `malformed_json` | Not exactly one JSON value. The field `at` says at which byte |\n",
+		"| `malformed_json` | Invalid JSON, or several JSON values. The field `at` gives the byte offset |\n",
 		"| `returns_not_taken` | Before an upgrade, a return came to a location that takes none | Redrive after the upgrade, which books the return and raises an alert |\n",
-		"| `wrong_type` | A value has another type than the field |\n",
+		"| `wrong_type` | Wrong data type for the field |\n",
 		"| `wrong_type` | 422 | ",
 		"| `input_denied` | not critical | ",
 		"| `backlog` | late | ",

@@ -124,7 +124,7 @@ func TestRetailFormatsAreLinked(t *testing.T) {
 	}
 	without := program.Config{Name: "shop", Plan: retail.Plan}
 	code, _, errs := clitest.Run(t, without, "dev", "--http", "127.0.0.1:0", "--kafka-port", "0")
-	if code != 1 || !strings.Contains(errs, "no format reads it") {
+	if code != 1 || !strings.Contains(errs, "no format decodes this type") {
 		t.Errorf("dev of package program = %d: %s; want the plan refused", code, errs)
 	}
 }

@@ -90,7 +90,7 @@ func TestOwnEventsAndQueries(t *testing.T) {
 		expectOutput(t, p, code, want, "event", "send", "--addr", addr, "-f", clitest.WriteFile(t, t.TempDir(), "e.json", event))
 	}
 	sendEvent(0, "applied", `{"id":"1","type":"measured","device":"a/1","degrees":-18}`)
-	sendEvent(1, "this topology takes measured", `{"id":"2","type":"mesured","device":"a/1"}`)
+	sendEvent(1, "this topology accepts measured", `{"id":"2","type":"mesured","device":"a/1"}`)
 	sendEvent(1, "a key is empty", `{"id":"3","type":"measured"}`)
 	for _, c := range []struct {
 		code       int

@@ -22,7 +22,7 @@ func TestOpenNamesWhatIsWrong(t *testing.T) {
 		"a bit changed":         {func(d string) error { return write(filepath.Join(d, "group-1", "MANIFEST-000002"), []byte("lisT")) }, "group-1/MANIFEST-000002: snapshot is corrupt: its checksum"},
 		"a file is foreign":     {func(d string) error { return write(filepath.Join(d, "group-1", "000009.sst"), nil) }, "group-1/000009.sst: snapshot is corrupt: it does not belong"},
 		"the manifest changed":  {func(d string) error { return edit(d, `"index": 100`, `"index": 101`) }, "manifest.json: snapshot is corrupt: its checksum"},
-		"the manifest is older": {func(d string) error { return edit(d, fmt.Sprintf(`"version": %d`, formatNumber), `"version": 9`) }, "version 9, this build knows"},
+		"the manifest is older": {func(d string) error { return edit(d, fmt.Sprintf(`"version": %d`, formatNumber), `"version": 9`) }, "version 9, but this build supports"},
 		"the manifest is half":  {func(d string) error { return os.Truncate(filepath.Join(d, "manifest.json"), 200) }, "manifest.json: snapshot is corrupt"},
 		"there is no manifest":  {func(d string) error { return os.Remove(filepath.Join(d, "manifest.json")) }, "no snapshot"},
 	} {

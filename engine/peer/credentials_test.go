@@ -74,7 +74,7 @@ func TestTLSFilesChange(t *testing.T) {
 				t.Error("half of a change was taken")
 			}
 		}
-		if n := strings.Count(out.String(), "not good"); n != 1 {
+		if n := strings.Count(out.String(), "files are invalid"); n != 1 {
 			t.Errorf("lines about wrong files = %d; want 1:\n%s", n, out.String())
 		}
 		write(t, f.KeyFile, key)

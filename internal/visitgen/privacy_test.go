@@ -20,10 +20,10 @@ func TestInputsNeedPrivacyClasses(t *testing.T) {
 		`A string 'v:"a" privacy:"secret"'`:                 `unknown privacy class "secret"`,
 		`A string 'v:"a" privacy:"kept" rules:"needed"'`:    `unknown rule "needed"`,
 		`A string 'v:"a" privacy:"kept" rules:"quantity"'`:  `the rule "quantity" does not fit`,
-		`A string 'v:"a" privacy:"pseudonym" rules:"key"'`:  "takes no rule but required",
+		`A string 'v:"a" privacy:"pseudonym" rules:"key"'`:  "accepts only the rule 'required'",
 		`A string 'v:"a" privacy:"kept" rules:"gtin,epc"'`:  "exclude each other",
 		`A int64 'v:"a" privacy:"pseudonym"'`:               "does not fit",
-		`A int64 'v:"a" rules:"min=1"'`:                     "items of a list",
+		`A int64 'v:"a" rules:"min=1"'`:                     "minimum length of a list",
 		`A []event.Identifier 'v:"a" privacy:"kept"'`:       "which takes pseudonym",
 		`A int64 'v:"a"'; _ operators.Input 'name:"scan2"'`: "needs a tag such as type",
 	} {

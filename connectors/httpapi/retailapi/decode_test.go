@@ -15,11 +15,11 @@ import (
 func TestUnreadable(t *testing.T) {
 	for _, tt := range []struct{ old, now, field, detail string }{
 		{"own_online", "fax", "channel", `channel "fax": none of own_store, franchise_store, own_online, marketplace, social`},
-		{"own_online", "someone@example.org", "channel", `channel: none of own_store, franchise_store, own_online, marketplace, social`},
-		{`"quantity":2`, `"quantity":0`, "lines[0].quantity", `lines[0].quantity "0": not a whole number, or a sign that has no meaning there`},
+		{"own_online", "someone@example.org", "channel", `channel: not one of own_store, franchise_store, own_online, marketplace, social`},
+		{`"quantity":2`, `"quantity":0`, "lines[0].quantity", `lines[0].quantity "0": not a whole number, or zero or negative where that is not allowed`},
 		{`"lines"`, `"destination":{"lat":"52,52"},"lines"`, "destination.lat",
 			"destination.lat: lat beyond ±90 or lon beyond ±180, or not a number; a comma in a number: write a decimal point and no thousands separators"},
-		{`{"order"`, `{order`, "", "the body, at byte 1: not exactly one JSON value"},
+		{`{"order"`, `{order`, "", "the body, at byte 1: invalid JSON, or several JSON values"},
 	} {
 		body := strings.Replace(orderBody, tt.old, tt.now, 1)
 		w := call(t, newHandler(t, &fake{}, nil), "POST", "/v1/orders", body, "Idempotency-Key", "k-1")

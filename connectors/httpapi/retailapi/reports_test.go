@@ -75,13 +75,13 @@ func TestWhoGetsWhichReport(t *testing.T) {
 		{"all", "sales", 404, "sales-by-origin"},
 		{"all", "scores?brand=a", 422, "it has place, city_tier, store_format"},
 		{"all", "scores?to=2026-01-01", 422, "no dimension"},
-		{"all", "returns?from=2026-02-30", 422, "is no day"},
+		{"all", "returns?from=2026-02-30", 422, "is not a day"},
 		{"all", "returns?from=2026-02-02&to=2026-02-01", 422, "is after"},
-		{"all", "returns?channel=web", 422, "none of own_store"},
+		{"all", "returns?channel=web", 422, "not one of own_store"},
 		{"orders", "anonymous-orders?by=place&sort=-place&limit=1", 200, `"rows":[["there",`},
 		{"orders", "anonymous-orders?by=place&limit=1", 200, `"row_count":2,"more_rows":true`},
 		{"orders@here", "anonymous-orders?by=place&limit=1", 200, `"row_count":1}`},
-		{"orders", "anonymous-orders?sort=colour", 422, "no column"},
+		{"orders", "anonymous-orders?sort=colour", 422, "not a column"},
 		{"all", "returns?sku=a&sku=b", 422, "one value"},
 	} {
 		if w := callAs(t, h, c.token, "GET /v1/reports/"+c.question, ""); w.Code != c.status || !strings.Contains(w.Body.String(), c.want) {

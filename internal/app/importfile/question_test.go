@@ -168,7 +168,7 @@ func TestRecognisedHeaders(t *testing.T) {
 	checkCases(t, []readCase{
 		{flags: "stock", text: "sku,product,location,quantity\nM1,Mug,q,-3\n", want: "sku:M1,location:q,quantity:-3 … !recognised"},
 		{text: "Product,Location,Quantity\n[M1] Mug,WH/Stock/A,-3\n[M1] Mug,WH/Stock/B,2\n[M1] Mug,Scrap,1\n",
-			want: "sku:M1,location:WH/Stock,quantity:0} … recognised as Odoo's … ignores it for its Location … imported as 0"},
+			want: "sku:M1,location:WH/Stock,quantity:0} … recognised as Odoo's … ignores it because of its Location … imported as 0"},
 		{text: "Handle,Variant SKU,Variant Inventory Qty\nmug,'007,3\nmug,,\n", want: "sku:007,location:shopify,quantity:3}"},
 		{flags: "stock set:location=q", text: "Handle,Option1 Value,SKU,quantity,Depot\nh,S,M1,2,3\n", want: "location:q,quantity:2} … !recognised"},
 		{text: "Handle,Title,Option1 Value,SKU,On hand,Committed,Available\nh,T,S,M1,10,2,8\n", want: "location:shopify,quantity:10} … !quantity:8"},

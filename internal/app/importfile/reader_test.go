@@ -199,7 +199,7 @@ unpivot: {columns: '^in (?P<key>.+)$'}
 mapping: {type: stock.counted, fields: {sku: $.item, location: $.key, quantity: $.value}}`
 	checkCases(t, []readCase{
 		{mapping: orders, text: "No;Day;State;Item;Count;Sum\n1;02~03~2024;paid;x;4;1.000,00 €\n2;;;y;1;1\n1;;;z;1;0,00\n2;02~03~2024;void;y;2;1\n3;02~03~2024;paid;tip;1;0\n4;02~03~2024;odd;x;1;1\n",
-			want: `2024-03-01T23:00:00Z,order:W-1,currency:EUR,lines:[{line:1,sku:x,quantity:4,unit_price:250}] … refused f:7 no rule takes the record; $.state is "odd" … f:3 and 1 more: skipped … f:6: skipped … !W-2 … !W-3`},
+			want: `2024-03-01T23:00:00Z,order:W-1,currency:EUR,lines:[{line:1,sku:x,quantity:4,unit_price:250}] … refused f:7 no rule matches the record; $.state is "odd" … f:3 and 1 more: skipped … f:6: skipped … !W-2 … !W-3`},
 		{mapping: orders, flags: "open-orders set:reserved=3 set:reserved_at=q", text: "No,Day,State,Item,Count,Sum\n1,02~03~2024,paid,x,3,10\n1,,,y,3,9\n",
 			want: "sku:x,quantity:2,unit_price:3.333333 … {line:3,sku:x,quantity:1,unit_price:3.333334}]} [{[{q  2}] [] 0} {[{q  3}] [] 0} {[{q  1}] [] 0}]"},
 		{mapping: orders, text: "No,Day,State,Item,Count,Sum\n1,02~03~2024,paid,rice,1500 g,9\n2,02~03~2024,paid,rice,1.5,9\n", want: "quantity:1500,unit_price:6, … refused f:2 quantity 1500 g is in thousandths"},

@@ -41,12 +41,12 @@ func TestCertificates(t *testing.T) {
 	}{
 		{[]string{"retail", "n1=10.0.0.1", "n2"}, "", []string{"ca.key", "ca.pem", "n1.key", "n1.pem", "n2.key", "n2.pem"}},
 		{[]string{"retail", "n1=10.0.0.1", "n2", "n3=shop.example"}, "", []string{"n3.key", "n3.pem"}},
-		{[]string{"retail", "n1=10.0.0.9"}, "not good for 10.0.0.9: make it anew with --renew", nil},
+		{[]string{"retail", "n1=10.0.0.9"}, "not valid for 10.0.0.9: reissue it with --renew", nil},
 		{[]string{"retail", "n1=10.0.0.9", "--renew"}, "", []string{"n1.pem"}},
 		{[]string{"retail", "n1=10.0.0.9"}, "", nil},
 		{[]string{"retail", "n3", "--renew"}, "", []string{"n3.pem"}},
 		{[]string{"retail", "n3=shop.example"}, "", nil}, // a renewed one is good for the hosts it had
-		{[]string{"other", "n1"}, "it is that of [anabranch://retail/n1], not of anabranch://other/n1", nil},
+		{[]string{"other", "n1"}, "was issued for [anabranch://retail/n1], not for anabranch://other/n1", nil},
 		{[]string{"retail", "ca"}, "authority's files use that name", nil},
 		{[]string{"retail", "../n1"}, "is not a name", nil},
 		{[]string{"retail", "n5=::1", "n5"}, "named twice", nil},
@@ -64,5 +64,5 @@ func TestCertificates(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "ca.key")); err != nil {
 		t.Fatal(err)
 	}
-	certificates("bring it back from where it is kept", "retail", "n4")
+	certificates("restore the CA's private key file", "retail", "n4")
 }

@@ -73,7 +73,7 @@ func TestSwappedLinkIsFollowed(t *testing.T) {
 			t.Errorf("after %q, the till's token is not the only one", text)
 		}
 	}
-	if strings.Count(log.String(), "not good") != 1 || strings.Contains(log.String(), "a-token") {
+	if strings.Count(log.String(), "files are invalid") != 1 || strings.Contains(log.String(), "a-token") {
 		t.Errorf("log = %s; want the fault once, and no token", &log)
 	}
 }
