@@ -14,8 +14,7 @@ import (
 )
 
 // historyPages may name numbered levels: they are about older builds, or for contributors.
-var historyPages = []string{"docs/operate/upgrading.md", "docs/operate/upgrading-from-020.md",
-	"docs/reference/feature-levels.md", "docs/reference/commands.md",
+var historyPages = []string{"docs/operate/upgrading.md", "docs/reference/feature-levels.md", "docs/reference/commands.md",
 	"CHANGELOG.md", "CONTRIBUTING.md", "docs/internals/first-changes.md", "docs/internals/testing.md"}
 
 var (
