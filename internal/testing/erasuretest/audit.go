@@ -37,7 +37,7 @@ const (
 var remnants = []remnant{
 	{text: "Each identifier's pseudonym", kind: pseudonym, keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
 	{text: "Ids of the events", kind: pseudonym, keys: []string{"!cell/seen", "!cell/register"}},
-	{text: "The same in an `order.header`", kind: pseudonym, content: []string{"order_rows/buyers", "transactions/events"}},
+	{text: "`order.header`", kind: pseudonym, content: []string{"order_rows/buyers", "transactions/events"}},
 	{text: "Alert ids", kind: customerID, content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
 	{text: "updates of the customer's value", kind: customerID, keys: []string{"directory/entries"}},
 	{text: "its merges and splits", kind: customerID, keys: []string{"action/heads"}, content: []string{"action/others"}},
@@ -49,9 +49,9 @@ var remnants = []remnant{
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
 	{text: "Their orders"}, // this and the next five name nobody
 	{text: "[brands]"},
-	{text: "The marks of their"},
+	{text: "[imported]"},
 	{text: "[stock history]"},
-	{text: "[Credit]"},
+	{text: "[Attribution]"},
 	{text: "their searches"},
 }
 
