@@ -22,6 +22,6 @@ func TestBacktestGuide(t *testing.T) {
 	for _, s := range readSnippets(t, "docs/guides/backtest.md") {
 		out += sh.runScript(t, s.text)
 	}
-	checkShownLines(t, out, "history same change near change\nMONEY IN CNY\nsame: 0 of … decisions differ\nwith 1 further event …\nwhat-if: … decisions differ\n")
+	checkShownLines(t, out, "history same change near change\nMONEY IN CNY\nsame: 0 of … decisions differ\nwith 1 additional event …\nwhat-if: … decisions differ\n")
 	sh.runScript(t, "grep -q '<h2>Parcels by location' result.html\ngrep -q '<h2>Actions' quiet.html")
 }
