@@ -12,12 +12,12 @@ import (
 // kinds are the folders of the manual, each for one kind of page.
 var kinds = []string{"start", "concepts", "guides", "operate", "extend", "reference", "internals"}
 
-// listManual returns the pages in the folders of kinds, by their path below docs.
+// listManual returns the pages in the folders of kinds, by their path below docs. It omits forwarding pages.
 func listManual(t *testing.T) (pages []string) {
 	t.Helper()
 	for _, kind := range kinds {
 		err := fs.WalkDir(os.DirFS("."), kind, func(name string, _ fs.DirEntry, err error) error {
-			if path.Ext(name) == ".md" {
+			if path.Ext(name) == ".md" && !isForwardingPage(name) {
 				pages = append(pages, name)
 			}
 			return err
@@ -40,6 +40,12 @@ func readPage(t *testing.T, page string) string {
 
 func isGenerated(text string) bool { return strings.HasPrefix(text, "<!-- Code generated") }
 
+// isForwardingPage reports whether a page exists and only links to the new location of its subjects.
+func isForwardingPage(page string) bool {
+	text, err := os.ReadFile(page)
+	return err == nil && isGenerated(string(text)) && strings.Contains(string(text), "\n# This page has moved\n")
+}
+
 func TestIndexListsEveryPage(t *testing.T) {
 	var linked []string
 	for _, m := range relativeLink.FindAllStringSubmatch(readProse(t, "README.md"), -1) {
@@ -58,7 +64,7 @@ func TestPagesStandInTheFolderOfAKind(t *testing.T) {
 	manual := listManual(t)
 	for _, page := range listTrackedPages(t) {
 		name, inDocs := strings.CutPrefix(page, "docs/")
-		if inDocs && name != "README.md" && !slices.Contains(manual, name) && !isGenerated(readPage(t, name)) {
+		if inDocs && name != "README.md" && !slices.Contains(manual, name) && !isForwardingPage(name) {
 			t.Errorf("%s is in none of the folders %v", page, kinds)
 		}
 	}

@@ -42,8 +42,8 @@ func TestSourcesNamePagesThatExist(t *testing.T) {
 		file, _, _ := strings.Cut(line, ":")
 		for _, m := range namedPage.FindAllStringSubmatch(line, -1) {
 			page, anchor, section := m[1], m[2], m[3]
-			if page != "README.md" && !strings.Contains(page, "/") {
-				t.Errorf("%s names docs/%s, which is no page of the manual", file, page)
+			if isForwardingPage(page) {
+				t.Errorf("%s names docs/%s, which is only a forwarding page", file, page)
 				continue
 			}
 			checkLink(t, "../"+file, strings.Repeat("../", strings.Count(file, "/"))+"docs/"+page+anchor)
@@ -55,7 +55,7 @@ func TestSourcesNamePagesThatExist(t *testing.T) {
 }
 
 // What a released program or package says about the docs still leads somewhere: the page is
-// there, and it has the named section or a link to it.
+// there, and it has the printed anchor, or the named section or a link to it.
 func TestReleasedPathsStillResolve(t *testing.T) {
 	for _, release := range process.Releases {
 		tier.RequireTool(t, "the history of release "+release.Version, func() error {
@@ -67,7 +67,10 @@ func TestReleasedPathsStillResolve(t *testing.T) {
 			code, _, _ := strings.Cut(line, "// ") // no program prints its comments
 			for _, m := range namedPage.FindAllStringSubmatch(code, -1) {
 				printed++
-				text, section := readProse(t, m[1]), m[3]
+				text, anchor, section := readProse(t, m[1]), strings.TrimPrefix(m[2], "#"), m[3]
+				if anchor != "" && !hasAnchor(text, anchor) {
+					t.Errorf("release %s names %q, but that page has no such anchor: see docs/generate/forwarding.go", release.Version, m[0])
+				}
 				if !strings.Contains(text, "# "+section) && !strings.Contains(text, "["+section) {
 					t.Errorf("release %s names %q, but that page has no such subject: see docs/generate/forwarding.go", release.Version, m[0])
 				}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 )
 
@@ -24,6 +25,7 @@ var forwards = map[string][]forward{
 		{"Gaps", "operate/on-call.md#gaps"},
 		{"The runbooks of alerts", "operate/runbooks.md"},
 	},
+	"operate/point-in-time.md": {{"Restore", "operate/backup.md#restore"}, {"Point-in-time recovery", "operate/backup.md#point-in-time-recovery"}},
 	"operating.md": {
 		{"Run a cluster", "operate/cluster.md"},
 		{"Configuration", "reference/configuration.md"},
@@ -40,6 +42,12 @@ var forwards = map[string][]forward{
 	},
 }
 
+// forwardedHeadings lists, for pages in forwards, the old headings whose anchors released programs print.
+// Each stays a heading on the forwarding page, so that the anchor still resolves.
+var forwardedHeadings = map[string][]forward{
+	"operate/point-in-time.md": {{"Refusals", "operate/backup.md#restore-errors"}},
+}
+
 // renderForwards returns the forwarding pages by their path below docs. resolveLinks checks their targets.
 func renderForwards() map[string]string {
 	pages := map[string]string{}
@@ -49,7 +57,11 @@ func renderForwards() map[string]string {
 		for _, f := range list {
 			fmt.Fprintf(&page, "- [%s](/docs/%s)\n", f.subject, f.target)
 		}
-		pages[name] = page.String() + "\nThe [index](/docs/README.md) lists all pages.\n"
+		page.WriteString("\nThe [index](/docs/README.md) lists all pages.\n")
+		for _, f := range forwardedHeadings[name] {
+			fmt.Fprintf(&page, "\n## %s\n\nSee [](/docs/%s).\n", f.subject, f.target)
+		}
+		pages[filepath.FromSlash(name)] = page.String()
 	}
 	return pages
 }
