@@ -117,7 +117,7 @@ func (s *ClusterBody) diagnoseLeaders() (list []Finding, missed []string) {
 		case vacancyDamage:
 			t.Message = "too few replicas are healthy, so " + t.Message
 			t.Action = "delete nothing: the corrupt files may be the only copy of acknowledged writes; " +
-				"see docs/operate/failures.md, Data are damaged"
+				"see docs/operate/failures.md, Data is corrupt"
 		}
 		list = append(list, t)
 	}

@@ -152,7 +152,7 @@ func addAdvice(err error) error {
 		advice = "restore the snapshot's manifest from a copy, or pass that end time as --to and check the warnings; " +
 			"if the previous restore used --to and --without, use the same flags instead"
 	case errors.Is(err, archive.ErrDamaged), errors.Is(err, archive.ErrMissing):
-		advice = "restore the archive object from a copy, or see docs/operate/point-in-time.md#refusals"
+		advice = "restore the archive object from a copy, or see docs/operate/backup.md#restore-errors"
 	default:
 		return err
 	}

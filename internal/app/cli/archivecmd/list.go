@@ -113,5 +113,5 @@ func sumUpFindings(findings []string) error {
 	if len(findings) == 0 {
 		return nil
 	}
-	return ui.Findingsf("%s; see docs/operate/point-in-time.md#refusals", ui.Plural(len(findings), "finding"))
+	return ui.Findingsf("%s; see docs/operate/backup.md#restore-errors", ui.Plural(len(findings), "finding"))
 }

@@ -53,7 +53,7 @@ Records that were already published to Kafka after the restore point are listed 
 DIR` + toldSuffix + `. The command changes neither the archive nor Kafka.
 
 Except in a drill, stop the old cluster first, or the backup will miss its later
-changes. See docs/operate/point-in-time.md.`,
+changes. See docs/operate/backup.md.`,
 		Example: `  anabranch archive restore /backup/restored --config anabranch.yaml
   anabranch archive restore undone --config anabranch.yaml --to 2026-11-23T09:41Z --without anabranch:import`,
 		Args: cobra.ExactArgs(1),

@@ -43,7 +43,7 @@ Ctrl-C shuts down gracefully. With --data, the state survives restarts. Without 
 the state is stored in a temporary directory that is deleted on exit.
 
 With --data and --archive you can try a point-in-time restore: see
-docs/operate/point-in-time.md.`,
+docs/operate/backup.md.`,
 		Example: `  anabranch dev
   anabranch dev --nodes 3
   anabranch dev --data ./anabranch-data --durability memory
