@@ -1,5 +1,5 @@
 // The node's English is stored and published, so the console translates it by recognising it.
-// See "Sentences of the node" in docs/internals/console.md.
+// See "Server messages" in docs/internals/console.md.
 
 const separator = "; ";
 
