@@ -140,7 +140,7 @@ func TestServeWithLeastRights(t *testing.T) {
 	n.AwaitOutput(`"msg":"alarm","code":"input_denied"`)
 	grantTopic("retail.dead-letters", kadm.OpWrite)
 	grantTopic("retail.clicks", kadm.OpRead)
-	n.AwaitOutput(`"msg":"alarm is over","code":"input_denied"`)
+	n.AwaitOutput(`"msg":"alarm cleared","code":"input_denied"`)
 	process.WaitUntil(t, process.Timeout, "committed offsets", func() bool {
 		offsets, err := o.adm.FetchOffsets(o.ctx, kafka.DefaultGroup)
 		return err == nil && len(offsets["retail.sales"]) == 1

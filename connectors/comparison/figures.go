@@ -135,8 +135,8 @@ func (r *Result) tabulateMoney(currency int) Section {
 	if r.ServesUnequally() {
 		add("cost of the common orders", func(m *Money) Amount { return m.CommonCost })
 	}
-	add("lost sales of orders", func(m *Money) Amount { return m.LostOrders })
-	add("lost sales at tills", func(m *Money) Amount { return m.LostTillSales })
+	add("lost order sales", func(m *Money) Amount { return m.LostOrders })
+	add("lost POS sales", func(m *Money) Amount { return m.LostTillSales })
 	return s
 }
 
@@ -160,8 +160,8 @@ func (r *Result) tabulateOrders() Section {
 	s.addCount(" late", func(r *Run) int64 { return r.Promises.Late })
 	s.addCount(" failed", func(r *Run) int64 { return r.Promises.Failed })
 	s.addCount(" not yet due", func(r *Run) int64 { return r.Promises.Open })
-	s.addFigure("lost units of orders", asCount, func(r *Run) float64 { return r.Orders.FailedUnits })
-	s.addFigure("lost units at tills", asCount, func(r *Run) float64 { return r.LostTillUnits })
+	s.addFigure("lost order units", asCount, func(r *Run) float64 { return r.Orders.FailedUnits })
+	s.addFigure("lost POS units", asCount, func(r *Run) float64 { return r.LostTillUnits })
 	return s
 }
 

@@ -88,7 +88,7 @@ func TestArchiveRefusals(t *testing.T) {
 		removeObject(t, store, erasure)
 		rest := restoreFromArchive(t, n.config, append(flags, "--skip-damage")...)
 		rest.wantWarning(t, "no log segment has entries")
-		rest.wantWarning(t, "resend the API commands of that period")
+		rest.wantWarning(t, "the API commands in those entries are lost")
 		rest.wantWarning(t, "erasure objects")
 		if rest.Later["commands"] == 0 || rest.Later["erasures"] < whole.Later["erasures"]-1 {
 			t.Errorf("restore with damage = %v; want the rest of %v", rest.Later, whole.Later)

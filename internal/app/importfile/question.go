@@ -25,7 +25,7 @@ var (
 		"whether a weighed quantity of 25 in CSV means 25 kg or 25 g",
 		"use --weights units if 25 means 25 kg, or --weights thousandths if it means 25 g"}
 	askSameNumber = &Question{"same-number", []string{"join", "skip"},
-		"how to handle an order number with conflicting dates, buyers or contents",
+		"how to handle an order or receipt number with conflicting dates, buyers or contents",
 		"use --same-number join to import one order with the first date and buyer, " +
 			"or --same-number skip to skip the order; if numbers are reused, " +
 			"use a mapping that adds the year or store to the number"}
@@ -50,8 +50,8 @@ var (
 		"import consent withdrawals with an unrecognised purpose or medium",
 		"correct the value, or use --own-words keep to store it unchanged"}
 	// This one stops no import, since a refused count can be imported later.
-	askNegativeStock = &Question{Flag: "negative-stock", Answers: []string{"refuse", "zero"}, Help: "how to handle a " +
-		"negative stock count"}
+	askNegativeStock = &Question{Flag: "negative-stock", Answers: []string{"refuse", "zero"},
+		Help: "how to handle a negative stock count"}
 )
 
 // Questions lists those whose answers are [Assumptions].

@@ -79,7 +79,7 @@ func (rr *requestReader) readPeriod(r *comparison.Request) (err error) {
 		q.To = max(1, state.TimeOf(r.To))
 	}
 	if q.To != 0 && q.From >= q.To {
-		return errors.New("from is not before to")
+		return errors.New("the start of the period (from) must be before its end (to)")
 	}
 	q.WarmUp, err = parseWarmUp(cmp.Or(r.WarmUp, "0"))
 	return err

@@ -70,7 +70,7 @@ changes. See docs/operate/backup.md.`,
 	flags.BoolVar(&r.noKafka, "no-kafka", false,
 		"do not check Kafka for the cluster's identity, incarnations and already published records")
 	flags.Uint64Var(&r.request.Incarnation, "incarnation", 0,
-		"new incarnation (cluster generation) number; by default the next")
+		"new incarnation (cluster generation) number, higher than any used before; by default the next")
 	out := ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.parseRequest(cmd, args[0]); err != nil {

@@ -93,11 +93,11 @@ func (l laterReport) makeTable() *ui.Table {
 		}
 	}
 	addCount("API commands submitted again", l.Commands)
-	addCount("events of Kafka applied again", l.Events)
-	addCount("events left out", l.LeftOut)
-	addCount("erasures and withdrawals that can't be left out", l.Kept)
+	addCount("Kafka events applied again", l.Events)
+	addCount("events excluded", l.LeftOut)
+	addCount("erasures and withdrawals that can't be excluded", l.Kept)
 	addCount("erasures repeated", l.Erasures)
-	addCount("commands refused", l.Refused)
+	addCount("commands rejected", l.Refused)
 	addCount("dead letters", l.DeadLetters)
 	return t
 }
@@ -116,7 +116,8 @@ func (t *toldReport) render(w *ui.Page) {
 		renderOrders(w, t.Orders)
 	}
 	if len(t.APIOrders) > 0 {
-		w.Printf("These orders were placed or changed by API commands, which may be missing from the archive. " +
+		w.Printf("Input from Kafka is read again. " +
+			"The following orders were placed or changed by API commands, which may be missing from the archive. " +
 			"Check them once the cluster is running:\n")
 		renderOrders(w, t.APIOrders)
 	}
@@ -134,7 +135,8 @@ func renderOrders(w *ui.Page, orders []string) {
 		w.Printf("  %s\n", strings.Join(line, "  "))
 	}
 	if len(shown) < len(orders) {
-		w.Printf("  and %d more; use -o json to list all orders\n", len(orders)-len(shown))
+		w.Printf("  and %d more; the file of already published records has all orders, as does -o json\n",
+			len(orders)-len(shown))
 	}
 	w.Println()
 }

@@ -70,7 +70,7 @@ func (r *restoreRun) warnOfGaps(incarnation uint64, group int, log *archive.Log,
 			continue // A restored log begins at the index of its backup.
 		}
 		r.warnf("the archive is missing log entries %d to %d of group %d in incarnation %d, after %s: "+
-			"resend the API commands of that period, especially consent withdrawals",
+			"the API commands in those entries are lost; resend them, especially consent withdrawals",
 			reach.Last+1, reach.Resumes-1, group, incarnation, max(reach.Time, r.request.Snapshot.Time))
 	}
 }

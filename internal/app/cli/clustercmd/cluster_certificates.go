@@ -103,10 +103,10 @@ func isInvalidHost(s string) bool {
 }
 
 func printCertificate(w io.Writer, name, whose string, cert *x509.Certificate, made bool) error {
-	state := "is there already"
+	state := "already exists"
 	if made {
 		state = "made"
 	}
-	_, err := fmt.Fprintf(w, "%s.pem, %s.key: %s, %s, good until %s\n", name, name, whose, state, cert.NotAfter.Format(time.DateOnly))
+	_, err := fmt.Fprintf(w, "%s.pem, %s.key: %s, %s, valid until %s\n", name, name, whose, state, cert.NotAfter.Format(time.DateOnly))
 	return err
 }

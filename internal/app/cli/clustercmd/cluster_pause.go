@@ -38,7 +38,7 @@ The pause survives restarts, until you use --undo. A restored cluster is not pau
 		}
 		return out.PrintValue(answer, func(w *ui.Page) {
 			if *undo {
-				w.Println("the cluster decides again")
+				w.Println("the cluster has resumed processing")
 			} else {
 				w.Println("the cluster is paused and drained: it decides nothing more, and Kafka has all its records")
 			}

@@ -53,7 +53,7 @@ to see which pending records are already there, and delivers the rest. Groups wh
 progress is intact are not changed.`,
 	}, func(done *struct{ Repaired []int }, w *ui.Page) {
 		if len(done.Repaired) == 0 {
-			w.Println("the progress of all groups is sound")
+			w.Println("nothing to repair: the delivery progress of all groups is intact")
 		}
 		for _, g := range done.Repaired {
 			w.Printf("group %d: the progress record was reset, and delivery has resumed\n", g)

@@ -226,9 +226,9 @@ func (s *clusterStatus) fetchInputsFromLeaders(ctx context.Context, c *api.Clien
 		}
 		theirs, err := fetchInputs(ctx, c, n.HTTP)
 		if err != nil {
-			s.readerProblems = append(s.readerProblems, clusterapi.Finding{Message: fmt.Sprintf("the status of the "+
-				"inputs that node %s reads is unknown: %v", n.Node, err),
-				Action: "query that node directly, with --addr"})
+			s.readerProblems = append(s.readerProblems, clusterapi.Finding{
+				Message: fmt.Sprintf("the status of the inputs that node %s reads is unknown: %v", n.Node, err),
+				Action:  "query that node directly, with --addr"})
 			continue
 		}
 		for i := range s.Inputs {

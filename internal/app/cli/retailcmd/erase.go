@@ -29,9 +29,9 @@ disk. Removal continues if you interrupt the command.
 Kafka topics, backups and the archive keep the data until their own retention ends.
 Once the erasure is archived, no restore from that archive brings the person back.
 
-Later activity under the identifier is also ignored, even if the identifier was unknown.
-A new profile starts when the person gives consent, or authenticates a link to another
-identifier. See docs/operate/privacy.md.`,
+The person's later activity is also ignored, even if the identifier was unknown.
+A new profile starts when the person gives consent, or authenticates a link between the
+erased identifier and another identifier. See docs/operate/privacy.md.`,
 		Example: "  anabranch erase phone:+8613800138000 --document DSR-17",
 		Args:    cobra.ExactArgs(1),
 	}

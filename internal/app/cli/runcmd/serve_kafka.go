@@ -53,7 +53,7 @@ func (s *server) prepareTopics(ctx context.Context) error {
 		case errors.Is(err, connectors.ErrPermanent):
 			return fmt.Errorf("kafka: %w", err)
 		}
-		s.log.Debug("output topics wait for kafka", "err", err) // the node warns of an outage
+		s.log.Debug("the output topics cannot be prepared yet; retrying", "err", err) // the node warns of an outage
 		if !wait.Sleep(ctx, topicsRetryInterval) {
 			return nil
 		}

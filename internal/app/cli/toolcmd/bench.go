@@ -58,10 +58,10 @@ func newBenchKafka() *cobra.Command {
 		Use:   "kafka",
 		Short: "Measure the time from producing an event to consuming its committed decision",
 		Long: `Orders are produced one by one (linger 0) on a fixed schedule. Latency is measured until
-a read_committed consumer receives the decision. The run uses temporary topics. Without
---kafka it uses an embedded broker, whose performance is not representative of Apache
-Kafka. At the end the decision topic is read again; the exit code is 1 if a decision is
-lost or duplicated.`,
+a read_committed consumer receives the decision. The run creates its own topics and
+deletes them afterwards. Without --kafka it uses an embedded broker, whose performance
+is not representative of Apache Kafka. At the end the decision topic is read again; the
+exit code is 1 if a decision is lost or duplicated.`,
 		Example: `  anabranch bench kafka --nodes 3 --rate 2000 --duration 30s -o json
   anabranch bench kafka --nodes 1 --kafka localhost:9092 --rate 5000 --duration 30s -o json`,
 	}

@@ -20,8 +20,8 @@ at --rate are timed until a read_committed consumer sees their alert. The single
 only --events customers, and is stopped after each phase to count the bytes of its rows.
 
 The exit code is 1 in any of these cases:
-- A node in the six-node cluster has over 70 % of a node's state in the three-node
-  cluster.
+- A node in the six-node cluster stores over 70 % as many row bytes as a node in the
+  three-node cluster.
 - An order takes more than one commit.
 - A customer, decision or alert is lost or duplicated.`,
 		Example: "  anabranch bench sizing --customers 1000000 --hot-memory-mib 768 -o json",

@@ -28,9 +28,9 @@ before fitting, so the policy holds only weights and keyed hashes.
 
 Two rows are compared only if they share a blocking key (--block): a field, ~field for a
 phonetic match, or several fields joined by +. By default, the command chooses blocking
-keys from all fields and field pairs, and a match threshold that avoids merging
-different people. Other settings come from the built-in policy: review the file before
-you publish it.`,
+keys from all fields and field pairs, and a match threshold that does not merge rows
+that look like different people overall. Other settings come from the built-in policy:
+review the file before you publish it.`,
 		Example: `  anabranch fit identity persons.csv --key people.key --field surname,born,city
   anabranch policy publish -f identity.yaml`,
 		Args: cobra.ExactArgs(1),

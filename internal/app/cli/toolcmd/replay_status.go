@@ -252,7 +252,7 @@ func (r *replayRun) printSummary(script *replay.Script, before, after *clusterSt
 			w.Printf("left out: %d %s\n", s.LeftOut[what], what)
 		}
 		if s.Ignored > 0 {
-			w.Printf("ignored: %d events that are of no use here\n", s.Ignored)
+			w.Printf("ignored: %d events that Anabranch does not use\n", s.Ignored)
 		}
 		if s.DeadLetters > 0 {
 			w.Println("see 'anabranch dead-letters list' for the causes")

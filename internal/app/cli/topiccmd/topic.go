@@ -67,7 +67,7 @@ func printTopics(list *clusterapi.TopicsBody, w *ui.Page) {
 }
 
 func newTopicList() *cobra.Command {
-	cmd := &cobra.Command{Use: "list", Short: "List the topics added with 'topic apply'",
+	cmd := &cobra.Command{Use: "list", Short: "List the topics configured with 'topic apply'",
 		Example: "  anabranch topic list", Args: cobra.NoArgs}
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, _ []string) error {
 		return api.CallAndPrint(cmd.Context(), c, out, api.Get(nil, "topics"), printTopics)
@@ -83,7 +83,7 @@ func newTopicGet() *cobra.Command {
 		}
 		i := slices.IndexFunc(list.Topics, func(t clusterapi.TopicBody) bool { return t.Topic == args[0] })
 		if i < 0 {
-			return fmt.Errorf("topic %s was not added with 'topic apply'; see 'anabranch topic list'", args[0])
+			return fmt.Errorf("topic %s was not configured with 'topic apply'; see 'anabranch topic list'", args[0])
 		}
 		doc, err := json.Marshal(list.Topics[i])
 		if err != nil {

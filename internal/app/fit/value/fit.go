@@ -55,7 +55,7 @@ func Fit(lines []Line, end int64, base *event.ValuePolicy) (*Fitted, error) {
 }
 
 // ErrTooFew: there are too few repeat customers to learn from.
-var ErrTooFew = errors.New("fewer than 100 customers who bought on more than one day")
+var ErrTooFew = errors.New("too little data to fit the model: fewer than 100 customers bought on more than one day")
 
 // ErrAlike: all customers bought equally often, so no ranking can be learned.
 var ErrAlike = errors.New("in the later part of the period, all customers bought equally often or not at all, " +

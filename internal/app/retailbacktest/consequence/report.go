@@ -64,8 +64,8 @@ var descriptions = [ruleCount]Use{
 		"transfer receipt or adjustment was reduced to the units present."},
 	recordKept: {Name: "record_kept", Text: "A master data update was ignored, " +
 		"to keep an additional event's record."},
-	notCovered: {Name: "not_covered", Text: "An event was applied unchanged, " +
-		"because no rule adapts it to this run."},
+	notCovered: {Name: "not_covered", Text: "An event was affected by a difference from history " +
+		"that no rule handles."},
 }
 
 // Report says what the rules have done in one trial.
