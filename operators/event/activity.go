@@ -62,8 +62,8 @@ type Click struct {
 	_ operators.Input `type:"promotion.viewed" requires:"campaign"`
 	_ operators.Input `type:"promotion.clicked" requires:"campaign"`
 
-	// The session id, an identifier of type `session`. A click without `customer` counts for a customer once
-	// `identity.linked` links the session to that customer.
+	// The session id, an identifier of type `session`. A click without `customer` is recorded for the session, and
+	// counts for a customer once `identity.linked` links the session to that customer.
 	Session  string        `v:"session" privacy:"pseudonym"`
 	Customer []Identifier  `v:"customer"`                                  // the customer. Send at least a cookie with every click
 	Channel  string        `v:"channel" privacy:"shown" rules:"channel"`   // the sales channel
@@ -242,7 +242,8 @@ type AgentStatus struct {
 	Staff string `v:"staff" privacy:"kept" rules:"required,key"` // the employee
 	// False signs the agent out: the agent gets no new contacts, and current contacts are rerouted.
 	Available bool `v:"available" rules:"required"`
-	// If true, the agent gets contacts only from customers whom they served in the last 24 hours.
+	// If true, the agent gets new contacts only from customers whom they were the last to serve, within the `service`
+	// policy's `own_agent_us` (default: 24 hours).
 	Suspended bool `v:"suspended"`
 	// The agent's maximum concurrent contacts, up to 200; default: the `service` policy's `capacity`.
 	Capacity int64    `v:"capacity"`

@@ -106,8 +106,8 @@ type CreditBooked struct {
 	// The sale: `order:ORDER`, or `receipt:LOCATION/RECEIPT/DAY` with the UTC date. In the location, `~` is escaped as
 	// `~0` and `/` as `~1`.
 	Sale string `v:"sale"`
-	// `sold` for a new sale or reopened order, `returned` for a return, `cancelled` for any other decrease,
-	// `reattributed` if the contributors change, and otherwise `changed`.
+	// The cause of the transaction: `sold` for a new sale or reopened order, `returned` for a return, `cancelled` for
+	// any other decrease, `reattributed` if the contributors change, and otherwise `changed`.
 	Reason   string        `v:"reason"`
 	Day      string        `v:"day"`      // the accounting date, in the time zone of the sale's location
 	Currency string        `v:"currency"` // the currency of all amounts. Amounts are not rounded to its minor unit

@@ -17,7 +17,9 @@ type DeadlinesPolicy struct {
 	// The time allowed to collect a ready pickup order. With 0, only the pickup window applies.
 	CollectWithin state.Time `v:"collect_within_us"`
 
-	Grace state.Time `v:"grace_us"` // the delay between an overdue alert and re-sourcing the order
+	// With `source_again: always`, the delay between an overdue alert and re-sourcing the order. It is also the maximum
+	// notice that an alert gives before an order is re-sourced to meet its promised date.
+	Grace state.Time `v:"grace_us"`
 	// The maximum time set aside for re-sourcing, so that another location can still meet the promised date.
 	Lead state.Time `v:"lead_us"`
 	// When an overdue order is re-sourced: `never`, only to meet the promised date (`promise`), or after every missed

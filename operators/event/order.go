@@ -48,8 +48,8 @@ type OrderPlaced struct {
 	Customer     []Identifier `v:"customer"`                                           // the buyer
 	PaymentToken string       `v:"payment_token" privacy:"pseudonym"`                  // the tokenised payment method
 	Destination  *Destination `v:"destination"`                                        // the delivery destination. If omitted, all distances count as 0
-	// The promised delivery or pickup time. A backorder does not wait for supply that arrives later; see
-	// docs/reference/features/orders.md#promises.
+	// The promised delivery or pickup time. The chosen delivery service or pickup store must meet this time, and a
+	// backorder does not wait for supply that arrives later; see docs/reference/features/orders.md#promises.
 	PromisedBy state.Time `v:"promised_by"`
 	Backorder  bool       `v:"backorder"`                               // true lets out-of-stock lines wait for supply that has an arrival date
 	Lines      []Line     `v:"lines" rules:"required,priced,discounts"` // the goods; see docs/reference/topics/sales.md#lines

@@ -147,7 +147,8 @@ type AllocationPolicy struct {
 	Pools []PoolRule `v:"pools"`
 	// Rules that exclude channels from an owner's stock; at most 200 together with `pools`.
 	Franchises []OwnerRule `v:"franchises"`
-	// Reduces available stock by the fraction weight × (1 − confidence), rounded up; 0 to 1.
+	// Promises fewer units where the stock figure is uncertain; 0 to 1. The share weight × (1 − confidence) is not
+	// promised, rounded up. With weight 1 and confidence 0.75, that is 3 of 10 units.
 	ConfidenceWeight state.Decimal `v:"confidence_weight"`
 	// Penalises locations whose order acceptance rate is below 0.95: each parcel costs this amount × (0.95 − rate)
 	// extra; 0 to 1,000,000.
@@ -213,7 +214,7 @@ type OwnerRule struct {
 
 // ValuePolicy defines customer value, tiers and marketing strategies. See docs/reference/features/customer-value.md.
 type ValuePolicy struct {
-	// For how many days after a customer last used a channel it counts for `channel_factors`; 1 to 730.
+	// A channel counts towards `channel_factors` for this many days after the customer last used it; 1 to 730.
 	ChannelDays int64 `v:"channel_days"`
 	// From 1 to 5 multipliers of the value index, for customers who use one channel, two channels and so on. The
 	// factors must increase, and no increase may exceed the previous increase.
@@ -226,8 +227,8 @@ type ValuePolicy struct {
 	// A customer's trend compares the activity in this many days with the preceding period of equal length; 7 to 365.
 	TrendDays int64       `v:"trend_days"`
 	Tiers     []ValueTier `v:"tiers"` // from 1 to 16 tiers, the lowest first
-	// Hysteresis for tier downgrades, from 0 to below 1. With 0.1, a customer loses a tier only when their index is 10
-	// % below its threshold.
+	// A margin that stops customers from switching back and forth between tiers, from 0 to below 1. With 0.1, a
+	// customer loses a tier only when their value index is 10 % below the tier's threshold.
 	TierSlack state.Decimal `v:"tier_slack"`
 	// Up to 64 marketing strategies. The first entry that matches a customer applies. An empty list in an entry matches
 	// all customers.
@@ -300,7 +301,7 @@ type PurchaseModel struct {
 // ExpectedDays is the expected number of future purchase days of an active customer with Repeated
 // repeat purchase days.
 type ExpectedDays struct {
-	// The days on which the customer made a repeat purchase: 0 in the first row, then increasing.
+	// The number of days with a purchase, not counting the customer's first: 0 in the first row, then increasing.
 	Repeated int64           `v:"repeated"`
 	Since    []ExpectedSince `v:"since"` // the forecasts by time since the first purchase, in 1 to 64 columns
 }

@@ -29,8 +29,8 @@ type CreditPolicy struct {
 	// An employee's points for an in-store order that another location fulfils; 0 to 1,000,000.
 	SavedPoints int64 `v:"saved_points"`
 
-	// The weight of a click relative to an impression, from 1 to 1,000; see docs/reference/features/credit.md#media. 0
-	// keeps the active value, initially 10.
+	// The attribution weight of a click relative to an impression, from 1 to 1,000. The value 0 keeps the active
+	// weight, which is initially 10. See docs/reference/features/credit.md#media.
 	ClickWeight int64 `v:"click_weight" since:"feature.CampaignReports" rare:"true"`
 }
 

@@ -14,8 +14,8 @@ type IdentityPolicy struct {
 	Rules []LinkRule `v:"rules"`
 	// Up to 32 identifier types that identify a person, not a device.
 	Persons []string `v:"persons" privacy:"kept" rules:"lower"`
-	// An identifier is treated as shared between people if its links to any one type in `persons` exceed this number; 1
-	// to 500.
+	// An identifier, such as a device, is treated as shared between people if it is linked to more than this many
+	// identifiers of one type in `persons`; 1 to 500.
 	SharedAbove int64 `v:"shared_above"`
 	// The event-time window in which links count towards `shared_above`; above 0.
 	SharedWithin state.Time `v:"shared_within_us"`

@@ -83,7 +83,7 @@ type ShelvesPolicy struct {
 	UntaggedCategories []string `v:"untagged_categories" privacy:"kept"`
 	StorageZones       []string `v:"storage_zones" privacy:"kept"` // zones in which nothing counts as misplaced; if empty, `backroom` and `stockroom`
 
-	// How long an ended count session waits for late tag reads; 1 second to 1 hour.
+	// How long an ended count session waits for late tag reads. Each new tag restarts the wait; 1 second to 1 hour.
 	CountGrace state.Time `v:"count_grace_us"`
 	// The timeout after which a count session without `count.ended` is abandoned; 1 second to 1 day.
 	CountTimeout state.Time `v:"count_timeout_us"`
@@ -144,7 +144,8 @@ type ProposalsPolicy struct {
 	ShortBelow state.Decimal `v:"short_below"`
 	// The extra stock cover when replenishing: the target stock lasts for `short_below` lead times plus this duration.
 	Cover state.Time `v:"cover_us"`
-	// The multiple of its own target stock that a location keeps when transferring stock to another location; 1 to 20.
+	// How much stock cover a location keeps when it transfers stock to another location, as a multiple of its target
+	// cover (`short_below` lead times plus `cover_us`); 1 to 20.
 	DonorKeeps  state.Decimal `v:"donor_keeps"`
 	MinTransfer int64         `v:"min_transfer"`  // the smallest transfer that is suggested
 	SlowAfter   state.Time    `v:"slow_after_us"` // stock is slow-moving after this long without a sale

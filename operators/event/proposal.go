@@ -24,8 +24,8 @@ type Outlook struct {
 	AtRisk    int64         `v:"at_risk"`    // the forecast shortage at `until`, in units
 	Surplus   int64         `v:"surplus"`    // the forecast units left at `until`
 
-	// The units on supplier orders that are due in time. The other forecast fields exclude these units; see
-	// docs/reference/features/proposals.md#pace-and-refills.
+	// The units that suppliers are due to deliver to this stock pool in time. The other forecast fields exclude these
+	// units; see docs/reference/features/proposals.md#pace-and-refills.
 	OnOrder int64 `v:"on_order" since:"feature.SupplierOrders" rare:"true"`
 
 	// The strength of the evidence: `low`, `medium` or `high`; see

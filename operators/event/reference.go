@@ -15,8 +15,8 @@ type Location struct {
 	// The type of location. A `web` location raises an alert when an SKU sells out.
 	Kind   string `v:"kind" privacy:"kept" rules:"words=location_kind"`
 	Format string `v:"format" privacy:"kept"` // the store format, for use in allocation rules
-	// The sales channel; visits default to `own_store`. `own_online`, `marketplace` and `social` locations raise an
-	// alert when an SKU sells out.
+	// The location's sales channel. If omitted, visits to the location count as `own_store`. `own_online`,
+	// `marketplace` and `social` locations raise an alert when an SKU sells out.
 	Channel string        `v:"channel" privacy:"shown" rules:"channel"`
 	Lat     state.Decimal `v:"lat"`                   // degrees north; if `lat` and `lon` are both 0, distances count as 0
 	Lon     state.Decimal `v:"lon"`                   // degrees east

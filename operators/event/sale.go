@@ -15,7 +15,7 @@ type ReturnReceived struct {
 	Order    string `wire:"order" privacy:"shown" rules:"key"`             // the original order number, if any
 	Document string `wire:"document" privacy:"shown" rules:"required,key"` // the return number
 	Channel  string `wire:"channel" privacy:"shown" rules:"channel"`       // the sales channel
-	// The receiving location. A location whose master data does not set `takes_returns` raises an alert.
+	// The receiving location. If the location is in master data without `takes_returns`, the return raises an alert.
 	Location string `wire:"location" privacy:"shown" rules:"required,key"`
 	// The stock pool; default: the location's first pool, or else `store`.
 	Pool string `wire:"pool" privacy:"shown" rules:"key"`

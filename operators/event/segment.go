@@ -20,9 +20,9 @@ type Segment struct {
 	When string `v:"when" privacy:"kept"`
 	// The consent that members must have given; required with `live`, `medium` or `brand`.
 	Purpose string `v:"purpose" privacy:"kept" rules:"words=segment_purpose"`
-	// The medium that members' consent must cover; if empty, the consent must cover all media.
+	// The medium that members' consent must cover. If empty, members need a consent that specifies no medium.
 	Medium string `v:"medium" privacy:"kept" rules:"words=contact_medium"`
-	// The brand that members' consent must cover; if empty, the consent must cover all brands.
+	// The brand that members' consent must cover. If empty, members need a consent that specifies no brand.
 	Brand string `v:"brand" privacy:"kept"`
 	Live  bool   `v:"live"` // if true, membership changes are published to `retail.segments`
 }

@@ -149,6 +149,7 @@ type ContactEnded struct {
 	Contact string         `v:"contact"` // the contact's id: its `case`, or else its `service.contacted` event's `id`
 	About   ContactSubject `v:"about"`   // the contact's latest `service.contacted`
 	Agent   string         `v:"agent"`   // the contact's agent, if any
+	// Why the contact ended.
 	// `resolved`: by a `service.resolved`. `expired`: the contact timed out. `late`: it timed out before its event
 	// arrived, and was not routed. `queue_full`: no agent was free and `max_waiting` contacts were queued. `erased`:
 	// the customer was erased.

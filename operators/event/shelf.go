@@ -17,8 +17,8 @@ type CountStarted struct {
 	Session  string   `v:"session" privacy:"kept" rules:"required,exact"`
 	Location string   `v:"location" privacy:"shown" rules:"required,key"` // the location
 	Zones    []string `v:"zones" privacy:"kept"`                          // the zones to count; default: the whole location
-	// Handhelds whose reads belong to this session although their batches omit `session`; at most 4,096 bytes together
-	// with `zones`.
+	// Handhelds whose reads belong to this session even if their batches omit `session`. `readers` and `zones` together
+	// may have at most 4,096 bytes.
 	Readers []string `v:"readers" privacy:"kept"`
 }
 

@@ -62,7 +62,7 @@ type StockTransferred struct {
 
 	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`      // the product
 	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location that sends the goods
-	// The stock pool; default: the location's first pool, or else `store`.
+	// The sending stock pool; default: the location's first pool, or else `store`.
 	Pool     string `v:"pool" privacy:"shown" rules:"key"`
 	To       string `v:"to" privacy:"shown" rules:"required,key"`            // the location that receives the goods
 	ToPool   string `v:"to_pool" privacy:"shown" rules:"key"`                // the receiving stock pool
@@ -234,8 +234,8 @@ type StockAlert struct {
 	// over 500 tags, the rest follow in `alert.extended`.
 	Found int64 `v:"found"`
 	// For `discrepancy` and `delivery_mismatch`, the count, transfer or delivery number, if any. For `supply_*` alerts,
-	// the supplier order number. For return alerts, `ORDER/DOCUMENT`, only the return's `document` if it has no order,
-	// or `receipt/RECEIPT` for goods returned on a POS receipt.
+	// the supplier order number. Return alerts have `ORDER/DOCUMENT` for a return with an order, the return's
+	// `document` for a return without an order, and `receipt/RECEIPT` for goods returned on a POS receipt.
 	Document string `v:"document"`
 	// For `out_of_stock`, `below_safety`, `bundle_stock`, `replenish` and `slow_seller`, the free units in this stock
 	// pool.

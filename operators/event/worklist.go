@@ -60,8 +60,8 @@ type WorklistsPolicy struct {
 	// The local time, as HH:MM, at which the daily worklist is published. A change does not bring forward an already
 	// scheduled worklist.
 	WriteAt string `v:"write_at" privacy:"kept"`
-	// If a location had no open proposals, how long its worklist waits after the first proposal to collect more; 1
-	// second to 12 hours.
+	// The minimum delay between an idle location's first proposal and its worklist, so that further proposals can be
+	// included; 1 second to 12 hours.
 	Gather state.Time `v:"gather_us"`
 	// How long a declined proposal stays off the worklist; 1 second to 400 days. A change applies to later responses.
 	DeclinedRest state.Time `v:"declined_rest_us"`
