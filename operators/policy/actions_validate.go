@@ -141,7 +141,7 @@ func (k *checker) checkActionRule(field string, r *event.ActionRule) {
 		k.faultf("%s.after_us: is missing; with restocked, set it to the maximum wait for the restock", field)
 	}
 	if r.Warranty && r.After == 0 {
-		k.faultf("%s.after_us: is missing; set it to how long before the warranty ends the rule should run", field)
+		k.faultf("%s.after_us: is missing; with warranty, set it to the notice period before the warranty ends", field)
 	}
 	if r.Warranty && r.Restocked {
 		k.faultf("%s.warranty: cannot be combined with restocked; remove one of the two", field)

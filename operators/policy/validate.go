@@ -96,6 +96,8 @@ const maxFaultBytes = 16 << 10
 // MoreFaults ends a list of faults that is incomplete.
 const MoreFaults = "[truncated: there are more faults]"
 
+// faultf adds a fault. A dead letter stores the first fault's text up to its first colon, so a change to that text,
+// or to the order of the checks, needs a feature level.
 func (k *checker) faultf(format string, args ...any) {
 	switch {
 	case k.faultBytes < maxFaultBytes:

@@ -115,7 +115,8 @@ func (k *checker) checkChannelFactors(list []event.ChannelFactor) {
 	for i, f := range list {
 		field := fmt.Sprintf("channel_factors[%d]", i)
 		if f.Channels != int64(i+1) {
-			k.faultf("%s.channels: is %d, but must be %d, the entry's position in the list", field, f.Channels, i+1)
+			k.faultf("%s.channels: is %d, but must be %d; list the factors for 1, 2, 3 channels and so on in order",
+				field, f.Channels, i+1)
 		}
 		k.checkAmount(field+".factor", f.Factor, 1, maxFactor)
 		if i > 0 && f.Factor <= list[i-1].Factor {
