@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -52,17 +51,29 @@ func TestOnlyFirstFaultPrefixIsStored(t *testing.T) {
 
 // A fault may be reworded after its first colon. Replicas of different releases must agree on the text before it.
 func TestReleasedFaultPrefixesAreKept(t *testing.T) {
-	released, err := os.ReadFile("testdata/fault_prefixes.golden") // one line per call of faultf
-	if err != nil {
-		t.Fatal(err)
-	}
 	counts := countFaultPrefixes(t)
-	for prefix := range strings.SplitSeq(strings.TrimSpace(string(released)), "\n") {
-		counts[prefix]--
-		if counts[prefix] < 0 {
-			t.Errorf("a fault with the prefix %q is gone: dead letters store it, so keep it for released levels", prefix)
+	for prefix, released := range releasedFaultPrefixes {
+		if counts[prefix] < released {
+			t.Errorf("%d faults have the prefix %q; want %d, since dead letters store it", counts[prefix], prefix, released)
 		}
 	}
+}
+
+// releasedFaultPrefixes is the result of countFaultPrefixes for the released feature levels.
+var releasedFaultPrefixes = map[string]int{
+	"%s": 25, "%s, %s, %s, %s": 1, "%s.%s": 1, "%s.action": 1, "%s.actions": 1, "%s.after_us": 2, "%s.channels": 3,
+	"%s.cost": 2, "%s.days": 1, "%s.effect": 1, "%s.entitlements": 1, "%s.escalation": 4, "%s.factor": 2,
+	"%s.from": 2, "%s.hold_out": 2, "%s.most": 1, "%s.on": 1, "%s.owner": 1, "%s.pool": 1, "%s.purpose": 2,
+	"%s.repeated": 2, "%s.rule": 2, "%s.say": 1, "%s.share": 1, "%s.valid_us": 1, "%s.values": 1, "%s.warranty": 1,
+	"%s.when": 1, "%s[%d].weeks": 1, "%s[0].weeks": 1, "author, comment": 1, "bid_prices.horizon_us": 1, "caps": 1,
+	"channel_factors": 1, "currency": 3, "declared": 3, "depletion_alerts": 1, "epcis.sources[%d] is empty": 1,
+	"execution.count_every_us": 1, "followed_groups": 1, "followed_groups[%d]": 1, "groups": 1, "half_value": 1,
+	"hold_outs": 1, "limits": 1, "limits[%d]": 1, "matching.%s": 1, "matching.blocks": 2,
+	"matching.fields.%s.common[%d].hash": 1, "media_weights": 3, "most_together, alert_above": 1, "name %q": 3,
+	"order_timeout_us": 1, "pickup_preparation_us": 1, "pickup_window_us": 1, "pools, franchises": 1,
+	"presence.sold_hours %d": 1, "prices": 1, "purchases.expected": 1, "reservation_ttl_us": 1, "return_days": 1,
+	"returns_to": 1, "review_every_us": 1, "rules": 4, "safety_stock": 1, "shadow": 1,
+	"shared_above, shared_within_us": 1, "split": 1, "strategies": 1, "tiers": 1, "timezone": 1, "write_at": 1,
 }
 
 // countFaultPrefixes counts the package's calls of faultf by their format up to its first colon.
