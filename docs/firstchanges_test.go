@@ -63,7 +63,7 @@ func (x *exercise) copySources() {
 	}
 }
 
-// The first exercise is the measure of what a feature takes.
+// The first exercise shows how little code a feature needs.
 func TestNewEventTypeIsOneFileAndTwoLines(t *testing.T) {
 	var got []string
 	for _, b := range blocks(t, firstChanges, "diff")[:4] {
@@ -80,7 +80,7 @@ func TestNewEventTypeIsOneFileAndTwoLines(t *testing.T) {
 	}
 }
 
-// The diffs apply, and a new term of an order takes six files with its test and its gate.
+// The diffs apply, and a new order field takes six files, including its test and feature constant.
 func TestNewTermIsSixFiles(t *testing.T) {
 	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
 	for _, b := range blocks(t, firstChanges, "diff") {
@@ -136,15 +136,15 @@ func (x *exercise) checkDocuments() {
 		"openapi.json":                     "/v1/occupancy/{location}",
 		"reference/topics/interactions.md": "people who came in",
 		"reference/topics/sales.md":        "wrapped as a gift",
-		"reference/topics/reference.md":    "serves no orders for now",
+		"reference/topics/reference.md":    "temporarily fulfils no orders",
 	} {
 		if text, err := os.ReadFile(filepath.Join(docs, file)); !strings.Contains(strings.ToLower(string(text)), want) {
-			x.t.Errorf("generated %s lacks %s: %v", file, want, err)
+			x.t.Errorf("generated %s is missing %s: %v", file, want, err)
 		}
 	}
 }
 
-// runCommands sends the new event to the new program, and asks for it as the page does.
+// runCommands sends the new event to the new program, and queries the result as the page does.
 func (x *exercise) runCommands() {
 	t, program := x.t, filepath.Join(x.dir, "bin", "anabranch")
 	dev := process.Build(program).Start(t, "dev", "--http", "127.0.0.1:0", "--kafka-port", "0")
@@ -185,7 +185,7 @@ func applyHunk(lines []string, anchor, body string) ([]string, error) {
 	var before, after []string
 	for line := range strings.SplitSeq(body, "\n") {
 		if strings.IndexAny(line, " +-") != 0 {
-			return nil, fmt.Errorf("%q is no line of a diff", line)
+			return nil, fmt.Errorf("%q is not a diff line", line)
 		}
 		if line[0] != '+' {
 			before = append(before, line[1:])
@@ -218,7 +218,7 @@ func writeOverlayFile(t *testing.T, path, text string) {
 	}
 }
 
-// run runs a program in a folder and returns its output.
+// run runs a program in a directory and returns its output.
 func run(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), program, args...)
