@@ -23,7 +23,7 @@ func (c *Config) markRefused(err error) error {
 	case !isAny(err, permanentAdminErrors), errors.As(err, new(*connectors.RefusedError)):
 		return err
 	case isAny(err, deniedErrors):
-		return &connectors.RefusedError{Cause: c.nameTransactionRight(err), Remedy: "grant the ACL (docs/operate/kafka.md)"}
+		return &connectors.RefusedError{Cause: c.nameTransactionRight(err), Remedy: "grant the ACL (docs/operate/kafka.md, Rights)"}
 	case errors.Is(err, kerr.InvalidTransactionTimeout):
 		return &connectors.RefusedError{Cause: err, Remedy: fmt.Sprintf("raise the brokers' transaction.max.timeout.ms to %d", c.TransactionTimeout.Milliseconds())}
 	}

@@ -93,8 +93,7 @@ func (f *Fetcher) readSpans(ctx context.Context, unread map[connectors.Partition
 				f.Remove(id)
 			case time.Since(lastMoved) > stalledTimeouts*f.cfg.TransactionTimeout:
 				return fmt.Errorf("%s partition %d: the transaction at offset %d is still open and blocks reading of "+
-					"later records; "+
-					"kafka-transactions.sh can find and abort it", id.Topic, id.Partition, fetch.Position)
+					"later records; kafka-transactions.sh can find and abort it", id.Topic, id.Partition, fetch.Position)
 			default:
 				unread[id] = span{fetch.Position, s.end}
 			}

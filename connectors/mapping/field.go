@@ -56,7 +56,7 @@ func requireLines(at string, write writer) writer {
 	return func(tx *txn) {
 		start := len(tx.out)
 		if write(tx); len(tx.out) == start {
-			tx.failValue(at, "the record gives no lines, so the event would apply to the whole order; "+
+			tx.failValue(at, "the record gives no lines, and an event without lines applies to all lines; "+
 				"if that is intended, write a rule without lines for such records")
 		}
 	}

@@ -80,7 +80,8 @@ func (c *compiler) compileRules(spec object) (rules []*rule) {
 		}
 	}
 	if !c.isStored && sharedBytes*len(list) > maxInheritedBytes {
-		c.addFault("mapping", "the %d rules inherit %d bytes each in type, id, source and time; want at most %d KiB in all",
+		c.addFault("mapping", "the %d rules inherit %d bytes each from the top-level type, id, source and time; "+
+			"shorten those values or use fewer rules, to reach at most %d KiB in all",
 			len(list), sharedBytes, maxInheritedBytes>>10)
 		return nil
 	}

@@ -25,8 +25,9 @@ var (
 		"Days use that location's time zone."
 	limitOfBrands = fmt.Sprintf("A profile keeps its last %d brands. "+
 		"A lifecycle phase may expire up to a week late.", profile.Limits.Brands)
-	// Released answers have this wording. From feature.KeptInterests on, the number holds for each kind of SKU.
-	limitOfSKUs = fmt.Sprintf("The last %d SKUs are kept per identifier. Purchased SKUs have priority.", profile.Limits.SKUs)
+	// Below feature.KeptInterests all SKUs share the limit, but purchased SKUs have priority.
+	limitOfSKUs = fmt.Sprintf("Each identifier keeps up to %d recently purchased SKUs. Viewed SKUs are also limited.",
+		profile.Limits.SKUs)
 )
 
 var customers = &measure{

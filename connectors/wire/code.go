@@ -98,7 +98,7 @@ const (
 	// CodeQuantityInvalid: not a whole number, or zero or negative where that
 	// has no meaning.
 	//
-	// Advice: An example is a negative quantity of goods received.
+	// Advice: Examples are a negative quantity of goods received, and a return with both positive and negative lines.
 	CodeQuantityInvalid = "quantity_invalid"
 	// CodeQuantityAbsurd: a quantity beyond ±[MaxQuantity].
 	CodeQuantityAbsurd = "quantity_absurd"

@@ -130,7 +130,7 @@ func (r Rule) Describe() string {
 	if r.Also != nil {
 		text += ", and also " + joinRoles(r.Also, ", ")
 	}
-	gets := map[Scope]string{ScopeAny: "gets the same response.", ScopeOwn: "can access only their data.",
+	gets := map[Scope]string{ScopeAny: "gets the same response.", ScopeOwn: "can access only data within that limit.",
 		ScopeNone: "is denied."}
 	return text + ". A token that is limited to locations " + gets[r.Scope] +
 		" A token that is limited to brands " + gets[cmp.Or(r.Brands, ScopeNone)]

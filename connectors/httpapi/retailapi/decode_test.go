@@ -14,7 +14,7 @@ import (
 // somebody's is repeated.
 func TestUnreadable(t *testing.T) {
 	for _, tt := range []struct{ old, now, field, detail string }{
-		{"own_online", "fax", "channel", `channel "fax": none of own_store, franchise_store, own_online, marketplace, social`},
+		{"own_online", "fax", "channel", `channel "fax": not one of own_store, franchise_store, own_online, marketplace, social`},
 		{"own_online", "someone@example.org", "channel", `channel: not one of own_store, franchise_store, own_online, marketplace, social`},
 		{`"quantity":2`, `"quantity":0`, "lines[0].quantity", `lines[0].quantity "0": not a whole number, or zero or negative where that is not allowed`},
 		{`"lines"`, `"destination":{"lat":"52,52"},"lines"`, "destination.lat",

@@ -139,7 +139,8 @@ func (in *eventsInput) parseConditions(values url.Values) (*epcis.Query, trace.R
 	case in.OrderBy != "" && in.OrderBy != "eventTime":
 		return nil, span, &epcis.Fault{Field: "orderBy", Reason: "only eventTime is supported"}
 	case err != nil, in.Token != "" && !trace.IsPosition(string(last)):
-		return nil, span, &epcis.Fault{Field: "nextPageToken", Reason: "is not from a Link header"}
+		return nil, span, &epcis.Fault{Field: "nextPageToken",
+			Reason: "is invalid: copy the value from the Link header of the previous page"}
 	}
 	if span.From = trace.PositionOf(q.From); q.Until != 0 {
 		span.Until = trace.PositionOf(q.Until)

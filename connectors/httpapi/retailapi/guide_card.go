@@ -65,7 +65,7 @@ type GuidePlace struct {
 // GuideSuggestion is an item to offer.
 type GuideSuggestion struct {
 	SKU    string `json:"sku"`
-	Reason string `json:"reason" doc:"as in a recommendation"`
+	Reason string `json:"reason" doc:"why the item is suggested; the values are the same as for recommendations"`
 }
 
 // What fits a phone, and a talk on the shop floor.

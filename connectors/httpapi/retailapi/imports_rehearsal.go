@@ -37,7 +37,7 @@ type batchFacts map[rehearsal.Name]rehearsal.Fact
 func (a *importAPI) requireRehearsals() error {
 	if !a.Stages.HasLevel(feature.ImportRehearsal) {
 		return problem.New(http.StatusConflict, operators.CodeLevelNeeded,
-			"a dry run of an import needs a newer feature level: run cluster upgrade first")
+			"import dry runs and the list of weighed products need a newer feature level: run cluster upgrade first")
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ const (
 
 // maxOpenParts bounds the places of one line, so that it fits into its row.
 //
-// Limit (api): Locations at which one line of an imported order is reserved or shipped.
+// Limit (api): Stock pools at which one line of an imported order is reserved or shipped.
 // Beyond (refusal): The row is rejected with `open_line_invalid`.
 const maxOpenParts = 32
 
@@ -165,7 +165,8 @@ func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 				units, ordered.Quantity)
 		}
 		if !valid {
-			return fmt.Errorf("line %d: specify at most %d locations, each with a valid name and a quantity above 0",
+			return fmt.Errorf("line %d: specify at most %d stock pools, each with a valid name "+
+				"and a quantity above 0",
 				ordered.Line, maxOpenParts)
 		}
 		for _, p := range open.Reserved {

@@ -33,11 +33,11 @@ func addConditionRoutes(r *route.Router, parts backend.Parts) {
 	a := &conditionAPI{Parts: parts, turns: make(chan struct{}, samplesAtOnce)}
 	rule := access.Allow(access.ScopeNone, access.RoleMarketer)
 	route.Add(r, route.Route{Pattern: "GET /v1/condition-terms", Rule: rule,
-		ID: "list-condition-terms", Summary: "The variables, " +
-			"triggers and consents that segments and action rules can reference"}, a.listTerms)
+		ID:      "list-condition-terms",
+		Summary: "The variables, triggers and consents that segments and action rules can reference"}, a.listTerms)
 	route.Add(r, route.Route{Pattern: "POST /v1/condition-checks", Rule: rule, ReadsOnly: true,
-		ID: "check-condition", Summary: "Validate a condition, " +
-			"and estimate from a sample how many customers it matches"}, a.checkCondition)
+		ID:      "check-condition",
+		Summary: "Validate a condition, and estimate from a sample how many customers it matches"}, a.checkCondition)
 }
 
 // ConditionTerms lists what segments and action rules can name.

@@ -69,8 +69,8 @@ func parseMapping(cfg Config) (*mapping, error) {
 		faults = append(faults, errors.New("http.oidc.roles is missing, so nobody could sign in"))
 	}
 	if len(cfg.Locations)+len(cfg.AllLocations) == 0 {
-		faults = append(faults, errors.New("http.oidc needs locations or all_locations; 'all_locations: "+
-			"[sub=*]' gives every account all locations"))
+		faults = append(faults, errors.New("http.oidc needs locations or all_locations; "+
+			"'all_locations: [sub=*]' gives every account all locations"))
 	}
 	return m, errors.Join(faults...)
 }

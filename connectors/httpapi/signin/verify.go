@@ -69,7 +69,7 @@ func (p *Provider) verifyJWT(ctx context.Context, raw string) (*oidc.IDToken, <-
 			return token, key.withdrawn, nil
 		}
 	}
-	return nil, nil, refuseToken("none of the provider's keys has signed it")
+	return nil, nil, refuseToken("its signature does not match any of the identity provider's keys")
 }
 
 // screenClaims refuses a token that no signature could make good. It runs first, so that a foreign or expired

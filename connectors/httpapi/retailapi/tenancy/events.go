@@ -242,7 +242,7 @@ func (s *Sender) AdoptConsent(e *event.ConsentChanged) error {
 			"send a separate event for each identifier", len(e.Identifiers)))
 	case !vocabulary.Equal(e.Purpose, "marketing"):
 		return s.caller.RefuseBrand("only marketing consent can be limited to one brand, " +
-			"so the retailer must send consent to " + e.Purpose)
+			"so only the retailer can send a consent for the purpose " + e.Purpose)
 	}
 	e.Brand = cmp.Or(e.Brand, s.caller.Brands[0])
 	return s.caller.RequireBrand("the consent", e.Brand)
