@@ -48,7 +48,7 @@ func IsUnusable(err error) bool {
 func (c Config) Validate() error {
 	var required error
 	if c.Store == nil || c.Cluster == "" || len(c.Key) == 0 {
-		required = errors.New("an archive needs a store, the cluster's name and a key")
+		required = errors.New("an archive needs an object store, the cluster's name and a key")
 	}
 	_, err := parseIdentities(c.Identities)
 	return errors.Join(required, CheckRecipients(c.Recipients), err)

@@ -37,7 +37,7 @@ const (
 const (
 	// Limit (events): Dead letters stored per shard.
 	// Beyond (forgets dead_letters): The oldest dead letters of the commonest code and type are deleted. The metric
-	// also counts new dead letters that can't be redriven without an erased person's data.
+	// also counts a new dead letter that can't be redriven because an erased person's data was removed from it.
 	maxDeadLetters = 4096
 	evictedAtOnce  = 128 // by deleteCommonest, so that a flood reads a shard's letters only now and then
 	maxDetailRunes = 600

@@ -25,7 +25,7 @@ type dedup struct {
 }
 
 // Limit (retention): Each event's `source` and `id`.
-// Beyond: A duplicate is detected only by its business key, such as an order number.
+// Beyond: A duplicate is detected only by its business key, such as an order number, if the event has one.
 const seenLifetime = 48 * state.Hour
 
 var tabSeen = newTable[seenRow](cellStageName, "seen", operators.Lifetime(seenLifetime)) // row key: [seenKey]

@@ -140,7 +140,8 @@ func (s *backups) ReadCopy(ctx context.Context, id, name string, offset int64) (
 	}
 	i := slices.IndexFunc(c.Files, func(f CopiedFile) bool { return f.Name == name })
 	if i < 0 || offset < 0 || offset > c.Files[i].Size {
-		return nil, fmt.Errorf("%w: snapshot %s of group %d has no file %s with a byte %d", connectors.ErrNotFound, id, s.cfg.Core.Group, name, offset)
+		return nil, fmt.Errorf("%w: snapshot %s of group %d has no file %s that reaches offset %d",
+			connectors.ErrNotFound, id, s.cfg.Core.Group, name, offset)
 	}
 	f, err := faultdisk.Open(filepath.Join(s.cfg.Dir, backupDir, id, name))
 	if err != nil {

@@ -17,7 +17,7 @@ const maxClockSkew = time.Second
 
 // errClockSet ends a leadership after the wall clock was set or the machine was suspended.
 // The next leadership decides how far to follow the new time.
-var errClockSet = errors.New("the wall clock was set")
+var errClockSet = errors.New("the wall clock jumped")
 
 func newClock(wall time.Time) clock { return clock{wall.Round(0), time.Now()} }
 

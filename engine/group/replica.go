@@ -216,7 +216,7 @@ func (r *replica) announceChanges(out *core.Output) {
 
 func (r *replica) setLevel(level uint64) {
 	if before := r.level.Swap(level); before != level {
-		r.cfg.Log.Info("feature level in force", "feature_level", level, "before", before)
+		r.cfg.Log.Info("feature level is active", "feature_level", level, "before", before)
 		r.cfg.Changed()
 	}
 }

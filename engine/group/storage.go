@@ -102,10 +102,11 @@ func (d *storage) prepareLog(applied uint64) error {
 	}
 	applied = max(applied, snapshot) // a snapshot may be at an entry that leaves the state alone
 	if end := max(last, snapshot); applied > end {
-		return fmt.Errorf("%w: it ends at %d, the state is at %d", raftlog.ErrBehind, end, applied)
+		return fmt.Errorf("%w: it ends at entry %d, but the state is at entry %d", raftlog.ErrBehind, end, applied)
 	}
 	if applied+1 < first {
-		return fmt.Errorf("%w: the state is at %d, the log begins at %d", raftlog.ErrBehind, applied, first)
+		return fmt.Errorf("%w: the state is at entry %d, but the log begins at entry %d",
+			raftlog.ErrBehind, applied, first)
 	}
 	d.logStore, err = newLogStore(d.log, d.failure.stopReplica, func() uint64 { return d.snapshots.RetainLogFrom(d.cfg.SnapshotBytes, d.isFillingReplica()) })
 	if err != nil {

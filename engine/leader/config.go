@@ -72,7 +72,8 @@ const (
 	// Limit (queues): Queued messages from other groups, per group.
 	// Beyond (steps): The group stops reading Kafka.
 	defaultEntryBytes = 256 << 10
-	// Limit (queues): Each of a group's two queues: API commands, and messages from other groups.
+	// Limit (queues): The size of a group's queue of API commands and, separately, of its queue of messages from other
+	// groups.
 	// Beyond (refusal): Requests get 429 `overloaded`. Messages are dropped, and their senders retry.
 	defaultQueueBytes = 8 << 20
 	// Limit (queues): Records in a group's outbox.

@@ -242,7 +242,7 @@ func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
 		eventually(t, "n4 counts as silent", func() bool { return !n.peers.ViewOf("n4").IsFresh() })
 	}
 	again(t, "drain n3", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n3", false) })
-	const why = "group 0 needs the replica on that node while it cannot use n4"
+	const why = "group 0 needs the replica on that node, because the group cannot currently use n4"
 	eventually(t, "a refusal", func() bool {
 		_, err := r.nodes[0].RemoveNode(patient(t), "n3", false)
 		if err == nil {

@@ -157,9 +157,11 @@ func (c *replicaCheck) checkAppliedIndex(index uint64) {
 	index = max(index, c.summary.Snapshot) // an older state is replaced by the snapshot
 	switch end := max(c.summary.Last, c.summary.Snapshot); {
 	case index > end:
-		c.addFinding(Applied, "state", fmt.Sprintf("it is at entry %d, the log ends at %d", index, end))
+		c.addFinding(Applied, "state",
+			fmt.Sprintf("the state is at entry %d, but the log ends at %d", index, end))
 	case c.summary.First > 1 && index+1 < c.summary.First:
-		c.addFinding(Applied, "state", fmt.Sprintf("it is at entry %d, the log begins at %d", index, c.summary.First))
+		c.addFinding(Applied, "state",
+			fmt.Sprintf("the state is at entry %d, but the log begins at %d", index, c.summary.First))
 	}
 }
 

@@ -19,11 +19,11 @@ func (a *adminAPI) addStatusRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/cluster", Rule: access.OperatorsOnly,
 		ID: "get-cluster", Summary: "Get the cluster status from this node, including each node's own status"}, a.getCluster)
 	route.Add(r, route.Route{Pattern: "GET /v1/activity", Rule: access.AnyToken,
-		ID: "get-activity", Summary: "Rates, latency and resources over the last hour"}, a.getActivity)
+		ID: "get-activity", Summary: "Get the last hour's event rates, latency and resource usage"}, a.getActivity)
 	route.Add(r, route.Route{Pattern: "GET /v1/groups/{g}", Rule: access.OperatorsOnly,
 		ID: "get-group", Summary: "One group"}, a.getGroup)
 	route.Add(r, route.Route{Pattern: "GET /v1/shards", Rule: access.OperatorsOnly,
-		ID: "list-shards", Summary: "Every shard with its digest"}, a.listShards)
+		ID: "list-shards", Summary: "List every shard with the digest of its state"}, a.listShards)
 	route.Add(r, route.Route{Pattern: "GET /healthz", Rule: access.Public,
 		ID: "healthz", Summary: "Alive"},
 		func(context.Context, *struct{}) (*healthAnswer, error) {

@@ -133,7 +133,7 @@ type GroupBody struct {
 	// The last entry that is applied. Healthy: close to `commit`.
 	Applied uint64 `json:"applied"`
 	// The last entry whose rows were handed to Pebble. It may lag for seconds. Healthy: follows `applied`.
-	Written uint64 `json:"written" doc:"index up to which the state is in Pebble"`
+	Written uint64 `json:"written" doc:"index of the last log entry that is written to the state store"`
 	// The group's clock, which is event time under the replay clock. It does not advance while the group is idle.
 	// Healthy: about now.
 	LogTime time.Time `json:"log_time,omitzero"`
@@ -152,7 +152,7 @@ type GroupBody struct {
 	//   - `stopped: …`: A permanent error, which is not retried. `cluster status` gives the remedy.
 	//   - `stopped: group is halted`: See docs/operate/on-call.md#a-halted-group.
 	//   - `waiting: not leader`, `deposed`: Another replica delivers.
-	Delivery string `json:"delivery" doc:"sending, waiting, or refused or stopped with the reason"`
+	Delivery string `json:"delivery" doc:"state of delivery to Kafka, such as sending or waiting; refused and stopped are followed by the reason"`
 	// Why the group has halted: the code of the violated invariant, the message and the log entry. Healthy: absent.
 	Halted string `json:"halted,omitempty" doc:"why the group has halted, with the entry and message"`
 	// The log index of the newest snapshot, or 0 if there is none yet. Healthy: grows.
@@ -197,7 +197,7 @@ type digestBody struct {
 // InputBody is one node's view of an input partition.
 type InputBody struct {
 	// The topic's alias.
-	Topic string `json:"topic" doc:"alias"`
+	Topic string `json:"topic" doc:"the topic's alias"`
 	Name  string `json:"name" doc:"the topic's name in Kafka"`
 	// The partition's number.
 	Partition int32 `json:"partition"`

@@ -17,7 +17,7 @@ import (
 // addTopicRoutes adds the routes that change which Kafka topics are read, and how.
 func (a *adminAPI) addTopicRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/topics", Rule: access.OperatorsOnly,
-		ID: "list-topics", Summary: "The topics that were added or given a mapping"}, a.listTopics)
+		ID: "list-topics", Summary: "List the topics that were added or given a mapping"}, a.listTopics)
 	route.Add(r, route.Route{Pattern: "PUT /v1/topics/{topic}", Rule: access.AllRightsOnly,
 		ID: "put-topic", Summary: "Add an input topic, or replace a topic's mapping"}, a.putTopic)
 	route.Add(r, route.Route{Pattern: "DELETE /v1/topics/{topic}", Rule: access.AllRightsOnly,

@@ -295,14 +295,14 @@ func (c *Config) bindProcessKeys() []key {
 		// API requests per second; the excess gets 429. Exempt are `/v1/cluster`, `/v1/groups`, `/v1/shards`, `/v1/live`
 		// and paths outside `/v1`.
 		{"limits.request_rate", numberVar(&l.RequestRate, 5000, 1, 1_000_000), false},
-		// API connections; excess connections are closed and logged. If the value exceeds half the open-file limit, all
-		// connection and live feed limits are scaled down.
+		// The maximum number of API connections. Excess connections are closed and logged. If the value exceeds half
+		// the open-file limit, all connection and live feed limits are scaled down.
 		{"limits.connections", numberVar(&l.Connections, 16384, 1, 1_000_000), false},
-		// API connections from one IP address. All clients behind a proxy count as one host.
+		// The maximum number of API connections from one IP address. All clients behind a proxy count as one host.
 		{"limits.connections_per_host", numberVar(&l.ConnectionsPerHost, 2048, 1, 1_000_000), false},
-		// Clients of `/v1/live`; further clients get 429.
+		// The maximum number of clients of `/v1/live`; further clients get 429.
 		{"limits.live_feeds", numberVar(&l.LiveFeeds, 12288, 1, 1_000_000), false},
-		// Clients of `/v1/live` from one IP address.
+		// The maximum number of clients of `/v1/live` from one IP address.
 		{"limits.live_feeds_per_host", numberVar(&l.LiveFeedsPerHost, 1024, 1, 1_000_000), false},
 		// The minimum severity that is logged.
 		{"log.level", textVar(&c.Log.Level, "info", oneOf("debug", "info", "warn", "error")), false},

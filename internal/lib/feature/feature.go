@@ -21,9 +21,9 @@ var Released = []uint64{1, 5, 6, 7}
 // Level 2.
 //
 // Backups are authenticated, and `cluster accept-clock` can set log time back. A node also lists other nodes' alarms.
-// Customers with many identifiers are merged, split and erased in steps, and their events take no extra work. Names of
-// the documented lengths work in every event. Each new cluster tracks its delivery progress separately in Kafka: see
-// docs/operate/upgrading.md#clusters-formed-by-010.
+// Customers with many identifiers are merged, split and erased in steps, and the cost of an event does not grow with
+// its customer's number of identifiers. Names of the documented lengths work in every event. Each new cluster tracks
+// its delivery progress separately in Kafka: see docs/operate/upgrading.md#clusters-formed-by-010.
 //
 // Below level 2, the names that form one key, such as SKU, location and pool, must fit in 512 bytes together. A
 // transfer's `document` must be shorter than 256 bytes. A longer key causes the dead letter `key_invalid`, and a row
@@ -78,7 +78,7 @@ const (
 	Respellings      = 4 // an identifier's pseudonym from an earlier release is linked only if it has stored data
 	RowHeaderCheck   = 4 // a shard move rejects rows with an unreadable header
 	SaleContent      = 4 // a sale's lines are kept for the return period
-	ShortHeads       = 4 // a decided order no longer stores when its attempt began
+	ShortHeads       = 4 // a decided order no longer stores when its sourcing attempt began
 	StrictLogins     = 4 // logins on a shared device do not merge customers
 	ValueDecay       = 4 // a customer's published value index decays between changes too
 	VisitorErasure   = 4 // erasure also covers the visitor data of locations
@@ -94,15 +94,15 @@ const (
 // `online_demand` of the allocation policy. A line's `epcs` are accepted but not used. Every read from an unknown
 // antenna becomes a `reader_unknown` dead letter: send the `reader` record, then redrive the dead letters.
 const (
-	CountSessions     = 5 // handheld RFID counts, from `count.started` to `count.ended`
+	CountSessions     = 5 // handheld readers can count RFID tags between `count.started` and `count.ended`
 	DoubtedStock      = 5 // explanations distinguish low-confidence units from safety stock
-	EPCIS             = 5 // EPCIS events, capture jobs and location GLNs
+	EPCIS             = 5 // EPCIS events and capture jobs are accepted, and locations can have GLNs
 	Gates             = 5 // exits and dock doors check tags against sales, returns and deliveries
 	Goodbyes          = 5 // a node notifies its peers when it shuts down
-	Proposals         = 5 // transfer, price and assortment proposals, and `campaign` records
+	Proposals         = 5 // transfers, price changes and assortment changes are proposed, and `campaign` records are accepted
 	ShelfObservations = 5 // RFID tags seen on a shelf are compared with system inventory
-	StockPolicy       = 5 // the `stock` policy
-	TagPresence       = 5 // batched RFID reads, `tag` records, and locating tags with fixed readers
+	StockPolicy       = 5 // the `stock` policy can be published
+	TagPresence       = 5 // batched RFID reads and `tag` records are accepted, and fixed readers locate tags
 )
 
 // Level 6.
@@ -140,11 +140,11 @@ const (
 	Coupons           = 6 // campaigns can grant single-use coupons within a budget
 	Credits           = 6 // sales are attributed to the staff and media that contributed
 	CustomerHistory   = 6 // an identifier's profile events are stored compactly
-	Bundles           = 6 // non-stock products and bundles
+	Bundles           = 6 // a product can be a non-stock item, or a bundle of other products
 	Deficits          = 6 // added stock first offsets any negative system inventory
 	DeliveryServices  = 6 // decisions get dates from delivery services, and locations can have closed days
 	DemandPosterior   = 6 // proposals use a probabilistic forecast, and are suppressed if data is insufficient
-	EPCISContainers   = 6 // an object is in one container at a time
+	EPCISContainers   = 6 // an EPCIS object can be in only one container at a time
 	EPCISDoubts       = 6 // EPCIS goods that cannot be recorded in inventory cause a dead letter
 	EPCISEventIDs     = 6 // `eventID` distinguishes otherwise identical EPCIS events, and matches an error declaration to its event
 	FewClaims         = 6 // small sets of reservations share a storage row
@@ -215,10 +215,10 @@ const (
 	BundleStock       = 7 // stock events for a bundle are rejected, and its earlier stock is not promised
 	BuyerConflicts    = 7 // an order number that is reused with a different buyer is detected
 	CalibratedChance  = 7 // purchase probability is calibrated on the cluster's own data
-	CampaignReports   = 7 // campaigns have cost and revenue, clicks have `utm` parameters, and a click may outweigh an impression
+	CampaignReports   = 7 // campaigns have cost and revenue, clicks have `utm` parameters, and a click may get more attribution than an impression
 	PurchaseLog       = 7 // purchases and refunds can be kept after they drop out of the customer's timeline
 	DailyFlows        = 7 // lifecycle phase transitions are counted by day
-	Deadlines         = 7 // an order can be reassigned when its location misses a deadline
+	Deadlines         = 7 // locations have order deadlines, and an order can be reassigned if its location misses a deadline
 	CaseLapse         = 7 // a service case expires when its customer is inactive
 	ContactTransfers  = 7 // service contacts can be read and transferred, and an agent's status can be partially updated
 	CouponReturns     = 7 // a coupon is restored when its order fails or is cancelled, and expires with its campaign
@@ -226,7 +226,7 @@ const (
 	ErasedBuyers      = 7 // an erased person's new activity is stored anonymously until they opt in again
 	EarlyIDs          = 7 // the id of a customer without activity is published if their consent or traits can trigger an action rule
 	Exchanges         = 7 // exchange offers find the item from a service contact's order, and products can list their sizes
-	ExpectedVersions  = 7 // a policy with `expected_version` is rejected if that version was already published
+	ExpectedVersions  = 7 // a policy with `expected_version` is rejected unless it would be published as that version
 	FinalClaims       = 7 // an order's uncontested reservations are confirmed as soon as they are granted
 	FittingWakes      = 7 // a backorder is retried only when stock that it can use arrives
 	FoundingLevel     = 7 // clusters created at this level or later get different default policies
@@ -239,7 +239,7 @@ const (
 	KeptInterests     = 7 // purchases do not evict views, carts and favourites from a profile
 	LargeShipments    = 7 // even the largest accepted orders can be processed to completion
 	LateReturns       = 7 // a late return, or a return at a location that accepts no returns, is recorded and raises an alert
-	LocationGroups    = 7 // named location groups, for use in orders, rules, lookups and a topic
+	LocationGroups    = 7 // locations can form named groups, which orders, rules, lookups and a topic can reference
 	MeteredConditions = 7 // conditions have a step limit, and rule steps count towards an order's work limit
 	OffAnswers        = 7 // coupon claims are rejected instead of ignored while coupons are off
 	OwnerQueries      = 7 // every node can look up the owner of a transfer, case or employee record, and an order's earlier locations
@@ -254,7 +254,7 @@ const (
 	ServingStaff      = 7 // contacts are rerouted when their agent signs out, and agents are not treated as store associates
 	ShelfHistory      = 7 // inventory positions keep recent movements with their causes, and all movements can be published to a topic
 	ShelfNumbers      = 7 // a new inventory position stores the sequence number of its last `stock.level`
-	ShipToStore       = 7 // a pickup may be shipped to its store from elsewhere
+	ShipToStore       = 7 // the goods of a pickup order can be shipped to the store from another location
 	ShopTrend         = 7 // an SKU's forecast follows the retailer's overall sales trend
 	SignedRefunds     = 7 // a negative price in a return or cancellation is a refund, unless the line refers to a discount
 	Spellings         = 7 // stored consents and policy-defined values match regardless of case and spaces

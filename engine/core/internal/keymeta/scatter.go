@@ -12,9 +12,9 @@ import (
 // expiryTick is the precision of a staggered expiry. With a finer one, an idle group and a backlog would need more entries.
 // It must be even, because an odd time stands for a scattered one.
 //
-// Limit (operators): The interval within which written rows share one deletion time. Under the replay clock: an hour or
-// 1/32 of their TTL, whichever is longer.
-// Beyond (steps): Rows written later are deleted correspondingly later.
+// Limit (operators): The precision of row expiry: rows that expire within the same interval of this length are deleted
+// together. Under the replay clock, the interval is an hour or 1/32 of the rows' TTL, whichever is longer.
+// Beyond (steps): Rows that expire in a later interval are deleted in a later pass.
 const expiryTick = state.Second
 
 // chooseExpiry returns when to visit a cell for a row that expires. That may be a grain later.

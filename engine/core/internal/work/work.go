@@ -31,7 +31,7 @@ const (
 	// Limit (operators): Rows accessed, including timers and events, per event or timer in a story test.
 	// Beyond (refusal): The test fails, unless `Suite.Budget` allows more. Nodes ignore this limit.
 	budgetRows = 20_000
-	// Limit (operators): Rows and records written per event or timer in a story test.
+	// Limit (operators): The size of the rows and records written per event or timer in a story test.
 	// Beyond (refusal): The test fails, unless `Suite.Budget` allows more. Nodes ignore this limit.
 	budgetBytes = 8 << 20
 )

@@ -217,7 +217,7 @@ func (fm *Formation) joinCluster(q *formRequest, last uint64) error {
 func (fm *Formation) openGate() {
 	fm.gateOnce.Do(func() {
 		id := fm.dir.Identity()
-		fm.cfg.Log.Info("cluster is formed", "cluster", id.Cluster, "members", datadir.MemberIDs(id.Members))
+		fm.cfg.Log.Info("cluster was created", "cluster", id.Cluster, "members", datadir.MemberIDs(id.Members))
 		fm.placements.DealShards(id.Sharding(), fm.cfg.Groups)
 		if id.Layout != nil {
 			fm.replicas.LearnLevel(id.Level)
@@ -249,7 +249,7 @@ func (fm *Formation) AwaitFormed(ctx context.Context) bool {
 
 // lookForCluster joins a cluster that another node knows, or returns what this node waits for.
 func (fm *Formation) lookForCluster(ctx context.Context) string {
-	why := roster.WaitingForInit + ": run `anabranch cluster init` once, on any node, or `anabranch cluster add` if the cluster runs already"
+	why := roster.WaitingForInit + ": run `anabranch cluster init` once, on any node, or `anabranch cluster add` if the cluster already exists"
 	for _, f := range fm.prober.discoverNodes(ctx) {
 		if f.err != nil {
 			why += fmt.Sprintf("; %v", f.err)

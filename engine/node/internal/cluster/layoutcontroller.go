@@ -94,7 +94,7 @@ func factorOf(l *layout.Layout) int {
 // whyFactorWaits says why this node's replication factor can't be put in force yet, or returns "".
 func (lc *LayoutController) whyFactorWaits(list *core.Members) string {
 	if lc.replicas.LowestLevel() < feature.ReplicaLayout {
-		return "it needs a higher feature level: run `anabranch cluster upgrade`"
+		return "a replication factor needs a higher feature level: run `anabranch cluster upgrade`"
 	}
 	for _, m := range list.List {
 		switch v := lc.peers.ViewOf(m.ID); {
@@ -190,11 +190,11 @@ func whyNodeStays(l *layout.Layout, node string, nodes []layout.Node) string {
 		if n.ID != node && (n.Down || slices.Contains(n.Unsound, kept[0])) {
 			missed = append(missed, n.ID)
 		} else if !l.Holds(n.ID, kept[0]) && slices.Contains(n.Barred, kept[0]) {
-			missed = append(missed, n.ID+" (no room)")
+			missed = append(missed, n.ID+" (not enough disk space)")
 		}
 	}
 	return fmt.Sprintf("group %d needs the replica on that node%s",
-		kept[0], joinWithPrefix(" while it cannot use ", missed))
+		kept[0], joinWithPrefix(", because the group cannot currently use ", missed))
 }
 
 func describeProgress(m *layout.Move, nodes []layout.Node, isStalled bool) *connectors.ReplicaMove {

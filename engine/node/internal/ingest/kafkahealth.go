@@ -73,7 +73,7 @@ func (k *KafkaHealth) logRecovery() {
 	defer k.logMu.Unlock()
 	if k.warned {
 		k.warned = false
-		k.cfg.Log.Info("inputs reach kafka")
+		k.cfg.Log.Info("kafka is reachable for reading inputs")
 	}
 }
 

@@ -66,7 +66,7 @@ func findOffsets(ctx context.Context, f connectors.Fetcher, name string, from st
 	}
 	finder, ok := f.(connectors.OffsetFinder)
 	if !ok {
-		return nil, errors.New("this node's inputs can start only at their first records")
+		return nil, errors.New("this node's inputs can be read only from their earliest offsets")
 	}
 	if from == 0 { // the fetcher of a custom program may know only times
 		from = math.MaxInt64

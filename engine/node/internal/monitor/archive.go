@@ -40,7 +40,8 @@ func listArchiveAlarms(h *archiver.Health) (list []connectors.Alarm) {
 	raise := func(code, message, action string) {
 		list = append(list, connectors.Alarm{Code: code, Message: message, Action: action})
 	}
-	spool := fmt.Sprintf("the spool holds %s of %s", formatBytes(h.SpoolBytes), formatBytes(h.SpoolLimitBytes))
+	spool := fmt.Sprintf("the spool of unarchived log entries uses %s of %s",
+		formatBytes(h.SpoolBytes), formatBytes(h.SpoolLimitBytes))
 	if h.Fault != nil {
 		raise(codeArchiveFailing, fmt.Sprintf("archive %s: the node can't %s: %v; %s", h.URL, h.FailedTask, h.Fault, spool),
 			adviseOnArchiveFault(h.FailedTask, h.Fault))
@@ -70,8 +71,8 @@ func listArchiveAlarms(h *archiver.Health) (list []connectors.Alarm) {
 				"until then do not rely on any of these archives")
 	}
 	if len(h.Without) > 0 {
-		raise(codeArchiveDiffers, "there is no archive on "+strings.Join(h.Without,
-			", ")+", so groups with a leader there are archived late or not at all",
+		raise(codeArchiveDiffers, "there is no archive on "+strings.Join(h.Without, ", ")+
+			", so groups with a leader there are archived late or not at all",
 			"give each listed node the same archive settings, upgrade it if its build is older, and restart it")
 	}
 	if len(h.Differences) > 0 {
@@ -146,7 +147,8 @@ func emitArchiveMetrics(emit metrics.Emit, h *archiver.Health) {
 	// It equals `archive.spool`, or less if disk space is low.
 	emit("anabranch_archive_spool_limit_bytes", "Size above which this node discards unarchived log entries.",
 		metrics.Gauge, float64(h.SpoolLimitBytes))
-	emit("anabranch_archive_erasures_waiting", "Entries with erasures that this node has yet to archive.", metrics.Gauge, float64(h.WaitingErasures))
+	emit("anabranch_archive_erasures_waiting", "Log entries with erasures that this node has not yet archived.",
+		metrics.Gauge, float64(h.WaitingErasures))
 	emit("anabranch_archive_uploaded_bytes_total", "Bytes that this node has written to the archive.", metrics.Counter, float64(h.UploadedBytes))
 	emit("anabranch_archive_gaps_total", "Gaps that this node has recorded in archived logs.",
 		metrics.Counter, float64(h.Gaps))

@@ -13,8 +13,8 @@ const (
 	// Alarm (not critical): Free space on the data directory's disk is low or falling steadily. See
 	// docs/operate/failures.md#a-disk-is-full.
 	codeDiskFilling = "disk_filling"
-	// Alarm (critical if a group cannot continue without the node): The node accepts no writes until disk space is
-	// freed. See docs/operate/failures.md#a-disk-is-full.
+	// Alarm (critical if a group cannot continue without the node): The node accepts no log entries until disk space
+	// is freed. See docs/operate/failures.md#a-disk-is-full.
 	codeDiskFull = "disk_full"
 )
 
@@ -28,7 +28,8 @@ func (al *Alarms) listDiskAlarms() []connectors.Alarm {
 	if u.FreeBytes >= u.AlarmBytes() && u.FullIn == 0 {
 		return nil
 	}
-	message := fmt.Sprintf("its disk is filling: %s has %s of %s free, and the node stops accepting writes below %s",
+	message := fmt.Sprintf("its disk is filling: %s has %s of %s free, "+
+		"and the node stops accepting log entries below %s",
 		al.cfg.Dir, formatBytes(u.FreeBytes), formatBytes(u.SizeBytes), formatBytes(u.FloorBytes()))
 	if u.FullIn > 0 {
 		message += ", which at this rate will happen in " + formatSpan(u.FullIn)
@@ -59,7 +60,7 @@ func describeFullDisk(u diskspace.Usage, dir string, stopsGroup bool) connectors
 	case u.FreeBytes >= u.ResumeBytes():
 		cause, action = cause+", but has rejected a write", "raise the disk quota, or "+makeRoomAdvice
 	}
-	effect := "the node accepts no writes"
+	effect := "the node accepts no log entries"
 	if stopsGroup {
 		effect = "no events are processed"
 	}

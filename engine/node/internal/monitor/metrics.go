@@ -68,7 +68,7 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 	// During a backlog, age counts from the last delivery.
 	gauge("anabranch_outbox_age_seconds",
 		"Age of the oldest output record not yet in Kafka. Under the replay clock, age counts from event time.", age)
-	gauge("anabranch_core_dead_letters_kept", "Dead letters kept.", float64(s.DeadLettered))
+	gauge("anabranch_core_dead_letters_kept", "Dead letters that the group currently stores.", float64(s.DeadLettered))
 	gauge("anabranch_core_shards_frozen", "Shards moving to another group. Events for their keys wait.",
 		float64(s.ShardsFrozen))
 	behind := 0.0

@@ -42,7 +42,7 @@ func (al *Alarms) emitWarningMetrics(emit metrics.Emit) {
 		emit("anabranch_node_disk_size_bytes", "Size of the file system of the data directory.", metrics.Gauge, float64(u.SizeBytes))
 		emit("anabranch_node_disk_free_bytes", "Free space on the file system of the data directory.", metrics.Gauge, float64(u.FreeBytes))
 		// See docs/operate/failures.md#a-disk-is-full.
-		emit("anabranch_node_disk_floor_bytes", "Free space below which the node stops accepting writes.",
+		emit("anabranch_node_disk_floor_bytes", "Free space below which the node stops accepting log entries.",
 			metrics.Gauge, float64(u.FloorBytes()))
 	}
 	expiries, memoryLimit := al.environment.loadReading()

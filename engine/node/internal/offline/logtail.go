@@ -41,7 +41,8 @@ func (l *logTail) replayEntries(c *core.Core, applied uint64) (index, term uint6
 		},
 	}.Run()
 	if found.First > held+1 || found.First == 0 && applied == 0 {
-		return 0, 0, fmt.Errorf("the log begins at %d, the state is at %d", found.First, applied)
+		return 0, 0, fmt.Errorf("log entries are missing: the log begins at entry %d, but the state is at entry %d",
+			found.First, applied)
 	}
 	if l.term == 0 {
 		l.term = l.snapshot.Term

@@ -43,7 +43,7 @@ func (sv *Supervisor) awaitAssignment(ctx context.Context, s *replica.Slot) erro
 	if err := s.SaveRecord(datadir.ReplicaRecord{Generation: max(datadir.UnusedGeneration(time.Now()), sv.nextGeneration(s))}); err != nil {
 		return err
 	}
-	sv.cfg.Log.Info("replica moves here", "group", s.GroupID(), "replica", s.ReplicaID())
+	sv.cfg.Log.Info("replica is moving to this node", "group", s.GroupID(), "replica", s.ReplicaID())
 	defer sv.changes.NotifyAll()
 	return sv.opener.openGroup(s)
 }
