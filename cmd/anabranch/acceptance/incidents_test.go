@@ -81,7 +81,7 @@ var incidents = []incident{
 			s.broker.kill(s.t)
 			s.nodes[0].Submit(order("undelivered", 1))
 			s.awaitAlarm("delivery_stalled")
-			s.awaitCommand(`FINDING\n +cluster +Kafka does not answer.*\n\n`, "verify") // and no node is blamed
+			s.awaitCommand(`FINDING\n +cluster +Kafka is unreachable.*\n\n`, "verify") // and no node is blamed
 		},
 		line:   `1\. Kafka is unreachable: .*connection refused`,
 		advice: `check the brokers 127.*do not restart nodes`,
