@@ -252,7 +252,7 @@ test("a dead letter is redriven once its cause is mended", async ({ page, shop }
   );
   await openSection(page, "Dead letters");
   await clickLink(page, "Pickup invalid · 1");
-  await expect(page.getByText("Describe the location and redrive")).toBeVisible();
+  await expect(page.getByText("Send the “location” record and redrive")).toBeVisible();
   await clickButton(findRow(page, "K-1"), "Redrive");
   await expect(page.getByRole("status")).toContainText("failed again");
   await checkView(page);

@@ -54,7 +54,7 @@ export async function answerAll(subjects: Subject[], outcome: Verdict): Promise<
   const allowed: Subject[] = []; // one that is forbidden would refuse the whole request
   for (const subject of subjects) {
     if (outcome === "declined" || mayAccept(subject)) allowed.push(subject);
-    else faults.set(identify(subject), t("Only the receiving location can accept this proposal."));
+    else faults.set(identify(subject), t("Only the location that this proposal is for can accept it."));
   }
   for (let first = 0; first < allowed.length; first += answersAtOnce) {
     const batch = allowed.slice(first, first + answersAtOnce);

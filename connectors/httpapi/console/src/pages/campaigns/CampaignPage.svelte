@@ -26,7 +26,7 @@
     ["returned", t("Returned")],
     ["refused", t("Claims rejected")],
     ["declined", t("Declined at POS")],
-    ["flagged", t("Above the limit")],
+    ["flagged", t("Over the per-customer limit")],
   ] as const;
 </script>
 

@@ -26,7 +26,9 @@
     </Fact>
     <Fact label={t("Newest snapshot")}>
       {#if archive.snapshot}<Time at={archive.snapshot} />{/if}
-      {#if !archive.restorable}<Badge tone="warn" text={archive.snapshot ? t("Before a gap") : t("None known")} />{/if}
+      {#if !archive.restorable}
+        <Badge tone="warn" text={archive.snapshot ? t("Log gap since then") : t("None known")} />
+      {/if}
     </Fact>
     <Fact label={t("Retention")}>
       {t("{count, plural, one {# day} other {# days}}", { count: archive.retention_days })}

@@ -38,7 +38,7 @@
       <Card>
         <Facts>
           <Fact label={t("Tier")} figure={nameCode(customer.value.tier || "none")} /><Fact
-            label={t("Stage")}
+            label={t("Lifecycle phase")}
             figure={nameCode(customer.value.stage || "none")}
           /><Fact label={t("Purchases")} figure={customer.purchases} /><Fact
             label={t("Chance to buy in 30 days")}

@@ -60,7 +60,7 @@
       empty={t("No customer matches. Customers appear with their first click, visit or order.")}
     >
       {#snippet row(item)}<Cell label={t("Customer")} wide><Ref kind="customer" id={item.customer} /></Cell><Cell
-          label={t("Stage")}
+          label={t("Lifecycle phase")}
         >
           <Badge code={item.stage || "none"} />
         </Cell><Cell label={t("Tier")} value={nameCode(item.tier)} /><Cell

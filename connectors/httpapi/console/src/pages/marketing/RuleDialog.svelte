@@ -76,7 +76,7 @@
           bind:value={draft.about}
         />
         <Field label={nameDelay(draft)} notation={hours} max={400 * 24} bind:value={draft.after_us} />
-        <Field label={t("Cooldown in hours")} notation={hours} max={31 * 24} bind:value={draft.again_us} />
+        <Field label={t("Repeat after, in hours")} notation={hours} max={31 * 24} bind:value={draft.again_us} />
       </div>
       {#if draft.about || draft.suits}<Condition
           label={t("Item condition")}

@@ -80,7 +80,7 @@ export class Edit<T extends object> {
       return draft;
     }
     if (!stored) {
-      this.#warnIfUnknown(stored, t("Another user has removed this entry. Save again to restore it."));
+      this.#warnIfUnknown(stored, t("This entry was removed while you were editing. Save again to restore it."));
       return draft;
     }
     const { merged, clashes } = mergeChanges(this.#start, draft, stored);

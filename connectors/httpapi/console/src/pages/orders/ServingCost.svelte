@@ -54,7 +54,7 @@
     </ul>
     {#if serving.isOverstated}
       <small>
-        {t("This cost still includes a location whose units have since been shipped or are no longer reserved there.")}
+        {t("This cost still includes units that have been shipped, cancelled or reassigned since the decision.")}
       </small>
     {/if}
   {:else}<strong class="muted">–</strong>{/if}

@@ -16,7 +16,7 @@ export const policyPurposes = new Map([
   ["value", t("Customer value and tiers.")],
   ["actions", t("The next best action for a customer.")],
   ["segments", t("Customer segment definitions.")],
-  ["traits", t("Which coarse traits a customer may have.")],
+  ["traits", t("Which customer traits may be stored, and their permitted values.")],
   ["service", t("Which agent gets a contact.")],
   ["credit", t("How a sale is attributed to the staff and media that contributed.")],
   ["coupons", t("How coupons are granted and redeemed.")],

@@ -39,7 +39,7 @@
             label={t("Resolved by the bot")}
             figure={service.robot_resolved}
           /><Fact label={t("Led to a sale")} figure={service.led_sales} /><Fact
-            label={t("Not served")}
+            label={t("Ended unanswered")}
             figure={service.unserved}
           />
         </Facts>

@@ -45,7 +45,7 @@
   const notes: Record<string, string> = {
     late_count: t("The count arrived late, so later movements were added to the counted quantity."),
     before_count: t("This movement predates the last count, which already includes it."),
-    beyond_book: t("More units left than system inventory showed. The excess is recorded as a deficit."),
+    beyond_book: t("More units were removed than system inventory showed. The excess is recorded as a deficit."),
     settles_deficit: t("Some of these units offset an earlier deficit in system inventory."),
   };
   const endings: Record<string, string> = {
