@@ -50,19 +50,25 @@ const (
 	EarlyAnswerKept = state.Hour
 	// maxEarly is how many answers wait for an alert.
 	//
-	// Limit (customers): Answers that wait for an alert that is not known yet.
-	// Beyond (refusal): The event is refused with `alert_unknown`.
+	// Limit (customers): Acknowledgements and outcomes that wait for an unknown alert.
+	// Beyond (refusal): The event is rejected with `alert_unknown`.
 	maxEarly = 8
 )
 
 // Codes of answers that are refused.
 const (
-	// Dead letter: The event answers an alert that was not known, and did not become known within an hour. Of such answers, only 8 can wait for one alert.
+	// Dead letter: The event responds to an unknown alert. Up to 8 responses per alert wait an hour for the alert to
+	// appear.
 	// Remedy: Fix the sender: `alert` must be the `id` of the record on `retail.alerts`.
 	CodeAlertUnknown = "alert_unknown"
-	// Dead letter: `outcome` is none of `bought`, `declined`, `not_met`, `ignored`.
+	// Dead letter: `outcome` is not `bought`, `declined`, `not_met` or `ignored`.
 	// Remedy: Fix the sender.
 	CodeOutcome = "alert_outcome_invalid"
+)
+
+const (
+	textAlertUnknown = "no alert has this id; set alert to the id of a record on the alerts topic"
+	textTooManyEarly = "no alert has this id, and %d responses are already waiting for the alert; check the id"
 )
 
 // Outcomes of an alert.
@@ -118,7 +124,7 @@ func (o *AlertRouter) routeAnswer(c operators.Context, a event.AlertAnswered) er
 	}
 	n := o.early.Count(c)
 	if n >= maxEarly {
-		return operators.Rejectf(CodeAlertUnknown, "%d answers and no alert", n)
+		return operators.Rejectf(CodeAlertUnknown, wordAt(c.Level(), textTooManyEarly), n)
 	}
 	row := operators.RowNumber(uint64(n))
 	o.early.Set(c, row, a)
@@ -137,5 +143,5 @@ func (o *AlertRouter) forwardAnswer(c operators.Context, owner *AlertOwner, a ev
 }
 
 func (o *AlertRouter) rejectEarlyAnswer(c operators.Context, _ string) error {
-	return operators.Rejectf(CodeAlertUnknown, "nobody told such an alert")
+	return operators.Rejectf(CodeAlertUnknown, "%s", operators.Public(wordAt(c.Level(), textAlertUnknown)))
 }

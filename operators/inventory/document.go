@@ -116,7 +116,7 @@ func (tx *txn) recordTransfer(t *Transfer, e *event.StockTransferred) error {
 		return operators.ErrDuplicate
 	}
 	if forgotten || t.Known && to != (hold.Place{Location: t.Location, Pool: t.Pool}) {
-		return operators.Rejectf(CodeTransferReused, "transfer %s has sent %d to %s", e.Document, t.Sent, t.Location)
+		return operators.Rejectf(CodeTransferReused, limitsOf(tx.c).reusedTransfer, e.Document, t.Sent, t.Location)
 	}
 	return nil
 }

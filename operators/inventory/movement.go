@@ -17,15 +17,15 @@ const (
 	// Remedy: Fix the sender.
 	CodeLocationMissing = "location_missing"
 	CodeQuantityInvalid = "quantity_invalid" // zero, negative or above a million
-	// Dead letter: A transfer has no document.
+	// Dead letter: A transfer or supplier order has no document number.
 	// Remedy: Fix the sender.
 	CodeDocumentMissing = "document_missing"
 	// Bug: A stock movement is of an unknown kind.
 	CodeKindUnknown = "kind_unknown"
-	// Dead letter: A transfer with this number goes to another place, or began more than 31 days ago.
-	// Remedy: Send it again under a new number.
+	// Dead letter: A transfer with this number has a different destination, or began more than 31 days ago.
+	// Remedy: Resend the transfer with a new number.
 	CodeTransferReused = "transfer_reused"
-	// Dead letter: More is released than is withheld.
+	// Dead letter: The event releases more units than are withheld from sale.
 	// Remedy: Send the missing `stock.withheld`, then redrive.
 	CodeNotWithheld = "not_withheld"
 )
@@ -245,7 +245,7 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 		return err
 	}
 	if e.Document == "" {
-		return operators.Rejectf(CodeDocumentMissing, "a transfer that no receipt could name")
+		return operators.Rejectf(CodeDocumentMissing, "%s", operators.Public(limitsOf(c).unnumberedTransfer))
 	}
 	tx := o.beginTxn(c)
 	t, _ := o.transfers.Get(c, e.Document)

@@ -19,32 +19,34 @@ import (
 
 // Codes of rejected supplier orders and their receipts.
 const (
-	// Dead letter: A `stock.ordered` for some units has no `arrives`, or one more than 3 years after its `time`.
-	// Remedy: Send it again with the expected date.
+	// Dead letter: A `stock.ordered` has a positive quantity, but `arrives` is missing or more than 3 years after
+	// `time`.
+	// Remedy: Resend the event with the expected delivery date.
 	CodeArrivesInvalid = "arrives_invalid"
-	// Dead letter: A different version of the supplier order, for the same place, has the same `time`.
-	// Remedy: Send a change with a later `time`, and a second delivery under a number of its own.
+	// Dead letter: A different version of the supplier order has the same stock pool and `time`.
+	// Remedy: For a change, use a later `time`. For a second delivery, use a new number.
 	CodeOrderConflict = "supplier_order_conflict"
-	// Dead letter: A `stock.received` names both a transfer and a supplier order.
-	// Remedy: Send it again with one of them.
+	// Dead letter: A `stock.received` references both a transfer and a supplier order.
+	// Remedy: Resend the event with only one reference.
 	CodeOriginConflict = "origin_conflict"
 )
 
 const (
 	// MaxSupplierOrders is how many supplier orders of an SKU are known at a time, counted once for each location.
 	//
-	// Limit (stock): Supplier orders of one SKU that are known at a time, counted once for each location.
-	// Beyond (refusal): The event is refused with `too_many_rows`.
+	// Limit (stock): Stored supplier orders per SKU, counted once per location.
+	// Beyond (refusal): The event is rejected with `too_many_rows`.
 	MaxSupplierOrders = 1 << 16
 	// SupplierOrderKept is how long one is known after its last event, and after goods that it awaits were due.
 	//
-	// Limit (retention): A supplier order, from its last event, or from the date of missing goods if that is later.
-	// Beyond: It is forgotten, and nothing is written off.
+	// Limit (retention): A supplier order, since its last event or the due date of outstanding goods, whichever is
+	// later.
+	// Beyond: The order is deleted without a write-off.
 	SupplierOrderKept = 90 * state.Day
 	// maxLeadTime keeps a mistyped year from being supply for ever.
 	//
-	// Limit (stock): How long after its `time` a supplier order may arrive.
-	// Beyond (refusal): The event is refused with `arrives_invalid`.
+	// Limit (stock): Supplier order lead time, from `time` to `arrives`.
+	// Beyond (refusal): The event is rejected with `arrives_invalid`.
 	maxLeadTime = 3 * 365 * state.Day
 )
 
@@ -170,7 +172,7 @@ func checkOrdered(c operators.Context, e *event.StockOrdered) error {
 	case e.Quantity < 0 || e.Quantity > MaxQuantity:
 		return quantityInvalid(e.Quantity)
 	case e.SupplierOrder == "":
-		return operators.Rejectf(CodeDocumentMissing, "a supplier order that no receipt could name")
+		return operators.Rejectf(CodeDocumentMissing, "%s", operators.Public(limitsOf(c).unnumberedOrder))
 	case e.Quantity > 0 && e.Arrives == 0:
 		return operators.Rejectf(CodeArrivesInvalid, "supplier order %s does not say when the goods arrive", e.SupplierOrder)
 	case e.Quantity > 0 && e.Arrives > c.EventTime()+maxLeadTime:
@@ -239,8 +241,9 @@ func (o *Operator) reviewSupplierOrder(c operators.Context, key string) error {
 
 // maxReviewedArrivals keeps the earliest, because goods that come last do least against a shortage.
 //
-// Limit (stock): Open transfers and supplier orders of an SKU that a review reads for 128 of its places, the earliest first. A large chain has 16 more for each place.
-// Beyond (forgets reviewed_arrivals): Later goods do not count as on order. Each such reading is counted once.
+// Limit (stock): Open transfers and supplier orders read for an SKU's stock proposals, per 128 stock pools, earliest
+// first. Large chains get 16 more per location.
+// Beyond (forgets reviewed_arrivals): Later deliveries do not count as on order. The metric counts truncated scans.
 const maxReviewedArrivals = 2048
 
 // findReviewedStart returns the key of the first dated supply that a review has not given up on.

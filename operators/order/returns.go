@@ -19,16 +19,16 @@ import (
 
 // Codes of returns that can't be applied.
 const (
-	// Dead letter: Before an upgrade, a return came to a location that takes none.
-	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
+	// Dead letter: A return arrived at a location that does not accept returns (below feature level 7 only).
+	// Remedy: Upgrade, then redrive. The return is recorded and raises an alert.
 	CodeNoReturns = "returns_not_taken"
 
-	// Dead letter: A return names both an order and a receipt. See
+	// Dead letter: A return references both an order and a receipt. See
 	// docs/reference/topics/sales.md#return-against-a-receipt.
-	// Remedy: Send it with one of them.
+	// Remedy: Resend the return with only one reference.
 	CodeReturnAmbiguous = "return_ambiguous"
-	// Dead letter: A return's `receipt_day` is no date such as `2026-11-20`.
-	// Remedy: Correct it and send it again.
+	// Dead letter: A return's `receipt_day` is not a date such as `2026-11-20`.
+	// Remedy: Send a corrected event.
 	CodeDayInvalid = "day_invalid"
 )
 
@@ -258,7 +258,7 @@ func (rt *orderReturns) checkReturn(l *orderrow.Line, units int64, at state.Time
 		return nil
 	}
 	if left := l.Shipped - l.Returned; units > left {
-		return operators.Rejectf(trade.CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
+		return operators.Rejectf(trade.CodeReturnExceeds, wordAt(rt.level, trade.TextReturnExceeds), l.Line, units, left)
 	}
 	return rt.checkLegacyPeriod(l, at)
 }

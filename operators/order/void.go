@@ -17,9 +17,14 @@ const (
 	// Dead letter: The order has had no shipment with this `document` in the 31 days before the void.
 	// Remedy: Redrive once the shipment is applied.
 	CodeShipmentUnknown = "shipment_unknown"
-	// Dead letter: More is voided than was shipped and has not been returned.
-	// Remedy: Correct the void.
+	// Dead letter: A `shipment.voided` exceeds the quantity shipped, minus returns.
+	// Remedy: Correct the voided quantity.
 	CodeVoidExceeds = "void_exceeds"
+)
+
+const (
+	textVoidExceeds   = "line %d: void quantity %d exceeds the voidable quantity %d (shipped minus returned)"
+	textNothingToVoid = "the order has no shipped goods to void"
 )
 
 // voidShipment leads to [voider.applyVoid], once the order is decided. A number may be shipped and voided
@@ -80,7 +85,7 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 	for _, c := range shipped {
 		l, _ := vd.rows.ReadLine(c.Line)
 		if out := l.Shipped - l.Returned; c.Quantity > out {
-			return operators.Rejectf(CodeVoidExceeds, "line %d: %d voided, %d are out", c.Line, c.Quantity, out)
+			return operators.Rejectf(CodeVoidExceeds, wordAt(vd.level, textVoidExceeds), c.Line, c.Quantity, out)
 		}
 		before, excess := l, min(c.Quantity-c.Cancelled, l.Excess)
 		l.Shipped, l.Quantity, l.Excess, l.Cancelled = l.Shipped-c.Quantity, l.Quantity-excess, l.Excess-excess, l.Cancelled+c.Cancelled
@@ -245,7 +250,7 @@ func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, 
 		shipped = append(shipped, c)
 	}
 	if shipped == nil {
-		return nil, operators.Rejectf(CodeVoidExceeds, "no goods are out")
+		return nil, operators.Rejectf(CodeVoidExceeds, "%s", operators.Public(wordAt(vd.level, textNothingToVoid)))
 	}
 	return shipped, nil
 }

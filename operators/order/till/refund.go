@@ -23,6 +23,7 @@ type storedSale struct {
 	basket    trade.Basket     // of those lines
 	bySKU     map[string][]int // see [trade.Basket.IndexGoods]
 	reclaimed *trade.Reclaimed // to be stored; nil if there is nothing to remember
+	limits    *limits          // of the active feature level
 }
 
 func (s *storedSale) addChunk(row string, chunk *ReceiptContent) {
@@ -57,6 +58,7 @@ func newBasket(lines []event.Line, notes []LineNote) trade.Basket {
 
 // takeLines returns the goods of a return, numbered anew, and the credit that they take back. It notes them as returned.
 func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.RefundLine, credit state.Decimal, err error) {
+	s.limits = &limitsByLevel[level]
 	s.basket = newBasket(s.lines, s.notes)
 	s.bySKU = s.basket.IndexGoods()
 	isPriced := e.Currency == "" || e.Currency == s.currency // prices in another currency are not used
@@ -131,7 +133,7 @@ func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line, sold []in
 		sold, wanted = sold[n:], wanted-units
 	}
 	if wanted > 0 {
-		return nil, operators.Rejectf(trade.CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, l.Quantity, l.Quantity-wanted)
+		return nil, operators.Rejectf(trade.CodeReturnExceeds, s.limits.returnExceeds, l.Line, l.Quantity, l.Quantity-wanted)
 	}
 	return goods, nil
 }

@@ -203,14 +203,18 @@ func CheckDeductions(c operators.Context, products operators.Broadcast[event.Pro
 
 // Codes that orders and receipts both refuse an event with.
 const (
-	// Dead letter: The order has no such SKU, or a cancellation or rejection has it under another line number. Or a
-	// return's receipt has not sold the SKU.
+	// Dead letter: The SKU is not on the referenced order or receipt. Or a cancellation or rejection uses the wrong
+	// line number for the SKU.
 	// Remedy: Fix the sender.
 	CodeLineUnknown = "line_unknown"
-	// Dead letter: More is returned than was shipped or sold and not yet returned.
-	// Remedy: Look for the shipment, and redrive once it is applied. For a receipt, correct the return.
+	// Dead letter: The return exceeds the quantity shipped or sold, minus earlier returns.
+	// Remedy: For an order, redrive once the missing shipment is applied. For a receipt, correct the return.
 	CodeReturnExceeds = "return_exceeds"
-	// Dead letter: Before an upgrade, a return came after its period.
-	// Remedy: Redrive after the upgrade, which books the return and raises an alert.
+	// Dead letter: A return arrived after the return period (below feature level 7 only).
+	// Remedy: Upgrade, then redrive. The return is recorded and raises an alert.
 	CodeReturnLate = "return_late"
 )
+
+// TextReturnExceeds is the format of a rejection with [CodeReturnExceeds], for orders and receipts.
+const TextReturnExceeds = "line %d: return quantity %d exceeds the returnable quantity %d " +
+	"(shipped or sold, minus earlier returns)"
