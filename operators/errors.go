@@ -67,8 +67,8 @@ const FieldDetail = "detail"
 // page view. It is only counted. Its type labels a metric, so a decoder
 // must take that from a closed list.
 //
-// Dead letter: An analytics event is of no use to Anabranch. Only a cluster that has not been upgraded makes a
-// dead letter of it. See docs/reference/topics/formats.md#analytics-tools and
+// Dead letter: Anabranch does not use this type of analytics event. Such events become dead letters only until the
+// cluster is upgraded. See docs/reference/topics/formats.md#analytics-tools and
 // docs/operate/upgrading.md#until-a-level-is-in-force.
 // Remedy: Run `cluster upgrade`.
 const CodeIgnored = "ignored"
@@ -88,44 +88,42 @@ const (
 	CodeOperatorError = "operator_error"
 	// Bug: A handler panicked.
 	CodeOperatorPanic = "operator_panic"
-	// Bug: One call of a handler had more than 8,192 effects, such as messages and timers. Orders, receipts and stock may have
-	// more, and for the void of a huge shipment it is an ordinary refusal. See docs/reference/limits.md.
+	// Bug: One handler call produced more than 8,192 effects, such as messages and timers. Orders, receipts and stock
+	// have higher limits. Voiding a huge shipment can exceed the limit without a bug. See docs/reference/limits.md.
 	CodeTooManyEmits = "too_many_emits"
 	CodeTooDeep      = "too_deep" // a chain of more than 32 causes
-	// Bug: A stored row would have more than 64 KiB, or its key more than 4 KiB. Some rows of orders and their holds may have 1 MiB.
+	// Bug: A stored row would exceed 64 KiB, or its key 4 KiB. Some order and reservation rows may reach 1 MiB.
 	CodeRowTooLarge = "row_too_large"
-	// Bug: An output record would have more than 1 MiB.
+	// Bug: An output record would exceed 1 MiB.
 	CodeRecordTooLarge = "record_too_large"
-	// Dead letter: Somebody ran `cluster skip` to get past the event.
+	// Dead letter: The event was skipped with `cluster skip`.
 	// Remedy: Redrive after an upgrade to a release that can apply it.
 	CodeSkipped = "skipped"
 	// Bug: A table would have more rows than its declared limit.
 	CodeTooManyRows = "too_many_rows"
 	CodeUnknownType = "unknown_type" // no stage of the topology takes this event type
-	// Dead letter: The event came too late to be used. A count may be 2 days late, since older movements are not kept.
-	// A ping must not change a visit that is already final, nor any event a window or join that has closed. Under the
-	// replay clock, an event may be 31 days before log time. See
-	// docs/extend/windows-and-joins.md#time-and-late-events.
-	// Remedy: For a count, count again. A late ping cannot be recovered.
+	// Dead letter: The event arrived too late. A stock count may be 2 days late, because older movements are deleted. A
+	// beacon ping cannot change a finalised visit. No event can change a closed window or join. Under the replay clock,
+	// an event may be 31 days behind log time. See docs/extend/windows-and-joins.md#time-and-late-events.
+	// Remedy: Repeat a late stock count. A late ping cannot be recovered.
 	CodeLate = "late"
 	// Dead letter: `time` is more than 5 minutes after the leader's clock.
 	// Remedy: Fix the sender's clock. Redrive once that time is reached.
 	CodeClockAhead = "clock_ahead"
-	// Dead letter: `time` is more than 30 days before log time. Reference data and EPCIS events are never too old.
-	// Remedy: If the event still holds, send it again with a current time. Load historical data under the replay
-	// clock.
+	// Dead letter: `time` is more than 30 days before log time (the cluster's clock). Master data and EPCIS events are
+	// exempt.
+	// Remedy: If the event is still valid, resend it with a current time. Load historical data under the replay clock.
 	CodeClockBehind = "clock_behind"
-	// Dead letter: The name by which the event is routed, such as its order number, is empty, is longer than 4 KiB or
-	// contains a NUL.
-	// Remedy: Fix the name at its source.
+	// Dead letter: The event's routing key, such as its order number, is empty, exceeds 4 KiB or contains a NUL.
+	// Remedy: Fix the key in the source system.
 	CodeKeyInvalid = "key_invalid"
 )
 
 // CodeLevelNeeded rejects an event that sets a field of a feature level not yet in force.
 //
-// Dead letter: The event's type, or the `field` that the dead letter names, needs a feature level that the cluster
-// has not activated. See docs/operate/upgrading.md#feature-levels.
-// Remedy: Run `cluster upgrade`. Then redrive events from Kafka, and send events from the API again.
+// Dead letter: The event type, or the dead letter's `field`, requires a feature level that is not active. See
+// docs/operate/upgrading.md#feature-levels.
+// Remedy: Run `cluster upgrade`. Then redrive Kafka events, and resend API events.
 const CodeLevelNeeded = "feature_level_needed"
 
 // CodeOf returns the stable code of a handler's error.

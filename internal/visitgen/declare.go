@@ -129,7 +129,7 @@ func (g *generator) declareField(f *ast.Field) (statements []string, isOut bool,
 	p.kind, p.value = splitPortType(f.Type)
 	switch local, _ := g.types[types.ExprString(f.Type)].(*ast.StructType); {
 	case len(f.Names) > 1 && (p.kind != "" || isPart(f)):
-		return nil, false, errors.New("shares its tags with another; give each field a line")
+		return nil, false, errors.New("shares its tags with another field; give each field a line")
 	case isPart(f):
 		return []string{p.field + ".Declare(d)"}, false, nil
 	case local != nil && isDeclared(local):
@@ -166,13 +166,13 @@ func (p *port) parseTags(f *ast.Field) error {
 	for _, match := range tagPattern.FindAllStringSubmatch(rawTag(f), -1) {
 		key := match[1]
 		if key != "opts" && match[0] != `shared:"true"` && !slices.Contains(known, key) {
-			return fmt.Errorf("unknown tag %s; %s has %s", key, p.kind, strings.Join(append(known, "opts"), ", "))
+			return fmt.Errorf("unknown tag %s; %s accepts %s", key, p.kind, strings.Join(append(known, "opts"), ", "))
 		}
 		p.tags[key] = fieldTag(f, key)
 	}
 	for word := range strings.FieldsFuncSeq(p.tags["opts"], func(r rune) bool { return r == ',' }) {
 		if kind.options[word] == "" {
-			return fmt.Errorf("unknown option %q; %s has %q", word, p.kind, slices.Sorted(maps.Keys(kind.options)))
+			return fmt.Errorf("unknown option %q; %s accepts %q", word, p.kind, slices.Sorted(maps.Keys(kind.options)))
 		}
 		p.options = append(p.options, kind.options[word])
 	}
@@ -195,15 +195,15 @@ func (g *generator) checkPort(p *port) error {
 	local, _ := g.types[p.value].(*ast.StructType)
 	switch {
 	case p.kind == "Query" && has("key") && (has("prefix") || !has("route")):
-		return errors.New("the tag key needs a route, and excludes a prefix")
+		return errors.New("the tag key needs the tag route, and cannot be combined with the tag prefix")
 	case p.kind == "In" && (has("topic") || has("opts")) && !has("key"):
-		return errors.New(`an input from outside needs a key, such as key:"e.SKU"`)
+		return errors.New(`an external input needs a key, such as key:"e.SKU"`)
 	case p.kind == "In" && (has("key") || !has("name")) && local != nil && !isMarkedInput(local):
-		return fmt.Errorf("%s comes from outside, or the port lacks a name: begin the struct with _ operators.Input `type:\"…\"`", p.value)
+		return fmt.Errorf("%s is an external input, or its port has no name tag: begin the struct with _ operators.Input `type:\"…\"`", p.value)
 	case p.kind == "Out" && has("opts") && !has("topic"):
-		return errors.New("its options need the tag topic")
+		return errors.New("an output's options need the tag topic")
 	case p.kind == "Table" && !has("rows") && !has("lifetime") && !strings.Contains(p.tags["opts"], "main"):
-		return errors.New("a table needs a bound: the tag rows or lifetime")
+		return errors.New("a table needs a limit: add the tag rows or lifetime")
 	}
 	return nil
 }

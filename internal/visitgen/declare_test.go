@@ -85,7 +85,7 @@ func TestMistakesInPortsAreNamed(t *testing.T) {
 		`A operators.In[Arrived] 'call:"f" key:"e.("'`:                "not a Go expression",
 		`A operators.In[Row] 'name:"a" call:"f" topic:"t" key:"e.N"'`: "begin the struct with _ operators.Input",
 		`A operators.In[Row] 'name:"a" call:"f" answer:"old"'`:        "the tag answer needs the tag refuse",
-		`A operators.Table[Row] 'name:"a"'`:                           "a table needs a bound",
+		`A operators.Table[Row] 'name:"a"'`:                           "a table needs a limit",
 		`A operators.Query[Row, Row] 'name:"a" call:"f" route:"/a"'`:  "the tag route needs the tag help",
 		`A operators.Steps 'name:"a"'`:                                "needs the tag call",
 		`A operators.Steps 'name:"a" call:"f" since:"7"'`:             "unknown tag since",

@@ -39,7 +39,7 @@ func Generate(dir string) ([]byte, error) {
 		return nil, err
 	}
 	if len(g.order) == 0 && len(g.declared) == 0 {
-		return nil, errors.New("no struct has a field tagged v: write `v:\"name\"` behind each field of events and rows")
+		return nil, errors.New("no struct has a field tagged v: write `v:\"name\"` after each field of events and rows")
 	}
 	if err := g.checkTypes(); err != nil {
 		return nil, err

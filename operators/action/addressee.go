@@ -70,8 +70,8 @@ func (o *Operator) findEmployee(r operators.Reader, location, role string) (staf
 
 // maxChain bounds the walk up the managers, who may form a cycle.
 //
-// Limit (customers): Managers, one above the other, among whom an escalation looks for the next role.
-// Beyond (forgets manager_chain): The alert escalates as if the last of them had no manager.
+// Limit (customers): Management levels that an alert escalation searches for the next role.
+// Beyond (forgets manager_chain): The alert escalates as if there were no higher manager.
 const maxChain = 16
 
 // findSuperior returns the first manager up the chain whose role has not been notified. If the

@@ -12,11 +12,13 @@ import (
 // No frequency cap bounds the offers of service rules. But every purchase reads all of a customer's alerts, a merge
 // all their causes, and an erasure both. So each table has a limit, far above what a person causes.
 const (
-	// Limit (customers): Alerts about one customer.
-	// Beyond (forgets customer_alerts): The oldest 32 are dropped, open ones last. They can no longer be explained or answered, and do not escalate.
+	// Limit (customers): Alerts per customer.
+	// Beyond (forgets customer_alerts): The oldest 32 are deleted, open alerts last. A deleted alert does not escalate,
+	// and cannot be explained or responded to.
 	maxAlerts = 128
-	// Limit (customers): Causes for which one customer has had an action offered or suppressed.
-	// Beyond (forgets handled_causes): The oldest 32 are dropped, suppressed ones first, and can be offered again.
+	// Limit (customers): Triggers remembered per customer, to avoid duplicate offers.
+	// Beyond (forgets handled_causes): The oldest 32 are deleted, suppressed offers first, and can cause an offer
+	// again.
 	maxHandledCauses = 256
 	// forgottenAtOnce lets many new rows share one search of a full table. An order may bring one for each line.
 	forgottenAtOnce = 32

@@ -44,11 +44,13 @@ func describeAlerts(read func(operators.Reader, operators.Listing)) []operators.
 		Name: "alerts", Help: "Alerts of the last 7 days", Read: read,
 		NewItem: func() state.Visitable { return new(AlertItem) },
 		Filters: []operators.Filter{
-			{Name: "state", Help: "of the alert", Values: []string{StateOpen, StateAcknowledged, StateAnswered, StateWithdrawn, stateExpired}},
-			{Name: "about", Help: "what it concerns", Values: []string{AboutCustomer, AboutStock, AboutStore}},
-			{Name: "kind", Help: "of a stock alert, such as unsold_exit, or the action, such as tell_guide"},
-			{Name: operators.FilterLocation, Help: "that should act"}, {Name: "staff", Help: "who was told, or has taken care of it"},
-			{Name: "sku", Help: "of a stock alert"}, {Name: operators.FilterCustomer, Help: "the id of the customer"}},
+			{Name: "state", Help: "alert state",
+				Values: []string{StateOpen, StateAcknowledged, StateAnswered, StateWithdrawn, stateExpired}},
+			{Name: "about", Help: "alert subject", Values: []string{AboutCustomer, AboutStock, AboutStore}},
+			{Name: "kind", Help: "stock alert kind, such as unsold_exit, or action, such as tell_guide"},
+			{Name: operators.FilterLocation, Help: "responsible location"},
+			{Name: "staff", Help: "employee who was notified or handled the alert"},
+			{Name: "sku", Help: "SKU of a stock alert"}, {Name: operators.FilterCustomer, Help: "customer id"}},
 	}}
 }
 
@@ -96,7 +98,7 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 	item := &AlertItem{ID: a.ID, Time: a.Time, State: a.State, Staff: a.Staff, Outcome: a.Outcome}
 	if e := a.Execution; e != nil {
 		item.About, item.Kind, item.Location = AboutStore, "execution", e.Location
-		item.Message = fmt.Sprintf("The execution score is %s, below the bar of %s. Its weakest term is %s.", e.Score, e.Bar, e.Weakest)
+		item.Message = fmt.Sprintf("The execution score is %s, below the threshold of %s. Its weakest component is %s.", e.Score, e.Bar, e.Weakest)
 	} else {
 		item.About, item.Kind, item.Location, item.SKU = AboutStock, a.Stock.Kind, a.Stock.Location, a.Stock.SKU
 		item.Staff = cmp.Or(a.Staff, a.Stock.Staff)
@@ -158,25 +160,25 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 	}
 	switch a.Kind {
 	case event.AlertDiscrepancy:
-		return "The book said " + units(a.Expected) + ", and " + units(a.Found) + " were found."
+		return "System inventory was " + units(a.Expected) + ", but " + units(a.Found) + " were found."
 	case event.AlertOutOfStock:
-		return "Nothing can be promised here, but " + units(a.Elsewhere) + " elsewhere."
+		return "Out of stock here, with " + units(a.Elsewhere) + " available elsewhere."
 	case event.AlertMisplaced:
-		return "Goods lie in zone " + a.Zone + ", and belong in " + a.Home + "."
+		return "Goods are in zone " + a.Zone + ", but belong in " + a.Home + "."
 	case event.AlertBelowSafety:
 		return "The free stock is " + units(a.Here) + ", below the safety stock of " + units(a.SafetyStock) + "."
 	case event.AlertUnsoldExit:
 		return "Unsold goods have passed the exit. Tags: " + strconv.FormatInt(a.Found, 10) + "."
 	case event.AlertDeliveryMismatch:
-		return "What passed the dock door differs from " + cmp.Or(a.Document, "every document") + "."
+		return "The goods scanned at the dock door differ from " + cmp.Or(a.Document, "every document") + "."
 	case event.AlertReplenish:
 		return "The stock will run out. Reorder " + units(a.Quantity) + "."
 	case event.AlertSlowSeller:
-		return "The stock of " + units(a.Here) + " hardly sells."
+		return "The stock of " + units(a.Here) + " is selling slowly."
 	case event.AlertPriceDiverges:
-		return "The channels ask different prices."
+		return "Prices differ between channels."
 	case event.AlertSupplyReduced:
-		return "Supplier order " + a.Document + " was cut, and backorders wait for more than is due."
+		return "Supplier order " + a.Document + " was reduced, and backorders now exceed the expected supply."
 	case event.AlertSupplyDelayed:
 		return "Supplier order " + a.Document + " was postponed while backorders wait."
 	case event.AlertSupplyOverdue:

@@ -12,8 +12,8 @@ import (
 // A cause is offered once. Most causes pass, and are soon forgotten. Those of rules that are offered once per
 // customer last, and have a table of their own so that no flood of others pushes them out.
 
-// Limit (retention): That a customer has had an action with `once: customer`, such as the welcome.
-// Beyond: It can be offered again.
+// Limit (retention): The record that a customer was offered a `once: customer` action, such as the welcome.
+// Beyond: The action can be offered again.
 const lastingKept = 3_650 * state.Day
 
 // ReasonReassigned withdraws an agent's alert when another agent has got the contact, and an alert of their own.

@@ -135,12 +135,12 @@ const (
 	ContactsKept = 33 * state.Day
 	// MaxContacts is the number of stored contacts at which all capped actions stop.
 	//
-	// Limit (customers): Offers to one customer that count for frequency caps.
-	// Beyond (refusal): Actions that have a cap are suppressed as `frequency_cap`.
+	// Limit (customers): Offers per customer that count towards frequency caps.
+	// Beyond (refusal): Capped actions are suppressed as `frequency_cap`.
 	MaxContacts = 256
 	// maxMerged bounds the contacts after a merge.
 	//
-	// Limit (customers): Offers that count for frequency caps after a merge.
+	// Limit (customers): Offers that count towards frequency caps after a customer merge.
 	// Beyond (forgets merged_offers): The oldest are dropped.
 	maxMerged = 400
 	// HeadsKept is the lifetime of an idle [Head]. By then nothing arrives for an alias any
@@ -151,7 +151,7 @@ const (
 	// AlertsKept is how long an alert is explained.
 	//
 	// Limit (retention): An alert to a store associate.
-	// Beyond: The alert cannot be explained.
+	// Beyond: The alert's explanation is deleted.
 	AlertsKept = 7 * state.Day
 	// RelatedIDsKept is the lifetime of a [RelatedID].
 	RelatedIDsKept = 31 * state.Day
@@ -159,13 +159,14 @@ const (
 	MaxCandidates = 16
 	// maxWaiting bounds a customer's waiting triggers.
 	//
-	// Limit (customers): Triggers of one customer that wait for stock, a merge or a backlog.
-	// Beyond (forgets waiting_triggers): A further one is decided without stock, or else dropped.
+	// Limit (customers): Action triggers per customer waiting for a stock lookup, merge or backlog.
+	// Beyond (forgets waiting_triggers): Further triggers skip the stock lookup. During a merge or backlog, they are
+	// dropped.
 	maxWaiting = 64
 	// maxReminders bounds a customer's reminders.
 	//
-	// Limit (customers): Deferred evaluations of one customer.
-	// Beyond (forgets reminders): The one that is due last is dropped.
+	// Limit (customers): Action rule evaluations scheduled for later, per customer.
+	// Beyond (forgets reminders): The evaluation due last is dropped.
 	maxReminders = 32
 	// maxText bounds texts that go into rows and messages.
 	maxText = 512

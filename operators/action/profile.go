@@ -74,8 +74,9 @@ func (o *Operator) storeProfile(c operators.Context, e *event.ActionTriggered) {
 const (
 	// maxProfileBytes leaves room for the rest of its row.
 	//
-	// Limit (customers): The SKUs in a profile that is stored for a deferred evaluation or a waiting trigger.
-	// Beyond (forgets stored_profiles): Earlier purchases are left out, and then the weakest interests. If that is not enough, it is not stored.
+	// Limit (customers): SKU data in the copy of a customer profile that is saved for a delayed action.
+	// Beyond (forgets stored_profiles): Older purchases are omitted, then the weakest interests. A copy that is still
+	// too large is not saved.
 	maxProfileBytes = 40 << 10
 	itemBytes       = 64 // per item, besides its texts
 )

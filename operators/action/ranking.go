@@ -165,8 +165,8 @@ func (k *ranking) walkCategoryBestsellers(yield func(category, sku string) bool)
 
 // maxShopCategories bounds the search for the whole shop's live bestsellers.
 //
-// Limit (customers): Categories whose live bestsellers fill a lookup of recommendations up.
-// Beyond (refusal): Those with the last names are left out, and the answer has `categories_left_out`.
+// Limit (customers): Categories whose current bestsellers can fill up a recommendation list.
+// Beyond (refusal): The alphabetically last categories are omitted, and the response has `categories_left_out`.
 const maxShopCategories = 512
 
 // addShopBestsellers fills the list up for a customer of whom too little is known. It reports whether the shop

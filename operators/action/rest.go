@@ -18,8 +18,8 @@ type OfferedItems struct {
 
 const (
 	offeredKept = 400 * state.Day // the longest cool-down
-	// Limit (customers): SKUs of which a customer's last offer is remembered.
-	// Beyond (forgets offered_items): The oldest is dropped, and can be offered as new.
+	// Limit (customers): SKUs per customer tracked for the offer cooldown.
+	// Beyond (forgets offered_items): The least recently offered SKU can be offered again.
 	maxOffered      = 256
 	maxOfferedBytes = 16 << 10 // of their names
 )

@@ -13,8 +13,8 @@ import (
 
 // maxListBytes bounds the list of a gate's report in its row. About 500 tags with usual names fit.
 //
-// Limit (stock): The tags, and the differences, that the lookup of a gate's alert shows.
-// Beyond (forgets alert_tags): The last are left out. The record on the topic has all.
+// Limit (stock): Size of the tag or discrepancy list in an RFID gate alert lookup.
+// Beyond (forgets alert_tags): The list is truncated. The Kafka record is complete.
 const maxListBytes = 48 << 10
 
 func cutList[T any](list []T, nameBytes func(*T) int) []T {

@@ -40,9 +40,9 @@ const (
 	caseRetention  = 365 * state.Day
 	orderRetention = event.BuyerRetention
 
-	// Limit (customers): Lines of shipments, returns and resolutions that wait until the customer of their order, receipt or case is known.
-	// Fewer wait if they take more than 60 KiB.
-	// Beyond (forgets unattributed_lines): Further ones do not reach the customer's profile.
+	// Limit (customers): Shipment lines, return lines and case resolutions waiting for their order's, receipt's or
+	// case's customer to be identified (at most 60 KiB).
+	// Beyond (forgets unattributed_lines): Further entries are not added to the customer profile.
 	maxWaiting = 100
 )
 

@@ -15,8 +15,8 @@ import (
 // its erasure after them on the same lane.
 
 const (
-	// Limit (customers): Service contacts of one identifier within the longest timeout of a contact.
-	// Beyond (forgets named_contacts): A further contact is routed as an anonymous one.
+	// Limit (customers): Service contacts per customer identifier within the longest contact timeout.
+	// Beyond (forgets named_contacts): Further contacts are routed as anonymous.
 	maxContacts     = 1_000
 	contactListTime = event.MaxContactTimeout + state.Hour
 )

@@ -15,8 +15,8 @@ import (
 
 // maxErasedPlaces bounds the locations that an erasure must reach.
 //
-// Limit (customers): Stores at which one identifier was helped within a day.
-// Beyond (forgets visited_stores): Help at a further store gets no try-on.
+// Limit (customers): Stores per day in which associates assist one customer identifier.
+// Beyond (forgets visited_stores): Assistance in further stores is not used to attribute try-ons.
 const maxErasedPlaces = 2_000
 
 // deleteVisits deletes one step of the identifier's rows, and tells the locations at which it is heard or has stayed.
@@ -67,8 +67,8 @@ func (o *Interactions) emitAssistance(c operators.Context, location string, msg 
 
 // erasedPerStep bounds one call of an erasure.
 //
-// Limit (customers): Receipts, cases, contacts and stores of an identifier that one step of its erasure reaches.
-// Beyond (steps): The others follow. What the identifier brings in those milliseconds is erased too.
+// Limit (customers): Receipts, cases, contacts and stores processed per step when erasing an identifier.
+// Beyond (steps): Later steps erase the rest, including data that arrives meanwhile.
 const erasedPerStep = 100
 
 // newCaseErasure returns an erasure for the keys of cases. Without AtCase the core takes such a key for a name of

@@ -197,8 +197,8 @@ func (o *Interactions) firstWait(c operators.Context) state.Time {
 
 // maxSessions bounds the open sessions of one identifier and channel.
 //
-// Limit (customers): Click sessions of one identifier and channel that are open at a time, as in a replay.
-// Beyond (forgets open_sessions): The oldest ends at once, and its late clicks count in no session.
+// Limit (customers): Open click sessions per identifier and channel, for example during a replay.
+// Beyond (forgets open_sessions): The oldest session ends immediately, and excludes any late clicks.
 const maxSessions = 64
 
 // closeIdleSessions ends the sessions that no click can extend any more.

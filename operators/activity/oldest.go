@@ -11,8 +11,9 @@ import (
 
 // maxCases bounds each of an identifier's lists of cases and of orders.
 //
-// Limit (customers): Receipts and service cases of one identifier within a year.
-// Beyond (forgets buyer_cases): The oldest receipt forgets its buyer, or else an earlier case. Its return is booked, but does not reach the profile.
+// Limit (customers): Receipts and service cases linked to one customer identifier within a year.
+// Beyond (forgets buyer_cases): The oldest receipt, or else an earlier case, is unlinked. Returns against that receipt
+// are recorded, but not in the customer profile.
 const maxCases = 2_000
 
 const (

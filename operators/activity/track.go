@@ -33,11 +33,12 @@ type Beacon struct {
 // Limits of a track.
 const (
 	maxDisorder = 10 * state.Second // how far readings of one device overtake each other
-	// Limit (customers): Pings of one device at one place that wait for the watermark.
-	// Beyond (refusal): The older half is decided at once. A ping that then comes before it is refused with `late`, if it could have begun a visit.
+	// Limit (customers): Beacon pings per device and location waiting for the watermark.
+	// Beyond (refusal): The older half is processed immediately. An even older ping is then rejected with `late` if it
+	// could have started a visit.
 	maxReadings = 1024
-	// Limit (customers): Beacons that one device hears during one stay.
-	// Beyond (forgets beacon_pings): The pings of further beacons are ignored.
+	// Limit (customers): Beacons detected by one device during one visit.
+	// Beyond (forgets beacon_pings): Pings from further beacons are ignored.
 	maxBeacons = 64
 )
 

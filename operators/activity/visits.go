@@ -48,7 +48,7 @@ type Visits struct {
 // CodeBeaconUnknown rejects a ping of a beacon without reference data. It can be retried
 // later.
 //
-// Dead letter: A ping names an unknown beacon.
+// Dead letter: A ping references a beacon that is missing from master data.
 // Remedy: Send the `beacon` record, then redrive.
 const CodeBeaconUnknown = "beacon_unknown"
 
@@ -59,11 +59,12 @@ type Stays struct {
 
 // Limits per identifier.
 const (
-	// Limit (customers): Places at which one identifier is heard at a time, and as many at which it is otherwise active.
-	// Beyond (refusal): The event is refused with `too_many_rows`.
+	// Limit (customers): Locations with concurrent visits by one identifier. Beacon pings and other activity count
+	// separately.
+	// Beyond (refusal): The event is rejected with `too_many_rows`.
 	maxPlaces = 256
-	// Limit (customers): Past stays of one device at one place, by which repeated pings are recognised.
-	// Beyond (forgets past_stays): The oldest is dropped. If its pings come again, they count as another visit.
+	// Limit (customers): Past visits kept per device and location to detect duplicate beacon pings.
+	// Beyond (forgets past_stays): The oldest visit is dropped. If resent, its pings count as a new visit.
 	maxStays       = 64
 	visitRetention = 31 * state.Day
 )

@@ -27,8 +27,9 @@ type Sheet struct {
 // Bounds of a sheet's size.
 const (
 	curveBytes = 72 // without the name
-	// Limit (stock): The bid prices that the solver keeps for one SKU, with the names of their locations. Only very long names fill it.
-	// Beyond (forgets solved_prices): The locations with the lowest prices get the price 0.
+	// Limit (stock): Size of one SKU's computed bid prices, including location names. Only very long names reach this
+	// limit.
+	// Beyond (forgets solved_prices): The lowest bid prices become 0.
 	sheetBytes = 60 << 10
 )
 

@@ -43,13 +43,15 @@ const (
 	// landingGap is the pause after which a landing is a further click, as it would begin a further session.
 	landingGap = 30 * state.Minute
 
-	// Limit (credit): Touches of one brand's campaigns, or of the retailer's, that an identifier keeps. Twice as many
-	// count for a sale. Fewer fit if their names are long.
-	// Beyond (forgets campaign_touches): The oldest are dropped, impressions before clicks, and the report warns.
+	// Limit (credit): Campaign touchpoints kept per customer identifier and advertiser (a brand or the retailer); fewer
+	// with long names. A sale's attribution considers twice as many.
+	// Beyond (forgets campaign_touches): The oldest are dropped, impressions before clicks. The campaign report shows a
+	// warning.
 	maxTouches   = 100
 	maxPathBytes = 16 << 10
-	// Limit (credit): Brands whose campaigns' touches one identifier keeps.
-	// Beyond (forgets campaign_touches): The campaigns of further ones earn nothing from it, each landing is a click, and the report warns.
+	// Limit (credit): Brands for which one customer identifier's campaign touchpoints are kept.
+	// Beyond (forgets campaign_touches): Further brands' campaigns get no attribution from this identifier, and every
+	// landing counts as a click. The campaign report shows a warning.
 	maxPaths = 2_000 // an erasure deletes them in one call
 )
 

@@ -23,18 +23,18 @@ type Sums struct {
 }
 
 const (
-	// Limit (retention, days): The daily sums of a campaign.
-	// Beyond: Reports leave out the day.
+	// Limit (retention, days): Daily campaign totals.
+	// Beyond: Reports omit the day.
 	DaysKept = 400
-	// Limit (reports): Combinations of day, source, medium, channel and currency in the sums of one campaign.
+	// Limit (reports): Combinations of day, source, medium, channel and currency in one campaign's totals.
 	// Beyond (forgets campaign_details): Further sources and media are summed as `(other)`.
 	MaxSums = 50_000 // anybody can make up a link
 )
 
 // CodeSpendInvalid rejects a day's cost.
 //
-// Dead letter: The `day` of a `campaign.spent` is no date such as `2026-11-20`, or its `cost` is negative.
-// Remedy: Correct it and send it again.
+// Dead letter: A `campaign.spent` has a negative `cost`, or its `day` is not a date such as `2026-11-20`.
+// Remedy: Send a corrected event.
 const CodeSpendInvalid = "spend_invalid"
 
 // DaySum is what has been counted with the same details. Impressions and clicks without a cost have no currency.

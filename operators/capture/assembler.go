@@ -30,10 +30,11 @@ type Assembler struct {
 const (
 	// No limit: an order may have [event.MaxLines], and a transaction may insert them all anew before it deletes them.
 	maxLineRows = 2 * event.MaxLines
-	// Limit (retention): The rows of an order that lies in two tables, from its last change.
-	// Beyond: A change of its lines has no effect until its header is sent again, and then the order has only the lines that came since.
+	// Limit (retention): An order's header and line rows from change data capture (CDC), since the last change.
+	// Beyond: Line changes have no effect until the header is resent. The order then has only the lines received since
+	// the expiry.
 	orderLifetime = 92 * state.Day
-	// Limit (retention): The buyer in an `order.header` whose lines have not come.
+	// Limit (retention): The buyer in an `order.header` whose lines have not arrived.
 	// Beyond: The order is placed without a buyer.
 	buyerLifetime = state.Day
 )

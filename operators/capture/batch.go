@@ -31,18 +31,19 @@ const (
 )
 
 const (
-	// Limit (retention): How long a snapshot must have been quiet before its orders are decided. A transaction whose records
-	// were written more than 2 seconds apart waits as long, because a connector that restarts counts its rows anew.
-	// Beyond: Rows that come later edit their orders.
+	// Limit (retention): Buffered rows of a CDC snapshot, since its latest row. Also applies to a transaction whose
+	// records were written over 2 seconds apart, because a connector restart resets row counts.
+	// Beyond: The orders are sourced. Later rows become order edits.
 	settleTime = 5 * state.Second
 	// maxSpan is less than a restart of the connector takes.
 	maxSpan = 2 * state.Second
-	// Limit (retention): How long a transaction waits for missing records once the connector has gone on to later ones. The wait
-	// goes on while older records are being read.
-	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete` unless it was over 15 minutes old when it was read.
+	// Limit (retention): An incomplete CDC transaction, after later transactions have arrived. The wait is extended
+	// while older records are being read.
+	// Beyond: The received rows are applied. The dead letter `transaction_incomplete` is written, unless the
+	// transaction was over 15 minutes old when read.
 	patience = 30 * state.Second
-	// Limit (retention): How long a transaction waits for missing records while the connector sends no later one.
-	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
+	// Limit (retention): An incomplete CDC transaction, if no later transaction arrives.
+	// Beyond: The received rows are applied, and the dead letter `transaction_incomplete` is written.
 	longestWait = 15 * state.Minute
 )
 

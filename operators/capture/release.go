@@ -56,11 +56,13 @@ func waitingRow(h *operators.Held) string {
 }
 
 const (
-	// Limit (events): Events of a transaction that are applied in one step, unless the last one's SKU or order has more.
-	// Beyond (steps): The others follow a millisecond later.
+	// Limit (events): Events of a database transaction applied per step. A step is extended to finish its last SKU or
+	// order.
+	// Beyond (steps): The rest follow a millisecond later.
 	stepEvents = 64
-	// Limit (events): Events of one SKU or order in a transaction that are applied in one step.
-	// Beyond (steps): The others follow. The order, or a count that would take reserved units, waits a second for them.
+	// Limit (events): Events per SKU or order in one step of a database transaction.
+	// Beyond (steps): The rest follow in later steps. The order, or a stock count that would revoke reservations, waits
+	// one second for them.
 	maxStepEvents = 256
 	cutGrace      = state.Second
 )

@@ -238,8 +238,9 @@ func (s *Sequencer) checkBatch(c operators.Context, number string) error {
 
 // CodeTransactionIncomplete reports a transaction that was applied without all of its records.
 //
-// Dead letter: Records of a database's transaction have not come, and the others were applied without them.
-// Remedy: Check that the topic of transactions is read, and that its `tables` are those whose mappings name it. A snapshot brings lost rows.
+// Dead letter: Some records of a database transaction did not arrive. The received records were applied.
+// Remedy: Check that the transaction topic is consumed, and that its `tables` lists exactly the tables whose mappings
+// reference that topic. A connector snapshot recovers lost rows.
 const CodeTransactionIncomplete = "transaction_incomplete"
 
 func (s *Sequencer) reportIncomplete(_ operators.Context, b *Batch) error {

@@ -25,7 +25,7 @@ type Budget struct {
 	brands operators.Table[Counted] `name:"brands" rows:"maxBrands+1"` // row: brand
 	places operators.Table[Counted] `name:"places" rows:"maxPlaces+1"` // row: place, brand
 
-	campaignQuery operators.Query[CampaignQuestion, CampaignAnswer]          `name:"campaign" call:"queryCampaign" route:"/v1/campaigns/{campaign}" help:"A campaign's budget and its coupons, by brand and place"`
+	campaignQuery operators.Query[CampaignQuestion, CampaignAnswer]          `name:"campaign" call:"queryCampaign" route:"/v1/campaigns/{campaign}" help:"A campaign's budget and coupon counts, by brand and location"`
 	ownerQuery    operators.Query[operators.NoQuestion, event.CampaignOwner] `name:"owner" call:"queryOwner"` // for the rights of brands
 }
 

@@ -10,8 +10,8 @@ import (
 
 // maxDistrictCampaigns is how many of a district's campaigns a bundle is chosen from.
 //
-// Limit (customers): Campaigns of one district from which a bundle is chosen.
-// Beyond (forgets district_campaigns): Those with the last names are left out.
+// Limit (customers): Campaigns per district considered for a coupon set.
+// Beyond (forgets district_campaigns): The alphabetically last campaigns are ignored.
 const maxDistrictCampaigns = 512
 
 // continueBundle returns the next hold that a bundle needs. Without one the bundle is complete, and is

@@ -52,11 +52,11 @@ func (n *Counted) Add(other state.Visitable) {
 // Senders choose the names of places and brands, so their rows are bounded. Further ones are
 // counted in the row without a name, and the sums still hold.
 const (
-	// Limit (customers): Brands by which one campaign's coupons are counted.
-	// Beyond (forgets campaign_rows): Further ones are counted in the row without a name.
+	// Limit (customers): Brands in one campaign's coupon statistics.
+	// Beyond (forgets campaign_rows): Further brands share one unnamed row.
 	maxBrands = 1_000
-	// Limit (customers): Combinations of place and brand by which one campaign's coupons are counted.
-	// Beyond (forgets campaign_rows): Further ones are counted in the row without a name.
+	// Limit (customers): Combinations of location and brand in one campaign's coupon statistics.
+	// Beyond (forgets campaign_rows): Further combinations share one unnamed row.
 	maxPlaces = 200_000
 )
 
@@ -85,8 +85,8 @@ func addToRow(c operators.Context, table operators.Table[Counted], most int, n C
 // CampaignQuestion asks for a campaign's counters, with one page of its places.
 type CampaignQuestion struct {
 	Place string `v:"place" maxLength:"512" doc:"only the rows of this location, district or channel"`
-	After string `v:"after" pattern:"^([0-9a-f]{2})*$" doc:"next of the page before"`
-	Limit int64  `v:"limit" minimum:"1" maximum:"1000" default:"100" doc:"rows of places"`
+	After string `v:"after" pattern:"^([0-9a-f]{2})*$" doc:"cursor: the previous page's next value"`
+	Limit int64  `v:"limit" minimum:"1" maximum:"1000" default:"100" doc:"maximum location rows per page"`
 
 	Brands []string `v:"brands" hidden:"true" since:"feature.CampaignReports" rare:"true"` // of a tenant: answer as if nothing else had been counted
 }
@@ -150,7 +150,7 @@ func (o *Budget) queryCampaign(r operators.Reader, q *CampaignQuestion) (*Campai
 	}
 	from, err := hex.DecodeString(q.After)
 	if err != nil {
-		return nil, operators.Rejectf(operators.CodeKeyInvalid, "after is not the next of a page")
+		return nil, operators.Rejectf(operators.CodeKeyInvalid, "after is not a valid cursor; use the value of next from the previous page")
 	}
 	places, next := o.readPlaces(r, q, string(from))
 	a.Places, a.Next = places, hex.EncodeToString([]byte(next))

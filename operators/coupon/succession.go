@@ -38,8 +38,8 @@ type Handover struct {
 
 // maxHanded is how many coupons one message hands over.
 //
-// Limit (customers): Coupons that one step of a merge or a split copies.
-// Beyond (steps): The others follow, and the customer's claims wait for them.
+// Limit (customers): Coupons copied per step of a customer merge or split.
+// Beyond (steps): The customer's coupon claims wait until later steps have copied the rest.
 const maxHanded = 100
 
 func transferRow(version int64, other string) string {
@@ -213,8 +213,8 @@ func (o *Wallet) eraseCustomer(c operators.Context, _ *event.CustomerErased) err
 
 // erasedPerStep bounds one call of an erasure.
 //
-// Limit (customers): Coupons that one step of an erasure deletes from a wallet.
-// Beyond (steps): The others follow.
+// Limit (customers): Coupons deleted per step of a customer erasure.
+// Beyond (steps): The rest follow in later steps.
 const erasedPerStep = 100
 
 // eraseRows takes a step of an erasure. It leaves only coupons for the next step.

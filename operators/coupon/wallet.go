@@ -88,14 +88,15 @@ type Hold struct {
 const (
 	holdingsKept = 400 * state.Day // so that a campaign of a year is granted once
 	headsKept    = 31 * state.Day  // no event is older
-	// Limit (customers): Coupons that one customer has been granted and that still count.
-	// Beyond (refusal): A claim is refused as `wallet_full`.
+	// Limit (customers): Coupons per customer that still count towards campaign limits.
+	// Beyond (refusal): A coupon claim is rejected as `wallet_full`.
 	maxHoldings = 2_000
-	// Limit (customers): Coupons that count for one customer after merges.
-	// Beyond (forgets merged_coupons): Further ones stay valid, but do not count for a campaign's limit.
+	// Limit (customers): Coupons tracked per customer after customer merges.
+	// Beyond (forgets merged_coupons): Further coupons stay valid, but do not count towards a campaign's per-person
+	// limit.
 	maxMergedHoldings = 2 * maxHoldings
-	// Limit (customers): Claims and bundles of one customer that wait for a decision.
-	// Beyond (refusal): A claim is refused as `busy`. A bundle is tried again at the customer's next arrival.
+	// Limit (customers): Pending coupon claims and coupon sets per customer.
+	// Beyond (refusal): A claim is rejected as `busy`. A coupon set is retried at the customer's next arrival.
 	maxQueued = 256
 	maxSteps  = 16 // transfers and requests that one call deals with
 

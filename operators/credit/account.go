@@ -28,8 +28,8 @@ type Accounts struct {
 	days   operators.Table[DaySum]    `name:"days" lifetime:"kept"`                          // row: day, currency
 	guided operators.Table[GuidedSum] `name:"guided_sales" lifetime:"kept" opts:"piecemeal"` // row: day, currency, location
 
-	staffQuery   operators.Query[AccountQuestion, AccountAnswer] `name:"staff" call:"queryAccount" route:"/v1/staff/{id}" prefix:"staffPrefix" help:"An employee's credit by role, and their points"`
-	accountQuery operators.Query[AccountQuestion, AccountAnswer] `name:"account" call:"queryAccount" route:"/v1/accounts/{account}" help:"The credit of an account, such as sales, department:NAME or location:NAME"`
+	staffQuery   operators.Query[AccountQuestion, AccountAnswer] `name:"staff" call:"queryAccount" route:"/v1/staff/{id}" prefix:"staffPrefix" help:"An employee's attributed sales by role, and incentive points"`
+	accountQuery operators.Query[AccountQuestion, AccountAnswer] `name:"account" call:"queryAccount" route:"/v1/accounts/{account}" help:"Revenue attributed to an account, such as sales, department:NAME or location:NAME"`
 
 	workplaceQuery operators.Query[operators.NoQuestion, Workplace] `name:"workplace" call:"queryWorkplace"` // key: the employee
 }
@@ -108,7 +108,7 @@ func (o *Accounts) announceReferrer(c operators.Context, e *event.ReferrerNamed)
 type AccountQuestion struct {
 	From  string `v:"from" pattern:"^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])$" patternDescription:"a day such as 2026-11-01" doc:"the first day, such as 2026-11-01; default: the oldest that is kept"`
 	To    string `v:"to" pattern:"^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])$" patternDescription:"a day such as 2026-11-01" doc:"the last day; default: the newest"`
-	Daily bool   `v:"daily" doc:"list each day by itself"`
+	Daily bool   `v:"daily" doc:"list each day separately"`
 }
 
 // AccountAnswer has an account's sums.

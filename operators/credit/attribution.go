@@ -49,8 +49,10 @@ type Lead struct {
 
 // maxEarners keeps what one return sends to campaigns within the limits of a call, even if all its brands have as many.
 //
-// Limit (credit): Combinations of campaign, source, medium and channel that share one brand's goods in a sale.
-// Beyond (forgets campaign_earners): The heaviest share them, and the report warns.
+// Limit (credit): Combinations of campaign, source, medium and channel to which one brand's revenue in a sale is
+// attributed.
+// Beyond (forgets campaign_earners): The highest-weighted combinations share the revenue. The campaign report shows a
+// warning.
 const maxEarners = 16
 
 func portionRow(brand string) string { return operators.RowNumber(event.HashContent(nil, brand)) }

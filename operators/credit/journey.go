@@ -48,18 +48,19 @@ const (
 
 	// These bound the work for one event, and the size of a row.
 
-	// Limit (credit): Identifiers of one customer whose touches and open sales are kept.
-	// Beyond (forgets credit_journeys): Those of the identifier that was used longest ago are dropped.
+	// Limit (credit): Identifiers per customer whose touchpoints and recent sales are kept for attribution.
+	// Beyond (forgets credit_journeys): The least recently used identifier's attribution data is dropped.
 	maxJourneys = 32 // of a customer
-	// Limit (credit): Touches of one identifier. Fewer fit if their names are long.
-	// Beyond (forgets credit_touches): The oldest are dropped, media before employees. The credit of the sales that they led to becomes
-	// final.
+	// Limit (credit): Touchpoints per customer identifier; fewer with long names.
+	// Beyond (forgets credit_touches): The oldest are dropped, media before employee touchpoints. Attribution of the
+	// resulting sales becomes final.
 	maxTouches = 100
-	// Limit (credit): Sales of one identifier whose credit late events can still change.
-	// Beyond (forgets credit_open_sales): The credit of the oldest becomes final. What campaigns earn from it can still change.
+	// Limit (credit): Sales per customer identifier that late events can still re-attribute.
+	// Beyond (forgets credit_open_sales): The oldest sale's attribution becomes final, except for campaign revenue.
 	maxOpenSales = 32
-	// Limit (credit): Efforts of employees for one identifier whose points can still change.
-	// Beyond (forgets credit_efforts): The points of the oldest become final.
+	// Limit (credit): Employee actions per customer identifier, such as saving a sale, whose incentive points can still
+	// change.
+	// Beyond (forgets credit_efforts): The oldest action's points become final.
 	maxEfforts   = 32
 	maxListBytes = 16 << 10 // of the names in each of the three lists
 )

@@ -32,7 +32,7 @@ type Ledger struct {
 	sales     operators.Table[Sale] `name:"sales" lifetime:"kept" opts:"main"`
 	waitTimer operators.Timer       `name:"wait" call:"endWait"`
 
-	saleQuery operators.Query[SaleQuestion, SaleAnswer] `name:"credit" call:"querySale" route:"/v1/credits/{sale}" help:"Who is credited with a sale, which is named order:ORDER or receipt:LOCATION/RECEIPT/DAY"`
+	saleQuery operators.Query[SaleQuestion, SaleAnswer] `name:"credit" call:"querySale" route:"/v1/credits/{sale}" help:"The attribution of a sale, given as order:ORDER or receipt:LOCATION/RECEIPT/DAY"`
 }
 
 const (

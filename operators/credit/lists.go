@@ -10,9 +10,10 @@ import (
 // Lists implements [operators.Lister].
 func (o *Ledger) Lists() []operators.List {
 	return []operators.List{{
-		Name: "credits", Help: "Sales, and who is credited with them", Read: o.addSaleItem,
+		Name: "credits", Help: "Sales and their attribution", Read: o.addSaleItem,
 		NewItem: func() state.Visitable { return new(CreditItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the sale"}, {Name: "account", Help: "that has a share, such as staff:g-12"}},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "location of the sale"},
+			{Name: "account", Help: "account with an attributed share, such as staff:g-12"}},
 	}}
 }
 

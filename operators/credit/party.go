@@ -108,8 +108,8 @@ func (ref Reference) findOriginator(r operators.Reader, e *event.SaleStated) Par
 
 // maxFulfillers, with the bounds of touches, lets a sale fit into a row even with the longest names.
 //
-// Limit (credit): Locations that share the credit for fulfilling one sale.
-// Beyond (forgets credit_fulfillers): Those that sent most share it.
+// Limit (credit): Locations that share one sale's fulfilment attribution.
+// Beyond (forgets credit_fulfillers): Only the locations that shipped most get a share.
 const maxFulfillers = 16
 
 func (ref Reference) listFulfillers(r operators.Reader, e *event.SaleStated) (parties []Party) {

@@ -141,11 +141,11 @@ func (u *Customer) answerLedger(s *OpenSale) bool {
 
 // Bounds of the touches that count for one sale.
 const (
-	// Limit (credit): Employees who share the credit for assisting one sale, and likewise for its service.
-	// Beyond (forgets credit_helpers): The latest ones share it.
+	// Limit (credit): Employees who share one sale's attribution, per role (`assister`, `service`).
+	// Beyond (forgets credit_helpers): Only the most recently involved employees get a share.
 	maxStaff = 4 // in each of their two roles
-	// Limit (credit): Media on the path to one sale.
-	// Beyond (forgets credit_helpers): The first and the latest ones count.
+	// Limit (credit): Media touchpoints attributed per sale.
+	// Beyond (forgets credit_helpers): Only the first and the most recent touchpoints count.
 	maxPath = 16
 	// No limit: it is the rule that a referral earns credit for three generations.
 	maxChain = 3

@@ -25,8 +25,9 @@ func (pr *profileReader) dropLapsedCases(p *event.CustomerProfile, fold *profile
 	}
 }
 
-// Limit (customers): Identifiers of a customer in whose timelines the order of a service contact is looked for.
-// Beyond (forgets complaint_timelines): Those that have bought nothing, and then the least recently active, are left out.
+// Limit (customers): Identifiers per customer searched for the order that a service contact concerns.
+// Beyond (forgets complaint_timelines): Identifiers without purchases are skipped first, then the least recently
+// active.
 const maxComplaintTimelines = 8
 
 // findComplaint returns what the members' timelines say about a service contact, or nil.

@@ -20,8 +20,8 @@ type Forwarding struct {
 const maxHops = 6
 
 const (
-	// Limit (customers): Messages that follow moved identifiers in one step.
-	// Beyond (steps): The others follow in order.
+	// Limit (customers): Messages forwarded per step after identifiers move to another customer.
+	// Beyond (steps): The rest follow in later steps, in order.
 	relayBatch = 100
 	// earlyRelayBatch takes its place below feature.SteppedScans.
 	earlyRelayBatch = 1_000

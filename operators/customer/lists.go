@@ -31,11 +31,12 @@ const filterBrand = "brand"
 
 func describeList(read func(operators.Reader, operators.Listing)) []operators.List {
 	return []operators.List{{
-		Name: "customers", Help: "Customers who have engaged", Read: read,
+		Name: "customers", Help: "Customers with recorded activity", Read: read,
 		NewItem: func() state.Visitable { return new(Item) },
-		Filters: []operators.Filter{{Name: "tier", Help: "as the value policy names it"},
-			{Name: "stage", Help: "the highest over all brands", Values: []string{"aware", "interested", "purchased", "loyal"}},
-			{Name: filterBrand, Help: "the customers of this brand, as it knows them"}},
+		Filters: []operators.Filter{{Name: "tier", Help: "customer tier from the value policy"},
+			{Name: "stage", Help: "highest lifecycle phase across brands",
+				Values: []string{"aware", "interested", "purchased", "loyal"}},
+			{Name: filterBrand, Help: "only this brand's customers, with only that brand's data"}},
 	}}
 }
 

@@ -78,8 +78,9 @@ func (cv *currencyConverter) findRate(currency string, day int64) reference.Conv
 
 // maxLineUnits is where a conversion and a profile stop counting.
 //
-// Limit (customers): What one line adds to a customer's spending, in units of the home currency.
-// Beyond (forgets large_amounts): The line counts as that much. A view or cart that is worth more counts without its amount.
+// Limit (customers): Amount that one line adds to a customer's spending, in the home currency.
+// Beyond (forgets large_amounts): The amount is capped. A product view or cart above the limit counts without an
+// amount.
 const maxLineUnits = 10_000_000_000
 
 // countLargeAmounts counts the lines of a converted fact that have reached [maxLineUnits].

@@ -112,19 +112,21 @@ type Operator struct {
 
 // Limits of a home.
 const (
-	// Limit (customers): Identifiers that are connected by links, whether or not the guards accept those.
-	// Beyond (forgets connected_identifiers): The link that would connect more is dropped, and raises an identity alert of the kind `large`.
+	// Limit (customers): Identifiers connected by identity links, including links that the identity policy blocks.
+	// Beyond (forgets connected_identifiers): A link that would connect more is dropped, and raises a `large` identity
+	// alert.
 	MaxMembers = 5_500 // as many as one call can hand over
 	// maxHomeLinks and [MaxMembers] bound a pass and the planning of an erasure, which read a whole home in one call.
 	// Together they stay within the work that one message may cause.
 	//
-	// Limit (customers): Links among connected identifiers, whether or not the guards accept them.
-	// Beyond (forgets connected_links): A further link is dropped, and raises an identity alert of the kind `large`.
+	// Limit (customers): Identity links among connected identifiers, including links that the identity policy blocks.
+	// Beyond (forgets connected_links): A further link is dropped, and raises a `large` identity alert.
 	maxHomeLinks = 8_000
 	// No limit: it is the room of the tables, for homes that have grown before maxHomeLinks was in force.
 	maxLinks = 64 * MaxMembers
-	// Limit (customers): Consents and refusals of one identifier, by purpose, medium and brand.
-	// Beyond (forgets consents): A further consent is dropped. A refusal takes the place of a consent, or else refuses its whole purpose, for which a known purpose always has room.
+	// Limit (customers): Consents and opt-outs per identifier, by purpose, medium and brand.
+	// Beyond (forgets consents): A further consent is dropped. A further opt-out replaces a stored consent, or else is
+	// widened to its whole purpose. For known purposes, the widened opt-out is always stored.
 	maxConsents = 64
 )
 

@@ -31,8 +31,10 @@ func (p *PurchasePage) MostBytes() int { return len(p.Facts) + 48 }
 const (
 	// MaxPurchaseLogBytes is the size of a full log.
 	//
-	// Limit (customers): Bytes of the purchases and refunds that an identifier keeps beyond its timeline. An order of one line takes about 100, and a further line 35.
-	// Beyond (forgets purchase_log_bytes): The oldest are dropped. The reports `segment-sales` and `worth` warn of it.
+	// Limit (customers): Size of an identifier's log of purchases and refunds that have left its timeline. An order
+	// takes about 100 bytes, plus 35 per additional line.
+	// Beyond (forgets purchase_log_bytes): The oldest are dropped. The `segment-sales` and `worth` reports show a
+	// warning.
 	MaxPurchaseLogBytes = 128 << 10
 
 	// fullPageBytes weighs rewriting the last page against the number of rows.

@@ -12,8 +12,8 @@ import (
 // Facts are stored as they came, in blocks and then in the journal of the identifier's [profile.History], and are
 // sorted when they are read.
 //
-// Limit (customers): Facts in the timeline of one identifier.
-// Beyond (forgets timeline_facts): The oldest facts are dropped.
+// Limit (customers): Profile events in one identifier's timeline.
+// Beyond (forgets timeline_facts): The oldest events are dropped.
 const MaxTimeline = 100
 
 // blockStore keeps the facts that have left an identifier's journal, for as long as its timeline needs them.

@@ -41,8 +41,9 @@ func (rt *runningTotals) countEvicted() int { return rt.evicted.Count(rt.c) }
 
 // maxEvicted bounds the evicted entries of a home.
 //
-// Limit (customers): SKUs, brands, categories and cases that are set aside for linked customers with more than 32 identifiers.
-// Beyond (forgets set_aside_entries): A further one is dropped, and counts from zero if it comes up again.
+// Limit (customers): Overflow entries (SKUs, brands, categories, cases) kept outside the full profiles of linked
+// customers with over 32 identifiers.
+// Beyond (forgets set_aside_entries): A further entry is dropped. If it recurs, its counts restart from zero.
 const maxEvicted = 100_000
 
 // overflow stores the entries evicted from one customer's total, by name.

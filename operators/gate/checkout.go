@@ -65,8 +65,8 @@ type Stay struct {
 
 const (
 	marksKept = 2 * 366 * state.Day
-	// Limit (stores): Passages of one tag that a late sale or return can still revise.
-	// Beyond (forgets tag_passages): The verdict on the oldest becomes final.
+	// Limit (stores): Exit passages per RFID tag that a late sale or return can still reclassify as sold or unsold.
+	// Beyond (forgets tag_passages): The oldest passage's classification becomes final.
 	maxStays = 8
 	// returnGrace is for how long after a return a till's read belongs to that return.
 	returnGrace = state.Minute

@@ -29,7 +29,7 @@ type Comparison struct {
 	Differing int64 `v:"differing"` // SKUs, also those that an alert has no room for
 }
 
-// Limit (stores): Lines of a document, and SKUs of its loads, that a dock door compares at once.
+// Limit (stores): Delivery document lines and scanned SKUs compared per step at a dock door.
 // Beyond (steps): The result is reported after the last step.
 const stepLines = 512
 

@@ -46,20 +46,23 @@ const (
 	maxLoadTime = state.Hour
 	// maxLoadSKUs keeps the closing of a load within the budget of a message.
 	//
-	// Limit (stores): SKUs in one load at a dock door.
-	// Beyond (steps): Further tags begin another load.
+	// Limit (stores): SKUs per load (goods that pass a dock door together).
+	// Beyond (steps): Further tags start a new load.
 	maxLoadSKUs = 2000
 	// legacyLoadSKUs is the same below feature.SteppedScans.
 	legacyLoadSKUs = 4000
 	// maxMatches keeps a movement within a row.
 	//
-	// Limit (stores): Loads that one line of a document is matched with, and loads whose other SKUs are charged to one document.
-	// Beyond (forgets dock_matches): For a line, the loads farthest in time count as surplus. For a document, those SKUs are not reported.
+	// Limit (stores): Dock door loads matched per delivery document line. Also, loads per document checked for unlisted
+	// SKUs.
+	// Beyond (forgets dock_matches): For a line, the loads furthest away in time count as surplus. For a document,
+	// further loads' unlisted SKUs are not reported.
 	maxMatches = 1000
 	// matchedWindows is the span of the lots that one call matches, in multiples of the policy's DockWindow.
 	//
-	// Limit (stores, times the dock window): Time whose loads of one SKU are matched again at once, after a late document or read.
-	// Beyond (steps): The later ones follow.
+	// Limit (stores, times the dock window): Time span of one SKU's dock door loads that is rematched per step after a
+	// late document or tag read.
+	// Beyond (steps): Later loads follow in later steps.
 	matchedWindows = 3
 	// stepDelay lets all timers of one step fire before the next.
 	stepDelay = state.Second / 10

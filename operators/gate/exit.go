@@ -23,8 +23,8 @@ const (
 	tillWindow = 5 * state.Minute
 	// maxRevised bounds the passages that one call revises, to fit its effects.
 	//
-	// Limit (stores): Tags that one return without EPCs takes back.
-	// Beyond (forgets revised_passages): The others stay sold.
+	// Limit (stores): RFID tags marked as returned by one return that lists no EPCs.
+	// Beyond (forgets revised_passages): Further tags stay marked as sold.
 	maxRevised = 2500
 )
 

@@ -39,8 +39,9 @@ const (
 	maxIncident = state.Hour
 	// maxListed bounds the tags or differences in a record.
 	//
-	// Limit (stores): Tags, or SKUs that differ, in one alert of a gate.
-	// Beyond (forgets alert_lines): Further tags follow in `alert.extended`, whose `remaining` counts all so far. Further SKUs are not listed, but the totals include them.
+	// Limit (stores): Tags, or SKUs with discrepancies, per RFID gate alert.
+	// Beyond (forgets alert_lines): Further tags follow in `alert.extended`, whose `remaining` is cumulative. Further
+	// SKUs appear only in the totals.
 	maxListed = 500
 )
 

@@ -42,9 +42,10 @@ const (
 	longestSpan = 4*state.Day + state.Hour
 	// maxShipments bounds what a dock door's counts are matched with, since a warehouse may ship an SKU all day long.
 	//
-	// Limit (stores): Shipments of one SKU within `dock_window_us` whose own times a location's gates keep.
-	// Beyond (forgets shipment_times): Further ones are added up by spans of 1/144 of that window, which is 5 minutes by default.
-	// Their tags may pass that much earlier or later.
+	// Limit (stores): Shipments per SKU and location within `dock_window_us` whose exact times are kept for matching
+	// gate reads.
+	// Beyond (forgets shipment_times): Further shipments are grouped into intervals of 1/144 of that window (default: 5
+	// minutes). The matching tolerance grows by one interval.
 	maxShipments   = 256
 	poolsPerWindow = 144
 )

@@ -20,9 +20,9 @@ type Offer struct {
 	Best []string `v:"best"` // the rows of the likeliest passages so far
 }
 
-// Limit (stores): Free units of a sale or shipment that go to the likeliest of all tags in a crowded window.
-// Beyond (forgets ranked_passages): Further units go to the likeliest tags of each step, so an alert may name another tag of the SKU.
-// The metric counts the steps that hand out units in that way.
+// Limit (stores): Unmatched units of a sale or shipment that are matched to the most likely of all tags at a busy exit.
+// Beyond (forgets ranked_passages): Further units are matched within each step's batch of tags, so an alert may report
+// the wrong tag of the SKU. The metric counts those steps.
 const rankedUnits = 32
 
 // The passes of an offer.

@@ -14,13 +14,14 @@ import (
 // window is read in steps (search.go, offer.go). A location makes one step of each kind at a time, so a rush can't hold up others.
 
 const (
-	// Limit (stores): Sales, shipments and passages of one SKU that a tag at an exit, or a sale, is compared with at once.
-	// Beyond (steps): The others follow. A tag raises no alert until it has been compared with all.
+	// Limit (stores): Sales, shipments and exit passages of one SKU compared per step when matching tags to sales.
+	// Beyond (steps): A tag raises no alert until later steps have compared the rest.
 	stepRows = 256
-	// Limit (stores): Sales or passages of one SKU among which a return without EPCs, or a late read of a till, seeks its tag.
-	// Beyond (forgets exit_comparisons): The returned tag stays sold, or the sale stays with the tag that has it. So a theft can be
-	// missed, but no buyer raises an alert. The metric counts such returns and reads, and returns that meet a comparison of their SKU
-	// between its steps.
+	// Limit (stores): Sales or exit passages per SKU searched to find the tag for a return without EPCs, or for a late
+	// POS tag read.
+	// Beyond (forgets exit_comparisons): Existing matches between tags and sales stay unchanged. A theft can be missed,
+	// but buyers cause no false alerts. The metric counts these returns and reads, plus returns that arrive while their
+	// SKU is being matched.
 	maxCompared = 2048
 )
 

@@ -109,14 +109,14 @@ type Pointer struct {
 const (
 	// MaxClaims is how many claims can be open on one resource, beside those that share a row.
 	//
-	// Limit (stock): Open claims of orders on one SKU or capacity.
-	// Beyond (refusal): A further claim fails with `too_many_rows`.
+	// Limit (stock): Open reservation requests per SKU or per location's daily capacity.
+	// Beyond (refusal): A further request fails with `too_many_rows`.
 	MaxClaims = 1 << 20
 	// MaxAnswers is how many waiting claims one call answers, and from how
 	// many orders it takes reservations back at most.
 	//
-	// Limit (stock): Waiting claims that one event answers.
-	// Beyond (steps): A timer answers the others.
+	// Limit (stock): Queued reservation requests processed per event.
+	// Beyond (steps): A timer processes the rest.
 	MaxAnswers = 256
 	// MaxGrantScan bounds the claims that one call scans for grants to repeat.
 	MaxGrantScan = 256
@@ -131,7 +131,7 @@ const (
 	CodePartInvalid = "part_invalid" // no parts, or a quantity that makes no sense
 	// Bug: An order tried to confirm a reservation that was never granted.
 	CodeHoldUnknown = "hold_unknown"
-	// Bug: A request to reserve stock belongs to a try that the order has since given up.
+	// Bug: A reservation request belongs to a sourcing round that the order has abandoned.
 	CodeRoundPassed = "round_passed"
 )
 

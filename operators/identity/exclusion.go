@@ -29,8 +29,8 @@ func (tx *txn) excludeIdentifier(reason string) {
 
 // partnersPerStep bounds the calls that follow from one: each partner tells its home.
 //
-// Limit (customers): Links of an identifier that one step of its erasure or exclusion withdraws.
-// Beyond (steps): The others follow.
+// Limit (customers): Identity links removed per step when erasing or excluding an identifier.
+// Beyond (steps): The rest follow in later steps.
 const partnersPerStep = 100
 
 // listPartners returns the partners of one step, from a key on, and whether more follow.

@@ -8,8 +8,10 @@ import (
 // The mark of an imported order or receipt keeps a hash of each identifier of its buyer for good. The identifier
 // lists those marks for as long, so that an erasure reaches them.
 
-// Limit (customers): Imported orders and receipts whose marks keep one identifier. An open order counts twice.
-// Beyond (forgets buyer_marks): The marks of further ones forget their buyer, so a repeat that names another is known.
+// Limit (customers): Imported orders and receipts per identifier whose buyer is kept for duplicate detection. Open
+// orders count twice.
+// Beyond (forgets buyer_marks): For further documents, a re-import with a different buyer counts as a duplicate, not a
+// conflict.
 const maxMarks = 10_000
 
 // listMark lists a mark, or makes it forget its buyer. It leaves the status alone, so it founds no customer.

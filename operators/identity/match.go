@@ -149,8 +149,8 @@ const rowDescription = "description"
 
 // CodeFields is the code of a description that has too many fields.
 //
-// Dead letter: A person's description has more than 64 fields.
-// Remedy: Send only the fields that tell persons apart.
+// Dead letter: A person record for identity matching has more than 64 fields.
+// Remedy: Send only the fields that distinguish people.
 const CodeFields = "fields_invalid"
 
 // recordDescription submits a description for matching, unless a later one is stored.

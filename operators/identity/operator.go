@@ -78,14 +78,14 @@ type Operator struct {
 // MaxPartners bounds an identifier's links. Beyond it, as with a card that gets a new token
 // for each payment, new partners are ignored.
 //
-// Limit (customers): Identifiers that one identifier is linked to directly.
-// Beyond (forgets partners): Links to further ones are ignored. Reaching the limit raises an identity alert of the kind `large`.
+// Limit (customers): Direct links per identifier.
+// Beyond (forgets partners): Further links are ignored. Reaching the limit raises a `large` identity alert.
 const MaxPartners = 1_000
 
 // maxWaiting bounds the messages that wait during a move.
 //
-// Limit (customers): Events of one identifier that wait while a link moves it to its customer.
-// Beyond (refusal): The event is refused with `too_many_rows`, and a claim as `busy`.
+// Limit (customers): Events queued per identifier while it is being merged into a customer.
+// Beyond (refusal): The event is rejected with `too_many_rows`, and a coupon claim as `busy`.
 const maxWaiting = 8_000
 
 // Bounds of the identifiers of one event.
@@ -184,7 +184,7 @@ func (o *Operator) queryStatus(r operators.Reader, _ *operators.NoQuestion) (*St
 
 // CodeIdentifiers rejects an event with malformed identifiers, or too few or too many.
 //
-// Dead letter: A person has too few identifiers, too many, or empty ones.
+// Dead letter: The event has too few or too many customer identifiers, or an empty identifier.
 // Remedy: Fix the sender.
 const CodeIdentifiers = "identifiers_invalid"
 

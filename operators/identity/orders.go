@@ -17,11 +17,12 @@ type OrderRef struct{}
 func (*OrderRef) Visit(state.Visitor) {}
 
 const (
-	// Limit (customers): Orders of one identifier within 62 days.
-	// Beyond (forgets buyer_orders): An earlier order forgets its buyer, the oldest if numbers ascend in one series. Its shipments and returns do not reach the profile.
+	// Limit (customers): Orders linked to one customer identifier within 62 days.
+	// Beyond (forgets buyer_orders): An earlier order is unlinked (the oldest, if order numbers are sequential). Its
+	// shipments and returns no longer update the customer profile.
 	maxOrders = 2_000
-	// Limit (customers): Orders of an identifier that one step of its erasure or exclusion reaches.
-	// Beyond (steps): The others follow.
+	// Limit (customers): Orders processed per step when erasing or excluding an identifier.
+	// Beyond (steps): The rest follow in later steps.
 	ordersPerStep = 100
 )
 

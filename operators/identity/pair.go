@@ -35,8 +35,8 @@ type Split struct {
 
 // maxRules bounds the rules by which two identifiers are linked.
 //
-// Limit (customers): Rules by which the same two identifiers are linked.
-// Beyond (refusal): The event is refused with `too_many_rules`.
+// Limit (customers): Distinct `rule` values linking the same two identifiers.
+// Beyond (refusal): The event is rejected with `too_many_rules`.
 const maxRules = 32
 
 // CodeTooManyRules rejects a link beyond maxRules.

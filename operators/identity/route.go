@@ -114,8 +114,8 @@ func (tx *txn) switchHome(e *event.MemberPlaced) {
 
 // waitingPerStep is small, because a home may regroup its members for each message.
 //
-// Limit (customers): Events of an identifier, and their lines, that one step sends on after a link has moved it.
-// Beyond (steps): The others follow in order.
+// Limit (customers): Queued events and their lines forwarded per step after an identifier is merged into a customer.
+// Beyond (steps): The rest follow in later steps, in order.
 const waitingPerStep = 32
 
 // sendWaiting sends the queued messages, or their first step.

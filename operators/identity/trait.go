@@ -10,17 +10,17 @@ import (
 
 // Codes of traits that are refused.
 const (
-	// Dead letter: A `traits.changed` came while the `traits` policy was off. See
+	// Dead letter: A `traits.changed` arrived while the `traits` policy was disabled. See
 	// docs/reference/features/profiles.md#traits.
 	// Remedy: Publish the policy, then redrive.
 	CodeTraitsOff = "traits_off"
 	// Dead letter: The `traits` policy does not declare the trait.
 	// Remedy: Fix the sender, or declare it and redrive.
 	CodeTraitUnknown = "trait_unknown"
-	// Dead letter: The `traits` policy does not declare the value. Free text counts as no value.
+	// Dead letter: The `traits` policy does not declare the value. Free text is not accepted.
 	// Remedy: Fix the sender, or declare it and redrive.
 	CodeTraitValue = "trait_value_unknown"
-	// Dead letter: An event names a trait twice, or both withdraws it and gives it a value.
+	// Dead letter: The event lists a trait twice, or both withdraws and sets it.
 	// Remedy: Fix the sender.
 	CodeTraitInvalid = "trait_invalid"
 )

@@ -80,8 +80,8 @@ var onlineChannels = []string{"own_online", "marketplace", "social"}
 
 // MaxElsewhere bounds the alternative places in an alert.
 //
-// Limit (stock): Other places that an `out_of_stock` alert names.
-// Beyond (forgets alert_places): The emptiest places are not listed, but `elsewhere` includes their units.
+// Limit (stock): Alternative locations listed in an `out_of_stock` alert.
+// Beyond (forgets alert_places): Locations with the least stock are omitted, but `elsewhere` includes their units.
 const MaxElsewhere = 16
 
 // otherStock is where an SKU is stocked. One claim may empty hundreds of shelves, whose alerts share it. Its zero value is not read yet.

@@ -97,8 +97,9 @@ func (ar *arrivalReader) listInbound(from state.Time) []event.Inbound {
 const (
 	// ownArrivals are read for each, however many the others have.
 	ownArrivals = 16
-	// Limit (stock): Open transfers and supplier orders of an SKU that are searched for those of some places, in the moments before its index is first built.
-	// Beyond (forgets reviewed_arrivals): Later goods do not count as on order. Each such reading is counted once.
+	// Limit (stock): Open transfers and supplier orders per SKU scanned for a location's inbound stock, until the SKU's
+	// index is first built.
+	// Beyond (forgets reviewed_arrivals): Later deliveries do not count as on order. The metric counts truncated scans.
 	maxUnlistedArrivals = 8192
 )
 

@@ -239,9 +239,9 @@ func isClosedOnline(p *event.AllocationPolicy, owner, pool string) bool {
 
 // CodeBidPrices refuses an [event.StockValued].
 //
-// Dead letter: A `stock.valued` has too many prices, two for one location, one above 1,000,000, or an `until` more
-// than 365 days ahead.
-// Remedy: Correct it and send it again.
+// Dead letter: A `stock.valued` has too many prices, two prices for one location, a price above 1,000,000, or an
+// `until` more than 365 days ahead.
+// Remedy: Send a corrected event.
 const CodeBidPrices = "bid_prices_invalid"
 
 // takeBidPrices puts prices from outside in the place of the solver's.

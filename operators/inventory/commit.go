@@ -112,8 +112,8 @@ func (tx *txn) storeShelf(sh *shelf) {
 
 // stepReclaimed is small because each order that loses units may be decided again within the same message.
 //
-// Limit (stock): Orders from which one step takes back reserved units that are gone.
-// Beyond (steps): The others follow at once.
+// Limit (stock): Orders whose reservations are revoked per step after a stock shortfall.
+// Beyond (steps): The rest follow immediately.
 const stepReclaimed = 32
 
 // reclaimShortfalls takes reservations back, the newest first, where less is on hand than
@@ -318,7 +318,7 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 
 // maxRefreshed bounds the levels that one call refreshes.
 //
-// Limit (stock): Stock levels of one SKU that are published anew at once.
+// Limit (stock): Stock levels per SKU republished in one step.
 // Beyond (steps): A timer publishes the others.
 const maxRefreshed = 256
 

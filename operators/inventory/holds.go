@@ -160,8 +160,10 @@ func markLowest(keys []int64, n int, kept []bool) {
 
 // MaxInbound is how many dated arrivals an answer names, the earliest first.
 //
-// Limit (orders): The earliest arrivals of an SKU that an order can wait for. A pickup in a large chain also knows as many at its store.
-// Beyond (forgets later_arrivals): A later arrival gives the order no date. Each full answer is counted. A backorder is served all the same when the goods come.
+// Limit (orders): Expected deliveries per SKU considered for backorder dates, earliest first. In a large chain, a
+// pickup considers as many again at its store.
+// Beyond (forgets later_arrivals): Later deliveries provide no date, but still fill backorders on arrival. The metric
+// counts stock lookups that reach the limit.
 const MaxInbound = 64
 
 // maxOverdue is how late goods may be and still count as dated supply.

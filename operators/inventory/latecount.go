@@ -26,7 +26,7 @@ type PendingCount struct {
 	Settles    state.Time `v:"settles"` // log time until which a table's row waits; see tablecount.go
 }
 
-// Limit (stock): Later movements that one step adds to a count.
+// Limit (stock): Subsequent stock movements applied per step to a stock count that arrives late.
 // Beyond (steps): The count takes effect after the last step.
 const stepMovements = 512
 

@@ -14,8 +14,8 @@ type Listing struct {
 
 // maxListed bounds the shelves that one call enters.
 //
-// Limit (stores): Shelves of one SKU that are entered in their locations' indexes at once.
-// Beyond (steps): A timer enters the others.
+// Limit (stores): Inventory positions per SKU added to their locations' item lists in one step.
+// Beyond (steps): A timer adds the rest.
 const maxListed = 256
 
 func (o *Operator) listOnRequest(c operators.Context, _ *event.IndexRequested) error {

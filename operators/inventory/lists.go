@@ -17,20 +17,21 @@ const (
 
 // Lists implements [operators.Lister].
 func (o *Operator) Lists() []operators.List {
-	sku := operators.Filter{Name: tenant.FilterSKU, Help: "of the goods"}
+	sku := operators.Filter{Name: tenant.FilterSKU, Help: "product SKU"}
 	return []operators.List{{
-		Name: "stock", Help: "The stock of each SKU, summed over all locations or over those that are named", ByID: true, Read: o.addStockItem,
+		Name: "stock", Help: "Stock per SKU, summed over all or the specified locations", ByID: true, Read: o.addStockItem,
 		NewItem: func() state.Visitable { return new(StockItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "that holds or has held the SKU"}},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "location that stocks or has stocked the SKU"}},
 	}, {
-		Name: "receipts", Help: "Goods that were received under a document number in the last 31 days", Read: o.addReceiptItems,
+		Name: "receipts", Help: "Goods receipts with a document number from the last 31 days", Read: o.addReceiptItems,
 		NewItem: func() state.Visitable { return new(ReceiptItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "that has received them"}, sku},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "receiving location"}, sku},
 	}, {
 		Name: "transfers", Help: "Transfers between locations, with one item for each SKU", Read: o.addTransferItems,
 		NewItem: func() state.Visitable { return new(TransferItem) },
-		Filters: []operators.Filter{{Name: "state", Help: "of the goods", Values: []string{transferInTransit, transferReceived, transferUnannounced}},
-			{Name: operators.FilterLocation, Help: "that sends or receives them"}, sku},
+		Filters: []operators.Filter{{Name: "state", Help: "transfer state",
+			Values: []string{transferInTransit, transferReceived, transferUnannounced}},
+			{Name: operators.FilterLocation, Help: "sending or receiving location"}, sku},
 	}}
 }
 

@@ -88,7 +88,7 @@ type Operator struct {
 	tills         operators.Table[bidprice.Pace]          `name:"till_paces" lifetime:"tillKept"` // by location
 	solverTimer   operators.Timer                         `name:"bid_prices" call:"solveBidPrices"`
 
-	BidPrices operators.Query[operators.NoQuestion, BidPricesAnswer] `name:"bids" call:"answerBidPrices" route:"/v1/bids/{sku}" help:"The bid price of an SKU's next unit at each place"`
+	BidPrices operators.Query[operators.NoQuestion, BidPricesAnswer] `name:"bids" call:"answerBidPrices" route:"/v1/bids/{sku}" help:"The bid price (opportunity cost) of an SKU's next unit at each location"`
 
 	// For imports.
 	Imported   operators.In[event.StockCounted]  `name:"stock.imported" call:"importCount" key:"e.SKU" since:"feature.Imports"`
@@ -174,38 +174,38 @@ type Operator struct {
 const (
 	// MaxShelves is how many locations and pools can hold an SKU.
 	//
-	// Limit (stock): Places that hold one SKU.
-	// Beyond (refusal): The event is refused with `too_many_rows`.
+	// Limit (stock): Stock pools per SKU, across all locations.
+	// Beyond (refusal): The event is rejected with `too_many_rows`.
 	MaxShelves = 1 << 16
 	// MovementsKept is for how long after their arrival movements are kept;
 	// a count that is older than movements no longer kept is refused.
 	//
-	// Limit (retention): Stock movements, from their arrival.
-	// Beyond: A count from before a movement that has been deleted is refused with `late`.
+	// Limit (retention): Stock movements kept to adjust late stock counts, since the movement arrived.
+	// Beyond: A count dated before a deleted movement is rejected with `late`.
 	MovementsKept = 2 * state.Day
 	// FindsKept is how long a late receipt can explain a find: the age limit of events.
 	FindsKept = 31 * state.Day
 	// DocumentsKept is how long document numbers are known.
 	//
-	// Limit (retention): The numbers of stock documents, such as deliveries.
-	// Beyond: A repeat is not recognised.
+	// Limit (retention): Stock document numbers, such as delivery numbers.
+	// Beyond: Duplicates are no longer detected.
 	DocumentsKept = hold.MaxTombstoneLifetime
 	// TransferKept is how long an open transfer may be idle before it is written off.
 	//
-	// Limit (retention): An open transfer, from its last event.
-	// Beyond: What is still in transit is written off.
+	// Limit (retention): An open transfer, since its last event.
+	// Beyond: Units still in transit are written off.
 	TransferKept = 90 * state.Day
 	// MaxTransfers is how many transfers of an SKU are known at a time.
 	//
-	// Limit (stock): Transfers of one SKU that are known at a time.
-	// Beyond (refusal): The event is refused with `too_many_rows`.
+	// Limit (stock): Stored transfers per SKU.
+	// Beyond (refusal): The event is rejected with `too_many_rows`.
 	MaxTransfers = 1 << 16
 	// ConditionKept is how long an open condition suppresses its alert.
 	ConditionKept = 31 * state.Day
 	// UnmetKept is how long unmet demand is known, by day.
 	//
 	// Limit (retention): Unmet demand.
-	// Beyond: Reports and `anabranch get stock` leave it out.
+	// Beyond: Reports and `anabranch get stock` omit it.
 	UnmetKept = 92 * state.Day
 	// MaxQuantity is the largest quantity of one event.
 	MaxQuantity = hold.MaxQuantity

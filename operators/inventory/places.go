@@ -17,8 +17,8 @@ import (
 const (
 	// MaxNearest bounds [StockQuestion.Limit].
 	//
-	// Limit (api): The nearest places that one lookup of stock asks for.
-	// Beyond (refusal): The request is refused with `bad_parameter`.
+	// Limit (api): Nearest locations requested in one stock lookup.
+	// Beyond (refusal): The request is rejected with `bad_parameter`.
 	MaxNearest = 100
 	// pageShelves are read for one page.
 	pageShelves = 48
@@ -124,8 +124,8 @@ func (fd *finder) listNearest(q *StockQuestion, now state.Time) (shelves []*Shel
 
 // MaxUnmet is how many days and locations of unmet demand an answer lists.
 //
-// Limit (api): Days and locations of unmet demand in a lookup of stock.
-// Beyond (refusal): The answer has the latest days, and says `more_unmet`. The report `unmet-demand` has all.
+// Limit (api): Unmet demand entries (day and location) in a stock lookup.
+// Beyond (refusal): The response has the latest days and sets `more_unmet`. The `unmet-demand` report is complete.
 const MaxUnmet = 100
 
 // listUnmet returns the latest days, each by location. A table can be read only forwards, and a chain may have a row for each

@@ -82,8 +82,8 @@ func (v *comparison) isOutdated(s *event.CountScope) bool {
 
 // maxSessionMovements bounds the work of a comparison, which adds them up several times.
 //
-// Limit (stores): Movements of an SKU at a location since a count session began.
-// Beyond (refusal): The session skips the SKU, and its summary counts that.
+// Limit (stores): Stock movements per SKU and location during a count session.
+// Beyond (refusal): The session skips the SKU. Its summary counts skipped SKUs.
 const maxSessionMovements = 2048
 
 // hasMovedTooOften reports whether the location's shelves have more than [maxSessionMovements] from an event time on.

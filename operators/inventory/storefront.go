@@ -12,8 +12,8 @@ import (
 
 // MaxAskedLocations bounds the locations of an [AvailabilityQuestion].
 //
-// Limit (api): SKUs, and locations, of one request for availability.
-// Beyond (refusal): The request is refused with `bad_parameter`.
+// Limit (api): SKUs per availability request, and likewise locations.
+// Beyond (refusal): The request is rejected with `bad_parameter`.
 const MaxAskedLocations = 100
 
 // AvailabilityQuestion ("stocked") asks for an SKU's ATP in a location group, or at some locations. With neither it is about all.

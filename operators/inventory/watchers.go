@@ -13,8 +13,8 @@ import (
 const (
 	// MaxWatchers bounds the subscribers of an SKU.
 	//
-	// Limit (stock): Customers who wait for one SKU to be back in stock.
-	// Beyond (forgets stock_watchers): Further ones get no notice.
+	// Limit (stock): Customers waiting for one SKU's back-in-stock notification.
+	// Beyond (forgets stock_watchers): Further customers are not notified.
 	MaxWatchers = 10_000
 	// WatchersKept is the lifetime of a subscription.
 	WatchersKept = 92 * state.Day
@@ -22,8 +22,8 @@ const (
 	// lasts.
 	NoticeBatch    = 100
 	NoticeInterval = state.Minute
-	// Limit (stock): Waiting customers that one step reads to find the next to notify.
-	// Beyond (steps): The notices follow a few milliseconds later.
+	// Limit (stock): Waiting customers scanned per step for back-in-stock notifications.
+	// Beyond (steps): Notifications are delayed by a few milliseconds.
 	stepWatchers = 100
 )
 

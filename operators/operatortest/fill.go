@@ -266,7 +266,7 @@ func parseSpan(s string) (state.Time, error) {
 func parseDecimal(s string) (state.Decimal, error) {
 	whole, places, _ := strings.Cut(strings.TrimPrefix(s, "-"), ".")
 	if len(places) > 6 {
-		return 0, fmt.Errorf("%q has more than six places", s)
+		return 0, fmt.Errorf("%q has more than six decimal places", s)
 	}
 	n, err := strconv.ParseInt(whole+places+strings.Repeat("0", 6-len(places)), 10, 64)
 	if strings.HasPrefix(s, "-") {

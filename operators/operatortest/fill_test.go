@@ -68,7 +68,7 @@ func TestFillRefuses(t *testing.T) {
 		{"an unknown field of an item", "order=A1", "line=1 colour=red", "colour"},
 		{"an unknown field beside items", "order=A1 colour=red", "line=1", "colour"},
 		{"a number that is none", "line=one", "", "line"},
-		{"a decimal with too many places", "destination.lat=1.1234567", "", "six places"},
+		{"a decimal with too many places", "destination.lat=1.1234567", "", "six decimal places"},
 		{"a time that is none", "promised_by=tomorrow", "", "promised_by"},
 	} {
 		if _, err := filled(t, order, c.line, c.input); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -181,9 +181,9 @@ type Allocation struct {
 	orphanTimer  operators.Timer `name:"stranger" call:"expireOrphan"`    // id: parked event whose order has not come
 	forgetTimer  operators.Timer `name:"forget" call:"forgetReservation"`
 
-	orderQuery       operators.Query[Question, orderrow.State]              `name:"order" call:"reader.answerOrder" route:"/v1/orders/{order}" help:"An order with its attempts and their explanation"`
+	orderQuery       operators.Query[Question, orderrow.State]              `name:"order" call:"reader.answerOrder" route:"/v1/orders/{order}" help:"An order with its sourcing decisions and their explanations"`
 	decisionQuery    operators.Query[DecisionQuestion, DecisionState]       `name:"decision" call:"answerDecision"`
-	reservationQuery operators.Query[ReservationQuestion, ReservationState] `name:"reservation" call:"reader.answerReservation" route:"/v1/reservations/{reservation}" prefix:"ReservationPrefix" help:"What a reservation holds, where, and until when"`
+	reservationQuery operators.Query[ReservationQuestion, ReservationState] `name:"reservation" call:"reader.answerReservation" route:"/v1/reservations/{reservation}" prefix:"ReservationPrefix" help:"A reservation's units, locations and expiry"`
 	linesQuery       operators.Query[operators.NoQuestion, orderrow.State]  `name:"lines" call:"reader.answerLines"`
 	buyerQuery       operators.Query[BuyerQuestion, BuyerAnswer]            `name:"buyer" call:"answerBuyer"`
 	quoteQuery       operators.Query[QuoteQuestion, QuoteAnswer]            `name:"quote" call:"answerQuote"`
@@ -205,11 +205,11 @@ const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.
 const (
-	// Limit (retention): An order, from its last change.
-	// Beyond: The order is unknown.
+	// Limit (retention): An order, since its last change.
+	// Beyond: The order is deleted.
 	Lifetime = 400 * state.Day // returns come late
-	// Limit (retention): The explanation of a decision about an order.
-	// Beyond: The decision cannot be explained.
+	// Limit (retention): A sourcing decision's explanation.
+	// Beyond: The explanation is deleted.
 	ExplanationLifetime = 7 * state.Day
 	ParkedLifetime      = intake.DocumentLifetime // a rejected event can be corrected this long
 )
@@ -217,13 +217,13 @@ const (
 // WaitLifetime is how long a backorder without a promise date waits.
 //
 // Limit (retention): A backorder without a promise date.
-// Beyond: Its units are decided once more, and may not wait again.
+// Beyond: The units are sourced one last time, and cannot be backordered again.
 const WaitLifetime = 92 * state.Day
 
 // MaxRounds bounds the rounds of an attempt.
 //
-// Limit (orders): Rounds in which an attempt tries to hold goods, while other orders take them first.
-// Beyond (refusal): The order keeps what it was granted. The decision names the other units, and why they are not allocated.
+// Limit (orders): Tries (rounds) per sourcing attempt when competing orders reserve the stock first.
+// Beyond (refusal): The order keeps the units that it reserved. The decision lists the unallocated units with a reason.
 const MaxRounds = 3
 
 // ReturnKey is the order, or for a return without one its document.

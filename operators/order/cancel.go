@@ -125,7 +125,7 @@ func (cn *canceller) findEditSince(sku string, at state.Time) int64 {
 // CodeOrderCancelled refuses a version of an order whose remainder is cancelled, unless it says reopen.
 //
 // Dead letter: An order is placed or edited after its unshipped units have all been cancelled.
-// Remedy: To place it again, set `reopen`.
+// Remedy: To place the order again, set `reopen`.
 const CodeOrderCancelled = "order_cancelled"
 
 // isCancelled reports whether cancellations have taken all that was not shipped. A fee that is left over does not count.

@@ -23,8 +23,9 @@ type couponBook struct {
 	uses operators.Table[event.CouponUse] `name:"coupon_uses" rows:"maxCouponUses" lifetime:"event.CouponsKept"` // row: coupon, use
 }
 
-// Limit (orders): Redemptions of coupons that name one order.
-// Beyond (forgets order_coupons): Further ones are accepted, but their coupons do not come back.
+// Limit (orders): Coupon redemptions tracked per order.
+// Beyond (forgets order_coupons): Further redemptions succeed, but their coupons are not restored if the order fails or
+// is cancelled.
 const maxCouponUses = 64
 
 // Fate answers whether an order has come to nothing.

@@ -5,8 +5,10 @@ import "anabranch.dev/state"
 // When Kafka is back after an outage, producers empty their buffers together, and an order may arrive before stock that was
 // sent before it. So a delayed order or edit that lacks units puts its attempt off, once.
 
-// Limit (retention): How long an order that lacks units waits for stock, if its record was 2 seconds to an hour older than log time.
-// Beyond: It is decided with the stock that has come. The wait adds no rounds, so an order that others have beaten in all three does not wait.
+// Limit (retention): A delayed order that is short of stock and waits for delayed stock events. Delayed means that its
+// record is 2 seconds to 1 hour behind log time.
+// Beyond: The order is sourced from the available stock. An order that has lost all three reservation rounds to
+// competing orders does not wait.
 const delayedWait = 5 * state.Second
 
 // postponeAttempt takes back an attempt that has no open claims. The step timer leads on to [saga.resumeAttempt].

@@ -84,17 +84,18 @@ func checkDocument(p *intake.Parked) error {
 
 // Codes of events about an order that can't be applied.
 const (
-	// Dead letter: More is cancelled than is left unshipped, or nothing is left.
-	// Remedy: Nothing, if the units have shipped meanwhile. Otherwise look for an earlier event that took them.
+	// Dead letter: The cancellation exceeds the unshipped quantity, or no units are left to cancel.
+	// Remedy: No action if the units have shipped. Otherwise look for an earlier event that removed them.
 	CodeCancelExceeds = "cancel_exceeds"
-	// Dead letter: A shipment has goods that are not reserved, and names no `location`. Or it has no lines, and it is
-	// not clear what has left.
-	// Remedy: Send it with its location and lines.
+	// Dead letter: A shipment includes unreserved goods and has no `location`. Or it has no lines, and the shipped
+	// goods cannot be inferred.
+	// Remedy: Resend the shipment with its location and lines.
 	CodeShipExceeds = "ship_exceeds"
-	// Dead letter: More is rejected than is reserved at that location, or nothing is reserved there.
-	// Remedy: Nothing, if the order has changed meanwhile. Otherwise fix the sender.
+	// Dead letter: A location rejects more units than the order has reserved there, or the order has no reservation
+	// there.
+	// Remedy: No action if the order has since changed. Otherwise fix the sender.
 	CodeRejectExceeds = "reject_exceeds"
-	// Dead letter: The event's order did not arrive within 7 days, or an order says `edit` and is not known.
-	// Remedy: Find the order. If it is older than the cluster, book the movement with a stock event.
+	// Dead letter: The referenced order did not arrive within 7 days, or `edit` is set for an unknown order.
+	// Remedy: Find the order. If it predates the cluster, record the movement with a stock event.
 	CodeOrderUnknown = "order_unknown"
 )

@@ -19,9 +19,9 @@ import (
 
 // maxHandedBytes keeps a handover far below what one node can send to another. A larger message would block its lane.
 //
-// Limit (orders): What a reservation hands over to one order, as a list of SKU, location and pool for each part.
-// Beyond (refusal): The units are released, the order is decided anew, and its `order.changed` says so. That decision may come before
-// the release, and then fail for want of those units.
+// Limit (orders): Size of the reserved stock list (SKU, location, pool) that an order takes over from a reservation.
+// Beyond (refusal): The reservation is released and the order is sourced normally, as `order.changed` reports. Sourcing
+// may run before the release, and fail for lack of stock.
 const maxHandedBytes = 4 << 20
 
 func weighHanded(parts []event.HandedPart) (bytes int) {
@@ -33,8 +33,10 @@ func weighHanded(parts []event.HandedPart) (bytes int) {
 
 // maxHeldBytes bounds the parts of a line that an attempt holds. Its [orderrow.Demand] has each twice: as held, and as kept.
 //
-// Limit (orders): The places of one line that an order keeps while it is decided again, or those of one SKU that it takes over.
-// Beyond (refusal): An edit says that it was not decided again. A reservation is released, and its order decided anew.
+// Limit (orders): Size of the list of reserved stock pools, per line when re-sourcing an order, or per SKU when taking
+// over a reservation.
+// Beyond (refusal): An edited order is not re-sourced, and reports this. A reservation is released, and its order is
+// sourced normally.
 const maxHeldBytes = sourcing.LineRoom
 
 // weighPart returns about the bytes of a [orderrow.ReservedPart].

@@ -13,12 +13,13 @@ import (
 
 // CodeInterventionRefused refuses what a person wants done with an order.
 //
-// Dead letter: An intervention's fields do not fit its action, or the order has nothing that it could apply to.
-// Remedy: Look at the order, and send another.
+// Dead letter: A manual order intervention has fields that are invalid for its action, or applies to none of the
+// order's units.
+// Remedy: Check the order, and send a corrected intervention.
 const CodeInterventionRefused = "intervention_refused"
 
-// Limit (retention): How long an order on hold keeps its reservations.
-// Beyond: They expire, and the order stays listed as at risk.
+// Limit (retention): Reservations of an order that is on hold.
+// Beyond: The reservations expire. The order stays listed as at risk.
 const longestHold = 365 * state.Day
 
 // intervene leads to [intervener.applyIntervention], once the order is decided.

@@ -18,16 +18,17 @@ import (
 const (
 	// maxEffects stays far below the calls at which the core halts a group, since each message causes a few more.
 	//
-	// Limit (orders): Effects of one event about an order, which is 16 for each line of the largest. A void has one for each line and place.
-	// Beyond (refusal): The event is refused with `too_many_emits`.
+	// Limit (orders): Effects (such as internal messages) per order event: 16 per line of a maximum-size order. Voiding
+	// a shipment takes one per line and stock pool.
+	// Beyond (refusal): The event is rejected with `too_many_emits`.
 	maxEffects = 1 << 17
 
-	// Limit (orders): A stored row that lists the places of an order's line, or what an order holds of one SKU.
+	// Limit (orders): Size of a stored row listing an order's reservations for one line or SKU.
 	// Beyond (refusal): The message fails with `row_too_large`.
 	maxWideRowBytes = state.MaxOutboxBytes
 
-	// Limit (orders): Lines that an order keeps, counting substitutes and those that edits have removed.
-	// Beyond (refusal): The edit or shipment is refused with `too_many_lines`.
+	// Limit (orders): Stored lines per order, including substitutes and removed lines.
+	// Beyond (refusal): The edit or shipment is rejected with `too_many_lines`.
 	maxKeptLines = 2 * event.MaxLines
 
 	// maxSearchResources bounds the SKUs of an attempt, and the days and loads of the places that its search names.

@@ -16,24 +16,26 @@ import (
 var orderStates = [...]string{Deciding, "reserved", event.Backordered, event.Failed, "shipped", "returned", reasonCancelled, reasonExpired}
 
 var (
-	locationFilter = operators.Filter{Name: operators.FilterLocation, Help: "where the order was placed, or is served from"}
-	skuFilter      = operators.Filter{Name: tenant.FilterSKU, Help: "of one of the lines"}
+	locationFilter = operators.Filter{Name: operators.FilterLocation, Help: "location where the order was placed or is fulfilled"}
+	skuFilter      = operators.Filter{Name: tenant.FilterSKU, Help: "SKU on any order line"}
 )
 
 // Lists implements [operators.Lister].
 func (o *Allocation) Lists() []operators.List {
 	return []operators.List{{
-		Name: "orders", Help: "Orders, by the time at which they were placed", Read: o.lister.addOrderItem,
+		Name: "orders", Help: "Orders, most recently placed first", Read: o.lister.addOrderItem,
 		NewItem: func() state.Visitable { return new(OrderItem) },
-		Filters: []operators.Filter{{Name: "state", Help: "that some of its units are in", Values: orderStates[:]}, locationFilter, skuFilter,
-			{Name: "at_risk", Help: "only those that need a person", Values: []string{operators.FilterOn}},
-			{Name: "risk", Help: "for which it needs a person", Values: deadline.Risks},
-			{Name: "channel", Help: "in which it was placed", Values: event.ChannelClasses[:]},
-			{Name: operators.FilterCustomer, Help: "the id of the buyer, whom an order knows for 62 days"}},
+		Filters: []operators.Filter{{Name: "state", Help: "state of any of the order's units",
+			Values: orderStates[:]}, locationFilter, skuFilter,
+			{Name: "at_risk", Help: "only orders that need manual attention", Values: []string{operators.FilterOn}},
+			{Name: "risk", Help: "reason why the order needs attention", Values: deadline.Risks},
+			{Name: "channel", Help: "sales channel", Values: event.ChannelClasses[:]},
+			{Name: operators.FilterCustomer, Help: "buyer's customer id; orders stay linked to buyers for 62 days"}},
 	}, {
 		Name: "decisions", Help: "Allocation decisions of the last 7 days", Read: o.lister.addDecisionItems,
 		NewItem: func() state.Visitable { return new(DecisionItem) },
-		Filters: []operators.Filter{{Name: "outcome", Help: "of the decision", Values: []string{outcomeDecided, event.Failed}}, locationFilter},
+		Filters: []operators.Filter{{Name: "outcome", Help: "decision outcome",
+			Values: []string{outcomeDecided, event.Failed}}, locationFilter},
 	}}
 }
 

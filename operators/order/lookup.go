@@ -109,7 +109,7 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 
 // Question asks for an order; the key is its number.
 type Question struct {
-	Explained bool `v:"explained" default:"true" doc:"with the decisions"`
+	Explained bool `v:"explained" default:"true" doc:"include the sourcing decisions"`
 }
 
 // DecisionQuestion asks for a decision; the key is its order.
@@ -172,7 +172,7 @@ func describeFate(w *orderrow.Rows, gone string) string {
 
 // ReservationQuestion asks for a reservation; the key is [ReservationPrefix] and its number.
 type ReservationQuestion struct {
-	Explained bool `v:"explained" doc:"with the decisions"`
+	Explained bool `v:"explained" doc:"include the sourcing decisions"`
 }
 
 // ReservationState answers a [ReservationQuestion].

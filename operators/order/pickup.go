@@ -14,17 +14,18 @@ import (
 
 // Codes of pickups, and of news about picking, that can't be applied.
 const (
-	// Dead letter: The pickup's store is not described or is a web shop, there is neither a store nor a position, or
-	// the order names a `service` too. Or it says `ship_to_store` and names no store.
-	// Remedy: Describe the location and redrive, or correct the order.
+	// Dead letter: The pickup store is missing from master data or is a web shop. Or the pickup order has neither a
+	// store nor coordinates, also specifies a delivery `service`, or sets `ship_to_store` without a store.
+	// Remedy: Send the `location` record and redrive, or correct the order.
 	CodePickupInvalid = "pickup_invalid"
-	// Dead letter: An order is collected that is no pickup. Or it has no store, and the event names none.
-	// Remedy: Send `order.shipped`, or name the `location`.
+	// Dead letter: `order.collected` references an order that is not a pickup. Or neither the order nor the event
+	// specifies a store.
+	// Remedy: Send `order.shipped`, or specify `location`.
 	CodeNotAPickup = "not_a_pickup"
-	// Dead letter: A location picks an order that has nothing reserved there.
-	// Remedy: Look for a later decision. If the goods leave all the same, their shipment is booked.
+	// Dead letter: A location reports picking an order that has no reservation there.
+	// Remedy: Check for a later sourcing decision. If the goods ship anyway, the shipment is recorded.
 	CodeNothingReserved = "nothing_reserved"
-	// Dead letter: An edit changes the pickup or the delivery service while goods are picked.
+	// Dead letter: An edit changes the pickup or delivery service after picking has started.
 	// Remedy: Have the location reject the order, or cancel it and reopen it.
 	CodeOrderPicked = "order_picked"
 )

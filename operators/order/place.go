@@ -95,8 +95,8 @@ func (pc *placer) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err
 
 // CodeServiceUnknown refuses an order that names a delivery service which is not described.
 //
-// Dead letter: The order names a delivery service that is not described.
-// Remedy: Describe it and redrive.
+// Dead letter: The order's delivery service is missing from master data.
+// Remedy: Add the delivery service, then redrive.
 const CodeServiceUnknown = "service_unknown"
 
 // checkOptions refuses a pickup or a delivery service that can't be had.

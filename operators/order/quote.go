@@ -18,8 +18,8 @@ import (
 
 // MaxQuoteLines bounds a quote's lines, the parts of bundles included. Each may cost a query.
 //
-// Limit (orders): Lines of a quote, counting the parts of bundles.
-// Beyond (refusal): The quote is refused with `too_many_lines`.
+// Limit (orders): Lines per quote, including bundle components.
+// Beyond (refusal): The quote is rejected with `too_many_lines`.
 const MaxQuoteLines = 256
 
 // QuoteQuestion asks what an order would get. It may be asked of any key.

@@ -19,8 +19,9 @@ const maxRecordBytes = state.MaxOutboxBytes - 4<<10
 
 // recordRoom is the weight of the lines in one record. The rest is left to its other fields.
 //
-// Limit (orders, bytes): The lines in one record about an order, as they are stored.
-// Beyond (steps): Further records of the same type have the rest. Those of a decision count up in `page`, and all but the last say `more`.
+// Limit (orders, bytes): Stored size of the lines in one order output record.
+// Beyond (steps): The remaining lines follow in records of the same type. A decision's records are numbered by `page`,
+// and all but the last set `more`.
 const recordRoom = maxRecordBytes - 4<<10
 
 // countFitting returns how many of the first items fit into room, and the room that is left. The first always does.

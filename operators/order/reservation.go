@@ -21,16 +21,15 @@ const ReservationPrefix = "reservation/"
 // Bounds of a reservation.
 const (
 	maxReservationBytes = event.MaxText - len(ReservationPrefix)
-	// Limit (orders): How long after its `time` a reservation may expire.
-	// Beyond (refusal): The event is refused with `expiry_invalid`.
+	// Limit (orders): Reservation lifetime, from `time` to expiry.
+	// Beyond (refusal): The event is rejected with `expiry_invalid`.
 	maxReservationTime = 365 * state.Day
 )
 
 // Codes of events about a reservation that can't be applied.
 const (
-	// Dead letter: The reservation belongs to another owner, or an order has its key, which is `reservation/` and its
-	// number.
-	// Remedy: Give each owner's numbers a prefix.
+	// Dead letter: The reservation number belongs to another owner, or an order has the number `reservation/NUMBER`.
+	// Remedy: Give each owner's reservation numbers a distinct prefix.
 	CodeReservationReused = "reservation_reused"
 	// Dead letter: A reservation expires before its own `time`, or more than 365 days after it.
 	// Remedy: Fix the sender.

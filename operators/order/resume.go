@@ -60,8 +60,8 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) (operators.Pr
 
 // maxResumedLines bounds a step of parked events, each of which may walk all lines of the order.
 //
-// Limit (orders): Parked events times lines of their order that are applied in one commit, unless one event has more.
-// Beyond (steps): The others follow a millisecond later, and new events wait behind them.
+// Limit (orders): Queued events × order lines applied per step. A step applies at least one event.
+// Beyond (steps): The rest follow a millisecond later, ahead of new events.
 const maxResumedLines = 256
 
 // resumeWork continues the work that an earlier call deferred.
@@ -102,8 +102,8 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 
 // CodeParkedExpired refuses to redrive a parked event that is no longer kept.
 //
-// Dead letter: A redriven event had waited for its order, is more than 31 days old, and is no longer kept.
-// Remedy: Look at the order. If the event is still missing, send it again with a current time.
+// Dead letter: The redriven event had been queued for its order, and was deleted after 31 days.
+// Remedy: Check the order. If the event is still missing, resend it with a current time.
 const CodeParkedExpired = "parked_expired"
 
 // refuseExpired keeps the redrive of a parked event from counting as applied once its rows may have expired. A

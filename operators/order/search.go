@@ -23,8 +23,9 @@ const maxUnsearched = 16
 
 // maxStepOffers makes a search pause before its next question to the SKUs, if it would ask too much at once.
 //
-// Limit (orders): Places times SKUs that an order of a large chain asks about in one commit, unless its first question has more.
-// Beyond (steps): The order goes on a millisecond later, so that others can pass.
+// Limit (orders): Locations × SKUs queried per step when sourcing an order in a large chain. The first query may be
+// larger.
+// Beyond (steps): Sourcing yields to other orders and resumes a millisecond later.
 const maxStepOffers = 1024
 
 // beginSearch follows the first answers of the SKUs.

@@ -13,15 +13,15 @@ import (
 
 // CodeSubstituteInvalid refuses a substitute that can't be booked.
 //
-// Dead letter: A substitute replaces more than is left to ship, is a bundle, is without stock or is the ordered
-// product. Or an event has more than 32.
-// Remedy: Correct the shipment. Send a bundle as its parts.
+// Dead letter: A substitute replaces more than the unshipped quantity, or is a bundle, a non-stock product or the
+// ordered product itself. Or the event has more than 32 substitutes.
+// Remedy: Correct the shipment. List a bundle's components separately.
 const CodeSubstituteInvalid = "substitute_invalid"
 
 const (
 	reasonSubstituted = "substituted"
 	// Limit (orders): Substitutes in one event.
-	// Beyond (refusal): The event is refused with `substitute_invalid`.
+	// Beyond (refusal): The event is rejected with `substitute_invalid`.
 	maxSubstitutes = 32 // fit into a parked row, even with the longest SKUs
 )
 

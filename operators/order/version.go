@@ -14,11 +14,11 @@ import (
 
 // Codes of an order whose number is known.
 const (
-	// Dead letter: A different order has this number. It came from another source, or has another channel or currency.
-	// Remedy: Give each shop's numbers a prefix, and send the order again.
+	// Dead letter: An order with a different source, channel or currency already has this number.
+	// Remedy: Give each shop's order numbers a distinct prefix, and resend the order.
 	CodeOrderReused = "order_reused"
-	// Dead letter: An order says `edit` or `reopen`, but a version with a later `time` has come.
-	// Remedy: Look at the order, and send the edit with a new `time`.
+	// Dead letter: An order sets `edit` or `reopen`, but a version with a later `time` has already arrived.
+	// Remedy: Check the order, and resend the edit with a new `time`.
 	CodeEditOutdated = "edit_outdated"
 )
 

@@ -29,12 +29,12 @@ func (o *Allocation) explainLoss(r operators.Reader, d *DecisionState, location 
 		return a
 	}
 	if o.Locations.Get(r, location) == nil && o.Deletions.Get(r, location) == nil {
-		a.Because = "it is not listed, and reference data describe no location of this name"
+		a.Because = "the location is in neither the decision nor master data"
 		return a
 	}
 	p := policy.AllocationVersion(r, o.Policies, d.Decision.Policy.Version)
 	if p == nil {
-		a.Because = fmt.Sprintf("it is not listed, and version %d of the policy is no longer kept", d.Decision.Policy.Version)
+		a.Because = fmt.Sprintf("the decision does not list the location, and policy version %d is no longer kept", d.Decision.Policy.Version)
 		return a
 	}
 	order, _ := o.openOrder(operators.NewDryRun(r, 0))

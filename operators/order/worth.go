@@ -13,9 +13,9 @@ import (
 const (
 	// maxWorthUnits leaves the largest order room to be shipped as substitutes, which it lists beside what they replace.
 	//
-	// Limit (orders): The worth of an order together with its excess and substitutes, and with what it had shipped
-	// before an edit, in units of its currency.
-	// Beyond (refusal): The shipment, edit, cancellation or return is refused, also in an import, with `amount_absurd`.
+	// Limit (orders): Order amount in the order's currency, including over-shipped units, substitutes and units shipped
+	// before an edit.
+	// Beyond (refusal): The shipment, edit, cancellation or return, live or imported, is rejected with `amount_absurd`.
 	maxWorthUnits = 20_000_000_000
 	// maxWorth is that limit as an amount.
 	maxWorth = maxWorthUnits * state.One

@@ -16,8 +16,8 @@ const (
 	placesPerLoadPage = 256
 	// MaxLoadPages is as many pages as an order can keep in one row. Later places count as idle.
 	//
-	// Limit (orders, times 256): Locations whose load a search knows before it asks them.
-	// Beyond (forgets place_loads): Further locations count as idle until they are asked.
+	// Limit (orders, times 256): Locations whose capacity usage is known in advance to order sourcing.
+	// Beyond (forgets place_loads): Further locations are assumed idle until queried.
 	MaxLoadPages = 96
 )
 

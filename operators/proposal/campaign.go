@@ -47,8 +47,8 @@ const (
 	walkPause    = 100 * state.Millisecond
 	// maxCampaigns is how many running campaigns count for an SKU.
 	//
-	// Limit (reports): Running campaigns that count in the review of one SKU.
-	// Beyond (forgets review_campaigns): Those that end last are left out.
+	// Limit (reports): Running campaigns considered for one SKU's proposals.
+	// Beyond (forgets review_campaigns): The campaigns that end last are ignored.
 	maxCampaigns = 32
 )
 

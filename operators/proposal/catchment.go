@@ -36,7 +36,7 @@ type Nearest struct {
 
 const (
 	maxCatchmentMetres = 100_000
-	// Limit (reports): Search terms without results that are counted for one store's assortment.
+	// Limit (reports): Zero-result search terms counted per store for assortment proposals.
 	// Beyond (forgets search_terms): Further terms are not counted until others expire.
 	maxTerms = 1 << 16
 )

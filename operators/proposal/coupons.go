@@ -32,11 +32,11 @@ type CouponDistricts struct {
 
 // Bounds of a campaign that grants coupons.
 const (
-	// Limit (reference): The highest `per_person` of a campaign with coupons.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
+	// Limit (reference): A coupon campaign's `per_person`.
+	// Beyond (refusal): The record is rejected with `reference_invalid`.
 	maxPerPerson = 100
-	// Limit (reference): Districts of a campaign with coupons.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
+	// Limit (reference): Districts per coupon campaign.
+	// Beyond (refusal): The record is rejected with `reference_invalid`.
 	maxDistricts = 2_000 // one call withdraws the old ones and publishes the new
 )
 

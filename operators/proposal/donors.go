@@ -27,8 +27,8 @@ type Earmarked struct {
 
 // Bounds of one round. The bytes matter only if names are very long.
 const (
-	// Limit (reports): Places of a large chain that one round of a review refills.
-	// Beyond (steps): The less urgent ones follow in further rounds.
+	// Limit (reports): Stock pools per step for which an SKU's restocking is planned in a large chain.
+	// Beyond (steps): Less urgent pools follow in later steps.
 	maxNeedy      = 32
 	maxNeedyBytes = 8 << 10
 	maxDonorBytes = 32 << 10

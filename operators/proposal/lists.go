@@ -34,9 +34,11 @@ func describeProposals(read func(operators.Reader, operators.Listing)) []operato
 	return []operators.List{{
 		Name: "proposals", Help: "Open proposals for stock, prices and assortment, by SKU", ByID: true, Read: read,
 		NewItem: func() state.Visitable { return new(ProposalItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "that it is made for, or takes goods from"}, {Name: "sku", Help: "that it is about"},
-			{Name: "kind", Help: "of the proposal", Values: event.ProposalKinds},
-			{Name: "state", Help: "of the proposal", Values: []string{event.ProposalOpen, event.ProposalAccepted, event.ProposalDeclined}}},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "the proposal's location, or a transfer's sending location"},
+			{Name: "sku", Help: "product SKU"},
+			{Name: "kind", Help: "proposal kind", Values: event.ProposalKinds},
+			{Name: "state", Help: "proposal state",
+				Values: []string{event.ProposalOpen, event.ProposalAccepted, event.ProposalDeclined}}},
 	}}
 }
 
@@ -87,7 +89,7 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 	for _, change := range head.Repriced {
 		p := base
 		if p.Kind, p.Because = "price_"+change.Kind, "the stock sells too slowly"; change.Kind == event.PriceUp {
-			p.Because = "the stock of all places will run out early"
+			p.Because = "the stock of all locations will run out early"
 		}
 		if change.Campaign != "" {
 			p.Because += " in campaign " + change.Campaign
@@ -124,14 +126,14 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 
 // visitItems visits what is left of a shortage's proposals. Once some goods have come, their donors are not known.
 func (s *Shortage) visitItems(p ProposalItem, visit func(item ProposalItem, detail string)) {
-	p.Kind, p.Quantity, p.Because = event.AlertReplenish, s.Suggested-s.Arrived, "the place will run out, and no other can spare this"
+	p.Kind, p.Quantity, p.Because = event.AlertReplenish, s.Suggested-s.Arrived, "the location will run out, and no other location can spare this"
 	if s.Arrived > 0 {
 		p.Because = "only a part of what was proposed has come"
 	}
 	for _, e := range s.Earmarks {
 		transfer := p
 		transfer.Kind, transfer.From, transfer.Quantity = event.ProposalTransfer, operators.SplitRowKey(e.Place)[0], e.Units
-		transfer.Because = "the place will run out, and " + transfer.From + " can spare this"
+		transfer.Because = "the location will run out, and " + transfer.From + " can spare this"
 		visit(transfer, e.Place)
 		p.Quantity -= e.Units
 	}
@@ -169,8 +171,10 @@ func (o *Catchment) Lists() []operators.List {
 // Lists implements [operators.Lister].
 func (o *Campaigns) Lists() []operators.List {
 	return []operators.List{{
-		Name: "campaigns", Help: "Campaigns that have an end still to come, and all that grant coupons", ByID: true, NewItem: o.Campaigns.Table.New,
-		Filters: []operators.Filter{{Name: "brand", Help: "that the campaign names"}, {Name: "owner", Help: "the only brand that the campaign names"}},
+		Name: "campaigns", Help: "Campaigns with a future end date, and all coupon campaigns",
+		ByID: true, NewItem: o.Campaigns.Table.New,
+		Filters: []operators.Filter{{Name: "brand", Help: "any of the campaign's brands"},
+			{Name: "owner", Help: "brand of a single-brand campaign"}},
 		Read: func(r operators.Reader, to operators.Listing) {
 			_, name, _ := strings.Cut(r.Key(), "/")
 			if k := cmp.Or(o.Coupons.Campaigns.Get(r, name), o.Campaigns.Get(r, r.Key())); k != nil {

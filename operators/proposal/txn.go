@@ -55,7 +55,7 @@ type place struct {
 const (
 	// maxOpened bounds the conditions that one review reports. The next follows in a second.
 	//
-	// Limit (reports): Proposals that one review of an SKU begins.
+	// Limit (reports): New proposals per review of an SKU's stock.
 	// Beyond (steps): Another review follows in a second.
 	maxOpened = 512
 	// campaignReviews is how often an SKU is reviewed during a campaign.

@@ -36,7 +36,7 @@ type Acceptance struct {
 	subjects    operators.Table[Subject]  `name:"subjects" lifetime:"DaysKept*state.Day"` // by kind and hash
 	reviewTimer operators.Timer           `name:"review" call:"reviewPlace"`
 
-	scoresQuery operators.Query[operators.NoQuestion, PlaceScores] `name:"scores" call:"answerScores" route:"/v1/scores/{location}" help:"The service and execution scores of a place, with their terms"`
+	scoresQuery operators.Query[operators.NoQuestion, PlaceScores] `name:"scores" call:"answerScores" route:"/v1/scores/{location}" help:"A location's service and execution scores, with their components"`
 }
 
 // prior assumes one rejection in twenty, with the weight of twenty shipments.

@@ -19,8 +19,8 @@ func (o *Operator) updateService(c operators.Context, e *event.DeliveryService) 
 	return err
 }
 
-// Limit (reference, days): The time in transit of a delivery service.
-// Beyond (refusal): The record is refused with `reference_invalid`.
+// Limit (reference, days): A delivery service's transit time.
+// Beyond (refusal): The record is rejected with `reference_invalid`.
 const maxTransitDays = 365
 
 func checkService(e *event.DeliveryService, zones *TimeZones) error {

@@ -9,8 +9,8 @@ import (
 
 // MaxLocationGroups is in how many location groups a location may be.
 //
-// Limit (stock): Location groups of one location.
-// Beyond (refusal): The location is refused with `reference_invalid`.
+// Limit (stock): Location groups per location.
+// Beyond (refusal): The location is rejected with `reference_invalid`.
 const MaxLocationGroups = 16
 
 // Member is an entry of the index of location groups. Its row key is [operators.RowKey] of the group, and then the location.

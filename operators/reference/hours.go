@@ -17,8 +17,8 @@ var weekdays = [...]string{"thu", "fri", "sat", "sun", "mon", "tue", "wed"}
 
 // maxClosed bounds a list of closed days.
 //
-// Limit (reference): Closed days in one record.
-// Beyond (refusal): The record is refused with `reference_invalid`.
+// Limit (reference): Closed days per location or delivery service.
+// Beyond (refusal): The record is rejected with `reference_invalid`.
 const maxClosed = 400
 
 // FormatDay writes a local day as 2026-11-20.

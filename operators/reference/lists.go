@@ -20,7 +20,7 @@ func (o *Operator) Lists() []operators.List {
 		o.listProducts(),
 		listRecords(o, "readers", "The antennas of RFID readers", "reader/", o.Readers, []string{location, "role"},
 			func(e *event.Reader) []string { return []string{e.Location, cmp.Or(e.Role, "shelf")} }),
-		listRecords(o, "staff", "Employees, without their own devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
+		listRecords(o, "staff", "Employees, omitting their personal devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
 			func(e *event.Staff) []string {
 				e.Own = nil
 				return []string{e.Location, e.Role, e.Manager}
@@ -35,7 +35,7 @@ func (o *Operator) listProducts() operators.List {
 	l := listRecords(o, "products", "Products", "product/", o.Products, []string{"brand", "category", "gtin", "style"},
 		func(e *event.Product) []string { return []string{e.Brand, e.Category, e.GTIN, e.Style} })
 	l.Filters = append(l.Filters, operators.Filter{Name: filterOfNames, SplitTerms: splitSearch,
-		Help: "of its name or variant, or their beginnings, in any case and order. It must have all of them"})
+		Help: "words or word prefixes that must all occur in the product name or variant, in any case and order"})
 	return l
 }
 
@@ -47,7 +47,7 @@ var filterWords = map[string][]string{"kind": event.LocationKinds, "role": event
 func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publication[E], filters []string, prepare func(*E) []string) operators.List {
 	l := operators.List{Name: name, Help: help, ByID: true, NewItem: p.Table.New}
 	for _, filter := range filters {
-		l.Filters = append(l.Filters, operators.Filter{Name: filter, Help: "as in the record"})
+		l.Filters = append(l.Filters, operators.Filter{Name: filter, Help: "only records with this " + filter})
 	}
 	l.Read = func(r operators.Reader, to operators.Listing) {
 		row, isOfKind := strings.CutPrefix(r.Key(), prefix)

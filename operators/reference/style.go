@@ -51,8 +51,8 @@ type Catalogue struct {
 	Styles   operators.Broadcast[Item]
 }
 
-// Limit (reference): SKUs of one brand's style among which an exchange, or a customer's earlier purchase, is looked for.
-// Beyond (forgets style_skus): Those that sort last are left out.
+// Limit (reference): SKUs per product style searched for an exchange or a customer's earlier purchase.
+// Beyond (forgets style_skus): The alphabetically last SKUs are ignored.
 const maxStyleSKUs = 2_048
 
 // WalkStyle yields the products of a product's style, by SKU.

@@ -29,8 +29,8 @@ type Level struct {
 const (
 	// Unheard stands for the strength of a beacon that is not heard.
 	Unheard = -90 * state.One
-	// Limit (reference): Spots times beacons of a survey.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
+	// Limit (reference): Measurement spots × beacons in a beacon site survey.
+	// Beyond (refusal): The record is rejected with `reference_invalid`.
 	maxLevels = 8192 // spots times beacons
 )
 

@@ -11,20 +11,20 @@ import (
 
 // CodeInvalid is the code of a refused fact.
 //
-// Dead letter: A record of reference data has a value outside its limits. See docs/reference/topics/reference.md.
+// Dead letter: A master data record has an invalid value. See docs/reference/topics/reference.md.
 // Remedy: Send a corrected record.
 const CodeInvalid = "reference_invalid"
 
 // Limits of a location.
 const (
-	// Limit (reference): Pools of a location.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
+	// Limit (reference): Stock pools per location.
+	// Beyond (refusal): The record is rejected with `reference_invalid`.
 	maxPools    = 64
 	maxCapacity = 1_000_000
 	maxCost     = 1_000_000 * state.One
 	maxHandling = 500 * state.One // times the units of an order it must not overflow
-	// Limit (reference): An employee's own devices and cards, and the GLNs of a location.
-	// Beyond (refusal): The record is refused with `reference_invalid`.
+	// Limit (reference): Personal devices and cards per employee, and GLNs per location.
+	// Beyond (refusal): The record is rejected with `reference_invalid`.
 	maxOwn    = 64
 	maxRadius = 1_000_000       // metres
 	maxSignal = 200 * state.One // dBm below zero
@@ -101,14 +101,14 @@ func checkProduct(e *event.Product) error {
 	return cmp.Or(checkParts(e), checkNaming(e))
 }
 
-// Limit (reference): Sizes that a product lists.
-// Beyond (refusal): The record is refused with `reference_invalid`.
+// Limit (reference): Sizes per product.
+// Beyond (refusal): The record is rejected with `reference_invalid`.
 const maxSizes = 64
 
 // maxParts bounds the parts that a bundle lists.
 //
-// Limit (reference): Parts that a bundle lists.
-// Beyond (refusal): The record is refused with `reference_invalid`.
+// Limit (reference): Components per bundle.
+// Beyond (refusal): The record is rejected with `reference_invalid`.
 const maxParts = 64
 
 func checkParts(e *event.Product) error {

@@ -50,10 +50,10 @@ type tagCount struct {
 
 const (
 	buckets = 4 // per location; each costs a call per batch
-	// Limit (stores): Tags that fixed readers follow at one location, at least.
+	// Limit (stores): Tags tracked by fixed RFID readers per location (guaranteed minimum).
 	// Beyond (refusal): The reads fail with `too_many_rows`.
 	maxTracks = 1 << 24
-	// Limit (stores): Antennas of one location, counted once for each zone that they ever had.
+	// Limit (stores): Antennas per location, counted once per zone to which they were ever assigned.
 	// Beyond (refusal): The reads fail with `too_many_rows`.
 	maxHomes          = 1 << 16
 	vanishedRetention = state.Day

@@ -43,8 +43,8 @@ const (
 
 	// stepVanished is less than sweepStep, since each calls its tag and its SKU.
 	//
-	// Limit (stores): Tags that vanish from a location's shelves in one step of a sweep. Under the replay clock they are 2,048.
-	// Beyond (steps): The others follow a millisecond later.
+	// Limit (stores): RFID tags per location marked as no longer seen in one step (2,048 under the replay clock).
+	// Beyond (steps): The rest follow a millisecond later.
 	stepVanished = 256
 
 	// In a backlog one partition runs ahead of another, whose tags would seem to be missed. So a

@@ -80,16 +80,17 @@ const (
 	assistanceWindow = 15 * state.Minute // between a guide's help and a try-on
 	presenceDelay    = state.Minute      // event time until all visitors are known
 
-	// Limit (stores): Try-ons at one location that wait to be attributed.
-	// Beyond (refusal): A further one fails with `too_many_rows`.
+	// Limit (stores): Fitting room try-ons per location waiting to be attributed to a customer.
+	// Beyond (refusal): A further try-on fails with `too_many_rows`.
 	maxWaiting = 10_000
-	// Limit (stores): Visits of one person to a location, and likewise their zones, to which try-ons are attributed.
+	// Limit (stores): Visits, and likewise zone visits, kept per person and location for attributing fitting room
+	// try-ons.
 	// Beyond (forgets fitting_stays): The oldest is dropped.
 	maxStays = 16
-	// Limit (stores): Visitors of one location to whom try-ons are attributed.
-	// Beyond (forgets fitting_visitors): Those who have left are dropped first, then those who were heard of longest ago.
+	// Limit (stores): Visitors tracked per location for attributing fitting room try-ons.
+	// Beyond (forgets fitting_visitors): Visitors who have left are dropped first, then the least recently seen.
 	maxPersons = 2_048
-	// Limit (stores): Occasions of a guide's help at one location by which try-ons are attributed.
+	// Limit (stores): Store associate interactions kept per location for attributing fitting room try-ons.
 	// Beyond (forgets fitting_assistances): The oldest are dropped.
 	maxAssistances = 512
 
@@ -97,8 +98,9 @@ const (
 	decideBatch = 1_000
 	// stepTryOns is smaller, since each may call a customer. They are fewer still if they would read more than stepVisitorRows together.
 	//
-	// Limit (stores): Try-ons at one location that are attributed at once. They are fewer among many visitors, and 1,000 under the replay clock.
-	// Beyond (steps): The others follow a millisecond later.
+	// Limit (stores): Fitting room try-ons attributed per location and step; fewer with many visitors, and 1,000 under
+	// the replay clock.
+	// Beyond (steps): The rest follow a millisecond later.
 	stepTryOns      = 128
 	stepVisitorRows = 4_096
 )

@@ -58,20 +58,21 @@ type awaitedAntenna struct {
 
 const (
 	maxReadsPerCall = 2000 // each causes up to three effects in its bucket
-	// Limit (stores): Antennas of one reader.
+	// Limit (stores): Antennas per RFID reader.
 	// Beyond (refusal): The reads fail with `too_many_rows`.
 	maxAntennas = 1024
-	// Limit (stores): Batches of up to 100 reads that wait for their reader to be described, or for their count session to start.
+	// Limit (stores): Batches of up to 100 tag reads waiting for their reader's master data or their count session's
+	// start.
 	// Beyond (forgets parked_reads): The oldest reads are dropped.
 	maxParkedRows     = 2048 // a large store's whole count may overtake its start
 	readsPerParkedRow = 100
 	// stepParkedRows is small, since each read may call its tag and what follows that.
 	//
-	// Limit (stores): Batches of waiting reads that are applied at once. Under the replay clock, all are.
-	// Beyond (steps): The others follow a millisecond later.
+	// Limit (stores): Batches of queued tag reads applied per step; unlimited under the replay clock.
+	// Beyond (steps): The rest follow a millisecond later.
 	stepParkedRows = 4
-	// Limit (stores): Count sessions of one reader to which its reads are assigned by their time.
-	// Beyond (forgets reader_sessions): Those that ended first are dropped.
+	// Limit (stores): Count sessions kept per reader for assigning tag reads by time.
+	// Beyond (forgets reader_sessions): The sessions that ended first are dropped.
 	maxSessions      = 256
 	parkedRetention  = state.Day
 	sessionRetention = 7 * state.Day
@@ -82,8 +83,8 @@ const (
 	// maxGateDelay is the age at which a gate's parked reads are dropped. It heard of no sales while it
 	// was unknown, so every customer since would seem a thief.
 	//
-	// Limit (stores): The time for which reads at an exit or dock door wait for their reader to be described.
-	// Beyond (forgets parked_reads): They are dropped.
+	// Limit (stores): How long exit and dock door reads wait for their reader's master data.
+	// Beyond (forgets parked_reads): The reads are dropped.
 	maxGateDelay = state.Minute
 )
 

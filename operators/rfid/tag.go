@@ -65,10 +65,10 @@ type TryOns struct {
 
 const (
 	tryOnGap = 5 * state.Minute // without a read ends a try-on
-	// Limit (stores): Try-ons of one tag in one zone that are kept to recognise repeated reads.
+	// Limit (stores): Try-ons kept per tag and zone to detect duplicate reads.
 	// Beyond (forgets tag_try_ons): The oldest is dropped.
 	maxTryOns = 64
-	// Limit (stores): Further fitting zones in which one tag is tried on within 31 days.
+	// Limit (stores): Fitting room zones, after the first, in which one tag is tried on within 31 days.
 	// Beyond (refusal): The read fails with `too_many_rows`.
 	maxZones       = 64
 	tryOnRetention = 31 * state.Day

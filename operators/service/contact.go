@@ -47,14 +47,15 @@ const (
 	caseMemory = 31 * state.Day
 	// maxSources bounds the sources whose contacts have the same event id at one time.
 	//
-	// Limit (customers): Sources whose service contacts without a case have the same event id at one time.
-	// Beyond (refusal): The contact is refused with `too_many_rows`.
+	// Limit (customers): Event sources that concurrently use the same event id for service contacts without a case.
+	// Beyond (refusal): The contact is rejected with `too_many_rows`.
 	maxSources = 64
 	// maxInquiries is how many of an event's identifiers are asked. They may be linked only by this event,
 	// so the strongest need not know what the others do.
 	//
-	// Limit (customers): Identifiers of a service contact whose own agents are looked for.
-	// Beyond (forgets contact_identifiers): The weakest are left out, unless they are linked with the others already.
+	// Limit (customers): Customer identifiers per service contact used to find the customer's previous or dedicated
+	// agent.
+	// Beyond (forgets contact_identifiers): The weakest identifiers are ignored, unless already linked to the others.
 	maxInquiries = 4
 	// inquiryTimeout ends the wait for a home. The contact is then routed with what is known.
 	inquiryTimeout = state.Minute

@@ -48,7 +48,7 @@ type Desk struct {
 
 const (
 	// Limit (customers): Service agents.
-	// Beyond (refusal): The status of a further agent is refused with `agent_invalid`.
+	// Beyond (refusal): The status of a further agent is rejected with `agent_invalid`.
 	maxAgents = 20_000
 	// No limit: the queues and the agents can hold no more.
 	maxTickets = event.MaxWaitingLimit + maxAgents*event.MaxAgentCapacity
@@ -65,9 +65,9 @@ func deskKeyOf(state.Visitable) string { return event.DeskKey }
 
 // CodeAgentInvalid rejects a status that is beyond the limits of an agent.
 //
-// Dead letter: An `agent.status` has too many skills, too high a capacity, or a skill that is empty or longer than
-// 100 bytes. Or there are too many agents already. Or it has `keep`, and names an unknown field there or is older than
-// the agent's status. See docs/reference/limits.md#customers-and-service.
+// Dead letter: An `agent.status` exceeds the limit on skills, capacity or agents, or has a skill that is empty or over
+// 100 bytes. Or the event uses `keep`, and either lists an unknown field there or predates the agent's current status.
+// See docs/reference/limits.md#customers-and-service.
 // Remedy: Fix the sender.
 const CodeAgentInvalid = "agent_invalid"
 

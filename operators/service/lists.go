@@ -18,10 +18,13 @@ const (
 // Lists implements [operators.Lister].
 func (o *Contacts) Lists() []operators.List {
 	return []operators.List{{
-		Name: "contacts", Help: "Service contacts that are going on, and the cases of those that have ended", Read: o.addContactItems,
+		Name: "contacts", Help: "Open service contacts, and ended contacts that have a case", Read: o.addContactItems,
 		NewItem: func() state.Visitable { return new(ContactItem) },
-		Filters: []operators.Filter{{Name: "state", Help: "of the contact", Values: []string{reasonWaiting, ReasonRobot, contactAssigned, EndResolved, contactUnresolved}},
-			{Name: "agent", Help: "who has it, or had it last"}, {Name: "skill", Help: "that it has asked for"}, {Name: "contact", Help: "its whole name"}},
+		Filters: []operators.Filter{{Name: "state", Help: "contact state",
+			Values: []string{reasonWaiting, ReasonRobot, contactAssigned, EndResolved, contactUnresolved}},
+			{Name: "agent", Help: "current or last assigned agent"},
+			{Name: "skill", Help: "requested skill"},
+			{Name: "contact", Help: "exact contact id"}},
 	}}
 }
 

@@ -13,7 +13,7 @@ import (
 // OverviewQuestion asks for the supervisor's view, with a page of its agents.
 type OverviewQuestion struct {
 	Skill string `v:"skill" doc:"list only the agents with this skill"`
-	From  string `v:"from" doc:"the first agent to list; see next in the answer"`
+	From  string `v:"from" doc:"first agent to list: the previous page's next value"`
 	Limit int64  `v:"limit" default:"50" minimum:"1" maximum:"1000" doc:"how many agents to list"`
 
 	Free bool `v:"free" since:"feature.ContactTransfers" rare:"true" doc:"list only the agents who can take a further contact"`
@@ -64,7 +64,7 @@ type AgentLine struct {
 // maxGroupLines bounds an overview, since contacts may name any skill.
 //
 // Limit (customers): Skill groups in the supervisor's view.
-// Beyond (refusal): Further ones are left out, and the answer has `groups_left_out`. Its totals count them all.
+// Beyond (refusal): Further groups appear only in the totals, and the response has `groups_left_out`.
 const maxGroupLines = 1_000
 
 func (o *Desk) queryOverview(r operators.Reader, q *OverviewQuestion) (*Overview, error) {

@@ -15,10 +15,10 @@ type Sums struct {
 }
 
 const (
-	// Limit (retention, days): The daily sums of a service agent.
-	// Beyond: Reports leave out the day.
+	// Limit (retention, days): A service agent's daily totals.
+	// Beyond: Reports omit the day.
 	DaysKept = 400
-	// Limit (reports): Combinations of day, location, channel, medium and skill in the sums of one service agent.
+	// Limit (reports): Combinations of day, location, channel, medium and skill in one service agent's totals.
 	// Beyond (forgets service_details): Further media and skills are summed as `(other)`.
 	MaxSums = 200_000
 )

@@ -14,9 +14,9 @@ import (
 
 // CodeTransferRefused rejects a transfer that can't be made.
 //
-// Dead letter: A `service.transferred` could not be made, and its contact stays where it was. The `detail` says why.
-// See docs/reference/features/service.md#transfers.
-// Remedy: If the contact is still going on, send a new transfer.
+// Dead letter: A `service.transferred` failed, so the contact was not reassigned. `detail` gives the reason. See
+// docs/reference/features/service.md#transfers.
+// Remedy: If the contact is still open, send a new transfer.
 const CodeTransferRefused = "contact_not_transferred"
 
 func refuseTransfer(format string, args ...any) error {

@@ -16,7 +16,7 @@ type Unknown struct {
 }
 
 const (
-	// Limit (stores): Counts of an unknown GTIN that wait for its product.
+	// Limit (stores): Stock counts per unknown GTIN waiting for the product's master data.
 	// Beyond (forgets waiting_counts): The oldest is dropped.
 	maxWaitingCounts = 4
 	// joinPause is how often unknown GTINs are looked up, as a stage can't observe a broadcast.

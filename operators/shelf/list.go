@@ -11,8 +11,8 @@ import (
 
 // CodeCursorInvalid refuses a question whose After is no page's Next.
 //
-// Dead letter: A request for a page of a shelf or count has an `after` that is not the `next` of an earlier page.
-// This code appears only in the API's answers.
+// Dead letter: In a shelf or count session lookup, `after` is not the `next` cursor of an earlier page. Occurs only in
+// API responses.
 // Remedy: Begin at the first page.
 const CodeCursorInvalid = "cursor_invalid"
 
@@ -89,7 +89,7 @@ func (l *list) removeDifferences(c operators.Context, key string) {
 func (l *list) readPage(r operators.Reader, q *Question) (Page, error) {
 	from, err := hex.DecodeString(q.After)
 	if err != nil {
-		return Page{}, operators.Rejectf(CodeCursorInvalid, "after is not the next of a page")
+		return Page{}, operators.Rejectf(CodeCursorInvalid, "after is not a valid cursor; use the value of next from the previous page")
 	}
 	p := Page{TotalItems: int64(l.items.Count(r)), TotalDifferences: int64(l.differences.Count(r))}
 	limit := int(min(cmp.Or(max(0, q.Limit), DefaultLimit), MaxLimit))
@@ -107,16 +107,16 @@ func (l *list) readPage(r operators.Reader, q *Question) (Page, error) {
 
 // Question asks a location ("shelf") or a session ("count") for one page of its items or differences.
 type Question struct {
-	Differences bool   `v:"differences" doc:"differences by zone, instead of items by SKU"`
-	Zone        string `v:"zone" maxLength:"1024" doc:"only the differences of this zone"`
-	After       string `v:"after" pattern:"^([0-9a-f]{2})*$" doc:"next of the page before"`
+	Differences bool   `v:"differences" doc:"list discrepancies by zone instead of items by SKU"`
+	Zone        string `v:"zone" maxLength:"1024" doc:"only discrepancies in this zone"`
+	After       string `v:"after" pattern:"^([0-9a-f]{2})*$" doc:"cursor: the previous page's next value"`
 	Limit       int64  `v:"limit" minimum:"1" maximum:"1000" default:"100"` // 0: [DefaultLimit]; at most [MaxLimit]
 }
 
 // Sizes of a page.
 const (
 	DefaultLimit = 100
-	// Limit (api): Items on a page of a shelf or a count.
+	// Limit (api): Items per page of a shelf or count session lookup.
 	// Beyond (refusal): A larger `limit` gets 422 `bad_parameter`.
 	MaxLimit = 1000
 )

@@ -28,7 +28,7 @@ type Operator struct {
 	Products operators.Broadcast[event.Product]  `name:"products"`
 	Items    operators.Broadcast[reference.Item] `name:"items"`
 
-	Shelf operators.Query[Question, ShelfAnswer] `name:"shelf" call:"answerShelf" route:"/v1/shelves/{location}" help:"A location's items, seen beside the book, and its differences"`
+	Shelf operators.Query[Question, ShelfAnswer] `name:"shelf" call:"answerShelf" route:"/v1/shelves/{location}" help:"A location's RFID tag counts, compared with system inventory"`
 
 	list
 	present       presenceStore                 `opts:"part"`
@@ -57,8 +57,8 @@ type Join struct {
 const (
 	// maxRows bounds each table of a location.
 	//
-	// Limit (stores): Items of one location.
-	// Beyond (refusal): The event is refused with `too_many_rows`.
+	// Limit (stores): Distinct items in one location's RFID shelf view.
+	// Beyond (refusal): The event is rejected with `too_many_rows`.
 	maxRows = 1 << 24
 	// stepPause lets orders pass between the steps of long work.
 	stepPause = state.Second / 100

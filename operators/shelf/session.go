@@ -28,7 +28,7 @@ type Session struct {
 	Readers  operators.Broadcast[event.Reader] `name:"readers"`
 	Policies operators.Broadcast[event.Policy] `name:"policies"`
 
-	Count operators.Query[Question, CountAnswer] `name:"count" call:"answerCount" route:"/v1/counts/{session}" help:"A count session with its items and its differences"`
+	Count operators.Query[Question, CountAnswer] `name:"count" call:"answerCount" route:"/v1/counts/{session}" help:"A count session with its items and discrepancies"`
 
 	list
 	count    operators.Table[Count]                  `name:"count" lifetime:"SessionKept"` // one row
@@ -52,12 +52,12 @@ const (
 	// Dead letter: Another count session has this name.
 	// Remedy: Count again under a new name.
 	CodeSessionReused = "session_reused"
-	// Dead letter: The count session was abandoned, or had already been compared with the book when its cancellation
-	// came.
+	// Dead letter: The count session was abandoned, or its cancellation arrived after the comparison with system
+	// inventory.
 	// Remedy: Count again.
 	CodeSessionClosed = "session_closed"
-	// Dead letter: The count session names too many zones or readers.
-	// Remedy: Split the count, or name no zones.
+	// Dead letter: The count session lists too many zones or readers.
+	// Remedy: Split the count, or omit the zones.
 	CodeSessionInvalid = "session_invalid"
 )
 
@@ -65,14 +65,14 @@ const (
 	// SessionKept is how long a session and its result are known.
 	//
 	// Limit (retention): A count session and its result.
-	// Beyond: The session is unknown.
+	// Beyond: The session is deleted.
 	SessionKept = 31 * state.Day
 	// tagsKept outlasts the longest session by far.
 	tagsKept = 7 * state.Day
 	// maxNameBytes bounds a session's zones and readers together; the zones go to every SKU.
 	//
-	// Limit (stores): The names of the zones and readers of a count session.
-	// Beyond (refusal): The session is refused.
+	// Limit (stores): Total size of a count session's zone and reader names.
+	// Beyond (refusal): The session is rejected.
 	maxNameBytes = 4 << 10
 )
 
@@ -259,8 +259,8 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 	return o.zoneSteps.Fire(c, "")
 }
 
-// Limit (stores): Antennas that one step reads to find the zones of a count's location.
-// Beyond (steps): The count is compared with the book after the last step.
+// Limit (stores): Antenna records scanned per step to find a counted location's zones.
+// Beyond (steps): The count is compared with system inventory after the last step.
 const stepReaders = 1024
 
 // findZones notes the zones of the session's location that name a pool, from a reader's row on. Then it begins to send the tallies.

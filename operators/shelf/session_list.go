@@ -12,8 +12,9 @@ func (o *Session) Lists() []operators.List {
 	return []operators.List{{
 		Name: "counts", Help: "Count sessions", Read: o.addCountItem,
 		NewItem: func() state.Visitable { return new(Count) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "that is counted"}, {Name: "status", Help: "of the session",
-			Values: []string{StatusWaiting, StatusOpen, StatusEnding, StatusComparing, StatusDone, StatusCancelled, StatusAbandoned, StatusEmpty}}},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "counted location"},
+			{Name: "status", Help: "session status",
+				Values: []string{StatusWaiting, StatusOpen, StatusEnding, StatusComparing, StatusDone, StatusCancelled, StatusAbandoned, StatusEmpty}}},
 	}}
 }
 

@@ -23,11 +23,11 @@ type Reviews struct {
 
 // Limits of the sums of reviews.
 const (
-	// Limit (retention, days): The daily sums of reviews.
-	// Beyond: Reports leave out the day.
+	// Limit (retention, days): Daily product review totals.
+	// Beyond: Reports omit the day.
 	ReviewDaysKept = 400
-	// Limit (reports): The rating of a review.
-	// Beyond (refusal): The review counts without a rating, and the report warns of it.
+	// Limit (reports): A product review's rating.
+	// Beyond (refusal): The review counts as unrated, and the report shows a warning.
 	MaxRating = 100
 )
 

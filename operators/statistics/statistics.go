@@ -35,14 +35,14 @@ type Operator struct {
 
 // Limits of the sums.
 const (
-	// Limit (retention, days): The daily sums of reports.
-	// Beyond: Reports leave out the day.
+	// Limit (retention, days): Daily report totals.
+	// Beyond: Reports omit the day.
 	DaysKept = 400
-	// Limit (retention, days): The daily sums of search terms.
-	// Beyond: Reports leave out the day.
+	// Limit (retention, days): Daily search term totals.
+	// Beyond: Reports omit the day.
 	SearchDaysKept = 92 // shorter, since people may type anything
-	// Limit (reports): Different details, such as SKUs or search terms, in the sums of one subject, brand, location and day.
-	// Beyond (forgets report_details): Further ones are summed as `(other)`.
+	// Limit (reports): Distinct values, such as SKUs or search terms, per report subject, brand, location and day.
+	// Beyond (forgets report_details): Further values are summed as `(other)`.
 	MaxSums = 20_000 // of one key, beyond which further details become [Other]
 )
 

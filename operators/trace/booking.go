@@ -60,7 +60,7 @@ type total struct {
 
 // CodeNotBooked rejects a booking whose place, goods or unit do not fit the reference data.
 //
-// Dead letter: An EPCIS event's location, goods or unit do not fit the reference data.
+// Dead letter: An EPCIS event's location, goods or unit of measure do not match master data.
 // Remedy: Send the missing `location`, `product` or aggregation event, then redrive.
 const CodeNotBooked = "epcis_not_booked"
 

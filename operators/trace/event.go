@@ -58,8 +58,8 @@ type mark struct {
 const (
 	// Kept is how long after its capture an event can be queried and reversed.
 	//
-	// Limit (retention): An EPCIS event, from its capture.
-	// Beyond: It can be neither queried nor reversed.
+	// Limit (retention): An EPCIS event, since its capture.
+	// Beyond: The event cannot be queried or reversed.
 	Kept = 92 * state.Day
 	// maxBookingAge is the age limit of other stock events. It must be below Kept, or a forgotten
 	// event could be booked again.

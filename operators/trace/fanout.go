@@ -27,15 +27,16 @@ type batch struct {
 
 const (
 	batchObjects = 24 // fit into a row with the longest keys
-	// Limit (stores, times 24): Objects that wait to be moved by one EPCIS event or container.
+	// Limit (stores, times 24): Objects with a pending location update from one EPCIS event or container.
 	// Beyond (refusal): The message fails with `too_many_rows`.
 	maxBatches = 1 << 20
 	maxEmits   = 6_000  // of a call
 	maxReach   = 25_000 // objects that one message moves, at about ten calls each
 	maxNesting = 8      // containers that one message passes
 
-	// Limit (stores): Objects that an EPCIS event, or a container, moves at once. Under the replay clock they are 6,000.
-	// Beyond (steps): The others follow a millisecond later. Of many containers, each begins within a quarter of a second.
+	// Limit (stores): Objects updated per step for one EPCIS event or container (6,000 under the replay clock).
+	// Beyond (steps): The rest follow a millisecond later. With many containers, each container's update starts within
+	// 250 ms.
 	stepObjects = 5 * batchObjects
 	// startSlots is over how many milliseconds the containers of one move spread their first steps.
 	startSlots = 256

@@ -59,7 +59,7 @@ func (o *Index) answerJob(r operators.Reader, _ *event.CaptureJob) (*event.Captu
 
 // CodeIDTaken rejects an event whose eventID is that of an event with other content.
 //
-// Dead letter: An EPCIS event with other content has this `eventID`.
+// Dead letter: A different EPCIS event already has this `eventID`.
 // Remedy: Send the event with a new `eventID`.
 const CodeIDTaken = "epcis_id_taken"
 

@@ -13,11 +13,12 @@ import (
 
 // Codes of answers that are refused.
 const (
-	// Dead letter: A `proposal.answered` names a proposal that was never made or has ended.
-	// Remedy: Read the worklist again, and answer what is on it. See docs/reference/features/worklists.md.
+	// Dead letter: A `proposal.answered` references a proposal that does not exist or has ended.
+	// Remedy: Reload the worklist, and respond to its current proposals. See docs/reference/features/worklists.md.
 	CodeUnknown = "proposal_unknown"
-	// Dead letter: Its `outcome` or `kind` is unknown, `from` does not fit the kind, or it names no SKU or more than
-	// 100. Or it has a `quantity` that is negative, or that does not accept goods of one SKU.
+	// Dead letter: A `proposal.answered` has an unknown `outcome` or `kind`, a `from` that does not match `kind`, no
+	// SKU, or over 100 SKUs. Or `quantity` is negative, or is set other than to accept a transfer or purchase of one
+	// SKU.
 	// Remedy: Fix the sender.
 	CodeInvalid = "proposal_answer_invalid"
 )

@@ -10,18 +10,18 @@ import (
 	"anabranch.dev/state"
 )
 
-// Worklist ("worklist.suggested") is what a location should do on a day, the most money first.
+// Worklist ("worklist.suggested") lists a location's proposals for one day, ranked by money at stake.
 type Worklist struct {
-	Location      string        `v:"location"`       // the location, or `head-office` for prices
+	Location      string        `v:"location"`       // the location, or `head-office` for price proposals
 	Day           string        `v:"day"`            // the location's local day
 	Currency      string        `v:"currency"`       // the currency of all amounts outside `lines`
 	Stake         state.Decimal `v:"stake"`          // the money at stake in all items; see docs/reference/features/worklists.md#the-money-at-stake
-	Spend         state.Decimal `v:"spend"`          // the cost of the goods of all items
-	MaxItems      int64         `v:"max_items"`      // the most items for one day
-	MaxSpend      state.Decimal `v:"max_spend"`      // the most that one day's goods may cost; 0 is no limit
-	AcceptedItems int64         `v:"accepted_items"` // the items that were accepted on this day, which count towards `max_items`
-	AcceptedSpend state.Decimal `v:"accepted_spend"` // the cost of their goods, which counts towards `max_spend`
-	Items         []Item        `v:"items"`          // the things to do, the highest stake first
+	Spend         state.Decimal `v:"spend"`          // the total cost of goods for all items
+	MaxItems      int64         `v:"max_items"`      // the daily item limit
+	MaxSpend      state.Decimal `v:"max_spend"`      // the daily budget for goods; 0 means unlimited
+	AcceptedItems int64         `v:"accepted_items"` // the number of items accepted on this day, which counts towards `max_items`
+	AcceptedSpend state.Decimal `v:"accepted_spend"` // the accepted items' cost of goods, which counts towards `max_spend`
+	Items         []Item        `v:"items"`          // the tasks, highest `stake` first
 	LeftOut       []Omission    `v:"left_out"`       // the proposals that are not on the list, by reason
 }
 
@@ -29,19 +29,19 @@ type Worklist struct {
 type Item struct {
 	Kind     string        `v:"kind"`     // `transfer`, `replenish`, `add`, `deepen`, `remove`, `price_up` or `price_down`
 	From     string        `v:"from"`     // for a combined transfer, the sending location
-	SKU      string        `v:"sku"`      // for the other kinds, the product
+	SKU      string        `v:"sku"`      // the product; empty for a transfer
 	Query    string        `v:"query"`    // instead of an SKU, the text of searches that found nothing
 	Stake    state.Decimal `v:"stake"`    // the money at stake
 	Spend    state.Decimal `v:"spend"`    // the cost of the goods
-	Unpriced bool          `v:"unpriced"` // true if a line lacks a price or an exchange rate, and so counts as 0
+	Unpriced bool          `v:"unpriced"` // true if a line is missing a price or exchange rate, and so counts as 0
 	Lines    []Line        `v:"lines"`    // the proposals
 }
 
 // Omission counts the proposals that are not on a list for one reason.
 type Omission struct {
-	Reason    string        `v:"reason"`    // why they are left out; see docs/reference/features/worklists.md#the-budget
-	Proposals int64         `v:"proposals"` // their number
-	Stake     state.Decimal `v:"stake"`     // their stake, or 0 for those that were answered or not compared
+	Reason    string        `v:"reason"`    // why the proposals were omitted; see docs/reference/features/worklists.md#the-budget
+	Proposals int64         `v:"proposals"` // the number of omitted proposals
+	Stake     state.Decimal `v:"stake"`     // the money at stake; 0 for accepted, declined or unranked proposals
 }
 
 // Reasons for an [Omission], besides the outcomes of answers.
@@ -56,16 +56,17 @@ const (
 const (
 	// A list compares so many proposals for each item that it may have, or the minimum.
 	candidatesPerItem = 20
-	// Limit (reports): Proposals that a worklist compares, or 20 for each item that it may have if that is more.
-	// Beyond (steps): It compares those with the highest stakes, and counts the others under `left_out`. They move up as items are answered.
+	// Limit (reports): Proposals considered per worklist, or 20 × `max_items` if higher.
+	// Beyond (steps): Proposals with the least money at stake are counted in `left_out`, and move up as items are
+	// accepted or declined.
 	minCandidates = 1000
 
-	// Limit (reports): Lines of one combined transfer on a worklist.
-	// Beyond (steps): The worklist counts the others under `left_out`. They move up as lines are answered.
+	// Limit (reports): Lines per combined transfer on a worklist.
+	// Beyond (steps): Further lines are counted in `left_out`, and move up as lines are accepted or declined.
 	maxBundleLines = 100
 
-	// Limit (reports): The items of one worklist, by an estimate of their size as JSON.
-	// Beyond (steps): The worklist counts the others under `left_out`. They move up as items are answered.
+	// Limit (reports): Estimated JSON size of one worklist's items.
+	// Beyond (steps): Further items are counted in `left_out`, and move up as items are accepted or declined.
 	maxListBytes = 512 << 10
 )
 

@@ -35,11 +35,11 @@ type Operator struct {
 	dayTimer  operators.Timer           `name:"day" call:"writeWorklist"`
 	restTimer operators.Timer           `name:"rest" call:"endRest"` // id: subject
 
-	worklistQuery operators.Query[operators.NoQuestion, Worklist] `name:"worklist" call:"queryWorklist" route:"/v1/worklists/{location}" help:"What a place should do today, the most money first; head-office has the prices"`
+	worklistQuery operators.Query[operators.NoQuestion, Worklist] `name:"worklist" call:"queryWorklist" route:"/v1/worklists/{location}" help:"A location's proposals for today, by money at stake; head-office has price proposals"`
 }
 
-// Limit (reports): Open proposals of one location.
-// Beyond (refusal): A further one fails with `too_many_rows`.
+// Limit (reports): Open proposals per location.
+// Beyond (refusal): A further proposal fails with `too_many_rows`.
 const maxProposals = 1 << 24
 
 // Head holds a location's schedule and counts.

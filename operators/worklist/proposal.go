@@ -27,7 +27,7 @@ type Line struct {
 	Campaign   string        `v:"campaign"`   // the campaign for which a price should change
 	Quantity   int64         `v:"quantity"`   // the units to be moved, bought, repriced or cleared
 	Decimals   int64         `v:"decimals"`   // 3 for weighed goods, whose quantity is in thousandths, and otherwise 0
-	Price      state.Decimal `v:"price"`      // the present price, or 0 if none is known
+	Price      state.Decimal `v:"price"`      // the current price, or 0 if none is known
 	Suggested  state.Decimal `v:"suggested"`  // the new price
 	Stake      state.Decimal `v:"stake"`      // the money at stake
 	Currency   string        `v:"currency"`   // the currency of this line's amounts

@@ -13,8 +13,10 @@ import (
 // more. A brand is shown both, since only the identifier has those from while the switch was off.
 
 const (
-	// Limit (customers): Consents and refusals of one identifier that are kept for one brand's view of it, and as many for all brands.
-	// Beyond (forgets brand_consents): The oldest is dropped. If it is a refusal, all that was granted before it counts as refused.
+	// Limit (customers): Consents and opt-outs per identifier in one brand's customer view. Entries for all brands
+	// count separately.
+	// Beyond (forgets brand_consents): The oldest entry is dropped. Dropping an opt-out also withdraws all earlier
+	// consents.
 	maxConsents     = 32
 	maxConsentBytes = 8 << 10 // of their texts
 )

@@ -32,8 +32,10 @@ type PurchaseLine struct {
 }
 
 const (
-	// Limit (customers): Bytes of the lines of one purchase that are kept apart to share its discounts among brands. A line has 48 plus its SKU and brand.
-	// Beyond (forgets brand_purchase_lines): Further lines are added up by brand, so a partial return can move some discount between brands. After twice as many bytes, further brands get no share.
+	// Limit (customers): Line data kept per purchase to divide discounts among brands. A line takes 48 bytes plus its
+	// SKU and brand.
+	// Beyond (forgets brand_purchase_lines): Further lines are summed by brand, so a partial return can shift some
+	// discount between brands. Beyond twice the limit, further brands get no discount share.
 	maxPurchaseBytes  = 20 << 10
 	purchaseLineBytes = 48
 )

@@ -13,8 +13,9 @@ import (
 // covers the rest: decay, missing exchange rates, and what a crowded brand has put off.
 
 const (
-	// Limit (customers): Linked identifiers that have dealt with one brand, up to which each event values their customers for it.
-	// Beyond (steps): The brand's list and counts follow within a minute.
+	// Limit (customers): Linked identifiers active with one brand for which every event immediately updates the
+	// per-brand customer value.
+	// Beyond (steps): The brand's customer list and counts are updated within a minute.
 	maxUncrowded = 32
 	crowdedDelay = state.Minute
 

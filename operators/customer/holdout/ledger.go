@@ -36,11 +36,12 @@ type Purchase struct {
 }
 
 const (
-	// Limit (customers): Purchases of one identifier during hold-outs that a full refund can still undo.
-	// Beyond (forgets hold_out_purchases): The oldest stays a purchase in the report `lift`. Its refund still lowers the revenue.
+	// Limit (customers): Purchases per identifier that a full refund can still remove from hold-out test results.
+	// Beyond (forgets hold_out_purchases): The oldest purchase stays counted in the `lift` report. Its refund still
+	// lowers revenue.
 	maxRecent = 64
-	// Limit (customers): Combinations of a hold-out's period and a currency in which one identifier has bought.
-	// Beyond (forgets hold_out_totals): The oldest is left out of the report `lift`.
+	// Limit (customers): Combinations of hold-out test period and currency in one identifier's purchases.
+	// Beyond (forgets hold_out_totals): The `lift` report omits the oldest combination.
 	maxTotals = 64
 	// No limit: it is hundreds of the largest documents, and only keeps a sum of two from overflowing.
 	maxRevenue state.Decimal = 1<<62 - 1

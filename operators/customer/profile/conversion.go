@@ -45,8 +45,8 @@ func (d *DayConversion) mergeFrom(o *DayConversion) {
 
 // maxConversions is how many entries are kept. Those that lack a rate are never dropped.
 //
-// Limit (customers): Combinations of day and foreign currency whose exchange rate an identifier remembers.
-// Beyond (forgets conversion_days): The oldest is dropped. Its refunds are converted at the rate that is then known for that day.
+// Limit (customers): Exchange rates kept per identifier for refunds, one per purchase day and currency.
+// Beyond (forgets conversion_days): The oldest rate is dropped. Refunds then use the currently known rate for that day.
 const maxConversions = 128
 
 // IsPurchaseOrRefund reports whether a fact's amounts count, and so must be converted.

@@ -163,8 +163,8 @@ type CartChange struct {
 
 // maxCartChanges is how many are kept per SKU.
 //
-// Limit (customers): Changes of one SKU in the cart since it was last bought.
-// Beyond (forgets profile_cart_changes): The oldest is dropped, and its units no longer count.
+// Limit (customers): Cart changes per SKU in a profile since the SKU's last purchase.
+// Beyond (forgets profile_cart_changes): The oldest change no longer counts towards the cart quantity.
 const maxCartChanges = 8
 
 // countFullCarts returns for how many of its SKUs a fact will push out a cart change that still counts.

@@ -15,30 +15,34 @@ import (
 
 // Limits of the lists of a partial, and of a fold. With very long names a list has fewer entries.
 const (
-	// Limit (customers): SKUs in a profile, of each of three kinds: bought, in the cart or a favourite, and looked at.
-	// Beyond (forgets profile_skus): The oldest of that kind is dropped. Of a purchase, the time is still known.
+	// Limit (customers): SKUs in each of a profile's three lists: bought, viewed, and cart or favourites.
+	// Beyond (forgets profile_skus): The list's oldest SKU is dropped. A bought SKU's purchase time is kept.
 	keptSKUs = event.MaxInterests
-	// Limit (customers): Further SKUs of which a profile knows when they were last bought.
+	// Limit (customers): Older SKUs for which a profile keeps only the last purchase time.
 	// Beyond (forgets profile_earlier_purchases): The oldest is dropped, and can be recommended as new.
 	keptEarlier = 2_048
-	// Limit (customers): Brands in a profile. Beside those that were bought or reviewed, there is always room for 16 others.
-	// Beyond (forgets profile_brands): The oldest is dropped, with its lifecycle phase.
+	// Limit (customers): Brands per profile. There is always room for 16 brands that the customer has neither bought
+	// nor reviewed.
+	// Beyond (forgets profile_brands): The oldest brand is dropped, with the customer's lifecycle phase for it.
 	keptBrands       = 32
 	keptLookedBrands = 16
-	// Limit (customers): Categories in a profile.
-	// Beyond (forgets profile_categories): The one that was touched longest ago is dropped.
+	// Limit (customers): Categories per profile.
+	// Beyond (forgets profile_categories): The least recently active category is dropped.
 	keptCategories = 32
-	// Limit (customers): Combinations of day and brand in which a profile can undo a purchase.
-	// Beyond (forgets profile_purchases): The oldest is dropped. Its refund still lowers the spending, but not the purchase days.
+	// Limit (customers): Combinations of purchase day and brand that a refund can still remove from a profile.
+	// Beyond (forgets profile_purchases): Refunding an older purchase lowers spending, but not the number of purchase
+	// days.
 	keptPurchases = 64
-	// Limit (customers): Service cases in a profile.
-	// Beyond (forgets profile_cases): The oldest is dropped. An open one counts as 90 days younger.
+	// Limit (customers): Service cases per profile.
+	// Beyond (forgets profile_cases): The oldest case is dropped. Open cases are treated as 90 days newer.
 	keptCases = 16
-	// Limit (customers): Combinations of day, location and channel in which a payment token has ordered alone.
-	// Beyond (forgets profile_anonymous_days): The oldest is dropped. Its orders stay anonymous after a link.
+	// Limit (customers): Combinations of day, location and channel tracked for orders identified only by one payment
+	// token.
+	// Beyond (forgets profile_anonymous_days): The oldest combination's orders stay counted as anonymous, even if the
+	// token is later linked to a customer.
 	keptAnonymous = 64
-	// Limit (customers): Visits whose times a profile knows.
-	// Beyond (forgets profile_visits): The oldest is dropped. It counts twice if two identifiers have shown it.
+	// Limit (customers): Visit times kept per profile for deduplication.
+	// Beyond (forgets profile_visits): An older visit counts twice if two of the customer's identifiers reported it.
 	keptStays = 64
 )
 

@@ -124,8 +124,8 @@ type Days struct {
 
 // MaxDays is how many [Days] a profile keeps: more than eleven years.
 //
-// Limit (customers): Periods of 64 days of which a profile knows the purchase days.
-// Beyond (forgets profile_purchase_days): The oldest is dropped, and its days no longer count as purchases.
+// Limit (customers): 64-day periods for which a profile keeps purchase dates.
+// Beyond (forgets profile_purchase_days): The oldest period's purchase days are no longer counted.
 const MaxDays = 64
 
 func daysWith(day int64) Days { return Days{From: day / 64, Set: 1 << (day % 64)} }

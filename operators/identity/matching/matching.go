@@ -131,8 +131,8 @@ func (f *Field) weightAt(l Level, v *Value) state.Decimal {
 // MaxWeight bounds a weight, MaxFields the fields, so that sums can't overflow.
 const (
 	MaxWeight = 100 * state.One
-	// Limit (customers): Fields in the description of a person.
-	// Beyond (refusal): The event is refused with `fields_invalid`.
+	// Limit (customers): Fields per person record for identity matching.
+	// Beyond (refusal): The event is rejected with `fields_invalid`.
 	MaxFields = 64
 )
 
@@ -170,8 +170,9 @@ func (m *Model) Compare(a, b []Value) (odds state.Decimal) {
 
 // MaxInBlock is the most descriptions that a useful block has.
 //
-// Limit (customers): Descriptions of people that agree on one block of the matching model.
-// Beyond (forgets block_descriptions): The block says too little, and compares nobody any more. Its links are withdrawn.
+// Limit (customers): Person records that share one blocking key value in identity matching.
+// Beyond (forgets block_descriptions): The value is too common and is no longer used to find matches. Its links are
+// removed.
 const MaxInBlock = 100
 
 // Block is what two descriptions must agree on to be compared: all of its parts.

@@ -26,7 +26,7 @@ type Tables struct {
 const (
 	// MaxLines is how many order lines can wait for an SKU.
 	//
-	// Limit (stock): Order lines that wait for one SKU.
+	// Limit (stock): Backordered lines per SKU.
 	// Beyond (refusal): A further backorder fails with `too_many_rows`.
 	MaxLines = 1 << 20
 	// No limit: an SKU has no more shelves.
@@ -103,11 +103,11 @@ type Waker struct {
 const (
 	// stepWakes is small because each woken order may be decided within the same message.
 	//
-	// Limit (stock): Backorders of an SKU that one step wakes.
-	// Beyond (steps): The others follow in their turn.
+	// Limit (stock): Backorders per SKU re-sourced in one step.
+	// Beyond (steps): The rest follow in queue order.
 	stepWakes = 12
-	// Limit (stock): Backorders of an SKU that one step tries.
-	// Beyond (steps): The others follow in their turn.
+	// Limit (stock): Backorders per SKU checked against available stock in one step.
+	// Beyond (steps): The rest follow in queue order.
 	stepTries = 256
 	// offerTries is what an offer's own rows cost.
 	offerTries = 8

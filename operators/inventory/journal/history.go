@@ -10,8 +10,8 @@ import (
 
 // MaxMovements bounds the pages that one query reads while orders wait.
 //
-// Limit (api): Movements of a shelf in one page of its history.
-// Beyond (refusal): The request is refused with `bad_parameter`. The shelf's `next` leads to older ones.
+// Limit (api): Stock movements per page of an inventory position's history.
+// Beyond (refusal): The request is rejected with `bad_parameter`. Use the position's `next` cursor for older movements.
 const MaxMovements = 100
 
 // Movement is one line of a shelf's history.

@@ -10,8 +10,8 @@ import (
 
 // Kept is for how long a page is kept once it is full.
 //
-// Limit (retention): The history of a shelf's movements. An SKU's last few stay until more follow.
-// Beyond: The history says that older ones were dropped, and what they left on hand.
+// Limit (retention): Stock movement history. An SKU's last few movements stay until more follow.
+// Beyond: The history shows that older movements were deleted, and their closing on-hand balance.
 const Kept = 92 * state.Day
 
 // Journal is the part of the inventory that has the movements.

@@ -121,8 +121,8 @@ type Holder struct {
 
 // maxScannedClaims bounds the search for holders, since claims are stored by order and not by shelf.
 //
-// Limit (api): Open orders of an SKU among which a shelf's history looks for those that have reserved its units.
-// Beyond (refusal): The list `reserved_for` sums to less than `reserved`. The list of orders has all.
+// Limit (api): Open orders per SKU scanned to list reservations in the stock history.
+// Beyond (refusal): `reserved_for` sums to less than `reserved`. The order list is complete.
 const maxScannedClaims = 512
 
 // ListHolders returns who has reserved a shelf's units, by key, as far as the SKU's first claims tell.

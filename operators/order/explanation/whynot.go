@@ -18,18 +18,18 @@ type WhyNot struct {
 
 // DescribeLoss says why a place that is not listed has lost to a plan of some cost.
 func DescribeLoss(p *sourcing.Place, chosen state.Decimal, allocated []sourcing.Units) string {
-	const unknown = "; the stock and parcels of a place that is not listed are not stored"
+	const unknown = "; the decision did not record this location's stock or capacity"
 	if p.Why != "" {
 		return p.Why
 	}
 	if len(allocated) == 0 {
-		return "nothing excludes it, so it had nothing to promise or no parcel left" + unknown
+		return "the location was eligible, so it had no available stock or no parcel capacity left" + unknown
 	}
 	if drawback := p.DescribeDrawback(); drawback != "" {
 		return "it ranks last for " + drawback + unknown
 	}
 	if cost := p.PriceAlone(allocated); cost > chosen {
-		return fmt.Sprintf("alone it would cost at least %s, which is dearer by %s", cost, cost-chosen)
+		return fmt.Sprintf("alone it would cost at least %s, which is %s more than the chosen plan", cost, cost-chosen)
 	}
-	return "its own costs don't rule it out, so it lacked some of the goods, ranked last, or was too busy" + unknown
+	return "cost does not rule the location out, so it was short of stock, ranked last, or was too busy" + unknown
 }

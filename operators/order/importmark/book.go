@@ -25,8 +25,8 @@ type Book struct {
 	Left operators.In[event.MarkLeft]  `name:"mark.left" call:"forgetBuyer" since:"feature.ImportDetails" shared:"true"`
 }
 
-// Limit (orders): Imported documents of one order or receipt number.
-// Beyond (refusal): The row is refused with `too_many_rows`.
+// Limit (orders): Imported documents per order or receipt number.
+// Beyond (refusal): The row is rejected with `too_many_rows`.
 const maxMarks = 1 << 16
 
 // storeMark also tells the buyer's identifiers where their hashes are.

@@ -137,7 +137,7 @@ func CompareLive(c operators.Context, kind, number string, live Summary, currenc
 
 // CodeImportConflict refuses a row that contradicts what the cluster has under its number.
 //
-// Dead letter: A row of an import contradicts what the cluster has under its number. The command lists it, and
-// there is no dead letter.
-// Remedy: Make the change by a live event.
+// Dead letter: An imported row conflicts with stored data for the same document number. The import command reports the
+// row without a dead letter.
+// Remedy: Send the change as a live event.
 const CodeImportConflict = "import_conflict"

@@ -15,8 +15,9 @@ import (
 // A sender may give all parcels of an order one number, or none. So the marks of documents that could be taken for
 // each other form a family, with a common prefix: those with the same number and SKUs.
 
-// Limit (orders): Imported documents of one order, with the same number and SKUs, with which a further one is compared.
-// Beyond (forgets compared_documents): An equal repeat is still known. One that differs from a document beyond these may count as new.
+// Limit (orders): Previously imported documents with the same order, number and SKUs that are checked for conflicts.
+// Beyond (forgets compared_documents): Exact duplicates are still detected. A conflicting document may be imported as
+// new.
 const maxCompared = 64
 
 var documentNames = map[string]string{intake.KindCancelled: "cancellation", intake.KindShipped: "shipment", intake.KindReturned: "return"}

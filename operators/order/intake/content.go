@@ -18,8 +18,8 @@ type Document struct {
 
 // DocumentLifetime is how long a document's number is known.
 //
-// Limit (retention): The numbers of an order's documents, such as shipments.
-// Beyond: A repeat is not recognised, and a shipment cannot be voided.
+// Limit (retention): An order's document numbers, such as shipment numbers.
+// Beyond: Duplicates are no longer detected, and the shipment cannot be voided.
 const DocumentLifetime = 31 * state.Day
 
 // PlaceBits of a document's hash stand for its place. All are set if it names none.

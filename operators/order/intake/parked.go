@@ -123,8 +123,8 @@ const CodeTooManyParked = "too_many_parked"
 const (
 	// maxParked bounds the events that wait for one order.
 	//
-	// Limit (orders): Events that wait for one order.
-	// Beyond (refusal): A further event is refused with `too_many_parked`.
+	// Limit (orders): Events queued until their order arrives or is sourced.
+	// Beyond (refusal): A further event is rejected with `too_many_parked`.
 	maxParked = 256
 	// parkedLines is how many lines a parked row holds.
 	parkedLines = 256
@@ -137,7 +137,7 @@ const parkedTags = 32
 // say because it predates the cluster.
 const (
 	// Limit (orders): How long an event other than a return waits for its order to arrive.
-	// Beyond (refusal): The event is refused with `order_unknown`.
+	// Beyond (refusal): The event is rejected with `order_unknown`.
 	OrphanTimeout       = 7 * state.Day
 	OrphanReturnTimeout = state.Hour
 )

@@ -15,8 +15,8 @@ import (
 
 // maxFormer is how many former places of a line are kept.
 //
-// Limit (orders): Places that a line remembers after its reservations there have ended, for a shipment that comes late.
-// Beyond (forgets former_places): A shipment from an earlier one is taken like any other from where nothing is reserved, so it should name its lines.
+// Limit (orders): Previously reserved stock pools kept per order line, to match late shipments.
+// Beyond (forgets former_places): A shipment from an older pool is treated as unreserved, so it should list its lines.
 const maxFormer = 8
 
 // AddFormer records where reservations ended.

@@ -25,8 +25,8 @@ type Move struct {
 
 // MaxLeft bounds [Move.From], which the head must have room for.
 //
-// Limit (orders): Locations that one attempt takes an order's units away from.
-// Beyond (refusal): The intervention is refused with `intervention_refused`, and must name a location or lines.
+// Limit (orders): Locations from which one manual intervention can reassign an order's units.
+// Beyond (refusal): The intervention is rejected with `intervention_refused`. Specify a location or lines.
 const MaxLeft = 32
 
 // Takes reports whether a part is one of those that are to be moved.

@@ -34,8 +34,9 @@ func (a *assessor) pricePlace(p *Place, own ownCosts) {
 
 // maxHandlingCost leaves the locations' own handling and all other terms room in a Decimal.
 //
-// Limit (orders): What the policy's `handling_per_unit` adds to the cost of one attempt, in units of its currency.
-// Beyond (forgets handling_costs): The cost shows only that much. The choice is the same, since all places share this term.
+// Limit (orders): Total `handling_per_unit` cost per sourcing attempt, in the policy's currency.
+// Beyond (forgets handling_costs): The reported cost is capped. Sourcing is unaffected, because this cost is equal for
+// all locations.
 const maxHandlingCost = 4_000_000_000_000
 
 // capHandling gives the market a policy of its own if the order has so many units that their handling could overflow.
@@ -50,8 +51,9 @@ func (m *Market) capHandling(r operators.Reader) {
 
 // maxDistanceCost leaves [maxHandlingCost] and all other terms room in a Decimal.
 //
-// Limit (orders): What `shipping_per_km` could add to the cost of one attempt, if each place that it considers sent a parcel half round the earth.
-// Beyond (forgets distance_costs): The attempt chooses by a lower price per kilometre, and its cost shows that.
+// Limit (orders): Worst-case `shipping_per_km` cost per sourcing attempt, assuming that every candidate location ships
+// halfway round the earth.
+// Beyond (forgets distance_costs): Sourcing and the reported cost use a lower price per kilometre.
 const maxDistanceCost = 2_000_000_000_000
 
 // capPricePerKM lowers the price of a kilometre if the distances of so many parcels could overflow.

@@ -55,8 +55,10 @@ type Step struct {
 
 // MaxSuppliers bounds the places that stay in the market of a search from step to step. A line keeps all its parts in one row.
 //
-// Limit (orders): Locations that one decision in a large chain takes goods from. Long names, large counts and several pools at each make it fewer.
-// Beyond (refusal): The order gets what the fullest locations have, and the decision's reason says that it needs more places.
+// Limit (orders): Fulfilling locations per sourcing decision in a large chain; fewer with long names, large quantities
+// or several pools per location.
+// Beyond (refusal): The order is partly filled from the locations with the most stock. The decision's reason reports
+// the limit.
 const MaxSuppliers = 1000
 
 // The room of a market is a weight: that of a place is about the bytes of its part in such a row.

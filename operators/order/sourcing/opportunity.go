@@ -16,8 +16,9 @@ import (
 
 // maxOpportunity bounds the opportunity cost of one SKU, so that the sum of an order's can't overflow.
 //
-// Limit (orders): What the bid prices of one SKU add to the cost of an order, in units of its currency. Those of one unit stop at 1,000,000.
-// Beyond (forgets high_bid_prices): Higher prices count as equal, and no longer steer the order. State the policy's costs in a harder currency.
+// Limit (orders): Bid price cost per SKU in an order, in the policy's currency; at most 1,000,000 per unit.
+// Beyond (forgets high_bid_prices): Higher bid prices are treated as equal when choosing locations. State the policy's
+// costs in a higher-valued currency.
 const maxOpportunity = 10_000_000
 
 // admitBidPrices notes which SKUs have bid prices that the policy uses.

@@ -9,8 +9,9 @@ import (
 
 // MaxExactUnits is how many units an order may have for its best split to be found among any number of places.
 //
-// Limit (orders): Units of an order whose split is always the cheapest that there is.
-// Beyond (forgets uncompared_splits): The order still gets as many units as all places together have, and no single place could send them for less. Another split may be cheaper.
+// Limit (orders): Units per order up to which sourcing guarantees the cheapest split across locations.
+// Beyond (forgets uncompared_splits): A cheaper split may exist. Sourcing still fills as many units as possible, and
+// never costs more than using a single location.
 const MaxExactUnits = 4
 
 // partition finds the best plan for a few whole units.

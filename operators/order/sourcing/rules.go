@@ -88,8 +88,8 @@ func listRuleFacts(order *Request) ruleFacts {
 // maxRuleWork bounds the rule evaluation of each load of a market, in units of
 // [policy.Rule.MaxWork]: some tens of milliseconds. Rules beyond it count as matched.
 //
-// Limit (policies): The estimated cost of all conditions that one round of an order evaluates.
-// Beyond (forgets failed_conditions): Further conditions fail with `too_much_work`, which counts as true.
+// Limit (policies): Estimated work to evaluate all rule conditions in one sourcing round.
+// Beyond (forgets failed_conditions): Further conditions fail with `too_much_work` and are treated as true.
 const maxRuleWork = 5_000_000
 
 func (e *ruleEvaluator) setPlaceFacts(p *Place) {

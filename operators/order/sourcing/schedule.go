@@ -135,8 +135,8 @@ func (a *assessor) pickService(best *Schedule, location string, loc *event.Locat
 
 // maxClosedDays is how long a parcel may wait for a day on which both its location and its service work.
 //
-// Limit (orders, days): How long a parcel waits for a day on which its location and its service both work.
-// Beyond (refusal): The place cannot send it by that service.
+// Limit (orders, days): A parcel's wait for a day on which both the location and the delivery service operate.
+// Beyond (refusal): The location cannot ship the parcel by that service.
 const maxClosedDays = 31
 
 // scheduleService dates a parcel whose goods are there from a time on.

@@ -24,10 +24,10 @@ type search struct {
 
 // Bounds of the choice.
 const (
-	// Limit (orders): Places whose sets of up to three are all compared.
-	// Beyond (forgets uncompared_splits): The places that fill most of the order alone are taken, and among equals the cheapest.
-	// The metric counts the rounds that end in such a split, or in one of more than three places, which are added one by one.
-	// It does not count those that one place wins.
+	// Limit (orders): Candidate locations for a split order. All combinations of up to three candidates are compared.
+	// Beyond (forgets uncompared_splits): The locations that can fill most of the order become candidates, with ties
+	// broken by cost. The metric counts sourcing rounds that end in a split among such a shortlist, or among more than
+	// three locations (added greedily).
 	MaxCandidates = 16 // places whose sets are compared exhaustively
 	// No limit: the explanation says how many plans were compared.
 	maxKeptPlans = MaxCandidates // compared plans that are kept for the explanation

@@ -28,9 +28,9 @@ func findImportedKey(e *event.SaleImported) string {
 
 // CodeReceiptUnknown refuses a past return whose sale has not been imported.
 //
-// Dead letter: An imported return names a receipt that has not been imported. The command lists it, and there is
-// no dead letter.
-// Remedy: Import the sale, and then the return again.
+// Dead letter: An imported return references a receipt that has not been imported. The import command reports the row
+// without a dead letter.
+// Remedy: Import the sale, then re-import the return.
 const CodeReceiptUnknown = "receipt_unknown"
 
 func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) error {

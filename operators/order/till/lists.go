@@ -9,16 +9,17 @@ import (
 	"anabranch.dev/state"
 )
 
-var skuFilter = operators.Filter{Name: tenant.FilterSKU, Help: "of one of the lines"}
+var skuFilter = operators.Filter{Name: tenant.FilterSKU, Help: "SKU on any receipt line"}
 
 const filterReceipt = "receipt"
 
 // Lists implements [operators.Lister].
 func (o *Sales) Lists() []operators.List {
 	return []operators.List{{
-		Name: "sales", Help: "Till receipts of the last 31 days", Read: o.addSaleItem,
+		Name: "sales", Help: "Point-of-sale receipts of the last 31 days", Read: o.addSaleItem,
 		NewItem: func() state.Visitable { return new(SaleItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the till"}, skuFilter, {Name: filterReceipt, Help: "the whole number, which several locations may use"}},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "location of the sale"}, skuFilter,
+			{Name: filterReceipt, Help: "exact receipt number; may match at several locations"}},
 	}}
 }
 

@@ -20,14 +20,14 @@ import (
 
 // ReceiptLifetime is how long a receipt number is known.
 //
-// Limit (retention): The number of a receipt.
-// Beyond: Another sale may have the number.
+// Limit (retention): A receipt number.
+// Beyond: Another sale may reuse the number.
 const ReceiptLifetime = 31 * state.Day
 
 // CodeReceiptReused is the code of a sale whose number another one has.
 //
 // Dead letter: Another sale at the location had this receipt number in the last 31 days.
-// Remedy: Put the till and the day into receipt numbers, and send the sale again.
+// Remedy: Include the POS terminal and date in receipt numbers, and resend the sale.
 const CodeReceiptReused = "receipt_reused"
 
 // repeatedWithin is how far the times of a resent sale may differ, since a till may restamp it.
@@ -126,22 +126,26 @@ func noteBundles(lines []event.ResolvedLine) (notes []LineNote) {
 
 const (
 	contentLines = 64 // fit into a row even with the longest SKUs
-	// Limit (retention, days): A sale's location, currency and lines. They are kept for the longest return period of
-	// its products and the time for late returns, but at most this long. While credit is on, they are always kept this long.
-	// Beyond: A return that names a forgotten receipt is booked as a return without an order.
+	// Limit (retention, days): A POS sale's location, currency and lines. With attribution disabled, they expire
+	// earlier: after the products' longest return period plus the grace period for late returns.
+	// Beyond: A return against the receipt is recorded as a return without an order.
 	maxContentDays = 365 // as long as a case is kept
-	// Limit (retention, days): A sale's buyer after its return period, for late returns, and its lines unless credit is on.
-	// Beyond: A return changes no customer's value. Without the lines, it is booked as a return without an order.
+	// Limit (retention, days): A POS sale's buyer and lines after the return period, as a grace period for late
+	// returns. Attribution keeps the lines longer.
+	// Beyond: A return no longer changes customer value. Once the lines expire, it is recorded as a return without an
+	// order.
 	lateReturnDays = 14
 
 	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].
 	// No limit: [maxRaisedRows] replaces it from feature.LargeShipments on.
 	maxContentRows = 13 * event.MaxLines / contentLines
-	// Limit (orders, times 64): Lines of all the sales with one receipt number that are kept for returns. In a sale with bundles each counts twice.
-	// Beyond (refusal): The sale is refused with `too_many_rows`.
+	// Limit (orders, times 64): Lines kept for returns, across all sales with one receipt number. Lines of sales with
+	// bundles count twice.
+	// Beyond (refusal): The sale is rejected with `too_many_rows`.
 	maxRaisedRows = 2 * maxContentRows
-	// Limit (orders, times 64): Lines that a receipt number may keep already, if those of an imported past sale are to be kept too.
-	// Beyond (forgets past_receipts): The sale counts, but a return cannot find its lines.
+	// Limit (orders, times 64): Lines already stored under a receipt number when a historical sale with that number is
+	// imported.
+	// Beyond (forgets past_receipts): The imported sale is counted, but its lines are not kept for returns.
 	maxPastRows = maxContentRows / 2
 )
 

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// Limit (credit): Brands of one sale whose own campaigns can earn from it. Fewer fit if their names are long.
-	// Beyond (forgets sale_brands): The goods of further ones count as goods without a brand.
+	// Limit (credit): Brands per sale whose campaigns can be attributed revenue; fewer with long names.
+	// Beyond (forgets sale_brands): Further brands' goods are treated as unbranded.
 	maxBrands     = 256
 	maxBrandBytes = 6 << 10
 )

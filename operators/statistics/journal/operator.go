@@ -16,8 +16,8 @@ type Operator struct {
 
 // DaysKept lets the last whole year be compared with the one before, on any day of this year.
 //
-// Limit (retention, days): The lines from which trade and fulfilment are reported.
-// Beyond: Reports leave them out.
+// Limit (retention, days): Line-level data for sales and fulfilment reports.
+// Beyond: Reports omit the lines.
 const DaysKept = 1_100
 
 // Sizes in bytes.
