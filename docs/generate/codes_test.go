@@ -15,7 +15,8 @@ func TestCodesPage(t *testing.T) {
 	for _, want := range []string{
 		"| `gtin_invalid` | Wrong length or check digit |\n",
 		"| `malformed_json` | Invalid JSON, or several JSON values. The field `at` gives the byte offset |\n",
-		"| `returns_not_taken` | Before an upgrade, a return came to a location that takes none | Redrive after the upgrade, which books the return and raises an alert |\n",
+		"| `returns_not_taken` | A return arrived at a location that does not accept returns (below feature level 7 only) | " +
+			"Upgrade, then redrive. The return is recorded and raises an alert |\n",
 		"| `wrong_type` | Wrong data type for the field |\n",
 		"| `wrong_type` | 422 | ",
 		"| `input_denied` | not critical | ",

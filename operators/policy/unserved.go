@@ -31,7 +31,7 @@ type FeatureOff struct {
 	QuietUntil state.Time `v:"quiet_until"`
 }
 
-// storedEffects keeps the released wording of [FeatureOff] records where a switch's WhileOff differs from it.
+// storedEffects has the wording of [FeatureOff] records below [feature.PlainTexts], where WhileOff differs.
 var storedEffects = map[string]string{
 	SwitchCredit:    "sales and referrals are credited to nobody",
 	SwitchBidPrices: "bid prices steer no order",
@@ -68,7 +68,10 @@ func (o *Operator) answerUnserved(c operators.Context, e *Unserved) error {
 	o.offQuotas.Set(c, e.EventType, quota)
 
 	s := FindSwitch(e.Feature)
-	effect := cmp.Or(storedEffects[s.Name], s.WhileOff)
+	effect := s.WhileOff
+	if c.Level() < feature.PlainTexts {
+		effect = cmp.Or(storedEffects[s.Name], effect)
+	}
 	answer := &FeatureOff{Feature: s.Name, EventType: e.EventType, Effect: effect, Command: s.Command()}
 	if quota.Used == maxOffAnswers {
 		answer.QuietUntil = quota.Until

@@ -85,7 +85,7 @@ func TestListsOfACustomerUntilErased(t *testing.T) {
 
 	s.Token = "of-B"
 	s.WantList("decisions?", "order chosen", "W-1 [A]")
-	s.WantList("alerts?", "message", "Nothing can be promised here, but 9 elsewhere.")
+	s.WantList("alerts?", "message", "Out of stock here, with 9 available elsewhere.")
 	s.WantProblem("alerts?about=customer", http.StatusForbidden, "role customers")
 	s.WantProblem("orders?customer="+who.Customer, http.StatusForbidden, "role customers")
 

@@ -106,7 +106,7 @@ func TestEachGuideIsToldWhoHasTheSize(t *testing.T) {
 	for _, staff := range []string{"lin", "lin", "", "mei"} {
 		s.SendEvent("stock.asked", "'sku':'s1','location':'B','staff':'%s'", staff)
 	}
-	const told = "Oxford 牛津衬衫, M, white (s1): Nothing can be promised here, but 99 elsewhere. Nearest: 2 at near, 7 at far, 90 at depot."
+	const told = "Oxford 牛津衬衫, M, white (s1): Out of stock here, with 99 available elsewhere. Nearest: 2 at near, 7 at far, 90 at depot."
 	s.WantList("alerts?kind=out_of_stock", "staff message", "mei "+told, "lin "+told)
 	s.WantList("alerts?staff=lin", "sku", "s1")
 	s.SendEvent("stock.asked", "'sku':'s1','location':'B','staff':'mei','customer':[{'type':'loyalty','value':'W'}]")

@@ -284,6 +284,7 @@ const (
 const (
 	ArchiveMarks    = 8 // the archive records each upload only in a new object
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
+	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
 )
