@@ -69,7 +69,7 @@ const FieldDetail = "detail"
 //
 // Dead letter: Anabranch does not use this type of analytics event. Such events become dead letters only until the
 // cluster is upgraded. See docs/reference/topics/formats.md#analytics-tools and
-// docs/operate/upgrading.md#until-a-level-is-in-force.
+// docs/operate/upgrading.md#until-a-level-is-active.
 // Remedy: Run `cluster upgrade`.
 const CodeIgnored = "ignored"
 

@@ -21,7 +21,7 @@ const (
 	// Alarm (critical): The progress topic was deleted or truncated. See docs/operate/failures.md#lost-progress.
 	codeProgressLost = "progress_lost"
 	// Alarm (critical after 30 seconds): Kafka rejects a write, which blocks all of the group's output. The alarm
-	// clears when the cause is fixed. See docs/operate/kafka.md#refused-writes.
+	// clears when the cause is fixed. See docs/operate/kafka.md#rejected-writes.
 	codeDeliveryRefused = "delivery_refused"
 	// Alarm (critical): The progress topic contradicts the outbox or is unreadable, or a record cannot be encoded.
 	codeDeliveryStopped = "delivery_stopped"

@@ -103,7 +103,7 @@ type CodeScanned struct {
 
 	Code     string       `v:"code" privacy:"kept" rules:"required"` // identifies the QR code. It must not identify a person
 	Customer []Identifier `v:"customer"`                             // the customer
-	// The customer who shared the QR code; see docs/reference/features/credit.md#referrals.
+	// The customer who shared the QR code; see docs/reference/features/attribution.md#referrals.
 	Referrer []Identifier `v:"referrer"`
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
 	Location string       `v:"location" privacy:"shown" rules:"key"`    // the location

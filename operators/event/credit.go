@@ -112,7 +112,7 @@ type CreditBooked struct {
 	Day      string        `v:"day"`      // the accounting date, in the time zone of the sale's location
 	Currency string        `v:"currency"` // the currency of all amounts. Amounts are not rounded to its minor unit
 	Amount   state.Decimal `v:"amount"`   // the change in total sales
-	// The change in sales that count towards the online target; see docs/reference/features/credit.md#accounts.
+	// The change in sales that count towards the online target; see docs/reference/features/attribution.md#accounts.
 	Online  state.Decimal `v:"online"`
 	Offline state.Decimal `v:"offline"` // the change in sales that count towards the offline target
 	// The change in each account. A record's entries sum to 0, because the `sales` account offsets the others. Sum an
@@ -126,7 +126,7 @@ type CreditBooked struct {
 // CreditEntry changes the balance of one account in one role.
 type CreditEntry struct {
 	Account    string        `v:"account"`    // the account, such as `staff:s-204`
-	Role       string        `v:"role"`       // the account's role in the sale; see docs/reference/features/credit.md#roles
+	Role       string        `v:"role"`       // the account's role in the sale; see docs/reference/features/attribution.md#roles
 	Department string        `v:"department"` // the account's department
 	Amount     state.Decimal `v:"amount"`     // the change in the account's balance
 }

@@ -13,7 +13,7 @@ type OrderIntervened struct {
 	_ operators.Input `type:"order.intervened"`
 
 	Order string `v:"order" privacy:"shown" rules:"required,key"` // the order number
-	// The intervention; see docs/reference/features/deadlines.md#step-in.
+	// The intervention; see docs/reference/features/deadlines.md#manual-interventions.
 	Action string `v:"action" privacy:"shown" rules:"required,words=intervention"`
 	Author string `v:"author" privacy:"remark" rules:"required"` // the person who intervenes, at most 512 bytes
 	// The reason, at most 512 bytes. It is stored with the order, so it must not identify the customer.

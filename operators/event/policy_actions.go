@@ -15,7 +15,7 @@ type ActionPolicy struct {
 	// See docs/reference/features/reports.md#days.
 	Timezone string `v:"timezone" privacy:"kept"`
 	// How long a bought or offered product is not recommended again; 0 to 400 days. See
-	// docs/reference/features/recommendations.md#resting.
+	// docs/reference/features/recommendations.md#cooldown.
 	CoolDown state.Time    `v:"cool_down_us"`
 	NewShare state.Decimal `v:"new_share"` // the share of offered items that the customer has neither bought nor looked at; 0 to 1
 	Nothing  state.Decimal `v:"nothing"`   // the minimum priority that a marketing action needs to be offered; 0 to 1

@@ -3,12 +3,12 @@ package event
 import "anabranch.dev/state"
 
 // CreditPolicy says how each sale is attributed to staff, locations, media and referrers. See
-// docs/reference/features/credit.md.
+// docs/reference/features/attribution.md.
 type CreditPolicy struct {
 	// Whether new sales are attributed. Corrections to earlier sales are published either way, so keep the
 	// `retail.credits` topic.
 	Enabled bool        `v:"enabled"`
-	Split   CreditSplit `v:"split"` // each role's share of a sale; the shares must sum to 1. See docs/reference/features/credit.md#roles
+	Split   CreditSplit `v:"split"` // each role's share of a sale; the shares must sum to 1. See docs/reference/features/attribution.md#roles
 	// If true, a sale to which both online and offline channels contributed counts towards both sales targets.
 	BothTargets bool `v:"both_targets"`
 
@@ -19,7 +19,7 @@ type CreditPolicy struct {
 
 	// Whether marketing touchpoints are attributed by medium or by campaign.
 	MediaBy string `v:"media_by" privacy:"kept" rules:"words=media_by"`
-	// The attribution model that divides the media share; see docs/reference/features/credit.md#media.
+	// The attribution model that divides the media share; see docs/reference/features/attribution.md#media.
 	MediaModel string `v:"media_model" privacy:"kept" rules:"words=media_model"`
 	// From 1 to 200 weights if `media_model` is `weights`; otherwise the list must be empty.
 	MediaWeights []MediaWeight `v:"media_weights"`
@@ -30,7 +30,7 @@ type CreditPolicy struct {
 	SavedPoints int64 `v:"saved_points"`
 
 	// The attribution weight of a click relative to an impression, from 1 to 1,000. The value 0 keeps the active
-	// weight, which is initially 10. See docs/reference/features/credit.md#media.
+	// weight, which is initially 10. See docs/reference/features/attribution.md#media.
 	ClickWeight int64 `v:"click_weight" since:"feature.CampaignReports" rare:"true"`
 }
 

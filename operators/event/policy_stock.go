@@ -7,7 +7,7 @@ import "anabranch.dev/state"
 type StockPolicy struct {
 	Presence PresencePolicy `v:"presence"` // settings for when an RFID tag counts as stock
 	// How discrepancies between RFID tags and system inventory are handled. A new policy version applies to an SKU when
-	// its tags or stock next change. See docs/reference/features/rfid.md#compare-with-the-book.
+	// its tags or stock next change. See docs/reference/features/rfid.md#compare-with-system-inventory.
 	Shelves ShelvesPolicy `v:"shelves"`
 	Gates   GatesPolicy   `v:"gates"` // how RFID reads at the POS, exits and dock doors are evaluated
 	EPCIS   EPCISPolicy   `v:"epcis"` // which EPCIS events update system inventory

@@ -25,7 +25,7 @@ type Outlook struct {
 	Surplus   int64         `v:"surplus"`    // the forecast units left at `until`
 
 	// The units that suppliers are due to deliver to this stock pool in time. The other forecast fields exclude these
-	// units; see docs/reference/features/proposals.md#pace-and-refills.
+	// units; see docs/reference/features/proposals.md#sales-rate-and-refills.
 	OnOrder int64 `v:"on_order" since:"feature.SupplierOrders" rare:"true"`
 
 	// The strength of the evidence: `low`, `medium` or `high`; see

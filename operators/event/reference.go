@@ -41,7 +41,7 @@ type Location struct {
 	Pools   []string `v:"pools" privacy:"kept" rules:"key"`
 	Deleted bool     `v:"deleted"` // true deletes the record
 
-	// The location's GLN, SGLN or other URI in EPCIS events; see docs/reference/features/epcis.md#place-tags.
+	// The location's GLN, SGLN or other URI in EPCIS events; see docs/reference/features/epcis.md#tag-locations.
 	GLN          string        `v:"gln" privacy:"kept" since:"feature.EPCIS"`
 	Sublocations []Sublocation `v:"sublocations" since:"feature.EPCIS"` // up to 63 further GLNs, each with its zone
 
@@ -149,7 +149,7 @@ type Staff struct {
 	Deleted  bool         `v:"deleted"`                                      // true deletes the record
 
 	// The department that the employee's sales are attributed to; default: `location`. See
-	// docs/reference/features/credit.md#accounts.
+	// docs/reference/features/attribution.md#accounts.
 	Department string `v:"department" privacy:"kept" rules:"key" since:"feature.Credits" rare:"true"`
 }
 

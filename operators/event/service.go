@@ -121,7 +121,7 @@ type ContactAssigned struct {
 	Capacity int64          `v:"capacity"`  // the agent's maximum concurrent contacts
 	Waited   state.Time     `v:"waited_us"` // the time spent in the queue
 	// The routing step that assigned the contact: `own_agent`, `former_agent`, `exclusive_agent`, `robot`,
-	// `skill_group` or `queue`; see docs/reference/features/service.md#who-gets-a-contact. `transfer` means that a
+	// `skill_group` or `queue`; see docs/reference/features/service.md#routing-order. `transfer` means that a
 	// `service.transferred` specified the agent.
 	Reason  string    `v:"reason"`
 	Because string    `v:"because"` // a human-readable explanation, including skipped routing steps; its wording may change

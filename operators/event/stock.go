@@ -212,7 +212,7 @@ type StockLevel struct {
 	SafetyStock int64  `v:"safety_stock"` // the units that are never promised to orders
 	// Available to promise: `on_hand` − `reserved` − `withheld` − `safety_stock`, and at least 0. It is 0 while
 	// `confidence` is below the `allocation` policy's `confidence_floor`. Units with missing RFID tags are also
-	// subtracted; see docs/reference/features/rfid.md#compare-with-the-book.
+	// subtracted; see docs/reference/features/rfid.md#compare-with-system-inventory.
 	ATP int64 `v:"atp"`
 	// How far `on_hand` can be trusted, from 0 to 1. It falls by 0.25 with each `discrepancy` alert, and each time the
 	// location rejects an order. A count restores it.

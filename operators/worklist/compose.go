@@ -15,7 +15,7 @@ type Worklist struct {
 	Location      string        `v:"location"`       // the location, or `head-office` for price proposals
 	Day           string        `v:"day"`            // the location's local day
 	Currency      string        `v:"currency"`       // the currency of all amounts outside `lines`
-	Stake         state.Decimal `v:"stake"`          // the money at stake in all items; see docs/reference/features/worklists.md#the-money-at-stake
+	Stake         state.Decimal `v:"stake"`          // the money at stake in all items; see docs/reference/features/worklists.md#the-amount-at-stake
 	Spend         state.Decimal `v:"spend"`          // the total cost of goods for all items
 	MaxItems      int64         `v:"max_items"`      // the daily item limit
 	MaxSpend      state.Decimal `v:"max_spend"`      // the daily budget for goods; 0 means unlimited

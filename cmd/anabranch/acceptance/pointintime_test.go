@@ -166,7 +166,7 @@ func readFirstAttempts(t *testing.T, broker string) map[string][]decided {
 	return byOrder
 }
 
-// What dev has archived is restored as docs/operate/point-in-time.md says, without a wrong count.
+// What dev has archived is restored as docs/operate/backup.md says, without a wrong count.
 func TestArchiveOfDevIsRestored(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.CI) // starts three processes in turn

@@ -65,7 +65,7 @@ type ClusterBody struct {
 	// `cluster status` prints this list first. Healthy: empty.
 	Problems []Finding `json:"problems" doc:"what is wrong in the whole cluster, worst first"`
 	// The disabled features. Absent if all are enabled, or if the node is not ready or cannot read the policies
-	// immediately. See docs/guides/policies.md#switch-a-feature-on.
+	// immediately. See docs/guides/policies.md#enable-a-feature.
 	Off []route.FeatureOff `json:"off,omitempty"`
 }
 
@@ -148,7 +148,7 @@ type GroupBody struct {
 	//   - `closed`, `opening`: Delivery is starting or restarting; any text is the last error.
 	//   - `waiting: …`: An operation failed, and is retried after 0.1 to 5 seconds.
 	//   - `refused: …`: Kafka rejects a write, which is retried until the cause is fixed. See
-	//     docs/operate/kafka.md#refused-writes.
+	//     docs/operate/kafka.md#rejected-writes.
 	//   - `stopped: …`: A permanent error, which is not retried. `cluster status` gives the remedy.
 	//   - `stopped: group is halted`: See docs/operate/on-call.md#a-halted-group.
 	//   - `waiting: not leader`, `deposed`: Another replica delivers.

@@ -14,7 +14,7 @@ import (
 // ofEveryToken is what a guide's token gets even without locations.
 var ofEveryToken = []string{"GET /healthz", "GET /readyz", "GET /v1/activity", "GET /v1/locations", "GET /v1/products", "GET /v1/reports", "GET /v1/token", "GET /v1/token/rights"}
 
-// guideRoutes and guideEvents are all that the role adds. A change belongs in docs/operate/guide-tokens.md too.
+// guideRoutes and guideEvents are all that the role adds. A change belongs in docs/reference/permissions.md#store-associates too.
 var (
 	guideRoutes = []string{
 		"GET /v1/alerts", "GET /v1/alerts/{id}", "GET /v1/orders", "GET /v1/orders/{order}", "GET /v1/stock", "GET /v1/stock/{sku}", "GET /v1/stock/{sku}/overview",

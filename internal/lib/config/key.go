@@ -96,7 +96,7 @@ func (c *Config) bindKafkaKeys(p *optionalSections) []key {
 		{"kafka.tls.cert_file", textVar(&p.kafkaTLS.Cert, "", nil), false},
 		// The private key; required with `cert_file`.
 		{"kafka.tls.key_file", textVar(&p.kafkaTLS.Key, "", nil), false},
-		// The authentication mechanism. Without `kafka.sasl`, SASL is off. See docs/operate/kafka.md#logins.
+		// The authentication mechanism. Without `kafka.sasl`, SASL is off. See docs/operate/kafka.md#authentication.
 		{"kafka.sasl.mechanism", textVar(&p.sasl.Mechanism, "", oneOf("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM")), true},
 		// The user for `PLAIN` and SCRAM, or the client id for `token_url`.
 		{"kafka.sasl.user", textVar(&p.sasl.User, "", nil), false},
@@ -188,7 +188,7 @@ func bindOIDCKeys(o *OIDC) []key {
 		{"http.oidc.name_claim", textVar(&o.NameClaim, "", nil), false},
 		// The single-valued claim with the user's employee id, like `staff` for a static token.
 		{"http.oidc.staff_claim", textVar(&o.StaffClaim, "", nil), false},
-		// Claims that grant the role `stock`, each as `CLAIM=VALUE`. See docs/operate/sign-in.md#map-claims-to-rights.
+		// Claims that grant the role `stock`, each as `CLAIM=VALUE`. See docs/operate/sign-in.md#map-claims-to-permissions.
 		{"http.oidc.roles.stock", listVar(&o.Roles.Stock, leaveUnchecked), false},
 		// Claims that grant the role `orders`.
 		{"http.oidc.roles.orders", listVar(&o.Roles.Orders, leaveUnchecked), false},

@@ -23,7 +23,7 @@ var Released = []uint64{1, 5, 6, 7}
 // Backups are authenticated, and `cluster accept-clock` can set log time back. A node also lists other nodes' alarms.
 // Customers with many identifiers are merged, split and erased in steps, and the cost of an event does not grow with
 // its customer's number of identifiers. Names of the documented lengths work in every event. Each new cluster tracks
-// its delivery progress separately in Kafka: see docs/operate/upgrading.md#clusters-formed-by-010.
+// its delivery progress separately in Kafka: see docs/operate/upgrading.md#clusters-created-by-010.
 //
 // Below level 2, the names that form one key, such as SKU, location and pool, must fit in 512 bytes together. A
 // transfer's `document` must be shorter than 256 bytes. A longer key causes the dead letter `key_invalid`, and a row

@@ -76,7 +76,7 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 	v.faults = counter("anabranch_group_faults_total", "Faults that stopped a replica or its delivery.", "part")
 	// The operations are `open`, `send`, `check` and `repair`. The outcomes are `ok`, `fenced`, `maybe` (unknown, and
 	// looked up afterwards), `retry`, `refused`, `too_large` and `permanent`. Writes that are `refused` or `too_large`
-	// are retried: see docs/operate/kafka.md#refused-writes. **Page on `permanent`.**
+	// are retried: see docs/operate/kafka.md#rejected-writes. **Page on `permanent`.**
 	v.deliveries = counter("anabranch_delivery_operations_total",
 		"Kafka output operations by outcome.", "operation", "outcome")
 }

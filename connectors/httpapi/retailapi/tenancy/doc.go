@@ -1,5 +1,5 @@
 // Package tenancy keeps a token that is limited to brands to what is theirs. Its promise is that the token's answers
-// are the same whether or not other brands have ever sent anything; docs/operate/brand-tokens.md lists what is shared.
+// are the same whether or not other brands have ever sent anything; docs/reference/permissions.md#brand-tokens lists what is shared.
 //
 // Two rules give that. What a tenant makes gets its brand as a prefix, so no name of another can be in its way. And
 // what is not the tenant's is refused in the same words as what does not exist. So no view may depend on whether an

@@ -136,7 +136,7 @@ func emitArchiveMetrics(emit metrics.Emit, h *archiver.Health) {
 		return
 	}
 	for _, g := range h.Groups {
-		// Every node with an archive reports it for all groups. See docs/operate/archive.md#watch-it.
+		// Every node with an archive reports it for all groups. See docs/operate/archive.md#monitor-the-archive.
 		emit("anabranch_archive_lag_seconds", "Age of the oldest unarchived log entry.", metrics.Gauge,
 			g.Lag.Seconds(), "group", strconv.Itoa(g.Group))
 	}
