@@ -136,11 +136,15 @@ func (tx *txn) reviewDemand(store string) {
 	}
 	d.Suggested = true
 	tx.o.demands.Set(tx.c, store, d)
-	kind := event.AssortmentDeepen
-	if here.countSupply() == 0 && here.pace.Units == 0 {
-		kind = event.AssortmentAdd
+	tx.suggestAssortment(here.chooseAssortmentKind(), store, here.countSupply(), sum, gradeCatchment(tx.c, tx.policy, &d))
+}
+
+// chooseAssortmentKind says how a store should meet a demand. f is the sum of its pools, at their current pace.
+func (f *forecast) chooseAssortmentKind() string {
+	if f.countSupply() == 0 && f.pace.Units == 0 {
+		return event.AssortmentAdd
 	}
-	tx.suggestAssortment(kind, store, here.countSupply(), sum, gradeCatchment(tx.c, tx.policy, &d))
+	return event.AssortmentDeepen
 }
 
 func (tx *txn) reviewRemoval(store string) {

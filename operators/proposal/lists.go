@@ -96,12 +96,13 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 		}
 		p.addTo(to, head.Reviewed, change.Campaign)
 	}
-	supply, carried := map[string]int64{}, map[string]bool{} // by location
+	sums := map[string]forecast{} // by location
 	addPlace := func(_ string, at *Place) {
 		p := base
 		p.Location, p.Pool = at.Stock.Location, at.Stock.Pool
-		supply[p.Location] += at.Stock.Free + at.Stock.InTransit
-		carried[p.Location] = carried[p.Location] || supply[p.Location] > 0 || at.Usual.Units > 0
+		here := sums[p.Location]
+		here.addPlace(&forecast{free: at.Stock.Free, inTransit: at.Stock.InTransit, pace: *at.currentPace()})
+		sums[p.Location] = here
 		if at.Shortage != nil {
 			at.Shortage.visitItems(p, func(item ProposalItem, detail string) { item.addTo(to, at.Shortage.Since, detail) })
 		}
@@ -116,11 +117,9 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 	}
 	o.places.Each(r, "", addPlace)
 	o.demands.Each(r, "", func(store string, d *Demand) {
-		p := base
-		if p.Kind, p.Location = event.AssortmentAdd, store; carried[store] {
-			p.Kind = event.AssortmentDeepen
-		}
-		d.addItem(r, to, p, supply[store])
+		p, here := base, sums[store]
+		p.Kind, p.Location = here.chooseAssortmentKind(), store
+		d.addItem(r, to, p, here.countSupply())
 	})
 }
 

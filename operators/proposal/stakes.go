@@ -129,10 +129,7 @@ func (a *appraisal) addDemand(store string) {
 		return
 	}
 	_, here := a.listPools(store)
-	item := ProposalItem{Kind: event.AssortmentDeepen, Location: store, Quantity: d.sumDays(a.now).sumSignals() - here.countSupply()}
-	if here.countSupply() == 0 && here.pace.Units == 0 {
-		item.Kind = event.AssortmentAdd
-	}
+	item := ProposalItem{Kind: here.chooseAssortmentKind(), Location: store, Quantity: d.sumDays(a.now).sumSignals() - here.countSupply()}
 	if item.Quantity > 0 {
 		line := a.addProposal(item, "")
 		line.Stake = a.priceQuantity(line, item.Quantity, state.One)
