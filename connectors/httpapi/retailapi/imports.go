@@ -85,6 +85,9 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 		}
 	}
 	if submits {
+		if err := a.addBundleSubjects(ctx, rows); err != nil {
+			return nil, problem.Of("read the products of open orders", err)
+		}
 		a.submitRows(ctx, rows)
 	} else if batch.Rehearse {
 		a.rehearseRows(ctx, rows, now)

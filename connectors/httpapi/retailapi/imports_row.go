@@ -28,6 +28,7 @@ type pastRow struct {
 	importbody.ImportOutcome
 	events   []operators.Event // the row's, and its variants
 	subjects []string          // see [importAPI.submitRows]
+	reserved []reservedLine
 	before   []*pastRow
 	done     chan struct{} // closed when the outcome is final
 	index    uint64
@@ -174,6 +175,7 @@ func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 				return fmt.Errorf("line %d: the location of the reserved units is missing", ordered.Line)
 			}
 			r.subjects = append(r.subjects, operators.RowKey("inventory", ordered.SKU, p.Location))
+			r.reserved = append(r.reserved, reservedLine{ordered, p.Location})
 		}
 		e.Open = append(e.Open, open)
 	}
