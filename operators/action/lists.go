@@ -160,7 +160,7 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 	}
 	switch a.Kind {
 	case event.AlertDiscrepancy:
-		return "System inventory was " + units(a.Expected) + ", but " + units(a.Found) + " were found."
+		return "The book said " + units(a.Expected) + ", and " + units(a.Found) + " were found."
 	case event.AlertOutOfStock:
 		return "Out of stock here, with " + units(a.Elsewhere) + " available elsewhere."
 	case event.AlertMisplaced:
@@ -170,13 +170,13 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 	case event.AlertUnsoldExit:
 		return "Unsold goods have passed the exit. Tags: " + strconv.FormatInt(a.Found, 10) + "."
 	case event.AlertDeliveryMismatch:
-		return "The goods scanned at the dock door differ from " + cmp.Or(a.Document, "every document") + "."
+		return "What passed the dock door differs from " + cmp.Or(a.Document, "every document") + "."
 	case event.AlertReplenish:
 		return "The stock will run out. Reorder " + units(a.Quantity) + "."
 	case event.AlertSlowSeller:
 		return "The stock of " + units(a.Here) + " is selling slowly."
 	case event.AlertPriceDiverges:
-		return "Prices differ between channels."
+		return "The channels ask different prices."
 	case event.AlertSupplyReduced:
 		return "Supplier order " + a.Document + " was reduced, and backorders now exceed the expected supply."
 	case event.AlertSupplyDelayed:

@@ -89,7 +89,7 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 	for _, change := range head.Repriced {
 		p := base
 		if p.Kind, p.Because = "price_"+change.Kind, "the stock sells too slowly"; change.Kind == event.PriceUp {
-			p.Because = "the stock of all locations will run out early"
+			p.Because = "the stock of all places will run out early"
 		}
 		if change.Campaign != "" {
 			p.Because += " in campaign " + change.Campaign
@@ -125,14 +125,14 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 
 // visitItems visits what is left of a shortage's proposals. Once some goods have come, their donors are not known.
 func (s *Shortage) visitItems(p ProposalItem, visit func(item ProposalItem, detail string)) {
-	p.Kind, p.Quantity, p.Because = event.AlertReplenish, s.Suggested-s.Arrived, "the location will run out, and no other location can spare this"
+	p.Kind, p.Quantity, p.Because = event.AlertReplenish, s.Suggested-s.Arrived, "the place will run out, and no other can spare this"
 	if s.Arrived > 0 {
 		p.Because = "only a part of what was proposed has come"
 	}
 	for _, e := range s.Earmarks {
 		transfer := p
 		transfer.Kind, transfer.From, transfer.Quantity = event.ProposalTransfer, operators.SplitRowKey(e.Place)[0], e.Units
-		transfer.Because = "the location will run out, and " + transfer.From + " can spare this"
+		transfer.Because = "the place will run out, and " + transfer.From + " can spare this"
 		visit(transfer, e.Place)
 		p.Quantity -= e.Units
 	}
