@@ -1,8 +1,6 @@
 package policy
 
 import (
-	"cmp"
-
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -29,12 +27,6 @@ type FeatureOff struct {
 	Command   string `v:"command"`    // the command that enables the feature
 	// If set, no further `feature.off` is published for this event type before this time.
 	QuietUntil state.Time `v:"quiet_until"`
-}
-
-// storedEffects has the wording of [FeatureOff] records below [feature.PlainTexts], where WhileOff differs.
-var storedEffects = map[string]string{
-	SwitchCredit:    "sales and referrals are credited to nobody",
-	SwitchBidPrices: "bid prices steer no order",
 }
 
 // OffQuota counts the answers to one type of event.
@@ -68,11 +60,7 @@ func (o *Operator) answerUnserved(c operators.Context, e *Unserved) error {
 	o.offQuotas.Set(c, e.EventType, quota)
 
 	s := FindSwitch(e.Feature)
-	effect := s.WhileOff
-	if c.Level() < feature.PlainTexts {
-		effect = cmp.Or(storedEffects[s.Name], effect)
-	}
-	answer := &FeatureOff{Feature: s.Name, EventType: e.EventType, Effect: effect, Command: s.Command()}
+	answer := &FeatureOff{Feature: s.Name, EventType: e.EventType, Effect: s.effectAt(c.Level()), Command: s.Command()}
 	if quota.Used == maxOffAnswers {
 		answer.QuietUntil = quota.Until
 	}
