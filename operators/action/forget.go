@@ -16,9 +16,10 @@ const (
 	// Beyond (forgets customer_alerts): The oldest 32 are deleted, open alerts last. A deleted alert does not escalate,
 	// and cannot be explained or responded to.
 	maxAlerts = 128
-	// Limit (customers): Triggers remembered per customer, to avoid duplicate offers.
-	// Beyond (forgets handled_causes): The oldest 32 are deleted, suppressed offers first, and can cause an offer
-	// again.
+	// Limit (customers): Triggers (such as store visits) remembered per customer, so that one trigger does not cause
+	// the same offer twice.
+	// Beyond (forgets handled_causes): The oldest 32 triggers are deleted, starting with triggers whose offer was
+	// suppressed. A deleted trigger can cause an offer again.
 	maxHandledCauses = 256
 	// forgottenAtOnce lets many new rows share one search of a full table. An order may bring one for each line.
 	forgottenAtOnce = 32

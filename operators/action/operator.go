@@ -136,7 +136,7 @@ const (
 	// MaxContacts is the number of stored contacts at which all capped actions stop.
 	//
 	// Limit (customers): Offers per customer that count towards frequency caps.
-	// Beyond (refusal): Capped actions are suppressed as `frequency_cap`.
+	// Beyond (refusal): Further actions that have a frequency cap are suppressed with the reason `frequency_cap`.
 	MaxContacts = 256
 	// maxMerged bounds the contacts after a merge.
 	//
@@ -159,9 +159,10 @@ const (
 	MaxCandidates = 16
 	// maxWaiting bounds a customer's waiting triggers.
 	//
-	// Limit (customers): Action triggers per customer waiting for a stock lookup, merge or backlog.
-	// Beyond (forgets waiting_triggers): Further triggers skip the stock lookup. During a merge or backlog, they are
-	// dropped.
+	// Limit (customers): Next-best-action triggers per customer that are waiting for a stock lookup, a customer merge
+	// or a Kafka backlog.
+	// Beyond (forgets waiting_triggers): A further trigger that needs a stock lookup is evaluated without stock data.
+	// During a merge or backlog, a further trigger is dropped.
 	maxWaiting = 64
 	// maxReminders bounds a customer's reminders.
 	//

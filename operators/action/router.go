@@ -50,15 +50,15 @@ const (
 	EarlyAnswerKept = state.Hour
 	// maxEarly is how many answers wait for an alert.
 	//
-	// Limit (customers): Acknowledgements and outcomes that wait for an unknown alert.
+	// Limit (customers): Acknowledgement and outcome events buffered per alert id while no alert with that id exists.
 	// Beyond (refusal): The event is rejected with `alert_unknown`.
 	maxEarly = 8
 )
 
 // Codes of answers that are refused.
 const (
-	// Dead letter: The event responds to an unknown alert. Up to 8 responses per alert wait an hour for the alert to
-	// appear.
+	// Dead letter: An acknowledgement or outcome references an unknown alert. Either the alert did not appear within an
+	// hour, or 8 such events were already waiting for that alert.
 	// Remedy: Fix the sender: `alert` must be the `id` of the record on `retail.alerts`.
 	CodeAlertUnknown = "alert_unknown"
 	// Dead letter: `outcome` is not `bought`, `declined`, `not_met` or `ignored`.

@@ -40,8 +40,8 @@ const (
 	caseRetention  = 365 * state.Day
 	orderRetention = event.BuyerRetention
 
-	// Limit (customers): Shipment lines, return lines and case resolutions waiting for their order's, receipt's or
-	// case's customer to be identified (at most 60 KiB).
+	// Limit (customers): Shipment lines, return lines and case resolutions buffered per order, receipt or service case
+	// until its customer is identified. The buffer is also limited to 60 KiB.
 	// Beyond (forgets unattributed_lines): Further entries are not added to the customer profile.
 	maxWaiting = 100
 )

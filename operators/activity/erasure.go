@@ -15,8 +15,9 @@ import (
 
 // maxErasedPlaces bounds the locations that an erasure must reach.
 //
-// Limit (customers): Stores per day in which associates assist one customer identifier.
-// Beyond (forgets visited_stores): Assistance in further stores is not used to attribute try-ons.
+// Limit (customers): Stores in which store associates assist the same customer identifier within one day.
+// Beyond (forgets visited_stores): In further stores, the assistance is not used to attribute fitting room try-ons to
+// the customer.
 const maxErasedPlaces = 2_000
 
 // deleteVisits deletes one step of the identifier's rows, and tells the locations at which it is heard or has stayed.

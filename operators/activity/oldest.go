@@ -12,8 +12,8 @@ import (
 // maxCases bounds each of an identifier's lists of cases and of orders.
 //
 // Limit (customers): Receipts and service cases linked to one customer identifier within a year.
-// Beyond (forgets buyer_cases): The oldest receipt, or else an earlier case, is unlinked. Returns against that receipt
-// are recorded, but not in the customer profile.
+// Beyond (forgets buyer_cases): The oldest receipt, or else an earlier service case, is unlinked from the customer.
+// Returns against that receipt are still recorded, but do not update the customer profile.
 const maxCases = 2_000
 
 const (

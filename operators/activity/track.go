@@ -33,9 +33,9 @@ type Beacon struct {
 // Limits of a track.
 const (
 	maxDisorder = 10 * state.Second // how far readings of one device overtake each other
-	// Limit (customers): Beacon pings per device and location waiting for the watermark.
-	// Beyond (refusal): The older half is processed immediately. An even older ping is then rejected with `late` if it
-	// could have started a visit.
+	// Limit (customers): Beacon pings buffered per device and location until the watermark passes them.
+	// Beyond (refusal): The older half of the buffer is processed immediately. A ping that arrives afterwards but
+	// predates the processed pings is rejected with `late`, if it could have started a visit.
 	maxReadings = 1024
 	// Limit (customers): Beacons detected by one device during one visit.
 	// Beyond (forgets beacon_pings): Pings from further beacons are ignored.

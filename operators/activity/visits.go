@@ -59,8 +59,8 @@ type Stays struct {
 
 // Limits per identifier.
 const (
-	// Limit (customers): Locations with concurrent visits by one identifier. Beacon pings and other activity count
-	// separately.
+	// Limit (customers): Locations at which one customer identifier has a visit in progress. The limit applies
+	// separately to visits detected by beacons and by other activity.
 	// Beyond (refusal): The event is rejected with `too_many_rows`.
 	maxPlaces = 256
 	// Limit (customers): Past visits kept per device and location to detect duplicate beacon pings.

@@ -43,8 +43,9 @@ const (
 	// landingGap is the pause after which a landing is a further click, as it would begin a further session.
 	landingGap = 30 * state.Minute
 
-	// Limit (credit): Campaign touchpoints kept per customer identifier and advertiser (a brand or the retailer); fewer
-	// with long names. A sale's attribution considers twice as many.
+	// Limit (credit): Campaign touchpoints (impressions and clicks) kept per customer identifier and advertiser (a
+	// brand or the retailer). Long names lower the limit. The attribution of one sale considers up to twice as many
+	// touchpoints.
 	// Beyond (forgets campaign_touches): The oldest are dropped, impressions before clicks. The campaign report shows a
 	// warning.
 	maxTouches   = 100

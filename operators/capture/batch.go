@@ -31,18 +31,19 @@ const (
 )
 
 const (
-	// Limit (retention): Buffered rows of a CDC snapshot, since its latest row. Also applies to a transaction whose
-	// records were written over 2 seconds apart, because a connector restart resets row counts.
-	// Beyond: The orders are sourced. Later rows become order edits.
+	// Limit (retention): Buffered rows of a change data capture (CDC) snapshot, measured from the latest row. The same
+	// wait applies to a transaction whose records were written over 2 seconds apart, because a connector restart resets
+	// row counts.
+	// Beyond: The buffered orders are sourced. Rows that arrive later are applied as order edits.
 	settleTime = 5 * state.Second
 	// maxSpan is less than a restart of the connector takes.
 	maxSpan = 2 * state.Second
-	// Limit (retention): An incomplete CDC transaction, after later transactions have arrived. The wait is extended
-	// while older records are being read.
+	// Limit (retention): A change data capture transaction with missing records, once later transactions have arrived.
+	// The wait is extended while older records are being read.
 	// Beyond: The received rows are applied. The dead letter `transaction_incomplete` is written, unless the
 	// transaction was over 15 minutes old when read.
 	patience = 30 * state.Second
-	// Limit (retention): An incomplete CDC transaction, if no later transaction arrives.
+	// Limit (retention): A change data capture transaction with missing records, if no later transaction arrives.
 	// Beyond: The received rows are applied, and the dead letter `transaction_incomplete` is written.
 	longestWait = 15 * state.Minute
 )

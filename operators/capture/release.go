@@ -60,9 +60,9 @@ const (
 	// order.
 	// Beyond (steps): The rest follow a millisecond later.
 	stepEvents = 64
-	// Limit (events): Events per SKU or order in one step of a database transaction.
-	// Beyond (steps): The rest follow in later steps. The order, or a stock count that would revoke reservations, waits
-	// one second for them.
+	// Limit (events): Events for the same SKU or order that are applied in one step of a captured database transaction.
+	// Beyond (steps): The remaining events follow in later steps. The order waits one second for those events, and so
+	// does a stock count that would revoke reservations.
 	maxStepEvents = 256
 	cutGrace      = state.Second
 )

@@ -51,15 +51,16 @@ const (
 	// Limit (credit): Identifiers per customer whose touchpoints and recent sales are kept for attribution.
 	// Beyond (forgets credit_journeys): The least recently used identifier's attribution data is dropped.
 	maxJourneys = 32 // of a customer
-	// Limit (credit): Touchpoints per customer identifier; fewer with long names.
-	// Beyond (forgets credit_touches): The oldest are dropped, media before employee touchpoints. Attribution of the
-	// resulting sales becomes final.
+	// Limit (credit): Touchpoints (contacts with media or employees) kept per customer identifier. Long names lower the
+	// limit.
+	// Beyond (forgets credit_touches): The oldest touchpoints are dropped, media touchpoints first. The attribution of
+	// the sales that they led to can no longer change.
 	maxTouches = 100
 	// Limit (credit): Sales per customer identifier that late events can still re-attribute.
 	// Beyond (forgets credit_open_sales): The oldest sale's attribution becomes final, except for campaign revenue.
 	maxOpenSales = 32
-	// Limit (credit): Employee actions per customer identifier, such as saving a sale, whose incentive points can still
-	// change.
+	// Limit (credit): Employee actions, such as saving a sale, whose incentive points can still change, per customer
+	// identifier.
 	// Beyond (forgets credit_efforts): The oldest action's points become final.
 	maxEfforts   = 32
 	maxListBytes = 16 << 10 // of the names in each of the three lists

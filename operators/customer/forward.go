@@ -20,7 +20,8 @@ type Forwarding struct {
 const maxHops = 6
 
 const (
-	// Limit (customers): Messages forwarded per step after identifiers move to another customer.
+	// Limit (customers): Internal messages forwarded per step after linked identifiers have moved to another storage
+	// key.
 	// Beyond (steps): The rest follow in later steps, in order.
 	relayBatch = 100
 	// earlyRelayBatch takes its place below feature.SteppedScans.

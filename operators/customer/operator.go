@@ -125,8 +125,9 @@ const (
 	// No limit: it is the room of the tables, for homes that have grown before maxHomeLinks was in force.
 	maxLinks = 64 * MaxMembers
 	// Limit (customers): Consents and opt-outs per identifier, by purpose, medium and brand.
-	// Beyond (forgets consents): A further consent is dropped. A further opt-out replaces a stored consent, or else is
-	// widened to its whole purpose. For known purposes, the widened opt-out is always stored.
+	// Beyond (forgets consents): A further consent is dropped. A further opt-out replaces a stored consent. If no
+	// consent can be replaced, the opt-out is widened to all media and brands of its purpose. For known purposes, the
+	// widened opt-out is always stored.
 	maxConsents = 64
 )
 

@@ -31,8 +31,8 @@ func (p *PurchasePage) MostBytes() int { return len(p.Facts) + 48 }
 const (
 	// MaxPurchaseLogBytes is the size of a full log.
 	//
-	// Limit (customers): Size of an identifier's log of purchases and refunds that have left its timeline. An order
-	// takes about 100 bytes, plus 35 per additional line.
+	// Limit (customers): Size of the older purchases and refunds that are kept per customer identifier after they drop
+	// out of the profile's timeline. A one-line order takes about 100 bytes, and each further line 35.
 	// Beyond (forgets purchase_log_bytes): The oldest are dropped. The `segment-sales` and `worth` reports show a
 	// warning.
 	MaxPurchaseLogBytes = 128 << 10

@@ -41,8 +41,8 @@ func (rt *runningTotals) countEvicted() int { return rt.evicted.Count(rt.c) }
 
 // maxEvicted bounds the evicted entries of a home.
 //
-// Limit (customers): Overflow entries (SKUs, brands, categories, cases) kept outside the full profiles of linked
-// customers with over 32 identifiers.
+// Limit (customers): Profile entries (SKUs, brands, categories, service cases) kept in overflow storage because they no
+// longer fit in the profile. Only linked customers with over 32 identifiers use overflow storage.
 // Beyond (forgets set_aside_entries): A further entry is dropped. If it recurs, its counts restart from zero.
 const maxEvicted = 100_000
 

@@ -53,8 +53,8 @@ const (
 	legacyLoadSKUs = 4000
 	// maxMatches keeps a movement within a row.
 	//
-	// Limit (stores): Dock door loads matched per delivery document line. Also, loads per document checked for unlisted
-	// SKUs.
+	// Limit (stores): Loads (goods that pass an RFID dock door together) matched to one line of a delivery document.
+	// The same limit applies per document to loads with SKUs that the document does not list.
 	// Beyond (forgets dock_matches): For a line, the loads furthest away in time count as surplus. For a document,
 	// further loads' unlisted SKUs are not reported.
 	maxMatches = 1000

@@ -40,8 +40,8 @@ const (
 	// maxListed bounds the tags or differences in a record.
 	//
 	// Limit (stores): Tags, or SKUs with discrepancies, per RFID gate alert.
-	// Beyond (forgets alert_lines): Further tags follow in `alert.extended`, whose `remaining` is cumulative. Further
-	// SKUs appear only in the totals.
+	// Beyond (forgets alert_lines): Further tags are published in `alert.extended` records, whose `remaining` counts
+	// all tags so far. Further SKUs are not listed, but the alert's totals include them.
 	maxListed = 500
 )
 

@@ -20,9 +20,10 @@ type Offer struct {
 	Best []string `v:"best"` // the rows of the likeliest passages so far
 }
 
-// Limit (stores): Unmatched units of a sale or shipment that are matched to the most likely of all tags at a busy exit.
-// Beyond (forgets ranked_passages): Further units are matched within each step's batch of tags, so an alert may report
-// the wrong tag of the SKU. The metric counts those steps.
+// Limit (stores): Units of a sale or shipment that still need a matching RFID tag at a busy exit. Up to this limit, all
+// candidate tags are ranked together, and the most likely tags are matched.
+// Beyond (forgets ranked_passages): Tags are ranked only within each batch, so an alert may report the wrong tag of the
+// right SKU. The metric counts those batches.
 const rankedUnits = 32
 
 // The passes of an offer.

@@ -8,10 +8,10 @@ import (
 // The mark of an imported order or receipt keeps a hash of each identifier of its buyer for good. The identifier
 // lists those marks for as long, so that an erasure reaches them.
 
-// Limit (customers): Imported orders and receipts per identifier whose buyer is kept for duplicate detection. Open
-// orders count twice.
-// Beyond (forgets buyer_marks): For further documents, a re-import with a different buyer counts as a duplicate, not a
-// conflict.
+// Limit (customers): Imported orders and receipts per customer identifier for which the buyer is stored, to compare
+// with later imports. Open orders count twice.
+// Beyond (forgets buyer_marks): The buyer is not stored for further orders and receipts. Re-importing them with a
+// different buyer counts as a duplicate instead of a conflict.
 const maxMarks = 10_000
 
 // listMark lists a mark, or makes it forget its buyer. It leaves the status alone, so it founds no customer.

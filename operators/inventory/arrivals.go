@@ -97,8 +97,8 @@ func (ar *arrivalReader) listInbound(from state.Time) []event.Inbound {
 const (
 	// ownArrivals are read for each, however many the others have.
 	ownArrivals = 16
-	// Limit (stock): Open transfers and supplier orders per SKU scanned for a location's inbound stock, until the SKU's
-	// index is first built.
+	// Limit (stock): Open transfers and supplier orders per SKU that are scanned to find a location's inbound stock.
+	// The limit applies only briefly, until the SKU's deliveries are first indexed by location.
 	// Beyond (forgets reviewed_arrivals): Later deliveries do not count as on order. The metric counts truncated scans.
 	maxUnlistedArrivals = 8192
 )

@@ -160,10 +160,10 @@ func markLowest(keys []int64, n int, kept []bool) {
 
 // MaxInbound is how many dated arrivals an answer names, the earliest first.
 //
-// Limit (orders): Expected deliveries per SKU considered for backorder dates, earliest first. In a large chain, a
-// pickup considers as many again at its store.
-// Beyond (forgets later_arrivals): Later deliveries provide no date, but still fill backorders on arrival. The metric
-// counts stock lookups that reach the limit.
+// Limit (orders): Expected deliveries per SKU that are considered when estimating a backorder's date, earliest first.
+// In a large chain, a pickup order also considers the same number of deliveries to its pickup store.
+// Beyond (forgets later_arrivals): Later deliveries are not used for the estimate, but still fill backorders on
+// arrival. The metric counts stock lookups that reach the limit.
 const MaxInbound = 64
 
 // maxOverdue is how late goods may be and still count as dated supply.

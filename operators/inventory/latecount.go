@@ -26,7 +26,7 @@ type PendingCount struct {
 	Settles    state.Time `v:"settles"` // log time until which a table's row waits; see tablecount.go
 }
 
-// Limit (stock): Subsequent stock movements applied per step to a stock count that arrives late.
+// Limit (stock): Stock movements replayed per step to bring a late stock count up to date.
 // Beyond (steps): The count takes effect after the last step.
 const stepMovements = 512
 

@@ -12,7 +12,7 @@ import (
 
 // MaxAskedLocations bounds the locations of an [AvailabilityQuestion].
 //
-// Limit (api): SKUs per availability request, and likewise locations.
+// Limit (api): SKUs per availability request. The same limit applies to locations.
 // Beyond (refusal): The request is rejected with `bad_parameter`.
 const MaxAskedLocations = 100
 

@@ -241,8 +241,8 @@ func (o *Operator) reviewSupplierOrder(c operators.Context, key string) error {
 
 // maxReviewedArrivals keeps the earliest, because goods that come last do least against a shortage.
 //
-// Limit (stock): Open transfers and supplier orders read for an SKU's stock proposals, per 128 stock pools, earliest
-// first. Large chains get 16 more per location.
+// Limit (stock): Open transfers and supplier orders that are read, earliest first, to compute an SKU's stock proposals.
+// The limit applies to each batch of 128 stock pools. In a large chain, 16 more are read per location.
 // Beyond (forgets reviewed_arrivals): Later deliveries do not count as on order. The metric counts truncated scans.
 const maxReviewedArrivals = 2048
 

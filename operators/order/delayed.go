@@ -5,10 +5,10 @@ import "anabranch.dev/state"
 // When Kafka is back after an outage, producers empty their buffers together, and an order may arrive before stock that was
 // sent before it. So a delayed order or edit that lacks units puts its attempt off, once.
 
-// Limit (retention): A delayed order that is short of stock and waits for delayed stock events. Delayed means that its
-// record is 2 seconds to 1 hour behind log time.
-// Beyond: The order is sourced from the available stock. An order that has lost all three reservation rounds to
-// competing orders does not wait.
+// Limit (retention): An order that arrived late and is short of stock, while it waits for stock events that may also be
+// late. Late means that the order's record is 2 seconds to 1 hour behind log time (the cluster's clock).
+// Beyond: The order is sourced from the stock that is then available. An order does not wait if competing orders took
+// the stock in all three of its reservation tries.
 const delayedWait = 5 * state.Second
 
 // postponeAttempt takes back an attempt that has no open claims. The step timer leads on to [saga.resumeAttempt].

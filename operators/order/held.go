@@ -33,10 +33,10 @@ func weighHanded(parts []event.HandedPart) (bytes int) {
 
 // maxHeldBytes bounds the parts of a line that an attempt holds. Its [orderrow.Demand] has each twice: as held, and as kept.
 //
-// Limit (orders): Size of the list of reserved stock pools, per line when re-sourcing an order, or per SKU when taking
-// over a reservation.
-// Beyond (refusal): An edited order is not re-sourced, and reports this. A reservation is released, and its order is
-// sourced normally.
+// Limit (orders): Size of the list of stock pools in which units are reserved. The limit applies per line when an
+// edited order is re-sourced, and per SKU when an order takes over a reservation.
+// Beyond (refusal): An edited order is not re-sourced, and its `order.changed` says so. A reservation is released
+// instead of taken over, and the order is sourced normally.
 const maxHeldBytes = sourcing.LineRoom
 
 // weighPart returns about the bytes of a [orderrow.ReservedPart].

@@ -18,8 +18,8 @@ import (
 const (
 	// maxEffects stays far below the calls at which the core halts a group, since each message causes a few more.
 	//
-	// Limit (orders): Effects (such as internal messages) per order event: 16 per line of a maximum-size order. Voiding
-	// a shipment takes one per line and stock pool.
+	// Limit (orders): Effects (such as internal messages) caused by one order event. The limit allows 16 effects per
+	// line of a maximum-size order. Voiding a shipment causes one effect per line and stock pool.
 	// Beyond (refusal): The event is rejected with `too_many_emits`.
 	maxEffects = 1 << 17
 

@@ -15,7 +15,8 @@ import (
 // Codes of pickups, and of news about picking, that can't be applied.
 const (
 	// Dead letter: The pickup store is missing from master data or is a web shop. Or the pickup order has neither a
-	// store nor coordinates, also specifies a delivery `service`, or sets `ship_to_store` without a store.
+	// store nor coordinates. Or the order specifies both a pickup and a delivery `service`. Or it sets `ship_to_store`
+	// without a store.
 	// Remedy: Send the `location` record and redrive, or correct the order.
 	CodePickupInvalid = "pickup_invalid"
 	// Dead letter: `order.collected` references an order that is not a pickup. Or neither the order nor the event
@@ -25,7 +26,7 @@ const (
 	// Dead letter: A location reports picking an order that has no reservation there.
 	// Remedy: Check for a later sourcing decision. If the goods ship anyway, the shipment is recorded.
 	CodeNothingReserved = "nothing_reserved"
-	// Dead letter: An edit changes the pickup or delivery service after picking has started.
+	// Dead letter: An edit changes an order's pickup details or delivery service while the order has picked goods.
 	// Remedy: Have the location reject the order, or cancel it and reopen it.
 	CodeOrderPicked = "order_picked"
 )

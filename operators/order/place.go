@@ -96,7 +96,7 @@ func (pc *placer) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err
 // CodeServiceUnknown refuses an order that names a delivery service which is not described.
 //
 // Dead letter: The order's delivery service is missing from master data.
-// Remedy: Add the delivery service, then redrive.
+// Remedy: Send the `delivery_service` record, then redrive.
 const CodeServiceUnknown = "service_unknown"
 
 // checkOptions refuses a pickup or a delivery service that can't be had.

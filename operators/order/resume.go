@@ -60,7 +60,8 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) (operators.Pr
 
 // maxResumedLines bounds a step of parked events, each of which may walk all lines of the order.
 //
-// Limit (orders): Queued events × order lines applied per step. A step applies at least one event.
+// Limit (orders): Work per step when applying an order's queued events, measured as events × order lines. A step
+// applies at least one event.
 // Beyond (steps): The rest follow a millisecond later, ahead of new events.
 const maxResumedLines = 256
 

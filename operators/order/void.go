@@ -17,8 +17,9 @@ const (
 	// Dead letter: The order has had no shipment with this `document` in the 31 days before the void.
 	// Remedy: Redrive once the shipment is applied.
 	CodeShipmentUnknown = "shipment_unknown"
-	// Dead letter: A `shipment.voided` exceeds the quantity shipped, minus returns.
-	// Remedy: Correct the voided quantity.
+	// Dead letter: A `shipment.voided` would reverse more units than were shipped and not returned. Or a shipment to a
+	// pickup store has already arrived there.
+	// Remedy: Check the event's `document` and `lines`. A shipment can only be voided as a whole.
 	CodeVoidExceeds = "void_exceeds"
 )
 

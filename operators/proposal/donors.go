@@ -27,7 +27,7 @@ type Earmarked struct {
 
 // Bounds of one round. The bytes matter only if names are very long.
 const (
-	// Limit (reports): Stock pools per step for which an SKU's restocking is planned in a large chain.
+	// Limit (reports): Stock pools that get restocking proposals for one SKU in one step, in a large chain.
 	// Beyond (steps): Less urgent pools follow in later steps.
 	maxNeedy      = 32
 	maxNeedyBytes = 8 << 10

@@ -83,8 +83,8 @@ const (
 	// Limit (stores): Fitting room try-ons per location waiting to be attributed to a customer.
 	// Beyond (refusal): A further try-on fails with `too_many_rows`.
 	maxWaiting = 10_000
-	// Limit (stores): Visits, and likewise zone visits, kept per person and location for attributing fitting room
-	// try-ons.
+	// Limit (stores): Store visits kept per person and location, to attribute fitting room try-ons to customers. Visits
+	// to zones have a separate limit of the same size.
 	// Beyond (forgets fitting_stays): The oldest is dropped.
 	maxStays = 16
 	// Limit (stores): Visitors tracked per location for attributing fitting room try-ons.

@@ -259,7 +259,7 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 	return o.zoneSteps.Fire(c, "")
 }
 
-// Limit (stores): Antenna records scanned per step to find a counted location's zones.
+// Limit (stores): RFID antenna records scanned per step to find the zones of a count session's location.
 // Beyond (steps): The count is compared with system inventory after the last step.
 const stepReaders = 1024
 

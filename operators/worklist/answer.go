@@ -16,9 +16,9 @@ const (
 	// Dead letter: A `proposal.answered` references a proposal that does not exist or has ended.
 	// Remedy: Reload the worklist, and respond to its current proposals. See docs/reference/features/worklists.md.
 	CodeUnknown = "proposal_unknown"
-	// Dead letter: A `proposal.answered` has an unknown `outcome` or `kind`, a `from` that does not match `kind`, no
-	// SKU, or over 100 SKUs. Or `quantity` is negative, or is set other than to accept a transfer or purchase of one
-	// SKU.
+	// Dead letter: A `proposal.answered` has an unknown `outcome` or `kind`, no SKU, or over 100 SKUs. Or `from` is
+	// missing for a transfer, or set for another kind. Or `quantity` is negative or not allowed: it is allowed only
+	// when accepting a transfer or purchase of one SKU.
 	// Remedy: Fix the sender.
 	CodeInvalid = "proposal_answer_invalid"
 )

@@ -56,17 +56,19 @@ const (
 const (
 	// A list compares so many proposals for each item that it may have, or the minimum.
 	candidatesPerItem = 20
-	// Limit (reports): Proposals considered per worklist, or 20 × `max_items` if higher.
-	// Beyond (steps): Proposals with the least money at stake are counted in `left_out`, and move up as items are
-	// accepted or declined.
+	// Limit (reports): Proposals ranked for one worklist. The limit rises to 20 × `max_items` if that is higher.
+	// Beyond (steps): The proposals with the least money at stake are omitted and counted in `left_out`. They are
+	// considered once other items are accepted or declined.
 	minCandidates = 1000
 
 	// Limit (reports): Lines per combined transfer on a worklist.
-	// Beyond (steps): Further lines are counted in `left_out`, and move up as lines are accepted or declined.
+	// Beyond (steps): Further lines are omitted and counted in `left_out`. They appear once other lines are accepted or
+	// declined.
 	maxBundleLines = 100
 
 	// Limit (reports): Estimated JSON size of one worklist's items.
-	// Beyond (steps): Further items are counted in `left_out`, and move up as items are accepted or declined.
+	// Beyond (steps): Further items are omitted and counted in `left_out`. They appear once other items are accepted or
+	// declined.
 	maxListBytes = 512 << 10
 )
 

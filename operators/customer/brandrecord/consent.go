@@ -13,8 +13,8 @@ import (
 // more. A brand is shown both, since only the identifier has those from while the switch was off.
 
 const (
-	// Limit (customers): Consents and opt-outs per identifier in one brand's customer view. Entries for all brands
-	// count separately.
+	// Limit (customers): Consents and opt-outs kept per customer identifier for one brand. Entries that apply to all
+	// brands have a separate limit of the same size.
 	// Beyond (forgets brand_consents): The oldest entry is dropped. Dropping an opt-out also withdraws all earlier
 	// consents.
 	maxConsents     = 32

@@ -13,9 +13,9 @@ import (
 // covers the rest: decay, missing exchange rates, and what a crowded brand has put off.
 
 const (
-	// Limit (customers): Linked identifiers active with one brand for which every event immediately updates the
-	// per-brand customer value.
-	// Beyond (steps): The brand's customer list and counts are updated within a minute.
+	// Limit (customers): Linked customer identifiers that have activity with the same brand. Up to this limit, every
+	// event immediately updates the customer's value for that brand.
+	// Beyond (steps): The brand's customer list and counts are updated up to a minute later.
 	maxUncrowded = 32
 	crowdedDelay = state.Minute
 

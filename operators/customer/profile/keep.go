@@ -29,17 +29,18 @@ const (
 	// Limit (customers): Categories per profile.
 	// Beyond (forgets profile_categories): The least recently active category is dropped.
 	keptCategories = 32
-	// Limit (customers): Combinations of purchase day and brand that a refund can still remove from a profile.
+	// Limit (customers): Recent purchases that a refund can still remove from a customer profile, counted once per day
+	// and brand.
 	// Beyond (forgets profile_purchases): Refunding an older purchase lowers spending, but not the number of purchase
 	// days.
 	keptPurchases = 64
 	// Limit (customers): Service cases per profile.
 	// Beyond (forgets profile_cases): The oldest case is dropped. Open cases are treated as 90 days newer.
 	keptCases = 16
-	// Limit (customers): Combinations of day, location and channel tracked for orders identified only by one payment
-	// token.
-	// Beyond (forgets profile_anonymous_days): The oldest combination's orders stay counted as anonymous, even if the
-	// token is later linked to a customer.
+	// Limit (customers): Groups of anonymous orders tracked per payment token, with one group per day, location and
+	// channel. These orders have no identifier except the token.
+	// Beyond (forgets profile_anonymous_days): The oldest group's orders stay counted as anonymous, even if the token
+	// is later linked to a customer.
 	keptAnonymous = 64
 	// Limit (customers): Visit times kept per profile for deduplication.
 	// Beyond (forgets profile_visits): An older visit counts twice if two of the customer's identifiers reported it.

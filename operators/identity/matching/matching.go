@@ -170,7 +170,8 @@ func (m *Model) Compare(a, b []Value) (odds state.Decimal) {
 
 // MaxInBlock is the most descriptions that a useful block has.
 //
-// Limit (customers): Person records that share one blocking key value in identity matching.
+// Limit (customers): Person records that share one blocking key value in identity matching. Only records that share
+// such a value are compared.
 // Beyond (forgets block_descriptions): The value is too common and is no longer used to find matches. Its links are
 // removed.
 const MaxInBlock = 100

@@ -10,7 +10,8 @@ import (
 
 // Kept is for how long a page is kept once it is full.
 //
-// Limit (retention): Stock movement history. An SKU's last few movements stay until more follow.
+// Limit (retention): Stock movement history. An SKU's last few movements are kept longer, until the SKU has new
+// movements.
 // Beyond: The history shows that older movements were deleted, and their closing on-hand balance.
 const Kept = 92 * state.Day
 

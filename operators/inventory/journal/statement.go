@@ -122,7 +122,8 @@ type Holder struct {
 // maxScannedClaims bounds the search for holders, since claims are stored by order and not by shelf.
 //
 // Limit (api): Open orders per SKU scanned to list reservations in the stock history.
-// Beyond (refusal): `reserved_for` sums to less than `reserved`. The order list is complete.
+// Beyond (refusal): The `reserved_for` list is incomplete, so it sums to less than `reserved`. The `orders` list still
+// shows every order.
 const maxScannedClaims = 512
 
 // ListHolders returns who has reserved a shelf's units, by key, as far as the SKU's first claims tell.

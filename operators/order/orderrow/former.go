@@ -15,8 +15,10 @@ import (
 
 // maxFormer is how many former places of a line are kept.
 //
-// Limit (orders): Previously reserved stock pools kept per order line, to match late shipments.
-// Beyond (forgets former_places): A shipment from an older pool is treated as unreserved, so it should list its lines.
+// Limit (orders): Stock pools remembered per order line after the line's reservation there has ended, to match
+// shipments that are reported late.
+// Beyond (forgets former_places): A shipment from an earlier pool is treated as a shipment of unreserved goods, so the
+// event should list its lines.
 const maxFormer = 8
 
 // AddFormer records where reservations ended.

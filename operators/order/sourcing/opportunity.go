@@ -16,9 +16,10 @@ import (
 
 // maxOpportunity bounds the opportunity cost of one SKU, so that the sum of an order's can't overflow.
 //
-// Limit (orders): Bid price cost per SKU in an order, in the policy's currency; at most 1,000,000 per unit.
-// Beyond (forgets high_bid_prices): Higher bid prices are treated as equal when choosing locations. State the policy's
-// costs in a higher-valued currency.
+// Limit (orders): Amount that one SKU's bid prices (opportunity costs) add to an order's sourcing cost, in the policy's
+// currency. The limit per unit is 1,000,000.
+// Beyond (forgets high_bid_prices): Higher bid prices are treated as equal when choosing locations. To avoid this,
+// state the policy's costs in a currency whose unit is worth more.
 const maxOpportunity = 10_000_000
 
 // admitBidPrices notes which SKUs have bid prices that the policy uses.

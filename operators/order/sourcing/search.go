@@ -25,9 +25,9 @@ type search struct {
 // Bounds of the choice.
 const (
 	// Limit (orders): Candidate locations for a split order. All combinations of up to three candidates are compared.
-	// Beyond (forgets uncompared_splits): The locations that can fill most of the order become candidates, with ties
-	// broken by cost. The metric counts sourcing rounds that end in a split among such a shortlist, or among more than
-	// three locations (added greedily).
+	// Beyond (forgets uncompared_splits): Only the locations that can each fill most of the order are shortlisted, with
+	// ties broken by cost. The metric counts sourcing rounds that split an order among such a shortlist, or among more
+	// than three locations (which are added one at a time). Rounds that choose a single location are not counted.
 	MaxCandidates = 16 // places whose sets are compared exhaustively
 	// No limit: the explanation says how many plans were compared.
 	maxKeptPlans = MaxCandidates // compared plans that are kept for the explanation

@@ -126,14 +126,14 @@ func noteBundles(lines []event.ResolvedLine) (notes []LineNote) {
 
 const (
 	contentLines = 64 // fit into a row even with the longest SKUs
-	// Limit (retention, days): A POS sale's location, currency and lines. With attribution disabled, they expire
-	// earlier: after the products' longest return period plus the grace period for late returns.
+	// Limit (retention, days): A POS sale's location, currency and lines. If attribution is disabled, this period is a
+	// maximum: the data is kept for the products' longest return period plus the grace period for late returns.
 	// Beyond: A return against the receipt is recorded as a return without an order.
 	maxContentDays = 365 // as long as a case is kept
-	// Limit (retention, days): A POS sale's buyer and lines after the return period, as a grace period for late
-	// returns. Attribution keeps the lines longer.
-	// Beyond: A return no longer changes customer value. Once the lines expire, it is recorded as a return without an
-	// order.
+	// Limit (retention, days): A POS sale's buyer and lines after the return period has ended, as a grace period for
+	// late returns. If attribution is enabled, the lines are kept longer.
+	// Beyond: A return no longer changes the buyer's customer value. Once the lines have expired, the return is
+	// recorded as a return without an order.
 	lateReturnDays = 14
 
 	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].
