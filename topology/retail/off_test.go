@@ -83,6 +83,34 @@ func TestEventForAFeatureThatIsOffIsAnswered(t *testing.T) {
 	}
 }
 
+// The record is stored, so released levels must keep their wording.
+func TestFeatureOffWordingByLevel(t *testing.T) {
+	for level, want := range map[uint64]struct{ credit, bidPrices string }{
+		feature.PlainTexts - 1: {"sales and referrals are credited to nobody", "bid prices steer no order"},
+		feature.PlainTexts:     {"sales and referrals are not attributed", "order sourcing does not use bid prices"},
+	} {
+		s := openMoneyShop(t, level, 1, false)
+		s.switchFeatures(false)
+		for _, c := range []struct {
+			eventType string
+			event     state.Visitable
+			effect    string
+		}{
+			{"code.scanned", &event.CodeScanned{Code: "invitation", Referrer: ada}, want.credit},
+			{"stock.valued", &event.StockValued{SKU: "bag", Until: s.Now() + state.Hour}, want.bidPrices},
+			{"agent.status", &event.AgentStatus{Staff: "A", Available: true}, "contacts are not routed to agents"},
+		} {
+			got := s.tellForOff(c.eventType, c.event)
+			if len(got) != 1 {
+				t.Fatalf("level %d, %s: %d records; want 1", level, c.eventType, len(got))
+			}
+			if got[0].Effect != c.effect {
+				t.Errorf("level %d, %s: effect %q; want %q", level, c.eventType, got[0].Effect, c.effect)
+			}
+		}
+	}
+}
+
 func TestAnswersOfAFeatureThatIsOffAreBounded(t *testing.T) {
 	s := openMoneyShop(t, feature.Newest, 2, false)
 	for range 2 {
