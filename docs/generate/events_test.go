@@ -100,7 +100,7 @@ func TestRegionsOfWrittenPages(t *testing.T) {
 			t.Errorf("%s = %s; want its fields", eventType, got)
 		}
 	}
-	const unclosed = "<!-- fields: stock.valued -->\nHand-written.\n"
+	const unclosed = "<!-- generated fields: stock.valued -->\nHand-written.\n"
 	for _, c := range []struct{ page, want string }{
 		{formatRegion("stock.lost", ""), "unknown event type stock.lost"},
 		{unclosed + formatRegion("stock.counted", ""), "stock.valued has no <!-- end -->"},

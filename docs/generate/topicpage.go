@@ -11,10 +11,10 @@ import (
 )
 
 // fieldRegion matches the generated part of a hand-written topic page. Its first group lists event types.
-var fieldRegion = regexp.MustCompile(`(?s)<!-- fields: ([^>]*) -->\n(.*?)<!-- end -->`)
+var fieldRegion = regexp.MustCompile(`(?s)<!-- generated fields: ([^>]*) -->\n(.*?)<!-- end -->`)
 
 func formatRegion(types, text string) string {
-	return "<!-- fields: " + types + " -->\n" + text + "<!-- end -->"
+	return "<!-- generated fields: " + types + " -->\n" + text + "<!-- end -->"
 }
 
 // minSharedFields is the size from which a repeated object is described only once on a page.
@@ -38,13 +38,13 @@ func (p *topicPage) fillRegions(page string) string {
 		if sections := splitSections(before); len(sections) > 0 {
 			p.heading = sections[len(sections)-1].heading
 		}
-		if strings.Contains(old, "<!-- fields:") { // filling this region would delete hand-written text
+		if strings.Contains(old, "<!-- generated fields:") { // filling this region would delete hand-written text
 			p.faults = append(p.faults, fmt.Errorf("the region of %s has no <!-- end -->", types))
 		}
 		filled.WriteString(before + formatRegion(types, p.formatEvents(strings.Fields(types))))
 		end = m[1]
 	}
-	if strings.Contains(page[end:], "<!-- fields:") {
+	if strings.Contains(page[end:], "<!-- generated fields:") {
 		p.faults = append(p.faults, errors.New("the last region has no <!-- end -->"))
 	}
 	return filled.String() + page[end:]

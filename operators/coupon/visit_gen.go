@@ -26,7 +26,7 @@ func (o *Budget) Declare(d *operators.Declaration) {
 	o.brands = operators.Keeps[Counted](d, "brands", operators.MaxRows(maxBrands+1))
 	o.places = operators.Keeps[Counted](d, "places", operators.MaxRows(maxPlaces+1))
 	o.campaignQuery = operators.Answers(d, "campaign", o.queryCampaign)
-	o.campaignQuery.Lookup = &operators.Lookup{Route: "/v1/campaigns/{campaign}", Help: "A campaign's budget and its coupons, by brand and place"}
+	o.campaignQuery.Lookup = &operators.Lookup{Route: "/v1/campaigns/{campaign}", Help: "A campaign's budget and coupon counts, by brand and location"}
 	o.ownerQuery = operators.Answers(d, "owner", o.queryOwner)
 }
 

@@ -30,9 +30,9 @@ func (o *Accounts) Declare(d *operators.Declaration) {
 	o.days = operators.Keeps[DaySum](d, "days", operators.Lifetime(kept))
 	o.guided = operators.Keeps[GuidedSum](d, "guided_sales", operators.Piecemeal(), operators.Lifetime(kept))
 	o.staffQuery = operators.Answers(d, "staff", o.queryAccount)
-	o.staffQuery.Lookup = &operators.Lookup{Route: "/v1/staff/{id}", Help: "An employee's credit by role, and their points", Prefix: staffPrefix}
+	o.staffQuery.Lookup = &operators.Lookup{Route: "/v1/staff/{id}", Help: "An employee's attributed sales by role, and incentive points", Prefix: staffPrefix}
 	o.accountQuery = operators.Answers(d, "account", o.queryAccount)
-	o.accountQuery.Lookup = &operators.Lookup{Route: "/v1/accounts/{account}", Help: "The credit of an account, such as sales, department:NAME or location:NAME"}
+	o.accountQuery.Lookup = &operators.Lookup{Route: "/v1/accounts/{account}", Help: "Revenue attributed to an account, such as sales, department:NAME or location:NAME"}
 	o.workplaceQuery = operators.Answers(d, "workplace", o.queryWorkplace)
 }
 
@@ -98,7 +98,7 @@ func (o *Ledger) Declare(d *operators.Declaration) {
 	o.sales = operators.Keeps[Sale](d, "sales", operators.Main(), operators.Lifetime(kept))
 	o.waitTimer = operators.OnTimer(d, "wait", operators.LogClock, o.endWait)
 	o.saleQuery = operators.Answers(d, "credit", o.querySale)
-	o.saleQuery.Lookup = &operators.Lookup{Route: "/v1/credits/{sale}", Help: "Who is credited with a sale, which is named order:ORDER or receipt:LOCATION/RECEIPT/DAY"}
+	o.saleQuery.Lookup = &operators.Lookup{Route: "/v1/credits/{sale}", Help: "The attribution of a sale, given as order:ORDER or receipt:LOCATION/RECEIPT/DAY"}
 }
 
 // Declare implements [operators.Operator].

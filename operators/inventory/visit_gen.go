@@ -103,7 +103,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.tills = operators.Keeps[bidprice.Pace](d, "till_paces", operators.Lifetime(tillKept))
 	o.solverTimer = operators.OnTimer(d, "bid_prices", operators.LogClock, o.solveBidPrices)
 	o.BidPrices = operators.Answers(d, "bids", o.answerBidPrices)
-	o.BidPrices.Lookup = &operators.Lookup{Route: "/v1/bids/{sku}", Help: "The bid price of an SKU's next unit at each place"}
+	o.BidPrices.Lookup = &operators.Lookup{Route: "/v1/bids/{sku}", Help: "The bid price (opportunity cost) of an SKU's next unit at each location"}
 	o.Imported = operators.On(d, "stock.imported", o.importCount)
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.StockCounted); return e.SKU }}
 	o.Imported.Since = feature.Imports

@@ -202,10 +202,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.orphanTimer = operators.OnTimer(d, "stranger", operators.LogClock, o.expireOrphan)
 	o.forgetTimer = operators.OnTimer(d, "forget", operators.LogClock, o.forgetReservation)
 	o.orderQuery = operators.Answers(d, "order", o.reader.answerOrder)
-	o.orderQuery.Lookup = &operators.Lookup{Route: "/v1/orders/{order}", Help: "An order with its attempts and their explanation"}
+	o.orderQuery.Lookup = &operators.Lookup{Route: "/v1/orders/{order}", Help: "An order with its sourcing decisions and their explanations"}
 	o.decisionQuery = operators.Answers(d, "decision", o.answerDecision)
 	o.reservationQuery = operators.Answers(d, "reservation", o.reader.answerReservation)
-	o.reservationQuery.Lookup = &operators.Lookup{Route: "/v1/reservations/{reservation}", Help: "What a reservation holds, where, and until when", Prefix: ReservationPrefix}
+	o.reservationQuery.Lookup = &operators.Lookup{Route: "/v1/reservations/{reservation}", Help: "A reservation's units, locations and expiry", Prefix: ReservationPrefix}
 	o.linesQuery = operators.Answers(d, "lines", o.reader.answerLines)
 	o.buyerQuery = operators.Answers(d, "buyer", o.answerBuyer)
 	o.quoteQuery = operators.Answers(d, "quote", o.answerQuote)

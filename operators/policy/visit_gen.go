@@ -30,7 +30,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.differences = operators.Keeps[Difference](d, "differences", operators.MaxRows(KeptDifferences))
 	o.offQuotas = operators.Keeps[OffQuota](d, "off_quotas", operators.Lifetime(state.Day))
 	o.policyQuery = operators.Answers(d, "policy", o.queryPolicy)
-	o.policyQuery.Lookup = &operators.Lookup{Route: "/v1/policies/{name}", Help: "The policy in force"}
+	o.policyQuery.Lookup = &operators.Lookup{Route: "/v1/policies/{name}", Help: "The active policy"}
 	o.offQuery = operators.Answers(d, "off", o.queryOff)
 }
 

@@ -129,7 +129,8 @@ func (a *appraisal) addDemand(store string) {
 		return
 	}
 	_, here := a.listPools(store)
-	item := ProposalItem{Kind: here.chooseAssortmentKind(), Location: store, Quantity: d.sumDays(a.now).sumSignals() - here.countSupply()}
+	item := ProposalItem{Kind: here.chooseAssortmentKind(), Location: store,
+		Quantity: d.sumDays(a.now).sumSignals() - here.countSupply()}
 	if item.Quantity > 0 {
 		line := a.addProposal(item, "")
 		line.Stake = a.priceQuantity(line, item.Quantity, state.One)

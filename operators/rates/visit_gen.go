@@ -32,7 +32,7 @@ func (o *Acceptance) Declare(d *operators.Declaration) {
 	o.subjects = operators.Keeps[Subject](d, "subjects", operators.Lifetime(DaysKept*state.Day))
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.reviewPlace)
 	o.scoresQuery = operators.Answers(d, "scores", o.answerScores)
-	o.scoresQuery.Lookup = &operators.Lookup{Route: "/v1/scores/{location}", Help: "The service and execution scores of a place, with their terms"}
+	o.scoresQuery.Lookup = &operators.Lookup{Route: "/v1/scores/{location}", Help: "A location's service and execution scores, with their components"}
 }
 
 // AcceptanceShared has the ports that other features connect to.

@@ -38,7 +38,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Items = operators.Reads[reference.Item](d, "items")
 	o.Shelf = operators.Answers(d, "shelf", o.answerShelf)
-	o.Shelf.Lookup = &operators.Lookup{Route: "/v1/shelves/{location}", Help: "A location's items, seen beside the book, and its differences"}
+	o.Shelf.Lookup = &operators.Lookup{Route: "/v1/shelves/{location}", Help: "A location's RFID tag counts, compared with system inventory"}
 	o.present.Declare(d)
 	o.joins = operators.Keeps[Join](d, "joins", operators.MaxRows(maxRows))
 	o.unknown = operators.Keeps[Unknown](d, "unknown", operators.MaxRows(maxRows))
@@ -77,7 +77,7 @@ func (o *Session) Declare(d *operators.Declaration) {
 	o.Readers = operators.Reads[event.Reader](d, "readers")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Count = operators.Answers(d, "count", o.answerCount)
-	o.Count.Lookup = &operators.Lookup{Route: "/v1/counts/{session}", Help: "A count session with its items and its differences"}
+	o.Count.Lookup = &operators.Lookup{Route: "/v1/counts/{session}", Help: "A count session with its items and discrepancies"}
 	o.count = operators.Keeps[Count](d, "count", operators.Lifetime(SessionKept))
 	o.tags = operators.Keeps[event.TagCounted](d, "tags", operators.Lifetime(tagsKept))
 	o.tallies = operators.Keeps[event.Tally](d, "tallies", operators.Lifetime(tagsKept))

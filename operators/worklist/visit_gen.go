@@ -38,7 +38,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.dayTimer = operators.OnTimer(d, "day", operators.LogClock, o.writeWorklist)
 	o.restTimer = operators.OnTimer(d, "rest", operators.LogClock, o.endRest)
 	o.worklistQuery = operators.Answers(d, "worklist", o.queryWorklist)
-	o.worklistQuery.Lookup = &operators.Lookup{Route: "/v1/worklists/{location}", Help: "What a place should do today, the most money first; head-office has the prices"}
+	o.worklistQuery.Lookup = &operators.Lookup{Route: "/v1/worklists/{location}", Help: "A location's proposals for today, by money at stake; head-office has price proposals"}
 }
 
 // Declare implements [operators.Operator].
