@@ -27,7 +27,7 @@ func TestOperationsPagesHaveKnownRows(t *testing.T) {
 		}},
 		{renderCommands, "commands.md", []string{
 			"\n### anabranch cluster status\n", "\n### anabranch list orders\n", "\n## anabranch sim\n",
-			"Usage: `anabranch get stock SKU`", "Exit codes: 0 done", "| `-o`, `--output format` | `table` | ",
+			"Usage: `anabranch get stock SKU`", "Exit codes: 0 success", "| `-o`, `--output format` | `table` | ",
 		}},
 		{renderMetrics, "metrics.md", []string{
 			"| `anabranch_index_bytes` | gauge | | Memory used by the list index. ",

@@ -73,7 +73,7 @@ func TestLookupHasGetCommand(t *testing.T) {
 }
 
 func TestFaultyLookupStopsTheStart(t *testing.T) {
-	const collides = "stage thermometer: lookup freezer: route /v1/dead-letters/{device} collides with the built-in route"
+	const collides = "stage thermometer: lookup freezer: route /v1/dead-letters/{device} collides with the built-in endpoint"
 	p := newThermometers("/v1/dead-letters/{device}")
 	expectOutput(t, p, 3, collides, "topology", "check")
 	expectOutput(t, p, 1, collides, "dev", "--kafka-port", "0", "--http", "127.0.0.1:0")

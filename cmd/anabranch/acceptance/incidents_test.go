@@ -170,7 +170,7 @@ var incidents = []incident{
 			s.awaitCommand(`"catching_up"`, "cluster", "status", "-o", "json")
 		},
 		line:   `1\. no events are processed: the cluster is paused`,
-		advice: `run: anabranch (cluster pause --undo)`,
+		advice: `resume with: anabranch (cluster pause --undo)`,
 	}, {
 		name: "the cluster starts paused",
 		cause: func(s *scene) {
@@ -181,7 +181,7 @@ var incidents = []incident{
 			s.awaitCommand(`"catching_up"`, "cluster", "status", "-o", "json")
 		},
 		line:   `1\. no events are processed: the cluster is paused`,
-		advice: `run: anabranch (cluster pause --undo)`,
+		advice: `resume with: anabranch (cluster pause --undo)`,
 	}, {
 		name:   "the cluster is not formed",
 		tier:   tier.CI,

@@ -47,12 +47,12 @@ var remnants = []remnant{
 	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
 	{text: "first allocation", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
-	{text: "Their orders"}, // this and the next five name nobody
+	{text: "person's orders"}, // this and the next five name nobody
 	{text: "[brands]"},
 	{text: "[imported]"},
 	{text: "[stock history]"},
 	{text: "[Attribution]"},
-	{text: "their searches"},
+	{text: "person's searches"},
 }
 
 // The core keeps a row for each cell, and a timer for its rows that expire. Either may have the key of a
