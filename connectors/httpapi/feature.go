@@ -61,7 +61,8 @@ func checkFeatures(features []Feature) error {
 	domain := findDomain(features)
 	for i, f := range features {
 		if f.Domain != nil && f.Domain != domain {
-			return fmt.Errorf("httpapi: Features[%d] has a second Domain", i)
+			return fmt.Errorf("httpapi: Features[%d] has a second Domain, "+
+				"but all features that set Domain must use the same value", i)
 		}
 	}
 	return nil

@@ -45,9 +45,9 @@ func (q *quota) acquire(address string) error {
 	defer q.mu.Unlock()
 	switch {
 	case q.byHost[host] >= q.limit.PerHost:
-		return fmt.Errorf("%s already has %d open, which is the limit per host", host, q.limit.PerHost)
+		return fmt.Errorf("%s already has %d open connections, which is the limit per host", host, q.limit.PerHost)
 	case q.total >= q.limit.Total:
-		return fmt.Errorf("%d are already open, which is the limit of this node", q.limit.Total)
+		return fmt.Errorf("%d connections are already open, which is the limit of this node", q.limit.Total)
 	}
 	q.total++
 	q.byHost[host]++

@@ -119,7 +119,7 @@ func fetchKeys(ctx context.Context, q issuerRequest) (aws.Auth, time.Time, error
 	}
 	err := q.fetchAnswer(ctx, &keys)
 	if err == nil && (keys.AccessKeyID == "" || keys.SecretAccessKey == "") {
-		err = errors.New("the response has no keys")
+		err = errors.New("the response has no keys: AccessKeyId or SecretAccessKey is missing")
 	}
 	if err != nil {
 		return aws.Auth{}, time.Time{}, fmt.Errorf("get AWS credentials: %w", err)

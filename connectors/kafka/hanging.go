@@ -22,7 +22,8 @@ var openStates = []string{"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEp
 func resolveHanging(ctx context.Context, adm *kadm.Client, id connectors.PartitionID, repair bool) error {
 	hanging, err := findHanging(ctx, adm, id)
 	if err != nil {
-		return fmt.Errorf("a transaction is open on %s partition %d: %w", id.Topic, id.Partition, err)
+		return fmt.Errorf("a transaction is open on %s partition %d, "+
+			"and the check for a hanging transaction failed: %w", id.Topic, id.Partition, err)
 	}
 	for _, p := range hanging {
 		if !repair {
@@ -80,7 +81,7 @@ func (s *Sink) abortOwnTransactions(ctx context.Context) error {
 			err = producer.EndTransaction(ctx, kgo.TryAbort)
 		}
 		if err != nil {
-			return fmt.Errorf("end transactions of slot %d: %w", slot, s.cfg.classifySendError(err))
+			return fmt.Errorf("end the open transactions of producer slot %d: %w", slot, s.cfg.classifySendError(err))
 		}
 	}
 	return nil

@@ -190,7 +190,8 @@ func (s *Sink) awaitStableProgress(ctx context.Context, f *Fetcher, written int6
 			}
 		}
 		if !awaitRetry(ctx, tries) {
-			return id, 0, 0, fmt.Errorf("a transaction of another producer is open on %s partition %d: %w", topic, s.group, ctx.Err())
+			return id, 0, 0, fmt.Errorf("a transaction of another producer is open on %s partition %d, "+
+				"and blocks reading the delivery progress: %w", topic, s.group, ctx.Err())
 		}
 	}
 }

@@ -63,7 +63,7 @@ func NewSink(cfg Config, group, groups int) (*Sink, error) {
 		err = errors.Join(err, errors.New("incarnation is 0"))
 	}
 	if group < 0 || group >= groups {
-		err = errors.Join(err, fmt.Errorf("group %d is not one of %d", group, groups))
+		err = errors.Join(err, fmt.Errorf("group %d is not one of %d groups, which are numbered from 0", group, groups))
 	}
 	if err != nil {
 		return nil, err

@@ -138,7 +138,8 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 		r.fields = c.compileFields(at+".fields", fields, r.target, r.copied != nil)
 		r.lineRows = c.compileLineRows(r, fields["lines"])
 		if c.format == formatDebezium && r.target.name == "order.placed" && isRowPerLine(fields["lines"]) {
-			c.refusedIfNew = fmt.Errorf("%s.fields.lines: each row has one line, and would replace the whole order. Map the tables to order.header and order.line, %s", at, outboxHint)
+			c.refusedIfNew = fmt.Errorf("%s.fields.lines: each table row has only one order line, "+
+				"and would replace the whole order. Map the tables to order.header and order.line, %s", at, outboxHint)
 		}
 	} else if len(fields) > 0 && !isConstant(envelope["type"]) {
 		c.addFault(at, `"fields" needs a constant "type"; for several types, write "rules" with one "when" per type`)

@@ -74,7 +74,8 @@ func NewRuns() *Runs {
 	return &Runs{retailer: newTurns(), tenants: newTurns()}
 }
 
-var errStopped = fmt.Errorf("%w: the report was stopped", connectors.ErrUnavailable)
+var errStopped = fmt.Errorf("%w: the report was stopped before it finished; request it again",
+	connectors.ErrUnavailable)
 
 // Start begins a report. To make room it forgets the oldest one that was delivered. If there is none, it
 // returns [connectors.ErrOverloaded].

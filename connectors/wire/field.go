@@ -134,7 +134,7 @@ func (d *fieldDeriver) deriveField(f *Field) error {
 	}
 	f.Tags, f.Vocabulary = tags, event.Vocabularies[tags.VocabularyName]
 	if f.Has(eventtag.Words) && f.Vocabulary == nil {
-		return fmt.Errorf("there is no vocabulary %q", tags.VocabularyName)
+		return fmt.Errorf("there is no vocabulary %q in event.Vocabularies", tags.VocabularyName)
 	}
 	if item.Kind() == reflect.Struct {
 		if f.Members = d.deriveMembers(item); f.Members == nil {

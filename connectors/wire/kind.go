@@ -39,7 +39,8 @@ var kindsByName = func() map[string]*kind {
 			name := marker.Get("type")
 			k, err := deriveKind(name, newEvent, marker)
 			if err == nil && kinds[name] != nil {
-				err = fmt.Errorf("event type %s: both %T and %T are marked with it", name, newEvent(), kinds[name].make())
+				err = fmt.Errorf("event type %s: both %T and %T are tagged with this event type, "+
+					"but only one struct may be", name, newEvent(), kinds[name].make())
 			}
 			if err != nil {
 				panic(err) // the tags are compiled in, so no test passes with this fault
@@ -72,7 +73,9 @@ func findMarkedKind(name string, newEvent func() state.Visitable) (*kind, error)
 	}
 	i := slices.IndexFunc(markers, func(m reflect.StructTag) bool { return m.Get("type") == name })
 	if i < 0 {
-		return nil, fmt.Errorf("event type %s: %s is marked as %q: give its port that name, or add an operators.Input for this one", name, t, markers[0].Get("type"))
+		return nil, fmt.Errorf("event type %s: %s is marked as %q: use that event type as the port's name, "+
+			"or add an operators.Input field that is tagged with the port's event type",
+			name, t, markers[0].Get("type"))
 	}
 	return deriveKind(name, newEvent, markers[i])
 }

@@ -53,7 +53,8 @@ func (s *sealedStore) readHead(ctx context.Context, id logID) (head, error) {
 	case err != nil:
 		return head{}, err
 	case newest.Name == "" && found.HasMarks:
-		return found.head, fmt.Errorf("%s: %w: the log has no progress marker", id.markDir(), ErrMissing)
+		return found.head, fmt.Errorf("%s: %w: the log has no progress marker, "+
+			"the object that records how far the log was archived", id.markDir(), ErrMissing)
 	case newest.Name == "":
 		return found.head, objectErr
 	}

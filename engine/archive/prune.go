@@ -25,7 +25,7 @@ type Pruned struct{ Snapshots, Pieces, Chunks int }
 // it returns that, and a snapshot becomes due.
 func (w *Writer) Prune(ctx context.Context, now time.Time, retention time.Duration) (Pruned, error) {
 	if retention <= 0 {
-		return Pruned{}, fmt.Errorf("a retention of %s keeps nothing", retention)
+		return Pruned{}, fmt.Errorf("a retention of %s keeps nothing; the retention must be above 0", retention)
 	}
 	objects, err := w.claimArchive(ctx)
 	if err != nil {

@@ -164,7 +164,9 @@ func (u *upload) findReusableChunks(ctx context.Context, now time.Time) error {
 func (u *upload) checkNotBehind() error {
 	for group, part := range u.manifest.Groups {
 		if group < len(u.archived) && part.Index < u.archived[group] {
-			return fmt.Errorf("group %d: its snapshot at entry %d is behind the archived log, which had reached %d", group, part.Index, u.archived[group])
+			return fmt.Errorf("group %d: its snapshot at entry %d is behind the archived log, which had reached %d; "+
+				"the cluster's state may have been rolled back, so the snapshot is not archived",
+				group, part.Index, u.archived[group])
 		}
 	}
 	return nil

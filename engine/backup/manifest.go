@@ -140,7 +140,8 @@ var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,254}$`)
 func (m *Manifest) checkFiles() error {
 	for i, g := range m.Groups {
 		if g.Group != i {
-			return fmt.Errorf("group %d is listed as number %d", g.Group, i)
+			return fmt.Errorf("group %d is listed as number %d, "+
+				"but the manifest must list all groups in order from 0", g.Group, i)
 		}
 		for k, f := range g.Files {
 			switch {

@@ -132,7 +132,8 @@ func (s *Saver) fetchFile(ctx context.Context, id string, group int, f File, dir
 			return "", err
 		}
 		if len(b) == 0 || at+int64(len(b)) > f.Size {
-			return "", fmt.Errorf("received %d bytes at offset %d of a file of %d bytes", len(b), at, f.Size)
+			return "", fmt.Errorf("the download does not match the file size that the node reported: "+
+				"received %d bytes at offset %d of a file of %d bytes; save the snapshot again", len(b), at, f.Size)
 		}
 		h.Write(b) // never fails
 		if _, err := file.Write(b); err != nil {

@@ -89,7 +89,9 @@ func (a *adminAPI) removeTopic(ctx context.Context, in *removeTopicInput) (*rout
 func callTopicKeeper[B any](ctx context.Context, a *adminAPI, what string, call func(connectors.TopicKeeper) (B, error)) (*route.Response[B], error) {
 	keeper, ok := a.cluster.(connectors.TopicKeeper)
 	if !ok {
-		return nil, problem.New(http.StatusConflict, problem.CodeRefused, "this cluster reads only the topics of its configuration")
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused,
+			"this cluster reads only the topics of its configuration, "+
+				"so topics can't be added or removed through the API")
 	}
 	switch body, err := call(keeper); {
 	case errors.Is(err, connectors.ErrTopicInvalid):

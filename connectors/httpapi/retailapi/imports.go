@@ -65,7 +65,8 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 	}
 	if batch.Rehearse {
 		if submits { // its sender expects that nothing is written
-			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, "rehearse is only for /v1/imports/check")
+			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType,
+				"rehearse is only for /v1/imports/check, the dry-run endpoint; nothing was imported")
 		}
 		if err := a.requireRehearsals(); err != nil {
 			return nil, err
@@ -129,7 +130,8 @@ func (a *importAPI) decodeRows(sent []importbody.ImportRow) ([]*pastRow, error) 
 func (a *importAPI) moveReplayClock(ctx context.Context, to state.Time) error {
 	cluster, ok := a.Cluster.(interface{ ListGroupKeys() []string })
 	if !ok {
-		return problem.New(http.StatusConflict, problem.CodeRefused, "this cluster's clock can't be moved")
+		return problem.New(http.StatusConflict, problem.CodeRefused, "this cluster's clock can't be moved, "+
+			"so an import can't set log_time")
 	}
 	for _, key := range cluster.ListGroupKeys() {
 		reply, err := a.Cluster.Submit(ctx, operators.Event{Type: operators.TypeImportClock, Source: operators.ImportSource,

@@ -150,7 +150,8 @@ func (a *importAPI) convertToImport(e *operators.Event, row *pastRow) bool {
 func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 	e, _ := r.events[0].Payload.Value.(*event.OrderImported)
 	if e == nil || e.Placed == nil || len(lines) != len(e.Placed.Lines) {
-		return fmt.Errorf("open lists %d lines, so the event must be an order.placed with that many lines", len(lines))
+		return fmt.Errorf("the row's field 'open' lists %d lines, "+
+			"so the event must be an order.placed with that many lines", len(lines))
 	}
 	for i, l := range lines {
 		ordered, units := &e.Placed.Lines[i], l.Cancelled

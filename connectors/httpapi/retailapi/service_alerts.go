@@ -122,7 +122,8 @@ func (a *serviceAPI) acknowledgeAlert(ctx context.Context, in *acknowledgeInput)
 		return nil, err
 	}
 	if alert == nil {
-		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "the contact has no such alert for its agent")
+		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound,
+			"no alert with this id was sent to the contact's agent about this contact")
 	}
 	acknowledged := &event.AlertAcknowledged{Alert: alert.ID, Staff: access.CallerOf(ctx).Staff}
 	return a.submitWrite(ctx, serviceWrite{request: in, eventType: "alert.acknowledged", payload: acknowledged})

@@ -93,7 +93,8 @@ func (a *stockAPI) readStock(ctx context.Context, in *stockInput) (*inventory.St
 	case answer.IsUnknownGroup:
 		return nil, 0, refuseGroup(in.LocationGroup)
 	case answer.At == 0 && question.NeedsTime():
-		return nil, 0, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, "open, quantity and at need a newer feature level: run cluster upgrade first")
+		return nil, 0, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded,
+			"the parameters 'open', 'quantity' and 'at' need a newer feature level: run cluster upgrade first")
 	}
 	return answer, index, nil
 }

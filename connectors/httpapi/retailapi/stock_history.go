@@ -49,7 +49,7 @@ func (in *stockHistoryInput) check() error {
 		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "pool needs a location")
 	case in.After != "" && in.Pool == "":
 		return problem.New(http.StatusBadRequest, problem.CodeBadParameter,
-			"after needs the location and the pool for which the cursor was returned")
+			"the parameter 'after' needs the location and the pool for which the cursor was returned")
 	}
 	return backend.CheckKey("stock", in.SKU)
 }

@@ -57,7 +57,8 @@ func (p *Provider) fetchAppKeys(ctx context.Context, app, commonKeysURL string) 
 	case document.Issuer != p.cfg.Issuer:
 		return nil, fmt.Errorf("the discovery document specifies a different issuer, %q", document.Issuer)
 	case !isProtectedURL(document.KeysURL):
-		return nil, fmt.Errorf("the discovery document specifies %q, which is not https", document.KeysURL)
+		return nil, fmt.Errorf("the identity provider's discovery document specifies the URL %q, "+
+			"which is not https", document.KeysURL)
 	}
 	return p.fetchKeys(ctx, document.KeysURL)
 }

@@ -45,7 +45,8 @@ func (p *Provider) fetchMetadata(ctx context.Context) (*metadata, error) {
 	m := &metadata{endpoint: discovered.Endpoint()}
 	for _, address := range []string{document.KeysURL, m.endpoint.AuthURL, m.endpoint.TokenURL} {
 		if address != "" && !isProtectedURL(address) {
-			return nil, fmt.Errorf("the discovery document specifies %q, which is not https", address)
+			return nil, fmt.Errorf("the identity provider's discovery document specifies the URL %q, "+
+				"which is not https", address)
 		}
 	}
 	m.keys, err = p.fetchKeys(ctx, document.KeysURL)

@@ -80,7 +80,8 @@ func checkName(c condition, key string) error {
 	what, givesName := map[string]string{"locations": "location", "brands": "brand"}[key]
 	switch {
 	case givesName && c.name == "" && !c.hasWildcard:
-		return fmt.Errorf("want a * that matches the %s, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
+		return fmt.Errorf("the rule does not specify what it grants: want a * that matches the %s, "+
+			"as in CLAIM=PREFIX*, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
 	case !givesName && c.name != "":
 		return errors.New("only http.oidc.locations and http.oidc.brands accept ->")
 	}

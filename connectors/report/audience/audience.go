@@ -42,7 +42,8 @@ func Estimate(ctx context.Context, from report.Source, q Question) (_ *Audience,
 	defer func() { err = errors.Join(err, view.Close()) }()
 	shards, canSeek := view.(connectors.ShardView)
 	if !canSeek {
-		return nil, fmt.Errorf("%w: this cluster's views can't be sampled", connectors.ErrUnavailable)
+		return nil, fmt.Errorf("%w: the audience can't be estimated, "+
+			"because this cluster does not support sampling", connectors.ErrUnavailable)
 	}
 	c := &counter{Question: q, customers: tally{}, matches: tally{}, withoutConsent: tally{}}
 	err = view.ReadKey(Stage, "", func(r operators.Reader) error {

@@ -34,8 +34,8 @@ const (
 	pseudonymBits = 32
 )
 
-var errUneven = fmt.Errorf("%d keys were read without completing a sample; the identifiers have too many types, "+
-	"or are not pseudonyms", keyBudget)
+var errUneven = fmt.Errorf("the audience can't be estimated: %d keys were read without completing a sample; "+
+	"the identifiers have too many types, or are not pseudonyms", keyBudget)
 
 // plot is one of the 2^bits ranges of pseudonyms in a shard.
 type plot struct {

@@ -54,7 +54,8 @@ func (r *Replay) checkCut(cut Cut) error {
 	for _, l := range slices.SortedFunc(maps.Keys(r.lanes), byEnds) {
 		acked, sent := r.groups.readSender(l)
 		if applied := r.groups.readReceiver(l); acked > applied || applied > sent {
-			return fmt.Errorf("%w: the lane from shard %d to %d has acknowledged %d, applied %d and sent %d",
+			return fmt.Errorf("%w: the message queue from shard %d to %d has acknowledged %d, "+
+				"applied %d and sent %d; want acknowledged <= applied <= sent",
 				ErrInconsistent, l.from, l.to, acked, applied, sent)
 		}
 	}
@@ -66,7 +67,8 @@ func (gs groups) checkOwner(s state.Shard) error {
 	newest := gs.findPlacement(s)
 	for id, g := range gs {
 		if id == newest.Group && g.core.Causes().PlacementOf(s) != newest {
-			return fmt.Errorf("%w: shard %d has not arrived in group %d", ErrInconsistent, s, id)
+			return fmt.Errorf("%w: shard %d has not arrived in group %d, "+
+				"although another group has recorded that move", ErrInconsistent, s, id)
 		}
 		if id != newest.Group && g.core.ServesShard(s) {
 			return fmt.Errorf("%w: groups %d and %d both own shard %d", ErrInconsistent, id, newest.Group, s)

@@ -41,7 +41,8 @@ func (c *cluster) beginIncarnation(incarnation uint64, delivered []core.Ack) err
 		}
 		g := c.groups.findOwner(state.Shard(ack.Shard))
 		if _, end := g.core.OutboxRange(state.Shard(ack.Shard)); ack.Through > end {
-			return fmt.Errorf("delivered records: the outbox of shard %d ends at %d, before %d", ack.Shard, end, ack.Through)
+			return fmt.Errorf("delivered records: the outbox of shard %d ends at record %d, "+
+				"but records up to %d were already published", ack.Shard, end, ack.Through)
 		}
 		c.applyItems(g, 0, core.Item{Ack: &core.Ack{Shard: ack.Shard, Through: ack.Through}})
 	}

@@ -99,7 +99,8 @@ func (r *Replay) Continue(ctx context.Context, next Continuation) (report Report
 func (r *Replay) validateContinuation(next Continuation) error {
 	switch archived := r.groups[0].Config.Incarnation; {
 	case next.Incarnation <= archived:
-		return fmt.Errorf("incarnation %d does not follow %d", next.Incarnation, archived)
+		return fmt.Errorf("the new incarnation, %d, must be higher than the archived incarnation, %d",
+			next.Incarnation, archived)
 	case len(next.Later) > 0 && len(next.Later[0]) != len(r.groups):
 		return fmt.Errorf("%w: %d logs for %d groups", ErrInconsistent, len(next.Later[0]), len(r.groups))
 	case next.StateOnly && len(next.Without) > 0:

@@ -49,7 +49,8 @@ type GroupCut struct {
 func (r *Replay) ApplyLogs(ctx context.Context, logs []Log, bound Bound) (cut Cut, err error) {
 	defer CatchFault(&err)
 	if len(logs) != len(r.groups) || bound.Indexes != nil && len(bound.Indexes) != len(logs) {
-		return Cut{}, fmt.Errorf("%w: %d logs and %d bounds for %d groups", ErrInconsistent, len(logs), len(bound.Indexes), len(r.groups))
+		return Cut{}, fmt.Errorf("%w: %d logs and %d end positions for %d groups; want one of each per group",
+			ErrInconsistent, len(logs), len(bound.Indexes), len(r.groups))
 	}
 	err = readLogs(logs, r.groups.listRead(), func(cursors []*cursor) error {
 		for before := -1; before != r.entries; {

@@ -50,7 +50,9 @@ func New(snapshot []Group) (r *Replay, err error) {
 	r = &Replay{lanes: map[lane]bool{}}
 	for id, part := range snapshot {
 		if part.Config.Group != id || part.Config.Groups != len(snapshot) {
-			return nil, fmt.Errorf("part %d of %d is configured as group %d of %d", id, len(snapshot), part.Config.Group, part.Config.Groups)
+			return nil, fmt.Errorf("the snapshot's groups are incomplete or out of order: "+
+				"part %d of %d is configured as group %d of %d",
+				id, len(snapshot), part.Config.Group, part.Config.Groups)
 		}
 		if err := r.addGroup(part); err != nil {
 			return nil, err

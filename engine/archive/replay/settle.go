@@ -32,7 +32,8 @@ func (c *cluster) settleGroups(ctx context.Context) error {
 			}
 		}
 		if left := g.core.Moves(); len(left) > 0 {
-			return fmt.Errorf("%w: shard %d stays %s in group %d", ErrInconsistent, left[0].Shard, left[0].Phase, id)
+			return fmt.Errorf("%w: a shard move can't be finished or cancelled: shard %d stays %s in group %d",
+				ErrInconsistent, left[0].Shard, left[0].Phase, id)
 		}
 	}
 	return c.drainLanes(ctx)

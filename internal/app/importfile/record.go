@@ -128,7 +128,8 @@ func isSameValue(a, b wire.Value, use *mapping.Use) bool {
 }
 
 func (r *record) describeDifference(other int, use *mapping.Use) error {
-	return fmt.Errorf("%s differs from line %d, which has the same number", r.headers[use.Column], r.rows[other].line)
+	return fmt.Errorf("%s differs from line %d, which has the same order or receipt number",
+		r.headers[use.Column], r.rows[other].line)
 }
 
 func (r *record) doubtNumber(row, other int, use *mapping.Use, what string) {

@@ -77,12 +77,14 @@ func (s *scale) convertQuantity(text string, of goods, r *record) (quantity stri
 	isInUnits, isSure := s.chooseScale(n, max(millionths, -millionths), of, r)
 	switch {
 	case !isInUnits && r.pricesByQuantity:
-		return "", false, fmt.Errorf("%s is in thousandths, so dividing a total by it does not give the price "+
-			"of a whole unit", text)
+		return "", false, fmt.Errorf("%s is in thousandths (such as grams), "+
+			"so dividing a total by it does not give the price of a whole unit; "+
+			"write the weight in whole units, such as 1.5 kg", text)
 	case !isInUnits:
 		return n.Plain, isSure, s.checkWhole(n, text, of, r)
 	case !ok || millionths%1000 != 0:
-		return "", false, fmt.Errorf("the weight %s cannot be converted to whole thousandths", n.Plain)
+		return "", false, fmt.Errorf("the weight %s cannot be converted to whole thousandths of its unit: "+
+			"it has more than 3 decimal places, or is too large", n.Plain)
 	}
 	return fmt.Sprint(millionths / 1000), true, nil
 }
@@ -132,7 +134,8 @@ func (s *scale) checkWhole(n textfile.Number, text string, of goods, r *record) 
 	}
 	switch hasFraction := strings.Contains(n.Plain, "."); {
 	case hasFraction && of.isWeighed:
-		return fmt.Errorf("%s is not a whole number of thousandths", n.Plain)
+		return fmt.Errorf("%s is not a whole number of thousandths; "+
+			"this weight is read in thousandths of a unit (such as grams), so it can't have a fraction", n.Plain)
 	case hasFraction:
 		return fmt.Errorf("%s is not a whole number; if the goods are weighed, import their product with decimals 3", n.Plain)
 	case !of.isWeighed && (n.Places > 0 || textfile.FindMeasure(n.Unit) == textfile.WholeUnits):

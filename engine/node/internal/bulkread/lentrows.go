@@ -77,7 +77,8 @@ func (lr *LentRows) serveRead(_ context.Context, q *rangeRequest) (*rangeAnswer,
 	l := lr.loans[q.ID]
 	lr.mu.Unlock()
 	if l == nil {
-		return nil, fmt.Errorf("%w: node %s no longer has the view that was being read", connectors.ErrUnavailable, lr.cfg.ID)
+		return nil, fmt.Errorf("%w: node %s no longer has the temporary state snapshot that this request was "+
+			"reading; retry the request", connectors.ErrUnavailable, lr.cfg.ID)
 	}
 	a := &rangeAnswer{}
 	l.expiry.Reset(loanLifetime)

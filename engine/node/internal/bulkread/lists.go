@@ -110,7 +110,8 @@ const maxPartBytes = peer.MaxMessage / 2
 func (ls *Lists) servePage(ctx context.Context, q *pageRequest) (*index.Part, error) {
 	part, err := ls.readPart(ctx, q)
 	if errors.Is(err, connectors.ErrNoIndex) {
-		return nil, fmt.Errorf("%w: node %s has group %d, but its limits.index_memory is 0B", connectors.ErrUnavailable, ls.cfg.ID, q.Groups[0].Group)
+		return nil, fmt.Errorf("%w: node %s has group %d, but its limits.index_memory is 0B, which disables lists; "+
+			"raise that limit", connectors.ErrUnavailable, ls.cfg.ID, q.Groups[0].Group)
 	}
 	if err != nil {
 		return nil, err

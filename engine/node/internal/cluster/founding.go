@@ -44,7 +44,9 @@ func (fm *Formation) addLayout(q *formRequest, founders []*roster.Hello) error {
 		case factor > 0 && h.Knows < feature.ReplicaLayout:
 			return fmt.Errorf("node %s runs a build that does not support a replication factor: upgrade that node", h.Node)
 		case int(theirs.Factor) != factor:
-			return fmt.Errorf("node %s: replication factor is %s, not %s", h.Node, formatFactor(int(theirs.Factor)), formatFactor(factor))
+			return fmt.Errorf("node %s: replication factor is %s, not %s; "+
+				"set the same cluster.replication_factor on all nodes",
+				h.Node, formatFactor(int(theirs.Factor)), formatFactor(factor))
 		case factor == 0 && theirs.Unseeded != 0:
 			return fmt.Errorf("node %s was restored with only some groups: set the replication factor that it was restored with", h.Node)
 		}

@@ -207,7 +207,7 @@ func (ms *Membership) removeHolder(list *core.Members, m *core.Member, answers b
 		silent := slices.DeleteFunc(slices.Clone(voters), func(node string) bool { return ms.votesIn(node, id) })
 		if slices.Contains(voters, m.ID) && 2*len(silent) >= len(voters) {
 			return fmt.Errorf("node %s can't be removed: "+
-				"group %d needs a majority of %s to move a replica, and has no vote from %s",
+				"group %d needs a majority of %s to move a replica, but has no reachable voting replica on %s",
 				m.ID, id, strings.Join(voters, ", "), strings.Join(silent, ", "))
 		}
 	}

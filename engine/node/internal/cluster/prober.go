@@ -143,7 +143,7 @@ func (pr *Prober) checkSender(node string, h *roster.Hello) error {
 	id := pr.dir.Identity()
 	switch {
 	case h.Node != node:
-		return fmt.Errorf("node %s is at the address of node %s", h.Node, node)
+		return fmt.Errorf("the wrong node responded: node %s is at the address of node %s", h.Node, node)
 	case h.Stage == string(datadir.StageFormed) && h.ClusterID != id.ClusterID:
 		return fmt.Errorf("node %s is a member of another cluster with the same name", node)
 	}

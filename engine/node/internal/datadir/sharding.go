@@ -40,7 +40,8 @@ func FoundClusterID(c *config.Config, id *Identity, level uint64) string {
 func CheckSharding(c *config.Config, clusterID string) error {
 	switch s := ShardingOf(clusterID, c.Shards); {
 	case s.Reserved > 0 && !c.Plan.HasTogether():
-		return fmt.Errorf("%d shards are reserved, but this build's topology %s passes no stages to topology.Together",
+		return fmt.Errorf("%d shards are reserved, but this build's topology %s passes no stages to "+
+			"topology.Together, so it can't use reserved shards; run a build with the cluster's original topology",
 			s.Reserved, c.Plan.Name)
 	case s.Reserved < 0 || c.Groups > s.MaxGroups():
 		return fmt.Errorf("%d of %d shards are reserved, which leaves too few shards for %d groups",

@@ -66,7 +66,8 @@ func findOffsets(ctx context.Context, f connectors.Fetcher, name string, from st
 	}
 	finder, ok := f.(connectors.OffsetFinder)
 	if !ok {
-		return nil, errors.New("this node's inputs can be read only from their earliest offsets")
+		return nil, errors.New("this node's inputs can be read only from their earliest offsets, " +
+			"because its fetcher can't look up other start positions")
 	}
 	if from == 0 { // the fetcher of a custom program may know only times
 		from = math.MaxInt64

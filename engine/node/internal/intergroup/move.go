@@ -41,7 +41,8 @@ func (m *Mover) MoveShard(ctx context.Context, shard, to int) error {
 	case err != nil:
 		return err
 	case a.Code == core.CodeErasureRunning:
-		return fmt.Errorf("%w: shard %d can't move while an erasure searches its dead letters", connectors.ErrUnavailable, shard)
+		return fmt.Errorf("%w: shard %d can't move while an erasure searches its dead letters for personal data; "+
+			"retry after the erasure has finished", connectors.ErrUnavailable, shard)
 	case a.Code != "" && m.placements.PlacementOf(s).Version == before.Version:
 		return fmt.Errorf("shard %d can't move: %s", shard, a.Code)
 	}

@@ -194,16 +194,17 @@ func (m *Mover) awaitDrained(ctx context.Context, g *group.Group, mv core.Move) 
 		now, ok := currentMove(g, mv)
 		switch {
 		case !ok || now.Phase != core.PhaseFrozen:
-			return fmt.Errorf("%w: the move is over", errMoving)
+			return fmt.Errorf("%w: the move has already finished or been cancelled", errMoving)
 		case now.Drained:
 			return nil
 		case now.Records+now.Messages == 0:
 			// Waiting would pause the shard's keys for nothing: the new group refuses its letters so soon after an erasure.
-			return errors.New("an erasure is searching the shard's dead letters")
+			return errors.New("an erasure is searching the shard's dead letters for personal data, " +
+				"so the shard can't move now; retry after the erasure has finished")
 		case wait.Sleep(ctx, movePollEvery):
 		default:
-			return fmt.Errorf("the shard has %d records and %d messages that are not acknowledged: %w",
-				now.Records, now.Messages, ctx.Err())
+			return fmt.Errorf("the shard can't move while %d output records and %d messages to other shards "+
+				"are not acknowledged: %w", now.Records, now.Messages, ctx.Err())
 		}
 	}
 }

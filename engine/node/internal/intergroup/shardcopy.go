@@ -50,7 +50,8 @@ func (s *shardCopy) sendPiece(ctx context.Context, deadline *moveDeadline, im *c
 		case err == nil && code != core.CodeNotYet:
 			return code, nil
 		case err == nil:
-			why, pause = fmt.Errorf("group %d is not catching up", s.to), movePollEvery
+			why = fmt.Errorf("group %d is not catching up, so it can't take over the shard yet", s.to)
+			pause = movePollEvery
 		case why == nil || bounded.Err() == nil:
 			why = err
 		}

@@ -203,7 +203,8 @@ func listDisputedShards(groups []RecoveredGroup) (list []string) {
 	return list
 }
 
-var errStateTooOld = errors.New("state is older than the replica's snapshot")
+var errStateTooOld = errors.New("state is older than the replica's snapshot, " +
+	"so the log can't be replayed onto that state")
 
 // recoverGroup builds a group's seed by replaying the log onto the first usable base: the
 // replica's state, its newest snapshot, or nothing. id is the identity that the log was

@@ -32,7 +32,8 @@ func Restore(ctx context.Context, cfg config.Config, r RestoreOptions) error {
 		return err
 	}
 	if len(r.Parts) != cfg.Groups && !r.Regroup || len(r.Parts) == 0 {
-		return fmt.Errorf("%d groups in the snapshot, %d in the configuration", len(r.Parts), cfg.Groups)
+		return fmt.Errorf("the number of groups must match: %d groups in the snapshot, %d in the configuration",
+			len(r.Parts), cfg.Groups)
 	}
 	if entries, err := os.ReadDir(cfg.Dir); err == nil && len(entries) > 0 {
 		return fmt.Errorf("%w: %s already contains a node's data; specify an empty or new directory",

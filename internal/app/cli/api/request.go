@@ -53,7 +53,7 @@ func (r Request) encodePath() (string, error) {
 	for _, s := range r.segments {
 		switch s {
 		case "":
-			return "", ui.Usagef("an argument is empty")
+			return "", ui.Usagef("an argument is empty; check the command line for an unset shell variable")
 		case ".", "..", "/": // routers and proxies would read these as path syntax
 			if !query.Has("key") {
 				query.Set("key", s)

@@ -207,7 +207,8 @@ func fetchMemberStatus(ctx context.Context, c *api.Client, node string) (cluster
 	defer cancel()
 	s, _, err := fetchStatus(ctx, c)
 	if err == nil && s.Node != node {
-		err = fmt.Errorf("%s: this address belongs to node %s of cluster %s", c.Addr, s.Node, s.Cluster)
+		err = fmt.Errorf("%s: this address belongs to node %s of cluster %s, "+
+			"not to the member that is being verified", c.Addr, s.Node, s.Cluster)
 	}
 	return s, err
 }

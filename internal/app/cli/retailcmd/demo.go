@@ -49,7 +49,8 @@ func checkStores(dev *cobra.Command, stores int) error {
 	case stores < sample.MinStores || stores > sample.MaxStores:
 		return ui.Usagef("--stores %d is not between %d and %d", stores, sample.MinStores, sample.MaxStores)
 	case stores > sample.MinStores && (valueOf("no-sample") == "true" || valueOf("clock") == node.ClockReplay):
-		return ui.Usagef("--stores is for the sample shop, which --no-sample and the replay clock switch off")
+		return ui.Usagef("--stores is for the sample shop, " +
+			"so it cannot be combined with --no-sample or --clock replay, which disable that shop")
 	}
 	return nil
 }

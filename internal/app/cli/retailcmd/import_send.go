@@ -152,7 +152,8 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 		return errors.New("this cluster does not support imports yet; " +
 			"upgrade its nodes and run 'anabranch cluster upgrade'")
 	case status.Clock != node.ClockReplay && !r.logTime.IsZero():
-		return ui.Usagef("--log-time needs a cluster on the replay clock")
+		return ui.Usagef("--log-time needs a cluster on the replay clock (cluster.clock: replay); " +
+			"omit the flag for this cluster")
 	}
 	r.result.Off = status.Off
 	for _, off := range status.Off {
@@ -251,7 +252,7 @@ func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]im
 		return nil, err
 	}
 	if len(answer.Rows) != len(batch.Rows) {
-		return nil, fmt.Errorf("%s: the response covers %d of %d rows",
+		return nil, fmt.Errorf("%s: the response covers %d of %d rows, but must have one result for each row sent",
 			r.client.LastAddr, len(answer.Rows), len(batch.Rows))
 	}
 	if !batch.LogTime.IsZero() {

@@ -208,7 +208,7 @@ func (s *server) listenHTTP() error {
 func (s *server) startPort() error {
 	var files syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files); err != nil {
-		return fmt.Errorf("limit of open files: %w", err)
+		return fmt.Errorf("read the process's limit of open files: %w", err)
 	}
 	s.openFiles = files.Cur
 	connections, _ := apiLimits(s.cfg.Limits, s.openFiles)

@@ -185,7 +185,7 @@ func newBenchSummary() *cobra.Command {
 			}
 			l := r.Latency
 			if l == nil {
-				return fmt.Errorf("%s: a report of %s has no latency", path, r.What)
+				return fmt.Errorf("%s: a report of %s has no latency figures to compare; omit this file", path, r.What)
 			}
 			values := []float64{l.P50, l.P90, l.P99, l.P999, l.Max, r.AchievedPerSecond, r.CPUSeconds, r.Fdatasync.P50}
 			for i, v := range values {

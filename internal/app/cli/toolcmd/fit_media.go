@@ -87,7 +87,7 @@ func weighMedia(file string) (weights []event.MediaWeight, notes []string, err e
 			if name = strings.TrimSpace(name); name != "" {
 				steps = append(steps, name)
 			} else if t.Text(path) != "" { // an empty path is of those who met no medium
-				t.Reject(path, "has a step without a name")
+				t.Reject(path, "has a step without a name; put a medium on both sides of each >")
 			}
 		}
 		for _, column := range []int{bought, left} {

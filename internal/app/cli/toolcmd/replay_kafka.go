@@ -125,7 +125,8 @@ func (l *scriptLoader) awaitApplied(ctx context.Context) error {
 			l.watchdog.Reset(l.flags.stall)
 		}
 		if !wait.Sleep(ctx, pause) {
-			return cmp.Or(cause, fmt.Errorf("%d records are not applied%s", unread, where))
+			return cmp.Or(cause, fmt.Errorf("stopped waiting for the cluster: %d records are not applied%s",
+				unread, where))
 		}
 	}
 }
