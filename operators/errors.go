@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 
@@ -17,7 +18,18 @@ type Rejection struct {
 	Text string
 	// Detail is stored in the dead letter, and shown to the sender. Like
 	// a row, it must be the same on all replicas. It must not identify a person.
+	// Code that stores or sends it must use [Rejection.DetailAt].
 	Detail string
+
+	releasedDetail string // set if the format is in rewordings
+}
+
+// DetailAt returns the detail in the wording of a feature level.
+func (r *Rejection) DetailAt(level uint8) string {
+	if level < feature.PlainTexts && r.releasedDetail != "" {
+		return r.releasedDetail
+	}
+	return r.Detail
 }
 
 // Error implements error.
@@ -32,7 +44,11 @@ func Rejectf(code, format string, args ...any) error {
 			shown[i] = hiddenArgument{}
 		}
 	}
-	return &Rejection{Code: code, Text: fmt.Sprintf(format, args...), Detail: fmt.Sprintf(format, shown...)}
+	r := &Rejection{Code: code, Text: fmt.Sprintf(format, args...), Detail: fmt.Sprintf(format, shown...)}
+	if released, ok := findReleasedFormat(format); ok {
+		r.releasedDetail = fmt.Sprintf(released, shown...)
+	}
+	return r
 }
 
 // Public marks an argument of [Rejectf] that is never about a person, such as a reader's name.

@@ -189,7 +189,8 @@ func (d *deadLetters) deleteCommonest(shard state.Shard) {
 // addDetail adds what a rejection says about its cause to a letter's fields.
 func (d *deadLetters) addDetail(l *operators.DeadLetter, err error) {
 	if r, ok := errors.AsType[*operators.Rejection](err); ok && r.Detail != "" && d.level >= feature.DeadLetterTriage {
-		l.Fields = append(l.Fields, operators.Field{Name: operators.FieldDetail, Value: fmt.Sprintf("%.*s", maxDetailRunes, r.Detail)})
+		detail := fmt.Sprintf("%.*s", maxDetailRunes, r.DetailAt(d.level))
+		l.Fields = append(l.Fields, operators.Field{Name: operators.FieldDetail, Value: detail})
 	}
 }
 

@@ -32,7 +32,7 @@ func (d *dispatcher) deliverImported(shard state.Shard, m *Message, e *resolvedE
 	case err != nil:
 		reply := Reply{Outcome: OutcomeRefused, Code: operators.CodeOf(err)}
 		if r, ok := errors.AsType[*operators.Rejection](err); ok {
-			reply.Detail = r.Detail
+			reply.Detail = r.DetailAt(d.level)
 		}
 		d.replyIfCommand(m, reply)
 	default:

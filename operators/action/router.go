@@ -66,11 +66,6 @@ const (
 	CodeOutcome = "alert_outcome_invalid"
 )
 
-const (
-	textAlertUnknown = "no alert has this id; set alert to the id of a record on the alerts topic"
-	textTooManyEarly = "no alert has this id, and %d responses are already waiting for the alert; check the id"
-)
-
 // Outcomes of an alert.
 const (
 	OutcomeBought   = "bought"
@@ -116,7 +111,8 @@ func (o *AlertRouter) routeOutcome(c operators.Context, e *event.AlertOutcome) e
 
 func (o *AlertRouter) routeAnswer(c operators.Context, a event.AlertAnswered) error {
 	if len(a.Staff) > event.MaxText {
-		return operators.Rejectf(event.CodeName, "staff of %d bytes, at most %d", len(a.Staff), event.MaxText)
+		return operators.Rejectf(event.CodeName, "staff is %d bytes long, but the limit is %d; use a shorter id",
+			len(a.Staff), event.MaxText)
 	}
 	if owner, known := o.owners.Get(c, ""); known {
 		o.forwardAnswer(c, &owner, a)
@@ -124,7 +120,8 @@ func (o *AlertRouter) routeAnswer(c operators.Context, a event.AlertAnswered) er
 	}
 	n := o.early.Count(c)
 	if n >= maxEarly {
-		return operators.Rejectf(CodeAlertUnknown, wordAt(c.Level(), textTooManyEarly), n)
+		return operators.Rejectf(CodeAlertUnknown,
+			"no alert has this id, and %d responses are already waiting for the alert; check the id", n)
 	}
 	row := operators.RowNumber(uint64(n))
 	o.early.Set(c, row, a)
@@ -143,5 +140,6 @@ func (o *AlertRouter) forwardAnswer(c operators.Context, owner *AlertOwner, a ev
 }
 
 func (o *AlertRouter) rejectEarlyAnswer(c operators.Context, _ string) error {
-	return operators.Rejectf(CodeAlertUnknown, "%s", operators.Public(wordAt(c.Level(), textAlertUnknown)))
+	return operators.Rejectf(CodeAlertUnknown,
+		"no alert has this id; set alert to the id of a record on the alerts topic")
 }

@@ -98,7 +98,9 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 	case repeated:
 		return operators.ErrDuplicate
 	case late:
-		return operators.Rejectf(operators.CodeLate, "ping of beacon %s at %s, later ones are decided", operators.Public(b.row), c.EventTime())
+		return operators.Rejectf(operators.CodeLate,
+			"the ping of beacon %s at %s arrived too late: the device's later pings are already processed",
+			operators.Public(b.row), c.EventTime())
 	}
 	return nil
 }

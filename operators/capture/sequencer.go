@@ -82,7 +82,8 @@ const maxRows = 1 << 40
 
 func (s *Sequencer) forwardEnd(c operators.Context, e *event.TransactionEnded) error {
 	if e.Rows < 0 || e.Rows > maxRows {
-		return operators.Rejectf(event.CodeQuantity, "a transaction of %d rows", e.Rows)
+		return operators.Rejectf(event.CodeQuantity, "the database transaction's row count %d is negative or too large",
+			e.Rows)
 	}
 	s.ForwardEnd.Emit(c, e.Database, e)
 	if e.Rows == 0 { // most are of other tables, and not worth remembering
@@ -245,7 +246,9 @@ const CodeTransactionIncomplete = "transaction_incomplete"
 
 func (s *Sequencer) reportIncomplete(_ operators.Context, b *Batch) error {
 	if !b.IsEnded {
-		return operators.Rejectf(CodeTransactionIncomplete, "transaction %s has %d rows, but its end has not come", operators.Public(b.Name), countRows(b.Shares))
+		return operators.Rejectf(CodeTransactionIncomplete,
+			"database transaction %s is incomplete: %d rows arrived, but its end marker did not; "+
+				"check that the transaction topic is consumed", operators.Public(b.Name), countRows(b.Shares))
 	}
 	return operators.Rejectf(CodeTransactionIncomplete, "transaction %s has %d rows, of which %d have come", operators.Public(b.Name), countRows(b.Expected), countRows(b.Shares))
 }

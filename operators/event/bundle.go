@@ -78,7 +78,9 @@ func ResolveLinesWith(findProduct func(sku string) *Product, lines []Line) ([]Re
 				one.Line = last
 			}
 			if max(one.Quantity, -one.Quantity) > MaxQuantity {
-				return nil, operators.Rejectf(CodeQuantityLarge, "line %d: %d of part %s, at most %d", l.Line, one.Quantity, part.sku, MaxQuantity)
+				return nil, operators.Rejectf(CodeQuantityLarge,
+					"line %d: the bundle expands to %d units of component %s, but the limit is %d",
+					l.Line, one.Quantity, part.sku, MaxQuantity)
 			}
 			resolved = append(resolved, ResolvedLine{one, part.product != nil && part.product.WithoutStock, &Bundle{l.Line, l.SKU, l.UnitPrice, part.each}})
 		}
@@ -87,7 +89,8 @@ func ResolveLinesWith(findProduct func(sku string) *Product, lines []Line) ([]Re
 		}
 	}
 	if len(resolved) > MaxLines {
-		return nil, operators.Rejectf(CodeLines, "more than %d lines with the parts of bundles", MaxLines)
+		return nil, operators.Rejectf(CodeLines,
+			"the event has more than %d lines after bundles are expanded into their components", MaxLines)
 	}
 	return resolved, nil
 }
@@ -107,7 +110,9 @@ func listParts(findProduct func(string) *Product, parts []bundled, l *Line, bund
 		case units > MaxQuantity || len(parts) >= MaxLines:
 			return nil, operators.Rejectf(CodeBundleInvalid, "line %d: bundle %s has too many parts", l.Line, l.SKU)
 		case p != nil && p.Decimals != 0:
-			return nil, operators.Rejectf(CodeBundleInvalid, "line %d: part %s of bundle %s is weighed", l.Line, part.SKU, bundle.SKU)
+			return nil, operators.Rejectf(CodeBundleInvalid,
+				"line %d: component %s of bundle %s is sold by weight, which bundles do not support",
+				l.Line, part.SKU, bundle.SKU)
 		case p == nil || len(p.Parts) == 0:
 			parts = append(parts, bundled{sku: part.SKU, each: units, product: p})
 		case depth == maxBundleDepth:

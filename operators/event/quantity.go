@@ -59,7 +59,9 @@ func AddToSum(level uint8, sum *state.WideDecimal, amount state.Decimal) {
 }
 
 func rejectDecimals(l *Line, p *Product) error {
-	return operators.Rejectf(CodeDecimals, "line %d: %d decimals, its product has %d", l.Line, l.Decimals, p.Decimals)
+	return operators.Rejectf(CodeDecimals,
+		"line %d: the quantity has decimals set to %d, but the product's master data has %d; use the product's value",
+		l.Line, l.Decimals, p.Decimals)
 }
 
 // checkSameDecimals rejects a document that has one SKU both weighed and by the piece. A discount on weighed
@@ -74,7 +76,9 @@ func checkSameDecimals(lines []Line) error {
 	slices.Sort(weighed)
 	for i := range lines {
 		if _, found := slices.BinarySearch(weighed, lines[i].SKU); found && lines[i].Decimals != Weighed && lines[i].UnitPrice >= 0 {
-			return operators.Rejectf(CodeDecimals, "line %d: its SKU is weighed in another line", lines[i].Line)
+			return operators.Rejectf(CodeDecimals,
+				"line %d: another line sells the same SKU by weight; use the same decimals in both lines",
+				lines[i].Line)
 		}
 	}
 	return nil

@@ -67,7 +67,7 @@ func CheckKey(what, name string, maxBytes int) error {
 		return operators.Rejectf(CodeMissing, "%s is empty", what)
 	}
 	if len(name) > maxBytes {
-		return operators.Rejectf(CodeName, "%s of %d bytes, at most %d", what, len(name), maxBytes)
+		return operators.Rejectf(CodeName, "%s is %d bytes long, but the limit is %d", what, len(name), maxBytes)
 	}
 	for i := range len(name) {
 		if name[i] < ' ' || name[i] == 0x7f {
@@ -87,7 +87,7 @@ func CheckLines(lines []Line, minPrice state.Decimal) error {
 		return operators.Rejectf(CodeNoLines, "no lines")
 	}
 	if len(lines) > MaxLines {
-		return operators.Rejectf(CodeLines, "%d lines, at most %d", len(lines), MaxLines)
+		return operators.Rejectf(CodeLines, "the event has %d lines, but the limit is %d", len(lines), MaxLines)
 	}
 	last, ascending := int64(0), true
 	var amount state.Decimal
@@ -97,7 +97,8 @@ func CheckLines(lines []Line, minPrice state.Decimal) error {
 			return err
 		}
 		if amount += Amount(max(l.UnitPrice, -l.UnitPrice), l.Quantity, l.Decimals); amount > MaxAmount {
-			return operators.Rejectf(CodeAmount, "more than %s", MaxAmount)
+			return operators.Rejectf(CodeAmount,
+				"the total amount of the lines exceeds the limit of %s; check the prices and quantities", MaxAmount)
 		}
 		ascending = ascending && l.Line > last
 		last = l.Line
@@ -122,7 +123,7 @@ func LineAmount(l *Line) state.Decimal {
 
 func checkLine(l *Line, minPrice state.Decimal) error {
 	if l.Line < 1 || l.Line > MaxLine {
-		return operators.Rejectf(CodeLine, "line number %d", l.Line)
+		return operators.Rejectf(CodeLine, "line number %d is out of range; use 1 to 1,000,000,000", l.Line)
 	}
 	if err := CheckName("sku", l.SKU); err != nil {
 		return err
@@ -131,16 +132,18 @@ func checkLine(l *Line, minPrice state.Decimal) error {
 		return operators.Rejectf(CodeDecimals, "line %d: %d decimals, want 0 or %d", l.Line, l.Decimals, Weighed)
 	}
 	if l.Quantity < 1 {
-		return operators.Rejectf(CodeQuantity, "line %d: quantity %d", l.Line, l.Quantity)
+		return operators.Rejectf(CodeQuantity, "line %d: quantity %d is not positive", l.Line, l.Quantity)
 	}
 	if l.Quantity > MaxQuantity {
 		return operators.Rejectf(CodeQuantityLarge, "line %d: quantity %d, at most %d", l.Line, l.Quantity, MaxQuantity)
 	}
 	if l.UnitPrice < minPrice {
-		return operators.Rejectf(CodePrice, "line %d: unit price %s", l.Line, l.UnitPrice)
+		return operators.Rejectf(CodePrice, "line %d: unit price %s is below the minimum for this event type",
+			l.Line, l.UnitPrice)
 	}
 	if most := MaxAmount / state.Decimal(WholeUnits(l.Quantity, l.Decimals)); l.UnitPrice > most || l.UnitPrice < -most {
-		return operators.Rejectf(CodeAmount, "line %d: more than %s", l.Line, MaxAmount)
+		return operators.Rejectf(CodeAmount,
+			"line %d: the amount exceeds the limit of %s; check the unit price and quantity", l.Line, MaxAmount)
 	}
 	return nil
 }

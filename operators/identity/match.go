@@ -159,7 +159,8 @@ func (o *Operator) recordDescription(c operators.Context, e *event.IdentityDescr
 		return o.refuseEvent(c, e.Identifiers, err)
 	}
 	if len(e.Fields) > matching.MaxFields {
-		return o.refuseEvent(c, e.Identifiers, operators.Rejectf(CodeFields, "%d fields, at most %d", len(e.Fields), matching.MaxFields))
+		return o.refuseEvent(c, e.Identifiers, operators.Rejectf(CodeFields,
+			"the event has %d fields for identity matching, but the limit is %d", len(e.Fields), matching.MaxFields))
 	}
 	tx, cause := o.beginTxn(c), c.Cause()
 	tx.linkCooccurring(e.Identifiers, c.EventTime(), cause.Source, cause.ID)

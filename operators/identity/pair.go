@@ -97,7 +97,9 @@ func (tx *txn) recordEvidence(other string, ev *event.LinkEvidence, split bool) 
 	if split {
 		p.addSplit(ev)
 	} else if !p.addEvidence(ev) {
-		tx.err = operators.Rejectf(CodeTooManyRules, "%d rules link two identifiers", maxRules)
+		tx.err = operators.Rejectf(CodeTooManyRules,
+			"the two identifiers are already linked by %d different rules, which is the limit; "+
+				"use fewer values of rule", maxRules)
 		return
 	}
 	tx.reportLink(other, &p)

@@ -57,20 +57,25 @@ func (o *Operator) recordTraits(c operators.Context, e *event.TraitsChanged) err
 func checkTraits(changes []event.TraitChange, p *event.TraitsPolicy) error {
 	switch {
 	case !p.Enabled:
-		return operators.Rejectf(CodeTraitsOff, "traits are not taken: publish the policy traits with enabled: true")
+		return operators.Rejectf(CodeTraitsOff,
+			"customer traits are disabled; publish the traits policy with enabled: true")
 	case len(changes) == 0:
-		return operators.Rejectf(CodeTraitInvalid, "traits: there are none")
+		return operators.Rejectf(CodeTraitInvalid, "traits is empty; list at least one trait")
 	}
 	for i, t := range changes {
 		switch declared := p.FindTrait(t.Trait); {
 		case declared == nil:
-			return operators.Rejectf(CodeTraitUnknown, "traits[%d].trait: is none that the policy traits declares", i)
+			return operators.Rejectf(CodeTraitUnknown,
+				"traits[%d].trait: the traits policy does not declare this trait; "+
+					"correct the name, or declare the trait", i)
 		case slices.ContainsFunc(changes[:i], func(x event.TraitChange) bool { return x.Trait == t.Trait }):
 			return operators.Rejectf(CodeTraitInvalid, "traits[%d]: %s is there twice", i, operators.Public(t.Trait))
 		case t.Withdrawn && t.Value != "":
 			return operators.Rejectf(CodeTraitInvalid, "traits[%d]: %s is withdrawn, and also has a value", i, operators.Public(t.Trait))
 		case !t.Withdrawn && !slices.Contains(declared.Values, t.Value):
-			return operators.Rejectf(CodeTraitValue, "traits[%d].value: is none that the policy traits declares for %s", i, operators.Public(t.Trait))
+			return operators.Rejectf(CodeTraitValue,
+				"traits[%d].value: the traits policy does not declare this value for %s; correct or declare the value",
+				i, operators.Public(t.Trait))
 		}
 	}
 	return nil

@@ -116,7 +116,9 @@ func (tx *txn) recordTransfer(t *Transfer, e *event.StockTransferred) error {
 		return operators.ErrDuplicate
 	}
 	if forgotten || t.Known && to != (hold.Place{Location: t.Location, Pool: t.Pool}) {
-		return operators.Rejectf(CodeTransferReused, limitsOf(tx.c).reusedTransfer, e.Document, t.Sent, t.Location)
+		return operators.Rejectf(CodeTransferReused,
+			"transfer number %s was already used to send quantity %d to %s; use a new number",
+			e.Document, t.Sent, t.Location)
 	}
 	return nil
 }

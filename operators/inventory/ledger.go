@@ -168,7 +168,9 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 
 func (tx *txn) checkCountTime(sh *shelf, at state.Time) error {
 	if at < sh.row.Moved && at < tx.c.LogTime()-MovementsKept+clockSlack {
-		return operators.Rejectf(operators.CodeLate, "count of %s at %s: movements since then are no longer known", sh.at.Location, at)
+		return operators.Rejectf(operators.CodeLate,
+			"the stock count of location %s at %s is too old: later stock movements are no longer stored; count again",
+			sh.at.Location, at)
 	}
 	return nil
 }

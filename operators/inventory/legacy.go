@@ -11,11 +11,6 @@ import (
 func listLimits(current limits) (byLevel [math.MaxUint8 + 1]limits) {
 	for level := range byLevel {
 		l := current
-		if level < feature.PlainTexts {
-			l.unnumberedTransfer = "a transfer that no receipt could name"
-			l.unnumberedOrder = "a supplier order that no receipt could name"
-			l.reusedTransfer = "transfer %s has sent %d to %s"
-		}
 		if level < feature.SteppedScans {
 			l.reclaimed, l.sessionMovements = hold.MaxAnswers, math.MaxInt
 		}

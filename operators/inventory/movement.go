@@ -38,7 +38,7 @@ func checkPlace(location string) error {
 }
 
 func quantityInvalid(q int64) error {
-	return operators.Rejectf(CodeQuantityInvalid, "quantity %d", q)
+	return operators.Rejectf(CodeQuantityInvalid, "quantity %d is out of range for this stock event", q)
 }
 
 // checkMoved requires a location and a positive quantity.
@@ -113,7 +113,9 @@ func (o *Operator) releaseWithheld(c operators.Context, e *event.StockReleased) 
 	}
 	sh := tx.resolveShelf(e.Location, e.Pool)
 	if e.Quantity > sh.row.Withheld {
-		return operators.Rejectf(CodeNotWithheld, "%s: %d released, %d withheld", sh.at.Location, e.Quantity, sh.row.Withheld)
+		return operators.Rejectf(CodeNotWithheld,
+			"location %s: release quantity %d exceeds the quantity %d that is withheld from sale",
+			sh.at.Location, e.Quantity, sh.row.Withheld)
 	}
 	tx.recorder.bookWithheld(sh, -e.Quantity, journal.Cause{Kind: journal.Released, Document: e.Document})
 	return tx.commit()
@@ -245,7 +247,8 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 		return err
 	}
 	if e.Document == "" {
-		return operators.Rejectf(CodeDocumentMissing, "%s", operators.Public(limitsOf(c).unnumberedTransfer))
+		return operators.Rejectf(CodeDocumentMissing,
+			"the transfer has no number; set document, so that goods receipts can reference the transfer")
 	}
 	tx := o.beginTxn(c)
 	t, _ := o.transfers.Get(c, e.Document)

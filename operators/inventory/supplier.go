@@ -155,7 +155,9 @@ func (o *Operator) orderStock(c operators.Context, e *event.StockOrdered) error 
 	case c.EventTime() < p.Version, c.EventTime() == p.Version && same:
 		return operators.ErrDuplicate
 	case c.EventTime() == p.Version:
-		return operators.Rejectf(CodeOrderConflict, "supplier order %s has a version with this time, for %d at %s", s.Number, p.Ordered, s.Location)
+		return operators.Rejectf(CodeOrderConflict,
+			"supplier order %s already has a different version with the same time (quantity %d at %s); "+
+				"give the change a later time", s.Number, p.Ordered, s.Location)
 	}
 	if rules := o.loadRules(c); rules.isBundle() && e.Quantity > p.Ordered {
 		return refuseBundleStock(c)
@@ -172,7 +174,8 @@ func checkOrdered(c operators.Context, e *event.StockOrdered) error {
 	case e.Quantity < 0 || e.Quantity > MaxQuantity:
 		return quantityInvalid(e.Quantity)
 	case e.SupplierOrder == "":
-		return operators.Rejectf(CodeDocumentMissing, "%s", operators.Public(limitsOf(c).unnumberedOrder))
+		return operators.Rejectf(CodeDocumentMissing,
+			"the supplier order has no number; set supplier_order, so that goods receipts can reference the order")
 	case e.Quantity > 0 && e.Arrives == 0:
 		return operators.Rejectf(CodeArrivesInvalid, "supplier order %s does not say when the goods arrive", e.SupplierOrder)
 	case e.Quantity > 0 && e.Arrives > c.EventTime()+maxLeadTime:

@@ -47,7 +47,8 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 			units = min(units, left)
 		}
 		if units > left {
-			return operators.Rejectf(CodeCancelExceeds, "line %d: %d to cancel, %d left", l.Line, units, left)
+			return operators.Rejectf(CodeCancelExceeds,
+				"line %d: cancellation quantity %d exceeds the remaining quantity %d", l.Line, units, left)
 		}
 		if units == 0 {
 			continue

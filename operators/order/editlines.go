@@ -22,7 +22,9 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	l, before := &e.line, e.line
 	l.NoteFailed()
 	if e.want.SKU != "" && e.want.Decimals != l.Decimals {
-		return operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", e.want.Line.Line, e.want.Decimals, l.Decimals)
+		return operators.Rejectf(event.CodeDecimals,
+			"line %d: the quantity has decimals set to %d, but the order's line has %d; use the order's value",
+			e.want.Line.Line, e.want.Decimals, l.Decimals)
 	}
 	// Cancelled units go first: a shop may report one removal both ways.
 	fewer := max(0, l.Quantity-e.want.Quantity)

@@ -74,7 +74,7 @@ func hasDocument(kind string) bool {
 
 func checkDocument(p *intake.Parked) error {
 	if len(p.Document) > event.MaxText {
-		return operators.Rejectf(event.CodeName, "document of %d bytes", len(p.Document))
+		return operators.Rejectf(event.CodeName, "the document number is too long (%d bytes)", len(p.Document))
 	}
 	if len(p.Substitutes) > maxSubstitutes {
 		return operators.Rejectf(CodeSubstituteInvalid, "%d substitutes, at most %d in one event", len(p.Substitutes), maxSubstitutes)

@@ -259,7 +259,8 @@ func (im *importer) cancelPastUnits(l *orderrow.Line, units int64, _ *intake.Par
 		units = left
 	}
 	if units > left {
-		return 0, operators.Rejectf(CodeCancelExceeds, "line %d: %d to cancel, %d left", l.Line, units, left)
+		return 0, operators.Rejectf(CodeCancelExceeds,
+			"line %d: cancellation quantity %d exceeds the remaining quantity %d", l.Line, units, left)
 	}
 	*from, l.Cancelled = *from-units, l.Cancelled+units
 	im.reportPastDemand(l, im.head.Location, -units, -units/max(1, l.Quantity))
@@ -270,7 +271,8 @@ func (im *importer) cancelPastUnits(l *orderrow.Line, units int64, _ *intake.Par
 func (im *importer) shipPastUnits(l *orderrow.Line, units int64, p *intake.Parked) (int64, error) {
 	before := im.sales.readPastShipped(l)
 	if im.head.Kind() == orderrow.OpenOrder && (units > l.Shipped || !im.rows.HasShipped()) {
-		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
+		return 0, operators.Rejectf(CodeShipExceeds,
+			"line %d was imported as still open; send its shipment as a live event, not as an import", l.Line)
 	}
 	if units > l.Shipped {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, but only %d ordered and not cancelled", l.Line, units, l.Shipped)

@@ -27,7 +27,8 @@ func (im *importer) importOpenLines(e *event.OrderImported) error {
 		return err
 	}
 	if im.head.Kind() != orderrow.PastOrder || im.rows.IsEdited() || im.head.ReadExtras().Changes > 0 {
-		return operators.Rejectf(importmark.CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
+		return operators.Rejectf(importmark.CodeImportConflict,
+			"order %s was placed or changed by live events, so an import can't update the order", im.c.Key())
 	}
 	im.head.EditExtras().Imported = orderrow.ImportedOpen
 	positions := importmark.MatchOpenLines(im.level, e, ListOrdered(im.rows.CopyLines()))

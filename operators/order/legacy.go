@@ -58,11 +58,6 @@ var legacyWordings = map[string]struct {
 	textNothingToShip: {feature.ShipmentsAsSent, "nothing is reserved there"},
 	textShipExceeds:   {feature.ShipmentsAsSent, "line %d: %d shipped, %d reserved there"},
 	whyTimedOut:       {feature.TimeoutReason, sourcing.WhyShort}, // only for a line that had usable stock
-
-	trade.TextReturnExceeds: {feature.PlainTexts, "line %d: %d returned, %d are out"},
-	textVoidExceeds:         {feature.PlainTexts, "line %d: %d voided, %d are out"},
-	textNothingToVoid:       {feature.PlainTexts, "no goods are out"},
-	textLineUnknown:         {feature.PlainTexts, "line %d with SKU %q"},
 }
 
 // wordAt returns the wording of a text at a level.

@@ -88,7 +88,9 @@ func (o *Allocation) FindRaisedLimit(level uint8, code string, t *state.Table) i
 // checkKeptLines refuses an event that would leave the order with so many lines.
 func (c *call) checkKeptLines(lines int) error {
 	if lines > c.limits().keptLines {
-		return operators.Rejectf(event.CodeLines, "%d lines with substitutes and removed ones, at most %d", lines, maxKeptLines)
+		return operators.Rejectf(event.CodeLines,
+			"the order would have %d lines, including substitutes and removed lines, but the limit is %d",
+			lines, maxKeptLines)
 	}
 	return nil
 }

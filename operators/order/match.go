@@ -13,8 +13,6 @@ import (
 	"anabranch.dev/operators/order/trade"
 )
 
-const textLineUnknown = "the order has no line %d with SKU %q; use the order's line numbers and SKUs"
-
 // matcher finds the lines of an order that an event or a new version means, however their sender numbers and
 // bundles them.
 type matcher struct {
@@ -68,10 +66,14 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 			continue
 		}
 		if !known {
-			return nil, nil, operators.Rejectf(trade.CodeLineUnknown, wordAt(m.level, textLineUnknown), given[i].Line, given[i].SKU)
+			return nil, nil, operators.Rejectf(trade.CodeLineUnknown,
+				"the order has no line %d with SKU %q; use the order's line numbers and SKUs",
+				given[i].Line, given[i].SKU)
 		}
 		if given[i].Decimals != l.Decimals {
-			return nil, nil, operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, ordered with %d", l.Line, given[i].Decimals, l.Decimals)
+			return nil, nil, operators.Rejectf(event.CodeDecimals,
+				"line %d: the quantity has decimals set to %d, but the order's line has %d; use the order's value",
+				l.Line, given[i].Decimals, l.Decimals)
 		}
 		if given[i].UnitPrice == 0 && p.Kind != intake.KindReturned {
 			given[i].UnitPrice = l.UnitPrice

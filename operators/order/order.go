@@ -190,11 +190,14 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 	case terms.AfterCancellation:
 		return rejectCancelled(o.c.Key())
 	case terms.Conflict:
-		return operators.Rejectf(CodeOrderReused, "number %s is taken by the order of %s from source %s (%s, %s)",
+		return operators.Rejectf(CodeOrderReused,
+			"order number %s is already used by an order placed at %s from source %s (%s, %s); use a unique number",
 			o.c.Key(), o.head.Placed, o.head.Source, o.head.Channel, o.head.Currency)
 	case terms.Outdated:
 		_, invalid := o.placer.checkOrder(&r.terms)
-		return cmp.Or(invalid, operators.Rejectf(CodeEditOutdated, "the order has a version of %s, which is later than %s", r.newest.Time, r.sent.Time))
+		return cmp.Or(invalid, operators.Rejectf(CodeEditOutdated,
+			"the order already has a version dated %s, which is later than this version's time %s",
+			r.newest.Time, r.sent.Time))
 	case terms.Overtaken:
 		if _, err := o.placer.checkOrder(&r.terms); err != nil {
 			return err

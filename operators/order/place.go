@@ -19,7 +19,8 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 		o.documentLog.NotePlacement(c, e.Reopen)
 		return order.placeFirst(e)
 	case order.head.IsReservation():
-		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())
+		return operators.Rejectf(CodeOrderReused,
+			"order number %s already identifies a reservation; use a different number", c.Key())
 	default:
 		return order.placeAgain(e) // a retry, an edit, or another order that reuses the number
 	}
@@ -105,11 +106,13 @@ func (pc *placer) checkOptions(t *terms.Terms) error {
 	case t.Reservation != "" && len(t.Reservation) > maxReservationBytes:
 		return event.CheckKey("reservation", t.Reservation, maxReservationBytes)
 	case t.Pickup == nil && t.Service != "" && pc.Services.Get(pc.c, t.Service) == nil:
-		return operators.Rejectf(CodeServiceUnknown, "no delivery service %s is described", t.Service)
+		return operators.Rejectf(CodeServiceUnknown,
+			"delivery service %s is missing from master data; correct the name, or add the service", t.Service)
 	case t.Pickup == nil:
 		return nil
 	case t.Service != "":
-		return operators.Rejectf(CodePickupInvalid, "a pickup has no delivery service, but this names %s", t.Service)
+		return operators.Rejectf(CodePickupInvalid,
+			"the order specifies both pickup and delivery service %s; omit one of the two", t.Service)
 	case t.Pickup.Location == "" && t.Pickup.ShipToStore:
 		return operators.Rejectf(CodePickupInvalid, "ship_to_store needs pickup.location")
 	case t.Pickup.Location == "" && (t.Destination == nil || t.Destination.Lat == 0 && t.Destination.Lon == 0):
@@ -119,9 +122,12 @@ func (pc *placer) checkOptions(t *terms.Terms) error {
 	}
 	switch l := pc.Locations.Get(pc.c, t.Pickup.Location); {
 	case l == nil:
-		return operators.Rejectf(CodePickupInvalid, "no location %s is described", t.Pickup.Location)
+		return operators.Rejectf(CodePickupInvalid,
+			"pickup location %s is missing from master data; correct pickup.location, or add the location",
+			t.Pickup.Location)
 	case l.ReadKind(pc.c) == "web":
-		return operators.Rejectf(CodePickupInvalid, "location %s is a web shop", l.Location)
+		return operators.Rejectf(CodePickupInvalid, "pickup location %s is a web shop; choose a physical location",
+			l.Location)
 	}
 	return nil
 }

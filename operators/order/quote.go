@@ -69,7 +69,7 @@ func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAn
 		run.replyInQuote(run.Emitted[i], q, a)
 	}
 	if refusal, refused := errors.AsType[*operators.Rejection](err); refused {
-		return &QuoteAnswer{Code: refusal.Code, Detail: refusal.Detail}, nil
+		return &QuoteAnswer{Code: refusal.Code, Detail: refusal.DetailAt(operators.LevelOf(r))}, nil
 	}
 	if a.Quote == nil {
 		a.State = run.openQuote().rows.SuspendQuote()

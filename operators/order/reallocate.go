@@ -45,7 +45,9 @@ func (ra *reallocator) applyRejection(p *intake.Parked) error {
 		got := u.takeParts(l, units, true, at)
 		l.AddFormer(ra.c, u.taken, false)
 		if got < units && len(p.Lines) > 0 {
-			return operators.Rejectf(CodeRejectExceeds, "line %d: %d rejected, %d reserved at %s", l.Line, units, got, p.Location)
+			return operators.Rejectf(CodeRejectExceeds,
+				"line %d: rejected quantity %d exceeds the quantity %d that is reserved at %s",
+				l.Line, units, got, p.Location)
 		}
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		ra.rows.AddDemand(l, got, false)

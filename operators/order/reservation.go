@@ -44,7 +44,9 @@ func (o *Allocation) placeReservation(c operators.Context, e *event.ReservationP
 		return err
 	}
 	if e.Expires <= c.EventTime() || e.Expires > c.EventTime()+maxReservationTime {
-		return operators.Rejectf(CodeExpiryInvalid, "it expires at %s, want a time within 365 days after %s", e.Expires, c.EventTime())
+		return operators.Rejectf(CodeExpiryInvalid,
+			"the reservation expires at %s, but must expire within 365 days after the event's time %s",
+			e.Expires, c.EventTime())
 	}
 	placed := &event.OrderPlaced{Order: c.Key(), Channel: e.Channel, Location: e.Location, Destination: e.Destination, Pickup: e.Pickup,
 		PromisedBy: e.Expires, Lines: e.Lines, Edit: true, Reopen: true}
@@ -112,7 +114,8 @@ func (hv *handover) checkOwner(owner string) error {
 }
 
 func rejectTakenNumber(key string) error {
-	return operators.Rejectf(CodeReservationReused, "an order has the number %s", key)
+	return operators.Rejectf(CodeReservationReused,
+		"an order already has the number %s; use a different reservation number", key)
 }
 
 // renewLines prepares a reservation's lines for a new version, which says what is to be held from now on.

@@ -134,7 +134,8 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 		o.parking.DeleteParked(c, event, rows)
 		return nil
 	case p.Kind != intake.KindReturned:
-		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), intake.OrphanTimeout/state.Day)
+		return operators.Rejectf(CodeOrderUnknown, "the event references order %s, which did not arrive within %d days",
+			c.Key(), intake.OrphanTimeout/state.Day)
 	case c.Watermark() < p.Time:
 		o.orphanTimer.Set(c, event, c.LogTime()+recheckDelay)
 		return nil

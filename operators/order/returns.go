@@ -77,7 +77,8 @@ type returnBooker struct {
 // a return which is refused can be sent again.
 func (rb *returnBooker) claimReturn(c operators.Context, e *event.ReturnReceived) error {
 	if e.Order != "" {
-		return operators.Rejectf(CodeReturnAmbiguous, "it names both an order and a receipt")
+		return operators.Rejectf(CodeReturnAmbiguous,
+			"the return references both an order and a receipt; specify only one")
 	}
 	if err := cmp.Or(
 		event.CheckName("receipt", e.Receipt),
@@ -200,7 +201,8 @@ func (rt *orderReturns) applyReturn(p *intake.Parked) error {
 		return err
 	}
 	if len(lines) == 0 && !rt.rows.HasShipped() {
-		return operators.Rejectf(trade.CodeReturnExceeds, "it has only deductions, and nothing has shipped")
+		return operators.Rejectf(trade.CodeReturnExceeds,
+			"the return lists only deductions from the refund, and the order has no shipped goods")
 	}
 	epcs := groupEPCs(p.Tags)
 	for i := range lines {
@@ -258,7 +260,9 @@ func (rt *orderReturns) checkReturn(l *orderrow.Line, units int64, at state.Time
 		return nil
 	}
 	if left := l.Shipped - l.Returned; units > left {
-		return operators.Rejectf(trade.CodeReturnExceeds, wordAt(rt.level, trade.TextReturnExceeds), l.Line, units, left)
+		return operators.Rejectf(trade.CodeReturnExceeds,
+			"line %d: return quantity %d exceeds the returnable quantity %d (shipped or sold, minus earlier returns)",
+			l.Line, units, left)
 	}
 	return rt.checkLegacyPeriod(l, at)
 }

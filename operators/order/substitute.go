@@ -39,7 +39,9 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 			return nil, err
 		}
 		if resolved, err := event.ResolveLines(sh.c, sh.Products, sent); err != nil || resolved != nil || sub.SKU == sub.Replaces {
-			return nil, cmp.Or(err, operators.Rejectf(CodeSubstituteInvalid, "substitute %s is a bundle, without stock, or what was ordered", sub.SKU))
+			return nil, cmp.Or(err, operators.Rejectf(CodeSubstituteInvalid,
+				"substitute %s is not allowed: a substitute can't be a bundle, a non-stock "+
+					"product or the SKU that it replaces", sub.SKU))
 		}
 		taken, paid, err := sh.replaceUnits(s, sub.Replaces, cmp.Or(sub.ReplacesQuantity, sub.Quantity))
 		if err != nil {
@@ -75,7 +77,10 @@ func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []
 	for _, g := range given {
 		l, _ := sh.rows.ReadLine(g.Line)
 		if l.WithoutStock || g.Quantity > l.RoomFor(intake.KindShipped) {
-			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.RoomFor(intake.KindShipped)-l.Unshipped)
+			return nil, 0, operators.Rejectf(CodeSubstituteInvalid,
+				"line %d: quantity %d can't be substituted; "+
+					"the line must be a stocked product with enough unshipped units (%d left)",
+				l.Line, g.Quantity, l.RoomFor(intake.KindShipped)-l.Unshipped)
 		}
 		rest := g.Quantity
 		for _, at := range []func(*orderrow.ReservedPart) bool{func(r *orderrow.ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {

@@ -25,7 +25,9 @@ func (sh *shipping) sendToStore(p *intake.Parked) error {
 	exceeded := k.packLines(lines, given)
 	switch {
 	case exceeded != 0:
-		return operators.Rejectf(CodeShipExceeds, "line %d: more than was to be sent to %s; book the rest with stock.transferred", exceeded, store)
+		return operators.Rejectf(CodeShipExceeds,
+			"line %d: the shipment exceeds the quantity due at pickup store %s; "+
+				"record the excess with stock.transferred", exceeded, store)
 	case len(k.lines) == 0 && p.Cumulative:
 		return nil
 	case len(k.lines) == 0:
@@ -64,7 +66,8 @@ func (vd *voider) isConsignment(document string) (is bool) {
 func (vd *voider) voidConsignment(p *intake.Parked) error {
 	claims, source := vd.consignments.voidGoods(vd.c, p.Document, p.Time)
 	if len(claims) == 0 {
-		return operators.Rejectf(CodeVoidExceeds, "shipment %q has arrived at the store", p.Document)
+		return operators.Rejectf(CodeVoidExceeds,
+			"shipment %q can't be voided, because it has already arrived at the pickup store", p.Document)
 	}
 	u, released := vd.releaser.newReleaseBatch(), vd.totals.newTotal(trade.OutcomeReleased)
 	for _, l := range vd.rows.CopyLines() {

@@ -23,11 +23,6 @@ const (
 	CodeVoidExceeds = "void_exceeds"
 )
 
-const (
-	textVoidExceeds   = "line %d: void quantity %d exceeds the voidable quantity %d (shipped minus returned)"
-	textNothingToVoid = "the order has no shipped goods to void"
-)
-
 // voidShipment leads to [voider.applyVoid], once the order is decided. A number may be shipped and voided
 // several times, so a void is a repeat unless a shipment has come since the last.
 func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) error {
@@ -86,7 +81,9 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 	for _, c := range shipped {
 		l, _ := vd.rows.ReadLine(c.Line)
 		if out := l.Shipped - l.Returned; c.Quantity > out {
-			return operators.Rejectf(CodeVoidExceeds, wordAt(vd.level, textVoidExceeds), c.Line, c.Quantity, out)
+			return operators.Rejectf(CodeVoidExceeds,
+				"line %d: void quantity %d exceeds the voidable quantity %d (shipped minus returned)",
+				c.Line, c.Quantity, out)
 		}
 		before, excess := l, min(c.Quantity-c.Cancelled, l.Excess)
 		l.Shipped, l.Quantity, l.Excess, l.Cancelled = l.Shipped-c.Quantity, l.Quantity-excess, l.Excess-excess, l.Cancelled+c.Cancelled
@@ -251,7 +248,7 @@ func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, 
 		shipped = append(shipped, c)
 	}
 	if shipped == nil {
-		return nil, operators.Rejectf(CodeVoidExceeds, "%s", operators.Public(wordAt(vd.level, textNothingToVoid)))
+		return nil, operators.Rejectf(CodeVoidExceeds, "the order has no shipped goods to void")
 	}
 	return shipped, nil
 }

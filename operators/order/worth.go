@@ -57,7 +57,9 @@ func checkMatchedWorth(most *limits, lines []event.Line) error {
 		worth.addLine(l.UnitPrice, l.Quantity, l.Decimals)
 	}
 	if worth.sum.Exceeds(most.worth) {
-		return operators.Rejectf(event.CodeAmount, "as lines of its order it would be worth %s, at most %s; give each SKU one price, send it in parts, or void a mistyped shipment", worth.sum, maxWorth)
+		return operators.Rejectf(event.CodeAmount,
+			"after matching to the order's lines, the event's amount is %s, but the limit is %s; "+
+				"give each SKU one price, split the event, or void a mistyped shipment", worth.sum, maxWorth)
 	}
 	return nil
 }

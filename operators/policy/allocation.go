@@ -173,7 +173,7 @@ const (
 	// Failed condition: The condition was published by a build that supports more than this one.
 	CodeUncompiled = "uncompiled"
 	// Failed condition: Earlier rules have used up the work that one order may spend on conditions. That takes very
-	// many lines, places and rules.
+	// many lines, locations and rules.
 	CodeTooMuchWork = "too_much_work"
 )
 

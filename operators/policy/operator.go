@@ -74,7 +74,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 	n, _ := o.newest.Get(c, rowNewest)
 	n.Version++
 	if e.ExpectedVersion != 0 && e.ExpectedVersion != n.Version {
-		return operators.Rejectf(CodeChanged, "this would be version %d, not %d: the newest is %d", n.Version, e.ExpectedVersion, n.Version-1)
+		return operators.Rejectf(CodeChanged,
+			"the policy's next version is %d, but expected_version is %d; "+
+				"reapply your change to the latest version, %d", n.Version, e.ExpectedVersion, n.Version-1)
 	}
 	p := event.Policy{
 		Name: e.Name, Version: n.Version, Published: c.LogTime(),

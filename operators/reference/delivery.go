@@ -32,7 +32,8 @@ func checkService(e *event.DeliveryService, zones *TimeZones) error {
 	case e.Days == 0 && cmp.Or(e.DeliversBy, "24:00") < cmp.Or(e.Cutoff, "24:00"):
 		return rejectInvalid("delivery service %s: it delivers on the same day by %s, which is before its cutoff", e.Service, e.DeliversBy)
 	case badCost(e.Price) || e.Currency != "" && event.CheckCurrency(e.Currency) != nil:
-		return rejectInvalid("delivery service %s: price %s %q", e.Service, e.Price, e.Currency)
+		return rejectInvalid("delivery service %s: price %s is out of range, or currency %q is not an ISO 4217 code",
+			e.Service, e.Price, e.Currency)
 	case !zones.HasZone(e.Timezone):
 		return rejectInvalid("delivery service %s: timezone %q is not known, want a name such as Europe/Berlin", e.Service, operators.Public(e.Timezone))
 	}

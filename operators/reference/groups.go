@@ -30,7 +30,7 @@ func checkGroups(e *event.Location) error {
 	}
 	for i, group := range e.Groups {
 		if event.CheckName("group", group) != nil || slices.Contains(e.Groups[:i], group) {
-			return rejectInvalid("location %s: group %q is no name, or there twice", e.Location, group)
+			return rejectInvalid("location %s: group %q has an invalid name, or is listed twice", e.Location, group)
 		}
 	}
 	return nil

@@ -149,7 +149,9 @@ func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
 	}
 	if !e.Deleted && e.Decimals != before.Decimals {
 		if known { // its stock and open orders would be off by a factor of 1000
-			return operators.Rejectf(event.CodeDecimals, "product %s: %d decimals, before %d", e.SKU, e.Decimals, before.Decimals)
+			return operators.Rejectf(event.CodeDecimals,
+				"product %s: decimals can't be changed to %d from %d; use a new SKU",
+				e.SKU, e.Decimals, before.Decimals)
 		}
 		o.latest.Set(c, rowLatest, Latest{Time: c.EventTime(), Decimals: e.Decimals})
 	}

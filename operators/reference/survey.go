@@ -44,7 +44,9 @@ func (o *Operator) updateSurvey(c operators.Context, e *event.Survey) error {
 	compiled := Survey{}
 	if !e.Deleted {
 		if compiled = CompileSurvey(e); len(compiled.Spots) == 0 || len(compiled.Spots)*len(compiled.Beacons) > maxLevels {
-			return rejectInvalid("survey of %s: %d spots, %d beacons", e.Location, len(compiled.Spots), len(compiled.Beacons))
+			return rejectInvalid(
+				"the beacon site survey of %s is empty or too large (%d usable spots, %d beacons); "+
+					"spots times beacons must not exceed 8,192", e.Location, len(compiled.Spots), len(compiled.Beacons))
 		}
 	}
 	_, err := publishLatest(o, c, o.Surveys, e.Location, &compiled, e.Deleted, func(*Survey) error { return nil })

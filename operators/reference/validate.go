@@ -51,10 +51,11 @@ func checkLocation(e *event.Location) error {
 		return rejectInvalid("location %s: position %s, %s is not on earth", e.Location, e.Lat, e.Lon)
 	}
 	if e.DailyCapacity < 0 || e.DailyCapacity > maxCapacity {
-		return rejectInvalid("location %s: daily capacity %d", e.Location, e.DailyCapacity)
+		return rejectInvalid("location %s: daily capacity %d is negative or too large", e.Location, e.DailyCapacity)
 	}
 	if badCost(e.HandlingCost) || e.HandlingCost > maxHandling || badCost(e.ShippingCost) {
-		return rejectInvalid("location %s: handling cost %s, shipping cost %s", e.Location, e.HandlingCost, e.ShippingCost)
+		return rejectInvalid("location %s: handling cost %s or shipping cost %s is negative or too large",
+			e.Location, e.HandlingCost, e.ShippingCost)
 	}
 	if !isClockTime(e.Opens) || !isClockTime(e.Closes) {
 		return rejectInvalid("location %s: opens %q, closes %q, want HH:MM", e.Location, e.Opens, e.Closes)
@@ -63,7 +64,7 @@ func checkLocation(e *event.Location) error {
 		return err
 	}
 	if e.Currency != "" && event.CheckCurrency(e.Currency) != nil {
-		return rejectInvalid("location %s: currency %q", e.Location, e.Currency)
+		return rejectInvalid("location %s: currency %q is not an ISO 4217 code", e.Location, e.Currency)
 	}
 	if len(e.Pools) > maxPools {
 		return rejectInvalid("location %s: %d pools, at most %d", e.Location, len(e.Pools), maxPools)
@@ -81,10 +82,10 @@ const maxWarrantyDays = 36_525
 
 func checkProduct(e *event.Product) error {
 	if badPrice(e.Price) {
-		return rejectInvalid("product %s: price %s", e.SKU, e.Price)
+		return rejectInvalid("product %s: price %s is negative or too large", e.SKU, e.Price)
 	}
 	if e.Currency != "" && event.CheckCurrency(e.Currency) != nil {
-		return rejectInvalid("product %s: currency %q", e.SKU, e.Currency)
+		return rejectInvalid("product %s: currency %q is not an ISO 4217 code", e.SKU, e.Currency)
 	}
 	if e.Decimals != 0 && e.Decimals != event.Weighed {
 		return rejectInvalid("product %s: %d decimals, want 0 or %d", e.SKU, e.Decimals, event.Weighed)
@@ -93,7 +94,8 @@ func checkProduct(e *event.Product) error {
 		return rejectInvalid("product %s: warranty of %d days, at most %d", e.SKU, e.WarrantyDays, maxWarrantyDays)
 	}
 	if e.ReturnDays < 0 || e.SafetyStock < 0 || e.SafetyStock > event.MaxQuantity {
-		return rejectInvalid("product %s: return days %d, safety stock %d", e.SKU, e.ReturnDays, e.SafetyStock)
+		return rejectInvalid("product %s: return_days %d is negative, or safety_stock %d is negative or too large",
+			e.SKU, e.ReturnDays, e.SafetyStock)
 	}
 	if len(e.Sizes) > maxSizes || len(e.Sizes) > 0 && !slices.Contains(e.Sizes, e.SKU) {
 		return rejectInvalid("product %s: sizes must list the product itself, and at most %d SKUs", e.SKU, maxSizes)
@@ -116,7 +118,9 @@ func checkParts(e *event.Product) error {
 	case len(e.Parts) > maxParts:
 		return rejectInvalid("product %s: %d parts, at most %d", e.SKU, len(e.Parts), maxParts)
 	case len(e.Parts) > 0 && (e.WithoutStock || e.Decimals != 0):
-		return rejectInvalid("product %s: a bundle is neither weighed nor without stock", e.SKU)
+		return rejectInvalid(
+			"product %s: a bundle can't be sold by weight or be a non-stock product; omit decimals and without_stock",
+			e.SKU)
 	}
 	for _, p := range e.Parts {
 		if err := event.CheckName("sku", p.SKU); err != nil {
@@ -126,7 +130,8 @@ func checkParts(e *event.Product) error {
 			return rejectInvalid("product %s: it is a part of itself", e.SKU)
 		}
 		if p.Quantity < 1 || p.Quantity > event.MaxQuantity {
-			return rejectInvalid("product %s: %d of part %s", e.SKU, p.Quantity, p.SKU)
+			return rejectInvalid("product %s: quantity %d of bundle component %s is out of range; use 1 to 1,000,000",
+				e.SKU, p.Quantity, p.SKU)
 		}
 	}
 	return nil
@@ -137,7 +142,8 @@ func checkPrice(e *event.Price) error {
 		return rejectInvalid("price of %s: channel %q is none of %v", e.SKU, e.Channel, event.ChannelClasses)
 	}
 	if badPrice(e.Price) || event.CheckCurrency(e.Currency) != nil {
-		return rejectInvalid("price of %s: %s %q", e.SKU, e.Price, e.Currency)
+		return rejectInvalid("price of %s: amount %s is out of range, or currency %q is not an ISO 4217 code",
+			e.SKU, e.Price, e.Currency)
 	}
 	if e.Until != 0 && e.Until <= e.From {
 		return rejectInvalid("price of %s: ends at %s, before it begins", e.SKU, e.Until)
@@ -172,10 +178,12 @@ func checkReader(e *event.Reader) error {
 
 func checkBeacon(e *event.Beacon) error {
 	if e.Location == "" && e.District == "" {
-		return rejectInvalid("beacon %s: stands in no location and no district", e.Beacon)
+		return rejectInvalid("beacon %s: location and district are both missing; set at least one", e.Beacon)
 	}
 	if enter, exit := Thresholds(e); enter > 0 || exit < -maxSignal || enter-exit < MinGap {
-		return rejectInvalid("beacon %s: enter %s, exit %s dBm, want exit at least %s below", e.Beacon, enter, exit, MinGap)
+		return rejectInvalid(
+			"beacon %s: the signal thresholds enter %s and exit %s must be between -200 and 0 dBm, "+
+				"with exit at least %s below enter", e.Beacon, enter, exit, MinGap)
 	}
 	return nil
 }
@@ -196,7 +204,7 @@ func checkDistrict(e *event.District) error {
 		return rejectInvalid("district %s: position %s, %s is not on earth", e.District, e.Lat, e.Lon)
 	}
 	if e.Radius < 0 || e.Radius > maxRadius {
-		return rejectInvalid("district %s: radius %d m", e.District, e.Radius)
+		return rejectInvalid("district %s: radius %d m is negative or too large", e.District, e.Radius)
 	}
 	return nil
 }

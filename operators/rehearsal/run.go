@@ -22,7 +22,7 @@ func Run(r operators.Reader, q *Question, stage Stage) *Answer {
 	for i := range q.Rows {
 		c.beginRow(q.Rows[i].Time)
 		err := stage.applyRow(c, q.Rows[i].Event.unwrap())
-		answer.Outcomes[i] = describeOutcome(err)
+		answer.Outcomes[i] = describeOutcome(err, operators.LevelOf(r))
 		if err == nil || errors.Is(err, operators.ErrDuplicateNoted) {
 			answer.Published = append(answer.Published, c.published...)
 		} else {
@@ -58,7 +58,7 @@ func (s *Stage) applyRow(c *call, e state.Visitable) (err error) {
 	return nil
 }
 
-func describeOutcome(err error) Outcome {
+func describeOutcome(err error, level uint8) Outcome {
 	switch {
 	case err == nil:
 		return Outcome{}
@@ -67,7 +67,7 @@ func describeOutcome(err error) Outcome {
 	}
 	outcome := Outcome{Code: operators.CodeOf(err)}
 	if r, ok := errors.AsType[*operators.Rejection](err); ok {
-		outcome.Detail = r.Detail
+		outcome.Detail = r.DetailAt(level)
 	}
 	return outcome
 }

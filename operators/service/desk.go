@@ -160,7 +160,9 @@ func (o *Desk) updateAgent(c operators.Context, e *event.AgentStatus) error {
 	case !known && o.agents.Count(c) >= maxAgents:
 		return operators.Rejectf(CodeAgentInvalid, "there are %d agents already", maxAgents)
 	case c.EventTime() < a.Updated && len(e.Keep) > 0: // the newer one may have changed other fields, so this change would be lost
-		return operators.Rejectf(CodeAgentInvalid, "a newer status has overtaken this change")
+		return operators.Rejectf(CodeAgentInvalid,
+			"the agent already has a newer status, so this partial update was not applied; "+
+				"resend it with a current time")
 	case c.EventTime() < a.Updated: // a newer status has overtaken it
 		return nil
 	}

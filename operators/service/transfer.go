@@ -78,7 +78,7 @@ func (tx *deskTxn) findTransferred(e *event.ServiceTransferred) (*Ticket, error)
 func checkOrigin(t *Ticket, e *event.ServiceTransferred) error {
 	switch {
 	case t.Agent != "" && e.FromStaff == "":
-		return refuseTransfer("an agent has the contact by now, and from_staff does not name them")
+		return refuseTransfer("the contact is now assigned to an agent; set from_staff to that agent")
 	case t.Agent != "" && t.Agent == e.ToStaff:
 		return refuseTransfer("%s has the contact already", e.ToStaff)
 	case t.Agent == "" && e.ToSkill != "" && slices.Equal(t.Skills, []string{e.ToSkill}):

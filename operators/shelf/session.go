@@ -109,7 +109,9 @@ func checkStart(e *event.CountStarted) error {
 		err, size = cmp.Or(err, event.CheckName("zone or reader", name)), size+len(name)
 	}
 	if size > maxNameBytes {
-		return operators.Rejectf(CodeSessionInvalid, "zones and readers of %d bytes, at most %d", size, maxNameBytes)
+		return operators.Rejectf(CodeSessionInvalid,
+			"the count session's zone and reader names take %d bytes, but the limit is %d; split the count",
+			size, maxNameBytes)
 	}
 	return err
 }
@@ -127,7 +129,9 @@ func (o *Session) startSession(c operators.Context, e *event.CountStarted) error
 		(s.takesTags() || c.EventTime() <= s.Ended):
 		return operators.ErrDuplicate
 	default:
-		return operators.Rejectf(CodeSessionReused, "session %s began at %s on %s", e.Session, s.Location, s.Started)
+		return operators.Rejectf(CodeSessionReused,
+			"count session %s already exists (location %s, started %s); use a new session name",
+			e.Session, s.Location, s.Started)
 	}
 	s.Location, s.Zones, s.Readers, s.Started = e.Location, e.Zones, e.Readers, c.EventTime()
 	o.RequestIndex.Emit(c, censusKey, &event.IndexRequested{Location: e.Location})

@@ -56,7 +56,9 @@ func (o *Event) admitEvent(c operators.Context, a *Admission) error {
 		return nil
 	}
 	if e.Hash != c.Key() && first.Captured && o.meaning.Count(c) == 0 {
-		return operators.Rejectf(operators.CodeLate, "the event was captured before the upgrade, so its declaration must repeat it")
+		return operators.Rejectf(operators.CodeLate,
+			"the EPCIS event was captured before the cluster upgrade, "+
+				"so its error declaration must repeat the original event's content")
 	}
 	row, known := o.findRow(c, e)
 	isDeclaredByID := o.status.Stored(c, looseRows+e.EventID) != nil

@@ -66,7 +66,7 @@ func checkAnswer(e *event.ProposalAnswered) error {
 	case e.Kind != event.ProposalTransfer && e.SKU == "" && e.Query == "" && len(e.SKUs) == 0:
 		return operators.Rejectf(CodeInvalid, "sku, skus and query are all missing")
 	case e.Query != "" && (e.SKU != "" || len(e.SKUs) > 0):
-		return operators.Rejectf(CodeInvalid, "query stands in place of sku and skus; answer them apart")
+		return operators.Rejectf(CodeInvalid, "query can't be combined with sku or skus; send separate responses")
 	case len(e.SKUs) > maxBundleLines:
 		return operators.Rejectf(CodeInvalid, "%d skus, at most %d", len(e.SKUs), maxBundleLines)
 	case e.Quantity != 0:
@@ -88,7 +88,8 @@ func checkQuantity(e *event.ProposalAnswered) error {
 	case e.Kind != event.ProposalTransfer && !buysGoods(e.Kind):
 		return operators.Rejectf(CodeInvalid, "a proposal of kind %s moves and buys no goods, so it has no quantity to change", e.Kind)
 	case skus != 1:
-		return operators.Rejectf(CodeInvalid, "a quantity is of exactly one sku, and the answer names %d", skus)
+		return operators.Rejectf(CodeInvalid,
+			"a response with a quantity must specify exactly one SKU, but this response specifies %d", skus)
 	}
 	return nil
 }

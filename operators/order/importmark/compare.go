@@ -47,9 +47,12 @@ func compareMarks(kind, number string, stored, sent *Mark) error {
 func (c *comparison) rejectRow(kind, number, how string) error {
 	differences := operators.Public(strings.Join(c.differences, ", "))
 	if number == "" {
-		return operators.Rejectf(CodeImportConflict, "such a %s %s with %s; if this is a further one, give it a document number", kind, operators.Public(how), differences)
+		return operators.Rejectf(CodeImportConflict,
+			"a similar %s %s with %s; if this row is a separate event, give the row a document number",
+			kind, operators.Public(how), differences)
 	}
-	return operators.Rejectf(CodeImportConflict, "%s %s %s with %s; an import corrects nothing", kind, number, operators.Public(how), differences)
+	return operators.Rejectf(CodeImportConflict, "%s %s %s with %s; an import can't change existing records",
+		kind, number, operators.Public(how), differences)
 }
 
 func (c *comparison) addDifference(format string, args ...any) {

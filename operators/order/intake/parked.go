@@ -82,7 +82,9 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 		return true
 	})
 	if events >= maxParked && !strings.HasPrefix(p.Kind, KindNotice) {
-		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
+		return operators.Rejectf(CodeTooManyParked,
+			"%d events are already waiting for this order, which is the limit; redrive once the order is decided",
+			events)
 	}
 	row := ZeroPad(int64(max(p.Time, p.Behind)), 19) + "/" + ZeroPad(number+1, 10)
 	parked := *p

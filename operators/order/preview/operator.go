@@ -59,7 +59,7 @@ func (o *Operator) answerPreview(r operators.Reader, q *Question) (*Answer, erro
 	t := &turn{orders: o.Allocation, run: &run{Overlay: operators.NewOverlay(r, q.Now)}, question: q}
 	err = t.applyIntervention(len(before.Lines))
 	if refusal, isRefused := errors.AsType[*operators.Rejection](err); isRefused {
-		return &Answer{Code: refusal.Code, Detail: refusal.Detail}, nil
+		return &Answer{Code: refusal.Code, Detail: refusal.DetailAt(operators.LevelOf(r))}, nil
 	}
 	if err != nil || len(t.answer.Stock)+len(t.answer.Capacities) > 0 {
 		return &t.answer, err

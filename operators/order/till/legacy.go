@@ -15,9 +15,6 @@ import (
 func listLimits(current limits) (byLevel [math.MaxUint8 + 1]limits) {
 	for level := range byLevel {
 		l := current
-		if level < feature.PlainTexts {
-			l.returnExceeds = "line %d: %d returned, %d are out"
-		}
 		if level < feature.LargeShipments {
 			l.effects, l.contentRows = 0, 0
 		}

@@ -52,7 +52,9 @@ func (r *Receipt) repeatError(at state.Time, lines []event.Line) error {
 	if r.hashContent() == hashSale(lines) && max(r.Time-at, at-r.Time) <= repeatedWithin {
 		return operators.ErrDuplicate
 	}
-	return operators.Rejectf(CodeReceiptReused, "another sale has this number, of %s", r.Time)
+	return operators.Rejectf(CodeReceiptReused,
+		"another sale, at time %s, already has this receipt number; "+
+			"include the POS terminal and date in receipt numbers", r.Time)
 }
 
 // findFirstRow returns the [Receipt.FirstRow] of a sale, or 0.

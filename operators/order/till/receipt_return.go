@@ -61,7 +61,7 @@ func (o *Sales) matchReturn(c operators.Context, e *ReturnClaimed) error {
 	var refusal *operators.Rejection
 	err := o.takeBack(c, e, answer)
 	if e.Direct && errors.As(err, &refusal) {
-		answer = &ReturnMatched{Code: refusal.Code, Detail: refusal.Detail}
+		answer = &ReturnMatched{Code: refusal.Code, Detail: refusal.DetailAt(c.Level())}
 	} else if err != nil {
 		return err
 	}

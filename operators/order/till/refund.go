@@ -23,7 +23,6 @@ type storedSale struct {
 	basket    trade.Basket     // of those lines
 	bySKU     map[string][]int // see [trade.Basket.IndexGoods]
 	reclaimed *trade.Reclaimed // to be stored; nil if there is nothing to remember
-	limits    *limits          // of the active feature level
 }
 
 func (s *storedSale) addChunk(row string, chunk *ReceiptContent) {
@@ -58,7 +57,6 @@ func newBasket(lines []event.Line, notes []LineNote) trade.Basket {
 
 // takeLines returns the goods of a return, numbered anew, and the credit that they take back. It notes them as returned.
 func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.RefundLine, credit state.Decimal, err error) {
-	s.limits = &limitsByLevel[level]
 	s.basket = newBasket(s.lines, s.notes)
 	s.bySKU = s.basket.IndexGoods()
 	isPriced := e.Currency == "" || e.Currency == s.currency // prices in another currency are not used
@@ -111,7 +109,9 @@ func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line, sold []in
 	for len(sold) > 0 && wanted > 0 {
 		first, n, bundle := &s.notes[sold[0]], 1, ""
 		if decimals := s.lines[sold[0]].Decimals; decimals != l.Decimals {
-			return nil, operators.Rejectf(event.CodeDecimals, "line %d: %d decimals, sold with %d", l.Line, l.Decimals, decimals)
+			return nil, operators.Rejectf(event.CodeDecimals,
+				"line %d: the quantity has decimals set to %d, but the receipt's line has %d; use the receipt's value",
+				l.Line, l.Decimals, decimals)
 		}
 		if first.Bundle == l.SKU {
 			for bundle = l.SKU; n < len(sold) && s.notes[sold[n]].BundleLine == first.BundleLine; {
@@ -133,7 +133,9 @@ func (s *storedSale) takeLine(goods []trade.RefundLine, l *event.Line, sold []in
 		sold, wanted = sold[n:], wanted-units
 	}
 	if wanted > 0 {
-		return nil, operators.Rejectf(trade.CodeReturnExceeds, s.limits.returnExceeds, l.Line, l.Quantity, l.Quantity-wanted)
+		return nil, operators.Rejectf(trade.CodeReturnExceeds,
+			"line %d: return quantity %d exceeds the returnable quantity %d (shipped or sold, minus earlier returns)",
+			l.Line, l.Quantity, l.Quantity-wanted)
 	}
 	return goods, nil
 }

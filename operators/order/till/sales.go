@@ -68,11 +68,10 @@ type limits struct {
 	inlineLines          int        // that a receipt's own row can hold
 	lateDays             int64      // for which content is kept after the return period
 	keptForCredit        state.Time // from the time of the sale
-	returnExceeds        string     // the stored text for a return of too many units
 }
 
 var limitsByLevel = listLimits(limits{effects: maxEffects, contentRows: maxRaisedRows, inlineLines: contentLines,
-	lateDays: lateReturnDays, keptForCredit: maxContentDays * state.Day, returnExceeds: trade.TextReturnExceeds})
+	lateDays: lateReturnDays, keptForCredit: maxContentDays * state.Day})
 
 // FindRaisedLimit tells the core which limits of a call the largest receipts need raised.
 func (o *Sales) FindRaisedLimit(level uint8, code string, t *state.Table) int {

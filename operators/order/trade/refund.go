@@ -214,7 +214,3 @@ const (
 	// Remedy: Upgrade, then redrive. The return is recorded and raises an alert.
 	CodeReturnLate = "return_late"
 )
-
-// TextReturnExceeds is the format of a rejection with [CodeReturnExceeds], for orders and receipts.
-const TextReturnExceeds = "line %d: return quantity %d exceeds the returnable quantity %d " +
-	"(shipped or sold, minus earlier returns)"
