@@ -118,9 +118,10 @@ const (
 	// Bug: A table would have more rows than its declared limit.
 	CodeTooManyRows = "too_many_rows"
 	CodeUnknownType = "unknown_type" // no stage of the topology takes this event type
-	// Dead letter: The event arrived too late. A stock count may be 2 days late, because older movements are deleted. A
-	// beacon ping cannot change a finalised visit. No event can change a closed window or join. Under the replay clock,
-	// an event may be 31 days behind log time. See docs/extend/windows-and-joins.md#time-and-late-events.
+	// Dead letter: The event arrived too late. A stock count may be at most 2 days late, because older movements are
+	// deleted. A beacon ping cannot change a finalised visit. No event can change a closed window or join. Under the
+	// replay clock, an event may be at most 31 days behind log time (the cluster's clock). See
+	// docs/extend/windows-and-joins.md#time-and-late-events.
 	// Remedy: Repeat a late stock count. A late ping cannot be recovered.
 	CodeLate = "late"
 	// Dead letter: `time` is more than 5 minutes after the leader's clock.

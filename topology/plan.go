@@ -112,7 +112,7 @@ const ConflateEvery = 100 * state.Millisecond
 
 // IndexLifetime is how long a decision can be found by its id.
 //
-// Limit (retention): The index of decisions.
+// Limit (retention): A decision's entry in the index of decision ids.
 // Beyond: The decision can't be looked up by id.
 const IndexLifetime = 7 * state.Day
 

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/internal/lib/contain"
 )
 
-// Limit (retention): Backtest results that a node keeps until it stops.
+// Limit (retention, backtests): The latest backtest results on a node. They are lost when the node stops.
 // Beyond: The oldest result is deleted.
 const maxKept = 4
 

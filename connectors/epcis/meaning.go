@@ -19,7 +19,7 @@ const (
 	defaultSource = "epcis"
 	// maxPayloadBytes leaves room for the envelope in a message between groups.
 	//
-	// Limit (events): An EPCIS event, together with the keys of its objects.
+	// Limit (events): Size of an EPCIS event plus the ids of the objects that it lists.
 	// Beyond (refusal): The event is rejected, with the advice to split it.
 	maxPayloadBytes = state.MaxOutboxBytes - 16<<10
 	objectOverhead  = 16 // bytes, encoded

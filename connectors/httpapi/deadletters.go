@@ -106,7 +106,7 @@ type deadLetterCount struct {
 
 // maxCountedLetters bounds the dead letters that a count holds in memory.
 //
-// Limit (api): Dead letters that are counted by code.
+// Limit (api): Dead letters that `GET /v1/dead-letter-counts` counts.
 // Beyond (refusal): Newer dead letters are not counted, and `complete` is false.
 const maxCountedLetters = 10_000
 

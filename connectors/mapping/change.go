@@ -25,7 +25,7 @@ const (
 	// neither `transactions` nor `grace`.
 	// Beyond: Orders that lose units are re-sourced.
 	defaultGrace = 10 * state.Second
-	// Limit (stock): The `grace` of a mapping.
+	// Limit (stock): A mapping's `grace`: how long a captured stock count is delayed if it would remove reserved units.
 	// Beyond (refusal): The mapping is rejected.
 	maxGrace = state.Hour
 )

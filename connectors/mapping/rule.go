@@ -59,7 +59,8 @@ var (
 
 // maxInheritedBytes keeps the work linear in a mapping's size, because each rule compiles what it inherits.
 //
-// Limit (api): Size of a mapping's top-level `type`, `id`, `source` and `time`, multiplied by the number of rules.
+// Limit (api): Size of a mapping's top-level `type`, `id`, `source` and `time`, counted once per rule because each rule
+// inherits these fields.
 // Beyond (refusal): A new mapping is rejected.
 const maxInheritedBytes = 1 << 20
 

@@ -112,7 +112,7 @@ func (tx *txn) splitBatch() (members [][]byte, code string) {
 
 // maxBatchBytes bounds a batch's members together with their copies of its defaults.
 //
-// Limit (events): Total size of a batch, counting its context once per event.
+// Limit (events): Total size of an event batch, counting the fields that its events share (the context) once per event.
 // Beyond (refusal): The batch is rejected with `too_large`.
 const maxBatchBytes = 4 * MaxRecordBytes
 

@@ -126,6 +126,8 @@ const (
 	// CodeLineDuplicate: two lines with one number.
 	CodeLineDuplicate = "line_duplicate"
 	// CodeIdentifierInvalid: an identifier whose type is not a short word.
+	//
+	// Advice: A type has 1 to 32 letters, digits, hyphens and underscores, and begins with a letter.
 	CodeIdentifierInvalid = "identifier_invalid"
 	// CodeIdentifierMangled: an id, a name or an identifier such as 1E+05.
 	CodeIdentifierMangled = "identifier_mangled"
@@ -133,6 +135,8 @@ const (
 	CodeTagInvalid = "tag_invalid"
 	// CodeIdentifiersMissing: fewer identifiers than the type needs, without
 	// those that identify nobody.
+	//
+	// Advice: Placeholders are values that identify nobody, such as `guest`.
 	CodeIdentifiersMissing = "identifiers_missing"
 	// CodeDryRun: a field or header asks for a dry run. See [IsDryRun].
 	CodeDryRun = "dry_run_unsupported"

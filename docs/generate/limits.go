@@ -6,6 +6,7 @@ import (
 	"go/constant"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"anabranch.dev/state"
@@ -23,11 +24,14 @@ These maximum sizes, counts and retention periods are built in. Adjustable limit
   ~anabranch_core_forgotten_total~ counts each drop. Its ~limit~ label is the name in the table.
   Omissions from query responses are not counted.
 
-Two kinds of work are not split into steps, so they delay the Raft group's other events:
+Long work is split into *steps*, so that the Raft group can process other events in between. Two kinds of work are not
+split, so they delay those events:
 
 - Processing one event. The work grows with the number of lines in an order, sale or return.
 - Firing all timers that are due at the same time, such as the timers of backorders with the same promised date, or the
   next step for every case on a pallet.
+
+Limits for a [large chain](features/large-chains.md) apply to SKUs that are stocked at many locations.
 `
 
 // A limitSection has the limits whose mark names its subject, as in "Limit (orders): Lines of an order."
@@ -152,6 +156,10 @@ func formatLimit(v typedValue, unit string) (string, error) {
 		return formatDuration(state.Time(n)), nil
 	case unit == "bytes":
 		return formatBytes(n), nil
+	}
+	// The unit "times 64" marks a constant that counts rows of 64 items each.
+	if factor, err := strconv.ParseInt(strings.TrimPrefix(unit, "times "), 10, 64); err == nil {
+		return formatCount(n * factor), nil
 	}
 	return strings.TrimSpace(formatCount(n) + " " + unit), nil
 }

@@ -9,6 +9,7 @@ import (
 func TestLimitValues(t *testing.T) {
 	for _, c := range []struct{ argument, declaration, want string }{
 		{"stock", "maxThings = 1 << 16", "65,536"},
+		{"stock, times 64", "maxThings = 100", "6,400"},
 		{"stock", "maxThings = (7 + 2) / 2", "4"},
 		{"stock", "maxThings = max(2, 9, 4)", "9"},
 		{"stock", "maxThingBytes = 2 * state.MaxRowBytes", "128 KiB"},

@@ -28,7 +28,8 @@ type letterSearch struct {
 
 const (
 	// Limit (events): Dead letters that an erasure searches in one step.
-	// Beyond (steps): The search continues in later steps. Meanwhile the erasure is `undelivered`.
+	// Beyond (steps): The search continues in later steps. Until it ends, the erasure is incomplete and has the status
+	// `undelivered`.
 	stepLetters = 64
 	// stepLetterBytes ends a step early, because a letter may hold a whole record.
 	stepLetterBytes = 64 << 10

@@ -23,7 +23,8 @@ const (
 	// Alarm (critical after 30 seconds): Kafka rejects a write, which blocks all of the group's output. The alarm
 	// clears when the cause is fixed. See docs/operate/kafka.md#rejected-writes.
 	codeDeliveryRefused = "delivery_refused"
-	// Alarm (critical): The progress topic contradicts the outbox or is unreadable, or a record cannot be encoded.
+	// Alarm (critical): Output to Kafka has stopped. The progress topic, which tracks delivered records, is unreadable
+	// or inconsistent with the group's pending output. Or a record cannot be encoded.
 	codeDeliveryStopped = "delivery_stopped"
 	// Alarm (critical): Another producer with the same transactional ids fenced the leader three times in a minute.
 	codeDeliveryFenced = "delivery_fenced"
@@ -32,11 +33,12 @@ const (
 	// Alarm (not critical): `cluster pause` has stopped event processing. `--undo` resumes it. See
 	// docs/operate/regrouping.md#the-pause.
 	codePaused = "paused"
-	// Alarm (critical beyond an hour): Log time is over a minute ahead of the leader's clock. See
+	// Alarm (critical beyond an hour): Log time (the cluster's clock) is over a minute ahead of the leader's clock. See
 	// docs/operate/failures.md#a-wrong-clock.
 	codeLogTimeAhead = "log_time_ahead"
-	// Alarm (not critical): The leader's clock is over a minute ahead of log time, and no event's timestamp confirms
-	// its time. See docs/operate/failures.md#a-wrong-clock.
+	// Alarm (not critical): The leader's clock is over a minute ahead of log time (the cluster's clock). Log time has
+	// not followed, because no event timestamp confirms that the leader's clock is right. See
+	// docs/operate/failures.md#a-wrong-clock.
 	codeLogTimeBehind = "log_time_behind"
 	// Alarm (not critical): Another cluster with the same name wrote to Kafka in the last 15 to 30 seconds.
 	codeClusterNameShared = "cluster_name_shared"

@@ -76,7 +76,7 @@ const (
 	// groups.
 	// Beyond (refusal): Requests get 429 `overloaded`. Messages are dropped, and their senders retry.
 	defaultQueueBytes = 8 << 20
-	// Limit (queues): Records in a group's outbox.
+	// Limit (queues): Records in a group's outbox (output that Kafka has not yet confirmed).
 	// Beyond (steps): Events and commands wait.
 	defaultOutboxRecords = 100_000
 )

@@ -12,8 +12,8 @@ import (
 // maxCases bounds each of an identifier's lists of cases and of orders.
 //
 // Limit (customers): Receipts and service cases linked to one customer identifier within a year.
-// Beyond (forgets buyer_cases): The oldest receipt, or else an earlier service case, is unlinked from the customer.
-// Returns against that receipt are still recorded, but do not update the customer profile.
+// Beyond (forgets buyer_cases): The oldest receipt is unlinked from the customer, or an earlier service case if there
+// is no receipt. Returns against an unlinked receipt are still recorded, but do not update the customer profile.
 const maxCases = 2_000
 
 const (

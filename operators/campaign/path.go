@@ -51,8 +51,9 @@ const (
 	maxTouches   = 100
 	maxPathBytes = 16 << 10
 	// Limit (credit): Brands for which one customer identifier's campaign touchpoints are kept.
-	// Beyond (forgets campaign_touches): Further brands' campaigns get no attribution from this identifier, and every
-	// landing counts as a click. The campaign report shows a warning.
+	// Beyond (forgets campaign_touches): Further brands' campaigns get no attribution from this identifier. Their
+	// landings (events with UTM parameters) are not deduplicated, so each counts as a click. The campaign report shows
+	// a warning.
 	maxPaths = 2_000 // an erasure deletes them in one call
 )
 

@@ -31,9 +31,9 @@ const (
 )
 
 const (
-	// Limit (retention): Buffered rows of a change data capture (CDC) snapshot, measured from the latest row. The same
-	// wait applies to a transaction whose records were written over 2 seconds apart, because a connector restart resets
-	// row counts.
+	// Limit (retention): Rows of a change data capture (CDC) snapshot, which are buffered until no row has arrived for
+	// this long. A transaction also waits this long if its records were written over 2 seconds apart: the connector may
+	// have restarted, which makes the transaction's row count unreliable.
 	// Beyond: The buffered orders are sourced. Rows that arrive later are applied as order edits.
 	settleTime = 5 * state.Second
 	// maxSpan is less than a restart of the connector takes.

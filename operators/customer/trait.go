@@ -37,8 +37,8 @@ func (ts *traitStore) indexTraits(label string, traits []event.Trait) {
 
 // maxStoredTraits leaves room for traits that the policy no longer declares, or does not yet in this group.
 //
-// Limit (customers): Traits of one identifier, with those that the policy no longer declares.
-// Beyond (forgets undeclared_traits): Those that it does not declare are dropped.
+// Limit (customers): Traits per customer identifier, including traits that the `traits` policy no longer declares.
+// Beyond (forgets undeclared_traits): The undeclared traits are dropped.
 const maxStoredTraits = 4 * policy.MaxTraits
 
 func (ts *traitStore) addTraits(table operators.Table[TraitSet], name string, traits []event.Trait) {

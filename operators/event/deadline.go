@@ -17,10 +17,11 @@ type DeadlinesPolicy struct {
 	// The time allowed to collect a ready pickup order. With 0, only the pickup window applies.
 	CollectWithin state.Time `v:"collect_within_us"`
 
-	// With `source_again: always`, the delay between an overdue alert and re-sourcing the order. It is also the maximum
-	// notice that an alert gives before an order is re-sourced to meet its promised date.
+	// With `source_again: always`, the delay between an overdue alert and re-sourcing the order. If an order is
+	// re-sourced to meet its promised date, the alert comes at most this long beforehand.
 	Grace state.Time `v:"grace_us"`
-	// The maximum time set aside for re-sourcing, so that another location can still meet the promised date.
+	// Caps the fallback period: the last quarter of the time available to fulfil an order, in which another location
+	// can take over and still meet the promised date.
 	Lead state.Time `v:"lead_us"`
 	// When an overdue order is re-sourced: `never`, only to meet the promised date (`promise`), or after every missed
 	// deadline (`always`). Empty means `promise` in a new cluster and `never` in an upgraded cluster.

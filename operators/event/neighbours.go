@@ -28,7 +28,7 @@ type Neighbour struct {
 
 // MaxNeighbours bounds the neighbours of an SKU.
 //
-// Limit (reference): Neighbours of an SKU.
+// Limit (reference): Neighbours (related products for recommendations) of an SKU.
 // Beyond (refusal): The record is rejected with `reference_invalid`.
 const MaxNeighbours = 50
 

@@ -134,7 +134,8 @@ type AllocationPolicy struct {
 	SafetyStock int64 `v:"safety_stock"`
 	// The return period in days, for products without their own `return_days`; 0 to 400.
 	ReturnDays int64 `v:"return_days"`
-	// The sourcing timeout in log time, after which a decision is forced; 1 ms to 1 hour.
+	// How long sourcing may take, in log time (the cluster's clock). The order is then decided with the units reserved
+	// so far; 1 ms to 1 hour.
 	OrderTimeout state.Time `v:"order_timeout_us"`
 	// How long unshipped goods stay reserved; 1 minute to 365 days.
 	ReservationTTL state.Time `v:"reservation_ttl_us"`
@@ -155,7 +156,8 @@ type AllocationPolicy struct {
 	RejectionCost state.Decimal `v:"rejection_cost"`
 	// Locations whose order acceptance rate is below this threshold are not chosen; 0 to 1.
 	AcceptanceFloor state.Decimal `v:"acceptance_floor"`
-	// Which locations raise `out_of_stock` as soon as they sell out, without a `stock.asked`. Empty means `online`.
+	// Which locations raise an `out_of_stock` alert as soon as an SKU sells out, instead of only after a stock enquiry
+	// (`stock.asked`). Empty means `online`.
 	DepletionAlerts string           `v:"depletion_alerts" privacy:"kept" rules:"words=depletion_alerts"`
 	Rules           []AllocationRule `v:"rules"` // up to 32 conditional rules that exclude a location or add to its cost
 	// If true, an online order counts as demand in assortment proposals for the store nearest its destination; see
@@ -217,7 +219,8 @@ type ValuePolicy struct {
 	// A channel counts towards `channel_factors` for this many days after the customer last used it; 1 to 730.
 	ChannelDays int64 `v:"channel_days"`
 	// From 1 to 5 multipliers of the value index, for customers who use one channel, two channels and so on. The
-	// factors must increase, and no increase may exceed the previous increase.
+	// factors must increase, and no increase may exceed the previous increase: 1, 1.3, 1.5 is valid, but 1, 1.2, 1.5 is
+	// not.
 	ChannelFactors []ChannelFactor `v:"channel_factors"`
 	HalfLifeDays   int64           `v:"half_life_days"` // the half-life of an engagement's value, in days; 1 to 730
 	// The value that each kind of engagement adds to a customer's index, before decay; 0 to 90,000,000 unless stated

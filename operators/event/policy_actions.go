@@ -19,7 +19,8 @@ type ActionPolicy struct {
 	CoolDown state.Time    `v:"cool_down_us"`
 	NewShare state.Decimal `v:"new_share"` // the share of offered items that the customer has neither bought nor looked at; 0 to 1
 	Nothing  state.Decimal `v:"nothing"`   // the minimum priority that a marketing action needs to be offered; 0 to 1
-	// The customer value index at which an action's priority is multiplied by 1.5; above 0, up to 1,000,000.
+	// Sets how customer value raises an action's priority. The priority is multiplied by 1 + value index / (value index
+	// + `half_value`); above 0, up to 1,000,000.
 	HalfValue state.Decimal `v:"half_value"`
 	Delivery  state.Time    `v:"delivery_us"` // the delivery time that an offer promises for goods in stock; 0 to 400 days
 

@@ -9,7 +9,8 @@ type CreditPolicy struct {
 	// `retail.credits` topic.
 	Enabled bool        `v:"enabled"`
 	Split   CreditSplit `v:"split"` // each role's share of a sale; the shares must sum to 1. See docs/reference/features/attribution.md#roles
-	// If true, a sale to which both online and offline channels contributed counts towards both sales targets.
+	// If true, a sale to which both online and offline channels contributed counts in full towards both the online and
+	// the offline sales target.
 	BothTargets bool `v:"both_targets"`
 
 	// The attribution window before a sale for store associates and service agents; up to 90 days.

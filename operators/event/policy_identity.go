@@ -8,14 +8,15 @@ type IdentityPolicy struct {
 	// Up to 32 identifier types that represent an account. Two customers who both have accounts merge only by an
 	// authenticated link.
 	Known []string `v:"known" privacy:"kept" rules:"lower"`
-	// Up to 32 limits on a person's new identifiers of one type within a time window.
+	// Up to 32 limits on a person's new identifiers of one type within a time window. A link that would exceed a limit
+	// merges no customers.
 	Limits []IdentifierLimit `v:"limits"`
 	// The weight of identifier links by their `rule`. An unlisted rule has weight 0.
 	Rules []LinkRule `v:"rules"`
 	// Up to 32 identifier types that identify a person, not a device.
 	Persons []string `v:"persons" privacy:"kept" rules:"lower"`
 	// An identifier, such as a device, is treated as shared between people if it is linked to more than this many
-	// identifiers of one type in `persons`; 1 to 500.
+	// identifiers of one type in `persons`; 1 to 500. A shared identifier identifies nobody.
 	SharedAbove int64 `v:"shared_above"`
 	// The event-time window in which links count towards `shared_above`; above 0.
 	SharedWithin state.Time `v:"shared_within_us"`

@@ -28,7 +28,7 @@ type ExecutionTargets struct {
 	Bar state.Decimal `v:"bar"` // below this score a store raises an `execution.alert`
 	// The score that a store must regain before it can raise another alert; at least `bar`.
 	Recovered  state.Decimal `v:"recovered"`
-	CountEvery state.Time    `v:"count_every_us"` // the maximum age of a store's last stock count; 1 to 400 days
+	CountEvery state.Time    `v:"count_every_us"` // how often a store must count, for `counts_on_time`; 1 to 400 days
 
 	KnownCustomers state.Decimal `v:"known_customers"` // the target share of sales with an identified customer
 	TagsRead       state.Decimal `v:"tags_read"`       // the target share of RFID tags that stock counts read as expected

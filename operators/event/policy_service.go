@@ -8,10 +8,11 @@ type ServicePolicy struct {
 	RobotKinds []string     `v:"robot_kinds" privacy:"kept"` // up to 100 contact kinds that are routed to the bot
 	Groups     []SkillGroup `v:"groups"`                     // up to 32 skill groups, for contacts that specify no `skill`
 
-	// How long a customer's contacts are routed to their last agent, even if the agent is suspended; up to 31 days.
+	// For how long after serving a customer an agent gets that customer's new contacts, even while suspended (signed
+	// in, but taking no other contacts); up to 31 days.
 	OwnAgent state.Time `v:"own_agent_us"`
-	// How long a customer's contacts are routed to their last agent, unless the agent is suspended; from `own_agent_us`
-	// to 31 days.
+	// For how long after serving a customer an agent gets that customer's new contacts, unless the agent is suspended;
+	// from `own_agent_us` to 31 days.
 	FormerAgent state.Time `v:"former_agent_us"`
 	// An unresolved contact ends this long after the customer's last message; 1 second to 4 hours.
 	Timeout state.Time `v:"timeout_us"`

@@ -143,7 +143,8 @@ const (
 
 // MaxItemZones is in how many zones of a location one item is told apart.
 //
-// Limit (stores): Zones per location in which one product is tracked separately. Twice as many count results are kept.
+// Limit (stores): Zones per location in which one product is tracked separately. The product also keeps up to 128
+// per-zone results of count sessions.
 // Beyond (forgets zone_counts): Tags in further zones count for the location as a whole. The oldest counts are dropped.
 const MaxItemZones = 64
 

@@ -12,8 +12,8 @@ import (
 // ReportsPolicy controls whether reports count live sales and orders. Trade reports include imported history either
 // way. See docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
-	// If true, the trade, sales and fulfilment reports count shipments, POS sales and sourcing decisions, and
-	// customers' older purchases are retained. A new cluster starts with true.
+	// If true, the trade, sales and fulfilment reports count shipments, POS sales and sourcing decisions, and purchases
+	// are retained after they drop out of a customer's timeline. A new cluster starts with true.
 	CountSales bool `v:"count_sales"`
 
 	// If true, each customer's activity is also tracked per brand; see docs/reference/features/brand-customers.md.

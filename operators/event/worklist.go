@@ -54,14 +54,15 @@ type WorklistsPolicy struct {
 	// The maximum worklist items per location and day, from 1 to 200. All transfers from one source are one item.
 	MaxItems int64         `v:"max_items"`
 	MaxSpend state.Decimal `v:"max_spend"` // a location's daily purchasing budget; requires `currency`. 0 means no limit
-	// The currency of all worklists and `max_spend`; if empty, it depends on the location.
+	// The currency of all worklists and `max_spend`. If empty, a worklist uses its location's currency, or else the
+	// `allocation` policy's, or else the commonest among its proposals.
 	Currency  string        `v:"currency" privacy:"shown" rules:"currency"`
 	CostShare state.Decimal `v:"cost_share"` // what goods cost, as a share of their selling price; 0.01 to 1
 	// The local time, as HH:MM, at which the daily worklist is published. A change does not bring forward an already
 	// scheduled worklist.
 	WriteAt string `v:"write_at" privacy:"kept"`
-	// The minimum delay between an idle location's first proposal and its worklist, so that further proposals can be
-	// included; 1 second to 12 hours.
+	// If a location has no worklist scheduled, the minimum delay between a new proposal and the next worklist, so that
+	// further proposals can be included; 1 second to 12 hours.
 	Gather state.Time `v:"gather_us"`
 	// How long a declined proposal stays off the worklist; 1 second to 400 days. A change applies to later responses.
 	DeclinedRest state.Time `v:"declined_rest_us"`

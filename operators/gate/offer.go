@@ -22,8 +22,8 @@ type Offer struct {
 
 // Limit (stores): Units of a sale or shipment that still need a matching RFID tag at a busy exit. Up to this limit, all
 // candidate tags are ranked together, and the most likely tags are matched.
-// Beyond (forgets ranked_passages): Tags are ranked only within each batch, so an alert may report the wrong tag of the
-// right SKU. The metric counts those batches.
+// Beyond (forgets ranked_passages): Candidate tags are processed in batches and ranked only within each batch, so an
+// alert may report the wrong tag of the right SKU. The metric counts those batches.
 const rankedUnits = 32
 
 // The passes of an offer.

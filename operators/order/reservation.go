@@ -28,7 +28,8 @@ const (
 
 // Codes of events about a reservation that can't be applied.
 const (
-	// Dead letter: The reservation number belongs to another owner, or an order has the number `reservation/NUMBER`.
+	// Dead letter: The reservation number belongs to another owner, or the reservation's key, `reservation/NUMBER`, is
+	// already an order number.
 	// Remedy: Give each owner's reservation numbers a distinct prefix.
 	CodeReservationReused = "reservation_reused"
 	// Dead letter: A reservation expires before its own `time`, or more than 365 days after it.

@@ -20,7 +20,8 @@ import (
 
 // CodeLineUnidentified rejects rows that could be further lines as well as a new version of the order.
 //
-// Dead letter: Rows of one order came in several records, and the mapping's `line` is a constant or `$position`.
+// Dead letter: Rows of one order came in several records, and the mapping's `line` is a constant or `$position`. So
+// additional lines cannot be distinguished from a new version of the order.
 // Remedy: Map `line` to a column that identifies the row, and send the complete order again.
 const CodeLineUnidentified = "line_unidentified"
 

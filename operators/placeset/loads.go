@@ -16,8 +16,8 @@ const (
 	placesPerLoadPage = 256
 	// MaxLoadPages is as many pages as an order can keep in one row. Later places count as idle.
 	//
-	// Limit (orders, times 256): Locations whose capacity usage is known in advance to order sourcing.
-	// Beyond (forgets place_loads): Further locations are assumed idle until queried.
+	// Limit (orders, times 256): Locations whose used daily capacity is cached for order sourcing.
+	// Beyond (forgets place_loads): Sourcing assumes that a further location is idle until it queries that location.
 	MaxLoadPages = 96
 )
 

@@ -170,10 +170,10 @@ func (r *Rules) UsesVariable(variable int) bool { return r.uses[variable] }
 
 // Codes of a rule that can't be evaluated, besides those of an [Expression].
 const (
-	// Failed condition: The condition was published by a build that supports more than this one.
+	// Failed condition: This build cannot compile the condition, which was published by a build with more features.
 	CodeUncompiled = "uncompiled"
-	// Failed condition: Earlier rules have used up the work that one order may spend on conditions. That takes very
-	// many lines, locations and rules.
+	// Failed condition: Earlier rules have used up the order's budget for evaluating conditions. This happens only with
+	// very many lines, locations and rules.
 	CodeTooMuchWork = "too_much_work"
 )
 

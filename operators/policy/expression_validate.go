@@ -138,8 +138,9 @@ const (
 	CodeType = "type"
 	// Invalid condition: The result is not true or false.
 	CodeNotBool = "not_bool"
-	// Invalid condition: The estimated cost of evaluating it is above 1,000 units. A name, a comparison or ten bytes
-	// of text cost about one unit. Or it could take more than 5,000 steps, or it nests more than 8 lists.
+	// Invalid condition: The condition is too expensive: its estimated cost is above 1,000 units, it could take more
+	// than 5,000 steps, or it nests more than 8 lists. A variable, a comparison or ten bytes of text cost about one
+	// unit.
 	CodeCost = "cost"
 )
 
@@ -149,7 +150,8 @@ const (
 	CodeOverflow = "overflow"
 	// Failed condition: A string that the condition reads is longer than 1,024 bytes.
 	CodeTextTooLong = "text_too_long"
-	// Failed condition: The condition took more than 5,000 steps. Only an earlier release can have accepted it.
+	// Failed condition: The condition took more than 5,000 steps. It was published under an earlier release, which did
+	// not check this limit.
 	CodeTooManySteps = "too_many_steps"
 )
 

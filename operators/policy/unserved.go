@@ -9,7 +9,8 @@ import (
 // This file answers the events for a feature that is off. Their stages tell the feature's policy, whose one key can
 // bound the answers: a shop may send such events for their other effects alone.
 
-// Limit (policies): `feature.off` records per event type and hour.
+// Limit (policies): `feature.off` records per event type and hour. Each record reports an event that was sent for a
+// disabled feature.
 // Beyond (forgets off_answers): Further events get no record until the last record's `quiet_until`.
 const maxOffAnswers = 20
 

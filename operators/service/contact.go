@@ -55,7 +55,8 @@ const (
 	//
 	// Limit (customers): Customer identifiers per service contact used to find the customer's previous or dedicated
 	// agent.
-	// Beyond (forgets contact_identifiers): The weakest identifiers are ignored, unless already linked to the others.
+	// Beyond (forgets contact_identifiers): Only the strongest identifiers, and identifiers already linked to them, are
+	// used. See docs/reference/topics/identifiers.md#the-strongest-identifier.
 	maxInquiries = 4
 	// inquiryTimeout ends the wait for a home. The contact is then routed with what is known.
 	inquiryTimeout = state.Minute

@@ -66,8 +66,8 @@ func deskKeyOf(state.Visitable) string { return event.DeskKey }
 // CodeAgentInvalid rejects a status that is beyond the limits of an agent.
 //
 // Dead letter: An `agent.status` exceeds the limit on skills, capacity or agents, or has a skill that is empty or over
-// 100 bytes. Or the event uses `keep`, and either lists an unknown field there or predates the agent's current status.
-// See docs/reference/limits.md#customers-and-service.
+// 100 bytes. Or the event is a partial update that lists an unknown field in `keep`, or that predates the agent's
+// current status. See docs/reference/limits.md#customers-and-service.
 // Remedy: Fix the sender.
 const CodeAgentInvalid = "agent_invalid"
 

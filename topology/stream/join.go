@@ -14,7 +14,7 @@ type JoinWindow struct {
 
 // pairsPerCall keeps a call within its bound of effects. A timer continues with the rest.
 //
-// Limit (operators): Pairs that a join makes in one call.
+// Limit (operators): Pairs of matching events that a stream join emits per handler call.
 // Beyond (steps): A timer emits the remaining pairs.
 const pairsPerCall = 256
 

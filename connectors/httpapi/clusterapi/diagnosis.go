@@ -12,7 +12,7 @@ import (
 type Finding struct {
 	// The problem's stable name, such as `node_unreachable`, `no_leader` or `backlog`, or the code of an alarm.
 	Code string `json:"code" doc:"such as node_unreachable, no_leader or backlog, or the code of an alarm"`
-	// How serious the problem is.
+	// Whether work has stopped, work is delayed, the cluster is at risk, or the problem is only informational.
 	Severity string `json:"severity" enum:"stopped,late,unsafe,notice"`
 	// What is wrong.
 	Message string `json:"message"`

@@ -33,7 +33,7 @@ type ReplicaMoveBody struct {
 	From string `json:"from,omitempty" doc:"the source node; absent if the group only gains a replica"`
 	// The destination node. Absent if the group only loses a replica.
 	To string `json:"to,omitempty" doc:"the destination node; absent if the group only loses a replica"`
-	// The stage of the move.
+	// Whether the new replica is still being copied, or the old replica is being removed.
 	Stage string `json:"stage" enum:"copying,retiring"`
 	// How much of the group's snapshot is copied.
 	CopiedBytes int64 `json:"copied_bytes,omitempty"`

@@ -132,7 +132,8 @@ type GroupBody struct {
 	Commit uint64 `json:"commit"`
 	// The last entry that is applied. Healthy: close to `commit`.
 	Applied uint64 `json:"applied"`
-	// The last entry whose rows were handed to Pebble. It may lag for seconds. Healthy: follows `applied`.
+	// The last log entry whose changes were passed to the state store. It may lag for seconds. Healthy: follows
+	// `applied`.
 	Written uint64 `json:"written" doc:"index of the last log entry that is written to the state store"`
 	// The group's clock, which is event time under the replay clock. It does not advance while the group is idle.
 	// Healthy: about now.
@@ -220,9 +221,9 @@ type InputBody struct {
 	//   - `reading`: Records are arriving.
 	//   - `idle`: No new record has come for 5 seconds.
 	//   - `paused`: 2 MiB are fetched but not applied. Reading resumes automatically.
-	//   - `read by n3`: That node leads the group and has the details.
+	//   - `read by n3`: Node `n3` leads the group that reads the partition. Query `n3` for the state.
 	//   - `waiting`: The partition is not read yet, because there is no leader or it is not assigned.
-	//   - `waiting: the topic doesn't exist`: This is checked every 3 seconds.
+	//   - `waiting: the topic doesn't exist`: The node looks for the topic every 3 seconds.
 	//   - `waiting: the partition has no leader in Kafka`: A new partition's start offset is unknown; this is checked
 	//     every 3 seconds. Under `clock: replay`, or for a topic that is read before the others, such as master data,
 	//     this blocks the group's other inputs.

@@ -105,7 +105,8 @@ func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submi
 
 // maxSurplusEvents bounds the work for rows that are batches themselves. Such a row is decoded before it is rejected.
 //
-// Limit (api): Surplus events per import request. Every event after the first in a row is surplus.
+// Limit (api): Surplus events per import request. Each row must contain one event, so a row with three events has two
+// surplus events.
 // Beyond (refusal): The request gets 422 `not_one_event`, and no row is imported.
 const maxSurplusEvents = 10_000
 

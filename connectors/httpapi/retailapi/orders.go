@@ -126,5 +126,6 @@ func (b *orderBody) Resolve(ctx huma.Context) []error {
 }
 
 // Limit (api): The `Idempotency-Key` of an order.
-// Beyond (refusal): The request gets 422 `bad_parameter` for too many characters, otherwise 400 `idempotency_key_missing`.
+// Beyond (refusal): The request gets 422 `bad_parameter` if the key has over 255 characters. A key that is too long
+// only in bytes gets 400 `idempotency_key_missing`.
 const maxKeyBytes = 255

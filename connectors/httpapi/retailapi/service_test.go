@@ -137,7 +137,7 @@ func TestRefusedTransferSaysWhy(t *testing.T) {
 		"{'from_staff':'ann','to_staff':'ann'}":   "has the contact already",
 		"{'from_staff':'ann','to_skill':'sales'}": "straight back",
 		"{'from_staff':'bob','to_skill':'other'}": "not with bob",
-		"{'to_skill':'other'}":                    "an agent has the contact by now",
+		"{'to_skill':'other'}":                    "the contact is now assigned to an agent",
 	} {
 		s.ask(boss, "POST contacts/sales/transfer", body, "'status':409", why)
 	}

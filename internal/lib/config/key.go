@@ -87,7 +87,8 @@ func (c *Config) bindKafkaKeys(p *optionalSections) []key {
 		{"kafka.group", textVar(&k.Group, "anabranch", checkTopicName), false},
 		// What to do when Kafka has lost unread records. See docs/operate/on-call.md#gaps.
 		{"kafka.on_gap", textVar(&k.OnGap, "stop", oneOf("stop", "skip")), false},
-		// How far an event's time may lie behind the newest event time before the event counts as late.
+		// How long windows and store visits wait for out-of-order events, in event time. Later events can be rejected
+		// as `late`. Not used under the replay clock.
 		{"kafka.lateness", durationVar(&k.Lateness, 10*time.Second, time.Millisecond, 24*time.Hour), false},
 		// The CAs that sign the brokers' certificates. Without `kafka.tls` the connection is plain text, and `tls: {}`
 		// enables TLS with the system's CAs. The files are read for each connection.
@@ -186,7 +187,8 @@ func bindOIDCKeys(o *OIDC) []key {
 		// The claim that identifies a user in the audit log. If unset or missing from a token, the first available of
 		// `preferred_username`, `upn`, `email`, `name` and `sub` is used.
 		{"http.oidc.name_claim", textVar(&o.NameClaim, "", nil), false},
-		// The single-valued claim with the user's employee id, like `staff` for a static token.
+		// The claim with the user's employee id, like `staff` in the tokens file. A claim with several values is
+		// ignored.
 		{"http.oidc.staff_claim", textVar(&o.StaffClaim, "", nil), false},
 		// Claims that grant the role `stock`, each as `CLAIM=VALUE`. See docs/operate/sign-in.md#map-claims-to-permissions.
 		{"http.oidc.roles.stock", listVar(&o.Roles.Stock, leaveUnchecked), false},
@@ -206,7 +208,8 @@ func bindOIDCKeys(o *OIDC) []key {
 		{"http.oidc.roles.agent", listVar(&o.Roles.Agent, leaveUnchecked), false},
 		// Claims that grant the role `supervisor`.
 		{"http.oidc.roles.supervisor", listVar(&o.Roles.Supervisor, leaveUnchecked), false},
-		// Claims that grant access to a location, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> LOCATION`.
+		// Claims that grant access to a location, each as `CLAIM=PREFIX*` or `CLAIM=VALUE -> LOCATION`. With
+		// `groups=/stores/*`, the value `/stores/harbour` grants the location `harbour`.
 		{"http.oidc.locations", listVar(&o.Locations, leaveUnchecked), false},
 		// Claims that grant access to all locations, each as `CLAIM=VALUE`.
 		{"http.oidc.all_locations", listVar(&o.AllLocations, leaveUnchecked), false},

@@ -32,7 +32,7 @@ const (
 	BackupMAC     = 2 // backup manifests are authenticated; older builds treat such a manifest as corrupt
 	CaseItems     = 2 // the internal message that records a small purchase's buyer includes its items
 	ClockRewind   = 2 // log time can be set back after it followed a wrong clock
-	ClusterOrigin = 2 // all incarnations of a cluster share an origin, which marks their data in Kafka
+	ClusterOrigin = 2 // a cluster marks its data in Kafka with an id that a restore or recovery does not change
 	CompositeKeys = 2 // a composite key may exceed the length limit of a single name
 	IdleAliases   = 2 // a merged customer's old id is deleted once it has no offers left
 	LargeHomes    = 2 // customers with many identifiers are merged, split and erased in steps
@@ -66,7 +66,7 @@ const (
 const (
 	CustomerReviews  = 4 // two similar customers raise one alert, not one per update
 	DeadLetterTriage = 4 // dead letters have a `detail`, and the most frequent kind is evicted first
-	Decimals         = 4 // quantities may be in thousandths
+	Decimals         = 4 // quantities may have three decimals, for goods sold by weight
 	DocumentContent  = 4 // a repeated document number is a duplicate only if its content is the same
 	FreeLines        = 4 // order and sale lines may have a price of 0
 	IgnoredEvents    = 4 // ignored events are counted instead of dead-lettered
@@ -75,12 +75,12 @@ const (
 	NeutralWording   = 4 // stored offers use gender-neutral wording
 	OrderEdits       = 4 // the source that placed an order may edit it
 	PlanTerms        = 4 // an explanation has the cost terms of each compared plan
-	Respellings      = 4 // an identifier's pseudonym from an earlier release is linked only if it has stored data
+	Respellings      = 4 // if an earlier release hashed an identifier differently, the old hash is linked only if it has data
 	RowHeaderCheck   = 4 // a shard move rejects rows with an unreadable header
 	SaleContent      = 4 // a sale's lines are kept for the return period
 	ShortHeads       = 4 // a decided order no longer stores when its sourcing attempt began
 	StrictLogins     = 4 // logins on a shared device do not merge customers
-	ValueDecay       = 4 // a customer's published value index decays between changes too
+	ValueDecay       = 4 // a customer's published value index also decays while the customer is inactive
 	VisitorErasure   = 4 // erasure also covers the visitor data of locations
 )
 
@@ -131,7 +131,7 @@ const (
 // does not report `packaging` and `sold` tags. A sale can be matched to a tag that passed an exit before the sale. That
 // tag's alert is then withdrawn, and the real buyer's tag raises an alert instead.
 const (
-	BacklogPacing     = 6 // log time follows a backlog, and groups keep pace with each other
+	BacklogPacing     = 6 // the cluster's clock follows a Kafka backlog's timestamps, and groups read it in step
 	BidPrices         = 6 // sourcing can include a unit's opportunity cost for later orders
 	Blocks            = 6 // internal queues store many items per row, and small rows are stored with their key's timers
 	BuyerLeavesAfter  = 6 // a sale without EPCs is matched to the first tags that exit after the sale
@@ -263,7 +263,7 @@ const (
 	SteppedScans      = 7 // more operations whose cost grows with stored data run in steps
 	TableChanges      = 7 // captured database changes are applied in order, as whole transactions
 	Tenants           = 7 // a token may be limited to brands
-	TillRefunds       = 7 // returned lines on a receipt reverse attribution, even beyond the receipt's own sales
+	TillRefunds       = 7 // returned lines on a receipt reverse attribution, even if it refunds more than it sells
 	TradeJournal      = 7 // sales, returns and fulfilment are journalled by line, and limits on daily totals apply per brand
 	UnfitPlaces       = 7 // closed and deleted locations fulfil no orders, and locations without coordinates rank last
 	UnfoundUnits      = 7 // a unit that a store could not find is not promised until it is counted or received
@@ -279,10 +279,11 @@ const (
 // Below this level, if a compressed transaction sets a row to the same values twice, the second change is lost. A
 // record with some of an order's lines replaces the whole order.
 //
-// The archive overwrites each group's head object only twice an hour. Below this level, nodes overwrite that object
-// after every upload, because nodes of 0.4.0 read the archive's progress from it.
+// The archive overwrites each group's head object, which records how far the log is archived, only twice an hour. Below
+// this level, nodes overwrite that object after every upload, because nodes of 0.4.0 read the archive's progress from
+// it.
 const (
-	ArchiveMarks    = 8 // the archive records each upload only in a new object
+	ArchiveMarks    = 8 // the archive records upload progress in new objects instead of overwriting one object
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates

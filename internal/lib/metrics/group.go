@@ -66,17 +66,18 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 	v.ignored = counter("anabranch_core_ignored_events_total", "Ignored analytics events, by type.", "type")
 	// The [limits](limits.md) say what each `limit` means.
 	v.forgotten = counter("anabranch_core_forgotten_total", "Items dropped or omitted because a limit was reached.", "limit")
-	// With reserved shards, an order takes one commit and adds nothing for `allocation`, `inventory` and `capacity`.
-	// See docs/internals/architecture.md#shards.
+	// If orders and stock share reserved shards, an order is decided in one Raft commit, so it adds no messages for the
+	// stages `allocation`, `inventory` and `capacity`. See docs/internals/architecture.md#shards.
 	v.lanes = counter("anabranch_lane_messages_total",
 		"Internal messages that waited for a later commit, usually in another group, by destination stage.", "stage")
 	v.elections = counter("anabranch_group_elections_total", "Times this node became leader.")
-	// The parts are `log`, `state`, `apply`, `query`, `propose`, `restore`, `sink`, `digest` (a mismatch between
-	// replicas), `scrub` and `stall` (a hung disk).
+	// `part` says what failed: `log`, `state`, `apply`, `query`, `propose`, `restore`, `sink` (Kafka output), `digest`
+	// (a mismatch between replicas), `scrub` (a check of stored state) or `stall` (a hung disk).
 	v.faults = counter("anabranch_group_faults_total", "Faults that stopped a replica or its delivery.", "part")
-	// The operations are `open`, `send`, `check` and `repair`. The outcomes are `ok`, `fenced`, `maybe` (unknown, and
-	// looked up afterwards), `retry`, `refused`, `too_large` and `permanent`. Writes that are `refused` or `too_large`
-	// are retried: see docs/operate/kafka.md#rejected-writes. **Page on `permanent`.**
+	// The operations are `open`, `send`, and the progress topic's `check` and `repair`. The outcomes are `ok`,
+	// `fenced`, `maybe` (unknown, and looked up afterwards), `retry`, `refused`, `too_large` and `permanent`. Writes
+	// that are `refused` or `too_large` are retried: see docs/operate/kafka.md#rejected-writes. **Page on
+	// `permanent`.**
 	v.deliveries = counter("anabranch_delivery_operations_total",
 		"Kafka output operations by outcome.", "operation", "outcome")
 }

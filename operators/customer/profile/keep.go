@@ -35,7 +35,8 @@ const (
 	// days.
 	keptPurchases = 64
 	// Limit (customers): Service cases per profile.
-	// Beyond (forgets profile_cases): The oldest case is dropped. Open cases are treated as 90 days newer.
+	// Beyond (forgets profile_cases): The oldest case is dropped. Open cases count as 90 days newer than they are, so
+	// they are kept longer.
 	keptCases = 16
 	// Limit (customers): Groups of anonymous orders tracked per payment token, with one group per day, location and
 	// channel. These orders have no identifier except the token.

@@ -124,7 +124,7 @@ type Days struct {
 
 // MaxDays is how many [Days] a profile keeps: more than eleven years.
 //
-// Limit (customers): 64-day periods for which a profile keeps purchase dates.
+// Limit (customers): Periods of 64 days for which a profile keeps purchase dates (over 11 years in total).
 // Beyond (forgets profile_purchase_days): The oldest period's purchase days are no longer counted.
 const MaxDays = 64
 

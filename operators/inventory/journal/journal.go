@@ -12,7 +12,8 @@ import (
 //
 // Limit (retention): Stock movement history. An SKU's last few movements are kept longer, until the SKU has new
 // movements.
-// Beyond: The history shows that older movements were deleted, and their closing on-hand balance.
+// Beyond: The history shows that older movements were deleted, and the on-hand quantity after the last deleted
+// movement.
 const Kept = 92 * state.Day
 
 // Journal is the part of the inventory that has the movements.

@@ -25,7 +25,7 @@ type Book struct {
 	Left operators.In[event.MarkLeft]  `name:"mark.left" call:"forgetBuyer" since:"feature.ImportDetails" shared:"true"`
 }
 
-// Limit (orders): Imported documents per order or receipt number.
+// Limit (orders): Imported documents, such as shipments and returns, per order or receipt number.
 // Beyond (refusal): The row is rejected with `too_many_rows`.
 const maxMarks = 1 << 16
 

@@ -18,7 +18,7 @@ import (
 
 // A key without a record for numberLifetime starts at 1 again. Its ids still differ, by their hour.
 //
-// Limit (retention): An output key's sequence number, counted from the key's last record.
+// Limit (retention): The counter that numbers one key's output records, since the key's last record.
 // Beyond: The key's numbering restarts at 1. For `stock.level`, numbering may continue instead.
 const numberLifetime = 400 * state.Day
 

@@ -36,7 +36,7 @@ func TestPatienceBeginsAnew(t *testing.T) {
 				return core.CodeNotYet, nil
 			}
 			return "", nil
-		}, "group 1 is not catching up", 10*each + moveStallTimeout},
+		}, "group 1 is not catching up, so it can't take over the shard yet", 10*each + moveStallTimeout},
 		{"without a leader", func(n int) (string, error) {
 			if n >= 10 {
 				return "", errLost
