@@ -54,7 +54,9 @@ nothing. Report the dead letter, and redrive it after an upgrade.`, []string{"Co
 The rules of a policy have [conditions](features/order-sourcing.md#conditions). If a condition is invalid, the publication fails with ~policy_invalid~,
 and the error gives the line, the column and one of these codes:`, []string{"Code", "Meaning"}},
 
-	{"Failed condition", `A valid condition can still fail when it is evaluated for an order. The condition is then treated as true,
+	{"Failed condition", `#### Evaluation failures, which count as true
+
+A valid condition can still fail when it is evaluated for an order. The condition is then treated as true,
 and the order is not dead-lettered.
 The decision gives one of the following codes after the rule's name, as in ~rule:far-away (overflow)~:`, []string{"Code", "Meaning"}},
 

@@ -110,7 +110,7 @@ func describeWords(f *wire.Field) string {
 	text := fmt.Sprintf("[%s](/docs/reference/topics/formats.md#words): `%s`", name, strings.Join(f.Vocabulary.Words, "`, `"))
 	switch f.Vocabulary.Others {
 	case vocabulary.Reported:
-		return text + "; others are reported"
+		return text + "; other values cause a warning"
 	case vocabulary.Kept:
 		return text + ", or your own"
 	}
