@@ -15,7 +15,7 @@ func TestCodesPage(t *testing.T) {
 	for _, want := range []string{
 		"| `gtin_invalid` | Wrong length or check digit |\n",
 		"| `malformed_json` | Invalid JSON, or several JSON values. The field `at` gives the byte offset |\n",
-		"| `returns_not_taken` | A return arrived at a location that does not accept returns (below feature level 7 only) | " +
+		"| `returns_not_taken` | A return arrived at a location that does not accept returns (only at an old feature level) | " +
 			"Upgrade, then redrive. The return is recorded and raises an alert |\n",
 		"| `wrong_type` | Wrong data type for the field |\n",
 		"| `wrong_type` | 422 | ",

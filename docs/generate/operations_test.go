@@ -39,7 +39,7 @@ func TestOperationsPagesHaveKnownRows(t *testing.T) {
 			"| `outbox_records` | near 0 | ", "| [`move`](#move) | ", "| `idle` | No new record has come for 5 seconds |",
 		}},
 		{renderFeatureLevels, "feature-levels.md", []string{
-			"| 1 | 0.1.0 |", "| [2](#level-2) | 0.2.0 |", "| [6](#level-6) | 0.3.0 |", "| `Decimals` | Quantities may be in thousandths |",
+			"| 1 | 0.1.0 |", "| [2](#level-2) | 0.2.0 |", "| [6](#level-6) | 0.3.0 |", "| `Decimals` | Quantities may have three decimals",
 		}},
 	} {
 		pages, err := c.render(source{root: moduleRoot})

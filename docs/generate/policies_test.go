@@ -40,11 +40,11 @@ func TestPoliciesPageHasKnownRows(t *testing.T) {
 	}
 	for _, c := range []struct{ heading, want string }{
 		{"## allocation", omittedIsZero},
-		{"## allocation", "| `order_timeout_us` | duration | `30000000` (30 seconds) | The sourcing timeout in log time"},
+		{"## allocation", "| `order_timeout_us` | duration | `30000000` (30 seconds) | How long sourcing may take"},
 		{"## allocation", "| `shipping_per_km` | decimal | `\"0.001\"` |"},
 		{"### allocation.bid_prices", "| `margin` | decimal | The share"},
 		{"### identity.limits", "- `{type: phone, most: 5, within_us: 7776000000000}`"},
-		{"### value.purchases", "| `expected[].repeated` | integer | | The days"},
+		{"### value.purchases", "| `expected[].repeated` | integer | | The number of days"},
 		{"## stock", omittedIsDefault},
 		{"### stock.gates", "| `dock_wait_us` | duration | `3600000000` (1 hour) |"},
 		{"## worklists", "| `write_at` | string | `\"06:00\"` |"},

@@ -14,7 +14,7 @@ type UTM struct {
 	Campaign string `v:"campaign" privacy:"kept"` // `utm_campaign`, or else `utm_id`, or else `(not set)`
 	Source   string `v:"source" privacy:"kept"`   // `utm_source`, such as `google`
 	Medium   string `v:"medium" privacy:"kept"`   // `utm_medium`, such as `cpc`
-	// True for a plain page view from an analytics tool. A cluster below feature level 7 ignores such events.
+	// True for a plain page view from an analytics tool. A cluster at an old feature level ignores such events.
 	PageView bool `v:"page_view"`
 }
 

@@ -19,7 +19,7 @@ import (
 
 // Codes of returns that can't be applied.
 const (
-	// Dead letter: A return arrived at a location that does not accept returns (below feature level 7 only).
+	// Dead letter: A return arrived at a location that does not accept returns (only at an old feature level).
 	// Remedy: Upgrade, then redrive. The return is recorded and raises an alert.
 	CodeNoReturns = "returns_not_taken"
 

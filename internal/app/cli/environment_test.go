@@ -17,7 +17,7 @@ anabranch: warning: ANABRANCH_TOPICS_TOTAL is not a setting and is ignored; did 
 	if code, _, errs := run(t, "version"); code != 0 || errs != want {
 		t.Errorf("version = %d: %s", code, errs)
 	}
-	for args, fault := range map[string]string{"serve": "--config is missing", "dev --nodes 2": "--nodes 2"} {
+	for args, fault := range map[string]string{"serve": "--config is missing", "dev --nodes 2": "--nodes is 2"} {
 		if _, _, errs := run(t, strings.Fields(args)...); !strings.HasPrefix(errs, want+"anabranch: "+fault) {
 			t.Errorf("%s: %s", args, errs)
 		}

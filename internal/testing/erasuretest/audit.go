@@ -36,16 +36,16 @@ const (
 
 var remnants = []remnant{
 	{text: "Each identifier's pseudonym", kind: pseudonym, keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
-	{text: "Ids of the events", kind: pseudonym, keys: []string{"!cell/seen", "!cell/register"}},
+	{text: "of events about each identifier", kind: pseudonym, keys: []string{"!cell/seen", "!cell/register"}},
 	{text: "`order.header`", kind: pseudonym, content: []string{"order_rows/buyers", "transactions/events"}},
-	{text: "Alert ids", kind: customerID, content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
+	{text: "ids of alerts", kind: customerID, content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
 	{text: "updates of the customer's value", kind: customerID, keys: []string{"directory/entries"}},
 	{text: "its merges and splits", kind: customerID, keys: []string{"action/heads"}, content: []string{"action/others"}},
 	{text: "coupon claims", kind: customerID, keys: []string{"wallet/heads"}},
 	{text: "[segments]", kind: customerID, keys: []string{"membership/emptied"}},
 	{text: "output records", kind: customerID, keys: []string{"!cell/numbers", "!cell/number"}},
 	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
-	{text: "first allocation", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
+	{text: "sourced for the first time", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
 	{text: "person's orders"}, // this and the next five name nobody
 	{text: "[brands]"},
@@ -94,7 +94,7 @@ func NewAudit(t testing.TB, root string, p *wire.Pseudonymiser) *Audit {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, list, _ := strings.Cut(string(page), "| What remains | For |\n|---|---|\n")
+	_, list, _ := strings.Cut(string(page), "| What remains after an erasure | For how long |\n|---|---|\n")
 	list, _, _ = strings.Cut(list, "\n\n")
 	for row := range strings.Lines(list) {
 		what, howLong, _ := strings.Cut(row, " | ")

@@ -210,7 +210,7 @@ const (
 	// Dead letter: The return exceeds the quantity shipped or sold, minus earlier returns.
 	// Remedy: For an order, redrive once the missing shipment is applied. For a receipt, correct the return.
 	CodeReturnExceeds = "return_exceeds"
-	// Dead letter: A return arrived after the return period (below feature level 7 only).
+	// Dead letter: A return arrived after the return period (only at an old feature level).
 	// Remedy: Upgrade, then redrive. The return is recorded and raises an alert.
 	CodeReturnLate = "return_late"
 )

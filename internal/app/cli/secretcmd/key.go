@@ -24,9 +24,9 @@ func newKeyCreate() *cobra.Command {
 	return &cobra.Command{
 		Use:   "create FILE",
 		Short: "Create a pseudonym key",
-		Long: `Writes a random key for hashing customer identifiers to a new file that only its owner
+		Long: `Writes a random key for hashing personal identifiers to a new file that only its owner
 can read. Copy the file to every node, set privacy.pseudonym_key_file, and protect it
-like a password. Without the key, identifiers cannot be matched to stored customers.`,
+like a password. Without the key, identifiers cannot be matched to the stored data.`,
 		Example: "  anabranch key create people.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -48,7 +48,7 @@ func newKeyRotate() *cobra.Command {
 whose time is at least --after from now. Before then, install NEW_FILE on every node and
 do a rolling restart. A node that has started with NEW_FILE rejects the old file.
 
-Customers start with empty profiles under the new key version. Lookups, erasures and
+People start with empty profiles under the new key version. Lookups, erasures and
 consent withdrawals still reach their data under the old version. Resend identity links,
 consents, objections, erasures and staff devices so that they apply to new events; see
 docs/operate/privacy.md.`,

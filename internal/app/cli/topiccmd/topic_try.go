@@ -25,7 +25,7 @@ type topicTryFlags struct {
 func newTopicTry(b nodeconfig.Blueprint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "try",
-		Short: "Dry-run a topic's mapping on sample records",
+		Short: "Dry-run a topic's mapping on example records",
 		Long: `Validates the mappings in a file and applies them to records from Kafka or --records.
 For each record, the command prints the resulting events, or why the record would be
 ignored or dead-lettered. It needs no running node and commits no offsets. Pseudonyms
