@@ -76,7 +76,7 @@ func TestOwnNamesAreLeftAlone(t *testing.T) {
 func TestMistakesInPortsAreNamed(t *testing.T) {
 	for fields, want := range map[string]string{
 		`A operators.Out[Row]`:                                        "Op: field A: needs the tag name",
-		`A operators.Out[Row] 'name:"a" topik:"t"'`:                   "unknown tag topik; Out has name, since, topic, erases, opts",
+		`A operators.Out[Row] 'name:"a" topik:"t"'`:                   "unknown tag topik; Out accepts name, since, topic, erases, opts",
 		`A operators.Out[Row] 'name:"a" topic=t'`:                     `can't read "topic=t"`,
 		`A operators.Out[Row] 'name:"a" opts:"inline"'`:               `unknown option "inline"`,
 		`A operators.Out[Row] 'name:"a" opts:"indexed"'`:              "need the tag topic",

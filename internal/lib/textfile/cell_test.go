@@ -16,7 +16,7 @@ func TestNumbers(t *testing.T) {
 	checkCells(t, func(t *Table) any { return float64(t.Millionths(0)) / 1e6 }, map[string]string{
 		"2,55|1,234|1.234|1.234,5|1\u00a0234,5|-1,5E+01": "[2.55 1.234 1234 1234.5 1234.5 -15]",
 		"0.001|1,234|1.234|1E+05":                        "[0.001 1234 1.234 100000]",
-		"1.234":                                          `:2: x "1.234" may have a decimal mark or`,
+		"1.234":                                          `:2: x "1.234" is ambiguous: it may have a decimal mark or`,
 		"1.5|1,5":                                        `:3: x "1,5" has a different decimal mark`,
 		"1.234.5":                                        `:2: x "1.234.5" is not a number`,
 		"NaN":                                            `:2: x "NaN" is not a number`,

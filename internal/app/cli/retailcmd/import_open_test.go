@@ -25,7 +25,7 @@ var liveEvents = []struct{ fields, command, want string }{
 	{`"type":"stock.counted","sku":"cup","location":"dock","pool":"back","quantity":9`, "get stock cup --history", "9 on hand"},
 	{`"type":"stock.received","sku":"jug","location":"quay","quantity":2`, "get stock jug --history", "2 on hand"},
 	{`"type":"stock.transferred","sku":"jug","location":"quay","to":"dock","quantity":5,"document":"T"`,
-		"get stock jug --history", "beyond"},
+		"get stock jug --history", "in excess of system inventory"},
 }
 
 // The product fee is older than the cluster's, and so does not replace it.
