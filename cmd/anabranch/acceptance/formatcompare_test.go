@@ -6,8 +6,47 @@ import (
 	"strings"
 )
 
+const maskedSentence = "(a sentence)"
+
 // proseFields hold a sentence, which may be reworded, or a code, which has no blanks and must stay.
 var proseFields = []string{"because", "message", "detail", "why", "reason", "help", "bound"}
+
+// maskUnstoredWording replaces, in place, the sentences that a node composes when a path is read.
+func maskUnstoredWording(path string, response any) {
+	object, _ := response.(map[string]any)
+	items, _ := object["items"].([]any)
+	switch path, _, _ = strings.Cut(path, "?"); {
+	case strings.HasPrefix(path, "reports/"):
+		columns, _ := object["columns"].([]any)
+		maskField(columns, "help")
+		for _, field := range []string{"limits", "warnings"} {
+			sentences, _ := object[field].([]any)
+			for i := range sentences {
+				sentences[i] = maskedSentence
+			}
+		}
+	case path == "alerts":
+		isStoredOffer := func(item any) bool {
+			customer, _ := item.(map[string]any)["customer"].(string)
+			return customer != ""
+		}
+		maskField(slices.DeleteFunc(slices.Clone(items), isStoredOffer), "message")
+	case path == "proposals":
+		maskField(items, "because")
+	case strings.HasSuffix(path, "/recommendations"):
+		maskField(items, "message")
+	}
+}
+
+// maskField leaves a missing or empty text as it is, so that its loss still shows.
+func maskField(objects []any, field string) {
+	for _, item := range objects {
+		object := item.(map[string]any)
+		if text, _ := object[field].(string); text != "" {
+			object[field] = maskedSentence
+		}
+	}
+}
 
 // listDifferences lists what a response or record lacks of the release's.
 func (s *stored) listDifferences(want, got any, at string) []string {
@@ -22,7 +61,7 @@ func selectPromised(value any, field string) any {
 	switch v := value.(type) {
 	case string:
 		if slices.Contains(proseFields, field) && strings.Contains(v, " ") {
-			return "(a sentence)"
+			return maskedSentence
 		}
 	case []any:
 		items := make([]any, len(v))

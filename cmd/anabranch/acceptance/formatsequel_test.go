@@ -132,7 +132,10 @@ func (s *stored) compareAnswers(t *testing.T, n *process.Node, want map[string]a
 		t.Fatal("no answers are stored")
 	}
 	for _, path := range slices.Sorted(maps.Keys(want)) {
-		faults = append(faults, s.listDifferences(want[path], fetchAnswer(t, n, path), path)...)
+		got := fetchAnswer(t, n, path)
+		maskUnstoredWording(path, want[path])
+		maskUnstoredWording(path, got)
+		faults = append(faults, s.listDifferences(want[path], got, path)...)
 	}
 	return faults
 }
