@@ -53,7 +53,8 @@ const (
 func (e *eraser) ErasureStatus() (s connectors.Erasure, err error) {
 	var swept state.Swept
 	var undelivered, erasing bool
-	_, err = e.replica.readState(func(c *core.Core, store Store) {
+	isReceiving := e.storage.snapshots.IsReceiving() // first, because a received snapshot is installed next
+	applied, err := e.replica.readState(func(c *core.Core, store Store) {
 		s.Index, s.Erased = c.LastErasure()
 		swept = store.Swept()
 		erasing = s.Index != 0 && c.HasUnfinishedErasure()
@@ -73,7 +74,8 @@ func (e *eraser) ErasureStatus() (s connectors.Erasure, err error) {
 	case e.spool.holdsUpSweep.Load():
 		s.State, s.Unreachable = connectors.ErasureSweeping,
 			"the replica is waiting up to 30 minutes for its log to be archived"
-	case e.sweeping.Load(), e.backups.hasCopyUpTo(swept.To):
+	case e.sweeping.Load(), e.backups.hasCopyUpTo(swept.To),
+		isReceiving, snapshot > applied: // the leader may have taken that snapshot before its own sweep
 		s.State = connectors.ErasureSweeping
 	case erasing:
 		s.State = connectors.ErasureUndelivered

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hashicorp/raft"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
@@ -31,6 +33,33 @@ func TestErasureWaitsForCopies(t *testing.T) {
 	}
 	if e, err := r.ErasureStatus(); err != nil || e.State != connectors.ErasureDone {
 		t.Errorf("Erasure without it = %+v, %v; want it %s", e, err, connectors.ErasureDone)
+	}
+	r.mustEnd()
+}
+
+// The leader's snapshot may be older than the leader's sweep, so the replica is not done while it receives one.
+func TestErasureWaitsForReceivedSnapshot(t *testing.T) {
+	r := start(t, config(t, t.TempDir(), &broker{}))
+	r.add("1", "anna", 1)
+	r.erase("anna")
+	if err := r.sweepFiles(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	sink, err := r.eraser.storage.snapshots.Create(1, 1_000, 9, raft.Configuration{}, 0, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := sink.Write(nil); err != nil {
+		t.Fatal(err)
+	}
+	if e, err := r.ErasureStatus(); err != nil || e.State != connectors.ErasureSweeping {
+		t.Errorf("erasure while a snapshot arrives = %+v, %v; want %s", e, err, connectors.ErasureSweeping)
+	}
+	if err := sink.Cancel(); err != nil {
+		t.Fatal(err)
+	}
+	if e, err := r.ErasureStatus(); err != nil || e.State != connectors.ErasureDone {
+		t.Errorf("erasure after the snapshot is deleted = %+v, %v; want %s", e, err, connectors.ErasureDone)
 	}
 	r.mustEnd()
 }

@@ -21,6 +21,8 @@ type Sink struct {
 	pipe     *io.PipeWriter // to the unpacker, once something was written
 	unpacked chan error
 	done     bool
+
+	isReceiving bool // it counts in [Snapshots.IsReceiving]
 }
 
 var _ raft.SnapshotSink = (*Sink)(nil)
@@ -54,6 +56,8 @@ func (k *Sink) Dir() string { return filepath.Join(k.path, snapshotState) }
 // Write implements io.Writer: it unpacks another replica's stream.
 func (k *Sink) Write(b []byte) (int, error) {
 	if k.pipe == nil {
+		k.isReceiving = true
+		k.store.receiving.Add(1)
 		r, w := io.Pipe()
 		k.pipe, k.unpacked = w, make(chan error, 1)
 		go func() {
@@ -71,6 +75,7 @@ func (k *Sink) Close() error {
 	if k.done {
 		return nil
 	}
+	defer k.endReceiving()
 	if err := k.commitFiles(); err != nil {
 		return errors.Join(fmt.Errorf("snapshot %s: %w", k.meta.ID, err), k.Cancel())
 	}
@@ -148,10 +153,18 @@ func (k *Sink) Cancel() error {
 	if k.done {
 		return nil
 	}
+	defer k.endReceiving()
 	k.done = true
 	if k.pipe != nil {
 		k.pipe.CloseWithError(errors.New("snapshot was cancelled"))
 		<-k.unpacked // its error is the cancellation
 	}
 	return faultdisk.RemoveAll(k.path)
+}
+
+func (k *Sink) endReceiving() {
+	if k.isReceiving {
+		k.isReceiving = false
+		k.store.receiving.Add(-1)
+	}
 }

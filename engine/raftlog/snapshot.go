@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
@@ -27,6 +28,8 @@ import (
 type Snapshots struct {
 	dir    string
 	verify func(dir string) error // of what is received; see SetVerifier
+
+	receiving atomic.Int32 // sinks that hold another replica's files
 
 	mu       sync.Mutex // guards what follows
 	metas    []*storedMeta
@@ -258,6 +261,9 @@ func (s *Snapshots) HasObsolete() bool {
 	defer s.mu.Unlock()
 	return len(s.obsolete) > 0
 }
+
+// IsReceiving reports whether another replica's snapshot is on disk, but not yet accepted or deleted.
+func (s *Snapshots) IsReceiving() bool { return s.receiving.Load() > 0 }
 
 // pruneLocked sorts the snapshots, newest first, and deletes those beyond what
 // is kept, or lets their last reader do it.

@@ -247,10 +247,11 @@ func (f *fleet) holdsOnlyTombstones(names map[string]string) {
 }
 
 // checkOnlyStateHolds fails for each file with one of the names, except those of the state, which is judged by its rows.
+// A follower may need a snapshot once its leader has swept the log. It verifies that state through hard links in check.
 func (f *fleet) checkOnlyStateHolds(names []string) {
 	f.t.Helper()
 	for _, file := range f.holding(names) {
-		if !strings.Contains(file, "/state/") {
+		if !strings.Contains(file, "/state/") && !strings.Contains(file, ".partial/check/") {
 			f.t.Errorf("the person is in %s", file)
 		}
 	}
