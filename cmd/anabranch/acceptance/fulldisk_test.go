@@ -170,8 +170,8 @@ func (d *diskTrial) expectRecovery() {
 	d.awaitDecisions()
 	for i, n := range d.nodes {
 		d.awaitAnswer(i, "/readyz", http.StatusOK, "ready")
-		if strings.Contains(n.Output(), "damaged") {
-			d.t.Errorf("n%d has taken a full disk for damage:\n%s", i+1, n.Output())
+		if out := n.Output(); strings.Contains(out, "damaged") || strings.Contains(out, "corrupt") {
+			d.t.Errorf("n%d has taken a full disk for damage:\n%s", i+1, out)
 		}
 	}
 	d.sameDigests()

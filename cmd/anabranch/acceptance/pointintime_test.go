@@ -274,7 +274,9 @@ func TestArchiveUndoesImportAndPolicy(t *testing.T) {
 
 	second := restoreFromArchive(t, n.config)
 	// A timer may publish a stock level between a node's last upload and its end.
-	second.Warnings = slices.DeleteFunc(second.Warnings, func(w string) bool { return strings.HasPrefix(w, "retail.stock-levels") })
+	second.Warnings = slices.DeleteFunc(second.Warnings, func(w string) bool {
+		return strings.HasPrefix(w, "compacted topic retail.stock-levels keeps")
+	})
 	if second.Incarnation != 3 || len(second.Told.Orders) > 0 || len(second.Warnings) > 0 {
 		t.Errorf("restore to the end = %+v; want incarnation 3, without orders and warnings", second)
 	}
