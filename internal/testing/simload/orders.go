@@ -37,6 +37,7 @@ type Orders struct {
 	carts    map[string]*cart
 	reports  map[state.Time]*report // by event time, which is unique
 	lastTime state.Time
+	opensAt  state.Time
 	counts   map[string]int64 // of what the shop has done
 }
 
@@ -108,14 +109,15 @@ func planWithEveryLevel() (*topology.Plan, error) {
 // Topics implements sim.Workload.
 func (w *Orders) Topics() []sim.Topic { return w.Load.Topics()[:3] }
 
-// Produce implements sim.Workload. Customers come once the opening stock is published.
+// Produce implements sim.Workload. Customers come once the opening stock is published, and a second after the
+// reference data, because only then are their events certain to take effect after it.
 func (w *Orders) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bool {
 	if w.rand, w.now, w.emit = r, now, emit; !w.opened {
-		w.opened = true
+		w.opened, w.opensAt = true, now+state.Second
 		w.describeShop()
 		w.fillShelves()
 	}
-	for n := r.IntN(5); n > 0 && w.left > 0 && len(w.unseen) == 0; n-- {
+	for n := r.IntN(5); n > 0 && w.left > 0 && len(w.unseen) == 0 && now > w.opensAt; n-- {
 		w.left--
 		w.beginOrder()
 		if w.oneIn(5) {
