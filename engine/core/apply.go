@@ -25,7 +25,7 @@ func (c *Core) ApplyAndAnnounce(index uint64, e *Entry, announce func([]*operato
 		c.held = append(c.held, heldEntry{index, e})
 		if slices.ContainsFunc(e.Items, c.halt.isSkippedBy) {
 			c.skipAndResume()
-			c.announceRecords(announce)
+			c.txn.out.announceRecords(announce)
 		}
 	case !c.applyEntry(index, e, announce):
 		c.held = append(c.held, heldEntry{index, e})
@@ -85,7 +85,7 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		}
 	}
 	c.outbox.closeBlock()
-	c.announceRecords(announce) // only a message can halt the group, and the last one is over
+	c.txn.out.announceRecords(announce) // only a message can halt the group, and the last one is over
 	c.inputs.flushPositions()
 	c.outcomes.flushCounters()
 	c.watermarks.flushAndAnnounce()
@@ -98,9 +98,9 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	return true
 }
 
-func (c *Core) announceRecords(announce func([]*operators.Record)) {
-	if records := c.txn.out.Records; announce != nil && len(records) > 0 {
-		announce(records)
+func (out *Output) announceRecords(announce func([]*operators.Record)) {
+	if announce != nil && len(out.Records) > 0 {
+		announce(out.Records)
 	}
 }
 

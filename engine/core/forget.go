@@ -22,4 +22,7 @@ func (c *call) ForgetNumbers() {
 	if c.level >= feature.ErasedBuyers {
 		c.meter.CountRows(c.meta.ForgetNumbers(c.logTime))
 	}
+	if c.level >= feature.Retention {
+		c.meta.HastenExpiry(c.logTime)
+	}
 }

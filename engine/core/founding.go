@@ -39,3 +39,6 @@ func (t *txn) loadFounding() { t.foundedAt = rowOr(t.groupCell, tabFounded, "", 
 
 // FoundedAt is what [operators.IsFoundedSince] asks for.
 func (t *txn) FoundedAt() uint64 { return t.foundedAt }
+
+// FoundedAt returns the feature level at which the cluster was founded, or 0 if the group has no record of it.
+func (c *Core) FoundedAt() uint64 { return c.level.foundedAt }

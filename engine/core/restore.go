@@ -55,8 +55,17 @@ func (c *Core) RepeatErasures(index uint64, e *Entry) *Output {
 	return c.Apply(index, e)
 }
 
+// DeferredErasure is an erasing event whose operator first decides what to erase.
+type DeferredErasure interface {
+	// DefersRepeats reports whether, at a feature level, only the messages that follow from the event have repeats.
+	DefersRepeats(level uint64) bool
+}
+
 // reportErasure adds an erasure that m has brought to a port to the entry's output.
 func (e *erasures) reportErasure(in *operators.InPort, m *Message, event state.Visitable) {
+	if d, ok := event.(DeferredErasure); ok && d.DefersRepeats(uint64(e.level)) {
+		return
+	}
 	var repeats []operators.Event
 	if r, ok := event.(operators.RepeatableErasure); ok {
 		repeats = r.ListRepeats(in.Erases, m.Key, m.Time)

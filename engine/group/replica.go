@@ -38,6 +38,7 @@ type replica struct {
 	applied      *appliedIndex
 	openedAt     atomic.Uint64 // index of the state when it was opened or installed
 	level        atomic.Uint64
+	foundedAt    atomic.Uint64
 	halted       atomic.Bool
 	haltChanged  chan struct{}
 	shardChanges atomic.Uint64
@@ -68,6 +69,7 @@ func (r *replica) openState() error {
 		return err
 	}
 	r.store, r.core = store, c
+	r.foundedAt.Store(c.FoundedAt())
 	r.level.Store(c.Level())
 	r.cfg.Placed(c.Placements())
 	r.openedAt.Store(store.Applied())
@@ -87,6 +89,7 @@ func (r *replica) installSnapshot() error {
 	defer r.mu.Unlock()
 	r.store, r.core = store, c
 	r.startWriter()
+	r.foundedAt.Store(c.FoundedAt())
 	r.setLevel(c.Level())
 	r.cfg.Placed(c.Placements())
 	r.openedAt.Store(store.Applied())

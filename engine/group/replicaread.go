@@ -128,6 +128,9 @@ func (r *replica) knownLevel() uint64 { return r.core.Knows() }
 // Level returns the feature level in force.
 func (r *replica) Level() uint64 { return r.level.Load() }
 
+// FoundedAt returns [core.Core.FoundedAt] of the state when it was opened or installed.
+func (r *replica) FoundedAt() uint64 { return r.foundedAt.Load() }
+
 // Halted reports whether a broken invariant has halted the group.
 func (r *replica) Halted() bool { return r.halted.Load() }
 

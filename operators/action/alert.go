@@ -116,6 +116,9 @@ func (o *Operator) escalateAlert(c operators.Context, id string) error {
 // are [ReasonReassigned], [ReasonConsent], [ReasonOptedOut] and [OutcomeBought].
 const ReasonResolved = "resolved"
 
+// regroupingKinds are the triggers that can follow a merge or a split, which may change the consents.
+var regroupingKinds = []string{"customer.regrouped", "customer.value", "identity.linked"}
+
 // endOutdatedOffers withdraws the offers that a trigger makes obsolete.
 func (o *Operator) endOutdatedOffers(c operators.Context, e *event.ActionTriggered) {
 	if o.alerts.Count(c)+o.reminders.Count(c)+o.relatedIDs.Count(c) == 0 {
@@ -132,6 +135,12 @@ func (o *Operator) endOutdatedOffers(c operators.Context, e *event.ActionTrigger
 		ended.Reason, ended.Case = ReasonResolved, e.Trigger.Case
 	case kind == "consent.changed":
 		ended.Reason, ended.Consents = ReasonConsent, e.Portrait.Consents
+	case slices.Contains(regroupingKinds, kind) && c.Level() >= feature.Subjects && isProfileOf(&e.Portrait, c.Key()):
+		ended.Reason, ended.Consents = ReasonConsent, e.Portrait.Consents
+		if !slices.ContainsFunc(ended.Consents, func(x event.Consent) bool { return !x.Granted }) {
+			o.withdrawAlerts(c, &ended) // a merge without a withdrawal takes no consent from the aliases
+			return
+		}
 	default:
 		return
 	}

@@ -30,6 +30,8 @@ type Operator struct {
 	EndOffers         operators.Out[event.OffersEnded]         `name:"offers.ended"`   // key: an alias
 	ForwardRestock    operators.Out[event.StockReplenished]    `name:"stock.returned"` // key: the survivor
 
+	Expired operators.In[event.CustomerExpired] `name:"customer.expired" call:"expireCustomer" since:"feature.Retention"`
+
 	RequestStock  operators.Out[event.StockRequested]  `name:"stock.sought"`   // key SKU
 	AwaitStock    operators.Out[event.StockAwaited]    `name:"stock.awaited"`  // key SKU
 	RegisterAlert operators.Out[event.AlertRegistered] `name:"alert.told"`     // key decision id
@@ -190,4 +192,13 @@ func (o *Operator) eraseCustomer(c operators.Context, _ *event.CustomerErased) e
 	o.relatedIDs.DeleteKeys(c, o.relatedIDs.KeysWhere(c, func(x *RelatedID) bool { return x.Requested == 0 }))
 	operators.ForgetNumbers(c)
 	return nil
+}
+
+// expireCustomer also deletes the versions, which begin at 1 again if the customer returns.
+func (o *Operator) expireCustomer(c operators.Context, e *event.CustomerExpired) error {
+	if head, _ := o.heads.Get(c, ""); head.SeenVersion > e.Version { // they have returned already
+		return nil
+	}
+	o.heads.Delete(c, "")
+	return o.eraseCustomer(c, nil)
 }

@@ -42,6 +42,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Erased = operators.On(d, "customer.erased", o.eraseCustomer)
 	o.Erased.Erases = "customer"
 	o.Warned = operators.On(d, "identity.alert", o.publishWarning)
+	o.Expired = operators.On(d, "customer.expired", o.expireCustomer)
+	o.Expired.Since = feature.Retention
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Staff = operators.Reads[event.Staff](d, "staff")

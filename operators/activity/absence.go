@@ -33,6 +33,11 @@ func (o *Interactions) isErased(c operators.Context, at state.Time) bool {
 	return a != nil && a.Covers(at)
 }
 
+// isIgnored is isErased for an event that may name other identifiers too.
+func (o *Interactions) isIgnored(c operators.Context, who []event.Identifier, at state.Time) bool {
+	return o.isErased(c, at) && (c.Level() < feature.Subjects || !o.absences.Stored(c, "").Spares(c.Key(), who, at))
+}
+
 // optIn ends the absence if an event proves who the person is, and reports whether it does. The identifier
 // will decide the same, but too late for the rows that this event leaves here.
 func (o *Interactions) optIn(c operators.Context, who []event.Identifier, at state.Time) bool {

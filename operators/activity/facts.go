@@ -80,9 +80,16 @@ func totalPrice(price state.Decimal, quantity, decimals int64) state.Decimal {
 
 // emitVisitEvidence passes a fact that happened in a store on to [Visits].
 func (o *Interactions) emitVisitEvidence(c operators.Context, msg *event.ActivityRecorded) {
-	if msg != nil && msg.Fact.MayBeInStore() {
-		o.VisitEvidence.Emit(c, EvidenceKey(msg.Identifiers), msg)
+	if msg == nil || !msg.Fact.MayBeInStore() {
+		return
 	}
+	ids := msg.Identifiers
+	if identity.HasSeveralVisitors(ids) && identity.CanStore(ids) && c.Level() >= feature.Subjects {
+		evidence := &event.ActivityRecorded{Identifiers: ids, Fact: msg.Fact, IsVisitEvidence: true}
+		o.Activity.Emit(c, event.IdentifierKey(ids[0]), evidence)
+		return
+	}
+	o.VisitEvidence.Emit(c, EvidenceKey(ids), msg)
 }
 
 func joinReason(kind, reason string) string {

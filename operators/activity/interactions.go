@@ -69,6 +69,8 @@ type Interactions struct {
 	CouponCampaigns  operators.Broadcast[event.Campaign]        `name:"coupon_campaigns"`
 	DeletedCampaigns operators.Broadcast[event.DeletedCampaign] `name:"deleted_campaigns"`
 
+	Expired operators.In[identity.Expiry] `name:"identifier.expired" call:"expireSessions" since:"feature.Retention"`
+
 	sessions   operators.Table[Sessions]         `name:"sessions" rows:"len(event.ChannelClasses)+1" opts:"inline" erase:"identifier"`
 	cases      operators.Table[CaseRef]          `name:"cases" rows:"maxCases" lifetime:"caseRetention" opts:"inline" erase:"identifier"` // row: the case
 	orders     operators.Table[CaseRef]          `name:"orders" rows:"maxCases" lifetime:"orderRetention" erase:"identifier"`             // row: the order's [event.OrderKey]
@@ -146,7 +148,7 @@ func (o *Interactions) newMessage(c operators.Context, kind string, who []event.
 	if f.Time == 0 { // default to the causing event
 		f.Time, f.Source = c.EventTime(), c.Cause().Source
 	}
-	if len(who) == 0 || o.isErased(c, f.Time) && !o.optIn(c, who, f.Time) {
+	if len(who) == 0 || o.isIgnored(c, who, f.Time) && !o.optIn(c, who, f.Time) {
 		return nil
 	}
 	if f.ID == "" { // the event has no other facts
@@ -229,6 +231,14 @@ func (o *Interactions) emitSessions(c operators.Context, channel string, row *Se
 			Kind: event.FactSessionEnded, Time: s.From, Until: s.Until, Quantity: s.Count, Channel: channel,
 			Source: "trail", ID: channel + "@" + s.From.String()}})
 	}
+}
+
+// expireSessions deletes the last sessions of an expired identifier. Its other rows have lifetimes, and an erasure
+// needs them until then.
+func (o *Interactions) expireSessions(c operators.Context, e *identity.Expiry) error {
+	isExpired := func(row *Sessions) bool { return len(row.Spans) == 0 && row.Last.Until <= e.Cutoff }
+	o.sessions.DeleteKeys(c, o.sessions.KeysWhere(c, isExpired))
+	return nil
 }
 
 // CaseRef records a person's case or order, so that an erasure can reach it.

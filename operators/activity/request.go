@@ -14,7 +14,7 @@ func (o *Interactions) emitRequest(c operators.Context, who []event.Identifier, 
 	switch {
 	case !identity.CanStore(who):
 		o.Requests.DeliverUnnamed(c, r, event.NoCustomerAnonymous)
-	case o.isErased(c, r.Time):
+	case o.isIgnored(c, who, r.Time):
 		o.Requests.DeliverUnnamed(c, r, event.NoCustomerErased)
 	default:
 		o.Request.Emit(c, c.Key(), r)

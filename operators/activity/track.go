@@ -79,6 +79,9 @@ func (t *Track) newSite(survey *reference.Survey, level uint8) *site {
 	return &site{beacons: t.Beacons, survey: survey, maxSilence: t.maxSilence(), lossy: level >= feature.LossyPings}
 }
 
+// No limit: it bounds the unused memory of a track.
+const maxSpareReadings = 48
+
 // addReading inserts a reading and reports whether the track changed. It appends the newest in place: the
 // row that it replaces ends before it, so nobody sees that one change.
 func (t *Track) addReading(r Reading) bool {
@@ -87,6 +90,9 @@ func (t *Track) addReading(r Reading) bool {
 		i--
 	}
 	if i == len(t.Readings) {
+		if i == cap(t.Readings) { // the window slides, so mere doubling would copy each reading twice
+			t.Readings = slices.Grow(t.Readings, min(3*i+4, maxSpareReadings))
+		}
 		t.Readings = append(t.Readings, r)
 		return true
 	}

@@ -147,6 +147,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.CouponCampaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
 	o.DeletedCampaigns = operators.Reads[event.DeletedCampaign](d, "deleted_campaigns")
+	o.Expired = operators.On(d, "identifier.expired", o.expireSessions)
+	o.Expired.Since = feature.Retention
 	o.sessions = operators.Keeps[Sessions](d, "sessions", operators.Inline(), operators.MaxRows(len(event.ChannelClasses)+1), operators.Erase("identifier"))
 	o.cases = operators.Keeps[CaseRef](d, "cases", operators.Inline(), operators.MaxRows(maxCases), operators.Lifetime(caseRetention), operators.Erase("identifier"))
 	o.orders = operators.Keeps[CaseRef](d, "orders", operators.MaxRows(maxCases), operators.Lifetime(orderRetention), operators.Erase("identifier"))
@@ -193,6 +195,8 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	o.Present = operators.Emits[event.ActivityRecorded](d, "person.present")
 	o.ForgetVisitor = operators.Emits[event.VisitorErased](d, "visitor.erased")
 	o.ForgetVisitor.Erases = "visitor"
+	o.Respell = operators.Emits[event.PairUpdated](d, "pair.told")
+	o.Respell.Since = feature.Subjects
 	o.Pinged = operators.On(d, operators.InputType[event.BeaconPing](), o.recordPing)
 	o.Pinged.Source = &operators.Source{Topic: "beacons", Key: func(v state.Visitable) string { e := v.(*event.BeaconPing); return PingKey(e) }, Idempotent: true}
 	o.Evidence = operators.On(d, "visit.evidence", o.recordEvidence)

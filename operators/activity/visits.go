@@ -28,6 +28,9 @@ type Visits struct {
 	Present       operators.Out[event.ActivityRecorded] `name:"person.present" shared:"true"`    // to the location: final stays, with zones
 	ForgetVisitor operators.Out[event.VisitorErased]    `name:"visitor.erased" erases:"visitor"` // to the locations that Present went to
 
+	// To the pseudonym that release 0.4.0 gave a device.
+	Respell operators.Out[event.PairUpdated] `name:"pair.told" since:"feature.Subjects"`
+
 	Beacons    operators.Broadcast[event.Beacon]       `name:"beacons"`
 	Surveys    operators.Broadcast[reference.Survey]   `name:"surveys"`
 	Locations  operators.Broadcast[event.Location]     `name:"locations"`
@@ -90,6 +93,15 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 		return nil // a dead letter would hold the erased identifier
 	case b == nil:
 		return operators.Rejectf(CodeBeaconUnknown, "beacon %s is not in the reference data", operators.Public(reference.SignalRow(&e.Beacon)))
+	}
+	if e.FormerDevice != "" && !o.tracks.HasRows(c) { // the first ping of a visit
+		former := event.IdentifierKey(event.Identifier{Type: tx.id.Type, Value: e.FormerDevice})
+		if reference.IsStaff(c, o.StaffIndex, former) {
+			return nil
+		}
+		if !tx.isStaff() && !tx.isErased() { // their pings begin no track, so each would be a first one
+			o.Respell.Emit(c, former, identity.NewRespelling(c, c.Key()))
+		}
 	}
 	for i := range b.places {
 		best = max(best, tx.recordReading(memory.tracks.New(), b, &b.places[i], e.RSSI))

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -34,7 +35,9 @@ func (p *Pass) include(other Pass) {
 // How many sales one step renews, and how many it erases.
 const (
 	renewalStep = 16
-	erasureStep = 1_000
+	erasureStep = 100
+
+	legacyErasureStep = 1_000 // below feature.PurchaseSteps
 )
 
 // saleRow sorts sales by time. A name may be too long for a row.
@@ -91,6 +94,10 @@ func (o *Paths) eraseIdentifier(c operators.Context, _ *event.IdentifierErased) 
 
 // continueErasure deletes earlier sales in steps, since their number has no bound.
 func (o *Paths) continueErasure(c operators.Context, _ string) (operators.Progress, error) {
-	o.eraseSteps.Drain(c, operators.Drained{Table: o.sales.Spec})
+	steps := o.eraseSteps
+	if c.Level() < feature.PurchaseSteps {
+		steps.Bound = legacyErasureStep
+	}
+	steps.Drain(c, operators.Drained{Table: o.sales.Spec})
 	return operators.MoreIf(o.sales.HasRows(c), ""), nil
 }

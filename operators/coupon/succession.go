@@ -232,3 +232,21 @@ func (o *Wallet) eraseRows(c operators.Context) operators.Progress {
 func (o *Wallet) continueErasure(c operators.Context, _ string) (operators.Progress, error) {
 	return o.eraseRows(c), nil
 }
+
+// expireCustomer deletes the wallet, unless it is a marker or its customer has returned already.
+func (o *Wallet) expireCustomer(c operators.Context, e *event.CustomerExpired) error {
+	head, _ := o.heads.Get(c, "")
+	if head.Erased || head.Seen > e.Version || o.queue.HasRows(c) || o.transfers.HasRows(c) {
+		return nil
+	}
+	o.heads.Delete(c, "")
+	operators.ForgetNumbers(c)
+	progress, err := o.continueExpiry(c, "")
+	o.expirySteps.Continue(c, progress)
+	return err
+}
+
+func (o *Wallet) continueExpiry(c operators.Context, _ string) (operators.Progress, error) {
+	hasMore := o.expirySteps.Drain(c, operators.Drained{Table: o.holdings.Spec})
+	return operators.MoreIf(hasMore, ""), nil
+}

@@ -96,6 +96,8 @@ func (o *Wallet) Declare(d *operators.Declaration) {
 	o.Erased = operators.On(d, "customer.erased", o.eraseCustomer)
 	o.Erased.Since = feature.Coupons
 	o.Erased.Erases = "customer"
+	o.Expired = operators.On(d, "customer.expired", o.expireCustomer)
+	o.Expired.Since = feature.Retention
 	o.Campaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
 	o.DistrictCampaigns = operators.Reads[event.DistrictCampaign](d, "district_campaigns")
 	o.Districts = operators.Reads[event.District](d, "districts")
@@ -108,6 +110,7 @@ func (o *Wallet) Declare(d *operators.Declaration) {
 	o.early = operators.Keeps[Transfer](d, "early_handovers", operators.Lifetime(state.Day), operators.Erase("customer"))
 	o.workSteps = operators.OnSteps(d, "resume", operators.Steps{Since: feature.SteppedScans}, o.resumeWork)
 	o.eraseSteps = operators.OnSteps(d, "erase", operators.Steps{Bound: erasedPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueErasure)
+	o.expirySteps = operators.OnSteps(d, "expire", operators.Steps{Bound: erasedPerStep}, o.continueExpiry)
 }
 
 func (x *BudgetRequested) Visit(v state.Visitor) {

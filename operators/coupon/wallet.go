@@ -20,6 +20,7 @@ type Wallet struct {
 	Succeeded operators.In[event.CustomerSucceeded] `name:"wallet.succeeded" call:"recordSuccession" since:"feature.Coupons"`
 	Handed    operators.In[Handover]                `name:"coupons.handed" call:"receiveHandover" since:"feature.Coupons"`
 	Erased    operators.In[event.CustomerErased]    `name:"customer.erased" call:"eraseCustomer" erases:"customer" since:"feature.Coupons"`
+	Expired   operators.In[event.CustomerExpired]   `name:"customer.expired" call:"expireCustomer" since:"feature.Retention"`
 
 	AskBudget operators.Out[BudgetRequested]       `name:"budget.requested"` // this and the next two: to the campaign
 	EndHold   operators.Out[HoldEnded]             `name:"hold.ended"`
@@ -46,6 +47,8 @@ type Wallet struct {
 
 	workSteps  operators.Steps `name:"resume" call:"resumeWork" stepped_since:"feature.SteppedScans"`
 	eraseSteps operators.Steps `name:"erase" call:"continueErasure" bound:"erasedPerStep" stepped_since:"feature.SteppedScans" erasing:"true"`
+
+	expirySteps operators.Steps `name:"expire" call:"continueExpiry" bound:"erasedPerStep"`
 }
 
 // Head is what a wallet knows about its customer. After an erasure only Erased is set.

@@ -137,6 +137,7 @@ func (o *Ledger) openSale(c operators.Context, e *event.SaleStated) {
 func (o *Ledger) askBuyer(c operators.Context, e *event.SaleStated, s *Sale, q event.SaleInquiry) {
 	if e.Buyer != "" {
 		q.Sale, q.Staff, q.Location, q.Effort = c.Key(), e.Staff, s.Location, s.findEffort()
+		q.Second = e.Second
 		o.Request.Emit(c, e.Buyer, &event.CustomerRequest{Time: s.Time, Sale: &q})
 	}
 }

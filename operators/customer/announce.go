@@ -1,10 +1,13 @@
 package customer
 
 import (
+	"slices"
+
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 )
 
 // announcer carries out what a [regrouping] has found: it assigns members to their new customers, and tells
@@ -87,6 +90,18 @@ func (an *announcer) emitSuccession(t *Task) {
 // Successions has a port for each stage that is keyed by customer id and is switched on by a policy.
 type Successions struct {
 	Wallet operators.Out[event.CustomerSucceeded] `name:"wallet.succeeded" since:"feature.Coupons" shared:"true"`
+}
+
+// checkSplit raises an alert if a member is still one customer with an identifier that it was split from.
+func (an *announcer) checkSplit(key string, m *Member, others []string) {
+	if slices.ContainsFunc(others, func(other string) bool {
+		o := an.roster.members.Stored(an.c, other)
+		return o != nil && !o.Erased && o.Customer == m.Customer
+	}) {
+		id := an.roster.customerID(m.Customer) // as the key, so that the alert's number expires with the customer
+		an.alert.Emit(an.c, id,
+			&event.IdentityAlert{Kind: identity.AlertNotSplit, Identifier: identity.ShortKey(key), Customer: id})
+	}
 }
 
 // Alike is the kind of alert that asks for a review of two customers who are probably one

@@ -7,7 +7,7 @@ import (
 // assemble gives each part of a view the tables, ports and parts that it uses.
 func (v *view) assemble(o *Operator) {
 	c := &v.call
-	v.policies = homePolicies{table: o.Policies}
+	v.policies = homePolicies{table: o.Policies, walks: o.RetentionWalks}
 	v.stays = stayIndex{call: c, stays: o.stays}
 	v.roster = roster{call: c, stays: &v.stays, members: o.members, links: o.links, summaries: o.summaries}
 	v.legacy = legacyRows{call: c, partials: o.partials, goods: o.goods, timeline: o.timeline}
@@ -71,23 +71,36 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, forwarder: &tx.forwarder, linkIndex: &tx.linkIndex,
 		forward: o.Forward, seek: o.Seek, inviteTimer: o.inviteTimer,
 	}
+	tx.expirer = expirer{
+		call: c, backlog: &tx.backlog, data: &tx.data, consents: &tx.consents, histories: &tx.histories,
+		brands: &tx.brands, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
+		placed: o.Placed, expired: o.Expired, expireIdentifier: o.ExpireIdentifier, expirySteps: &o.expirySteps,
+	}
 	tx.mover = mover{
 		call: c, forwarder: &tx.forwarder, data: &tx.data, brands: &tx.brands,
-		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handovers: o.HandOver,
+		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handovers: o.HandOver, expirer: &tx.expirer,
 	}
 	tx.announcer = announcer{
 		call: c, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments, seek: o.Seek, merged: o.Merged,
 		split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions, ledgers: &tx.ledgers,
 	}
 	tx.regrouper = regrouper{call: c, announcer: &tx.announcer, limits: &o.limits}
+	tx.guard = consentGuard{
+		call: c, backlog: &tx.backlog, consents: &tx.consents, brands: &tx.brands, seek: o.Seek, alert: o.Alert,
+	}
 	tx.partitioner = partitioner{
-		call: c, publisher: &tx.publisher,
+		call: c, guard: &tx.guard, publisher: &tx.publisher,
 		inviter: &tx.inviter, mover: &tx.mover, regrouper: &tx.regrouper, brands: &tx.brands,
 	}
 	tx.eraser = eraser{
-		call: c, backlog: &tx.backlog, journeys: &tx.journeys,
+		call: c, backlog: &tx.backlog, journeys: &tx.journeys, guard: &tx.guard, histories: &tx.histories, seek: o.Seek,
 		data: &tx.data, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
 		linkIndex: &tx.linkIndex, partitioner: &tx.partitioner, placed: o.Placed, erase: o.Erase, erased: o.Erased,
+	}
+	tx.retention = retentionChecker{
+		call: c, backlog: &tx.backlog, profiles: &tx.profiles, consents: &tx.consents, traits: &tx.traits,
+		partitioner: &tx.partitioner, expirer: &tx.expirer, planWalks: o.PlanRetention, expirySteps: &o.expirySteps,
+		scheduler: &tx.scheduler, eraser: &tx.eraser,
 	}
 
 	tx.indexer = indexer{
@@ -97,11 +110,13 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.passes = passPlanner{
 		call: c, backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, brands: &tx.brands,
+		guard: &tx.guard,
 	}
 	tx.afterFact = factPublisher{call: c, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
 	tx.runner = taskRunner{
-		call: c, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter, brands: &tx.brands,
+		call: c, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter, brands: &tx.brands, guard: &tx.guard,
 		mover: &tx.mover, announcer: &tx.announcer, eraser: &tx.eraser, indexer: &tx.indexer, afterFact: &tx.afterFact,
+		expirer: &tx.expirer,
 	}
 	tx.updater = indexUpdater{
 		call: c, backlog: &tx.backlog,
@@ -135,6 +150,6 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.preferences = preferenceRecorder{
 		call: c, brands: &tx.brands, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact,
-		sightings: &tx.sightings,
+		sightings: &tx.sightings, guard: &tx.guard, seek: o.Seek,
 	}
 }

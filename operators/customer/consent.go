@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // consentStore keeps consents and refusals with their identifier, one row per purpose, medium and brand.
@@ -21,6 +22,15 @@ type consentStore struct {
 // storeConsent stores a consent or refusal, and counts its row in m, which it does not store. It returns
 // false if the identifier's rows are full and none can be spared.
 func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Consent) bool {
+	isStored := cs.storeRow(key, m, consent)
+	if isStored && cs.large != nil {
+		cs.indexConsent(m.Customer, consent)
+	}
+	return isStored
+}
+
+// storeRow is storeConsent without the index.
+func (cs *consentStore) storeRow(key string, m *Member, consent *event.Consent) bool {
 	row := consentRow(key, consent)
 	before, known := cs.consents.Get(cs.c, row)
 	if !known {
@@ -35,12 +45,59 @@ func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Conse
 		m.Consents++
 	}
 	if !known || consent.Overrides(&before) {
-		cs.consents.Set(cs.c, row, *consent)
-	}
-	if cs.large != nil {
-		cs.indexConsent(m.Customer, consent)
+		cs.consents.Set(cs.c, row, cs.noteReplaced(*consent, &before))
+	} else if now := cs.noteReplaced(before, consent); now != before {
+		cs.consents.Set(cs.c, row, now)
 	}
 	return true
+}
+
+// noteReplaced lets a grant remember the withdrawal that it replaces. After a split, that withdrawal must still
+// override the older grants of the customer's other identifiers.
+func (cs *consentStore) noteReplaced(x event.Consent, replaced *event.Consent) event.Consent {
+	if withdrawal := findWithdrawal(replaced); withdrawal != nil && x.Granted && cs.c.Level() >= feature.Subjects {
+		x.Withdrawn = max(x.Withdrawn, withdrawal.Time)
+	}
+	unambiguous := max(findUnambiguous(&x), findUnambiguous(replaced))
+	x.IsAmbiguous = x.IsAmbiguous || replaced.IsAmbiguous && x.Time == replaced.Time // a copy of the same withdrawal
+	if x.IsAmbiguous && !x.Granted {
+		x.Withdrawn = unambiguous // see [consentGuard.passToExtension]
+	}
+	return x
+}
+
+// findUnambiguous returns the time of a row's latest withdrawal, or 0. It skips one that is marked as ambiguous.
+func findUnambiguous(x *event.Consent) state.Time {
+	if x.Granted || x.IsAmbiguous {
+		return x.Withdrawn
+	}
+	return x.Time
+}
+
+// listStored returns the rows of an identifier as they are stored.
+func (cs *consentStore) listStored(key string) (all []event.Consent) {
+	cs.consents.Each(cs.r, operators.RowKey(key), func(_ string, x *event.Consent) { all = append(all, *x) })
+	return all
+}
+
+// hideReplaced clears what only stored rows need.
+func hideReplaced(list []event.Consent) []event.Consent {
+	for i := range list {
+		list[i].Withdrawn, list[i].IsAmbiguous = 0, false
+	}
+	return list
+}
+
+// exceedsBrandShare reports whether a consent needs a row beyond maxBrandConsents. With all rows, one brand could
+// evict the others' consents.
+func (cs *consentStore) exceedsBrandShare(key string, m *Member, x *event.Consent) bool {
+	if x.Brand == "" || x.Medium == "" || m.Consents < maxBrandConsents || cs.findConsent(key, x) != nil {
+		return false
+	}
+	own := slices.DeleteFunc(cs.listStored(key), func(other event.Consent) bool {
+		return !event.IsSameWord(cs.c.Level(), other.Brand, x.Brand)
+	})
+	return len(own) >= maxBrandConsents
 }
 
 // hasReservedRow reports whether a consent is stored beyond the limit. Those are the few refusals of a whole purpose, or of
@@ -115,7 +172,7 @@ func (cs *consentStore) mergeConsents(list []resident) (all []event.Consent) {
 			}
 		})
 	}
-	return all
+	return hideReplaced(all)
 }
 
 // listConsents returns all rows of some members, also those that another member's override.
@@ -123,7 +180,7 @@ func (cs *consentStore) listConsents(list []resident) (all []event.Consent) {
 	for i := range list {
 		cs.consents.Each(cs.r, operators.RowKey(list[i].key), func(_ string, consent *event.Consent) { all = append(all, *consent) })
 	}
-	return all
+	return hideReplaced(all)
 }
 
 // grantsConsent reports whether a customer allows anything at all.
@@ -154,7 +211,7 @@ func (cs *consentStore) indexedConsents(label string) (all []event.Consent) {
 	cs.latestConsents.Each(cs.r, operators.RowKey(label), func(_ string, consent *event.Consent) {
 		all = append(all, *consent)
 	})
-	return all
+	return hideReplaced(all)
 }
 
 func (cs *consentStore) countIndexedConsents() int { return cs.latestConsents.Count(cs.c) }

@@ -21,6 +21,8 @@ type Directory struct {
 	Valued operators.In[event.CustomerValued] `name:"customer.valued" call:"publishValue"`
 	Erased operators.In[event.CustomerErased] `name:"customer.erased" call:"eraseEntry" erases:"customer"`
 
+	Expired operators.In[event.CustomerExpired] `name:"customer.expired" call:"expireCustomer" since:"feature.Retention"`
+
 	MergedOut operators.Out[event.CustomerMerged] `name:"customer.merged" topic:"customers"`
 	SplitOut  operators.Out[event.CustomerSplit]  `name:"customer.split" topic:"customers"`
 	Value     operators.Out[event.CustomerValue]  `name:"customer.value" topic:"customers"`
@@ -74,6 +76,15 @@ func (o *Directory) publishValue(c operators.Context, e *event.CustomerValued) e
 func (o *Directory) eraseEntry(c operators.Context, _ *event.CustomerErased) error {
 	o.entries.Set(c, rowEntry, DirectoryEntry{Version: erasedVersion}) // a late value must not restore it
 	operators.ForgetNumbers(c)
+	return nil
+}
+
+// expireCustomer keeps a marker, and the entry of a customer who has returned by way of another home.
+func (o *Directory) expireCustomer(c operators.Context, e *event.CustomerExpired) error {
+	if entry, _ := o.entries.Get(c, rowEntry); entry.Version <= e.Version {
+		o.entries.Delete(c, rowEntry)
+		operators.ForgetNumbers(c)
+	}
 	return nil
 }
 

@@ -7,7 +7,8 @@
 //
 // Facts, consents and traits are stored with the identifier that brought them, and a customer's
 // profile is a fold over their identifiers. A split therefore leaves exactly the state that there
-// would be without the merge. Package profile has the arithmetic: what a fact adds, and the value,
+// would be without the merge, except that both sides keep all withdrawals of consent.
+// Package profile has the arithmetic: what a fact adds, and the value,
 // tier, stages, forecast and interests that follow. This package has the rows, timers and messages.
 //
 // The key of a home is the smallest key of its members. When two homes are linked, the one
@@ -33,6 +34,7 @@
 //	requestRouter       request.go      requests that need the customer
 //	agentTracker        agent.go        what customer service asks and tells
 //	eraser              erase.go        erasures, and shared or staff identifiers
+//	retentionChecker    retention.go    finds inactive customers, whom the expirer (expiry.go) deletes
 //
 // These decide who lives here, and who is one customer:
 //
@@ -40,6 +42,7 @@
 //	partitioner         partition.go    divides a small home into customers
 //	regrouper           regroup.go      compares the result with the old customers; merge.go has the cases
 //	announcer           announce.go     carries out merges and splits
+//	consentGuard        consentguard.go keeps withdrawals across splits; standing.go finds contested members
 //	inviter             invite.go       finds the home of a linked identifier
 //	mover               move.go         hands members over to another home
 //	forwarder           forward.go      sends messages after them

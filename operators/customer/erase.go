@@ -23,7 +23,10 @@ type eraser struct {
 	valuer      *valuer
 	linkIndex   *linkIndex
 	partitioner *partitioner
+	guard       *consentGuard
+	histories   *historyStore
 
+	seek   operators.Out[event.MemberUpdated]
 	placed operators.Out[event.MemberPlaced]
 	erase  operators.Out[event.IdentifierErased]
 	erased operators.Out[event.CustomerErased]
@@ -41,12 +44,18 @@ func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
 		er.removeMember(key, identity.Erased)
 		return
 	}
+	if e.Survey != nil && !m.Erased && er.hasChangedHands(key, e.Survey.Standing) {
+		e = &event.MemberUpdated{Leave: e.Leave, Erased: e.Erased, Alone: true}
+	}
+	if !erasesOthers(&m, e) && er.c.Level() >= feature.Subjects {
+		er.guard.bequeathWithdrawals(key, &m)
+	}
 	if er.large != nil && er.c.Level() >= feature.SteppedScans {
 		er.planExclusion(key, &m, e)
 		return
 	}
 	gone := map[string]bool{key: true}
-	if e.Leave == identity.Erased {
+	if erasesOthers(&m, e) {
 		er.eraseOthers(key, &m, e.Erased, gone)
 	}
 	for _, row := range er.roster.links.KeysWhere(er.c, func(l *Link) bool { return gone[l.A] || gone[l.B] }) {
@@ -63,6 +72,12 @@ func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
 	}
 }
 
+// erasesOthers reports whether a leaving member takes others along. A member that an erasure has already marked
+// continues that erasure.
+func erasesOthers(m *Member, e *event.MemberUpdated) bool {
+	return e.Leave == identity.Erased && (!e.Alone || m.Erased)
+}
+
 // planExclusion is the rest of excludeMember for a large home. It reads each member and link only once.
 func (er *eraser) planExclusion(key string, m *Member, e *event.MemberUpdated) {
 	var all, earlier []identity.Link
@@ -73,9 +88,13 @@ func (er *eraser) planExclusion(key string, m *Member, e *event.MemberUpdated) {
 		}
 	})
 	gone := map[string]bool{key: true}
-	if e.Leave == identity.Erased {
-		for _, other := range er.findOthers(key, m, earlier) {
+	if erasesOthers(m, e) {
+		others := er.findOthers(key, m, earlier)
+		for _, other := range others {
 			gone[other] = true
+		}
+		er.protectOtherUsers(m, e.Erased, all, func(key string) bool { return gone[key] })
+		for _, other := range others {
 			er.backlog.planTask(Task{Kind: taskErase, Key: other, Number: int64(e.Erased)})
 		}
 	}
@@ -123,6 +142,10 @@ func (er *eraser) runTask(t *Task) {
 	switch t.Kind {
 	case taskUnlink:
 		er.roster.links.Delete(er.c, t.Key)
+	case taskKeepContested:
+		er.keepContested(t.Key, t.Other)
+	case taskReassign:
+		er.reassignContact(t.Key, state.Time(t.Number))
 	case taskErase:
 		er.eraseMember(t.Key, state.Time(t.Number))
 	case taskRemove: // only in a large home, whose next pass regroups those who stay
@@ -136,6 +159,9 @@ func (er *eraser) runTask(t *Task) {
 // removeMember deletes a member whose links are gone, and notifies its identifier.
 func (er *eraser) removeMember(key, reason string) {
 	m, _ := er.roster.members.Get(er.c, key)
+	if reason == identity.Shared && er.c.Level() >= feature.Subjects {
+		er.releaseData(key)
+	}
 	er.deleteMemberData(&resident{key: key, Member: m})
 	er.roster.members.Delete(er.c, key)
 	er.placed.Emit(er.c, key, &event.MemberPlaced{Move: m.Moves})
@@ -160,13 +186,16 @@ const eraseBatch = 100
 func (er *eraser) eraseOthers(key string, gone *Member, at state.Time, erased map[string]bool) {
 	var linked, others []string
 	if !gone.Erased {
-		linked = er.roster.connectedMembers(key, at)
+		linked = er.keepOwn(key, er.roster.connectedMembers(key, at))
 	}
 	er.roster.members.Each(er.c, "", func(row string, m *Member) {
 		if row != key && m.Customer != "" && (m.Erased || m.Customer == gone.Customer && containsSorted(linked, row)) {
 			others = append(others, row)
 		}
 	})
+	if er.large == nil {
+		er.protectOtherUsers(gone, at, er.roster.allLinks(), func(k string) bool { return k == key || containsSorted(others, k) })
+	}
 	for i, other := range others {
 		if i < eraseBatch || er.large != nil {
 			erased[other] = true

@@ -68,15 +68,17 @@ func (ib *inbox) issueTicket(e *event.MemberUpdated, number int64) ticket {
 	if t.isNew {
 		t.number = l.Sequence + 1
 	}
-	if e.Leave == identity.Erased {
+	if e.Leave == identity.Erased || e.Survey != nil {
 		ib.setErasureOpen(true)
 		l.ErasureUpTo = max(l.Sequence, t.number)
 	}
 	t.row = inboxRow(e, t.number)
 	first := ib.queue.FirstKeys(ib.c, "", 1)
 	t.inTurn = (len(first) == 0 || t.row < first[0]) && !ib.holdsBack(t.row)
-	if t.inTurn && e.Leave != "" && l.Dirty && len(ib.roster.readResidents(e.Identifier)) > 0 {
-		l.Stale = true // the extent of an erasure depends on the current partition
+	needsPartition := e.Leave != "" || e.Survey != nil ||
+		e.Route != nil && (e.Consent != nil || e.Traits != nil || e.Route.Kind == identity.RouteSplitCheck)
+	if t.inTurn && needsPartition && l.Dirty && len(ib.roster.readResidents(e.Identifier)) > 0 {
+		l.Stale = true // the extent of an erasure or a consent depends on the current partition
 	}
 	return t
 }

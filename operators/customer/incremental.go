@@ -30,7 +30,8 @@ type indexUpdater struct {
 
 // upToDate reports whether the index equals what a pass would build.
 func (up *indexUpdater) upToDate() bool {
-	return !up.large.Dirty && !up.large.Misplaced && up.large.Policy == up.policies.identityVersion
+	return !up.large.Dirty && !up.large.Misplaced && !up.large.Irregular &&
+		(up.large.IsRanked || up.c.Level() < feature.Subjects) && up.large.Policy == up.policies.identityVersion
 }
 
 // concernsAllLedgers reports whether hold-outs must note a new id with every member, which takes a pass.
@@ -83,12 +84,22 @@ func (up *indexUpdater) indexLink(l *identity.Link, before *Link) {
 
 // certainlyRefuses reports whether a pass would refuse the link, with no other effect.
 func (up *indexUpdater) certainlyRefuses(l *identity.Link, a, b *Summary) bool {
+	isPerson := func(s *Summary) bool { return s.Traits.Known || s.Traits.Unique != 0 } // two would dispute the device
+	if up.c.Level() >= feature.Subjects && (isPerson(a) && isPerson(b) ||
+		!up.policies.guards.HasDevice(l) || up.mayLoseGrants(l.A) || up.mayLoseGrants(l.B)) {
+		return false
+	}
 	weakest, proves := weakerEvidence(up.policies.guards, a.Weakest, b.Weakest), up.policies.guards.ProvesPerson(l)
 	if proves && weakest != nil && up.c.Level() >= feature.StrictLogins { // it sorts before logins with better evidence
 		return false
 	}
 	return (weakest == nil || up.policies.guards.Compare(&l.Evidence, weakest) > 0) && l.Evidence.Rule != identity.RuleMatched &&
 		!up.policies.guards.AllowsJoin(&a.Traits, &b.Traits, proves)
+}
+
+// mayLoseGrants reports whether a refused link could revoke a member's consents; see [consentGuard].
+func (up *indexUpdater) mayLoseGrants(key string) bool {
+	return up.policies.guards.ClassOf(key) != identity.ClassAccount && up.roster.members.Stored(up.c, key).Consents > 0
 }
 
 // admitNext indexes the oldest complete arrival.
@@ -149,6 +160,10 @@ func (up *indexUpdater) attachNewcomers(keys []string) bool {
 // It returns false if neither outcome is certain.
 func (up *indexUpdater) planAttachment(n *newcomers, guest *Summary) bool {
 	host := up.roster.findSummary(up.roster.members.Stored(up.c, n.bridges[0].B).Customer)
+	isEmail := func(key string) bool { return identity.TypeOf(key) == "email" }
+	if up.large.IsRanked && slices.ContainsFunc(n.keys, isEmail) {
+		return false // see [passPlanner.classifyHome]
+	}
 	before, proved, refused := host.Traits, false, true
 	for i := range n.bridges {
 		l := &n.bridges[i]
@@ -206,12 +221,14 @@ func (up *indexUpdater) classifyLinks(list []resident) *newcomers {
 			} else if indexed(l.B) {
 				kind = &n.bridges
 			}
-			*kind, left = append(*kind, identity.Link{A: key, B: l.B, Evidence: l.Evidence, Strict: l.Strict}), left-1
+			*kind, left = append(*kind, l.asLink()), left-1
 			return left >= 0
 		})
 		up.linkIndex.awaited.Scan(up.c, operators.RowKey(key), func(_ string, owner *MemberRef) bool {
 			if l := up.roster.links.Stored(up.c, operators.RowKey(owner.Key, key)); l != nil && indexed(owner.Key) {
-				n.bridges, left = append(n.bridges, identity.Link{A: key, B: owner.Key, Evidence: l.Evidence, Strict: l.Strict}), left-1
+				bridge := l.asLink()
+				bridge.A, bridge.B = key, owner.Key
+				n.bridges, left = append(n.bridges, bridge), left-1
 			}
 			return left >= 0
 		})

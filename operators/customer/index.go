@@ -146,7 +146,14 @@ func (li *linkIndex) withdrawLink(owner, other string, because *event.LinkEviden
 	li.awaited.Delete(li.c, operators.RowKey(other, owner))
 	counted := len(li.roster.readResidents(owner, other)) == 2
 	li.large.Dirty = li.large.Dirty || counted || li.large.Misplaced
-	if counted && because != nil {
+	if counted {
+		li.noteReason(owner, other, because)
+	}
+}
+
+// noteReason keeps a withdrawn link, which may be nil, for the splits that the next pass announces.
+func (li *linkIndex) noteReason(owner, other string, because *event.LinkEvidence) {
+	if because != nil {
 		li.withdrawn.Set(li.c, owner, *because)
 		li.withdrawn.Set(li.c, other, *because)
 	}

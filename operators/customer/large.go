@@ -49,6 +49,8 @@ type Large struct {
 	Invitation  Invitation `v:"invitation"`   // the last one, until it is answered
 
 	NextBrand string `v:"next_brand" since:"feature.BrandCustomers" rare:"true"` // where the review of brands goes on
+	Irregular bool   `v:"irregular" since:"feature.Subjects" rare:"true"`        // only a pass can judge its links
+	IsRanked  bool   `v:"ranked" since:"feature.Subjects" rare:"true"`           // the last pass had a ranked link
 }
 
 // limits say when a home is large and how much it does at once.
@@ -105,6 +107,11 @@ func (sc *scheduler) openLarge() {
 	} else {
 		return
 	}
+	sc.startMeter()
+}
+
+// startMeter begins the call of a large home.
+func (sc *scheduler) startMeter() {
 	sc.meter = &meter{Context: sc.c}
 	sc.c, sc.r = sc.meter, sc.meter
 	sc.policies.loadGuards(sc.c)
@@ -114,6 +121,9 @@ func (sc *scheduler) openLarge() {
 func (sc *scheduler) runStep() {
 	l, now := sc.large, sc.c.LogTime()
 	for now >= l.Resume {
+		if sc.isLargeForPurchases() {
+			l.Earliest = 0 // its passes are short, so a split takes effect before the next message
+		}
 		l.Stale = l.Stale || l.Dirty && now >= l.Earliest
 		switch {
 		case !sc.backlog.isBusy():
@@ -148,6 +158,11 @@ func (o *Operator) continueWork(c operators.Context, id string) error {
 	case tx.large == nil:
 	case id != "":
 		tx.inbox.releaseNext()
+		if tx.brands.hasManyPurchases() {
+			// The released message finishes the call. If the home became small first, that message could make it large
+			// and be queued again, without end.
+			return nil
+		}
 	default:
 		tx.scheduler.runStep()
 		tx.inbox.scheduleReleases(releaseBatch)
@@ -183,6 +198,7 @@ func (sc *scheduler) finishCall() {
 		due = l.Earliest
 	case sc.inviter.awaitsInvited():
 		due = l.Invitation.Until
+	case l.Misplaced && sc.brands.hasManyPurchases(): // stay large, since a move is still to come
 	case !sc.roster.exceedsSize(sc.limits.members/2, sc.limits.links/2) && sc.brands.countRecords() <= smallHomeRecords/2 && sc.indexer.canDropIndex():
 		sc.becomeSmall()
 		return

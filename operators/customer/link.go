@@ -27,9 +27,7 @@ type linker struct {
 // updateLink stores or withdraws a link, and invites the other end if it lives elsewhere.
 func (lk *linker) updateLink(key string, l *event.MemberLink) {
 	if l.Evidence == nil && lk.large != nil {
-		if i := &lk.large.Invitation; i.Host == key && i.Guest == l.Other {
-			*i = Invitation{}
-		}
+		lk.endInvitation(key, l.Other)
 		lk.linkIndex.withdrawLink(key, l.Other, l.Because)
 		lk.linkIndex.withdrawLink(l.Other, key, l.Because)
 		return
@@ -47,17 +45,43 @@ func (lk *linker) updateLink(key string, l *event.MemberLink) {
 		return
 	}
 	strict := lk.c.Level() >= feature.StrictLogins && (before == nil || before.Strict || !before.Evidence.Authenticated)
-	lk.roster.links.Set(lk.c, operators.RowKey(key, l.Other), Link{A: key, B: l.Other, Evidence: *l.Evidence, Since: l.Since,
-		Strict: strict, Proposed: before != nil && before.Proposed})
+	link := &Link{A: key, B: l.Other, Evidence: *l.Evidence, Since: l.Since, Strict: strict,
+		Proposed: before != nil && before.Proposed,
+		IsRanked: lk.c.Level() >= feature.Subjects && (before == nil || before.IsRanked)}
+	lk.roster.links.Put(lk.c, operators.RowKey(key, l.Other), link)
 	_, here := lk.roster.members.Get(lk.c, l.Other)
 	if lk.large != nil {
-		lk.updater.indexLink(&identity.Link{A: key, B: l.Other, Evidence: *l.Evidence, Strict: strict}, before)
+		lk.large.Irregular = lk.large.Irregular || identity.IsIrregular(l.Evidence)
+		if here {
+			lk.linkIndex.noteReason(key, l.Other, l.Because)
+		}
+		lk.updater.indexLink(new(link.asLink()), before)
 	} else if here {
-		lk.partitioner.partitionHome(nil)
+		lk.partitioner.partitionHome(l.Because)
 	}
 	if !here {
 		lk.inviter.noteInvitation(key, l.Other)
 		lk.inviter.inviteGuest(key, l.Other)
+	}
+}
+
+// endInvitation lets a large home stop waiting for a guest.
+func (lk *linker) endInvitation(host, guest string) {
+	if i := &lk.large.Invitation; i.Host == host && i.Guest == guest {
+		*i = Invitation{}
+	}
+}
+
+// handleErasedGuest drops the link to an erased identifier that has declined an invitation. It keeps a later
+// authenticated link: the invitation has only overtaken the message that readmits the identifier. The link's owner
+// then reports the link again, and that report may arrive before this refusal.
+func (lk *linker) handleErasedGuest(e *event.MemberUpdated) {
+	l := lk.roster.links.Stored(lk.c, operators.RowKey(e.Identifier, e.Link.Other))
+	switch {
+	case l == nil || !l.Evidence.Authenticated || l.Evidence.Time <= e.Erased:
+		lk.updateLink(e.Identifier, e.Link)
+	case lk.large != nil:
+		lk.endInvitation(e.Identifier, e.Link.Other)
 	}
 }
 

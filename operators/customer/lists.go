@@ -115,7 +115,8 @@ func (ro *roster) listLinks(id string) (shown []ShownLink, total int64) {
 		if own != id {
 			own, other = other, own
 		}
-		if e := &l.Evidence; own == id && other != "" { // a link to an absent identifier is not judged yet
+		// A link to an absent identifier is not judged yet.
+		if e := &l.Evidence; own == id && other != "" && !identity.KeepsApart(e) {
 			link := ShownLink{A: identity.ShortKey(l.A), B: identity.ShortKey(l.B), Rule: e.Rule, Source: e.Source, Time: e.Time,
 				Authenticated: e.Authenticated, Accepted: other == id}
 			if link.Accepted {

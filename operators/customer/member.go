@@ -28,6 +28,21 @@ type Member struct {
 	Erased       bool               `v:"erased"` // its data is deleted and it is about to leave
 
 	Following *Following `v:"following" since:"feature.Segments" rare:"true"` // of OwnID
+
+	// Which events other identifiers pass on to this one depends on their order of arrival, and customers must not.
+	// So if FirstSeen is the time of such an event, FirstDirect takes its place in [identity.Partition].
+	IsFirstIndirect bool       `v:"first_indirect" since:"feature.Subjects" rare:"true"`
+	FirstDirect     state.Time `v:"first_direct" since:"feature.Subjects" rare:"true"`
+
+	// ContestedSince is set once the links that contested the member are erased; see standing.go.
+	ContestedSince state.Time `v:"contested" since:"feature.Subjects" rare:"true"`
+
+	// LacksRetailerEvent marks an email address or phone number that was seen, but not in an event of the retailer.
+	LacksRetailerEvent bool `v:"lacks_retailer_event" since:"feature.Subjects" rare:"true"`
+	// WasSplitOff is set once an erasure has deleted the split that kept the member's customer apart.
+	WasSplitOff bool `v:"was_split_off" since:"feature.Subjects" rare:"true"`
+
+	Retention *Retention `v:"retention" since:"feature.Retention" rare:"true"`
 }
 
 // MostBytes implements operators.Sized.
@@ -36,6 +51,12 @@ func (m *Member) MostBytes() int {
 	n := 200 + len(m.OwnID) + len(m.Customer) + len(m.AliasOf) + len(m.Tier) + len(m.Stage) + len(m.Strategy) + len(w.Location) + len(w.Zone) + len(w.District) + len(w.Staff)
 	if a := w.Agents; a != nil {
 		n += 40 + len(a.Last.Staff) + len(a.Exclusive.Staff)
+	}
+	if m.IsFirstIndirect || m.ContestedSince != 0 || m.LacksRetailerEvent || m.WasSplitOff {
+		n += 26
+	}
+	if m.Retention != nil {
+		n += 48
 	}
 	if m.Following != nil {
 		n += 40 + 48*len(m.Following.Segments)
@@ -49,6 +70,31 @@ func (m *Member) MostBytes() int {
 // precededBy reports whether t is before the member was first seen.
 func (m *Member) precededBy(t state.Time) bool { return m.FirstSeen == 0 || t < m.FirstSeen }
 
+// firstSighting returns the time of the earliest event that arrived at the member itself, or 0.
+func (m *Member) firstSighting() state.Time {
+	if m.IsFirstIndirect {
+		return m.FirstDirect
+	}
+	return m.FirstSeen
+}
+
+func (m *Member) isUsedByRetailer() bool { return m.FirstSeen != 0 && !m.LacksRetailerEvent }
+
+// noteSighting records an event's time. route is nil for most events.
+func (m *Member) noteSighting(t state.Time, route *event.SubjectRoute) {
+	direct := m.firstSighting()
+	if (route == nil || route.Kind == event.RouteDirect) && (direct == 0 || t < direct) {
+		direct = t
+	}
+	if m.precededBy(t) {
+		m.FirstSeen = t
+	}
+	m.IsFirstIndirect, m.FirstDirect = direct != m.FirstSeen, 0
+	if m.IsFirstIndirect {
+		m.FirstDirect = direct
+	}
+}
+
 // Link is the evidence that two identifiers belong to one person.
 type Link struct {
 	A        string             `v:"a"`
@@ -57,6 +103,12 @@ type Link struct {
 	Proposed bool               `v:"proposed"`                            // it was refused, and an alert has asked for a review
 	Since    state.Time         `v:"since"`                               // when the two were first linked
 	Strict   bool               `v:"strict" since:"feature.StrictLogins"` // it was not authenticated before feature.StrictLogins
+
+	IsRanked bool `v:"ranked" since:"feature.Subjects" rare:"true"` // it was first stored at that level
+}
+
+func (l *Link) asLink() identity.Link {
+	return identity.Link{A: l.A, B: l.B, Evidence: l.Evidence, Strict: l.Strict, IsRanked: l.IsRanked}
 }
 
 // resident is a member with its key.
@@ -67,7 +119,8 @@ type resident struct {
 }
 
 func (r *resident) asMember() identity.Member {
-	return identity.Member{Key: r.key, Name: r.OwnID, First: r.FirstSeen}
+	return identity.Member{Key: r.key, Name: r.OwnID, First: r.firstSighting(), ContestedSince: r.ContestedSince,
+		IsUsedByRetailer: r.isUsedByRetailer()}
 }
 
 func asMembers(list []resident) []identity.Member {

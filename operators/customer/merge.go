@@ -147,6 +147,9 @@ func (s *regrouping) findBridges() {
 	s.bridges = map[[2]string]*event.LinkEvidence{}
 	for i := range s.links {
 		l := &s.links[i]
+		if identity.KeepsApart(&l.Evidence) {
+			continue
+		}
 		id := s.customerOf[l.A]
 		if id == "" || id != s.customerOf[l.B] || s.byKey[l.A].formerID == s.byKey[l.B].formerID {
 			continue

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/brandrecord"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 )
 
 // Handover ("member.handed") moves identifiers with all their data to another home, in several
@@ -37,6 +38,7 @@ type mover struct {
 	brands    *brandKeeper
 	segments  *segmentFollower
 	valuer    *valuer
+	expirer   *expirer
 
 	placed    operators.Out[event.MemberPlaced]
 	handovers operators.Out[Handover]
@@ -118,7 +120,11 @@ func (o *Operator) receiveHandover(c operators.Context, e *Handover) error {
 	tx := o.bindTxn(c)
 	tx.mover.storeHandover(e)
 	tx.scheduler.openLarge() // only now, because these rows may make the home large
+	tx.scheduler.openLargeForPurchases()
 	if tx.large != nil {
+		for i := range e.Links {
+			tx.large.Irregular = tx.large.Irregular || identity.IsIrregular(&e.Links[i].Evidence)
+		}
 		tx.backlog.noteArrival(e)
 		tx.scheduler.finishCall()
 	} else if e.Last {
@@ -138,5 +144,8 @@ func (mv *mover) storeHandover(e *Handover) {
 	mv.brands.StoreRecords(e.Records)
 	for i := range e.Members {
 		mv.data.storeMember(&e.Members[i])
+		if e.Members[i].Member.isEmptied() {
+			mv.expirer.scheduleLeaving()
+		}
 	}
 }

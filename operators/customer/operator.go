@@ -52,6 +52,12 @@ type Operator struct {
 	RequestSurvey operators.Out[calibration.Request]      `name:"survey.requested" since:"feature.CalibratedChance"`
 	Calibration   operators.Broadcast[calibration.Status] `name:"chance_calibration"`
 
+	Checked          operators.In[event.RetentionWalk]        `name:"home.checked" call:"checkForWalk" since:"feature.Retention"`
+	PlanRetention    operators.Out[event.RetentionWalk]       `name:"retention.planned" since:"feature.Retention"`
+	Expired          operators.Out[event.CustomerExpired]     `name:"customer.expired" since:"feature.Retention" shared:"true"`
+	ExpireIdentifier operators.Out[identity.Expiry]           `name:"identifier.expired" since:"feature.Retention"`
+	RetentionWalks   operators.Broadcast[event.RetentionWalk] `name:"retention_walks"`
+
 	inviteAllTimer  operators.Timer `name:"gather" call:"inviteAbsent"`   // invites all linked identifiers that live elsewhere
 	inviteTimer     operators.Timer `name:"invite" call:"sendInvitation"` // id: host, a zero byte, guest
 	inactivityTimer operators.Timer `name:"look" call:"checkInactivity"`  // id: customer
@@ -62,6 +68,8 @@ type Operator struct {
 
 	// relaySteps drains relayQueue.
 	relaySteps operators.Steps `name:"relay" call:"relayQueued" bound:"relayBatch" stepped_since:"feature.SteppedScans" pace:"operators.Context.LogTime"`
+	// id: the next customer
+	expirySteps operators.Steps `name:"expire" call:"checkRetention" bound:"customersPerCheck"`
 
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`
@@ -105,9 +113,10 @@ type Operator struct {
 
 	limits limits
 
-	customerQuery operators.Query[Question, View]    `name:"customer" call:"queryCustomer"`
-	membersQuery  operators.Query[Question, Members] `name:"members" call:"queryMembers"`
-	_             operators.Watermark                `opts:"of_input"`
+	customerQuery operators.Query[Question, View]           `name:"customer" call:"queryCustomer"`
+	membersQuery  operators.Query[Question, Members]        `name:"members" call:"queryMembers"`
+	standingQuery operators.Query[Question, event.Standing] `name:"standing" call:"queryStanding"`
+	_             operators.Watermark                       `opts:"of_input"`
 }
 
 // Limits of a home.
@@ -129,6 +138,10 @@ const (
 	// consent can be replaced, the opt-out is widened to all media and brands of its purpose. For known purposes, the
 	// widened opt-out is always stored.
 	maxConsents = 64
+	// Limit (customers): Consents and opt-outs per identifier for one brand.
+	// Beyond (forgets consents): A further consent for one medium is dropped. A further opt-out is widened to all media,
+	// for that brand only.
+	maxBrandConsents = 16
 )
 
 func (o *Operator) declareMore(d *operators.Declaration) {

@@ -15,6 +15,7 @@ type partitioner struct {
 	mover     *mover
 	regrouper *regrouper
 	brands    *brandKeeper
+	guard     *consentGuard
 }
 
 // maxChangesPerCall bounds the changed customers and handovers of one call at a small home.
@@ -31,9 +32,19 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	parts := slices.DeleteFunc(identity.Components(s.links, members), s.incompleteFilter())
 	customers, refused := identity.Partition(s.links, membersOf(parts, members), pt.policies.guards)
 	s.setCustomers(customers)
+	hasConsents := pt.guard.isNeeded(s.residents)
+	if hasConsents && (len(customers) != 1 || len(customers[0].Members) < len(s.residents)) {
+		pt.guard.keepWithdrawals(s, identity.Components(s.links, asMembers(s.residents)))
+	}
 	joined := s.reassignMembers(customers)
+	if hasConsents {
+		pt.revokeContestedGrants(s, refused)
+	}
 	for _, c := range s.changed {
 		pt.publisher.publishRegrouped(c.ID, joined[c.ID])
+	}
+	if hasConsents {
+		pt.repeatSignUps(s)
 	}
 	s.proposeRefused(refused)
 	pt.brands.ReviewAll("", pt.brands.countRecords())
@@ -48,6 +59,36 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	}
 	if s.budget < 0 {
 		pt.inviter.inviteSelf()
+	}
+}
+
+func (pt *partitioner) revokeContestedGrants(s *regrouping, refused []identity.Refusal) {
+	for _, key := range s.listDoubtful(refused) {
+		hasRevoked := pt.guard.reviewConsents(key)
+		id := s.customerOf[key]
+		if hasRevoked && !slices.ContainsFunc(s.changed, func(c *identity.Customer) bool { return c.ID == id }) {
+			s.changed = append(s.changed, &identity.Customer{ID: id})
+		}
+	}
+}
+
+// repeatSignUps triggers a grant again when an address of the same event joins its subject. Until then, a welcome had
+// no medium by which to reach the customer.
+func (pt *partitioner) repeatSignUps(s *regrouping) {
+	for _, c := range s.changed {
+		at := slices.IndexFunc(s.links, func(l identity.Link) bool {
+			return l.Evidence.Rule == identity.RuleTogether && mediumOf[identity.TypeOf(l.B)] != "" &&
+				s.customerOf[l.A] == c.ID && s.customerOf[l.B] == c.ID && s.byKey[l.A].formerID != s.byKey[l.B].formerID
+		})
+		if at < 0 {
+			continue
+		}
+		l := &s.links[at]
+		for _, x := range slices.Concat(pt.guard.consents.listStored(l.A), pt.guard.consents.listStored(l.B)) {
+			if x.Granted && x.Time == l.Evidence.Time {
+				pt.publisher.publishCustomer(c.ID, false, newConsentFact(&x, l.Evidence.Source, l.Evidence.ID), l.Evidence.ID)
+			}
+		}
 	}
 }
 

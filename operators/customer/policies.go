@@ -3,14 +3,17 @@ package customer
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/customer/retention"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
 )
 
 // homePolicies is the policies in force, in the form in which homes use them.
 type homePolicies struct {
 	table operators.Broadcast[event.Policy]
+	walks operators.Broadcast[event.RetentionWalk]
 
 	// These last from call to call, until a broadcast table changes.
 	version  operators.BroadcastVersion
@@ -26,6 +29,9 @@ type homePolicies struct {
 
 	// The coupons policy has been published. Wallets must follow their customers even after it is switched off.
 	mayHaveWallets bool
+
+	shortestRetention state.Time // 0 if no customer expires
+	needsWalks        bool       // the built-in policy has a period, and no publication has started its walks
 
 	// These are loaded by the calls that need them.
 	guards          *identity.Guards
@@ -45,6 +51,9 @@ func (p *homePolicies) reload(c operators.Context) {
 	p.keepsBrands, p.mayHaveBrands = policy.KeepsBrandCustomers(c, p.table)
 	p.mayHaveWallets = p.table.Get(c, policy.NameCoupons) != nil
 	p.segments.setPolicy(policy.Segments(c, p.table))
+	persons := policy.Identity(c, p.table)
+	p.shortestRetention = persons.Identity.ShortestRetention()
+	p.needsWalks = persons.Version == 0 && p.shortestRetention != 0 && p.walks.Get(c, retention.Key) == nil
 }
 
 // loadForProfiles reads the policies that a view needs to build profiles.

@@ -16,6 +16,9 @@ type Question struct {
 	Links      bool   `v:"links" since:"feature.ShownLinks"` // also list the links
 
 	Brand string `v:"brand" since:"feature.BrandCustomers" rare:"true"` // answer only with its profile and timeline
+
+	// GrantTime makes a standing say whether the identifier is contested for a grant of that time, sent by Brand.
+	GrantTime state.Time `v:"grant_time" since:"feature.Subjects" rare:"true"`
 }
 
 // View answers a [Question]. Building it only reads the home.

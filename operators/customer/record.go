@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -36,7 +37,7 @@ type factRecorder struct {
 
 // recordFact adds a fact to its member, and publishes what follows from it. Most facts leave the
 // member's own row as it is, which is then not stored.
-func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
+func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact, route *event.SubjectRoute) {
 	stay, items, imported := m.Whereabouts, m.TimelineRows, f.IsImported(fr.c)
 	if imported {
 		fr.valuer.rewindTier(m.Customer, f)
@@ -63,8 +64,15 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	if fr.large != nil {
 		fr.stays.indexStay(m.Customer, key, stay, m.Whereabouts)
 	}
-	if m.Whereabouts != stay || m.TimelineRows != items || m.precededBy(f.Time) {
-		fr.sightings.markSeen(key, m, f.Time)
+	if m.Whereabouts != stay || m.TimelineRows != items || m.precededBy(f.Time) || m.IsFirstIndirect || m.LacksRetailerEvent {
+		if route == nil && f.Source == event.SourceAllocation && fr.c.Level() >= feature.Subjects {
+			route = &event.SubjectRoute{Kind: event.RouteFollowUp} // its order may have been passed to this member
+		}
+		fr.sightings.markSeen(key, m, f.Time, f, route)
+	}
+	if route != nil && route.IsRepeat { // it has had its actions and counts
+		fr.afterFact.reactToFact(key, &event.Fact{Kind: kindRegrouped, Time: fr.c.EventTime()})
+		return
 	}
 	if fr.policies.routing && !imported {
 		fr.agents.reportLedSale(key, f)
@@ -127,19 +135,33 @@ type sightingRecorder struct {
 }
 
 // markSeen stores a member that was seen at t. An earlier first sighting can change the
-// customer's founder.
-func (sr *sightingRecorder) markSeen(key string, m Member, t state.Time) {
-	before := m
-	older := m.precededBy(t)
-	if older {
-		m.FirstSeen = t
+// customer's founder, and the retailer's first event can undo a brand's merge. f is nil for a consent or traits.
+func (sr *sightingRecorder) markSeen(key string, m Member, t state.Time, f *event.Fact, route *event.SubjectRoute) {
+	before, isNewToRetailer := m, false
+	if !m.isUsedByRetailer() && sr.c.Level() >= feature.Subjects && identity.IsEmailOrPhone(key) {
+		isNewToRetailer = identity.IsRetailerEvent(f, route)
+		m.LacksRetailerEvent = !isNewToRetailer
 	}
+	m.noteSighting(t, route)
+	older := m.firstSighting() != before.firstSighting() || route == nil && before.precededBy(t)
 	sr.roster.members.Set(sr.c, key, m)
-	if older && sr.large != nil {
+	switch {
+	case sr.large != nil && isNewToRetailer && sr.large.Irregular:
+		sr.large.Dirty = true
+	case sr.large != nil && older:
 		sr.updater.indexSighting(&resident{key: key, Member: before}, t)
-	} else if older && sr.roster.members.Count(sr.c) > 1 {
+	case sr.large != nil:
+	case older && sr.roster.members.Count(sr.c) > 1, isNewToRetailer && sr.hasBrandLink():
 		sr.partitioner.partitionHome(nil)
 	}
+}
+
+func (sr *sightingRecorder) hasBrandLink() (isFound bool) {
+	sr.roster.links.Scan(sr.c, "", func(_ string, l *Link) bool {
+		isFound = l.Evidence.Brand != ""
+		return !isFound
+	})
+	return isFound
 }
 
 // factPublisher has a customer published after a fact of theirs. In a large home that may be a later step.

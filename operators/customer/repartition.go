@@ -16,6 +16,7 @@ type passPlanner struct {
 	linkIndex *linkIndex
 	regrouper *regrouper
 	brands    *brandKeeper
+	guard     *consentGuard
 }
 
 // planPass is partitionHome for a large home. It reads members and links once and plans the
@@ -27,6 +28,7 @@ type passPlanner struct {
 func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 	pp.roster.excluded, pp.large.Excluded = pp.large.Excluded, nil
 	s := pp.regrouper.newRegrouping(pp.roster.allResidents(), pp.roster.allLinks())
+	pp.classifyHome(s)
 	incomplete, owners := s.incompleteFilter(), map[string]bool{}
 	var outward []identity.Link
 	s.links = slices.DeleteFunc(s.links, func(l identity.Link) bool {
@@ -54,7 +56,7 @@ func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 			leaving[key] = to
 		}
 	}
-	pp.planCustomers(s, leaving)
+	pp.planCustomers(s, parts, leaving)
 	for _, p := range parts {
 		if to := leaving[p.Members[0]]; to != "" {
 			pp.planHandover(p.Members, owners, to)
@@ -70,6 +72,15 @@ func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 	}
 	pp.backlog.planTask(Task{Kind: taskEndPass})
 	pp.roster.excluded = nil
+}
+
+// classifyHome notes whether the index can be updated without a pass. Whether two email addresses are one customer's
+// depends on all the links between them.
+func (pp *passPlanner) classifyHome(s *regrouping) {
+	l := pp.large
+	l.IsRanked = slices.ContainsFunc(s.links, func(x identity.Link) bool { return x.IsRanked })
+	l.Irregular = slices.ContainsFunc(s.links, func(x identity.Link) bool { return identity.IsIrregular(&x.Evidence) }) ||
+		l.IsRanked && len(pp.roster.members.FirstKeys(pp.c, "email:", 2)) > 1
 }
 
 // beginPass clears the flags and arrivals that this pass settles. residents is the number of
@@ -88,10 +99,14 @@ func (pp *passPlanner) beginPass(residents int) {
 }
 
 // planCustomers divides the residents into customers, and plans their changes and their index.
-func (pp *passPlanner) planCustomers(s *regrouping, leaving map[string]string) {
+func (pp *passPlanner) planCustomers(s *regrouping, parts []identity.Customer, leaving map[string]string) {
 	all := asMembers(s.residents)
 	customers, refused := identity.Partition(s.links, all, s.guards)
 	s.setCustomers(customers)
+	hasOtherUsers := slices.ContainsFunc(refused, func(r identity.Refusal) bool { return r.ShowsOtherUser() })
+	if pp.large.IsRanked && hasOtherUsers || identity.HasLastingDispute(s.links, all) {
+		pp.large.Irregular = true // a new link of a disputed member may be refused
+	}
 	s.reasons = map[string]*event.LinkEvidence{}
 	pp.linkIndex.withdrawn.Each(pp.c, "", func(key string, because *event.LinkEvidence) {
 		s.reasons[s.customerOf[key]], s.because = because, cmp.Or(s.because, because)
@@ -107,6 +122,14 @@ func (pp *passPlanner) planCustomers(s *regrouping, leaving map[string]string) {
 			pp.backlog.planTask(Task{Kind: taskRelabel, Key: r.key, Customer: s.customerOf[r.key]})
 		}
 	}
+	var doubtful []string
+	if pp.guard.isNeeded(s.residents) {
+		pp.guard.keepWithdrawals(s, parts)
+		doubtful = s.listDoubtful(refused)
+	}
+	for _, key := range doubtful {
+		pp.backlog.planTask(Task{Kind: taskReviewConsents, Key: key})
+	}
 	for i, traits := range s.guards.TraitsOf(customers, s.links, all) {
 		c := &customers[i]
 		link, changed := joined[c.ID]
@@ -119,6 +142,11 @@ func (pp *passPlanner) planCustomers(s *regrouping, leaving map[string]string) {
 		}
 		if changed && !stays {
 			pp.backlog.planTask(Task{Kind: taskClearIndex, Key: operators.RowKey(c.ID)})
+		}
+	}
+	for _, key := range doubtful { // reminders and segments must see a revoked grant
+		if leaving[key] == "" {
+			pp.backlog.planTask(Task{Kind: taskPublish, Customer: s.customerOf[key]})
 		}
 	}
 	s.proposeRefused(refused)

@@ -80,7 +80,7 @@ func (ro *roster) relevantMembers(id string) []resident {
 func (ro *roster) allLinks() []identity.Link {
 	list := make([]identity.Link, 0, ro.links.Count(ro.r))
 	ro.links.Each(ro.r, "", func(_ string, l *Link) {
-		list = append(list, identity.Link{A: l.A, B: l.B, Evidence: l.Evidence, Strict: l.Strict})
+		list = append(list, l.asLink())
 	})
 	return list
 }

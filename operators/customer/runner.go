@@ -14,6 +14,8 @@ type taskRunner struct {
 	indexer   *indexer
 	afterFact *factPublisher
 	brands    *brandKeeper
+	guard     *consentGuard
+	expirer   *expirer
 }
 
 // runNextTask runs the next task, of which there must be one.
@@ -29,7 +31,7 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 	switch t.Kind {
 	case taskAlertLarge, taskMerge, taskSplit, taskAssign, taskPropose:
 		tr.announcer.runTask(t)
-	case taskUnlink:
+	case taskUnlink, taskKeepContested, taskReassign:
 		tr.eraser.runTask(t)
 	case taskErase, taskRemove:
 		deleted := tr.brands.DeleteRecords(t.Key)
@@ -40,6 +42,12 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 	case taskReviewBrands:
 		tr.large.NextBrand = tr.brands.ReviewAll(tr.large.NextBrand, brandsPerTask)
 		return tr.large.NextBrand == ""
+	case taskCopyWithdrawals:
+		tr.guard.copyWithdrawals(t.Key, t.Other)
+	case taskReviewConsents:
+		tr.guard.reviewConsents(t.Key)
+	case taskExpire:
+		return tr.expirer.runTask(t)
 	case taskPublish:
 		tr.publisher.publishRegrouped(t.Customer, t.Evidence)
 	case taskClearIndex:

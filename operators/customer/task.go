@@ -64,6 +64,11 @@ const (
 	taskEndPass
 	taskReact
 	taskReviewBrands
+	taskCopyWithdrawals
+	taskReviewConsents
+	taskKeepContested
+	taskReassign
+	taskExpire
 )
 
 // mostBytes estimates a task's stored size; rows leave room for twice that.

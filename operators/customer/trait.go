@@ -90,8 +90,8 @@ func (ts *traitStore) storeHandedTraits(key string, traits []event.Trait) {
 	}
 }
 
-// currentTraits returns the traits of a customer whose values the policy declares now.
-func (ts *traitStore) currentTraits(id string, list []resident) (all []event.Trait) {
+// listLatestTraits returns all traits of a customer, including withdrawn and undeclared ones.
+func (ts *traitStore) listLatestTraits(id string, list []resident) (all []event.Trait) {
 	if ts.large != nil {
 		set, _ := ts.latestTraits.Get(ts.r, operators.RowKey(ts.roster.findSummary(id).Label))
 		all = slices.Clone(set.List)
@@ -100,7 +100,12 @@ func (ts *traitStore) currentTraits(id string, list []resident) (all []event.Tra
 			all = mergeTraits(all, ts.storedTraits(list[i].key))
 		}
 	}
-	return slices.DeleteFunc(all, func(t event.Trait) bool {
+	return all
+}
+
+// currentTraits returns the traits of a customer whose values the policy declares now.
+func (ts *traitStore) currentTraits(id string, list []resident) []event.Trait {
+	return slices.DeleteFunc(ts.listLatestTraits(id, list), func(t event.Trait) bool {
 		declared := ts.policies.traits.FindTrait(t.Trait)
 		return declared == nil || !slices.Contains(declared.Values, t.Value)
 	})

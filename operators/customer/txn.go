@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 )
 
 // txn is the working state of one call at a home. It may write that home's rows and timers, and emit
@@ -32,9 +33,11 @@ type txn struct {
 	// Who lives here, and who is one customer.
 	linkIndex   linkIndex
 	inviter     inviter
+	expirer     expirer
 	mover       mover
 	announcer   announcer
 	regrouper   regrouper
+	guard       consentGuard
 	partitioner partitioner
 	eraser      eraser
 
@@ -54,6 +57,7 @@ type txn struct {
 	sightings   sightingRecorder
 	facts       factRecorder
 	preferences preferenceRecorder
+	retention   retentionChecker
 }
 
 // beginTxn begins a call. If the home is large, a call that plans tasks or changes [Large] must end with finishCall.
@@ -89,6 +93,9 @@ func (o *Operator) handleMessage(c operators.Context, e *event.MemberUpdated) er
 			tx.scheduler.finishCall()
 			return nil
 		}
+	}
+	if mayRemoveMembers(e, c.Key()) {
+		tx.scheduler.openLargeForPurchases()
 	}
 	if tx.large == nil {
 		tx.dispatchMessage(e)
@@ -132,26 +139,41 @@ func (tx *txn) dispatchMessage(e *event.MemberUpdated) {
 		}
 		return
 	}
+	if tx.policies.shortestRetention != 0 {
+		tx.retention.noteMessage(e, &m)
+	}
 	switch {
+	case e.Follow && e.Retention != nil && e.Retention.IsLeaving:
+		tx.expirer.answerLeaving(e.Identifier, &m, e.Retention.Moves)
 	case e.Follow:
 		tx.operator.Placed.Emit(tx.c, e.Identifier, &event.MemberPlaced{Home: tx.c.Key(), Move: m.Moves})
 	case e.Leave != "":
 		tx.eraser.excludeMember(e.Identifier, m, e)
 	case e.Request != nil:
 		tx.requests.deliverRequest(e.Identifier, &m, e.Request)
+	case e.Survey != nil:
+		tx.eraser.answerSurvey(e.Identifier, &m, e.Survey)
 	case m.Erased:
+	case e.Route != nil && e.Route.Kind == event.RouteEmpty:
+		tx.eraser.emptyMember(e.Identifier, m)
+	case e.Route != nil && e.Route.Kind == identity.RouteBequest:
+		tx.guard.passToExtension(e.Identifier, e.Route.Others[0])
+	case e.Route != nil && e.Route.Kind == identity.RouteSplitCheck:
+		tx.announcer.checkSplit(e.Identifier, &m, e.Route.Others)
 	case e.Fact != nil && e.Fact.Kind == event.FactUnnamed:
 		tx.facts.recordAnonymousOrder(e.Identifier, m, e.Fact)
 	case e.Fact != nil && e.Fact.Kind == kindRatesDue:
 		tx.facts.recordRates(e.Identifier, &m)
 	case e.Fact != nil:
-		tx.facts.recordFact(e.Identifier, m, e.Fact)
-	case e.Consent != nil:
-		tx.preferences.recordConsent(e.Identifier, m, e.Consent)
-	case len(e.Traits) > 0:
-		tx.preferences.recordTraits(e.Identifier, m, e.Traits)
+		tx.facts.recordFact(e.Identifier, m, e.Fact, e.Route)
+	case e.Consent != nil, len(e.Traits) > 0:
+		tx.preferences.recordPreference(m, e)
+	case e.Link != nil && e.Erased != 0:
+		tx.linker.handleErasedGuest(e)
 	case e.Link != nil:
 		tx.linker.updateLink(e.Identifier, e.Link)
+	case e.Retention != nil:
+		tx.retention.noteLinked(e.Identifier, m, e.Retention.Linked)
 	case e.Meeting != nil:
 		tx.linker.handleInvitation(e.Identifier, e.Meeting)
 	case e.Likeness != nil:

@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -46,6 +47,8 @@ func (o *Directory) Declare(d *operators.Declaration) {
 	o.Valued = operators.On(d, "customer.valued", o.publishValue)
 	o.Erased = operators.On(d, "customer.erased", o.eraseEntry)
 	o.Erased.Erases = "customer"
+	o.Expired = operators.On(d, "customer.expired", o.expireCustomer)
+	o.Expired.Since = feature.Retention
 	o.entries = operators.Keeps[DirectoryEntry](d, "entries", operators.Inline(), operators.MaxRows(1), operators.Erase("remains"))
 	o.entryQuery = operators.Answers(d, "entry", o.queryEntry)
 }
@@ -78,6 +81,12 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.AnswerSurvey.Since = feature.CalibratedChance
 	o.RequestSurvey = operators.Emits[calibration.Request](d, "survey.requested")
 	o.RequestSurvey.Since = feature.CalibratedChance
+	o.PlanRetention = operators.Emits[event.RetentionWalk](d, "retention.planned")
+	o.PlanRetention.Since = feature.Retention
+	o.Expired = operators.Emits[event.CustomerExpired](d, "customer.expired")
+	o.Expired.Since = feature.Retention
+	o.ExpireIdentifier = operators.Emits[identity.Expiry](d, "identifier.expired")
+	o.ExpireIdentifier.Since = feature.Retention
 	o.Message = operators.On(d, "member.told", o.handleMessage)
 	o.Handover = operators.On(d, "member.handed", o.receiveHandover)
 	o.Walked = operators.On(d, "segments.due", o.reviewForWalk)
@@ -90,6 +99,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Surveyed = operators.On(d, "survey.asked", o.answerSurvey)
 	o.Surveyed.Since = feature.CalibratedChance
 	o.Calibration = operators.Reads[calibration.Status](d, "chance_calibration")
+	o.Checked = operators.On(d, "home.checked", o.checkForWalk)
+	o.Checked.Since = feature.Retention
+	o.RetentionWalks = operators.Reads[event.RetentionWalk](d, "retention_walks")
 	o.inviteAllTimer = operators.OnTimer(d, "gather", operators.LogClock, o.inviteAbsent)
 	o.inviteTimer = operators.OnTimer(d, "invite", operators.LogClock, o.sendInvitation)
 	o.inactivityTimer = operators.OnTimer(d, "look", operators.LogClock, o.checkInactivity)
@@ -98,6 +110,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.segmentTimer = operators.OnTimer(d, "review", operators.LogClock, o.reviewSegments)
 	o.brandTimer = operators.OnTimer(d, "brand", operators.LogClock, o.reviewBrand)
 	o.relaySteps = operators.OnSteps(d, "relay", operators.Steps{Bound: relayBatch, Since: feature.SteppedScans, Pace: operators.Context.LogTime}, o.relayQueued)
+	o.expirySteps = operators.OnSteps(d, "expire", operators.Steps{Bound: customersPerCheck}, o.checkRetention)
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Locations = operators.Reads[event.Location](d, "locations")
@@ -133,6 +146,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.withdrawn = operators.Keeps[event.LinkEvidence](d, "withdrawn", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.customerQuery = operators.Answers(d, "customer", o.queryCustomer)
 	o.membersQuery = operators.Answers(d, "members", o.queryMembers)
+	o.standingQuery = operators.Answers(d, "standing", o.queryStanding)
 	operators.ReadsWatermarkOfInput(d)
 	o.declareMore(d)
 }
@@ -142,6 +156,7 @@ type OperatorShared struct {
 	SaleLed     operators.Out[event.SaleLed]
 	Successions SuccessionsShared
 	Credit      credit.PortsShared
+	Expired     operators.Out[event.CustomerExpired]
 }
 
 // OperatorSharedOf returns those ports, after Declare.
@@ -150,6 +165,7 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 		o.SaleLed,
 		SuccessionsSharedOf(&o.Successions),
 		credit.PortsSharedOf(&o.Credit),
+		o.Expired,
 	}
 }
 
@@ -329,8 +345,11 @@ func (x *Large) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Bool(x.Stale).Bool(x.Dirty).Int(int64(x.Earliest)).Bool(x.Misplaced).Bool(x.Erasing).Int(x.Policy).Int(int64(x.Resume)).Int(int64(x.Wake)).
 			Int(x.Sequence).Optional(e, x.Excluded != nil, x.Excluded).Bool(x.ErasureOpen).Int(x.ErasureUpTo).Struct(e, &x.Invitation))
-		if e.Level() >= feature.BrandCustomers && (x.NextBrand != "") {
+		if e.Level() >= feature.BrandCustomers && (x.NextBrand != "" || x.Irregular || x.IsRanked) {
 			e.End(e.Fields(1).String(x.NextBrand))
+		}
+		if e.Level() >= feature.Subjects && (x.Irregular || x.IsRanked) {
+			e.End(e.Fields(2).Bool(x.Irregular).Bool(x.IsRanked))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Bool(&x.Stale).Bool(&x.Dirty).Int((*int64)(&x.Earliest)).Bool(&x.Misplaced).Bool(&x.Erasing).Int(&x.Policy).Int((*int64)(&x.Resume)).
@@ -341,10 +360,16 @@ func (x *Large) Visit(v state.Visitor) {
 		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
 			d.Fields(1).String(&x.NextBrand)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(2).Bool(&x.Irregular).Bool(&x.IsRanked)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(69).AddStruct(x.Excluded != nil, x.Excluded).AddStruct(true, &x.Invitation)
-		if b.Level() >= feature.BrandCustomers && (x.NextBrand != "") {
+		if b.Level() >= feature.BrandCustomers && (x.NextBrand != "" || x.Irregular || x.IsRanked) {
 			b.Add(5 + len(x.NextBrand))
+		}
+		if b.Level() >= feature.Subjects && (x.Irregular || x.IsRanked) {
+			b.Add(2)
 		}
 	} else {
 		v.Bool("stale", &x.Stale)
@@ -360,8 +385,12 @@ func (x *Large) Visit(v state.Visitor) {
 		v.Bool("erasure_open", &x.ErasureOpen)
 		v.Int("erasure_upto", &x.ErasureUpTo)
 		state.VisitStruct(v, "invitation", &x.Invitation)
-		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.NextBrand != "") {
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.NextBrand != "" || x.Irregular || x.IsRanked) {
 			v.String("next_brand", &x.NextBrand)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Irregular || x.IsRanked) {
+			v.Bool("irregular", &x.Irregular)
+			v.Bool("ranked", &x.IsRanked)
 		}
 	}
 }
@@ -420,8 +449,14 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
-		if e.Level() >= feature.Segments && (x.Following != nil) {
+		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || x.Retention != nil) {
 			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
+		}
+		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || x.Retention != nil) {
+			e.End(e.Fields(5).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff))
+		}
+		if e.Level() >= feature.Retention && (x.Retention != nil) {
+			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
@@ -433,11 +468,23 @@ func (x *Member) Visit(v state.Visitor) {
 		if d.Level() >= feature.Segments && d.VisitsRare(false) {
 			state.VisitOptional(v, "following", &x.Following)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(5).Bool(&x.IsFirstIndirect).Int((*int64)(&x.FirstDirect)).Int((*int64)(&x.ContestedSince)).Bool(&x.LacksRetailerEvent).Bool(&x.WasSplitOff)
+		}
+		if d.Level() >= feature.Retention && d.VisitsRare(false) {
+			state.VisitOptional(v, "retention", &x.Retention)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
-		if b.Level() >= feature.Segments && (x.Following != nil) {
+		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || x.Retention != nil) {
 			b.Add(5).AddStruct(x.Following != nil, x.Following)
+		}
+		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || x.Retention != nil) {
+			b.Add(21)
+		}
+		if b.Level() >= feature.Retention && (x.Retention != nil) {
+			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
 		}
 	} else {
 		v.String("name", &x.OwnID)
@@ -456,8 +503,18 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || x.Retention != nil) {
 			state.VisitOptional(v, "following", &x.Following)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || x.Retention != nil) {
+			v.Bool("first_indirect", &x.IsFirstIndirect)
+			v.Time("first_direct", &x.FirstDirect)
+			v.Time("contested", &x.ContestedSince)
+			v.Bool("lacks_retailer_event", &x.LacksRetailerEvent)
+			v.Bool("was_split_off", &x.WasSplitOff)
+		}
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil) {
+			state.VisitOptional(v, "retention", &x.Retention)
 		}
 	}
 }
@@ -468,6 +525,9 @@ func (x *Link) Visit(v state.Visitor) {
 		if e.Level() >= feature.StrictLogins {
 			e.End(e.Fields(1).Bool(x.Strict))
 		}
+		if e.Level() >= feature.Subjects && (x.IsRanked) {
+			e.End(e.Fields(1).Bool(x.IsRanked))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.A).String(&x.B)
 		state.VisitStruct(v, "evidence", &x.Evidence)
@@ -475,9 +535,15 @@ func (x *Link) Visit(v state.Visitor) {
 		if d.Level() >= feature.StrictLogins {
 			d.Fields(1).Bool(&x.Strict)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsRanked)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.A)+len(x.B)).AddStruct(true, &x.Evidence)
 		if b.Level() >= feature.StrictLogins {
+			b.Add(1)
+		}
+		if b.Level() >= feature.Subjects && (x.IsRanked) {
 			b.Add(1)
 		}
 	} else {
@@ -488,6 +554,9 @@ func (x *Link) Visit(v state.Visitor) {
 		v.Time("since", &x.Since)
 		if v.Level() >= feature.StrictLogins {
 			v.Bool("strict", &x.Strict)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsRanked) {
+			v.Bool("ranked", &x.IsRanked)
 		}
 	}
 }
@@ -663,8 +732,11 @@ func (x *Question) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShownLinks {
 			e.End(e.Fields(1).Bool(x.Links))
 		}
-		if e.Level() >= feature.BrandCustomers && (x.Brand != "") {
+		if e.Level() >= feature.BrandCustomers && (x.Brand != "" || x.GrantTime != 0) {
 			e.End(e.Fields(1).String(x.Brand))
+		}
+		if e.Level() >= feature.Subjects && (x.GrantTime != 0) {
+			e.End(e.Fields(1).Int(int64(x.GrantTime)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
@@ -674,21 +746,30 @@ func (x *Question) Visit(v state.Visitor) {
 		if d.Level() >= feature.BrandCustomers && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Brand)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.GrantTime))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Identifier))
 		if b.Level() >= feature.ShownLinks {
 			b.Add(1)
 		}
-		if b.Level() >= feature.BrandCustomers && (x.Brand != "") {
+		if b.Level() >= feature.BrandCustomers && (x.Brand != "" || x.GrantTime != 0) {
 			b.Add(5 + len(x.Brand))
+		}
+		if b.Level() >= feature.Subjects && (x.GrantTime != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		if v.Level() >= feature.ShownLinks {
 			v.Bool("links", &x.Links)
 		}
-		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.Brand != "") {
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.Brand != "" || x.GrantTime != 0) {
 			v.String("brand", &x.Brand)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.GrantTime != 0) {
+			v.Time("grant_time", &x.GrantTime)
 		}
 	}
 }
@@ -798,6 +879,20 @@ func (x *Members) Visit(v state.Visitor) {
 		b.Add(5).AddStrings(x.Keys)
 	} else {
 		state.VisitStrings(v, "keys", &x.Keys)
+	}
+}
+
+func (x *Retention) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Linked)).Int(int64(x.Imported)).Int(int64(x.Expired)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Linked)).Int((*int64)(&x.Imported)).Int((*int64)(&x.Expired))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Time("linked", &x.Linked)
+		v.Time("imported", &x.Imported)
+		v.Time("expired", &x.Expired)
 	}
 }
 

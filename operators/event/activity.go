@@ -32,6 +32,9 @@ type BeaconPing struct {
 	// `signal_invalid`.
 	RSSI    state.Decimal `v:"rssi_dbm" rules:"required,negative"`
 	TxPower state.Decimal `v:"tx_power_dbm"` // the signal strength at one metre
+
+	// Set by Anabranch, which ignores a value that you send: the pseudonym that earlier releases gave a `device` in capitals.
+	FormerDevice string `v:"former_device" privacy:"pseudonym=device" since:"feature.Subjects" rare:"true"`
 }
 
 // BeaconSignal identifies a beacon: UUID, major and minor (iBeacon), or namespace and instance

@@ -21,6 +21,7 @@ type UTM struct {
 // TrimToLevel lets clicks pass during an upgrade, whatever their URLs say.
 func (e *Click) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
+	trimmed.Customer = trimIdentifiers(e.Customer, level)
 	if level < feature.CampaignReports {
 		trimmed.UTM = nil
 	}
@@ -35,6 +36,7 @@ func (e *Click) IsIgnoredAt(level uint64) bool {
 // TrimToLevel lets advertisements pass during an upgrade, while no cost is counted.
 func (e *AdShown) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
+	trimmed.Customer = trimIdentifiers(e.Customer, level)
 	if level < feature.CampaignReports {
 		trimmed.Cost, trimmed.Currency = 0, ""
 	}
@@ -44,6 +46,7 @@ func (e *AdShown) TrimToLevel(level uint64) state.Visitable {
 // TrimToLevel lets feedback pass during an upgrade, while no rating is counted.
 func (e *FeedbackGiven) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
+	trimmed.Customer = trimIdentifiers(e.Customer, level)
 	if level < feature.ServiceReports {
 		trimmed.Case = ""
 	}

@@ -47,6 +47,8 @@ type SaleStated struct {
 	Exchanged state.Decimal `v:"exchanged" since:"feature.TillRefunds" rare:"true"` // what a receipt pays back for goods of other sales; Sold is without it
 
 	Brands []BrandAmount `v:"brands" since:"feature.CampaignReports" rare:"true"` // by name, if there is a buyer
+
+	Second *SecondIdentifier `v:"second" since:"feature.Subjects" rare:"true"`
 }
 
 // Fulfiller is a location with the price of the goods that it serves.
@@ -92,6 +94,8 @@ type SaleInquiry struct {
 	Guide    string       `v:"guide" since:"feature.ServiceReports" rare:"true"`      // of the answer: the agent who served the buyer last, if that was recently
 	HasGrown bool         `v:"has_grown" since:"feature.CampaignReports" rare:"true"` // the sale has got goods of a further brand
 	Paths    *PathRequest `v:"paths" since:"feature.CampaignReports" rare:"true"`     // an answer of its own, without a version
+
+	Second *SecondIdentifier `v:"second" since:"feature.Subjects" rare:"true"`
 }
 
 // Referral is the part of a [CustomerRequest] that goes to a referrer, who adds the chain, and then to the person who was referred.

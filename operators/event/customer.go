@@ -123,6 +123,8 @@ type ActivityRecorded struct {
 	Fact        Fact         `v:"fact"`
 	// KeptByOrder says that the fact's order keeps the first identifier, until it gets [BuyerForgotten].
 	KeptByOrder bool `v:"kept_by_order" since:"feature.OrderKeepsBuyer"`
+	// IsVisitEvidence marks the copy of a recorded activity that looks for the visitor.
+	IsVisitEvidence bool `v:"visit_evidence" since:"feature.Subjects" rare:"true"`
 }
 
 // OrderKey is the key of the case that holds an order's buyer.
@@ -163,6 +165,10 @@ type LinkEvidence struct {
 	Rule          string     `v:"rule"`          // the kind of evidence
 	Time          state.Time `v:"time"`          // the link's event time
 	Authenticated bool       `v:"authenticated"` // true if the person proved the link, for example by logging in
+
+	Brand string `v:"brand" since:"feature.Subjects" rare:"true"` // the brand that made the link, if any
+	// True if the link joins two pseudonyms of one identifier.
+	IsAlias bool `v:"alias" since:"feature.Subjects" rare:"true"`
 }
 
 // CustomerValue ("customer.value") reports a customer's value and marketing strategy. It is published after a merge or
@@ -267,6 +273,11 @@ type Consent struct {
 	Brand   string     `v:"brand"`
 	Granted bool       `v:"granted"`
 	Time    state.Time `v:"time"`
+
+	// The time of the withdrawal that a stored grant, or an ambiguous withdrawal, replaced. Profiles omit it.
+	Withdrawn state.Time `v:"withdrawn" since:"feature.Subjects" rare:"true"`
+	// True if a stored withdrawal named no closer identifier, so any user of this one may have sent it. Profiles omit it.
+	IsAmbiguous bool `v:"ambiguous" since:"feature.Subjects" rare:"true"`
 }
 
 // BrandStage is a customer's stage with a brand. The empty brand is the shop itself.

@@ -21,7 +21,11 @@ type IdentityLinked struct {
 // The decoder makes such links, and package identity applies them.
 const RuleRespelled = "respelled"
 
-// IdentitySplit ("identity.split") removes the links between identifiers.
+// TypeBareNumber marks the pseudonym of a phone number without its extension, in an erasure or a respelling. Only the
+// decoder can set it, because a sender's types have no dot. Nothing is stored under this type.
+const TypeBareNumber = "phone.bare"
+
+// IdentitySplit ("identity.split") removes the links between identifiers, and keeps the identifiers apart.
 type IdentitySplit struct {
 	_ operators.Input `type:"identity.split"`
 
@@ -118,6 +122,12 @@ type MemberUpdated struct {
 
 	Request *CustomerRequest `v:"request" since:"feature.Coupons" rare:"true"`
 	Traits  []Trait          `v:"traits" since:"feature.Traits" rare:"true"` // all of one event
+
+	Route  *SubjectRoute  `v:"route" since:"feature.Subjects" rare:"true"` // in addition to another part
+	Survey *ErasureSurvey `v:"survey" since:"feature.Subjects" rare:"true"`
+	Alone  bool           `v:"alone" since:"feature.Subjects" rare:"true"` // with Leave; see [IdentifierErased]
+
+	Retention *MemberRetention `v:"retention" since:"feature.Retention" rare:"true"`
 }
 
 // Guest is an identifier without a home that asks to live with one that it is about to be linked with.
@@ -155,6 +165,8 @@ type MemberPlaced struct {
 	Left  bool   `v:"left"`
 	Move  int64  `v:"move"`                         // how often it has moved
 	Asked bool   `v:"asked" since:"feature.Guests"` // it answers a [Guest], who is declined if Home is empty
+
+	IsExpired bool `v:"expired" since:"feature.Retention" rare:"true"` // see [MemberRetention]
 }
 
 // PairUpdated ("pair.told", identifier → identifier) sends evidence about a pair to the identifier
@@ -167,6 +179,11 @@ type PairUpdated struct {
 	Parted   bool         `v:"parted"` // no evidence is left
 	Forget   bool         `v:"forget"` // Other was erased: drop the links up to then
 	Back     bool         `v:"back"`   // and is in use again
+
+	// Void says that Other is shared among the customers of the evidence's brand, whose links to it do not count.
+	Void bool `v:"void" since:"feature.Subjects" rare:"true"`
+	// Apart says that a split also separates the two if other identifiers connect them.
+	Apart bool `v:"apart" since:"feature.Subjects" rare:"true"`
 }
 
 // IdentifierErased ("identifier.erased") requests the erasure of an identifier.
@@ -174,6 +191,10 @@ type IdentifierErased struct {
 	Time state.Time `v:"time"`
 	// AtCase says that the key is a case, a receipt or an order of the person, and so is no name of theirs.
 	AtCase bool `v:"at_case" since:"feature.SteppedLetters" rare:"true"`
+	// Alone keeps the erasure from spreading. In a restored state, the identifier may be somebody else's.
+	Alone bool `v:"alone" since:"feature.Subjects" rare:"true"`
+	// Surveyed is the standing for which the identifier is erased. The erasure spreads only while that still holds.
+	Surveyed *Standing `v:"surveyed" since:"feature.Subjects" rare:"true"`
 }
 
 // CustomerErased ("customer.erased", home → what is kept by customer id).
@@ -192,12 +213,21 @@ type CustomerValued struct {
 // IdentityAlert ("identity.alert") reports identifiers that need manual review.
 type IdentityAlert struct {
 	// `shared`: many people use the identifier. `large`: too many identifiers or links. `alike`: a probable duplicate
-	// customer.
+	// customer. `not_erased`: an erasure left the identifier. `not_applied`: a grant of consent or a trait was ignored,
+	// because the identifier does not identify one person. `not_split`: a split did not separate its identifiers.
 	Kind       string `v:"kind"`
 	Identifier string `v:"identifier"` // the identifier's type and the first six digits of its pseudonym
 	Customer   string `v:"customer"`   // the customer id
 	Other      string `v:"other"`      // for `alike`, the customer who is probably the same person
 	Size       int64  `v:"size"`       // for `large`, the number of identifiers or links
+
+	// For `not_erased` and `not_applied`, why: `shared`, `contested` or `other_customer`. With `other_user`, the
+	// identifier was erased, but `customer` gave it too and was not erased.
+	Reason string `v:"reason" since:"feature.Subjects" rare:"true"`
+	// For `not_erased`, the erasure request's number.
+	Document string `v:"document" since:"feature.Subjects" rare:"true"`
+	// For `shared`, the brand among whose customers the identifier is shared. Empty if it is shared for all senders.
+	Brand string `v:"brand" since:"feature.Subjects" rare:"true"`
 }
 
 // erasedReason is the Leave of an erased identifier.
@@ -223,7 +253,9 @@ func (*CustomerErased) Erases(key string) (name string, erases bool) { return ke
 func (*SubjectErased) Erases(string) (name string, erases bool) { return "", true }
 
 // Erases implements operators.Erasing: the home may be another's.
-func (e *MemberUpdated) Erases(string) (name string, erases bool) { return "", e.Leave == erasedReason }
+func (e *MemberUpdated) Erases(string) (name string, erases bool) {
+	return "", e.Leave == erasedReason || e.Survey != nil
+}
 
 // Erases implements operators.Erasing: the addressee stays.
 func (e *PairUpdated) Erases(string) (name string, erases bool) { return "", e.Forget && !e.Back }

@@ -14,6 +14,9 @@ type Identifier struct {
 	Type          string `v:"type" privacy:"kept" rules:"required"`
 	Value         string `v:"value" privacy:"pseudonym"`
 	Authenticated bool   `v:"authenticated"`
+
+	// The brand that supplied the identifier. Anabranch sets it for a brand token.
+	Brand string `v:"brand" privacy:"kept" since:"feature.Subjects" rare:"true"`
 }
 
 // Destination is where an order goes.
@@ -93,6 +96,9 @@ const BuyerRetention = 62 * state.Day
 // BuyerForgotten ("buyer.forgotten", buyer → order) makes an order forget who placed it.
 type BuyerForgotten struct {
 	Erased bool `v:"erased"` // otherwise the identifier is excluded, or has too many orders for an erasure to reach
+
+	// Successor is the key of the identifier that the order keeps instead, if any.
+	Successor string `v:"successor" since:"feature.Subjects" rare:"true"`
 }
 
 // Erases implements operators.Erasing.

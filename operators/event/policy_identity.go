@@ -26,6 +26,13 @@ type IdentityPolicy struct {
 	// The record matching model, which `anabranch fit identity` writes. Without a model, the descriptions in
 	// `identity.described` events are not matched. Weights are log₂ odds, from −100 to 100.
 	Matching *MatchingModel `v:"matching"`
+
+	// How long an inactive anonymous visitor is kept: 1 to 36,500 days, and no longer than a known customer. If 0 or
+	// omitted, `known_retention_us` applies. The built-in policy has 400 days, unless the cluster was created before
+	// retention existed. See docs/operate/privacy.md#retention.
+	AnonymousRetention state.Time `v:"anonymous_retention_us" since:"feature.Retention" rare:"true"`
+	// How long an inactive known customer is kept: 1 to 36,500 days. If 0 or omitted, known customers never expire.
+	KnownRetention state.Time `v:"known_retention_us" since:"feature.Retention" rare:"true"`
 }
 
 // IdentifierLimit is how many identifiers of a type one person gets in a time.
@@ -39,7 +46,7 @@ type IdentifierLimit struct {
 // are refused.
 type LinkRule struct {
 	Rule string `v:"rule" privacy:"kept"` // the `rule` of a link, such as `login`
-	// The link's priority. If two links conflict, an authenticated link wins, then the higher weight.
+	// The link's priority. If two links of the same rank conflict, an authenticated link wins, then the higher weight.
 	Weight int64 `v:"weight"`
 }
 

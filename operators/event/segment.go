@@ -55,6 +55,7 @@ const (
 	SegmentMerged     = "merged"   // the id has become an alias
 	SegmentExcluded   = "excluded" // the id's identifier is shared or an employee's
 	SegmentErased     = "erased"
+	SegmentExpired    = "expired"
 )
 
 // SegmentWalk ("segments.walk") has all customers judged by a new policy, shard by shard.

@@ -502,17 +502,29 @@ func (x *TagRead) Visit(v state.Visitor) {
 func (x *BeaconPing) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Device).Struct(e, &x.Beacon).Int(int64(x.RSSI)).Int(int64(x.TxPower)))
+		if e.Level() >= feature.Subjects && (x.FormerDevice != "") {
+			e.End(e.Fields(1).String(x.FormerDevice))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Device)
 		state.VisitStruct(v, "beacon", &x.Beacon)
 		d.Fields(2).Int((*int64)(&x.RSSI)).Int((*int64)(&x.TxPower))
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).String(&x.FormerDevice)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(28+len(x.Device)).AddStruct(true, &x.Beacon)
+		if b.Level() >= feature.Subjects && (x.FormerDevice != "") {
+			b.Add(5 + len(x.FormerDevice))
+		}
 	} else {
 		v.String("device", &x.Device)
 		state.VisitStruct(v, "beacon", &x.Beacon)
 		v.Decimal("rssi_dbm", &x.RSSI)
 		v.Decimal("tx_power_dbm", &x.TxPower)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.FormerDevice != "") {
+			v.String("former_device", &x.FormerDevice)
+		}
 	}
 }
 
@@ -1641,11 +1653,14 @@ func (x *SaleStated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Int(int64(x.Time)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).String(x.Buyer).Int(int64(x.Sold)).
 			Int(int64(x.Backordered)).Int(int64(x.Returned)).Structs(e, len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] }))
-		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0) {
+		if e.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Second != nil) {
 			e.End(e.Fields(1).Int(int64(x.Exchanged)))
 		}
-		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+		if e.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Second != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }))
+		}
+		if e.Level() >= feature.Subjects && (x.Second != nil) {
+			e.End(e.Fields(1).Optional(e, x.Second != nil, x.Second))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Int((*int64)(&x.Time)).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency).String(&x.Buyer).Int((*int64)(&x.Sold)).
@@ -1657,14 +1672,20 @@ func (x *SaleStated) Visit(v state.Visitor) {
 		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
 			state.VisitStructs(v, "brands", &x.Brands)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			state.VisitOptional(v, "second", &x.Second)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(66+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Buyer)).
 			AddStructs(len(x.Fulfillers), func(i int) state.Visitable { return &x.Fulfillers[i] })
-		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0) {
+		if b.Level() >= feature.TillRefunds && (x.Exchanged != 0 || len(x.Brands) > 0 || x.Second != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0) {
+		if b.Level() >= feature.CampaignReports && (len(x.Brands) > 0 || x.Second != nil) {
 			b.Add(5).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] })
+		}
+		if b.Level() >= feature.Subjects && (x.Second != nil) {
+			b.Add(5).AddStruct(x.Second != nil, x.Second)
 		}
 	} else {
 		v.Time("time", &x.Time)
@@ -1677,11 +1698,14 @@ func (x *SaleStated) Visit(v state.Visitor) {
 		v.Decimal("backordered", &x.Backordered)
 		v.Decimal("returned", &x.Returned)
 		state.VisitStructs(v, "fulfillers", &x.Fulfillers)
-		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0 || len(x.Brands) > 0) {
+		if v.Level() >= feature.TillRefunds && state.VisitsRare(v, x.Exchanged != 0 || len(x.Brands) > 0 || x.Second != nil) {
 			v.Decimal("exchanged", &x.Exchanged)
 		}
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0) {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, len(x.Brands) > 0 || x.Second != nil) {
 			state.VisitStructs(v, "brands", &x.Brands)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Second != nil) {
+			state.VisitOptional(v, "second", &x.Second)
 		}
 	}
 }
@@ -1769,11 +1793,14 @@ func (x *SaleInquiry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Sale).Bool(x.Opens).String(x.Staff).String(x.Location).String(x.Effort).Int(x.Version).
 			Structs(e, len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] }))
-		if e.Level() >= feature.ServiceReports && (x.Guide != "" || x.HasGrown || x.Paths != nil) {
+		if e.Level() >= feature.ServiceReports && (x.Guide != "" || x.HasGrown || x.Paths != nil || x.Second != nil) {
 			e.End(e.Fields(1).String(x.Guide))
 		}
-		if e.Level() >= feature.CampaignReports && (x.HasGrown || x.Paths != nil) {
+		if e.Level() >= feature.CampaignReports && (x.HasGrown || x.Paths != nil || x.Second != nil) {
 			e.End(e.Fields(2).Bool(x.HasGrown).Optional(e, x.Paths != nil, x.Paths))
+		}
+		if e.Level() >= feature.Subjects && (x.Second != nil) {
+			e.End(e.Fields(1).Optional(e, x.Second != nil, x.Second))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Sale).Bool(&x.Opens).String(&x.Staff).String(&x.Location).String(&x.Effort).Int(&x.Version)
@@ -1785,13 +1812,19 @@ func (x *SaleInquiry) Visit(v state.Visitor) {
 			d.Fields(1).Bool(&x.HasGrown)
 			state.VisitOptional(v, "paths", &x.Paths)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			state.VisitOptional(v, "second", &x.Second)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Sale)+len(x.Staff)+len(x.Location)+len(x.Effort)).AddStructs(len(x.Touches), func(i int) state.Visitable { return &x.Touches[i] })
-		if b.Level() >= feature.ServiceReports && (x.Guide != "" || x.HasGrown || x.Paths != nil) {
+		if b.Level() >= feature.ServiceReports && (x.Guide != "" || x.HasGrown || x.Paths != nil || x.Second != nil) {
 			b.Add(5 + len(x.Guide))
 		}
-		if b.Level() >= feature.CampaignReports && (x.HasGrown || x.Paths != nil) {
+		if b.Level() >= feature.CampaignReports && (x.HasGrown || x.Paths != nil || x.Second != nil) {
 			b.Add(6).AddStruct(x.Paths != nil, x.Paths)
+		}
+		if b.Level() >= feature.Subjects && (x.Second != nil) {
+			b.Add(5).AddStruct(x.Second != nil, x.Second)
 		}
 	} else {
 		v.String("sale", &x.Sale)
@@ -1801,12 +1834,15 @@ func (x *SaleInquiry) Visit(v state.Visitor) {
 		v.String("effort", &x.Effort)
 		v.Int("version", &x.Version)
 		state.VisitStructs(v, "touches", &x.Touches)
-		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Guide != "" || x.HasGrown || x.Paths != nil) {
+		if v.Level() >= feature.ServiceReports && state.VisitsRare(v, x.Guide != "" || x.HasGrown || x.Paths != nil || x.Second != nil) {
 			v.String("guide", &x.Guide)
 		}
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.HasGrown || x.Paths != nil) {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.HasGrown || x.Paths != nil || x.Second != nil) {
 			v.Bool("has_grown", &x.HasGrown)
 			state.VisitOptional(v, "paths", &x.Paths)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Second != nil) {
+			state.VisitOptional(v, "second", &x.Second)
 		}
 	}
 }
@@ -1985,15 +2021,24 @@ func (x *ActivityRecorded) Visit(v state.Visitor) {
 		if e.Level() >= feature.OrderKeepsBuyer {
 			e.End(e.Fields(1).Bool(x.KeptByOrder))
 		}
+		if e.Level() >= feature.Subjects && (x.IsVisitEvidence) {
+			e.End(e.Fields(1).Bool(x.IsVisitEvidence))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "identifiers", &x.Identifiers)
 		state.VisitStruct(v, "fact", &x.Fact)
 		if d.Level() >= feature.OrderKeepsBuyer {
 			d.Fields(1).Bool(&x.KeptByOrder)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsVisitEvidence)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).AddStruct(true, &x.Fact)
 		if b.Level() >= feature.OrderKeepsBuyer {
+			b.Add(1)
+		}
+		if b.Level() >= feature.Subjects && (x.IsVisitEvidence) {
 			b.Add(1)
 		}
 	} else {
@@ -2001,6 +2046,9 @@ func (x *ActivityRecorded) Visit(v state.Visitor) {
 		state.VisitStruct(v, "fact", &x.Fact)
 		if v.Level() >= feature.OrderKeepsBuyer {
 			v.Bool("kept_by_order", &x.KeptByOrder)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsVisitEvidence) {
+			v.Bool("visit_evidence", &x.IsVisitEvidence)
 		}
 	}
 }
@@ -2038,16 +2086,29 @@ func (x *CustomerSplit) Visit(v state.Visitor) {
 func (x *LinkEvidence) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Source).String(x.ID).String(x.Rule).Int(int64(x.Time)).Bool(x.Authenticated))
+		if e.Level() >= feature.Subjects && (x.Brand != "" || x.IsAlias) {
+			e.End(e.Fields(2).String(x.Brand).Bool(x.IsAlias))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Source).String(&x.ID).String(&x.Rule).Int((*int64)(&x.Time)).Bool(&x.Authenticated)
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Brand).Bool(&x.IsAlias)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25 + len(x.Source) + len(x.ID) + len(x.Rule))
+		if b.Level() >= feature.Subjects && (x.Brand != "" || x.IsAlias) {
+			b.Add(6 + len(x.Brand))
+		}
 	} else {
 		v.String("source", &x.Source)
 		v.String("id", &x.ID)
 		v.String("rule", &x.Rule)
 		v.Time("time", &x.Time)
 		v.Bool("authenticated", &x.Authenticated)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Brand != "" || x.IsAlias) {
+			v.String("brand", &x.Brand)
+			v.Bool("alias", &x.IsAlias)
+		}
 	}
 }
 
@@ -2254,16 +2315,29 @@ func (x *Interest) Visit(v state.Visitor) {
 func (x *Consent) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Purpose).String(x.Medium).String(x.Brand).Bool(x.Granted).Int(int64(x.Time)))
+		if e.Level() >= feature.Subjects && (x.Withdrawn != 0 || x.IsAmbiguous) {
+			e.End(e.Fields(2).Int(int64(x.Withdrawn)).Bool(x.IsAmbiguous))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Purpose).String(&x.Medium).String(&x.Brand).Bool(&x.Granted).Int((*int64)(&x.Time))
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.Withdrawn)).Bool(&x.IsAmbiguous)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25 + len(x.Purpose) + len(x.Medium) + len(x.Brand))
+		if b.Level() >= feature.Subjects && (x.Withdrawn != 0 || x.IsAmbiguous) {
+			b.Add(10)
+		}
 	} else {
 		v.String("purpose", &x.Purpose)
 		v.String("medium", &x.Medium)
 		v.String("brand", &x.Brand)
 		v.Bool("granted", &x.Granted)
 		v.Time("time", &x.Time)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Withdrawn != 0 || x.IsAmbiguous) {
+			v.Time("withdrawn", &x.Withdrawn)
+			v.Bool("ambiguous", &x.IsAmbiguous)
+		}
 	}
 }
 
@@ -3332,11 +3406,17 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		if e.Level() >= feature.Guests {
 			e.End(e.Fields(1).Optional(e, x.Guest != nil, x.Guest))
 		}
-		if e.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0) {
+		if e.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
 			e.End(e.Fields(1).Optional(e, x.Request != nil, x.Request))
 		}
-		if e.Level() >= feature.Traits && (len(x.Traits) > 0) {
+		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
+		}
+		if e.Level() >= feature.Subjects && (x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+			e.End(e.Fields(3).Optional(e, x.Route != nil, x.Route).Optional(e, x.Survey != nil, x.Survey).Bool(x.Alone))
+		}
+		if e.Level() >= feature.Retention && (x.Retention != nil) {
+			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Identifier).String(&x.Name).Int(&x.Move).Int(&x.Hops)
@@ -3355,17 +3435,31 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		if d.Level() >= feature.Traits && d.VisitsRare(false) {
 			state.VisitStructs(v, "traits", &x.Traits)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			state.VisitOptional(v, "route", &x.Route)
+			state.VisitOptional(v, "survey", &x.Survey)
+			d.Fields(1).Bool(&x.Alone)
+		}
+		if d.Level() >= feature.Retention && d.VisitsRare(false) {
+			state.VisitOptional(v, "retention", &x.Retention)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(77+len(x.Identifier)+len(x.Name)+len(x.Leave)).AddStruct(x.Fact != nil, x.Fact).AddStruct(x.Consent != nil, x.Consent).AddStruct(x.Link != nil, x.Link).
 			AddStruct(x.Meeting != nil, x.Meeting).AddStruct(x.Likeness != nil, x.Likeness)
 		if b.Level() >= feature.Guests {
 			b.Add(5).AddStruct(x.Guest != nil, x.Guest)
 		}
-		if b.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0) {
+		if b.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
 			b.Add(5).AddStruct(x.Request != nil, x.Request)
 		}
-		if b.Level() >= feature.Traits && (len(x.Traits) > 0) {
+		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
 			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
+		}
+		if b.Level() >= feature.Subjects && (x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+			b.Add(11).AddStruct(x.Route != nil, x.Route).AddStruct(x.Survey != nil, x.Survey)
+		}
+		if b.Level() >= feature.Retention && (x.Retention != nil) {
+			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
@@ -3384,11 +3478,19 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		if v.Level() >= feature.Guests {
 			state.VisitOptional(v, "guest", &x.Guest)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Request != nil || len(x.Traits) > 0) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
 			state.VisitOptional(v, "request", &x.Request)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
 			state.VisitStructs(v, "traits", &x.Traits)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+			state.VisitOptional(v, "route", &x.Route)
+			state.VisitOptional(v, "survey", &x.Survey)
+			v.Bool("alone", &x.Alone)
+		}
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil) {
+			state.VisitOptional(v, "retention", &x.Retention)
 		}
 	}
 }
@@ -3458,14 +3560,23 @@ func (x *MemberPlaced) Visit(v state.Visitor) {
 		if e.Level() >= feature.Guests {
 			e.End(e.Fields(1).Bool(x.Asked))
 		}
+		if e.Level() >= feature.Retention && (x.IsExpired) {
+			e.End(e.Fields(1).Bool(x.IsExpired))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Home).Bool(&x.Left).Int(&x.Move)
 		if d.Level() >= feature.Guests {
 			d.Fields(1).Bool(&x.Asked)
 		}
+		if d.Level() >= feature.Retention && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsExpired)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15 + len(x.Home))
 		if b.Level() >= feature.Guests {
+			b.Add(1)
+		}
+		if b.Level() >= feature.Retention && (x.IsExpired) {
 			b.Add(1)
 		}
 	} else {
@@ -3475,18 +3586,30 @@ func (x *MemberPlaced) Visit(v state.Visitor) {
 		if v.Level() >= feature.Guests {
 			v.Bool("asked", &x.Asked)
 		}
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.IsExpired) {
+			v.Bool("expired", &x.IsExpired)
+		}
 	}
 }
 
 func (x *PairUpdated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Other).Struct(e, &x.Evidence).Bool(x.Split).Bool(x.Met).Bool(x.Parted).Bool(x.Forget).Bool(x.Back))
+		if e.Level() >= feature.Subjects && (x.Void || x.Apart) {
+			e.End(e.Fields(2).Bool(x.Void).Bool(x.Apart))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Other)
 		state.VisitStruct(v, "evidence", &x.Evidence)
 		d.Fields(5).Bool(&x.Split).Bool(&x.Met).Bool(&x.Parted).Bool(&x.Forget).Bool(&x.Back)
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(2).Bool(&x.Void).Bool(&x.Apart)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15+len(x.Other)).AddStruct(true, &x.Evidence)
+		if b.Level() >= feature.Subjects && (x.Void || x.Apart) {
+			b.Add(2)
+		}
 	} else {
 		v.String("other", &x.Other)
 		state.VisitStruct(v, "evidence", &x.Evidence)
@@ -3495,29 +3618,47 @@ func (x *PairUpdated) Visit(v state.Visitor) {
 		v.Bool("parted", &x.Parted)
 		v.Bool("forget", &x.Forget)
 		v.Bool("back", &x.Back)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Void || x.Apart) {
+			v.Bool("void", &x.Void)
+			v.Bool("apart", &x.Apart)
+		}
 	}
 }
 
 func (x *IdentifierErased) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Int(int64(x.Time)))
-		if e.Level() >= feature.SteppedLetters && (x.AtCase) {
+		if e.Level() >= feature.SteppedLetters && (x.AtCase || x.Alone || x.Surveyed != nil) {
 			e.End(e.Fields(1).Bool(x.AtCase))
+		}
+		if e.Level() >= feature.Subjects && (x.Alone || x.Surveyed != nil) {
+			e.End(e.Fields(2).Bool(x.Alone).Optional(e, x.Surveyed != nil, x.Surveyed))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Time))
 		if d.Level() >= feature.SteppedLetters && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.AtCase)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Alone)
+			state.VisitOptional(v, "surveyed", &x.Surveyed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
-		if b.Level() >= feature.SteppedLetters && (x.AtCase) {
+		if b.Level() >= feature.SteppedLetters && (x.AtCase || x.Alone || x.Surveyed != nil) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.Subjects && (x.Alone || x.Surveyed != nil) {
+			b.Add(6).AddStruct(x.Surveyed != nil, x.Surveyed)
 		}
 	} else {
 		v.Time("time", &x.Time)
-		if v.Level() >= feature.SteppedLetters && state.VisitsRare(v, x.AtCase) {
+		if v.Level() >= feature.SteppedLetters && state.VisitsRare(v, x.AtCase || x.Alone || x.Surveyed != nil) {
 			v.Bool("at_case", &x.AtCase)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Alone || x.Surveyed != nil) {
+			v.Bool("alone", &x.Alone)
+			state.VisitOptional(v, "surveyed", &x.Surveyed)
 		}
 	}
 }
@@ -3552,16 +3693,30 @@ func (x *CustomerValued) Visit(v state.Visitor) {
 func (x *IdentityAlert) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Kind).String(x.Identifier).String(x.Customer).String(x.Other).Int(x.Size))
+		if e.Level() >= feature.Subjects && (x.Reason != "" || x.Document != "" || x.Brand != "") {
+			e.End(e.Fields(3).String(x.Reason).String(x.Document).String(x.Brand))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Kind).String(&x.Identifier).String(&x.Customer).String(&x.Other).Int(&x.Size)
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(3).String(&x.Reason).String(&x.Document).String(&x.Brand)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.Kind) + len(x.Identifier) + len(x.Customer) + len(x.Other))
+		if b.Level() >= feature.Subjects && (x.Reason != "" || x.Document != "" || x.Brand != "") {
+			b.Add(15 + len(x.Reason) + len(x.Document) + len(x.Brand))
+		}
 	} else {
 		v.String("kind", &x.Kind)
 		v.String("identifier", &x.Identifier)
 		v.String("customer", &x.Customer)
 		v.String("other", &x.Other)
 		v.Int("size", &x.Size)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Reason != "" || x.Document != "" || x.Brand != "") {
+			v.String("reason", &x.Reason)
+			v.String("document", &x.Document)
+			v.String("brand", &x.Brand)
+		}
 	}
 }
 
@@ -3773,14 +3928,26 @@ func (x *OfferedItem) Visit(v state.Visitor) {
 func (x *Identifier) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Type).String(x.Value).Bool(x.Authenticated))
+		if e.Level() >= feature.Subjects && (x.Brand != "") {
+			e.End(e.Fields(1).String(x.Brand))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Type).String(&x.Value).Bool(&x.Authenticated)
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Brand)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(11 + len(x.Type) + len(x.Value))
+		if b.Level() >= feature.Subjects && (x.Brand != "") {
+			b.Add(5 + len(x.Brand))
+		}
 	} else {
 		v.String("type", &x.Type)
 		v.String("value", &x.Value)
 		v.Bool("authenticated", &x.Authenticated)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Brand != "") {
+			v.String("brand", &x.Brand)
+		}
 	}
 }
 
@@ -3933,12 +4100,24 @@ func (x *OrderDecided) Visit(v state.Visitor) {
 func (x *BuyerForgotten) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Bool(x.Erased))
+		if e.Level() >= feature.Subjects && (x.Successor != "") {
+			e.End(e.Fields(1).String(x.Successor))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.Erased)
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Successor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(1)
+		if b.Level() >= feature.Subjects && (x.Successor != "") {
+			b.Add(5 + len(x.Successor))
+		}
 	} else {
 		v.Bool("erased", &x.Erased)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Successor != "") {
+			v.String("successor", &x.Successor)
+		}
 	}
 }
 
@@ -5161,6 +5340,9 @@ func (x *IdentityPolicy) Visit(v state.Visitor) {
 		e.End(e.Fields(10).Strings(e, x.Unique).Strings(e, x.Known).Structs(e, len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
 			Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).Strings(e, x.Persons).Int(x.SharedAbove).Int(int64(x.SharedWithin)).
 			Int(x.AlertAbove).Int(x.MostTogether).Optional(e, x.Matching != nil, x.Matching))
+		if e.Level() >= feature.Retention && (x.AnonymousRetention != 0 || x.KnownRetention != 0) {
+			e.End(e.Fields(2).Int(int64(x.AnonymousRetention)).Int(int64(x.KnownRetention)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStrings(v, "unique", &x.Unique)
 		state.VisitStrings(v, "known", &x.Known)
@@ -5169,9 +5351,15 @@ func (x *IdentityPolicy) Visit(v state.Visitor) {
 		state.VisitStrings(v, "persons", &x.Persons)
 		d.Fields(4).Int(&x.SharedAbove).Int((*int64)(&x.SharedWithin)).Int(&x.AlertAbove).Int(&x.MostTogether)
 		state.VisitOptional(v, "matching", &x.Matching)
+		if d.Level() >= feature.Retention && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.AnonymousRetention)).Int((*int64)(&x.KnownRetention))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(66).AddStrings(x.Unique).AddStrings(x.Known).AddStructs(len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
 			AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).AddStrings(x.Persons).AddStruct(x.Matching != nil, x.Matching)
+		if b.Level() >= feature.Retention && (x.AnonymousRetention != 0 || x.KnownRetention != 0) {
+			b.Add(18)
+		}
 	} else {
 		state.VisitStrings(v, "unique", &x.Unique)
 		state.VisitStrings(v, "known", &x.Known)
@@ -5183,6 +5371,10 @@ func (x *IdentityPolicy) Visit(v state.Visitor) {
 		v.Int("alert_above", &x.AlertAbove)
 		v.Int("most_together", &x.MostTogether)
 		state.VisitOptional(v, "matching", &x.Matching)
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.AnonymousRetention != 0 || x.KnownRetention != 0) {
+			v.Time("anonymous_retention_us", &x.AnonymousRetention)
+			v.Time("known_retention_us", &x.KnownRetention)
+		}
 	}
 }
 
@@ -6538,6 +6730,62 @@ func (x *HoldMoved) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ErasureRepeat) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Source).Strings(e, x.Keys).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Source)
+		state.VisitStrings(v, "keys", &x.Keys)
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Source)).AddStrings(x.Keys)
+	} else {
+		v.String("source", &x.Source)
+		state.VisitStrings(v, "keys", &x.Keys)
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *RetentionWalk) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Policy).Int(int64(x.Period)).Int(x.ShardsDone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Policy).Int((*int64)(&x.Period)).Int(&x.ShardsDone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Int("policy", &x.Policy)
+		v.Time("period", &x.Period)
+		v.Int("shards_done", &x.ShardsDone)
+	}
+}
+
+func (x *MemberRetention) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Linked)).Bool(x.IsLeaving).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Linked)).Bool(&x.IsLeaving).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19)
+	} else {
+		v.Time("linked", &x.Linked)
+		v.Bool("leaving", &x.IsLeaving)
+		v.Int("moves", &x.Moves)
+	}
+}
+
+func (x *CustomerExpired) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("version", &x.Version)
+	}
+}
+
 func (x *TagsRead) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Reader).String(x.Session).String(x.Zone).Int(int64(x.Sent)).
@@ -7779,6 +8027,89 @@ func (x *StockThere) Visit(v state.Visitor) {
 		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Closed) {
 			v.Bool("closed", &x.Closed)
 		}
+	}
+}
+
+func (x *SubjectRoute) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Kind).Strings(e, x.Others).Strings(e, x.Skipped).String(x.Brand).Int(x.NextDoubt).Bool(x.KeptByOrder).Bool(x.IsRepeat).
+			Strings(e, x.Visitors).String(x.NextAccount).Strings(e, x.Accounts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Kind)
+		state.VisitStrings(v, "others", &x.Others)
+		state.VisitStrings(v, "skipped", &x.Skipped)
+		d.Fields(4).String(&x.Brand).Int(&x.NextDoubt).Bool(&x.KeptByOrder).Bool(&x.IsRepeat)
+		state.VisitStrings(v, "visitors", &x.Visitors)
+		d.Fields(1).String(&x.NextAccount)
+		state.VisitStrings(v, "accounts", &x.Accounts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46 + len(x.Kind) + len(x.Brand) + len(x.NextAccount)).AddStrings(x.Others).AddStrings(x.Skipped).AddStrings(x.Visitors).AddStrings(x.Accounts)
+	} else {
+		v.String("kind", &x.Kind)
+		state.VisitStrings(v, "others", &x.Others)
+		state.VisitStrings(v, "skipped", &x.Skipped)
+		v.String("brand", &x.Brand)
+		v.Int("next_doubt", &x.NextDoubt)
+		v.Bool("kept_by_order", &x.KeptByOrder)
+		v.Bool("repeat", &x.IsRepeat)
+		state.VisitStrings(v, "visitors", &x.Visitors)
+		v.String("next_account", &x.NextAccount)
+		state.VisitStrings(v, "accounts", &x.Accounts)
+	}
+}
+
+func (x *ErasureSurvey) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Asker).String(x.Row).Optional(e, x.Standing != nil, x.Standing).Optional(e, x.Repeat != nil, x.Repeat))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Asker).String(&x.Row)
+		state.VisitOptional(v, "standing", &x.Standing)
+		state.VisitOptional(v, "repeat", &x.Repeat)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Asker)+len(x.Row)).AddStruct(x.Standing != nil, x.Standing).AddStruct(x.Repeat != nil, x.Repeat)
+	} else {
+		v.String("asker", &x.Asker)
+		v.String("row", &x.Row)
+		state.VisitOptional(v, "standing", &x.Standing)
+		state.VisitOptional(v, "repeat", &x.Repeat)
+	}
+}
+
+func (x *Standing) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Identifier).String(x.Excluded).String(x.Customer).Strings(e, x.Types).Bool(x.IsContested).Strings(e, x.OtherUsers).
+			Strings(e, x.Owners).Strings(e, x.SplitOff))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Identifier).String(&x.Excluded).String(&x.Customer)
+		state.VisitStrings(v, "types", &x.Types)
+		d.Fields(1).Bool(&x.IsContested)
+		state.VisitStrings(v, "other_users", &x.OtherUsers)
+		state.VisitStrings(v, "owners", &x.Owners)
+		state.VisitStrings(v, "split_off", &x.SplitOff)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36 + len(x.Identifier) + len(x.Excluded) + len(x.Customer)).AddStrings(x.Types).AddStrings(x.OtherUsers).AddStrings(x.Owners).AddStrings(x.SplitOff)
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.String("excluded", &x.Excluded)
+		v.String("customer", &x.Customer)
+		state.VisitStrings(v, "types", &x.Types)
+		v.Bool("contested", &x.IsContested)
+		state.VisitStrings(v, "other_users", &x.OtherUsers)
+		state.VisitStrings(v, "owners", &x.Owners)
+		state.VisitStrings(v, "split_off", &x.SplitOff)
+	}
+}
+
+func (x *SecondIdentifier) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Type).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Type).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Type) + len(x.Brand))
+	} else {
+		v.String("type", &x.Type)
+		v.String("brand", &x.Brand)
 	}
 }
 

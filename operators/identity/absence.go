@@ -18,6 +18,8 @@ import (
 type Absence struct {
 	Erased   state.Time `v:"erased"`   // event time of the latest erasure
 	Returned state.Time `v:"returned"` // event time of the earliest opt-in after it, or 0
+
+	IsInherited bool `v:"inherited" since:"feature.Subjects" rare:"true"` // from a bare number; see [Absence.Spares]
 }
 
 // Covers reports whether the events of a time are ignored.
@@ -52,9 +54,9 @@ func areAuthenticated(ids []event.Identifier) bool {
 // with the erasure.
 func (p *Status) absence() Absence {
 	if p.Excluded == Erased {
-		return Absence{Erased: p.Erased}
+		return Absence{Erased: p.Erased, IsInherited: p.hasInheritedErasure()}
 	}
-	return Absence{Erased: p.Erased, Returned: max(p.Returned, p.Erased+1)}
+	return Absence{Erased: p.Erased, Returned: max(p.Returned, p.Erased+1), IsInherited: p.hasInheritedErasure()}
 }
 
 // predatesReturn reports whether an event is from before the erasure, or from between it and the opt-in.

@@ -9,6 +9,13 @@
 // messages to its home in order, also during a move (route.go). It stores no profile: homes
 // are in package customer.
 //
+// An event is about one of its identifiers, the subject (subject.go, household.go). Returns follow their purchase to
+// that identifier (document.go). Withdrawals of consent reach further (consent.go), and an erasure first asks whose each
+// identifier is (erasure.go). A brand's links are counted apart (sender.go), and rank last (irregular.go). An identifier
+// that several customers use joins nothing to its owner (dispute.go).
+//
+// expiry.go deletes the rows of an identifier whose customer has expired.
+//
 // [MatchBlock] finds people with similar descriptions. It compares only those who share a
 // blocking key, such as surname and postcode, using package matching.
 //

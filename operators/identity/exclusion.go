@@ -1,8 +1,10 @@
 package identity
 
 import (
+	"math"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -10,18 +12,30 @@ import (
 
 // excludeIdentifier stops an identifier from representing a person because it is shared, an
 // employee's or erased. It leaves its partners, its match blocks and its home.
-func (tx *txn) excludeIdentifier(reason string) {
-	tx.status.Excluded = reason
+func (tx *txn) excludeIdentifier(reason string) { tx.excludeWith(&event.MemberUpdated{Leave: reason}) }
+
+// excludeWith is excludeIdentifier for a caller that has more to tell the home.
+func (tx *txn) excludeWith(leave *event.MemberUpdated) {
+	reason := leave.Leave
+	tx.status.Excluded, tx.status.HasSeveralUsers = reason, false
 	tx.o.leaveSteps.Continue(tx.c, tx.leaveOrdersAndPartners(reason))
 	if before, known := tx.o.descriptions.Get(tx.c, rowDescription); known {
 		tx.leaveBlocks(&before, nil, reason == Erased)
 		tx.o.descriptions.Delete(tx.c, rowDescription)
 	}
+	if reason != Shared && tx.c.Level() >= feature.Subjects {
+		tx.eraseDocuments(tx.c.Key(), math.MaxInt64)
+		tx.o.inquiries.DeletePrefix(tx.c, "") // the ledger's own wait ends
+		tx.o.sharedBy.DeletePrefix(tx.c, "")
+		tx.o.withdrawals.DeletePrefix(tx.c, "")
+		tx.status.OnlyBrand = ""
+	}
 	if tx.status.Home != "" {
 		if reason == Staff { // a former employee returns under a new id
 			tx.status.Erasures++
 		}
-		tx.sendToHome(&event.MemberUpdated{Leave: reason, Erased: tx.status.Erased})
+		leave.Erased = tx.status.Erased
+		tx.sendToHome(leave)
 	} else if reason == Erased {
 		tx.eraseLinks()
 	}
@@ -46,7 +60,7 @@ func (tx *txn) listPartners(from string) (keys []string, more bool) {
 func (tx *txn) leavePartners(reason string) (hasMore bool) {
 	switch reason {
 	case Shared:
-		tx.o.partners.DeletePrefix(tx.c, "")
+		tx.o.partners.DeleteKeys(tx.c, slices.DeleteFunc(tx.o.partners.Keys(tx.c, ""), tx.keepsUser))
 	case Staff:
 		partners, more := tx.listPartners("")
 		for _, other := range tx.o.partners.DeleteKeys(tx.c, partners) {
@@ -74,18 +88,29 @@ func (tx *txn) dropPartner(other string) {
 	}
 }
 
-// excludeIfShared excludes an identifier that has met too many people, other being the latest.
-func (tx *txn) excludeIfShared(other string) {
-	if slices.Contains(tx.guards.Persons, TypeOf(other)) && tx.hasTooManyPartners(TypeOf(other)) {
-		tx.excludeIdentifier(Shared)
-		shown := ShortKey(tx.c.Key())
-		tx.o.Alert.Emit(tx.c, shown, &event.IdentityAlert{Kind: Shared, Identifier: shown})
+// excludeIfShared excludes an identifier that a sender has linked with too many people, other being the latest.
+func (tx *txn) excludeIfShared(other, brand string) {
+	householdTxn{tx}.noteUsers(other)
+	typ := TypeOf(other)
+	if !slices.Contains(tx.guards.Persons, typ) || tx.isSharedFor(brand) || !tx.hasTooManyPartners(typ, brand) {
+		return
 	}
+	alert := &event.IdentityAlert{Kind: Shared, Identifier: ShortKey(tx.c.Key())}
+	if tx.isBorrowedBy(brand) {
+		alert.Brand = brand
+		tx.excludeForBrand(brand)
+	} else {
+		tx.excludeIdentifier(Shared)
+	}
+	tx.o.Alert.Emit(tx.c, alert.Identifier, alert)
 }
 
 // admitPartner reports whether another partner fits, and raises an alert for the last that
 // does.
-func (tx *txn) admitPartner() bool {
+func (tx *txn) admitPartner(brand string) bool {
+	if !tx.hasRoomForBrand(brand) {
+		return false
+	}
 	left := MaxPartners - tx.o.partners.Count(tx.c)
 	if left == 1 {
 		shown := ShortKey(tx.c.Key())
@@ -97,30 +122,15 @@ func (tx *txn) admitPartner() bool {
 	return left > 0
 }
 
-func (tx *txn) hasTooManyPartners(typ string) bool {
+func (tx *txn) hasTooManyPartners(typ, brand string) bool {
 	var times []state.Time
 	tx.o.partners.Each(tx.c, typ+":", func(_ string, p *Partner) {
-		if p.Met != 0 {
-			times = append(times, p.Met)
+		if met := p.metBy(brand); met != 0 {
+			times = append(times, met)
 		}
 	})
 	slices.Sort(times)
 	return exceedsRate(times, int(tx.guards.SharedAbove), tx.guards.SharedWithin)
-}
-
-// eraseSubject erases the named identifiers. The home adds the person's others.
-func (o *Operator) eraseSubject(c operators.Context, e *event.SubjectErased) error {
-	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
-		return err
-	}
-	// A repeat names only this identifier. Other stages forget an erasure, and would delete what came after it.
-	if operators.IsRepeatedErasure(c) && o.beginTxn(c).status.predatesErasure(c.EventTime()) {
-		return operators.ErrDuplicate
-	}
-	for _, i := range e.Identifiers {
-		o.Erase.Emit(c, event.IdentifierKey(i), &event.IdentifierErased{Time: c.EventTime()})
-	}
-	return nil
 }
 
 // eraseIdentifier keeps only the fact and time of the erasure, to drop earlier events that
@@ -131,14 +141,23 @@ func (o *Operator) eraseIdentifier(c operators.Context, e *event.IdentifierErase
 		return nil
 	}
 	tx.status.Erased, tx.status.Returned = max(tx.status.Erased, e.Time), 0
+	if tx.status.Excluded != Erased && TypeOf(c.Key()) == typePhone && isUpgraded(c) {
+		tx.status.SparesExtensions = true
+	}
 	o.marksSteps.Continue(c, o.eraseMarks(c))
 	switch tx.status.Excluded {
 	case "":
 		tx.status.Erasures++
-		tx.excludeIdentifier(Erased)
+		leave := &event.MemberUpdated{Leave: Erased, Alone: e.Alone}
+		if e.Surveyed != nil {
+			leave.Survey = &event.ErasureSurvey{Standing: e.Surveyed}
+		}
+		tx.excludeWith(leave)
 	case Staff: // stays excluded after leaving the staff, until authenticated
 		tx.status.Erasures++
 		tx.status.Excluded = Erased
+	case Erased: // an extension with an inherited erasure has passed documents on
+		tx.eraseDocuments(c.Key(), math.MaxInt64)
 	}
 	return tx.finishCall()
 }
@@ -153,7 +172,7 @@ func (tx *txn) eraseLinks() {
 	// Every partner must hear the same, so all of them are read first. They are at most [MaxPartners].
 	tx.o.partners.Each(tx.c, "", func(_ string, stored *Partner) {
 		p := *stored
-		p.dropUpTo(tx.status.Erased)
+		p.dropUpTo(tx.status.Erased, tx.c.Level())
 		tx.liftErasure(p.Met, p.isAuthenticated())
 	})
 	tx.o.unlinkSteps.Continue(tx.c, tx.unlinkPartners(""))
@@ -175,7 +194,7 @@ func (tx *txn) unlinkPartners(from string) operators.Progress {
 		p, _ := tx.o.partners.Get(tx.c, other)
 		tx.notifyErased(other, tx.status.Erased)
 		p.Matches = nil // needs a new description
-		if p.dropUpTo(tx.status.Erased) && tx.status.Excluded == "" {
+		if p.dropUpTo(tx.status.Erased, tx.c.Level()) && tx.status.Excluded == "" {
 			tx.restoreLink(other, &p, len(p.Rules) > 0)
 			from = other + "\x00" // only a row that stays is passed, so that the next step also finds new partners
 		} else {
@@ -204,12 +223,17 @@ func (tx *txn) notifyErased(other string, until state.Time) {
 }
 
 func (tx *txn) handlePartnerErased(e *event.PairUpdated) {
+	if e.Back {
+		tx.eraseDocuments(e.Other, e.Evidence.Time)
+	} else {
+		tx.eraseDocuments(e.Other, math.MaxInt64)
+	}
 	p, known := tx.o.partners.Get(tx.c, e.Other)
 	if !known {
 		return
 	}
 	met := p.Met
-	switch left := p.dropUpTo(e.Evidence.Time); {
+	switch left := p.dropUpTo(e.Evidence.Time, tx.c.Level()); {
 	case left && tx.isLeaving():
 		tx.o.partners.Set(tx.c, e.Other, p)
 	case left && tx.status.Excluded == "" && (e.Back || p.isAuthenticated()):
@@ -232,13 +256,13 @@ func (tx *txn) restoreLink(other string, p *Partner, notify bool) {
 	tx.o.partners.Set(tx.c, other, *p)
 	if notify {
 		tx.o.Pair.Emit(tx.c, other, &event.PairUpdated{Other: tx.c.Key(), Met: true,
-			Evidence: event.LinkEvidence{Time: p.Met, Authenticated: p.isAuthenticated()}})
+			Evidence: event.LinkEvidence{Time: p.Met, Authenticated: p.isAuthenticated(), Brand: p.mainSender()}})
 	}
 }
 
 // dropUpTo drops the evidence up to t and reports whether any is left. Where a rule's first
 // event is dropped, the time of its last one stands in.
-func (p *Partner) dropUpTo(t state.Time) bool {
+func (p *Partner) dropUpTo(t state.Time, level uint8) bool {
 	p.Rules = slices.DeleteFunc(slices.Clone(p.Rules), func(w RuleEvidence) bool { return w.Last <= t })
 	p.Splits = slices.DeleteFunc(slices.Clone(p.Splits), func(s Split) bool { return s.Time <= t })
 	if p.Met <= t {
@@ -247,12 +271,18 @@ func (p *Partner) dropUpTo(t state.Time) bool {
 	for i := range p.Rules {
 		w := &p.Rules[i]
 		if w.First.Time <= t {
-			w.First = event.LinkEvidence{Rule: w.First.Rule, Authenticated: w.First.Authenticated, Time: w.Last}
+			source := w.First.Source
+			w.First = event.LinkEvidence{Rule: w.First.Rule, Authenticated: w.First.Authenticated, Time: w.Last,
+				IsAlias: w.First.IsAlias, Brand: w.First.Brand}
+			if w.First.Rule == RuleReassigned && level >= feature.Subjects { // see [IsReassignment]
+				w.First.Source = source
+			}
 		}
 		if isEarlier(w.First.Time, p.Met) {
 			p.Met = w.First.Time
 		}
 	}
+	p.keepSendersAfter(t)
 	return p.Met != 0 || len(p.Splits)+len(p.Matches) > 0
 }
 

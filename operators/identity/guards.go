@@ -14,9 +14,18 @@ type Guards struct{ *event.IdentityPolicy }
 // NewGuards makes the guards of a policy.
 func NewGuards(p *event.IdentityPolicy) *Guards { return &Guards{IdentityPolicy: p} }
 
-// Compare orders evidence, the best first: authenticated, weight of the rule, event
+// Compare orders evidence, the best first: an alias, the retailer's, authenticated, weight of the rule, event
 // time, id.
 func (g *Guards) Compare(a, b *event.LinkEvidence) int {
+	if a.IsAlias != b.IsAlias {
+		if a.IsAlias {
+			return -1
+		}
+		return 1
+	}
+	if (a.Brand == "") != (b.Brand == "") {
+		return cmp.Compare(a.Brand, b.Brand)
+	}
 	if a.Authenticated != b.Authenticated {
 		if a.Authenticated {
 			return -1
@@ -55,6 +64,7 @@ func (g *Guards) isPersonal(key string) bool {
 func (g *Guards) newTree(i int, m *Member) tree {
 	typ := TypeOf(m.Key)
 	t := tree{size: 1, founder: i, known: slices.Contains(g.Known, typ)}
+	t.hasEmail, t.hasPhone = typ == typeEmail, typ == typePhone
 	if n := slices.Index(g.Unique, typ); n >= 0 {
 		t.unique = 1 << n
 	}

@@ -98,3 +98,9 @@ func BuyerIdentifiers(customer []event.Identifier, token string) []event.Identif
 	}
 	return append(slices.Clip(customer), event.Identifier{Type: PaymentToken, Value: token})
 }
+
+// hashName returns a short row key for some texts of any length.
+func hashName(parts ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
+	return hex.EncodeToString(sum[:12])
+}

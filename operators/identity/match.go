@@ -230,7 +230,7 @@ func (o *Operator) recordMatch(c operators.Context, e *event.PairMatched) error 
 
 func (tx *txn) updateMatch(other string, e *event.PairMatched) {
 	p, known := tx.o.partners.Get(tx.c, other)
-	if !known && !tx.admitPartner() {
+	if !known && !tx.admitPartner("") {
 		return
 	}
 	before, review := len(p.Matches), p.pendingReview()
@@ -245,7 +245,7 @@ func (tx *txn) updateMatch(other string, e *event.PairMatched) {
 		p.Matches[0].Review = review
 	}
 	tx.reportLink(other, &p)
-	if p.Reported == nil && before == 0 && e.Evidence != nil && e.Evidence.Time > p.withdrawnUntil(RuleMatched) {
+	if !p.isLinked() && before == 0 && e.Evidence != nil && e.Evidence.Time > p.withdrawnUntil(RuleMatched) {
 		tx.requestReview(other, e.Name, &p.Matches[0])
 	}
 	if len(p.Matches)+len(p.Rules)+len(p.Splits) == 0 {
@@ -256,6 +256,6 @@ func (tx *txn) updateMatch(other string, e *event.PairMatched) {
 	tx.o.partners.Set(tx.c, other, p)
 	if !known {
 		tx.o.Pair.Emit(tx.c, other, &event.PairUpdated{Other: tx.c.Key(), Met: true})
-		tx.excludeIfShared(other)
+		tx.excludeIfShared(other, "")
 	}
 }

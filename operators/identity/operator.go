@@ -38,6 +38,10 @@ type Operator struct {
 
 	ForgetBuyer operators.Out[event.BuyerForgotten] `name:"buyer.forgotten" erases:"buyer"` // to an order
 
+	EraseContact operators.Out[event.ContactErased] `name:"contact.erased" since:"feature.Subjects" shared:"true"`
+
+	VisitEvidence operators.Out[event.ActivityRecorded] `name:"visit.evidence" since:"feature.Subjects"`
+
 	Absent operators.Out[AbsenceChanged] `name:"absence.changed" since:"feature.ErasedBuyers"` // to its own key
 
 	// For the marks of imports.
@@ -58,6 +62,9 @@ type Operator struct {
 	followTimer operators.Timer `name:"follow" call:"followMove"`
 	reviewTimer operators.Timer `name:"review" call:"sendReviews"` // id: when it is due
 
+	reassignTimer operators.Timer `name:"reassign" call:"reassignContact"` // id: the link's time and the contact
+	splitTimer    operators.Timer `name:"split" call:"checkSplit"`         // id: the split's time
+
 	// id: why it is excluded
 	leaveSteps operators.Steps `name:"leave" call:"continueLeaving" bound:"ordersPerStep" stepped_since:"feature.SteppedScans" erasing:"id == Erased"`
 	// id: the partner with which eraseLinks goes on
@@ -71,6 +78,35 @@ type Operator struct {
 
 	descriptions operators.Table[Description] `name:"descriptions" rows:"1" erase:"by_handler"`
 	orders       operators.Table[OrderRef]    `name:"orders" rows:"maxOrders" lifetime:"event.BuyerRetention" opts:"inline" erase:"by_handler"` // row: the order
+
+	documents operators.Table[Document]   `name:"documents" rows:"maxDocuments" lifetime:"documentLifetime" erase:"by_handler"`
+	released  operators.Table[event.Fact] `name:"released" rows:"maxWaiting" erase:"by_handler"` // row: number
+	// id: the time of the erasure, the erased key and the next document
+	documentSteps operators.Steps `name:"documents" call:"continueErasingDocuments" bound:"documentsPerStep" erasing:"true"`
+	releaseSteps  operators.Steps `name:"release" call:"offerReleased" bound:"waitingPerStep"`
+
+	// row: a hash of the sale's document and a number; the timer's id is that hash
+	inquiries    operators.Table[event.CustomerRequest] `name:"inquiries" rows:"maxWaiting" erase:"by_handler"`
+	inquiryTimer operators.Timer                        `name:"inquiry" call:"endInquiryWait"`
+
+	sharedBy    operators.Table[SharedByBrand] `name:"shared_by" rows:"MaxPartners" erase:"by_handler"` // row: the brand
+	withdrawals operators.Table[event.Consent] `name:"withdrawals" rows:"maxWithdrawals" erase:"by_handler"`
+	// id: the withdrawal's row and the next partner
+	withdrawSteps operators.Steps `name:"withdraw" call:"continueWithdrawing" bound:"partnersPerStep"`
+
+	pendingErasures operators.Table[PendingErasure] `name:"pending_erasures" rows:"maxWaiting" erase:"by_handler"`
+	decidedErasures operators.Table[DecidedErasure] `name:"decided_erasures" rows:"maxDecidedErasures" erase:"remains"`
+
+	// For retention.
+	Checked     operators.In[event.RetentionWalk] `name:"identifier.checked" call:"checkHomeless" since:"feature.Retention"`
+	Expired     operators.In[Expiry]              `name:"identifier.expired" call:"expireIdentifier" since:"feature.Retention"`
+	PairExpired operators.In[PairExpiry]          `name:"pair.expired" call:"expirePair" since:"feature.Retention"`
+	ExpirePair  operators.Out[PairExpiry]         `name:"pair.expired" since:"feature.Retention"`
+	PassExpiry  operators.Out[Expiry]             `name:"identifier.expired" since:"feature.Retention"` // to its own sessions
+	expiries    operators.Table[ExpiryProgress]   `name:"expiries" rows:"1" erase:"by_handler"`
+	expirySteps operators.Steps                   `name:"expire" call:"continueExpiry" bound:"ordersPerStep"`
+	// id: as for documentSteps
+	oldDocumentSteps operators.Steps `name:"old_documents" call:"continueExpiringDocuments" bound:"documentsPerStep"`
 
 	placeQuery operators.Query[operators.NoQuestion, Status] `name:"place" call:"queryStatus"`
 }
@@ -109,6 +145,18 @@ type Status struct {
 	Returned  state.Time `v:"returned" since:"feature.ErasedBuyers" rare:"true"`  // see [Absence]
 	Announced bool       `v:"announced" since:"feature.ErasedBuyers" rare:"true"` // the other stages know of its absence
 	Draining  bool       `v:"draining" since:"feature.SteppedScans" rare:"true"`  // it is not Following, but some messages still wait
+
+	HasSeveralUsers bool `v:"several_users" since:"feature.Subjects" rare:"true"` // probably; see household.go
+
+	HasDocuments bool   `v:"documents" since:"feature.Subjects" rare:"true"`  // see [Document]
+	OnlyBrand    string `v:"only_brand" since:"feature.Subjects" rare:"true"` // set while no other sender has used it
+	// The key of the former pseudonym by which a staff record names the identifier.
+	StaffAlias string `v:"staff_alias" since:"feature.Subjects" rare:"true"`
+	// True for a phone number that was first stored, or erased, after the upgrade that tells its extensions apart.
+	SparesExtensions bool `v:"spares_extensions" since:"feature.Subjects" rare:"true"`
+	// What an extension has inherited from its bare number: the time of an erasure, or withdrawals of consent.
+	NumberErased          state.Time `v:"number_erased" since:"feature.Subjects" rare:"true"`
+	HasNumbersWithdrawals bool       `v:"number_withdrawals" since:"feature.Subjects" rare:"true"`
 }
 
 // isQueuing reports whether a message to the home must wait.
@@ -148,7 +196,7 @@ func (o *Operator) beginTxn(c operators.Context) *txn {
 	if tx.o, tx.c, tx.status, tx.before, tx.err, tx.mayBeGuest = o, c, p, p, nil, false; tx.policies.Update(c) {
 		tx.guards = Guards{policy.Identity(c, o.Policies).Identity}
 	}
-	switch staff := reference.IsStaff(c, o.StaffIndex, c.Key()); {
+	switch staff := o.isStaff(c, p.StaffAlias); {
 	case staff && p.Excluded == "":
 		tx.excludeIdentifier(Staff)
 	case !staff && p.Excluded == Staff: // no longer an employee
@@ -162,6 +210,9 @@ func (tx *txn) finishCall() error {
 	if tx.status.Erased != 0 {
 		tx.announceAbsence()
 	}
+	if tx.before.Home == "" && tx.status.Home != "" {
+		numberTxn{tx}.noteNewMember()
+	}
 	if tx.status != tx.before {
 		tx.o.status.Set(tx.c, rowStatus, tx.status)
 	}
@@ -170,7 +221,7 @@ func (tx *txn) finishCall() error {
 
 func (o *Operator) queryStatus(r operators.Reader, _ *operators.NoQuestion) (*Status, error) {
 	p, known := o.status.Get(r, rowStatus)
-	switch staff := reference.IsStaff(r, o.StaffIndex, r.Key()); {
+	switch staff := o.isStaff(r, p.StaffAlias); {
 	case staff && p.Excluded == "":
 		p.Excluded, known = Staff, true
 	case !staff && p.Excluded == Staff:
@@ -191,17 +242,27 @@ const CodeIdentifiers = "identifiers_invalid"
 // RuleTogether is the rule of identifiers that came with one event.
 const RuleTogether = "together"
 
-// recordActivity links a fact's identifiers and sends the fact to the home.
+// recordActivity links a fact's identifiers and sends the fact to the home of its subject.
 func (o *Operator) recordActivity(c operators.Context, e *event.ActivityRecorded) error {
 	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
 		return o.refuseEvent(c, e.Identifiers, err)
 	}
 	tx := o.beginTxn(c)
+	if e.IsVisitEvidence {
+		visitorFinder{tx}.offerEvidence(e)
+		return tx.finishCall()
+	}
 	tx.linkCooccurring(e.Identifiers, e.Fact.Time, e.Fact.Source, e.Fact.ID)
-	admitted := tx.admitEvent(e.Fact.Time, false)
 	if e.KeptByOrder { // this call must not fail, or no erasure would reach the order
-		tx.listOrder(e.Fact.Order, admitted)
 		tx.err = nil // a pair with too many rules is linked by those
+	}
+	if !tx.isOwnSubject(e.Identifiers) {
+		tx.routeActivity(e)
+		return tx.finishCall()
+	}
+	admitted := tx.admitEvent(e.Fact.Time, false)
+	if e.KeptByOrder {
+		tx.listOrder(e.Fact.Order, admitted)
 	}
 	switch {
 	case !admitted:
@@ -228,6 +289,7 @@ func (o *Operator) linkIdentifiers(c operators.Context, e *event.IdentityLinked)
 	tx.mayBeGuest = c.Level() >= feature.Guests
 	tx.linkToAnchor(e.Identifiers, &event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: tx.respellRule(e.Rule),
 		Time: c.EventTime(), Authenticated: e.Authenticated})
+	expirer{tx}.reportRepeatedLink()
 	return tx.finishCall()
 }
 
@@ -237,16 +299,32 @@ func (o *Operator) splitIdentifiers(c operators.Context, e *event.IdentitySplit)
 		return err
 	}
 	tx := o.beginTxn(c)
+	kind := tx.classifySplit(e)
 	// Links from before feature.Spellings have their rule as it was sent.
 	for _, rule := range slices.Compact([]string{e.Rule, tx.respellRule(e.Rule)}) {
 		ev := event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: rule, Time: c.EventTime()}
 		for i := range e.Identifiers {
 			for j := range e.Identifiers[:i] {
-				tx.routeEvidence(event.IdentifierKey(e.Identifiers[i]), event.IdentifierKey(e.Identifiers[j]), &ev, true)
+				tx.routeEvidence(event.IdentifierKey(e.Identifiers[i]), event.IdentifierKey(e.Identifiers[j]), &ev, kind)
 			}
 		}
 	}
 	return tx.finishCall()
+}
+
+// classifySplit decides whether a split also keeps its identifiers apart. With a rule and more than two identifiers it
+// undoes one event, which has not linked every two of them. [RuleTogether] is the exception: it is how separate events
+// join strangers through a common identifier.
+func (tx *txn) classifySplit(e *event.IdentitySplit) evidenceKind {
+	if tx.c.Level() < feature.Subjects ||
+		len(e.Identifiers) > 2 && e.Rule != "" && tx.respellRule(e.Rule) != RuleTogether {
+		return evidenceSplit
+	}
+	if len(e.Identifiers) > maxKeptApart { // checkSplit reports those that stay together
+		operators.CountForgotten(tx.c, "kept_apart", len(e.Identifiers))
+		return evidenceSplit
+	}
+	return evidenceApart
 }
 
 // respellRule returns a link's rule as the policy spells it, so that the link gets its weight.
@@ -261,25 +339,6 @@ func (tx *txn) respellRule(sent string) string {
 		}
 	}
 	return sent
-}
-
-// recordConsent sends a consent to each of its identifiers, so that it survives a split.
-func (o *Operator) recordConsent(c operators.Context, e *event.ConsentChanged) error {
-	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
-		return err
-	}
-	tx, cause := o.beginTxn(c), c.Cause()
-	tx.linkCooccurring(e.Identifiers, c.EventTime(), cause.Source, cause.ID)
-	consent := &event.Consent{Purpose: e.Purpose, Medium: e.Medium, Brand: e.Brand, Granted: e.Granted, Time: c.EventTime()}
-	for _, i := range e.Identifiers {
-		key := event.IdentifierKey(i)
-		if key != c.Key() {
-			o.Seek.Emit(c, key, &event.MemberUpdated{Identifier: key, Consent: consent})
-		} else if tx.admitEvent(c.EventTime(), e.Granted) {
-			tx.sendToHome(&event.MemberUpdated{Consent: consent})
-		}
-	}
-	return tx.finishCall()
 }
 
 func validateIdentifiers(ids []event.Identifier, least int) error {
@@ -302,12 +361,27 @@ func (tx *txn) linkCooccurring(ids []event.Identifier, t state.Time, source, id 
 	tx.linkToAnchor(ids, &event.LinkEvidence{Source: source, ID: id, Rule: RuleTogether, Time: t, Authenticated: areAuthenticated(ids)})
 }
 
-// linkToAnchor links the strongest identifier with each of the others.
+// linkToAnchor links the strongest identifier with each of the others. If that is a phone number, an email address
+// is linked with them too, because either of the two may turn out to be shared.
 func (tx *txn) linkToAnchor(ids []event.Identifier, ev *event.LinkEvidence) {
 	anchor := Anchor(ids)
+	ev.Brand = findBrand(ids)
+	tx.linkToWeaker(anchor, ids, ev)
+	if len(ids) < 3 || anchor.Type != typePhone || tx.c.Level() < feature.Subjects {
+		return
+	}
+	s := &tx.status
+	if s.Excluded == Shared || s.Excluded == "" && !s.predatesReturn(ev.Time) || s.mayBeStranger(ev.Time) {
+		if second := &StrongestFirst(ids)[1]; second.Type == typeEmail {
+			tx.linkToWeaker(second, ids, ev)
+		}
+	}
+}
+
+func (tx *txn) linkToWeaker(centre *event.Identifier, ids []event.Identifier, ev *event.LinkEvidence) {
 	for i := range ids {
-		if other := &ids[i]; Compare(anchor, other) != 0 {
-			tx.routeEvidence(event.IdentifierKey(*anchor), event.IdentifierKey(*other), ev, false)
+		if other := &ids[i]; Compare(centre, other) < 0 {
+			tx.routeEvidence(event.IdentifierKey(*centre), event.IdentifierKey(*other), ev, evidenceLink)
 		}
 	}
 }

@@ -58,6 +58,9 @@ func (tx *txn) makeRoomForOrder(order string) bool {
 // leaveOrders makes one step of the listed orders forget their buyer.
 func (tx *txn) leaveOrders(reason string) (hasMore bool) {
 	return tx.o.leaveSteps.Drain(tx.c, operators.Drained{Table: tx.o.orders.Spec, Visit: func(order string) {
+		if reason == Shared && tx.findDocument(event.OrderSale(order)) != nil { // the next candidate takes it over
+			return
+		}
 		tx.o.ForgetBuyer.Emit(tx.c, order, &event.BuyerForgotten{Erased: reason == Erased})
 	}})
 }

@@ -1,8 +1,10 @@
 package identity
 
 import (
+	"math"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -19,6 +21,8 @@ type Partner struct {
 	Matches  []Match             `v:"alike"`
 	Reported *event.LinkEvidence `v:"told"`  // the evidence last sent to the home
 	Since    state.Time          `v:"since"` // the link's start, as last sent to the home
+
+	Senders []Sender `v:"senders" since:"feature.Subjects" rare:"true"` // empty unless a brand has linked the two
 }
 
 // RuleEvidence is the evidence for a link by one rule.
@@ -31,6 +35,8 @@ type RuleEvidence struct {
 type Split struct {
 	Rule string     `v:"rule"` // empty for all rules
 	Time state.Time `v:"time"`
+
+	Apart state.Time `v:"apart" since:"feature.Subjects" rare:"true"` // time of the latest that keeps the two apart
 }
 
 // maxRules bounds the rules by which two identifiers are linked.
@@ -45,8 +51,17 @@ const maxRules = 32
 // Remedy: Use fewer different values of `rule`.
 const CodeTooManyRules = "too_many_rules"
 
+// evidenceKind says what an event states about two identifiers.
+type evidenceKind int
+
+const (
+	evidenceLink  evidenceKind = iota
+	evidenceSplit              // their link is withdrawn
+	evidenceApart              // they also belong to different people; see apart.go
+)
+
 // routeEvidence delivers a link or a split to the link's owner.
-func (tx *txn) routeEvidence(a, b string, ev *event.LinkEvidence, split bool) {
+func (tx *txn) routeEvidence(a, b string, ev *event.LinkEvidence, kind evidenceKind) {
 	switch {
 	case a == b:
 		return
@@ -54,10 +69,11 @@ func (tx *txn) routeEvidence(a, b string, ev *event.LinkEvidence, split bool) {
 		a, b = b, a
 	}
 	if a == tx.c.Key() {
-		tx.recordEvidence(b, ev, split)
+		tx.recordEvidence(b, ev, kind)
 		return
 	}
-	tx.o.Pair.Emit(tx.c, a, &event.PairUpdated{Other: b, Evidence: *ev, Split: split})
+	tx.o.Pair.Emit(tx.c, a,
+		&event.PairUpdated{Other: b, Evidence: *ev, Split: kind != evidenceLink, Apart: kind == evidenceApart})
 }
 
 func (o *Operator) handlePairMessage(c operators.Context, e *event.PairUpdated) error {
@@ -66,50 +82,86 @@ func (o *Operator) handlePairMessage(c operators.Context, e *event.PairUpdated) 
 	case e.Forget:
 		tx.handlePartnerErased(e)
 	case e.Parted:
+		tx.eraseDocuments(e.Other, math.MaxInt64)
 		tx.dropPartner(e.Other)
 	case e.Evidence.Rule == ruleIfKnown:
 		tx.linkIfKnown(e.Other, e.Evidence)
+	case e.Evidence.Rule == ruleWasStaff, e.Evidence.Rule == ruleWasShared:
+		tx.inheritExclusion(e.Other, e.Evidence.Rule)
+	case e.Evidence.Rule == ruleWasErased:
+		tx.inheritErasure(&e.Evidence)
+	case e.Evidence.Rule == ruleIfErased:
+		numberTxn{tx}.passToExtension(e.Other)
+	case e.Evidence.Rule == ruleNumberWasErased:
+		numberTxn{tx}.inheritErasure(&e.Evidence)
 	case e.Met:
 		tx.recordPartner(e.Other, &e.Evidence)
+	case e.Void:
+		tx.voidLink(e.Other, e.Evidence.Brand)
+	case e.Apart:
+		tx.recordEvidence(e.Other, &e.Evidence, evidenceApart)
+	case e.Split:
+		tx.recordEvidence(e.Other, &e.Evidence, evidenceSplit)
 	default:
-		tx.recordEvidence(e.Other, &e.Evidence, e.Split)
+		tx.recordEvidence(e.Other, &e.Evidence, evidenceLink)
 	}
 	return tx.finishCall()
 }
 
 // recordEvidence applies a link or a split at the link's owner.
-func (tx *txn) recordEvidence(other string, ev *event.LinkEvidence, split bool) {
+func (tx *txn) recordEvidence(other string, ev *event.LinkEvidence, kind evidenceKind) {
+	split := kind != evidenceLink
+	tx.noteSender(ev.Brand)
 	tx.liftErasure(ev.Time, ev.Authenticated && !split)
 	if tx.status.Excluded == "" && tx.status.predatesReturn(ev.Time) {
 		return
 	}
 	if tx.status.Excluded != "" {
 		if !split && tx.status.Excluded != Erased {
-			tx.o.Pair.Emit(tx.c, other, &event.PairUpdated{Other: tx.c.Key(), Met: true, Evidence: event.LinkEvidence{Time: ev.Time}})
+			tx.o.Pair.Emit(tx.c, other, &event.PairUpdated{Other: tx.c.Key(), Met: true,
+				Evidence: event.LinkEvidence{Time: ev.Time, Brand: ev.Brand}})
+			tx.noteUser(other, ev)
 		}
 		return
 	}
 	p, known := tx.o.partners.Get(tx.c, other)
-	if !known && !tx.admitPartner() {
+	if !known && !tx.admitPartner(ev.Brand) {
 		return
 	}
-	met := p.Met
+	met := p.metBy(ev.Brand)
 	if split {
-		p.addSplit(ev)
+		p.addSplit(ev, kind)
+		if tx.c.Level() >= feature.Subjects {
+			tx.o.splitTimer.Set(tx.c, ev.Time.String(), tx.c.LogTime()+splitCheckDelay)
+		}
 	} else if !p.addEvidence(ev) {
-		tx.err = operators.Rejectf(CodeTooManyRules,
-			"the two identifiers are already linked by %d different rules, which is the limit; "+
-				"use fewer values of rule", maxRules)
+		tx.refuseRule(ev.Brand)
 		return
+	}
+	if tx.isSharedFor(ev.Brand) {
+		p.voidSender(ev.Brand)
 	}
 	tx.reportLink(other, &p)
 	tx.o.partners.Set(tx.c, other, p)
-	if !known || p.Met != met {
+	if !known || p.metBy(ev.Brand) != met {
 		tx.o.Pair.Emit(tx.c, other, &event.PairUpdated{Other: tx.c.Key(), Met: true,
-			Evidence: event.LinkEvidence{Time: p.Met, Authenticated: ev.Authenticated}})
-		tx.excludeIfShared(other)
+			Evidence: event.LinkEvidence{Time: p.metBy(ev.Brand), Authenticated: ev.Authenticated, Brand: ev.Brand}})
+		tx.excludeIfShared(other, ev.Brand)
 	}
 }
+
+func (tx *txn) refuseRule(brand string) {
+	if brand != "" {
+		operators.CountForgotten(tx.c, "brand_links", 1)
+		return
+	}
+	tx.err = operators.Rejectf(CodeTooManyRules,
+		"the two identifiers are already linked by %d different rules, which is the limit; "+
+			"use fewer values of rule", maxRules)
+}
+
+// isLinked reports whether the home was last told that the two belong to one person.
+func (p *Partner) isLinked() bool { return p.Reported != nil && !KeepsApart(p.Reported) }
 
 // reportLink sends the best evidence to the home if it has changed.
 func (tx *txn) reportLink(other string, p *Partner) {
@@ -118,7 +170,7 @@ func (tx *txn) reportLink(other string, p *Partner) {
 		return
 	}
 	link := &event.MemberLink{Other: other, Evidence: best, Since: since}
-	if best == nil {
+	if (best == nil || KeepsApart(best)) && p.isLinked() {
 		link.Because = p.Reported
 	}
 	if p.Reported, p.Since = best, since; tx.mayBeGuest && best != nil {
@@ -131,10 +183,13 @@ func (tx *txn) reportLink(other string, p *Partner) {
 // erasure.
 func (tx *txn) recordPartner(other string, ev *event.LinkEvidence) {
 	t := ev.Time
+	if t != 0 {
+		tx.noteSender(ev.Brand)
+	}
 	tx.liftErasure(t, ev.Authenticated)
 	p, known := tx.o.partners.Get(tx.c, other)
 	switch {
-	case tx.isLeaving() && !known && tx.admitPartner(): // eraseLinks notifies it later
+	case tx.isLeaving() && !known && tx.admitPartner(""): // eraseLinks notifies it later
 		tx.o.partners.Set(tx.c, other, Partner{Met: t})
 		return
 	case tx.isLeaving():
@@ -146,6 +201,7 @@ func (tx *txn) recordPartner(other string, ev *event.LinkEvidence) {
 		tx.notifyUnlinked(other)
 		return
 	case tx.status.Excluded != "":
+		tx.noteUser(other, ev)
 		return
 	case tx.status.predatesReturn(t):
 		tx.notifyErased(other, tx.status.Returned-1)
@@ -153,25 +209,27 @@ func (tx *txn) recordPartner(other string, ev *event.LinkEvidence) {
 	case !known && tx.status.Erased != 0: // the partner may still take this one for erased
 		tx.notifyErased(other, tx.status.Erased)
 	}
-	if !known && tx.admitPartner() || known && isEarlier(t, p.Met) {
-		p.Met = t
+	if !known && tx.admitPartner(ev.Brand) || known && isEarlier(t, p.metBy(ev.Brand)) {
+		p.noteMeeting(ev.Brand, t)
 		tx.o.partners.Set(tx.c, other, p)
-		tx.excludeIfShared(other)
+		tx.excludeIfShared(other, ev.Brand)
+	}
+	if tx.status.Excluded == "" && tx.isSharedFor(ev.Brand) {
+		tx.voidLink(other, ev.Brand)
 	}
 }
 
 // addEvidence returns false if there are too many rules.
 func (p *Partner) addEvidence(ev *event.LinkEvidence) bool {
-	if isEarlier(ev.Time, p.Met) {
-		p.Met = ev.Time
-	}
+	p.noteMeeting(ev.Brand, ev.Time)
 	i := slices.IndexFunc(p.Rules, func(w RuleEvidence) bool {
-		return w.First.Rule == ev.Rule && w.First.Authenticated == ev.Authenticated
+		return w.First.Rule == ev.Rule && w.First.Authenticated == ev.Authenticated && w.First.Brand == ev.Brand
 	})
 	p.Rules = slices.Clone(p.Rules)
 	if i < 0 {
+		hasRoom := p.hasRoomForRule(ev.Brand)
 		p.Rules = append(p.Rules, RuleEvidence{First: *ev, Last: ev.Time})
-		return len(p.Rules) <= maxRules
+		return hasRoom
 	}
 	w := &p.Rules[i]
 	w.Last = max(w.Last, ev.Time)
@@ -181,15 +239,19 @@ func (p *Partner) addEvidence(ev *event.LinkEvidence) bool {
 	return true
 }
 
-func (p *Partner) addSplit(ev *event.LinkEvidence) {
+func (p *Partner) addSplit(ev *event.LinkEvidence, kind evidenceKind) {
+	added := Split{Rule: ev.Rule, Time: ev.Time}
+	if kind == evidenceApart {
+		added.Apart = ev.Time
+	}
 	p.Splits = slices.Clone(p.Splits)
 	for i := range p.Splits {
 		if s := &p.Splits[i]; s.Rule == ev.Rule {
-			s.Time = max(s.Time, ev.Time)
+			s.Time, s.Apart = max(s.Time, added.Time), max(s.Apart, added.Apart)
 			return
 		}
 	}
-	p.Splits = append(p.Splits, Split{Rule: ev.Rule, Time: ev.Time})
+	p.Splits = append(p.Splits, added)
 }
 
 // bestEvidence returns the best evidence in force and the time of the earliest. Evidence that
@@ -197,7 +259,7 @@ func (p *Partner) addSplit(ev *event.LinkEvidence) {
 func (p *Partner) bestEvidence(g *Guards) (best *event.LinkEvidence, since state.Time) {
 	consider := func(first *event.LinkEvidence, last state.Time) {
 		cut := p.withdrawnUntil(first.Rule)
-		if cut != 0 && last <= cut {
+		if cut != 0 && last <= cut || p.isVoid(first.Brand) {
 			return
 		}
 		ev := *first
@@ -215,6 +277,11 @@ func (p *Partner) bestEvidence(g *Guards) (best *event.LinkEvidence, since state
 	for i := range p.Matches {
 		if a := &p.Matches[i]; a.Certain {
 			consider(&a.Evidence, a.Evidence.Time)
+		}
+	}
+	if best == nil {
+		if apart := p.findSeparation(); apart != nil {
+			return apart, math.MaxInt64 // no erasure follows such a link
 		}
 	}
 	return best, since

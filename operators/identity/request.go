@@ -56,7 +56,11 @@ func CanStore(ids []event.Identifier) bool { return len(ids) > 0 && validateIden
 
 func (o *Operator) routeRequest(c operators.Context, r *event.CustomerRequest) error {
 	tx := o.beginTxn(c)
-	switch {
+	switch queue := (inquiryQueue{tx}); {
+	case queue.mustWait(r):
+		queue.holdInquiry(r)
+	case r.Earlier == nil && tx.status.HasDocuments:
+		tx.followDocument(&event.MemberUpdated{Request: r})
 	case r.Earlier == nil:
 		tx.sendRequest(&event.MemberUpdated{Request: r})
 	case tx.status.Excluded == "" && !tx.status.predatesReturn(r.Time): // it may have crossed an erasure, which the paths don't remember

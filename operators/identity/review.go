@@ -49,7 +49,7 @@ func (o *Operator) sendReviews(c operators.Context, due string) error {
 		p.Matches = slices.Clone(p.Matches)
 		p.Matches[0].Review = nil
 		o.partners.Set(c, other, p)
-		if tx.status.Excluded == "" && p.Reported == nil && p.Matches[0].Evidence.Time > p.withdrawnUntil(RuleMatched) {
+		if tx.status.Excluded == "" && !p.isLinked() && p.Matches[0].Evidence.Time > p.withdrawnUntil(RuleMatched) {
 			tx.sendToHome(&event.MemberUpdated{Likeness: &event.Likeness{Other: other, Name: r.Name}})
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -64,6 +65,8 @@ func (tx *txn) askToBeGuest(partner string) {
 func (o *Operator) handlePlacement(c operators.Context, e *event.MemberPlaced) error {
 	tx := o.beginTxn(c)
 	switch {
+	case e.IsExpired:
+		return expirer{tx}.leaveHome()
 	case e.Asked && !tx.status.Asking: // repeated after a recovery
 	case e.Asked && e.Home == "":
 		tx.status.Home, tx.status.Following, tx.status.Asking = "", false, false
@@ -163,6 +166,10 @@ func (o *Operator) routeMessage(c operators.Context, e *event.MemberUpdated) err
 	m := *e
 	m.Name = ""
 	switch {
+	case m.Route != nil:
+		tx.continueRoute(&m)
+	case m.Survey != nil && m.Leave == "":
+		erasureTxn{tx}.handleSurvey(&m)
 	case m.Guest != nil && (tx.status.isQueuing() || tx.status.Excluded != ""): // guests of guests would make a long chain of causes
 		o.Decline.Emit(c, m.Guest.Identifier, &event.MemberPlaced{Asked: true})
 	case m.Request != nil:
@@ -181,5 +188,10 @@ func (o *Operator) routeMessage(c operators.Context, e *event.MemberUpdated) err
 
 // declineInvitation makes the inviting home drop its link to this excluded identifier.
 func (tx *txn) declineInvitation(m *event.HomeMerge) {
-	tx.o.Member.Emit(tx.c, m.Home, &event.MemberUpdated{Identifier: m.Other, Move: event.Wherever, Link: &event.MemberLink{Other: tx.c.Key()}})
+	decline := &event.MemberUpdated{Identifier: m.Other, Move: event.Wherever,
+		Link: &event.MemberLink{Other: tx.c.Key()}}
+	if tx.status.Excluded == Erased && tx.c.Level() >= feature.Subjects {
+		decline.Erased = tx.status.Erased // the home keeps a link that is about to end the erasure
+	}
+	tx.o.Member.Emit(tx.c, m.Home, decline)
 }

@@ -3,6 +3,7 @@ package identity
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -25,8 +26,7 @@ const (
 	CodeTraitInvalid = "trait_invalid"
 )
 
-// recordTraits gives traits to the strongest identifier, because a weaker one, such as a family's tablet, may be
-// another customer's.
+// recordTraits gives traits to the event's subject.
 func (o *Operator) recordTraits(c operators.Context, e *event.TraitsChanged) error {
 	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
 		return o.refuseEvent(c, e.Identifiers, err)
@@ -40,14 +40,15 @@ func (o *Operator) recordTraits(c operators.Context, e *event.TraitsChanged) err
 	}
 	tx, cause := o.beginTxn(c), c.Cause()
 	tx.linkCooccurring(e.Identifiers, c.EventTime(), cause.Source, cause.ID)
-	if tx.admitEvent(c.EventTime(), false) {
-		tx.sendToHome(&event.MemberUpdated{Traits: traits})
-	}
 	withdrawn := slices.DeleteFunc(slices.Clone(traits), func(t event.Trait) bool { return t.Value != "" })
-	for _, i := range e.Identifiers { // a withdrawal must hold even if they are not linked
-		if key := event.IdentifierKey(i); key != c.Key() && len(withdrawn) > 0 {
-			o.Seek.Emit(c, key, &event.MemberUpdated{Identifier: key, Traits: withdrawn})
-		}
+	if c.Level() < feature.Subjects {
+		tx.recordLegacyTraits(e.Identifiers, traits, withdrawn)
+		return tx.finishCall()
+	}
+	candidates, route := tx.guards.listCandidates(e.Identifiers), &event.SubjectRoute{Brand: findBrand(e.Identifiers)}
+	tx.offerToCandidates(&event.MemberUpdated{Traits: traits, Route: route}, candidates)
+	if len(withdrawn) > 0 && len(candidates) > 1 { // a withdrawal must hold even if they are not linked
+		tx.sendToEach(candidates, event.RouteCopy, event.MemberUpdated{Traits: withdrawn})
 	}
 	return tx.finishCall()
 }

@@ -33,6 +33,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Alert = operators.Emits[event.IdentityAlert](d, "identity.alert")
 	o.ForgetBuyer = operators.Emits[event.BuyerForgotten](d, "buyer.forgotten")
 	o.ForgetBuyer.Erases = "buyer"
+	o.EraseContact = operators.Emits[event.ContactErased](d, "contact.erased")
+	o.EraseContact.Since = feature.Subjects
+	o.VisitEvidence = operators.Emits[event.ActivityRecorded](d, "visit.evidence")
+	o.VisitEvidence.Since = feature.Subjects
 	o.Absent = operators.Emits[AbsenceChanged](d, "absence.changed")
 	o.Absent.Since = feature.ErasedBuyers
 	o.LeaveOrderMark = operators.Emits[event.MarkLeft](d, "order_mark.left")
@@ -41,6 +45,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.LeaveReceiptMark.Since = feature.ImportDetails
 	o.PassEarlier = operators.Emits[event.EarlierSalesChanged](d, "earlier_sales.changed")
 	o.PassEarlier.Since = feature.CampaignReports
+	o.ExpirePair = operators.Emits[PairExpiry](d, "pair.expired")
+	o.ExpirePair.Since = feature.Retention
+	o.PassExpiry = operators.Emits[Expiry](d, "identifier.expired")
+	o.PassExpiry.Since = feature.Retention
 	o.Activity = operators.On(d, "person.told", o.recordActivity)
 	o.Linked = operators.On(d, operators.InputType[event.IdentityLinked](), o.linkIdentifiers)
 	o.Linked.Source = &operators.Source{Topic: "identities", Key: func(v state.Visitable) string { e := v.(*event.IdentityLinked); return AnchorKey(e.Identifiers) }}
@@ -72,6 +80,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.StaffIndex = operators.Reads[reference.StaffRef](d, "owners")
 	o.followTimer = operators.OnTimer(d, "follow", operators.LogClock, o.followMove)
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.sendReviews)
+	o.reassignTimer = operators.OnTimer(d, "reassign", operators.LogClock, o.reassignContact)
+	o.splitTimer = operators.OnTimer(d, "split", operators.LogClock, o.checkSplit)
 	o.leaveSteps = operators.OnSteps(d, "leave", operators.Steps{Bound: ordersPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return id == Erased }}, o.continueLeaving)
 	o.unlinkSteps = operators.OnSteps(d, "unlink", operators.Steps{Bound: partnersPerStep, Since: feature.SteppedScans, IsErasing: func(id string) bool { return true }}, o.continueUnlinking)
 	o.drainSteps = operators.OnSteps(d, "drain", operators.Steps{Bound: waitingPerStep, Since: feature.SteppedScans}, o.continueDraining)
@@ -81,20 +91,42 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.traces = operators.Keeps[Trace](d, "traces", operators.MaxRows(maxWaiting), operators.Erase("by_handler"))
 	o.descriptions = operators.Keeps[Description](d, "descriptions", operators.MaxRows(1), operators.Erase("by_handler"))
 	o.orders = operators.Keeps[OrderRef](d, "orders", operators.Inline(), operators.MaxRows(maxOrders), operators.Lifetime(event.BuyerRetention), operators.Erase("by_handler"))
+	o.documents = operators.Keeps[Document](d, "documents", operators.MaxRows(maxDocuments), operators.Lifetime(documentLifetime), operators.Erase("by_handler"))
+	o.released = operators.Keeps[event.Fact](d, "released", operators.MaxRows(maxWaiting), operators.Erase("by_handler"))
+	o.documentSteps = operators.OnSteps(d, "documents", operators.Steps{Bound: documentsPerStep, IsErasing: func(id string) bool { return true }}, o.continueErasingDocuments)
+	o.releaseSteps = operators.OnSteps(d, "release", operators.Steps{Bound: waitingPerStep}, o.offerReleased)
+	o.inquiries = operators.Keeps[event.CustomerRequest](d, "inquiries", operators.MaxRows(maxWaiting), operators.Erase("by_handler"))
+	o.inquiryTimer = operators.OnTimer(d, "inquiry", operators.LogClock, o.endInquiryWait)
+	o.sharedBy = operators.Keeps[SharedByBrand](d, "shared_by", operators.MaxRows(MaxPartners), operators.Erase("by_handler"))
+	o.withdrawals = operators.Keeps[event.Consent](d, "withdrawals", operators.MaxRows(maxWithdrawals), operators.Erase("by_handler"))
+	o.withdrawSteps = operators.OnSteps(d, "withdraw", operators.Steps{Bound: partnersPerStep}, o.continueWithdrawing)
+	o.pendingErasures = operators.Keeps[PendingErasure](d, "pending_erasures", operators.MaxRows(maxWaiting), operators.Erase("by_handler"))
+	o.decidedErasures = operators.Keeps[DecidedErasure](d, "decided_erasures", operators.MaxRows(maxDecidedErasures), operators.Erase("remains"))
+	o.Checked = operators.On(d, "identifier.checked", o.checkHomeless)
+	o.Checked.Since = feature.Retention
+	o.Expired = operators.On(d, "identifier.expired", o.expireIdentifier)
+	o.Expired.Since = feature.Retention
+	o.PairExpired = operators.On(d, "pair.expired", o.expirePair)
+	o.PairExpired.Since = feature.Retention
+	o.expiries = operators.Keeps[ExpiryProgress](d, "expiries", operators.MaxRows(1), operators.Erase("by_handler"))
+	o.expirySteps = operators.OnSteps(d, "expire", operators.Steps{Bound: ordersPerStep}, o.continueExpiry)
+	o.oldDocumentSteps = operators.OnSteps(d, "old_documents", operators.Steps{Bound: documentsPerStep}, o.continueExpiringDocuments)
 	o.placeQuery = operators.Answers(d, "place", o.queryStatus)
 }
 
 // OperatorShared has the ports that other features connect to.
 type OperatorShared struct {
-	Activity    operators.In[event.ActivityRecorded]
-	Requested   operators.In[event.CustomerRequest]
-	PassEarlier operators.Out[event.EarlierSalesChanged]
+	Activity     operators.In[event.ActivityRecorded]
+	EraseContact operators.Out[event.ContactErased]
+	Requested    operators.In[event.CustomerRequest]
+	PassEarlier  operators.Out[event.EarlierSalesChanged]
 }
 
 // OperatorSharedOf returns those ports, after Declare.
 func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Activity,
+		o.EraseContact,
 		o.Requested,
 		o.PassEarlier,
 	}
@@ -113,13 +145,25 @@ func (o *Requests) Declare(d *operators.Declaration) {
 func (x *Absence) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Erased)).Int(int64(x.Returned)))
+		if e.Level() >= feature.Subjects && (x.IsInherited) {
+			e.End(e.Fields(1).Bool(x.IsInherited))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int((*int64)(&x.Erased)).Int((*int64)(&x.Returned))
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsInherited)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(18)
+		if b.Level() >= feature.Subjects && (x.IsInherited) {
+			b.Add(1)
+		}
 	} else {
 		v.Time("erased", &x.Erased)
 		v.Time("returned", &x.Returned)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsInherited) {
+			v.Bool("inherited", &x.IsInherited)
+		}
 	}
 }
 
@@ -134,6 +178,88 @@ func (x *AbsenceChanged) Visit(v state.Visitor) {
 	} else {
 		state.VisitStruct(v, "absence", &x.Absence)
 		v.Bool("overdue", &x.Overdue)
+	}
+}
+
+func (x *Document) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.Time)).Strings(e, x.Others).String(x.Brand).Bool(x.IsPassed).String(x.Contact))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+		state.VisitStrings(v, "others", &x.Others)
+		d.Fields(3).String(&x.Brand).Bool(&x.IsPassed).String(&x.Contact)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Brand) + len(x.Contact)).AddStrings(x.Others)
+	} else {
+		v.Time("time", &x.Time)
+		state.VisitStrings(v, "others", &x.Others)
+		v.String("brand", &x.Brand)
+		v.Bool("passed", &x.IsPassed)
+		v.String("contact", &x.Contact)
+	}
+}
+
+func (x *PendingErasure) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.Time)).String(x.Document).Strings(e, x.Awaited).
+			Structs(e, len(x.Standings), func(i int) state.Visitable { return &x.Standings[i] }).Bool(x.IsRepeat).Strings(e, x.Named))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).String(&x.Document)
+		state.VisitStrings(v, "awaited", &x.Awaited)
+		state.VisitStructs(v, "standings", &x.Standings)
+		d.Fields(1).Bool(&x.IsRepeat)
+		state.VisitStrings(v, "named", &x.Named)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30+len(x.Document)).AddStrings(x.Awaited).AddStructs(len(x.Standings), func(i int) state.Visitable { return &x.Standings[i] }).AddStrings(x.Named)
+	} else {
+		v.Time("time", &x.Time)
+		v.String("document", &x.Document)
+		state.VisitStrings(v, "awaited", &x.Awaited)
+		state.VisitStructs(v, "standings", &x.Standings)
+		v.Bool("repeat", &x.IsRepeat)
+		state.VisitStrings(v, "named", &x.Named)
+	}
+}
+
+func (x *Expiry) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Kind).Int(int64(x.Cutoff)).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Kind).Int((*int64)(&x.Cutoff)).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Kind))
+	} else {
+		v.String("kind", &x.Kind)
+		v.Time("cutoff", &x.Cutoff)
+		v.Int("moves", &x.Moves)
+	}
+}
+
+func (x *PairExpiry) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Other).Struct(e, &x.Expiry))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Other)
+		state.VisitStruct(v, "expiry", &x.Expiry)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Other)).AddStruct(true, &x.Expiry)
+	} else {
+		v.String("other", &x.Other)
+		state.VisitStruct(v, "expiry", &x.Expiry)
+	}
+}
+
+func (x *ExpiryProgress) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Expiry).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "expiry", &x.Expiry)
+		d.Fields(1).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Next)).AddStruct(true, &x.Expiry)
+	} else {
+		state.VisitStruct(v, "expiry", &x.Expiry)
+		v.String("next", &x.Next)
 	}
 }
 
@@ -248,11 +374,15 @@ func (x *Status) Visit(v state.Visitor) {
 		if e.Level() >= feature.Guests {
 			e.End(e.Fields(1).Bool(x.Asking))
 		}
-		if e.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced || x.Draining) {
+		if e.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced || x.Draining || x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
 			e.End(e.Fields(2).Int(int64(x.Returned)).Bool(x.Announced))
 		}
-		if e.Level() >= feature.SteppedScans && (x.Draining) {
+		if e.Level() >= feature.SteppedScans && (x.Draining || x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
 			e.End(e.Fields(1).Bool(x.Draining))
+		}
+		if e.Level() >= feature.Subjects && (x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
+			e.End(e.Fields(7).Bool(x.HasSeveralUsers).Bool(x.HasDocuments).String(x.OnlyBrand).String(x.StaffAlias).Bool(x.SparesExtensions).Int(int64(x.NumberErased)).
+				Bool(x.HasNumbersWithdrawals))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Home).Int(&x.Move).Bool(&x.Following).Int(&x.Waiting).String(&x.Excluded).Int((*int64)(&x.Erased)).Int(&x.Erasures).Int(&x.Dropped)
@@ -265,16 +395,23 @@ func (x *Status) Visit(v state.Visitor) {
 		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Draining)
 		}
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(7).Bool(&x.HasSeveralUsers).Bool(&x.HasDocuments).String(&x.OnlyBrand).String(&x.StaffAlias).Bool(&x.SparesExtensions).Int((*int64)(&x.NumberErased)).
+				Bool(&x.HasNumbersWithdrawals)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Home) + len(x.Excluded))
 		if b.Level() >= feature.Guests {
 			b.Add(1)
 		}
-		if b.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced || x.Draining) {
+		if b.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced || x.Draining || x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
 			b.Add(10)
 		}
-		if b.Level() >= feature.SteppedScans && (x.Draining) {
+		if b.Level() >= feature.SteppedScans && (x.Draining || x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.Subjects && (x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
+			b.Add(23 + len(x.OnlyBrand) + len(x.StaffAlias))
 		}
 	} else {
 		v.String("home", &x.Home)
@@ -288,12 +425,21 @@ func (x *Status) Visit(v state.Visitor) {
 		if v.Level() >= feature.Guests {
 			v.Bool("asking", &x.Asking)
 		}
-		if v.Level() >= feature.ErasedBuyers && state.VisitsRare(v, x.Returned != 0 || x.Announced || x.Draining) {
+		if v.Level() >= feature.ErasedBuyers && state.VisitsRare(v, x.Returned != 0 || x.Announced || x.Draining || x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
 			v.Time("returned", &x.Returned)
 			v.Bool("announced", &x.Announced)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.Draining) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.Draining || x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
 			v.Bool("draining", &x.Draining)
+		}
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.HasSeveralUsers || x.HasDocuments || x.OnlyBrand != "" || x.StaffAlias != "" || x.SparesExtensions || x.NumberErased != 0 || x.HasNumbersWithdrawals) {
+			v.Bool("several_users", &x.HasSeveralUsers)
+			v.Bool("documents", &x.HasDocuments)
+			v.String("only_brand", &x.OnlyBrand)
+			v.String("staff_alias", &x.StaffAlias)
+			v.Bool("spares_extensions", &x.SparesExtensions)
+			v.Time("number_erased", &x.NumberErased)
+			v.Bool("number_withdrawals", &x.HasNumbersWithdrawals)
 		}
 	}
 }
@@ -315,6 +461,9 @@ func (x *Partner) Visit(v state.Visitor) {
 		e.End(e.Fields(6).Int(int64(x.Met)).Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
 			Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Structs(e, len(x.Matches), func(i int) state.Visitable { return &x.Matches[i] }).
 			Optional(e, x.Reported != nil, x.Reported).Int(int64(x.Since)))
+		if e.Level() >= feature.Subjects && (len(x.Senders) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Senders), func(i int) state.Visitable { return &x.Senders[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Met))
 		state.VisitStructs(v, "ways", &x.Rules)
@@ -322,10 +471,16 @@ func (x *Partner) Visit(v state.Visitor) {
 		state.VisitStructs(v, "alike", &x.Matches)
 		state.VisitOptional(v, "told", &x.Reported)
 		d.Fields(1).Int((*int64)(&x.Since))
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			state.VisitStructs(v, "senders", &x.Senders)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38).AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
 			AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).AddStructs(len(x.Matches), func(i int) state.Visitable { return &x.Matches[i] }).
 			AddStruct(x.Reported != nil, x.Reported)
+		if b.Level() >= feature.Subjects && (len(x.Senders) > 0) {
+			b.Add(5).AddStructs(len(x.Senders), func(i int) state.Visitable { return &x.Senders[i] })
+		}
 	} else {
 		v.Time("met", &x.Met)
 		state.VisitStructs(v, "ways", &x.Rules)
@@ -333,6 +488,9 @@ func (x *Partner) Visit(v state.Visitor) {
 		state.VisitStructs(v, "alike", &x.Matches)
 		state.VisitOptional(v, "told", &x.Reported)
 		v.Time("since", &x.Since)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, len(x.Senders) > 0) {
+			state.VisitStructs(v, "senders", &x.Senders)
+		}
 	}
 }
 
@@ -353,12 +511,36 @@ func (x *RuleEvidence) Visit(v state.Visitor) {
 func (x *Split) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Rule).Int(int64(x.Time)))
+		if e.Level() >= feature.Subjects && (x.Apart != 0) {
+			e.End(e.Fields(1).Int(int64(x.Apart)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Rule).Int((*int64)(&x.Time))
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Apart))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14 + len(x.Rule))
+		if b.Level() >= feature.Subjects && (x.Apart != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("rule", &x.Rule)
+		v.Time("time", &x.Time)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Apart != 0) {
+			v.Time("apart", &x.Apart)
+		}
+	}
+}
+
+func (x *DecidedErasure) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
 		v.Time("time", &x.Time)
 	}
 }
@@ -373,5 +555,31 @@ func (x *Review) Visit(v state.Visitor) {
 	} else {
 		v.Time("due", &x.Due)
 		v.String("name", &x.Name)
+	}
+}
+
+func (x *Sender) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Brand).Int(int64(x.Met)).Bool(x.IsVoid))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Brand).Int((*int64)(&x.Met)).Bool(&x.IsVoid)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Brand))
+	} else {
+		v.String("brand", &x.Brand)
+		v.Time("met", &x.Met)
+		v.Bool("void", &x.IsVoid)
+	}
+}
+
+func (x *SharedByBrand) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.IsReleased))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.IsReleased)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("released", &x.IsReleased)
 	}
 }

@@ -45,6 +45,10 @@ type group struct {
 	core  *core.Core
 	store *memstate.Store
 	index uint64
+
+	config   core.Config
+	snapshot *memstate.Store // see [Rig.Snapshot]
+	log      [][]byte        // the entries after the snapshot, if there is one
 }
 
 // shards is large enough to spread a test's keys.
@@ -82,12 +86,14 @@ func newRig(level uint64, groups int, sharding state.Sharding, plan *topology.Pl
 	r := &Rig{plan: plan, sharding: sharding, codec: codec.New(), now: start, next: map[string]int64{}, Forgotten: map[string]int{}}
 	for n := range groups {
 		store := memstate.New(core.Tables(plan), r.codec)
-		k, err := core.New(core.Config{Plan: plan, Codec: r.codec, Shards: shards, Reserved: sharding.Reserved, Group: n, Groups: groups, Incarnation: 1,
-			Clock: core.ClockWall, Lateness: lateness, GroupOf: func(s state.Shard) int { return r.dealShard(s, groups) }}, store)
+		config := core.Config{Plan: plan, Codec: r.codec, Shards: shards, Reserved: sharding.Reserved,
+			Group: n, Groups: groups, Incarnation: 1, Clock: core.ClockWall, Lateness: lateness,
+			GroupOf: func(s state.Shard) int { return r.dealShard(s, groups) }}
+		k, err := core.New(config, store)
 		if err != nil {
 			return nil, err
 		}
-		r.groups = append(r.groups, &group{core: k, store: store})
+		r.groups = append(r.groups, &group{core: k, store: store, config: config})
 	}
 	if err := r.Raise(level); err != nil {
 		return nil, err
@@ -313,6 +319,9 @@ func (r *Rig) applyEntry(g *group, items ...core.Item) (*core.Output, error) {
 	b, err := r.codec.Append(nil, uint8(level), e)
 	if err != nil {
 		return nil, fmt.Errorf("encode entry %d: %w", g.index, err)
+	}
+	if g.snapshot != nil {
+		g.log = append(g.log, slices.Clone(b))
 	}
 	var entry core.Entry
 	if err := r.codec.Decode(b, &entry); err != nil {

@@ -18,7 +18,7 @@ func (rp *reporter) stateSale() {
 	h := &rp.head
 	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -rp.head.ReadExtras().Unrefunded}
 	if buyer := rp.buyerKeys.Stored(rp.c, ""); buyer != nil {
-		e.Buyer = buyer.Key
+		e.Buyer, e.Second = buyer.Key, buyer.Second
 	}
 	addGoods := func(location string, amount state.Decimal) {
 		at, found := slices.BinarySearchFunc(e.Fulfillers, location, func(f event.Fulfiller, name string) int { return cmp.Compare(f.Location, name) })

@@ -26,14 +26,20 @@ type Buyer struct {
 
 const rowBuyer = "buyer"
 
-// BuyerKey is the buyer's strongest identifier, whose erasure reaches the order. Below feature.OrderKeepsBuyer
+// BuyerKey is the buyer's identifier, whose erasure reaches the order. Below feature.OrderKeepsBuyer
 // the order's case holds it instead.
 type BuyerKey struct {
 	Key string `v:"key"`
+
+	Second *event.SecondIdentifier `v:"second" since:"feature.Subjects" rare:"true"` // only for the ledger
 }
 
-func (o *Allocation) forgetBuyer(c operators.Context, _ *event.BuyerForgotten) error {
-	o.buyerKeys.Delete(c, "")
+func (o *Allocation) forgetBuyer(c operators.Context, e *event.BuyerForgotten) error {
+	if e.Successor == "" {
+		o.buyerKeys.Delete(c, "")
+	} else if o.buyerKeys.Stored(c, "") != nil {
+		o.buyerKeys.Put(c, "", &BuyerKey{Key: e.Successor})
+	}
 	return nil
 }
 
@@ -85,7 +91,11 @@ func (nt *notifier) notifyBuyer(lost []event.Line) {
 	h, who := &nt.head, identity.BuyerIdentifiers(b.Customer, b.PaymentToken)
 	buyer, keeps := identity.AnchorKey(who), nt.level >= feature.OrderKeepsBuyer
 	if keeps {
-		nt.buyerKeys.Put(nt.c, "", &BuyerKey{buyer})
+		row := &BuyerKey{Key: buyer}
+		if len(who) > 1 && h.ReadExtras().Credited && nt.level >= feature.Subjects {
+			row.Second = identity.DescribeSecond(who)
+		}
+		nt.buyerKeys.Put(nt.c, "", row)
 		if msg := nt.newPurchase(&b, who); msg != nil {
 			nt.Activity.Emit(nt.c, buyer, msg)
 			return

@@ -588,12 +588,24 @@ func (x *Buyer) Visit(v state.Visitor) {
 func (x *BuyerKey) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Key))
+		if e.Level() >= feature.Subjects && (x.Second != nil) {
+			e.End(e.Fields(1).Optional(e, x.Second != nil, x.Second))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Key)
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			state.VisitOptional(v, "second", &x.Second)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Key))
+		if b.Level() >= feature.Subjects && (x.Second != nil) {
+			b.Add(5).AddStruct(x.Second != nil, x.Second)
+		}
 	} else {
 		v.String("key", &x.Key)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Second != nil) {
+			state.VisitOptional(v, "second", &x.Second)
+		}
 	}
 }
 

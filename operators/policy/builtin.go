@@ -16,6 +16,8 @@ func BuiltIn(r operators.Reader, name string) *event.Policy {
 	switch {
 	case name == NameActions:
 		return findBuiltInActions(r)
+	case name == NameIdentity:
+		return findBuiltInIdentity(r)
 	case name == NameDeadlines && operators.LevelOf(r) < feature.Deadlines:
 		p := Default(name)
 		p.Deadlines.Enabled = false // they begin with the upgrade
@@ -32,6 +34,8 @@ func BuiltIn(r operators.Reader, name string) *event.Policy {
 func NewClusterDefault(name string) *event.Policy {
 	p := Default(name)
 	switch name {
+	case NameIdentity:
+		p.Identity.AnonymousRetention = defaultAnonymousRetention
 	case NameReports:
 		p.Reports.CountSales = true
 	case NameDeadlines:

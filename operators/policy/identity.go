@@ -3,9 +3,11 @@ package policy
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity/matching"
@@ -36,11 +38,19 @@ func defaultIdentity() *event.IdentityPolicy {
 	}
 }
 
-var builtInIdentity = Default(NameIdentity)
+var builtInIdentity = newBuiltIns(NameIdentity)
+
+// findBuiltInIdentity gives a retention period only to clusters that have had one from their first event.
+func findBuiltInIdentity(r operators.Reader) *event.Policy {
+	if operators.IsFoundedSince(r, feature.Retention) {
+		return builtInIdentity.founded
+	}
+	return builtInIdentity.upgraded
+}
 
 // Identity returns the identity policy in force. It must not be modified.
 func Identity(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
-	return cmp.Or(policies.Get(r, NameIdentity), builtInIdentity)
+	return cmp.Or(policies.Get(r, NameIdentity), findBuiltInIdentity(r))
 }
 
 // Limits of an identity policy.
@@ -64,6 +74,7 @@ func (k *checker) checkIdentity(p *event.IdentityPolicy) {
 			k.faultf("limits[%d]: type must be set, most must be at least 1, and within_us must be above 0", i)
 		}
 	}
+	k.checkTypeNames(p)
 	var names []string
 	for i := range p.Rules {
 		names = k.checkRuleName(fmt.Sprintf("rules[%d]", i), p.Rules[i].Rule, names)
@@ -71,6 +82,7 @@ func (k *checker) checkIdentity(p *event.IdentityPolicy) {
 	if p.SharedAbove < 1 || p.SharedAbove > maxShared || p.SharedWithin <= 0 {
 		k.faultf("shared_above, shared_within_us: shared_above must be 1 to %d, and shared_within_us above 0", maxShared)
 	}
+	k.checkRetention(p)
 	if p.Matching != nil {
 		k.checkMatching(p.Matching)
 	}
@@ -85,6 +97,31 @@ func (k *checker) checkTypes(field string, types []string) {
 	}
 	if slices.Contains(types, "") {
 		k.faultf("%s: a type is empty", field)
+	}
+}
+
+// typeName matches the identifier types that the decoder can produce.
+var typeName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
+
+// checkTypeNames tells a policy's author of the types that no identifier can have. Replicas accept them, so that
+// a policy which is stored, or kept in a topic, still loads.
+func (k *checker) checkTypeNames(p *event.IdentityPolicy) {
+	if !k.detail {
+		return
+	}
+	check := func(field string, types ...string) {
+		for _, typ := range types {
+			if typ != "" && !typeName.MatchString(typ) {
+				k.faultf("%s: no identifier can have the type %q; "+
+					"use 1 to 32 letters, digits, - and _, beginning with a letter", field, typ)
+			}
+		}
+	}
+	check("unique", p.Unique...)
+	check("known", p.Known...)
+	check("persons", p.Persons...)
+	for i := range p.Limits {
+		check(fmt.Sprintf("limits[%d].type", i), p.Limits[i].Type)
 	}
 }
 

@@ -22,6 +22,8 @@ type Operator struct {
 
 	BeginWalk operators.Out[event.SegmentWalk] `name:"segments.walk" since:"feature.Segments" shared:"true"`
 
+	PlanRetention operators.Out[event.RetentionWalk] `name:"retention.planned" since:"feature.Retention" shared:"true"`
+
 	Unserved operators.In[Unserved]    `name:"event.unserved" call:"answerUnserved" since:"feature.OffAnswers" shared:"true"`
 	Off      operators.Out[FeatureOff] `name:"feature.off" topic:"alerts" since:"feature.OffAnswers"`
 
@@ -103,6 +105,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		if before := o.history.Stored(c, versionRow(n.InForce)); p.Segments.HasLive() || before != nil && before.Segments.HasLive() {
 			o.BeginWalk.Emit(c, NameSegments, &event.SegmentWalk{Policy: p.Version})
 		}
+	}
+	if p.Identity != nil && !e.Shadow {
+		o.planRetention(c, &p, n.InForce)
 	}
 	if !e.Shadow {
 		o.keepReplaced(c, e.Name, &n)

@@ -14,6 +14,8 @@ import (
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.BeginWalk = operators.Emits[event.SegmentWalk](d, "segments.walk")
 	o.BeginWalk.Since = feature.Segments
+	o.PlanRetention = operators.Emits[event.RetentionWalk](d, "retention.planned")
+	o.PlanRetention.Since = feature.Retention
 	o.Off = operators.Emits[FeatureOff](d, "feature.off")
 	o.Off.Sink = &operators.Sink{Topic: "alerts"}
 	o.Off.Since = feature.OffAnswers
@@ -36,9 +38,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 
 // OperatorShared has the ports that other features connect to.
 type OperatorShared struct {
-	Compared  operators.In[event.ShadowCompared]
-	BeginWalk operators.Out[event.SegmentWalk]
-	Unserved  operators.In[Unserved]
+	Compared      operators.In[event.ShadowCompared]
+	BeginWalk     operators.Out[event.SegmentWalk]
+	PlanRetention operators.Out[event.RetentionWalk]
+	Unserved      operators.In[Unserved]
 }
 
 // OperatorSharedOf returns those ports, after Declare.
@@ -46,6 +49,7 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Compared,
 		o.BeginWalk,
+		o.PlanRetention,
 		o.Unserved,
 	}
 }

@@ -93,7 +93,9 @@ func (c *cluster) repeatWithdrawals(ctx context.Context, withdrawals []operators
 
 // repeatEvents applies events at their keys, whatever their times.
 func (c *cluster) repeatEvents(ctx context.Context, events []operators.Event) (replies []core.Reply, err error) {
-	for batch := range slices.Chunk(events, batchSize) {
+	for len(events) > 0 {
+		batch := events[:measureBatch(events)]
+		events = events[len(batch):]
 		commands := make([][]core.Item, len(c.groups))
 		for _, e := range batch {
 			if input := c.groups[0].Config.Plan.Input(e.Type); input != nil {
@@ -113,6 +115,18 @@ func (c *cluster) repeatEvents(ctx context.Context, events []operators.Event) (r
 		}
 	}
 	return replies, nil
+}
+
+// measureBatch returns how many of the first events can be applied together. The repeats of one erasure have one time,
+// and those of one source must have spread before those of the next source begin.
+func measureBatch(events []operators.Event) int {
+	most := min(len(events), batchSize)
+	for i := 1; i < most; i++ {
+		if events[i].Time == events[i-1].Time && events[i].Source != events[i-1].Source {
+			return i
+		}
+	}
+	return most
 }
 
 // An erasure whose step has failed stays unfinished until that is redriven. It must not drive log time on for ever.

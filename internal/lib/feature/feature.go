@@ -286,6 +286,9 @@ const (
 	ArchiveMarks    = 8 // the archive records upload progress in new objects instead of overwriting one object
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
+	PurchaseSteps   = 8 // customers with many recent purchases are merged, split and erased in short steps
+	Retention       = 8 // inactive customers expire after the retention periods of the identity policy
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
+	Subjects        = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
 )

@@ -131,6 +131,13 @@ var PeopleBugs = []string{
 	"identity: the first evidence told stays",
 }
 
+// HouseholdBugs show only where people who share identifiers change their consent or are erased.
+var HouseholdBugs = []string{
+	"identity: an erasure takes all that it names",
+	"identity: a grant reaches all that it names",
+	"customer: a split drops withdrawals",
+}
+
 // CouponBugs show only where coupons are granted.
 var CouponBugs = []string{
 	"coupon: a granted unit goes back to the budget",
@@ -184,7 +191,9 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, ArchiveBugs, LayoutBugs, HealingBugs, BacklogBugs, RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, ArchiveBugs, LayoutBugs, HealingBugs, BacklogBugs,
+		RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, HouseholdBugs, CouponBugs, CreditBugs, SegmentBugs,
+		DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

@@ -36,6 +36,7 @@ const (
 
 var remnants = []remnant{
 	{text: "Each identifier's pseudonym", kind: pseudonym, keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
+	{text: "request that left an identifier", kind: pseudonym, keys: []string{"identifier/decided_erasures"}},
 	{text: "of events about each identifier", kind: pseudonym, keys: []string{"!cell/seen", "!cell/register"}},
 	{text: "`order.header`", kind: pseudonym, content: []string{"order_rows/buyers", "transactions/events"}},
 	{text: "ids of alerts", kind: customerID, content: []string{"alert/owners", "!decision/decision", "!decision/block"}},

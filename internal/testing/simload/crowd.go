@@ -30,6 +30,7 @@ type crowd struct {
 	erased int // persons so far
 
 	lastProbes state.Time
+	attempts   int              // to publish the policy
 	probes     map[string]probe // by event id
 	sharding   state.Sharding
 	proven     map[probe]bool // has every probe that was sent
@@ -84,15 +85,15 @@ func (c *crowd) Topics() []sim.Topic {
 
 func (c *crowd) lastSent() *operators.Event { return &c.sent[len(c.sent)-1].Events[0] }
 
-// awaitPolicy reports whether all probes are answered. Until then it publishes a policy every two seconds, and
-// calls ask, which must call sendProbes.
+// awaitPolicy reports whether all probes are answered. Until then it publishes a policy again and again, and
+// calls ask, which must call sendProbes. The pauses grow, or a long outage would end with dozens of versions to apply.
 func (c *crowd) awaitPolicy(now state.Time, emit func(sim.Input), p *event.PolicyPublished, ask func()) bool {
 	known := len(c.proven) > 0
 	for _, answered := range c.proven {
 		known = known && answered
 	}
-	if !known && now >= c.lastProbes+2*state.Second {
-		c.lastProbes = now
+	if !known && now >= c.lastProbes+state.Time(max(2, c.attempts/2))*state.Second {
+		c.lastProbes, c.attempts = now, c.attempts+1
 		c.n++
 		emit(sim.Input{Key: p.Name, Command: new(c.newEvent("policy.published", now, p))})
 		ask()
@@ -133,7 +134,11 @@ func (c *crowd) sendActions(r *rand.Rand, now state.Time, emit func(sim.Input), 
 		}
 	}
 	for ; c.erased < erasedPersons && (c.left == 0 || r.IntN(15) == 0); c.erased++ {
-		c.sendEvent(emit, retail.TopicIdentities, "subject.erased", now, &event.SubjectErased{Identifiers: listIdentifiers(c.erased)}, randomDelay(r))
+		// After a split, the first request leaves the phone number as another customer's. So the number gets its own.
+		all, delay := listIdentifiers(c.erased), randomDelay(r)
+		for _, named := range [][]event.Identifier{all, all[1:2]} {
+			c.sendEvent(emit, retail.TopicIdentities, "subject.erased", now, &event.SubjectErased{Identifiers: named}, delay)
+		}
 	}
 	return c.left > 0
 }

@@ -28,11 +28,11 @@ func (p *People) Check(f *sim.Final) []error {
 	if len(f.Lost) > 0 {
 		return errs // the batch computation would include the lost events
 	}
-	early, err := findEarlyLinks(f)
+	stored, err := findStoredLinks(f)
 	if err != nil {
 		return append(errs, err)
 	}
-	want, linked := p.resolveOffline(early)
+	want, linked := p.resolveOffline(stored)
 	f.Counts["persons linked"] += linked
 	for _, key := range p.identifierKeys() {
 		got, err := queryCustomer(f, key)
@@ -47,14 +47,14 @@ func (p *People) Check(f *sim.Final) []error {
 	return errs
 }
 
-// findEarlyLinks returns the links that were authenticated before an upgrade made links strict.
-// The events cannot tell: it depends on when they were applied.
-func findEarlyLinks(f *sim.Final) (map[[2]string]bool, error) {
-	early := map[[2]string]bool{}
+// findStoredLinks returns the links of all homes. They show which links are strict or ranked, and which splits keep
+// identifiers apart. The events cannot tell: it depends on the feature level at which they were applied.
+func findStoredLinks(f *sim.Final) (map[[2]string]customer.Link, error) {
+	stored := map[[2]string]customer.Link{}
 	for shard := range state.Shard(f.Config.Shards) {
 		err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(_ state.CellID, _ *state.Table, _ string, v state.Visitable) bool {
-			if l, ok := v.(*customer.Link); ok && !l.Strict {
-				early[[2]string{l.A, l.B}] = true
+			if l, ok := v.(*customer.Link); ok {
+				stored[[2]string{l.A, l.B}] = *l
 			}
 			return true
 		})
@@ -62,7 +62,7 @@ func findEarlyLinks(f *sim.Final) (map[[2]string]bool, error) {
 			return nil, err
 		}
 	}
-	return early, nil
+	return stored, nil
 }
 
 // queryCustomer resolves an identifier as the API does.
@@ -84,7 +84,7 @@ func queryCustomer(f *sim.Final, key string) (k resolution, err error) {
 
 // resolveOffline resolves all identifiers independently of event order, and counts those
 // that are linked.
-func (p *People) resolveOffline(early map[[2]string]bool) (all map[string]resolution, linked int64) {
+func (p *People) resolveOffline(stored map[[2]string]customer.Link) (all map[string]resolution, linked int64) {
 	guards, rules := identity.NewGuards(policy.Default(policy.NameIdentity).Identity), profile.NewValueRules(policy.Default(policy.NameValue))
 	var links []identity.Link
 	members, facts := map[string]*identity.Member{}, map[string][]event.Fact{}
@@ -95,8 +95,15 @@ func (p *People) resolveOffline(early map[[2]string]bool) (all map[string]resolu
 		return members[key]
 	}
 	for pair, told := range p.eventsByPair() {
-		if best := bestEvidence(told, guards); best != nil {
-			links = append(links, identity.Link{A: pair[0], B: pair[1], Evidence: *best, Strict: !early[pair]})
+		l, isStored := stored[pair]
+		best := bestEvidence(told, guards)
+		isLink := func(e *operators.Event) bool { return e.Type == "identity.linked" }
+		if identity.KeepsApart(&l.Evidence) && !slices.ContainsFunc(told, isLink) { // all splits here have a rule
+			best = &l.Evidence
+		}
+		if best != nil {
+			links = append(links, identity.Link{A: pair[0], B: pair[1], Evidence: *best,
+				Strict: l.Strict || !isStored, IsRanked: l.IsRanked})
 			add(pair[0])
 			add(pair[1])
 		}

@@ -33,6 +33,17 @@ func (k *Keeper) AddConsent(key, ownID string, consent *event.Consent) {
 	k.reviewUnlessCrowded(brand, consent.Time)
 }
 
+// RevokeGrant deletes the copy of a grant that its identifier no longer has.
+func (k *Keeper) RevokeGrant(key string, grant *event.Consent) {
+	c, row := k.Home.Context(), recordRow(grant.Brand, key)
+	if x, isKnown := k.records.Get(c, row); isKnown {
+		x.Consents = slices.DeleteFunc(slices.Clone(x.Consents), func(stored event.Consent) bool {
+			return stored.Granted && compareScopes(stored, *grant) == 0
+		})
+		k.records.Set(c, row, x)
+	}
+}
+
 // NoteWidened marks a refusal of a whole purpose that the person has not given. An identifier stores one in
 // place of a narrower refusal for which it has no room, and that may be another brand's. replaced is what the identifier
 // has had in that row, or nil. It is kept, since it may be from while the switch was off.

@@ -21,6 +21,8 @@ type Entry struct {
 	Brand      string  `v:"brand"`
 	Listing    Listing `v:"listing"` // empty unless the record is its customer's oldest
 	Version    int64   `v:"version"` // the higher one wins, whichever home it came from
+
+	IsExpired bool `v:"expired" since:"feature.Retention" rare:"true"` // not even the version remains
 }
 
 // Listing is a customer in a brand's list.
@@ -34,7 +36,9 @@ type Listing struct {
 }
 
 // Erases implements [operators.Erasing].
-func (e *Entry) Erases(string) (name string, erases bool) { return "", e.Identifier == "" }
+func (e *Entry) Erases(string) (name string, erases bool) {
+	return "", e.Identifier == "" && !e.IsExpired
+}
 
 // sendEntry tells the directory of a record, or without a key that it is deleted. It changes x, but does not store it.
 // Versions follow log time, because the record of a shared identifier may be deleted and begun again.
@@ -51,8 +55,19 @@ func (k *Keeper) sendEntry(x *Record, key string) {
 	k.Listed.Emit(c, x.ID, e)
 }
 
+// sendExpiry has the directory delete the entry of an expired record.
+func (k *Keeper) sendExpiry(x *Record) {
+	if x.Brand != "" {
+		k.Listed.Emit(k.Home.Context(), x.ID, &Entry{Version: x.Version + 1, IsExpired: true})
+	}
+}
+
 func (o *Directory) storeEntry(c operators.Context, e *Entry) error {
-	if before := o.entries.Stored(c, ""); before == nil || before.Version < e.Version {
+	switch before := o.entries.Stored(c, ""); {
+	case before != nil && before.Version >= e.Version:
+	case e.IsExpired:
+		o.entries.Delete(c, "")
+	default:
 		o.entries.Set(c, "", *e)
 	}
 	return nil

@@ -94,6 +94,13 @@ func (k *Keeper) StoreRecords(batch []Handed) {
 // DeleteRecords deletes some of an identifier's records, and takes them out of the counts and the directory. It reports
 // whether there were any. [Keeper.ReviewAll] must follow.
 func (k *Keeper) DeleteRecords(key string) (deleted bool) {
+	return k.dropRecords(key, func(x *Record) { k.sendEntry(x, "") })
+}
+
+// ExpireRecords is [Keeper.DeleteRecords] for a whole customer who has expired. It leaves no marker in the directory.
+func (k *Keeper) ExpireRecords(key string) (deleted bool) { return k.dropRecords(key, k.sendExpiry) }
+
+func (k *Keeper) dropRecords(key string, unlist func(*Record)) (deleted bool) {
 	batch := k.TakeRecords(key)
 	for i := range batch {
 		if batch[i].Purchase != nil {
@@ -103,7 +110,7 @@ func (k *Keeper) DeleteRecords(key string) (deleted bool) {
 		if x.Standing != nil {
 			k.countLeaving(x.Standing)
 		}
-		k.sendEntry(x, "")
+		unlist(x)
 	}
 	return batch != nil
 }

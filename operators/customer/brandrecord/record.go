@@ -35,6 +35,9 @@ const maxRecords = 100_000_000
 // CountRecords returns how many records a home has. Unlike a read, this is not work in a large home.
 func (s *Store) CountRecords(r operators.Reader) int { return s.records.Count(r) }
 
+// CountPurchases is [Store.CountRecords] for purchases.
+func (s *Store) CountPurchases(r operators.Reader) int { return s.purchases.Count(r) }
+
 // Record is what one identifier has done with one brand. The empty brand is the shop itself.
 type Record struct {
 	Identifier string          `v:"identifier"` // its key

@@ -34,17 +34,29 @@ func (o *Store) Declare(d *operators.Declaration) {
 func (x *Entry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Identifier).String(x.Brand).Struct(e, &x.Listing).Int(x.Version))
+		if e.Level() >= feature.Retention && (x.IsExpired) {
+			e.End(e.Fields(1).Bool(x.IsExpired))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Identifier).String(&x.Brand)
 		state.VisitStruct(v, "listing", &x.Listing)
 		d.Fields(1).Int(&x.Version)
+		if d.Level() >= feature.Retention && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsExpired)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24+len(x.Identifier)+len(x.Brand)).AddStruct(true, &x.Listing)
+		if b.Level() >= feature.Retention && (x.IsExpired) {
+			b.Add(1)
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		v.String("brand", &x.Brand)
 		state.VisitStruct(v, "listing", &x.Listing)
 		v.Int("version", &x.Version)
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.IsExpired) {
+			v.Bool("expired", &x.IsExpired)
+		}
 	}
 }
 

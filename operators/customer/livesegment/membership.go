@@ -16,6 +16,8 @@ type Memberships struct {
 	Segmented operators.In[Segmented]            `name:"customer.segmented" call:"publishChanges" since:"feature.Segments"`
 	Erased    operators.In[event.CustomerErased] `name:"customer.erased" call:"eraseCustomer" erases:"customer" since:"feature.ErasedBuyers"`
 
+	Expired operators.In[event.CustomerExpired] `name:"customer.expired" call:"expireCustomer" since:"feature.Retention"`
+
 	Entered operators.Out[event.SegmentChanged] `name:"segment.entered" topic:"segments"`
 	Left    operators.Out[event.SegmentChanged] `name:"segment.left" topic:"segments"`
 
@@ -72,5 +74,15 @@ func (o *Memberships) publishChanges(c operators.Context, e *Segmented) error {
 // has the last records, so publishChanges forgets their numbers again.
 func (o *Memberships) eraseCustomer(c operators.Context, _ *event.CustomerErased) error {
 	operators.ForgetNumbers(c)
+	return nil
+}
+
+// expireCustomer follows the id's last list. A returning customer counts their moves from 0 again, so the emptied row
+// would refuse their lists.
+func (o *Memberships) expireCustomer(c operators.Context, _ *event.CustomerExpired) error {
+	if !o.current.HasRows(c) {
+		o.emptied.Delete(c, "")
+		operators.ForgetNumbers(c)
+	}
 	return nil
 }

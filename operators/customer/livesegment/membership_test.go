@@ -15,6 +15,7 @@ func newMembershipRig(t *testing.T) *operatortest.Rig {
 	topology.Attach(b, "membership", &livesegment.Memberships{})
 	topology.FeedPort(b, "lists", "membership<customer.segmented", func(*livesegment.Segmented) string { return "c-1" })
 	topology.FeedPort(b, "erasures", "membership<customer.erased", func(e *event.CustomerErased) string { return e.Customer })
+	topology.FeedPort(b, "erasures", "membership<customer.expired", func(*event.CustomerExpired) string { return "c-1" })
 	plan, err := b.Build()
 	if err != nil {
 		t.Fatal(err)

@@ -21,6 +21,8 @@ func (o *Memberships) Declare(d *operators.Declaration) {
 	o.Erased = operators.On(d, "customer.erased", o.eraseCustomer)
 	o.Erased.Since = feature.ErasedBuyers
 	o.Erased.Erases = "customer"
+	o.Expired = operators.On(d, "customer.expired", o.expireCustomer)
+	o.Expired.Since = feature.Retention
 	o.current = operators.Keeps[Membership](d, "current", operators.Inline(), operators.MaxRows(1), operators.Erase("by_handler"))
 	o.emptied = operators.Keeps[Membership](d, "emptied", operators.Lifetime(30*state.Day), operators.Erase("remains"))
 }

@@ -71,8 +71,8 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 	until := max(c.EventTime()+findRetention(c.Level(), days), c.LogTime()+ReceiptLifetime)
 	until += state.Time(intake.HashID(c.Key())) * state.Second % state.Day
 	o.storeContents(c, e, booked.Lines, noteBundles(resolved), until)
-	if buyer := identity.Anchor(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); buyer != nil {
-		o.Kept.Emit(c, event.IdentifierKey(*buyer), &event.ActivityRecorded{Identifiers: []event.Identifier{*buyer},
+	if who := identity.ListReceiptHolders(c, identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); who != nil {
+		o.Kept.Emit(c, event.IdentifierKey(who[0]), &event.ActivityRecorded{Identifiers: who,
 			Fact: event.Fact{Case: receiptCase(c.EventTime(), c.Key()), Time: c.EventTime(), Until: until}})
 	}
 	return nil

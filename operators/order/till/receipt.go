@@ -177,8 +177,8 @@ func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []e
 		o.storeReceipt(c, e)
 		o.storeContents(c, e, lines, notes, until)
 	}
-	if buyer := identity.Anchor(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); buyer != nil {
-		o.Kept.Emit(c, event.IdentifierKey(*buyer), &event.ActivityRecorded{Identifiers: []event.Identifier{*buyer},
+	if who := identity.ListReceiptHolders(c, identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); who != nil {
+		o.Kept.Emit(c, event.IdentifierKey(who[0]), &event.ActivityRecorded{Identifiers: who,
 			Fact: event.Fact{Case: receiptCase(c.EventTime(), c.Key()), Time: c.EventTime(), Until: until}})
 	}
 }

@@ -18,8 +18,12 @@ import (
 // stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one, even below 0.
 // booked has its lines with parts in place of bundles.
 func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted, booked []event.Line, resolved []event.ResolvedLine) {
+	buyer := identity.BuyerIdentifiers(e.Customer, e.PaymentToken)
 	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Buyer: identity.AnchorKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken))}
+		Buyer: identity.AnchorKey(buyer)}
+	if c.Level() >= feature.Subjects {
+		s.Second = identity.DescribeSecond(buyer)
+	}
 	for i := range e.Lines {
 		if l := &e.Lines[i]; l.Quantity < 0 { // weighed goods are rounded as when they were sold
 			s.Sold -= trade.NewGoodsLine(event.ResolvedLine{Line: *l}).Amount

@@ -37,6 +37,7 @@ func (*Feature) Attach(b *topology.Builder) {
 	}
 	topology.Connect(b, people.Interactions.OpenContact, contact.Opened, aside)
 	topology.Connect(b, people.Interactions.EraseContact, contact.Erased, aside)
+	topology.Connect(b, people.Identifier.EraseContact, contact.Erased, aside)
 	topology.Connect(b, people.Cases.ResolveContact, contact.Resolved, aside)
 	topology.Connect(b, contact.Request, people.Identifier.Requested, aside)
 	topology.Connect(b, contact.Route, desk.Requested, aside)

@@ -41,6 +41,7 @@ func (*Feature) Attach(b *topology.Builder) {
 		topology.Connect(b, from.Claim, wallet.Claimed, aside)
 	}
 	topology.Connect(b, people.Customer.Successions.Wallet, wallet.Succeeded, aside)
+	topology.Connect(b, people.Customer.Expired, wallet.Expired, aside)
 	topology.Connect(b, people.Interactions.Redeem, code.Redeemed, aside)
 
 	// Connect wallets with each other, with budgets and with coupons.

@@ -27,6 +27,7 @@ func (s *stages) connectIdentities(b *topology.Builder, master *masterdata.Featu
 	topology.Connect(b, s.identifier.Candidate, s.block.Candidate)
 	topology.Connect(b, s.block.Matched, s.identifier.Matched)
 	topology.Connect(b, s.visit.Activity, s.identifier.Activity)
+	topology.Connect(b, s.visit.Respell, s.identifier.PairMessage, aside)
 	topology.Connect(b, s.interactions.Activity, s.identifier.Activity)
 	topology.Connect(b, s.cases.Activity, s.identifier.Activity)
 	topology.Connect(b, orders.Allocation.Activity, s.identifier.Activity)
@@ -44,6 +45,7 @@ func (s *stages) connectIdentities(b *topology.Builder, master *masterdata.Featu
 	topology.Connect(b, s.customer.Seek, s.identifier.Routed)
 	topology.Connect(b, s.customer.Placed, s.identifier.Placed)
 	topology.Connect(b, s.identifier.Decline, s.identifier.Placed)
+	topology.Connect(b, s.identifier.VisitEvidence, s.visit.Evidence, aside)
 	topology.Connect(b, s.identifier.Absent, s.visit.Absent, aside)
 	topology.Connect(b, s.identifier.Absent, s.interactions.Absent, aside)
 	topology.Connect(b, s.customer.Merged, s.directory.Merged)
@@ -68,6 +70,21 @@ func (s *stages) connectSurveys(b *topology.Builder) {
 	topology.Connect(b, s.customer.AnswerSurvey, s.surveyor.Answered, aside)
 	topology.Connect(b, s.surveyor.PassOn, s.surveyor.Passed, aside)
 	topology.Connect(b, s.surveyor.End, s.surveyor.Ended, aside)
+}
+
+// connectRetention connects the expiry of inactive customers.
+func (s *stages) connectRetention(b *topology.Builder, master *masterdata.Feature) {
+	topology.Connect(b, master.Policy.PlanRetention, s.retention.Planned, aside)
+	topology.Connect(b, s.customer.PlanRetention, s.retention.Planned, aside)
+	topology.Connect(b, s.retention.PassOn, s.retention.Passed, aside)
+	topology.Connect(b, s.retention.CheckHome, s.customer.Checked, aside)
+	topology.Connect(b, s.retention.CheckIdentifier, s.identifier.Checked, aside)
+	topology.Connect(b, s.customer.ExpireIdentifier, s.identifier.Expired, aside)
+	topology.Connect(b, s.identifier.ExpirePair, s.identifier.PairExpired, aside)
+	topology.Connect(b, s.identifier.PassExpiry, s.interactions.Expired, aside)
+	topology.Connect(b, s.customer.Expired, s.directory.Expired, aside)
+	topology.Connect(b, s.customer.Expired, s.membership.Expired, aside)
+	topology.Connect(b, s.customer.Expired, s.action.Expired, aside)
 }
 
 // connectCounts leads to the stages that count for reports.

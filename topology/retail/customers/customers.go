@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/customer/retention"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/statistics"
@@ -41,6 +42,7 @@ const (
 
 	StageBrandDirectory = "brand_directory"
 	StageReviews        = "reviews"
+	StageRetention      = "retention"
 )
 
 // Feature is activity, identities, customers and actions.
@@ -77,6 +79,7 @@ type stages struct {
 	walker         *livesegment.Walker
 	brandDirectory *customer.BrandDirectory
 	reviews        *statistics.Reviews
+	retention      *retention.Walker
 }
 
 // Attach implements [topology.Feature].
@@ -103,11 +106,14 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.walker = topology.Attach(b, StageWalker, &livesegment.Walker{HomeStage: StageCustomer})
 	s.brandDirectory = topology.Attach(b, StageBrandDirectory, &customer.BrandDirectory{})
 	s.reviews = topology.Attach(b, StageReviews, &statistics.Reviews{})
+	s.retention = topology.Attach(b, StageRetention,
+		&retention.Walker{HomeStage: StageCustomer, IdentifierStage: StageIdentifier})
 
 	s.connectInteractions(b, orders)
 	s.connectIdentities(b, master, orders)
 	s.connectCounts(b, orders)
 	s.connectSurveys(b)
+	s.connectRetention(b, master)
 	s.connectActions(b, orders)
 	s.connectScores(b, orders)
 	masterdata.ConnectOff(b, s.interactions.Off)

@@ -122,6 +122,14 @@ func (m *Meta) ForgetNumbers(now state.Time) (rows int) {
 	return rows
 }
 
+// HastenExpiry brings a scheduled expiry forward. Otherwise the key of a cell whose rows were deleted would stay
+// until those rows would have expired, which can take years.
+func (m *Meta) HastenExpiry(now state.Time) {
+	if m.LoadRow().Expiry != 0 {
+		m.ScheduleExpiry(now+forgottenLifetime, forgottenLifetime)
+	}
+}
+
 // NextForeignNumber is [Meta.NextNumber] for another key.
 func (m *Meta) NextForeignNumber(topic, key string, inBlocks bool, now state.Time) uint64 {
 	if !inBlocks {

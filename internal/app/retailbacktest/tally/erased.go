@@ -31,8 +31,18 @@ func (t *Tally) readErased(ctx context.Context) (erasedSet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the list of erasures: %w", err)
 	}
+	// A request that left an identifier has the id of its decision. Other repeats list what it took.
+	isDecided := map[string]bool{}
+	for _, e := range events {
+		if e.Event.Source == event.RepeatDecided {
+			isDecided[e.Event.ID] = true
+		}
+	}
 	counts := map[string]int64{}
 	for _, e := range events {
+		if e.Event.Source != event.RepeatReached && isDecided[e.Event.ID] {
+			continue
+		}
 		var erasure event.SubjectErased // retail has no other
 		if err := t.codec.Decode(e.Event.Payload.Raw, &erasure); err != nil {
 			return nil, fmt.Errorf("read erasure %s: %w", e.Event.ID, err)

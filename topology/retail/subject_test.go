@@ -1,0 +1,252 @@
+package retail_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+// Purchases from before and after an identifier became shared reach their buyers, and so does what follows them.
+func TestPurchasesOutliveSharedIdentifier(t *testing.T) {
+	for common, ownType := range map[string]string{
+		"phone:desk": "email", "email:desk": "phone", "loyalty:desk": "email", "account:desk phone:desk": "email",
+		"@north phone:desk": "email", "@north email:desk": "phone",
+	} {
+		inSubjectShops(t, common, func(s *subjectShop) {
+			const buyers = 14
+			for i := range buyers {
+				who := fmt.Sprintf("%s %s:%d", common, ownType, i)
+				s.order(fmt.Sprint("O", i), who)
+				s.sell(fmt.Sprint("R", i), who)
+			}
+			for i := range buyers {
+				s.tellAll(fmt.Sprintf("order.cancelled order=O%d document=C%[1]d\n"+
+					"return receipt=R%[1]d receipt_location=A receipt_day=2026-06-01 document=B%[1]d location=A "+
+					"sku=HAT line=1 quantity=1", i))
+				key := fmt.Sprint(ownType, ":", i)
+				s.expectCustomer(key, key)
+				s.expectPurchases(key, fmt.Sprint("order.cancelled O", i), fmt.Sprint("order.placed O", i),
+					fmt.Sprint("return.received R", i), fmt.Sprint("sale.completed R", i))
+			}
+		})
+	}
+}
+
+func TestHouseholdPurchases(t *testing.T) {
+	inSubjectShops(t, "family phone", func(s *subjectShop) {
+		s.addHousehold()
+		s.order("O1", "phone:home email:bob")
+		s.sell("R1", "phone:home email:bob")
+		s.expectPurchases("account:bob", "order.placed O1", "sale.completed R1")
+		s.erase("account:bob")
+		s.tellAll("order.cancelled order=O1 document=C1\n" +
+			"return receipt=R1 receipt_location=A receipt_day=2026-06-01 document=B1 location=A sku=HAT line=1 quantity=1")
+		s.expectPurchases("account:ann")
+	})
+	inSubjectShops(t, "another account takes the second phone later", func(s *subjectShop) {
+		s.link("account:ann email:ann phone:ann")
+		s.order("O1", "email:ann phone:home")
+		s.link("account:bob email:bob phone:home")
+		s.expectPurchases("account:ann", "order.placed O1")
+		s.expectPurchases("account:bob")
+	})
+	for _, ann := range []string{"account:ann", "loyalty:ann"} {
+		inSubjectShops(t, "family mailbox of "+ann, func(s *subjectShop) {
+			s.link(ann + " email:home phone:ann")
+			s.link("account:bob email:home phone:bob")
+			s.order("O1", "email:home phone:bob")
+			s.tellAll("order.cancelled order=O1 document=C1")
+			s.expectPurchases("account:bob", "order.cancelled O1", "order.placed O1")
+			s.expectPurchases(ann)
+		})
+	}
+}
+
+func TestSecondAddressNeedsEvidence(t *testing.T) {
+	inSubjectShops(t, "household", func(s *subjectShop) {
+		s.logIn("account:ann email:ann phone:ann cookie:laptop")
+		s.link("account:ann phone:home")
+		s.order("O1", "email:bob cookie:laptop")
+		s.order("O2", "email:bob phone:home")
+		s.order("O3", "email:relay phone:ann")
+		s.order("O4", "email:work account:ann")
+		s.expectCustomer("email:bob", "email:bob")
+		s.expectPurchases("email:bob", "order.placed O1", "order.placed O2")
+		s.expectPurchases("account:ann", "order.placed O3", "order.placed O4")
+	})
+}
+
+func TestErasureLeavesOtherPeople(t *testing.T) {
+	for _, bob := range []string{"account:bob", "email:bob"} {
+		inSubjectShops(t, bob, func(s *subjectShop) {
+			s.addHousehold()
+			s.order("O1", "cookie:own")
+			s.erase(bob + " cookie:laptop cookie:own phone:home")
+			s.expectAlerts("not_erased cookie:laptop contested", "not_erased phone:home contested")
+			s.erase("cookie:laptop") // Bob's links are gone by now
+			s.erase("phone:home")
+			s.erase("account:bob email:ann")
+			s.expectAlerts("not_erased cookie:laptop contested", "not_erased email:ann other_customer",
+				"not_erased phone:home contested")
+			s.expectCustomer("account:ann", allOfAnn)
+			s.expectCustomer("account:bob", "")
+			s.expectCustomer("cookie:own", "")
+		})
+	}
+	inSubjectShops(t, "the owner of the phone", func(s *subjectShop) {
+		s.addHousehold()
+		s.order("O1", "phone:home")
+		s.consent("account:bob", true)
+		s.erase("account:ann phone:home")
+		s.tellAll("clock +2s")
+		s.erase("phone:home")
+		s.order("O2", "email:bob phone:home")
+		s.consent("phone:home", false)
+		s.consent("phone:home", true) // it may be Ann's
+		s.expectCustomer("account:ann", "")
+		s.expectPurchases("account:bob", "order.placed O2")
+		s.expectMarketing("account:bob", false)
+	})
+	inSubjectShops(t, "the mailbox and the own phone", func(s *subjectShop) {
+		s.link("loyalty:ann email:home")
+		s.link("account:bob email:home phone:bob")
+		s.consent("email:home phone:bob", true)
+		s.expectMarketing("loyalty:ann", false)
+		s.expectMarketing("account:bob", true)
+		s.erase("email:home phone:bob")
+		s.expectCustomer("loyalty:ann", "email:home loyalty:ann")
+		s.expectCustomer("account:bob", "")
+	})
+	inSubjectShops(t, "an unknown account", func(s *subjectShop) {
+		s.order("O1", "email:ann phone:home")
+		s.erase("account:bob email:bob phone:home")
+		s.expectCustomer("email:ann", "email:ann phone:home")
+	})
+	inSubjectShops(t, "the heir of the phone", func(s *subjectShop) {
+		s.link("account:ann email:ann phone:home")
+		s.link("email:bob phone:home")
+		s.erase("account:ann")
+		s.tellAll("clock +2s")
+		s.expectCustomer("email:bob", "email:bob phone:home")
+		s.erase("email:bob")
+		s.expectCustomer("email:bob", "")
+	})
+	inSubjectShops(t, "only the laptop", func(s *subjectShop) {
+		s.addHousehold()
+		s.erase("cookie:laptop")
+		s.expectAlerts("not_erased cookie:laptop contested")
+		s.expectCustomer("account:ann", allOfAnn)
+		s.expectCustomer("account:bob", "account:bob email:bob")
+	})
+}
+
+func TestGrantReachesOnlyItsSubject(t *testing.T) {
+	for who, isBobs := range map[string]bool{
+		"account:bob cookie:laptop": true, "email:bob phone:home": true, "account:bob email:ann": true,
+		"cookie:laptop": false, "phone:home": false,
+	} {
+		inSubjectShops(t, who, func(s *subjectShop) {
+			s.addHousehold()
+			s.consent(who, true)
+			s.expectMarketing("account:ann", false)
+			s.expectMarketing("account:bob", isBobs)
+			if !isBobs {
+				s.expectAlerts("not_applied " + who + " contested")
+			}
+		})
+	}
+	inSubjectShops(t, "the laptop changes hands", func(s *subjectShop) {
+		s.consent("cookie:laptop", true)
+		s.link("account:bob cookie:laptop")
+		s.expectMarketing("account:bob", true)
+		s.logIn("account:ann cookie:laptop")
+		s.expectMarketing("account:ann", false)
+	})
+}
+
+func TestWithdrawalHolds(t *testing.T) {
+	share := func(s *subjectShop) {
+		for i := range 9 {
+			s.link(fmt.Sprint("email:ann account:", i))
+		}
+		s.expectAlerts("shared email:ann")
+	}
+	withdraw := func(s *subjectShop) { s.consent("email:ann", false) }
+	grant := func(s *subjectShop) { s.consent("email:ann", true) }
+	split := func(s *subjectShop) { s.split("loyalty:ann email:ann") }
+	takeOver := func(s *subjectShop) { s.logIn("loyalty:bob email:ann") }
+	for name, steps := range map[string][]func(*subjectShop){
+		"then shared": {withdraw, share}, "already shared": {share, withdraw},
+		"with a new phone": {share, func(s *subjectShop) { s.consent("email:ann phone:new", false) }},
+		"then split":       {withdraw, split}, "replaced, then split": {withdraw, grant, split},
+		"then another's": {withdraw, takeOver}, "already another's": {takeOver, withdraw},
+	} {
+		inSubjectShops(t, name, func(s *subjectShop) {
+			s.consent("loyalty:ann email:ann", true)
+			s.expectMarketing("loyalty:ann", true)
+			for _, step := range steps {
+				step(s)
+			}
+			s.expectCustomer("loyalty:ann", "loyalty:ann")
+			s.expectMarketing("loyalty:ann", false)
+		})
+	}
+}
+
+func TestBrandsLeaveOthersCustomersAlone(t *testing.T) {
+	for name, format := range map[string]string{
+		"nine brands": "@b%d account:%[1]d email:ann", "nine accounts": "@north account:%d email:ann",
+		"nine phones": "@north phone:%d email:ann", "nine cards": "@north loyalty:%d email:ann",
+	} {
+		inSubjectShops(t, name, func(s *subjectShop) {
+			s.link("loyalty:ann email:ann")
+			s.logIn("@south account:south email:ann")
+			s.order("O1", "email:ann")
+			s.consent("email:ann", true)
+			for i := range 12 {
+				s.logIn(fmt.Sprintf(format, i))
+			}
+			for _, key := range []string{"loyalty:ann", "email:ann", "account:south"} {
+				s.expectPurchases(key, "order.placed O1")
+				s.expectMarketing(key, true)
+			}
+			if name != "nine brands" {
+				s.expectCustomer("loyalty:ann", "account:south email:ann loyalty:ann")
+			}
+		})
+	}
+}
+
+func TestSplitSeparatesIndirectLinks(t *testing.T) {
+	inSubjectShops(t, "two guests", func(s *subjectShop) {
+		s.order("O1", "email:ann cookie:laptop phone:home")
+		s.order("O2", "email:bob cookie:laptop phone:home")
+		s.split("email:ann email:bob")
+		s.order("O3", "email:bob cookie:laptop")
+		s.expectCustomer("email:ann", "cookie:laptop email:ann phone:home")
+		s.expectPurchases("email:ann", "order.placed O1")
+		s.expectPurchases("email:bob", "order.placed O2", "order.placed O3")
+		s.erase("phone:home")
+		s.expectAlerts("not_erased phone:home contested")
+		s.link("email:ann email:bob")
+		s.expectCustomer("email:ann", "cookie:laptop email:ann email:bob phone:home")
+	})
+	inSubjectShops(t, "guests with phones", func(s *subjectShop) {
+		s.order("O1", "email:ann cookie:laptop")
+		s.order("O2", "email:bob phone:bob cookie:laptop")
+		s.split("email:ann email:bob")
+		s.expectCustomer("email:bob", "email:bob phone:bob")
+	})
+	inSubjectShops(t, "an account and a guest", func(s *subjectShop) {
+		s.link("account:ann phone:home")
+		s.link("email:bob phone:home")
+		s.split("account:ann email:bob")
+		s.erase("phone:home")
+		s.expectCustomer("account:ann", "account:ann phone:home")
+	})
+	inSubjectShops(t, "a device", func(s *subjectShop) {
+		s.link("account:ann email:ann")
+		s.logIn("email:ann cookie:lent")
+		s.split("account:ann cookie:lent")
+		s.expectCustomer("account:ann", "account:ann email:ann")
+	})
+}
